@@ -41,6 +41,8 @@ if(CCACHE)
 endif()
 
 find_package(Threads REQUIRED)
+find_path(FMT_INCLUDE fmt/format.h REQUIRED)  # header-only: checkers/history/formatting.h
+include_directories(SYSTEM ${FMT_INCLUDE})
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(Boost 1.81 REQUIRED COMPONENTS filesystem)
 find_package(OpenSSL REQUIRED COMPONENTS Crypto)
@@ -254,6 +256,7 @@ assay_program(assay-rehearsal targets/node/rehearsal TEST_ONLY DEPS targets_node
 assay_program(exec-rehearsal targets/exec/rehearsal TEST_ONLY)
 assay_program(assay-raft targets/raft/server STATIC DEPS targets_raft_server)
 assay_program(assay-naive targets/naive/server STATIC DEPS targets_naive_server)
+include(cmake/planted.cmake OPTIONAL)
 
 assay_module(nemesis DEPS targets workloads_gen)
 assay_module(results DIRS results/report DEPS checkers nlohmann_json::nlohmann_json)

@@ -428,6 +428,7 @@ Result<Plan> plan_target(const TestSpec& spec) {
     plan.spec.target = std::filesystem::absolute(spec.target).lexically_normal().string();
   auto info = load_target(spec.target);
   if (!info) return info.error();
+  if (spec.stress) plan.spec = with_stress_settings(plan.spec, plan.seed, *info);
   if (spec.swarm) plan.spec = draw_swarm(plan.spec, plan.seed, *info);
   if (auto chosen = choose_workload(plan, *info); !chosen) return chosen.error();
   auto settings = settings_of(plan.spec, *info);

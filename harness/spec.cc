@@ -250,6 +250,21 @@ const Option kOptions[] = {
      }},
     {"swarm",
      [](TestSpec& s, const std::string& v) { return put(truth("swarm", v), s.swarm); }},
+    {"stress",
+     [](TestSpec& s, const std::string& v) { return put(truth("stress", v), s.stress); }},
+    {"vary-values",
+     [](TestSpec& s, const std::string& v) { return put(truth("vary-values", v), s.vary_values); }},
+    {"sequences",
+     [](TestSpec& s, const std::string& v) -> Result<void> {
+       if (v.empty()) return expected("sequences", "all, none, or names of fault sequences", v);
+       s.sequences = v == "none" ? std::vector<std::string>() : split(v, ',');
+       if (v == "all") s.sequences.reset();
+       return {};
+     }},
+    {"min-faults",
+     [](TestSpec& s, const std::string& v) {
+       return put(integer("min-faults", v, 0, 100'000), s.min_faults);
+     }},
     {"fail-fast",
      [](TestSpec& s, const std::string& v) { return put(truth("fail-fast", v), s.fail_fast); }},
     {"bin-dir",
@@ -453,6 +468,14 @@ Value spec_to_value(const TestSpec& spec) {
   if (spec.keep_data) put("keep-data", true);
   if (spec.weak_contract) put("contract", "weak");
   if (spec.swarm) put("swarm", true);
+  if (spec.stress) put("stress", true);
+  if (spec.vary_values) put("vary-values", true);
+  if (spec.sequences) {
+    std::string names;
+    for (const std::string& name : *spec.sequences) names += (names.empty() ? "" : ",") + name;
+    put("sequences", names.empty() ? "none" : names);
+  }
+  if (spec.min_faults) put("min-faults", spec.min_faults);
   if (spec.fail_fast) put("fail-fast", true);
   if (!spec.bin_dir.empty()) put("bin-dir", spec.bin_dir);
   if (!spec.script.is_null()) put("script", spec.script);

@@ -55,6 +55,11 @@ struct TestSpec {
   bool keep_data = false;
   bool weak_contract = false;  // asked for: convergence, and reads that never go back
   bool swarm = false;      // the seed draws the faults and the store's settings (swarm.h)
+  bool stress = false;     // the seed picks store settings that force rare paths (swarm.h)
+  bool vary_values = false;  // values from empty to the target's limit, verified on read
+  // Fault sequences by name (nemesis/sequences.h). Unset: all that the faults allow.
+  std::optional<std::vector<std::string>> sequences;
+  int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
   bool fail_fast = false;  // the load ends at the first anomaly that is proven
   std::string bin_dir;  // empty: beside the binary
   Value script;         // steps of the workload `script`

@@ -55,6 +55,8 @@ struct Claims {
   // How its daemons' clocks can be skewed: "hook" (they read ASSAY_CLOCK_FILE, skewed_clock.h),
   // "libfaketime" (preloaded), or not, and why: "no: Go reads the clock past libfaketime".
   std::string clock = "no: it is not known to heed libfaketime";
+  int64_t value_bytes_max = 0;  // the longest text value that it stores; 0: not stated
+  bool shared = false;  // holds data of others: nothing may act outside the run's own keys
 };
 
 // What a nemesis may do to it where it runs.
@@ -96,6 +98,7 @@ struct TargetOption {
   bool canary = false;  // makes the target wrong on purpose
   std::vector<std::string> swarm =
       {};  // values of which --swarm draws one; empty: it is left alone
+  std::vector<std::string> stress = {};  // values that force rare paths; --stress picks one
 };
 
 // One client connection of one worker, pinned to one node. invoke() is called again only after

@@ -49,6 +49,11 @@ constexpr SpecFlag kSpecFlags[] = {
      "what is asked of the store (default strong; weak: convergence, and reads that never go back)"},
     {"swarm", "",
      "each seed draws which faults there are, how they come, and the store's settings (see --seeds)"},
+    {"stress", "", "use store settings that force rare paths, such as frequent snapshots"},
+    {"vary-values", "", "vary value sizes from empty to the target's limit, and verify them on read"},
+    {"sequences", "NAMES",
+     "fault sequences to run, all (default) or none (see `assay list sequences`)"},
+    {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
     {"fail-fast", "", "end the load at the first anomaly that is proven"},
     {"bin-dir", "DIR", "where assay-agent and assay-raft are (default: beside this program)"},
 };

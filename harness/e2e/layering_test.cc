@@ -75,6 +75,7 @@ const std::vector<Rule>& libraries() {
       {"zstd.h", {"checkers/history/compressed.cc"}},
       {"hiredis/", {"targets/third_party/redis_connection"}},
       {"boost/beast", {"targets/kv/http/", "targets/raft/server/", "targets/asio/"}},
+      {"fmt/", {"checkers/history/formatting.h"}},
       {"CLI/", {"harness/cli/"}},
   };
   return libraries;
