@@ -5,11 +5,14 @@
 #include <cstring>
 
 #include "checkers/history/rng.h"
+#include "targets/kv/service/validate.h"
 
 namespace assay {
 namespace {
 
 constexpr const char* kRaftServer = "assay-raft";
+// The store limits whole requests; 1 KiB is left for the key, a guard and the encoding.
+constexpr int64_t kValueBytesMax = kv::kRequestBytesMax - 1024;
 
 struct Settings {
   int64_t heartbeat_ms = 50;
@@ -71,7 +74,8 @@ class RaftTarget : public Target {
             .token_kind = settings_.token_kind,
             .watch = kv_client_watches(policy_.client.tokens),
             .election_timeout_min = milliseconds(settings_.election_ms_min),
-            .clock = "hook"};
+            .clock = "hook",
+            .value_bytes_max = kValueBytesMax};
   }
   std::vector<Symbol> ops() const override { return kv_client_ops(policy_.client.tokens); }
   bool has_daemons() const override { return true; }
@@ -192,6 +196,13 @@ Result<void> set(Settings& settings, const std::string& target, const std::strin
     settings.segment_bytes = *value;
     return {};
   }
+  if (name == "append-entries" || name == "append-bytes" || name == "snapshot-chunk-bytes") {
+    const auto value = number(text);
+    if (!value || *value < 1 || *value > 1 << 20)
+      return expected(option, "a number from 1 to 1048576", text);
+    settings.flags.push_back("--" + name + "=" + text);
+    return {};
+  }
   if (name == "clock-offset-ms") {
     const auto value = number(text);
     if (!value || *value < 0 || *value > 86'400'000)
@@ -237,11 +248,17 @@ TargetInfo raft_target_as(RaftPolicy policy) {
                   {"first-leader", "", "the node that is to lead at the start: n1"},
                   {"snapshot-entries", "10000",
                    "applied entries between two snapshots; 0: none are taken", false,
-                   {"0", "5", "50", "500", "10000"}},
+                   {"0", "5", "50", "500", "10000"}, {"25", "80", "200"}},
                   {"snapshot-keep", "5000", "entries that stay in the log behind a snapshot", false,
-                   {"0", "5", "50", "5000"}},
+                   {"0", "5", "50", "5000"}, {"5", "100", "400", "1000"}},
                   {"segment-bytes", "16777216", "after which the log begins a new file", false,
-                   {"4096", "65536", "16777216"}}},
+                   {"4096", "65536", "16777216"}, {"4096", "16384"}},
+                  {"snapshot-chunk-bytes", "262144", "size of a snapshot chunk", false, {},
+                   {"4096", "16384", "65536"}},
+                  {"append-entries", "4096", "maximum entries in one append message", false, {},
+                   {"1", "4", "64"}},
+                  {"append-bytes", "1048576", "maximum payload of one append message", false, {},
+                   {"512", "4096", "65536"}}},
       .workload = policy.workload};
   if (policy.clock_offset_ms_max >= 0) {
     info.options.push_back({"clock-offset-ms", std::to_string(policy.clock_offset_ms_max),

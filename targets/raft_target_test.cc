@@ -49,6 +49,23 @@ raft::ServerOptions understood(const Target& target, const Layout& layout, int n
   return std::get<raft::ServerOptions>(parsed);
 }
 
+TEST(RaftTarget, PassesBatchLimitsToTheServer) {
+  const Layout layout = layout_of(3);
+  EXPECT_EQ(understood(**made_with("append-entries", "2"), layout, 0).append_entries, 2U);
+  EXPECT_EQ(understood(**made_with("append-bytes", "3"), layout, 0).append_bytes, 3U);
+  EXPECT_EQ(understood(**made_with("snapshot-chunk-bytes", "4"), layout, 0).snapshot_chunk_bytes, 4U);
+}
+
+TEST(RaftTarget, ServerAcceptsEveryStressValue) {
+  for (const TargetOption& option : raft_target().options) {
+    for (const std::string& value : option.stress) {
+      const auto target = made_with(option.name, value);
+      ASSERT_TRUE(target.ok()) << option.name << "=" << value;
+      EXPECT_EQ(understood(**target, layout_of(3), 0).name, "n1");
+    }
+  }
+}
+
 TEST(RaftTarget, EveryNodeUnderstandsItsCommandLine) {
   const auto target = made_with("", "");
   ASSERT_TRUE(target.ok());
@@ -133,6 +150,7 @@ TEST(RaftTarget, SettingsThatMakeNoSenseAreTheUsersFault) {
       {"first-leader", "leader"},
       {"snapshot-entries", "-1"},
       {"snapshot-keep", "few"},
+      {"append-entries", "0"},
       {"election-timeout-ms", "600-300"},
       {"election-timeout-ms", "a-b"},
       {"election-timeout-ms", ""},

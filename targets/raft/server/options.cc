@@ -28,6 +28,9 @@ usage: assay-raft --name n1 --data DIR --client ADDR:PORT --peer ADDR:PORT --clu
                               0: none (10000)
   --snapshot-keep N           of those in the snapshot, how many stay in the log, for nodes that
                               lag a little; others are sent the whole state (5000)
+  --snapshot-chunk-bytes N    snapshots are written and sent in chunks of about this size (262144)
+  --append-entries N          maximum entries in one append message (4096)
+  --append-bytes N            maximum payload of one append; a single entry may exceed it (1048576)
   --pending-requests-max N    further requests are refused (10000)
   --watch-progress-ms N       between progress notifications, for watches that ask for them (500)
   --help, --version
@@ -188,6 +191,18 @@ std::vector<Flag> flags_for(ServerOptions& o) {
       {"--snapshot-keep", false,
        [&](auto v) {
          return set_number(v, 0, uint64_t{1} << 40, [&](uint64_t n) { o.snapshot_keep = n; });
+       }},
+      {"--snapshot-chunk-bytes", false,
+       [&](auto v) {
+         return set_number(v, 1, 1 << 20, [&](uint64_t n) { o.snapshot_chunk_bytes = n; });
+       }},
+      {"--append-entries", false,
+       [&](auto v) {
+         return set_number(v, 1, 1 << 20, [&](uint64_t n) { o.append_entries = n; });
+       }},
+      {"--append-bytes", false,
+       [&](auto v) {
+         return set_number(v, 1, 1 << 20, [&](uint64_t n) { o.append_bytes = n; });
        }},
       {"--pending-requests-max", false,
        [&](auto v) {

@@ -38,6 +38,9 @@ struct ServerOptions {
   size_t segment_bytes = 16 << 20;
   uint64_t snapshot_entries = 10'000;
   uint64_t snapshot_keep = 5'000;
+  size_t snapshot_chunk_bytes = StreamLimits{}.chunk_bytes;
+  size_t append_entries = Config{}.append_entries_max;
+  size_t append_bytes = Config{}.append_bytes_max;
   size_t pending_requests_max = 10'000;
   int watch_progress_ms = 500;
   Canary canary;

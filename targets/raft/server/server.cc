@@ -61,6 +61,9 @@ ReplicaOptions replica_options(const ServerOptions& options) {
   replica.segment_bytes = options.segment_bytes;
   replica.snapshot_entries = options.snapshot_entries;
   replica.snapshot_keep_entries = options.snapshot_keep;
+  replica.stream.chunk_bytes = options.snapshot_chunk_bytes;
+  replica.raft.append_entries_max = options.append_entries;
+  replica.raft.append_bytes_max = options.append_bytes;
   replica.pending_requests_max = options.pending_requests_max;
   replica.canary = options.canary;
   if (options.canary.wrong_forget_term_and_vote)
