@@ -20,6 +20,9 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0  # the lint gate compares with its baseline commit
+      - run: chown -R root .  # git reads only a clone that belongs to its user
       - run: .ci/run
 
   sanitizers:
