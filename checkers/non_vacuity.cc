@@ -31,6 +31,8 @@ namespace {
 constexpr Nanos kAfterHeal = seconds(5);
 constexpr Nanos kFelt = seconds(1);  // what a fault caused may show as late as this after its heal
 
+constexpr Nanos kSlow = milliseconds(100);
+
 const Symbol kConflict{"conflict"};
 const Symbol kMismatch{"mismatch"};
 
@@ -208,7 +210,10 @@ class Audit {
     Effect effect;
     const std::vector<Symbol> members =
         connected_majority(header_, faults_, fault.begin, fault.end);
-    effect.majority = !members.empty();
+    // In a paced run an overlap with other faults is no excuse for a majority that never served.
+    effect.majority =
+        !members.empty() ||
+        (paced_ && !connected_majority(header_, {fault}, fault.begin, fault.end).empty());
     const Nanos after_end = std::min(fault.healed_at + kAfterHeal, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty();
@@ -221,6 +226,9 @@ class Audit {
       const bool meets =
           invoked <= fault.healed_at && (open || operation.return_time() >= fault.asked);
       effect.felt |= meets && is_refusal(operation);
+      // A paced fault is alone, so a store that only slows down under it has noticed it too.
+      effect.felt |= paced_ && meets && !open && operation.f() != f::watch &&
+                     operation.return_time() - invoked >= kSlow;
       if (operation.type() != OpType::kOk) continue;
       const Nanos returned = operation.return_time();
       if (invoked >= fault.begin && returned <= fault.end && contains(members, operation.node())) {
@@ -317,6 +325,7 @@ class Audit {
   const std::vector<FaultInterval> faults_;
   const std::vector<StatusSample> samples_;
   const std::vector<ClockOffset> clocks_;
+  const bool paced_ = header_.raw["sequences"].is_array();
   Verdict verdict_;
   std::map<std::string, int64_t> thresholds_;
   std::vector<std::string> missing_;

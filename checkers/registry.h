@@ -28,6 +28,7 @@
   X(member_agreement)     \
   X(node_exits)           \
   X(exposure)             \
+  X(coverage)             \
   X(watch)
 
 namespace assay {

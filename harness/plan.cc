@@ -294,6 +294,10 @@ Result<void> widen_groups(Plan& plan, const TestSpec& asked) {
 void plan_times(Plan& plan) {
   TestSpec& spec = plan.spec;
   plan.lead_in = std::min(seconds(5), spec.time_limit / 10);
+  if (plan.pacing) {
+    plan.duration = kNever;
+    return;
+  }
   plan.duration = spec.fault_duration.value_or(std::min(seconds(5), spec.time_limit / 12));
   plan.interval = spec.nemesis_interval.value_or(plan.duration * 2);
   spec.fault_duration = plan.duration;
@@ -473,8 +477,9 @@ Result<Plan> make_plan(const TestSpec& spec) {
   plan.workload = *workload;
   if (auto widened = widen_groups(plan, spec); !widened) return widened.error();
   if (auto faults = plan_faults(plan, spec.nemesis.has_value()); !faults) return faults.error();
-  plan_times(plan);
   if (auto planned = plan_workload(plan); !planned) return planned.error();
+  if (auto paced = plan_pacing(plan); !paced) return paced.error();
+  plan_times(plan);
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
   return plan;
@@ -512,7 +517,9 @@ Value Plan::header() const {
   };
   put("target", target->name());
   put("workload", spec.workload);
-  put("checkers", list_of(checkers()));
+  std::vector<std::string> checked_by = checkers();
+  if (pacing) checked_by.emplace_back("coverage");
+  put("checkers", list_of(checked_by));
   const Value conventions = workload->header();
   std::map<std::string, Value> thresholds;  // the user's before the workload's
   if (conventions.is_object()) {
@@ -551,6 +558,11 @@ Value Plan::header() const {
     Value::Array own;
     for (const auto& fault : own_faults) own.emplace_back(fault->kind());
     put("own_faults", Value::array(std::move(own)));
+  }
+  if (pacing) {
+    Value::Array sequences;
+    for (const FaultSequence* sequence : pacing->sequences) sequences.emplace_back(sequence->name);
+    put("sequences", Value::array(std::move(sequences)));
   }
   put("seed", Value(static_cast<int64_t>(seed)));
   Value::Object timing;

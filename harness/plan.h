@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/pacing.h"
 #include "harness/spec.h"
 #include "nemesis/nemesis.h"
 #include "targets/node/hosts.h"
@@ -39,11 +40,18 @@ struct Plan {
   int group_size = 10;
   bool contends = true;  // two writers meet on a key
   Nanos lead_in;
+  std::optional<Pacing> pacing;  // empty: faults come at a fixed interval, for a fixed duration
   Nanos interval;
   Nanos duration;
   std::vector<std::string> not_claimed;  // sentences: what is not asked of the target
   std::vector<std::string> not_tested;   // sentences: powers that are absent, …
 
+  // The workload's workers and the probes, and the index of the node that each is pinned to.
+  int clients() const { return concurrency + (pacing ? pacing->probes : 0); }
+  int node_of(Worker client) const {
+    const int nodes = static_cast<int>(layout.nodes.size());
+    return client < concurrency ? node_of_worker(client, group_size, nodes) : client - concurrency;
+  }
   bool in_private_net() const { return hosts.empty() && spec.net == NetMode::kPrivate; }
   // Its nodes have addresses of their own, and links that carry packets.
   bool has_packets() const { return !hosts.empty() || spec.net == NetMode::kPrivate; }

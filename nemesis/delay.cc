@@ -24,6 +24,7 @@ class DelayRun : public NemesisRun {
         how_(how) {}
 
   Gen schedule() override { return fault_schedule("delay", options_.shapes, options_); }
+  FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (op.f == stop_of("delay")) {
@@ -34,12 +35,13 @@ class DelayRun : public NemesisRun {
     }
     const std::string shape(op.value.text_or("shape", "one"));
     const int leader = cluster_.leader();
-    const auto links =
-        partition_cuts(shape, static_cast<int>(cluster_.nodes().size()), leader, groups_);
+    const auto links = links_of_fault(op, cluster_, groups_);
     std::vector<SlowLink> slow;
     std::set<int> late;
     for (const Cut& link : links) {
       slow.push_back({link.from, link.to, how_});
+      if (op.value["by"].is_int())  // a sequence scales it to the store's election timeout
+        slow.back().how.delay = slow.back().how.jitter = Nanos{op.value["by"].as_int()};
       slow.back().how.seed = seeds_.next();
       late.insert(link.to);
     }

@@ -35,10 +35,13 @@ NodeFaultKind power_loss() {
   kind.options = {{"seed", "1", "what decides which sectors remain that were not synced"},
                   {"names", "journal",
                    "when names of files are durable: journal (with any later sync: ext4, XFS) or posix (once "
-                   "their folder was synced)"}};
+                   "their folder was synced)"},
+                  {"hang_ms", "50", "syncs hang for this long before the power fails"}};
   kind.read = [](const Settings& settings) -> Result<Settings> {
     if (!whole_number(settings.at("seed"), 0, INT64_MAX))
       return wrong_option("power-loss", "seed", "a whole number", settings.at("seed"));
+    if (!whole_number(settings.at("hang_ms"), 0, 500))
+      return wrong_option("power-loss", "hang_ms", "milliseconds from 0 to 500", settings.at("hang_ms"));
     if (settings.at("names") != "journal" && settings.at("names") != "posix")
       return wrong_option("power-loss", "names", "journal or posix", settings.at("names"));
     return settings;

@@ -21,6 +21,7 @@ class LinkFaultRun : public NemesisRun {
         fault_(std::move(fault)) {}
 
   Gen schedule() override { return fault_schedule(fault_.kind, options_.shapes, options_); }
+  FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (op.f == stop_of(fault_.kind)) {
@@ -31,8 +32,7 @@ class LinkFaultRun : public NemesisRun {
     }
     const std::string shape(op.value.text_or("shape", "one"));
     const int leader = cluster_.leader();
-    const auto links =
-        partition_cuts(shape, static_cast<int>(cluster_.nodes().size()), leader, groups_);
+    const auto links = links_of_fault(op, cluster_, groups_);
     cluster_.break_links(
         fault_, links,
         [this, op, shape, leader, links, done = std::move(done)](const Result<Effect>& seen) {

@@ -36,12 +36,20 @@ struct NemesisOptions {
               // before it is not started
 };
 
+// What a schedule needs to know of one fault kind.
+struct FaultPattern {
+  std::vector<std::string> shapes;
+  Nanos duration = kNever;  // kNever: until its effect has been observed
+};
+
 // One fault kind in one run. On the Loop's thread.
 class NemesisRun {
  public:
   virtual ~NemesisRun() = default;
   // Over one nemesis lane: sleeps, starts and stops; done when no further fault fits.
   virtual Gen schedule() = 0;
+  // For a schedule over all kinds (paced_schedule.h).
+  virtual FaultPattern pattern() const { return {}; }
   // Executes a start or stop; the completion carries what was observed.
   virtual void invoke(const Op& op, std::function<void(Op)> done) = 0;
 };

@@ -55,6 +55,7 @@ class PartitionRun : public NemesisRun {
       : cluster_(cluster), options_(options), rng_(options.rng.stream("groups")) {}
 
   Gen schedule() override { return fault_schedule("partition", options_.shapes, options_); }
+  FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (op.f == stop_of("partition")) {
@@ -65,8 +66,7 @@ class PartitionRun : public NemesisRun {
     }
     const std::string shape(op.value.text_or("shape", "one"));
     const int leader = cluster_.leader();
-    const auto cuts =
-        partition_cuts(shape, static_cast<int>(cluster_.nodes().size()), leader, rng_);
+    const auto cuts = links_of_fault(op, cluster_, rng_);
     cluster_.cut(
         cuts, [this, op, shape, leader, cuts, done = std::move(done)](const Result<Effect>& seen) {
           std::set<int> deaf;
@@ -119,6 +119,18 @@ std::vector<Cut> partition_cuts(std::string_view shape, int n, int leader, Rng& 
     return cut_unless(n, [&](int from, int to) { return (deaf ? to : from) != alone; });
   }
   return cut_unless(n, [&](int a, int b) { return a != alone && b != alone; });  // one, leader
+}
+
+std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rng) {
+  const auto& nodes = cluster.nodes();
+  if (!start.value["links"].is_array())
+    return partition_cuts(start.value.text_or("shape", "one"), static_cast<int>(nodes.size()),
+                          cluster.leader(), rng);
+  const auto index = [&](const Value& name) { return listed_nodes(name.as_text(), nodes)->front(); };
+  std::vector<Cut> links;
+  for (const Value& link : start.value["links"].as_array())
+    links.push_back({index(link.as_array()[0]), index(link.as_array()[1])});
+  return links;
 }
 
 const Nemesis& partition_nemesis() {

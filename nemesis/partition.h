@@ -18,4 +18,7 @@ namespace assay {
 //   one-way           one node hears nobody, or is heard by nobody
 std::vector<Cut> partition_cuts(std::string_view shape, int n, int leader, Rng& rng);
 
+// The links that a start operation lists ("links": [[from, to] …]), else those of its shape.
+std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rng);
+
 }  // namespace assay

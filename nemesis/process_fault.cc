@@ -20,6 +20,7 @@ class ProcessFaultRun : public NemesisRun {
         fault_(std::move(fault)) {}
 
   Gen schedule() override { return fault_schedule(fault_.kind, options_.shapes, options_); }
+  FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (op.f == start_of(fault_.kind)) return start(op, std::move(done));

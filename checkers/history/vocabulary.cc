@@ -90,7 +90,7 @@ void stopped(FaultInterval& fault, const NemesisOp& op, const std::vector<Symbol
     }
     if (back.empty() && !fault.victims.empty()) return;  // it is not about this fault
   }
-  if (closes) fault.end = op.invocation.time;
+  if (closes) fault.end = std::min(fault.end, op.invocation.time);
   if (op.return_position == kOpen) return;
   const Value& value = op.completion.value;
   const bool healed = value.bool_or("healed", false);
@@ -103,6 +103,14 @@ void stopped(FaultInterval& fault, const NemesisOp& op, const std::vector<Symbol
   } else {
     for (Symbol victim : back) fault.back.emplace_back(victim, op.completion.time);
   }
+}
+
+// A start with "replaces": true moves a fault of links, with no moment of a whole network between.
+void replaced(FaultInterval& fault, const NemesisOp& start) {
+  fault.end = std::min(fault.end, start.invocation.time);
+  if (start.return_position == kOpen || !start.completion.value.bool_or("installed", false)) return;
+  fault.healed = true;
+  fault.healed_at = start.completion.time;
 }
 
 Symbol node_of(const Observation& observation) {
@@ -166,7 +174,12 @@ std::vector<FaultInterval> fault_intervals(const History& history) {
   std::map<std::string, std::vector<size_t>, std::less<>> in_force;
   for (const NemesisOp& op : history.nemesis()) {
     if (const auto kind = started_fault(op.invocation.f); !kind.empty()) {
-      in_force[std::string(kind)].push_back(faults.size());
+      std::vector<size_t>& open = in_force[std::string(kind)];
+      if (op.invocation.value.bool_or("replaces", false)) {
+        for (size_t i : open) replaced(faults[i], op);
+        std::erase_if(open, [&](size_t i) { return faults[i].healed; });
+      }
+      open.push_back(faults.size());
       faults.push_back(started(kind, op));
     } else if (const auto ended = stopped_fault(op.invocation.f); !ended.empty()) {
       std::vector<size_t>& open = in_force[std::string(ended)];

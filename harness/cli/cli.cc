@@ -30,8 +30,9 @@ constexpr SpecFlag kSpecFlags[] = {
      "workers, in whole groups of 10, or per node as 4n (default 20, and at least one per node)"},
     {"keys", "N", "how many keys in all (default: a new one whenever one is used up)"},
     {"ops-per-key", "N", "operations on each key (default: 100 to 300, drawn)"},
-    {"nemesis-interval", "TIME", "from the start of a fault to that of the next of its kind"},
-    {"fault-duration", "TIME", "how long a fault lasts"},
+    {"nemesis-interval", "TIME",
+     "fixed time between faults of one kind (default: the next begins when the store has recovered)"},
+    {"fault-duration", "TIME", "fixed length of a fault (default: until its effect is observed)"},
     {"op-timeout", "TIME", "after which an operation counts as unknown (default 1s)"},
     {"out", "DIR", "where run folders go (default results/runs)"},
     {"deadline", "TIME", "for the whole run: past it heal, save, unknown (default 10m)"},
@@ -468,9 +469,9 @@ class Cli {
 
   void define_list() {
     CLI::App* sub = define("list", "what there is", [this] { return list_verb(list_); });
-    sub->add_option("WHAT", list_.what, "targets, workloads, nemeses, checkers, models, experiments, clauses or runs")
+    sub->add_option("WHAT", list_.what, "targets, workloads, nemeses, sequences, checkers, models, experiments, clauses or runs")
         ->required()
-        ->check(CLI::IsMember({"targets", "workloads", "nemeses", "checkers", "models", "experiments",
+        ->check(CLI::IsMember({"targets", "workloads", "nemeses", "sequences", "checkers", "models", "experiments",
                                "clauses", "runs"}));
     auto* json = sub->add_flag("--json", list_.json, "as JSON");
     sub->add_flag("--markdown", list_.markdown, "as a table in Markdown")->excludes(json);

@@ -9,6 +9,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/experiment.h"
 #include "nemesis/nemesis.h"
+#include "nemesis/sequences.h"
 #include "results/store.h"
 #include "targets/target.h"
 #include "workloads/workload.h"
@@ -64,6 +65,13 @@ Table nemeses() {
       table.push_back({"  " + std::string(n->kind()) + "." + option.name, option.summary,
                        option.fallback.empty() ? "" : "default " + option.fallback, ""});
   }
+  return table;
+}
+
+Table sequences() {
+  Table table{{"sequence", "what", "needs"}};
+  for (const FaultSequence& s : all_sequences())
+    table.push_back({std::string(s.name), std::string(s.summary), s.needs_text()});
   return table;
 }
 
@@ -160,6 +168,7 @@ int list_verb(const ListArgs& args) {
   if (args.what == "targets") table = targets();
   if (args.what == "workloads") table = workloads();
   if (args.what == "nemeses") table = nemeses();
+  if (args.what == "sequences") table = sequences();
   if (args.what == "checkers") table = checkers();
   if (args.what == "models") table = models();
   if (args.what == "experiments") table = experiments();

@@ -144,7 +144,7 @@ class LiveRun::Impl {
     if (plan_.spec.fail_fast) follow();
     runner_ = std::make_unique<Runner>(
         loop_, recorder_,
-        RunnerOptions{.clients = plan_.concurrency,
+        RunnerOptions{.clients = plan_.clients(),
                       .lanes = plan_.load->lanes() + static_cast<int>(faults_.size()),
                       .op_timeout = plan_.spec.op_timeout},
         ports());
@@ -152,6 +152,8 @@ class LiveRun::Impl {
     for (const auto& fault : faults_) faults.push_back(fault.get());
     runner_->run(run_story(plan_, {.workload = *plan_.load,
                                    .faults = faults,
+                                   .cluster = cluster_.get(),
+                                   .observer = observer_.get(),
                                    .on_phase = [this](std::string_view phase) { enter(phase); },
                                    .load_is_over = [this] { return recorded_.proof.has_value(); }}),
                  [this] { wind_up(); });
@@ -314,13 +316,12 @@ class LiveRun::Impl {
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
         .nemesis = [this](Worker w, const Op& op,
-                          auto done) { nemesis(w - plan_.concurrency, op, std::move(done)); },
+                          auto done) { nemesis(w - plan_.clients(), op, std::move(done)); },
     };
   }
 
   const NodeInfo& node_of(Worker worker) const {
-    return plan_.layout.nodes[node_of_worker(worker, plan_.group_size,
-                                             static_cast<int>(plan_.layout.nodes.size()))];
+    return plan_.layout.nodes[plan_.node_of(worker)];
   }
 
   void nemesis(int lane, const Op& op, std::function<void(Op)> done) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
+#include "nemesis/episode.h"
 
 namespace assay {
 
@@ -56,8 +57,7 @@ void Observer::start(Nanos interval) {
 
 void Observer::stop() { running_ = false; }
 
-void Observer::sample() {
-  if (!running_) return;
+void Observer::sample_now() {
   for (Watched& node : nodes_) {
     if (node.asked) continue;
     node.asked = true;
@@ -66,6 +66,11 @@ void Observer::sample() {
                      if (*alive) sampled(index, std::move(status));
                    });
   }
+}
+
+void Observer::sample() {
+  if (!running_) return;
+  sample_now();
   loop_.at(loop_.now() + interval_, [this, alive = alive_] {
     if (*alive) sample();
   });
@@ -145,6 +150,13 @@ void Observer::note_log(int node, std::string_view line) {
   recorder_.observe(f::log, object({{"node", nodes_[node].info.name},
                                     {"line", Value(line.substr(0, 500))},
                                     {"finding", Value(finding)}}));
+}
+
+void Observer::note_episode(std::string_view name, const EpisodeResult& result) {
+  Value::Object line{{Symbol("name"), Value(name)}, {Symbol("reached"), Value(result.reached)}};
+  if (result.failover) line.emplace_back(Symbol("failover"), Value(result.failover->count));
+  if (result.recovered) line.emplace_back(Symbol("recovery"), Value(result.recovery.count));
+  recorder_.observe(Symbol("episode"), Value::object(std::move(line)));
 }
 
 void Observer::note_proof(const ProvenAnomaly& proof) {

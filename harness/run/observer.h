@@ -16,6 +16,8 @@
 
 namespace assay {
 
+struct EpisodeResult;
+
 class Observer {
  public:
   Observer(Loop& loop, Recorder& recorder, Target& target, const std::vector<NodeInfo>& nodes);
@@ -23,6 +25,8 @@ class Observer {
 
   void start(Nanos interval);
   void stop();
+  // One more round of samples, for those who wait for an election.
+  void sample_now();
 
   // Of the nodes that report themselves leader the one of the highest term; where they say no term,
   // the one that began to last. -1: none does.
@@ -42,6 +46,7 @@ class Observer {
   // A line of a node's log. Kept in the history only when the target finds something in it.
   void note_log(int node, std::string_view line);
   void note_phase(std::string_view phase, std::string_view why = "");
+  void note_episode(std::string_view name, const EpisodeResult& result);
   void note_proof(const ProvenAnomaly& proof);
 
   // Asks every node for its hashes over the last `count` applied entries, and records them.

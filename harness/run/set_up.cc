@@ -175,7 +175,7 @@ std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, const RunF
                                           std::vector<std::unique_ptr<Node>> nodes,
                                           std::unique_ptr<LinkProxies> proxies,
                                           const NodeClusterOptions::Hooks& hooks) {
-  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.concurrency);
+  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.clients());
   NodeClusterOptions options;
   options.hooks = hooks;
   if (!plan.hosts.empty())

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
+#include "harness/run/observer.h"
+#include "nemesis/paced_schedule.h"
 #include "workloads/gen/combinators.h"
 
 namespace assay {
@@ -11,6 +13,7 @@ namespace {
 constexpr Nanos kQuiet = milliseconds(500);  // before the final reads
 constexpr int kServedPerNode = 20;          // ok operations after which a node has recovered
 constexpr Nanos kRecoveryMax = seconds(5);  // or until then
+constexpr Nanos kTickWithoutElections = milliseconds(400);
 
 // Says once that a phase begins.
 class Announced : public Generator {
@@ -108,9 +111,11 @@ class Story {
     return std::make_unique<Announced>(phase, parts_.on_phase, std::move(gen));
   }
   Gen clients(Gen gen) const { return gen::on_workers(0, plan_.concurrency, std::move(gen)); }
+  Worker lane_of(size_t i) const {
+    return plan_.clients() + parts_.workload.lanes() + static_cast<int>(i);
+  }
   Gen lane(size_t i, Gen gen) const {
-    const Worker worker = plan_.concurrency + parts_.workload.lanes() + static_cast<int>(i);
-    return gen::on_workers(worker, worker + 1, std::move(gen));
+    return gen::on_workers(lane_of(i), lane_of(i) + 1, std::move(gen));
   }
 
   Gen paced(std::string_view stream) const {
@@ -119,7 +124,36 @@ class Story {
     return gen::stagger(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
   }
 
+  Gen paced_by_observation(const Pacing& pacing) const {
+    const TestSpec& spec = plan_.spec;
+    const Nanos election = plan_.target->claims().election_timeout_min;
+    PacedOptions options{
+        .traffic = {.rate = spec.rate, .workers = plan_.concurrency, .nodes = pacing.means.nodes},
+        .means = pacing.means,
+        .sequences = pacing.sequences,
+        .single_faults = !spec.sequences,
+        .tick = election > Nanos{} ? election : kTickWithoutElections,
+        .stall_limit = seconds(5),
+        .lead_in = plan_.lead_in,
+        .time_limit = spec.time_limit,
+        .latest = std::max(spec.time_limit, spec.deadline / 2),
+        .min_faults = spec.min_faults,
+        .sample_now = [observer = parts_.observer] { observer->sample_now(); },
+        .report = [observer = parts_.observer](std::string_view name, const EpisodeResult& result) {
+          observer->note_episode(name, result);
+        }};
+    for (Worker client = 0; client < plan_.clients(); ++client)
+      options.traffic.node_of_worker.push_back(plan_.node_of(client));
+    for (size_t i = 0; i < parts_.faults.size(); ++i)
+      options.faults.push_back(
+          {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i)});
+    return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
+                          parts_.workload.load());
+  }
+
   Gen load_and_faults() const {
+    if (plan_.pacing)
+      return std::make_unique<Until>(parts_.load_is_over, paced_by_observation(*plan_.pacing));
     const Worker own = plan_.concurrency + parts_.workload.lanes();
     std::vector<Gen> all;
     all.push_back(gen::on_workers(0, own, gen::time_limit(plan_.spec.time_limit, paced("load"))));

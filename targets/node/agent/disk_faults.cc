@@ -79,10 +79,25 @@ class PowerLoss : public DiskFault {
     });
   }
 
-  // Everything dies, then what was not synced is gone.
+  // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
+  // torn writes show, and on a fast disk it would rarely happen by chance.
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
+    const Nanos hang = milliseconds(strtoll(setting(settings, "hang_ms", "0").c_str(), nullptr, 10));
+    if (hang == Nanos{} || skipped()) return cut_power(settings, daemon, Extinction(), done);
+    if (const auto told = disk_->ask("hang"); !told) return done(told.error());
+    context_.loop.after(hang, [this, settings, daemon, done] {
+      Extinction begun;
+      begun.reached(context_.daemons.tree(daemon));  // sends SIGKILL
+      if (const auto told = disk_->ask("abort"); !told) return done(told.error());
+      cut_power(settings, daemon, begun, done);
+    });
+  }
+
+  // Everything dies, then what was not synced is gone.
+  void cut_power(const Settings& settings, const std::string& daemon, const Extinction& begun,
+                 const Done<FaultSeen>& done) {
     const pid_t leader = context_.daemons.leader(daemon);
-    const auto dead = [this, daemon, extinction = Extinction()]() mutable {
+    const auto dead = [this, daemon, extinction = begun]() mutable {
       return extinction.reached(context_.daemons.tree(daemon)) &&
              context_.daemons.leader(daemon) == 0;
     };

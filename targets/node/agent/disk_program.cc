@@ -70,6 +70,27 @@ struct Trouble {
 std::unique_ptr<Unsynced> g_unsynced;
 Trouble g_trouble;
 
+// The agent's commands.
+struct Commands {
+  int in = -1, out = -1;
+  std::string unread;
+  bool serve();  // those that have arrived; false at the end of the input
+};
+Commands g_commands;
+bool g_syncs_hang = false;
+
+// Blocks while syncs hang. True: the caller has been killed meanwhile, and nothing is to be synced.
+bool dies_in_sync() {
+  constexpr int kHangMaxMs = 1000;  // the agent itself may be waiting for this file system
+  while (g_syncs_hang) {
+    pollfd command{g_commands.in, POLLIN, 0};
+    if (poll(&command, 1, kHangMaxMs) <= 0 || !g_commands.serve()) break;
+    if (!g_syncs_hang) return true;
+  }
+  g_syncs_hang = false;
+  return false;
+}
+
 // Below the mount: relative to the working directory, which is the folder that is hidden by it.
 const char* below(const char* path) { return path[1] ? path + 1 : "."; }
 int fd_of(const fuse_file_info* info) { return static_cast<int>(info->fh); }
@@ -190,6 +211,7 @@ int fs_read(const char*, char* bytes, size_t size, off_t at, fuse_file_info* fil
   return n < 0 ? -errno : static_cast<int>(n);
 }
 int sync(int fd, bool data_only) {
+  if (dies_in_sync()) return -EIO;
   if ((data_only ? fdatasync(fd) : fsync(fd)) != 0) {
     const int why = errno;
     g_unsynced->sync_failed(fd);
@@ -253,7 +275,7 @@ int fs_releasedir(const char*, fuse_file_info* file) {
   return 0;
 }
 int fs_fsyncdir(const char*, int, fuse_file_info* file) {
-  if (g_trouble.strikes("fsync")) return -EIO;
+  if (g_trouble.strikes("fsync") || dies_in_sync()) return -EIO;
   const auto& [folder, path] = folder_of_file(file);
   if (fsync(dirfd(folder)) != 0) return -errno;
   g_unsynced->folder_synced(path.c_str());
@@ -319,6 +341,10 @@ std::string obey(const std::string& line) {
     g_unsynced->set_strict(word == "posix");
     return "ok";
   }
+  if (word == "hang" || word == "abort") {
+    g_syncs_hang = word == "hang";
+    return "ok";
+  }
   if (word == "look") return seen();
   if (word == "heal") {
     const std::string answer = seen();
@@ -337,10 +363,20 @@ bool say(int out, const std::string& line) {
   return write(out, (line + "\n").data(), line.size() + 1) == static_cast<ssize_t>(line.size() + 1);
 }
 
+bool Commands::serve() {
+  char block[512];
+  const ssize_t n = read(in, block, sizeof block);
+  if (n <= 0) return false;
+  unread.append(block, static_cast<size_t>(n));
+  for (size_t end; (end = unread.find('\n')) != std::string::npos; unread.erase(0, end + 1))
+    say(out, obey(unread.substr(0, end)));
+  return true;
+}
+
 // Serves until the input ends.
 void serve(fuse_session* session, int in, int out) {
   fuse_buf buffer{};
-  std::string text;
+  g_commands = {in, out};
   while (!fuse_session_exited(session)) {
     pollfd ready[] = {{fuse_session_fd(session), POLLIN, 0}, {in, POLLIN, 0}};
     if (poll(ready, 2, -1) < 0 && errno != EINTR) break;
@@ -350,13 +386,8 @@ void serve(fuse_session* session, int in, int out) {
       if (n <= 0) break;
       fuse_session_process_buf(session, &buffer);
     }
-    if (!ready[1].revents) continue;
-    char block[512];
-    const ssize_t n = read(in, block, sizeof block);
-    if (n <= 0) break;
-    text.append(block, static_cast<size_t>(n));
-    for (size_t end; (end = text.find('\n')) != std::string::npos; text.erase(0, end + 1))
-      say(out, obey(text.substr(0, end)));
+    // A hanging sync may have read the command already.
+    if (ready[1].revents && poll(&ready[1], 1, 0) > 0 && !g_commands.serve()) break;
   }
   free(buffer.mem);
 }

@@ -9,6 +9,8 @@
 //   heal fail|full   calls succeed, there is room again  -> ok failed=… refused=… (since fail, full)
 //   names WHEN       from now on an entry is durable: journal (the default; with any later sync) or
 //                    posix (once its folder was synced)                                    -> ok
+//   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
+//   abort            a hanging sync fails and has synced nothing: kill its caller first       -> ok
 //   look             -> ok failed=… refused=…
 // The first line that it writes is "ok mounted", or "no WHY". At the end of its input it unmounts and
 // ends; it outlives the agent by no more than that.

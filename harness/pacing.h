@@ -1,0 +1,22 @@
+// Decides whether a run's faults are paced by observation, and which fault sequences it uses.
+#pragma once
+
+#include <vector>
+
+#include "nemesis/sequences.h"
+
+namespace assay {
+
+struct Plan;
+
+struct Pacing {
+  SequenceMeans means;
+  std::vector<const FaultSequence*> sequences;
+  int probes = 0;  // client workers behind the workload's, for aimed reads
+};
+
+// Sets plan.pacing, or leaves it empty for fixed timing. Call it when faults and workload are
+// planned. An unknown sequence is an input error.
+Result<void> plan_pacing(Plan& plan);
+
+}  // namespace assay

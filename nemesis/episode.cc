@@ -1,0 +1,242 @@
+#include "nemesis/episode.h"
+
+#include <algorithm>
+
+namespace assay {
+namespace {
+
+using step::Condition;
+
+constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
+
+FaultInterval in_force_by(const Op& started) {
+  FaultInterval fault{.kind = std::string(started_fault(started.f))};
+  fault.completed = true;
+  fault.bit = started.value.bool_or("bit", false);
+  for (const Value& node : started.value["victims"].as_array())
+    fault.victims.push_back(node.as_symbol());
+  const auto read = [&](const char* name, auto& links) {
+    if (!started.value[name].is_array()) return;
+    for (const Value& link : started.value[name].as_array())
+      links.emplace_back(link.as_array()[0].as_symbol(), link.as_array()[1].as_symbol());
+  };
+  read("cut", fault.cut);
+  read("delayed", fault.delayed);
+  read("faulty", fault.faulty);
+  return fault;
+}
+
+}  // namespace
+
+Episode::Episode(EpisodeContext& shared, std::function<void(Steps&)> write)
+    : shared_(shared),
+      errors_before_(shared.traffic.errors()),
+      leader_before_(shared.cluster.leader()) {
+  steps_.emplace_back(step::Then{std::move(write)});
+  find_majority();
+}
+
+Next Episode::next(const Context& context) {
+  while (true) {
+    if (steps_.empty() && stage_ == Stage::kHealing) break;
+    if (steps_.empty()) begin_healing(context.now);
+    if (current_.began == kNever) {
+      current_.began = context.now;
+      shared_.traffic.restart_tally();
+    }
+    Next next = std::visit([&](const auto& step) { return run(step, context); }, steps_.front());
+    if (next.kind != Next::Kind::kDone) return next;
+    steps_.pop_front();
+    current_ = {};
+    if (std::exchange(abandoned_, false)) steps_.clear();
+  }
+  result_.recovery = context.now - healing_began_;
+  return Next::done();
+}
+
+void Episode::taken(const Context&, const Next&) { current_.invoked = true; }
+
+void Episode::update(const Context& context, Worker, const Op& completion) {
+  const bool started = !started_fault(completion.f).empty();
+  const std::string_view kind = started ? started_fault(completion.f) : stopped_fault(completion.f);
+  std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
+  if (started) {
+    in_force_.push_back(in_force_by(completion));
+    result_.reached &= in_force_.back().bit;
+    ++faults_started_;
+  }
+  find_majority();
+  const bool leader_lost = faults_started_ == 1 && clean_split_ && leader_before_ >= 0 &&
+                           std::ranges::count(majority_, leader_before_) == 0;
+  leader_lost_ = leader_lost ? context.now : kNever;
+}
+
+// Links first: a restarted node may need a majority before it reports that it is up.
+void Episode::begin_healing(Nanos now) {
+  stage_ = Stage::kHealing;
+  healing_began_ = now;
+  shared_.traffic.set_level(LoadLevel::kNormal);
+  for (const FaultInterval& fault : in_force_) {
+    const step::Stop stop{fault.kind, fault.of_links()};
+    steps_.insert(fault.of_links() ? steps_.begin() : steps_.end(), stop);
+  }
+  steps_.emplace_back(step::Await{Condition::kHealed});
+  steps_.emplace_back(step::AimReads{});
+  steps_.emplace_back(step::Await{Condition::kRecovered});
+}
+
+void Episode::find_majority() {
+  const auto& nodes = shared_.cluster.nodes();
+  HistoryHeader header;
+  for (const NodeInfo& node : nodes) header.nodes.push_back(node.name);
+  // A network that a sequence has slowed everywhere still carries a majority.
+  std::vector<FaultInterval> faults = in_force_;
+  slowed_ =
+      0 < std::erase_if(faults, [&](const FaultInterval& fault) {
+        return !fault.delayed.empty() && fault.delayed.size() == nodes.size() * (nodes.size() - 1);
+      });
+  const std::vector<Symbol> members = connected_majority(header, faults, {}, {});
+  majority_.clear();
+  clean_split_ = !members.empty() && !slowed_;
+  for (const NodeInfo& node : nodes) {
+    const Symbol name(node.name);
+    if (std::ranges::count(members, name) > 0) {
+      majority_.push_back(node.index);
+      continue;
+    }
+    const auto severs = [&](const FaultInterval& fault) {
+      return std::ranges::all_of(members, [&](Symbol member) {
+        return std::ranges::count(fault.cut, std::pair(name, member)) > 0;
+      });
+    };
+    clean_split_ &= !shared_.cluster.runs(node.index) || std::ranges::any_of(faults, severs);
+  }
+}
+
+Next Episode::invoke(const std::string& kind, Op op, bool wait, const Context& context) const {
+  const Worker lane = shared_.lanes.at(kind);
+  if (current_.invoked && !wait) return Next::done();
+  if (!context.workers->is_free(lane)) return Next::pending();
+  if (current_.invoked) return Next::done();
+  op.process = kNemesis;
+  op.time = context.now;
+  return Next::ready(std::move(op), lane);
+}
+
+Next Episode::run(const step::Start& start, const Context& context) {
+  return invoke(start.kind, {.f = start_of(start.kind), .value = start.value}, true, context);
+}
+
+Next Episode::run(const step::Stop& stop, const Context& context) {
+  return invoke(stop.kind, {.f = stop_of(stop.kind)}, stop.wait, context);
+}
+
+Next Episode::run(const step::Hold& hold, const Context& context) const {
+  const Nanos until = current_.began + hold.span;
+  return context.now < until ? Next::pending(until) : Next::done();
+}
+
+Next Episode::run(const step::SetLoad& load, const Context&) {
+  shared_.traffic.set_level(load.level);
+  return Next::done();
+}
+
+Next Episode::run(const step::AimReads& reads, const Context&) {
+  shared_.traffic.aim_reads(reads.nodes);
+  return Next::done();
+}
+
+Next Episode::run(const step::Then& then, const Context&) {
+  Steps builder(shared_.cluster, shared_.means, shared_.tick, shared_.rng);
+  then.write(builder);
+  const std::vector<FaultStep> more = builder.take();
+  steps_.insert(std::next(steps_.begin()), more.begin(), more.end());
+  return Next::done();
+}
+
+Next Episode::run(const step::Await& await, const Context& context) {
+  observe(context.now);
+  if (holds(await, context)) return Next::done();
+  if (context.now >= deadline(await)) {
+    time_out(await);
+    return Next::done();
+  }
+  // Status samples arrive without a completion, so the condition is polled.
+  const Nanos poll = shared_.tick / 15;
+  if (await.condition == Condition::kLeader && context.now >= current_.next_sample) {
+    current_.next_sample = context.now + poll;
+    shared_.sample_now();
+  }
+  return Next::pending(context.now + poll / 2);
+}
+
+void Episode::observe(Nanos now) {
+  const Tally served = shared_.traffic.tally(majority_);
+  if (served.ok > 0) current_.first_ok = std::min(current_.first_ok, now);
+  if (served.writes_ok > 0 && leader_lost_ != kNever) {
+    result_.failover = now - std::exchange(leader_lost_, kNever);
+    shared_.failover = std::max(shared_.failover, *result_.failover);
+  }
+  const bool alone = faults_started_ == 1 && in_force_.size() == 1;
+  if (alone && in_force_.front().bit && served.ok >= kServed &&
+      shared_.traffic.errors() > errors_before_ && !slowed_)
+    result_.exercised = in_force_.front().kind;
+}
+
+bool Episode::all_serve() const {
+  return std::ranges::all_of(majority_, [&](int node) {
+    const Tally& tally = shared_.traffic.tally(node);
+    return tally.answered || !tally.asked || !shared_.cluster.runs(node);
+  });
+}
+
+bool Episode::holds(const step::Await& await, const Context& context) const {
+  const Tally served = shared_.traffic.tally(majority_);
+  const bool busy = served.ok >= kServed && served.writes_ok > 0;
+  const int leader = shared_.cluster.leader();
+  switch (await.condition) {
+    case Condition::kWrites:
+      return served.writes_ok >= await.count;
+    case Condition::kServing:
+      return std::ranges::all_of(await.nodes,
+                                 [&](int node) { return shared_.traffic.tally(node).answered; });
+    case Condition::kLeader:
+      return std::ranges::count(await.nodes, leader) > 0;
+    case Condition::kExercised:
+      return context.now - current_.began >= shared_.tick * 5 / 2 && (busy || majority_.empty());
+    case Condition::kHealed:
+      return std::ranges::all_of(
+          shared_.lanes, [&](const auto& lane) { return context.workers->is_free(lane.second); });
+    case Condition::kRecovered:
+      break;
+  }
+  return busy && all_serve() && (leader >= 0 || !shared_.means.has_leader);
+}
+
+Nanos Episode::deadline(const step::Await& await) const {
+  const Nanos began = current_.began;
+  const Nanos unavailable = shared_.stall_limit + seconds(1);
+  const Nanos patient = std::max(shared_.tick * 8, shared_.failover * 2);
+  if (await.condition == Condition::kHealed) return kNever;  // the operations have their own limits
+  if (await.condition == Condition::kRecovered && !all_serve()) return began + unavailable * 2;
+  if (await.condition == Condition::kServing) return began + unavailable;
+  if (current_.first_ok != kNever)
+    return current_.first_ok + (await.condition == Condition::kLeader ? shared_.tick * 2 : patient);
+  // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
+  // correct stores may stall too, so such a fault ends before that.
+  if (clean_split_ && shared_.means.has_leader) return began + unavailable;
+  return began + std::min(patient, shared_.stall_limit * 2 / 3);
+}
+
+void Episode::time_out(const step::Await& await) {
+  if (await.condition == Condition::kRecovered) {
+    result_.recovered = all_serve();
+    return;
+  }
+  result_.reached = false;
+  // With fewer writes than intended the remaining steps are still worth running.
+  abandoned_ =
+      await.condition != Condition::kWrites || shared_.traffic.tally(majority_).writes_ok == 0;
+}
+
+}  // namespace assay

@@ -1,0 +1,92 @@
+// Episode: executes the steps of one fault or fault sequence, heals what they leave in force, and
+// waits until the store has recovered. A pure generator over the nemesis lanes.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "checkers/history/vocabulary.h"
+#include "nemesis/steps.h"
+
+namespace assay {
+
+// What the episodes of one run share.
+struct EpisodeContext {
+  const Cluster& cluster;
+  Traffic& traffic;
+  SequenceMeans means;
+  std::map<std::string, Worker> lanes;  // by fault kind
+  Rng rng;
+  Nanos tick;         // the store's shortest election timeout
+  Nanos stall_limit;  // a healthy majority that answers nothing for longer is unavailable
+  std::function<void()> sample_now;  // asks all nodes for their status
+  Nanos failover = {};  // the longest observed time from a fault to the next acknowledged write
+};
+
+struct EpisodeResult {
+  bool reached = true;  // every fault took effect, and every awaited condition came true
+  bool recovered = true;
+  std::optional<Nanos> failover;  // from a fault that stopped the leader to the next write
+  Nanos recovery;                 // from the start of the last heal until all nodes served
+  std::string exercised;  // a fault kind that clients noticed while a majority served; or empty
+};
+
+class Episode final : public Generator {
+ public:
+  Episode(EpisodeContext& shared, std::function<void(Steps&)> write);
+
+  Next next(const Context& context) override;
+  void taken(const Context& context, const Next& next) override;
+  void update(const Context& context, Worker worker, const Op& completion) override;
+
+  const EpisodeResult& result() const { return result_; }
+
+ private:
+  enum class Stage : uint8_t { kFaults, kHealing };
+  // The progress of the first step in the queue.
+  struct Current {
+    Nanos began = kNever;
+    Nanos first_ok = kNever;
+    Nanos next_sample;
+    bool invoked = false;
+  };
+
+  // Each returns done when its step is over.
+  Next run(const step::Start& start, const Context& context);
+  Next run(const step::Stop& stop, const Context& context);
+  Next run(const step::Await& await, const Context& context);
+  Next run(const step::Hold& hold, const Context& context) const;
+  Next run(const step::SetLoad& load, const Context& context);
+  Next run(const step::AimReads& reads, const Context& context);
+  Next run(const step::Then& then, const Context& context);
+  Next invoke(const std::string& kind, Op op, bool wait, const Context& context) const;
+
+  bool holds(const step::Await& await, const Context& context) const;
+  Nanos deadline(const step::Await& await) const;
+  void time_out(const step::Await& await);
+  void observe(Nanos now);
+  bool all_serve() const;
+  void find_majority();
+  void begin_healing(Nanos now);
+
+  EpisodeContext& shared_;
+  std::deque<FaultStep> steps_;
+  Stage stage_ = Stage::kFaults;
+  Current current_;
+  bool abandoned_ = false;
+  std::vector<FaultInterval> in_force_;
+  NodeSet majority_;         // connected and live under those; empty: there is none
+  bool clean_split_ = true;  // nothing outside the majority can disturb it
+  bool slowed_ = false;      // every link is delayed
+  int faults_started_ = 0;
+  int64_t errors_before_;
+  int leader_before_;
+  Nanos leader_lost_ = kNever;
+  Nanos healing_began_;
+  EpisodeResult result_;
+};
+
+}  // namespace assay

@@ -1,0 +1,161 @@
+#include "nemesis/paced_schedule.h"
+
+#include <algorithm>
+
+#include "workloads/gen/deck.h"
+
+namespace assay {
+namespace {
+
+// Of a kind that clients do not notice, such as a skewed clock.
+constexpr int kOwedTriesMax = 2;
+
+class PacedSchedule final : public Generator {
+ public:
+  PacedSchedule(const Cluster& cluster, PacedOptions options, Rng rng, Gen load)
+      : options_(std::move(options)),
+        traffic_(options_.traffic, rng.stream("traffic"), std::move(load)),
+        shared_{cluster,
+                traffic_,
+                options_.means,
+                {},
+                rng.stream("sequences"),
+                options_.tick,
+                options_.stall_limit,
+                options_.sample_now},
+        deck_(cards(options_), rng.stream("deck")) {
+    for (const PacedFault& fault : options_.faults) {
+      shared_.lanes[fault.kind] = fault.lane;
+      kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
+    }
+  }
+
+  Next next(const Context& context) override {
+    Next fault = next_fault(context);
+    if (fault.kind != Next::Kind::kPending) return fault;
+    Next load = traffic_.next(context);
+    load.wake = std::min(load.wake, fault.wake);
+    // The runner sleeps until a proposed operation is due, whatever else wants to wake.
+    if (load.kind == Next::Kind::kOp && load.op.time > context.now)
+      return Next::pending(load.ask_again());
+    return load;
+  }
+
+  void taken(const Context& context, const Next& next) override {
+    owner_of(context, next.worker).taken(context, next);
+  }
+
+  void update(const Context& context, Worker worker, const Op& completion) override {
+    owner_of(context, worker).update(context, worker, completion);
+  }
+
+ private:
+  struct Card {
+    const FaultSequence* sequence = nullptr;  // nullptr: a single fault
+    size_t kind = 0;
+  };
+  struct FaultKind {
+    const PacedFault* fault;
+    Deck<std::string> shapes;
+    int tries_owed = kOwedTriesMax;  // 0 once it has been exercised
+  };
+
+  static std::vector<Card> cards(const PacedOptions& options) {
+    std::vector<Card> cards;
+    cards.reserve(options.sequences.size() + options.faults.size());
+    for (const FaultSequence* sequence : options.sequences) cards.push_back({sequence});
+    if (options.single_faults || cards.empty())
+      for (size_t kind = 0; kind < options.faults.size(); ++kind) cards.push_back({nullptr, kind});
+    return cards;
+  }
+
+  Generator& owner_of(const Context& context, Worker worker) {
+    return context.workers->is_client(worker) ? static_cast<Generator&>(traffic_) : *episode_;
+  }
+
+  Next next_fault(const Context& context) {
+    if (origin_ == kNever) {
+      origin_ = context.now;
+      begin("", [this](Steps& s) { s.hold(options_.lead_in); });
+    }
+    while (episode_) {
+      Next next = episode_->next(context);
+      if (next.kind != Next::Kind::kDone) return next;
+      const EpisodeResult result = episode_->result();
+      episode_.reset();
+      record(result);
+      // Another fault could restart a stuck node and so destroy the evidence.
+      if (result.recovered) choose(context.now - origin_);
+    }
+    const Nanos end = origin_ + options_.time_limit;
+    return context.now < end ? Next::pending(end) : Next::done();
+  }
+
+  void record(const EpisodeResult& result) {
+    if (name_.empty()) return;  // the lead-in
+    ++completed_;
+    options_.report(name_, result);
+    for (FaultKind& kind : kinds_)
+      if (kind.fault->kind == result.exercised) kind.tries_owed = 0;
+  }
+
+  void choose(Nanos elapsed) {
+    if (elapsed >= options_.latest) return;
+    const auto is_owed = [](const FaultKind& kind) { return kind.tries_owed > 0; };
+    const int64_t owed = std::ranges::count_if(kinds_, is_owed);
+    const Nanos usual =
+        completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
+    const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
+    if (has_time || completed_ + owed < options_.min_faults) return begin_card(deck_.draw());
+    if (owed > 0) begin_owed(*std::ranges::find_if(kinds_, is_owed));
+  }
+
+  void begin_card(const Card& card) {
+    if (card.sequence == nullptr)
+      return begin_single(*kinds_[card.kind].fault, kinds_[card.kind].shapes.draw());
+    begin(card.sequence->name, [sequence = card.sequence](Steps& s) {
+      if (s.means().has_leader) s.await_leader(s.all_but({}));
+      s.then(sequence->write);
+    });
+  }
+
+  // Clients are surest to notice a fault of the leader, and a majority to survive one of a
+  // follower.
+  void begin_owed(FaultKind& kind) {
+    const std::string wanted = kind.tries_owed-- == kOwedTriesMax ? "leader" : "one";
+    const bool allowed = std::ranges::count(kind.fault->pattern.shapes, wanted) > 0;
+    if (!allowed && kind.fault->pattern.shapes.size() == 1) kind.tries_owed = 0;
+    begin_single(*kind.fault, allowed ? wanted : kind.shapes.draw());
+  }
+
+  void begin_single(const PacedFault& fault, const std::string& shape) {
+    begin(fault.kind, [&fault, shape](Steps& s) {
+      s.add(step::Start{fault.kind, Value::object({{Symbol("shape"), Value(shape)}})});
+      if (fault.pattern.duration != kNever) return s.hold(fault.pattern.duration);
+      s.add(step::Await{step::Condition::kExercised});
+    });
+  }
+
+  void begin(std::string_view name, std::function<void(Steps&)> write) {
+    name_ = name;
+    episode_ = std::make_unique<Episode>(shared_, std::move(write));
+  }
+
+  const PacedOptions options_;
+  Traffic traffic_;
+  EpisodeContext shared_;
+  Deck<Card> deck_;
+  std::vector<FaultKind> kinds_;
+  Nanos origin_ = kNever;
+  std::unique_ptr<Episode> episode_;
+  std::string_view name_;
+  int completed_ = 0;
+};
+
+}  // namespace
+
+Gen paced_schedule(const Cluster& cluster, PacedOptions options, Rng rng, Gen load) {
+  return std::make_unique<PacedSchedule>(cluster, std::move(options), rng, std::move(load));
+}
+
+}  // namespace assay

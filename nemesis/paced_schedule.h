@@ -1,0 +1,44 @@
+// The schedule of a run without fixed fault timing: one fault or fault sequence at a time, each
+// held until its effect has been observed, the next begun when the store has recovered.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "nemesis/episode.h"
+#include "nemesis/nemesis.h"
+#include "nemesis/sequences.h"
+
+namespace assay {
+
+struct PacedFault {
+  std::string kind;
+  FaultPattern pattern;
+  Worker lane = 0;
+};
+
+struct PacedOptions {
+  TrafficOptions traffic;
+  std::vector<PacedFault> faults;
+  SequenceMeans means;
+  std::vector<const FaultSequence*> sequences;  // all of them possible
+  bool single_faults = true;  // beside the sequences; each kind is tested once in any case
+  Nanos tick;                 // as in EpisodeContext
+  Nanos stall_limit;          // as in EpisodeContext
+  // From the start of the load. It lasts past `time_limit`, but begins nothing after `latest`,
+  // until each kind has been tested and `min_faults` episodes are complete.
+  Nanos lead_in;
+  Nanos time_limit;
+  Nanos latest = kNever;
+  int min_faults = 0;
+  std::function<void()> sample_now = [] {};
+  // After each episode; the name is that of its sequence or fault kind.
+  std::function<void(std::string_view name, const EpisodeResult&)> report =
+      [](std::string_view, const EpisodeResult&) {};
+};
+
+// Load and faults over all workers. The cluster must outlive the generator.
+Gen paced_schedule(const Cluster& cluster, PacedOptions options, Rng rng, Gen load);
+
+}  // namespace assay

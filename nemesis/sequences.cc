@@ -1,0 +1,334 @@
+#include "nemesis/sequences.h"
+
+#include <algorithm>
+
+namespace assay {
+namespace {
+
+// More than a store keeps in its log under its stress settings.
+constexpr int kFarBehind = 250;
+
+NodeSet plus(NodeSet nodes, const NodeSet& more) {
+  nodes.insert(nodes.end(), more.begin(), more.end());
+  return nodes;
+}
+
+// `node` and random others, so many that every remaining node is needed for a majority.
+NodeSet minority_with(Steps& s, int node, const NodeSet& spared = {}) {
+  return plus({node}, s.pick(s.minority() - 1, plus({node}, spared)));
+}
+
+// Leaves a leader with writes that it has accepted and cannot commit. A muted one also collects
+// the writes that its followers forward, and commits some without being able to tell them.
+void strand(Steps& s, const NodeSet& group) {
+  s.load(LoadLevel::kBurst);
+  s.rng().chance(1, 2) ? s.mute(group) : s.isolate(group);
+  s.hold(s.tick() / 6);
+  s.load(LoadLevel::kNormal);
+}
+
+// The new leader's log is to be sometimes shorter than the stranded one, and sometimes longer.
+void let_successor_commit(Steps& s) {
+  const bool few = s.rng().chance(2, 3);
+  if (few) s.load(LoadLevel::kTrickle);
+  s.await_writes(few ? 1 : 20);
+}
+
+void leader_isolated(Steps& s) {
+  const int leader = s.leader();
+  strand(s, {leader});
+  let_successor_commit(s);
+  s.aim_reads({leader});
+  s.heal();
+  s.await_serving({leader});
+}
+
+void leader_in_minority(Steps& s) {
+  const int leader = s.leader();
+  const int size = s.means().nodes / 2;
+  const NodeSet group = plus({leader}, s.pick(size - 1, {leader}));
+  s.isolate(group);
+  s.aim_reads(group);
+  size > s.minority() ? s.hold(s.tick() * 3) : s.await_writes(20);
+}
+
+void old_leader_returns(Steps& s) {
+  const int first = s.leader();
+  strand(s, {first});
+  let_successor_commit(s);
+  s.await_leader(s.all_but({first}));
+  s.then([first](Steps& next) {
+    next.isolate(minority_with(next, next.leader(), {first}));
+    next.aim_reads({first});
+    next.await_writes(1);
+    next.load(LoadLevel::kNormal);
+    next.await_writes(10);
+  });
+}
+
+void depose_new_leaders(Steps& s, int deposed, int times) {
+  s.await_leader(s.all_but({deposed}));
+  if (times == 0) return s.await_writes(5);
+  s.then([times](Steps& next) {
+    const int leader = next.leader();
+    next.isolate({leader});
+    depose_new_leaders(next, leader, times - 1);
+  });
+}
+
+void new_leader_fails(Steps& s) {
+  const int first = s.leader();
+  s.slow_network(s.tick() / 12);  // so that each falls before it has committed
+  strand(s, {first});
+  depose_new_leaders(s, first, static_cast<int>(s.rng().between(1, 3)));
+}
+
+void new_leader_read(Steps& s) {
+  const int leader = s.leader();
+  s.slow_network(s.tick() / 40);
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
+  s.mute({leader});
+  s.load(LoadLevel::kTrickle);
+  s.aim_reads(s.all_but({leader}));
+  s.await_leader(s.all_but({leader}));
+  s.await_writes(1);
+}
+
+void contested_election(Steps& s) {
+  const int leader = s.leader();
+  s.slow_network(s.tick() / 5);  // candidates stand before they hear of each other
+  s.isolate({leader});
+  s.hold(s.tick() * 3 / 2);
+  s.heal();
+  if (s.means().can_crash()) {
+    s.hold_up_to(s.tick());
+    s.stop(s.crash(s.pick(s.minority(), {})));
+  }
+  s.await_writes(1);
+}
+
+void paused_leader_resumes(Steps& s) {
+  const int leader = s.leader();
+  s.aim_reads({leader});
+  s.await_serving({leader});
+  s.aim_reads({});
+  s.strike("pause", {leader});
+  // Cut off, it wakes up to its clients before any peer can tell it that it was deposed.
+  if (s.means().can("partition") && s.rng().chance(3, 4)) s.isolate({leader});
+  s.await_writes(10);
+  s.aim_reads({leader});
+  s.hold(s.tick() / 15);
+  s.stop("pause");
+  s.hold(s.tick() / 2);
+}
+
+void fall_behind(Steps& s) {
+  s.load(LoadLevel::kBurst);
+  s.await_writes(kFarBehind);
+  s.load(LoadLevel::kNormal);
+}
+
+// Commits some writes on a bare majority that includes `member`. Returns the nodes without them.
+NodeSet commit_on_bare_majority(Steps& s, int member) {
+  NodeSet stale = s.pick(s.minority(), {s.leader(), member});
+  s.isolate(stale);
+  s.await_writes(10);
+  return stale;
+}
+
+void lagging_follower_leads(Steps& s) {
+  const int follower = s.pick(1, {s.leader()}).front();
+  s.isolate({follower});
+  fall_behind(s);
+  s.aim_reads({follower});
+  s.heal();
+  s.await_serving({follower});
+  s.aim_reads({});
+  s.await_leader(s.all_but({}));
+  s.then([follower](Steps& next) {
+    // In a majority of the follower and stale nodes, only the follower can be elected.
+    if (next.leader() != follower) {
+      const NodeSet stale = commit_on_bare_majority(next, follower);
+      next.isolate(minority_with(next, next.leader(), plus(stale, {follower})));
+    }
+    next.await_writes(10);
+    next.await_leader({follower});
+  });
+}
+
+// After a crash, `member` is the only node of the new majority that had the latest writes.
+void crash_and_rely_on(Steps& s, int member, const NodeSet& stale) {
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
+  const std::string kind = s.crash({member});
+  s.load(LoadLevel::kNormal);
+  const NodeSet kept = plus(stale, {member});
+  s.isolate(member == s.leader() ? s.pick(s.minority(), kept) : minority_with(s, s.leader(), kept));
+  s.aim_reads(kept);
+  s.stop(kind);
+  s.await_writes(10);
+}
+
+void quorum_member_crashes(Steps& s) {
+  const int member = s.rng().chance(1, 2) ? s.leader() : s.pick(1, {s.leader()}).front();
+  crash_and_rely_on(s, member, commit_on_bare_majority(s, member));
+}
+
+void crash_after_disk_error(Steps& s) {
+  const NodeSet victims = s.pick(s.minority(), {});
+  s.strike("disk-error", victims);
+  s.await_writes(3);
+  s.stop("disk-error");
+  s.await_serving(victims);
+  s.stop(s.crash(victims));
+  s.aim_reads(victims);
+  s.await_serving(victims);
+}
+
+void restarted_node_read(Steps& s) {
+  const NodeSet victim = s.pick(1, {});
+  const std::string kind = s.crash(victim);
+  s.rng().chance(1, 2) ? fall_behind(s) : s.await_writes(20);
+  s.aim_reads(victim);
+  s.stop(kind);
+  s.await_serving(victim);
+}
+
+void crash_during_catch_up(Steps& s) {
+  const NodeSet victims = s.pick(s.minority(), {s.leader()});
+  const std::string kind = s.crash(victims);
+  fall_behind(s);
+  s.stop(kind);
+  for (int i = 0; i < 3; ++i) {
+    s.hold_up_to(s.tick() / 2);
+    s.stop(s.crash(victims));
+  }
+  s.aim_reads(victims);
+  s.await_serving(victims);
+}
+
+void cluster_restart(Steps& s) {
+  const NodeSet everyone = s.all_but({});
+  // The second crash tests what the recovery from the first has written.
+  for (int64_t times = s.rng().between(1, 2); times > 0; --times) {
+    s.load(LoadLevel::kBurst);
+    s.await_writes(static_cast<int>(s.rng().between(3, 30)));
+    const std::string kind = s.crash(everyone);
+    s.load(LoadLevel::kNormal);
+    s.stop(kind);
+    s.aim_reads(everyone);
+    s.await_writes(1);
+    s.aim_reads({});
+  }
+}
+
+void load_burst(Steps& s) {
+  s.aim_reads(s.all_but({}));
+  fall_behind(s);
+}
+
+struct Need {
+  bool met;
+  const char* text;
+};
+
+Need look_up(SequenceNeeds need, const SequenceMeans& means) {
+  switch (need) {
+    case SequenceNeeds::kLeader:
+      return {means.has_leader && means.nodes >= 3, "a leader"};
+    case SequenceNeeds::kPartition:
+      return {means.can("partition"), "partition"};
+    case SequenceNeeds::kCrash:
+      return {means.can_crash(), "kill or power-loss"};
+    case SequenceNeeds::kPause:
+      return {means.can("pause"), "pause"};
+    case SequenceNeeds::kDelay:
+      return {means.can("delay"), "delay"};
+    case SequenceNeeds::kDiskError:
+      return {means.can("disk-error"), "disk-error"};
+    case SequenceNeeds::kProbes:
+      break;
+  }
+  return {means.has_probes, "a workload with reads"};
+}
+
+}  // namespace
+
+bool FaultSequence::possible(const SequenceMeans& means) const {
+  return std::ranges::all_of(needs, [&](SequenceNeeds need) { return look_up(need, means).met; });
+}
+
+std::string FaultSequence::needs_text() const {
+  std::string text;
+  for (const SequenceNeeds need : needs)
+    text.append(text.empty() ? "" : ", ").append(look_up(need, {}).text);
+  return text;
+}
+
+const std::vector<FaultSequence>& all_sequences() {
+  using enum SequenceNeeds;
+  static const std::vector<FaultSequence> sequences = {
+      {"leader-isolated",
+       "the leader is cut off under load, another commits, the first rejoins",
+       {kLeader, kPartition},
+       leader_isolated},
+      {"leader-in-minority",
+       "the leader keeps as many followers as still make no majority",
+       {kLeader, kPartition},
+       leader_in_minority},
+      {"old-leader-returns",
+       "a cut-off leader returns just as its successor is cut off",
+       {kLeader, kPartition},
+       old_leader_returns},
+      {"new-leader-fails",
+       "up to three leaders in a row are cut off just after their election",
+       {kLeader, kPartition},
+       new_leader_fails},
+      {"new-leader-read",
+       "a burst of reads meets a leader as it is elected",
+       {kLeader, kPartition, kProbes},
+       new_leader_read},
+      {"contested-election",
+       "an election on a slow network, during which voters restart",
+       {kLeader, kPartition, kDelay},
+       contested_election},
+      {"paused-leader-resumes",
+       "a burst of reads meets a leader that was deposed while paused",
+       {kLeader, kPause, kProbes},
+       paused_leader_resumes},
+      {"lagging-follower-leads",
+       "a follower falls far behind, catches up and is made leader",
+       {kLeader, kPartition},
+       lagging_follower_leads},
+      {"quorum-member-crashes",
+       "a member of a bare majority crashes, then joins the stale nodes",
+       {kLeader, kPartition, kCrash},
+       quorum_member_crashes},
+      {"crash-after-disk-error",
+       "nodes crash soon after a disk error",
+       {kLeader, kDiskError, kCrash},
+       crash_after_disk_error},
+      {"restarted-node-read",
+       "a burst of reads meets a node that restarts with stale data",
+       {kLeader, kCrash, kProbes},
+       restarted_node_read},
+      {"crash-during-catch-up",
+       "followers that are far behind crash repeatedly as they catch up",
+       {kLeader, kCrash},
+       crash_during_catch_up},
+      {"cluster-restart",
+       "all nodes crash at once under load, once or twice",
+       {kCrash},
+       cluster_restart},
+      {"load-burst", "the load rises to six times its rate", {}, load_burst},
+  };
+  return sequences;
+}
+
+const FaultSequence* find_sequence(std::string_view name) {
+  const auto found = std::ranges::find(all_sequences(), name, &FaultSequence::name);
+  return found == all_sequences().end() ? nullptr : &*found;
+}
+
+}  // namespace assay

@@ -1,0 +1,77 @@
+#include "nemesis/steps.h"
+
+#include <algorithm>
+
+namespace assay {
+namespace {
+
+std::vector<Cut> links_between(const NodeSet& senders, const NodeSet& receivers) {
+  std::vector<Cut> links;
+  for (const int from : senders)
+    for (const int to : receivers)
+      if (from != to) links.push_back({from, to});
+  return links;
+}
+
+}  // namespace
+
+void Steps::add(FaultStep step) { steps_.push_back(std::move(step)); }
+
+NodeSet Steps::all_but(const NodeSet& excluded) const {
+  NodeSet nodes;
+  for (int node = 0; node < means_.nodes; ++node)
+    if (std::ranges::count(excluded, node) == 0) nodes.push_back(node);
+  return nodes;
+}
+
+NodeSet Steps::pick(int count, const NodeSet& excluded) {
+  NodeSet nodes = all_but(excluded);
+  rng_.shuffle(nodes);
+  nodes.resize(std::min(nodes.size(), static_cast<size_t>(std::max(count, 0))));
+  return nodes;
+}
+
+Value::Object Steps::on_links(const std::vector<Cut>& links) const {
+  const auto& nodes = cluster_.nodes();
+  Value::Array pairs;
+  for (const Cut& link : links)
+    pairs.push_back(Value::pair(nodes[link.from].name, nodes[link.to].name));
+  return {{Symbol("shape"), Value("sequence")},
+          {Symbol("links"), Value::array(std::move(pairs))},
+          {Symbol("replaces"), Value(true)}};
+}
+
+void Steps::cut(const std::vector<Cut>& links) {
+  add(step::Start{"partition", Value::object(on_links(links))});
+}
+
+void Steps::isolate(const NodeSet& group) {
+  std::vector<Cut> links = links_between(group, all_but(group));
+  for (const Cut& back : links_between(all_but(group), group)) links.push_back(back);
+  cut(links);
+}
+
+void Steps::mute(const NodeSet& group) { cut(links_between(group, all_but(group))); }
+
+void Steps::slow_network(Nanos by) {
+  if (!means_.can("delay")) return;
+  Value::Object value = on_links(links_between(all_but({}), all_but({})));
+  value.emplace_back(Symbol("by"), Value(by.count));
+  add(step::Start{"delay", Value::object(std::move(value))});
+}
+
+void Steps::strike(const std::string& kind, const NodeSet& victims) {
+  std::string names;
+  for (const int node : victims) names += (names.empty() ? "" : "+") + cluster_.nodes()[node].name;
+  add(step::Start{kind, Value::object({{Symbol("shape"), Value(names)}})});
+}
+
+std::string Steps::crash(const NodeSet& victims) {
+  // Power loss shows nearly everything that SIGKILL does, and more.
+  const bool power = means_.can("power-loss") && (!means_.can("kill") || rng_.chance(3, 4));
+  std::string kind = power ? "power-loss" : "kill";
+  strike(kind, victims);
+  return kind;
+}
+
+}  // namespace assay

@@ -1,0 +1,76 @@
+// Traffic: the clients' side of a paced run. It offers the workload's load at a changing rate, aims
+// extra reads at chosen nodes, and counts the answers, from which the schedule learns the store's
+// state. A pure generator over the workload's workers and the probe workers behind them.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <vector>
+
+#include "checkers/history/rng.h"
+#include "workloads/gen/generator.h"
+
+namespace assay {
+
+using NodeSet = std::vector<int>;  // node indexes
+
+enum class LoadLevel : uint8_t { kTrickle, kNormal, kBurst };
+
+struct TrafficOptions {
+  int64_t rate = 0;  // operations per second at the normal level; 0: as fast as answers come
+  int workers = 0;   // of the workload; the remaining client workers are probes
+  int nodes = 0;
+  std::vector<int> node_of_worker;  // for every client worker
+};
+
+// What became of the operations that were sent to one node since Traffic::restart_tally.
+struct Tally {
+  bool asked = false;     // includes operations that were already open
+  bool answered = false;  // ok, or a refusal that only a working node gives
+  int ok = 0;
+  int writes_ok = 0;
+};
+
+class Traffic final : public Generator {
+ public:
+  Traffic(TrafficOptions options, Rng rng, Gen load);
+
+  Next next(const Context& context) override;
+  void taken(const Context& context, const Next& next) override;
+  void update(const Context& context, Worker worker, const Op& completion) override;
+
+  void set_level(LoadLevel level);
+  // The probes of these nodes read the most recently written keys until they are aimed elsewhere.
+  // They have their own workers because the workload's are often stuck during a fault.
+  void aim_reads(NodeSet nodes) { aimed_ = std::move(nodes); }
+
+  void restart_tally();
+  const Tally& tally(int node) const { return tallies_[node]; }
+  Tally tally(const NodeSet& nodes) const;
+
+  // Over the whole run.
+  int64_t errors() const { return errors_; }  // timeouts and refusals, without conflicts
+
+ private:
+  struct Slot {
+    bool open = false;
+    bool tallied = false;  // its operation was invoked since restart_tally
+    Nanos due;             // of a probe's next read
+  };
+
+  Next next_probe(const Context& context) const;
+  void remember_key(Symbol key);
+
+  const TrafficOptions options_;
+  Rng rng_;
+  Gen load_;
+  Gen paced_;  // borrows load_
+  NodeSet aimed_;
+  std::deque<Symbol> written_;  // newest first
+  size_t key_choice_ = 0;
+  std::vector<Slot> slots_;
+  std::vector<Tally> tallies_;
+  int64_t errors_ = 0;
+};
+
+}  // namespace assay
