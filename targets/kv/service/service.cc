@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "targets/kv/service/validate.h"
+#include "targets/raft/planted/bug.h"
 
 namespace assay::kv {
 namespace {
@@ -110,8 +111,10 @@ class Path {
   }
   std::optional<Error> decide(const Store& store, const TxnRequest& txn) {
     bool all = true;
-    for (const Compare& compare : txn.compare)
+    for (const Compare& compare : txn.compare) {
+      if (planted(Bug::kTxnChecksLastGuardOnly)) all = true;
       all = all && (ignores(compare) || holds(store, compare));
+    }
     taken_.push_back(all);
     for (const RequestOp& op : all ? txn.success : txn.failure) {
       std::optional<Error> error;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "targets/raft/core/check.h"
+#include "targets/raft/planted/bug.h"
 
 namespace assay::raft {
 namespace {
@@ -20,6 +21,24 @@ T reached_by(std::vector<T> values, size_t quorum) {
   const auto nth = values.begin() + static_cast<ptrdiff_t>(quorum - 1);
   std::nth_element(values.begin(), nth, values.end(), std::greater<>());
   return *nth;
+}
+
+bool is_up_to_date(const Message& candidate, const Log& log) {
+  const bool long_enough = candidate.index >= log.last_index();
+  if (planted(Bug::kVoteIgnoresLog)) return true;
+  if (planted(Bug::kVoteComparesIndexOnly)) return long_enough;
+  if (planted(Bug::kVoteNeedsTermAndIndex) && !long_enough) return false;
+  return candidate.log_term > log.last_term() ||
+         (candidate.log_term == log.last_term() && long_enough);
+}
+
+// Planted bug: fills a batch with an entry from beyond the one that did not fit.
+void fill_past_large_entry(std::vector<Entry>& batch, const Log& log, const Config& config) {
+  const LogIndex next = batch.back().index + 2;
+  if (!log.holds(next) || batch.size() >= config.append_entries_max) return;
+  size_t bytes = log.at(next).bytes().size();
+  for (const Entry& entry : batch) bytes += entry.bytes().size();
+  if (bytes <= config.append_bytes_max) batch.push_back(log.at(next));
 }
 
 }  // namespace
@@ -158,6 +177,9 @@ void Core::step(Message message) {
 
 // False when the message is to be dropped.
 bool Core::step_higher_term(const Message& message) {
+  if (planted(Bug::kHigherTermReplyIgnored) && message.type == MessageType::kAppendReply) {
+    return false;
+  }
   switch (message.type) {
     case MessageType::kPreVote:
     case MessageType::kVote:
@@ -233,7 +255,7 @@ void Core::become_follower(Term term, NodeId leader) {
 
 void Core::become_pre_candidate() {
   role_ = Role::kPreCandidate;
-  leader_ = kNobody;
+  if (!planted(Bug::kPreCandidateKeepsLeader)) leader_ = kNobody;
   granted_.clear();
   refused_.clear();
   // Asking changes nothing, so ask again soon: others may have heard the dead leader a little
@@ -243,7 +265,7 @@ void Core::become_pre_candidate() {
 
 void Core::become_candidate() {
   ++term_;
-  vote_ = config_.id;
+  vote_ = planted(Bug::kOwnVoteNotRecorded) ? kNobody : config_.id;
   role_ = Role::kCandidate;
   leader_ = kNobody;
   granted_.clear();
@@ -252,6 +274,7 @@ void Core::become_candidate() {
 }
 
 void Core::become_leader() {
+  if (planted(Bug::kOwnVoteNotRecorded)) vote_ = config_.id;
   RAFT_CHECK(role_ == Role::kCandidate && vote_ == config_.id, describe());
   marks_.hit(Mark::kElectionWon);
   role_ = Role::kLeader;
@@ -323,10 +346,7 @@ void Core::handle_vote_request(const Message& message) {
   const bool pre_vote = message.type == MessageType::kPreVote;
   const bool free_to_vote =
       vote_ == message.from || (!vote_ && !leader_) || (pre_vote && message.term > term_);
-  const bool up_to_date =
-      message.log_term > log_.last_term() ||
-      (message.log_term == log_.last_term() && message.index >= log_.last_index()) ||
-      mutated(Mutation::kVoteIgnoresLog);
+  const bool up_to_date = is_up_to_date(message, log_);
   Message reply =
       message_to(message.from, pre_vote ? MessageType::kPreVoteReply : MessageType::kVoteReply);
   if (!free_to_vote || !up_to_date) {
@@ -343,6 +363,7 @@ void Core::handle_vote_request(const Message& message) {
   RAFT_CHECK(message.term == term_ && role_ != Role::kLeader, describe());
   vote_ = message.from;
   election_elapsed_ = 0;
+  if (planted(Bug::kVoteBeforeSync)) return send(std::move(reply));
   send_after_sync(std::move(reply));
 }
 
@@ -376,11 +397,15 @@ void Core::handle_from_leader(Message message) {
     handle_append(std::move(message));
     return;
   }
+  if (planted(Bug::kHeartbeatCommitsUnchecked)) {
+    message.commit = std::min(message.commit, log_.last_index());
+  }
   // The leader never names an index beyond what this node acknowledged as durable.
   commit_to(message.commit);
   if (message.type == MessageType::kHeartbeat) {
     Message reply = message_to(message.from, MessageType::kHeartbeatReply);
     reply.round = message.round;
+    if (planted(Bug::kFollowerAcksOwnTail)) reply.index = log_.last_index();
     // Says only that this node had not left the term when it answered: needs no sync.
     send(std::move(reply));
   }
@@ -408,16 +433,17 @@ void Core::handle_append(Message message) {
     return;
   }
   const bool unchecked =
-      mutated(Mutation::kPreviousTermUnchecked) && message.index <= log_.last_index();
+      planted(Bug::kPreviousTermUnchecked) && message.index <= log_.last_index();
   if (!log_.matches(message.index, message.log_term) && !unchecked) {
     refuse_append(message);
     return;
   }
   append_from_leader(std::move(message.entries));
-  if (mutated(Mutation::kCutMatchingTail) && last_sent > commit_) log_.truncate(last_sent + 1);
+  if (planted(Bug::kCutMatchingTail) && last_sent > commit_) log_.truncate(last_sent + 1);
   // Only what was checked against this leader's log may be committed: a longer tail may differ.
   commit_to(std::max(commit_, std::min(message.commit, last_sent)));
   reply.index = last_sent;
+  if (planted(Bug::kAppendAckBeforeSync)) return send(std::move(reply));
   send_after_sync(std::move(reply));
 }
 
@@ -436,7 +462,7 @@ void Core::refuse_append(const Message& append) {
 void Core::append_from_leader(std::vector<Entry> entries) {
   for (Entry& entry : entries) {
     if (log_.holds(entry.index)) {
-      if (log_.term_at(entry.index) == entry.term) continue;
+      if (log_.term_at(entry.index) == entry.term || planted(Bug::kConflictingEntryKept)) continue;
       RAFT_CHECK(entry.index > commit_, describe() + " was told to replace committed entry " +
                                             std::to_string(entry.index.value));
       marks_.hit(Mark::kTailTruncated);
@@ -489,6 +515,7 @@ void Core::broadcast_heartbeat() {
     heartbeat.commit = std::min(progress.match, commit_);
     heartbeat.round = round_;
     progress.commit_told = std::max(progress.commit_told, heartbeat.commit);
+    if (planted(Bug::kHeartbeatCommitsUnchecked)) heartbeat.commit = commit_;
     send(std::move(heartbeat));
   }
 }
@@ -540,6 +567,7 @@ void Core::handle_append_reply(const Message& message) {
 void Core::handle_refused_append(Progress& progress, const Message& message) {
   if (progress.state == Progress::State::kSnapshot) return;
   if (progress.state == Progress::State::kReplicate) {
+    if (planted(Bug::kRejectionIgnored)) return;
     if (message.index > progress.match) progress.become_probe(log_.first_index());
     return;
   }
@@ -564,20 +592,26 @@ void Core::handle_heartbeat_reply(const Message& message) {
   if (progress == nullptr || message.round > round_) return;
   progress->active = true;
   progress->probe_sent = false;
-  if (message.round > progress->round) {
-    progress->round = message.round;
+  if (planted(Bug::kFollowerAcksOwnTail) &&
+      progress->acknowledge(std::min(message.index, log_.last_index()))) {
+    count_copies();
+  }
+  const Round round = planted(Bug::kOldHeartbeatConfirmsRead) ? round_ : message.round;
+  if (round > progress->round) {
+    progress->round = round;
     confirm_reads();
   }
 }
 
 void Core::count_copies() {
   std::vector<LogIndex> copies{own_match_};
+  if (planted(Bug::kLeaderCountsUnsynced)) copies[0] = log_.last_index();
   for (const Progress& progress : others_) copies.push_back(progress.match);
   const LogIndex index = reached_by(std::move(copies), quorum());
   if (index <= commit_) return;
   if (log_.term_at(index) != term_) {
     marks_.hit(Mark::kCommitCounted);
-    if (!mutated(Mutation::kCommitOlderTermByCounting)) return;
+    if (!planted(Bug::kCommitOlderTermByCounting)) return;
   }
   const LogIndex before = commit_;
   commit_to(index);
@@ -637,6 +671,7 @@ void Core::send_append(Progress& progress, bool with_entries) {
   if (with_entries && progress.next <= log_.last_index()) {
     message.entries = log_.slice(progress.next, log_.last_index(), config_.append_bytes_max,
                                  config_.append_entries_max);
+    if (planted(Bug::kBatchSkipsLargeEntry)) fill_past_large_entry(message.entries, log_, config_);
   }
   if (progress.state == Progress::State::kReplicate && !message.entries.empty()) {
     const LogIndex last_sent = message.entries.back().index;
@@ -693,7 +728,7 @@ void Core::acknowledge_to_leader(LogIndex index) {
 }
 
 bool Core::wants_snapshot(LogIndex index) {
-  if (index > commit_ || mutated(Mutation::kOldSnapshotInstalled)) return true;
+  if (index > commit_ || planted(Bug::kOldSnapshotInstalled)) return true;
   marks_.hit(Mark::kSnapshotOlder);
   acknowledge_to_leader(commit_);
   return false;
@@ -718,7 +753,13 @@ bool Core::install(LogIndex index, Term term) {
 // --- Reads -------------------------------------------------------------------------------------
 
 bool Core::committed_in_own_term() const {
-  return log_.term_at(commit_) == term_ || mutated(Mutation::kReadBeforeOwnTermCommit);
+  return log_.term_at(commit_) == term_ || planted(Bug::kReadBeforeOwnTermCommit);
+}
+
+bool Core::recently_confirmed() const {
+  size_t active = 1;
+  for (const Progress& progress : others_) active += progress.active ? 1 : 0;
+  return role_ == Role::kLeader && committed_in_own_term() && active >= quorum();
 }
 
 bool Core::read_index(ReadId id) {
@@ -743,7 +784,7 @@ void Core::confirm_reads() {
   std::vector<Round> answered{round_};
   for (const Progress& progress : others_) answered.push_back(progress.round);
   const Round confirmed =
-      mutated(Mutation::kReadWithoutQuorum) ? round_ : reached_by(std::move(answered), quorum());
+      config_.wrong_read_without_quorum ? round_ : reached_by(std::move(answered), quorum());
   if (confirmed > confirmed_round_ + 1) marks_.hit(Mark::kReadsConfirmedTogether);
   confirmed_round_ = std::max(confirmed_round_, confirmed);
   while (!pending_reads_.empty() && pending_reads_.front().round <= confirmed) {

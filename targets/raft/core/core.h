@@ -29,7 +29,6 @@
 #include "targets/raft/core/log.h"
 #include "targets/raft/core/marks.h"
 #include "targets/raft/core/message.h"
-#include "targets/raft/core/mutation.h"
 #include "targets/raft/core/progress.h"
 #include "targets/raft/core/random.h"
 
@@ -58,7 +57,7 @@ struct Config {
   uint64_t seed = 1;  // of the election time-outs; must differ between members
   bool pre_vote = true;
   bool check_quorum = true;
-  Mutations mutations;  // tests only
+  bool wrong_read_without_quorum = false;  // negative control: reads are not confirmed
 };
 
 // What was read from disk when the process started.
@@ -155,6 +154,9 @@ class Core {
   // The snapshot on its way there makes headway.
   void snapshot_moves(NodeId node);
 
+  // Whether this node leads and heard from a quorum since its last check. Not safe for reads.
+  bool recently_confirmed() const;
+
   NodeId id() const { return config_.id; }
   Role role() const { return role_; }
   Term term() const { return term_; }
@@ -173,7 +175,6 @@ class Core {
   };
 
   size_t quorum() const { return config_.voters.size() / 2 + 1; }
-  bool mutated(Mutation mutation) const { return config_.mutations.has(mutation); }
   bool is_voter(NodeId id) const;
   Progress* progress_of(NodeId id);
   const Progress* progress_of(NodeId id) const { return const_cast<Core*>(this)->progress_of(id); }

@@ -1,88 +1,210 @@
-// Planted bugs: the seeded test must find each, from the same draws as the real runs. It prints how
-// many seeds that takes.
+// Every planted bug must break something that the correct store gets right. The simulator finds
+// most of them. Those outside its model, or too rare in it, have a scripted scenario.
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
-#include <set>
+#include <future>
+#include <map>
 #include <string>
 
+#include "targets/kv/service/watcher.h"
+#include "targets/raft/planted/catalog.h"
 #include "targets/raft/replica/sim_cluster.h"
+#include "targets/raft/replica/testing_wal.h"
+#include "targets/raft/server/file_disk.h"
 
-namespace assay::raft {
+namespace assay::raft::planted_test {
 namespace {
 
-struct Planted {
-  const char* name;
-  Mutations mutations;
-  Canary canary;
-  uint64_t seeds_max;  // within so many it must be found, from each base
+// Each scenario returns whether the store behaved correctly.
+
+// Revisions 2 and 3 write a and b; revision 4 deletes a.
+kv::Service after_delete() {
+  kv::Service service;
+  service.apply(kv::PutRequest{"a", "1"});
+  service.apply(kv::PutRequest{"b", "2"});
+  service.apply(kv::DeleteRangeRequest{"a"});
+  return service;
+}
+
+kv::Watcher watch_from(int64_t revision, const kv::Service& service) {
+  kv::Watcher watcher({"a", "z", {revision}, true}, service.store());
+  watcher.next(service.store());  // the "created" response
+  return watcher;
+}
+
+bool watch_survives_compaction() {
+  kv::Service service = after_delete();
+  service.apply(kv::CompactionRequest{{4}});
+  const auto too_old = watch_from(3, service).next(service.store());
+  return too_old && too_old->canceled && watch_from(4, service).next(service.store());
+}
+
+bool watch_keeps_its_position() {
+  const kv::Service service = after_delete();
+  kv::Watcher watcher = watch_from(2, service);
+  watcher.next(service.store());
+  const auto progress = watcher.progress(service.store());
+  return progress && progress->revision.value == 4 &&
+         watch_from(9, service).next_revision().value == 9;
+}
+
+bool large_value_survives_snapshot() {
+  const std::string value(70'000, 'x');
+  kv::Service service;
+  service.apply(kv::PutRequest{"a", value});
+  SnapshotReader reader;
+  reader.feed(SnapshotWriter({{LogIndex{1}, Term{1}}}, service.store()).next(1 << 20));
+  return reader.complete() && reader.release().get("a")->value == value;
+}
+
+bool range_passes_deleted_key() {
+  return after_delete().store().range("a", "z", {4}, 0).count == 1;
+}
+
+kv::TxnRequest put_if_unchanged(const std::map<std::string, int64_t>& revisions) {
+  kv::TxnRequest txn{.success = {{kv::PutRequest{"a", "new"}}}};
+  for (const auto& [key, revision] : revisions) {
+    txn.compare.push_back({.target = kv::CompareTarget::kMod, .key = key, .number = revision});
+  }
+  return txn;
+}
+
+bool stale_guard_fails() {
+  kv::Service service = after_delete();
+  service.apply(put_if_unchanged({{"a", 2}, {"b", 3}}));
+  return service.revision().value == 4;
+}
+
+// A cluster of one node, which leads.
+struct SingleNode {
+  SingleNode() {
+    for (int i = 0; i < Config{}.election_ticks_max; ++i) replica->on_tick();
+    settle();
+  }
+  std::unique_ptr<Replica> open() {
+    std::string error;
+    return Replica::open({.raft = {.id = NodeId{1}, .voters = {NodeId{1}}}}, env, error);
+  }
+  void settle() {
+    replica->pump();
+    disk.do_all();
+  }
+
+  SimDisk disk;
+  TestEnv env{disk};
+  std::unique_ptr<Replica> replica = open();
 };
 
-void PrintTo(const Planted& planted, std::ostream* out) { *out << planted.name; }
-
-constexpr uint64_t kBases = 5;
-constexpr uint64_t kBaseDistance = 1'000'000;  // far from the seeds of the real runs
-
-// Seeds until the bug is found, or 0.
-uint64_t seeds_to_find(const Planted& planted, uint64_t base, std::string& what) {
-  for (uint64_t count = 1; count <= planted.seeds_max; ++count) {
-    SimOptions options = SimOptions::draw(base + count);
-    options.mutations = planted.mutations;
-    options.canary = planted.canary;
-    const SimOutcome outcome = simulate(options);
-    if (!outcome.violation) continue;
-    what = *outcome.violation;
-    return count;
-  }
-  return 0;
+bool one_of_two_creates_wins() {
+  SingleNode node;
+  for (int i = 0; i < 2; ++i)
+    node.replica->propose(put_if_unchanged({{"a", 0}}), [](const Answer&) {});
+  node.settle();
+  return node.replica->service().revision().value == 2;
 }
 
-class PlantedBug : public ::testing::TestWithParam<Planted> {};
+bool corruption_prevents_startup() {
+  SingleNode node;
+  for (const char* value : {"first", "second"}) {
+    node.replica->propose(kv::PutRequest{"a", value}, [](const Answer&) {});
+    node.settle();
+  }
+  std::string& bytes = node.disk.files().begin()->second.bytes;
+  bytes.at(bytes.find("first")) = 'F';
+  return node.open() == nullptr;
+}
+
+bool vote_waits_for_sync() {
+  Core core({.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}}, {});
+  core.step({.type = MessageType::kVote, .from = NodeId{2}, .to = NodeId{1}, .term = Term{1}});
+  const Ready ready = core.ready();
+  return ready.messages.empty() && ready.after_sync.size() == 1;
+}
+
+bool disk_reports_error(DiskOp::Kind kind, int fd) {
+  std::promise<std::string> error;
+  auto reported = error.get_future();
+  FileDisk disk("/proc/self/fd", [](const std::function<void()>& done) { done(); });
+  disk.submit({{kind, std::to_string(fd), "x"}},
+              [&](const std::string& text) { error.set_value(text); });
+  return !reported.get().empty();
+}
+
+bool write_to_sealed_file_fails() {
+  const int fd = ::memfd_create("sealed", MFD_ALLOW_SEALING);
+  EXPECT_EQ(::fcntl(fd, F_ADD_SEALS, F_SEAL_GROW), 0);
+  const bool failed = disk_reports_error(DiskOp::Kind::kAppend, fd);
+  ::close(fd);
+  return failed;
+}
+
+bool sync_of_pipe_fails() {
+  int fds[2] = {-1, -1};
+  EXPECT_EQ(::pipe(fds), 0);
+  const bool failed = disk_reports_error(DiskOp::Kind::kSync, fds[1]);
+  for (const int fd : fds) ::close(fd);
+  return failed;
+}
+
+const std::map<Bug, bool (*)()> kScenarios = {
+    {Bug::kVoteBeforeSync, vote_waits_for_sync},
+    {Bug::kWriteErrorIgnored, write_to_sealed_file_fails},
+    {Bug::kSyncErrorIgnored, sync_of_pipe_fails},
+    {Bug::kGuardCheckedBeforeProposal, one_of_two_creates_wins},
+    {Bug::kCorruptionEndsLog, corruption_prevents_startup},
+    {Bug::kCompactionDropsDeleteEvent, watch_survives_compaction},
+    {Bug::kWatchSkipsCompacted, watch_survives_compaction},
+    {Bug::kWatchRewindsOnLaggingNode, watch_keeps_its_position},
+    {Bug::kWatchProgressAhead, watch_keeps_its_position},
+    {Bug::kWatchRepeatsAfterBacklog, watch_keeps_its_position},
+    {Bug::kValueLengthWraps, large_value_survives_snapshot},
+    {Bug::kSnapshotTruncatesValues, large_value_survives_snapshot},
+    {Bug::kGuardSeesDeletedKey, stale_guard_fails},
+    {Bug::kTxnChecksLastGuardOnly, stale_guard_fails},
+    {Bug::kRangeStopsAtDeletedKey, range_passes_deleted_key},
+};
+
+std::optional<std::string> violation_with(Bug bug, uint64_t seed) {
+  SimOptions options = SimOptions::draw(seed);
+  // As in the server, so that a bug which these defences mask does not pass.
+  options.pre_vote = true;
+  options.check_quorum = true;
+  options.repeat_per_mille = 0;
+  const ScopedBug enabled(bug);
+  return simulate(options).violation;
+}
+
+class PlantedBug : public ::testing::TestWithParam<BugInfo> {};
 
 TEST_P(PlantedBug, IsFound) {
-  std::vector<uint64_t> seeds;
-  std::set<std::string> seen_as;
-  for (uint64_t base = 1; base <= kBases; ++base) {
-    std::string what;
-    const uint64_t found = seeds_to_find(GetParam(), base * kBaseDistance, what);
-    ASSERT_NE(found, 0u) << "not within " << GetParam().seeds_max << " seeds from "
-                         << base * kBaseDistance;
-    seeds.push_back(found);
-    seen_as.insert(what);
+  const Bug bug = GetParam().bug;
+  if (const auto scenario = kScenarios.find(bug); scenario != kScenarios.end()) {
+    EXPECT_TRUE(scenario->second());
+    const ScopedBug enabled(bug);
+    EXPECT_FALSE(scenario->second());
+    return;
   }
-  std::sort(seeds.begin(), seeds.end());
-  std::printf("%s: median %lu seeds to detection (", GetParam().name, seeds[kBases / 2]);
-  for (uint64_t count : seeds) std::printf(" %lu", count);
-  std::printf(" ), for example: %s\n", seen_as.begin()->substr(0, 160).c_str());
+  constexpr uint64_t kBase = 1'000'000;  // far from the seeds of the other tests
+  for (uint64_t count = 1; count <= 1000; ++count) {
+    if (const auto violation = violation_with(bug, kBase + count)) {
+      std::printf("found after %lu seeds: %.160s\n", count, violation->c_str());
+      EXPECT_EQ(violation_with(Bug::kNone, kBase + count), std::nullopt);
+      return;
+    }
+  }
+  FAIL() << "no simulation exposed it";
 }
 
-INSTANTIATE_TEST_SUITE_P(
-    All, PlantedBug,
-    ::testing::Values(
-        Planted{"M01VoteIgnoresLog", Mutation::kVoteIgnoresLog, {}, 1000},
-        Planted{"M05TermAndVoteInMemory", Mutation::kTermAndVoteInMemory, {}, 1000},
-        Planted{"M06VoteBeforeSync", Mutation::kVoteBeforeSync, {}, 1000},
-        Planted{"M13CommitOlderTermByCounting", Mutation::kCommitOlderTermByCounting, {}, 1000},
-        Planted{"M14PreviousTermUnchecked", Mutation::kPreviousTermUnchecked, {}, 1000},
-        Planted{"M15CutMatchingTail", Mutation::kCutMatchingTail, {}, 1000},
-        Planted{"M28AcknowledgeBeforeCommit", {}, {.wrong_acknowledge_before_commit = true}, 1000},
-        Planted{"M31ForwardAcceptedTwice", Mutation::kForwardAcceptedTwice, {}, 1000},
-        Planted{"M39ReadWithoutQuorum", Mutation::kReadWithoutQuorum, {}, 1000},
-        Planted{"M40LocalReads", {}, {.wrong_local_reads_from_any_node = true}, 1000},
-        Planted{"M41ReadBeforeOwnTermCommit", Mutation::kReadBeforeOwnTermCommit, {}, 1000},
-        Planted{"M42ReadBeforeApply", Mutation::kReadBeforeApply, {}, 1000},
-        Planted{"M47OldSnapshotInstalled", Mutation::kOldSnapshotInstalled, {}, 1000},
-        Planted{"M49InstallMerges", Mutation::kInstallMerges, {}, 1000},
-        Planted{"M51LogDroppedTooFar", Mutation::kLogDroppedTooFar, {}, 1000},
-        Planted{"M52PartSnapshotLoaded", Mutation::kPartSnapshotLoaded, {}, 1000},
-        Planted{"M53SnapshotNotSynced", Mutation::kSnapshotNotSynced, {}, 1000},
-        Planted{"M53DirectoryNotSynced", Mutation::kDirectoryNotSynced, {}, 1000},
-        Planted{"M54AcknowledgeFromProcessBuffer",
-                {},
-                {.wrong_acknowledge_from_process_buffer = true},
-                1000}),
-    [](const auto& info) { return std::string(info.param.name); });
+INSTANTIATE_TEST_SUITE_P(All, PlantedBug, ::testing::ValuesIn(kBugCatalog), [](const auto& info) {
+  std::string name(info.param.name);
+  std::replace(name.begin(), name.end(), '-', '_');
+  return name;
+});
 
 }  // namespace
-}  // namespace assay::raft
+}  // namespace assay::raft::planted_test

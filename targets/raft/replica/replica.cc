@@ -6,6 +6,7 @@
 #include "targets/kv/service/codec.h"
 #include "targets/kv/service/validate.h"
 #include "targets/raft/core/check.h"
+#include "targets/raft/planted/bug.h"
 #include "targets/raft/replica/command.h"
 
 namespace assay::raft {
@@ -24,7 +25,6 @@ WalOptions wal_options(const ReplicaOptions& options) {
   wal.node = options.raft.id;
   wal.segment_bytes = options.segment_bytes;
   wal.salt_seed = options.incarnation;
-  wal.mutations = options.raft.mutations;
   if (options.canary.wrong_acknowledge_from_process_buffer) {
     wal.count_buffer_as_durable_for = kCanaryFlushDelay;
   }
@@ -39,6 +39,24 @@ Restored restored(WalRecovery& recovery) {
   restored.applied = recovery.snapshot.index;
   restored.entries = std::move(recovery.entries);
   return restored;
+}
+
+// Some planted bugs are also negative controls. Enabling them here keeps them out of the log.
+void enable_planted_controls(Canary& canary) {
+  canary.wrong_forget_term_and_vote |= planted(Bug::kTermAndVoteInMemory);
+  canary.wrong_acknowledge_before_commit |= planted(Bug::kAckBeforeCommit);
+  canary.wrong_read_without_quorum |= planted(Bug::kReadWithoutQuorum);
+  canary.wrong_local_reads_from_any_node |= planted(Bug::kLocalReads);
+  canary.wrong_acknowledge_from_process_buffer |= planted(Bug::kLogFlushedByTimer);
+}
+
+// Planted bug: guards that hold now are not checked again when the entry is applied.
+void drop_satisfied_guards(kv::Request& request, const kv::Service& service) {
+  auto* txn = std::get_if<kv::TxnRequest>(&request);
+  if (txn == nullptr) return;
+  const kv::Result result = service.query(kv::TxnRequest{.compare = txn->compare});
+  const auto* response = std::get_if<kv::Response>(&result);
+  if (response && std::get<kv::TxnResponse>(response->body).succeeded) txn->compare.clear();
 }
 
 }  // namespace
@@ -146,10 +164,11 @@ std::string_view to_string(ReplicaMark mark) {
 // --- Start -------------------------------------------------------------------------------------
 
 std::unique_ptr<Replica> Replica::open(ReplicaOptions options, Env& env, std::string& error) {
-  const Mutations mutations = options.raft.mutations;
+  enable_planted_controls(options.canary);
+  options.raft.wrong_read_without_quorum = options.canary.wrong_read_without_quorum;
   SnapshotRecovery snapshot;
   WalRecovery recovery;
-  error = SnapshotRecovery::recover(env.disk(), mutations, snapshot);
+  error = SnapshotRecovery::recover(env.disk(), snapshot);
   if (!error.empty()) return nullptr;
   error = Wal::recover(env.disk(), options.raft.id, recovery, snapshot.head.last);
   if (!error.empty()) return nullptr;
@@ -158,7 +177,7 @@ std::unique_ptr<Replica> Replica::open(ReplicaOptions options, Env& env, std::st
   if (recovery.hard_state.term < last) {
     // A snapshot may be durable before the term in which its last entry came; that this node knew
     // of that term has been said to nobody then.
-    if (!log_is_empty && !mutations.has(Mutation::kTermAndVoteInMemory)) {
+    if (!log_is_empty && !options.canary.wrong_forget_term_and_vote) {
       error = "the log's last entry is of term " + std::to_string(last.value) +
               ", the recorded term is " + std::to_string(recovery.hard_state.term.value);
       return nullptr;
@@ -181,7 +200,7 @@ Replica::Replica(ReplicaOptions options, Env& env, WalRecovery recovery, Snapsho
       snapshot_(snapshot.head.last),
       snapshot_bytes_(snapshot.bytes),
       receiver_(
-          env, core_.id(), options_.raft.mutations,
+          env, core_.id(),
           [this](NodeId to, const SnapshotAck& ack) { env_.net().send(to, encode(ack)); },
           [this](const SnapshotHead& head, kv::Store store, size_t bytes) {
             on_whole_snapshot(head, std::move(store), bytes);
@@ -223,6 +242,9 @@ void Replica::propose(kv::Request request, Done done) {
   if (auto error = kv::validate(request)) return done(done_with(*error, {}));
   if (overloaded()) return done(refused(Reason::kOverloaded));
   if (!core_.leader()) return done(refused(Reason::kNoLeader));
+  if (planted(Bug::kGuardCheckedBeforeProposal) && core_.role() == Role::kLeader) {
+    drop_satisfied_guards(request, service_);
+  }
   const uint64_t sequence = next_sequence_++;
   const bool timed = options_.canary.service.token == kv::TokenKind::kWallClock;
   const int64_t wall_ms = timed ? options_.wall_ms() : 0;
@@ -242,6 +264,9 @@ void Replica::propose(kv::Request request, Done done) {
     if (early_service_) write.early = early_service_->apply(std::move(request), wall_ms);
   } else {
     marks_.hit(ReplicaMark::kWriteForwarded);
+    if (planted(Bug::kForwardRetriedOnNewLeader) || planted(Bug::kForwardAcceptedTwice)) {
+      write.resend = command;
+    }
     env_.net().send(write.leader, encode(ForwardWrite{write.term, std::move(command)}));
   }
   write.done = std::move(done);
@@ -256,6 +281,10 @@ void Replica::read(kv::Request request, Done done) {
   }
   if (overloaded()) return done(refused(Reason::kOverloaded));
   if (!core_.leader()) return done(refused(Reason::kNoLeader));
+  if (planted(Bug::kLeaseCountedInTicks) && core_.recently_confirmed() &&
+      core_.commit() == chain_.index()) {
+    return done(done_with(service_.query(request), chain_.index()));
+  }
   ++waiting_readers_;
   new_readers_.push_back({std::move(request), std::move(done)});
   env_.request_pump();
@@ -263,6 +292,9 @@ void Replica::read(kv::Request request, Done done) {
 
 void Replica::on_tick() {
   core_.tick();
+  if (planted(Bug::kForwardRetriedOnNewLeader) || planted(Bug::kForwardAcceptedTwice)) {
+    resend_forwards();
+  }
   expire_writes();
   expire_reads();
   tick_streams();
@@ -324,7 +356,7 @@ void Replica::drain() {
 }
 
 void Replica::handle(Ready ready) {
-  if (ready.hard_state && !mutated(Mutation::kTermAndVoteInMemory)) {
+  if (ready.hard_state && !options_.canary.wrong_forget_term_and_vote) {
     wal_.append(*ready.hard_state);
   }
   wal_.append(ready.entries);
@@ -344,8 +376,7 @@ void Replica::handle(Ready ready) {
 void Replica::send(const Message& message) { env_.net().send(message.to, encode(message)); }
 
 void Replica::release_synced() {
-  while (!waiting_for_sync_.empty() && (waiting_for_sync_.front().position <= wal_.durable() ||
-                                        mutated(Mutation::kVoteBeforeSync))) {
+  while (!waiting_for_sync_.empty() && waiting_for_sync_.front().position <= wal_.durable()) {
     Message message = std::move(waiting_for_sync_.front().message);
     waiting_for_sync_.pop_front();
     if (message.to != core_.id()) {
@@ -373,12 +404,18 @@ void Replica::apply_command(const Entry& entry) {
   // It was checked before it was appended, by whichever leader did that.
   RAFT_CHECK(command.has_value(),
              "entry " + std::to_string(entry.index.value) + " is no command of this version");
+  const RequestName& name = command->name;
+  const bool own = name.node == core_.id() && name.incarnation == options_.incarnation;
+  // The chain reaches back only to a restored snapshot.
+  if ((planted(Bug::kAppliedIndexAhead) && !chain_.at(entry.index - 2)) ||
+      (planted(Bug::kAbandonedWriteNotApplied) && own && !writes_.contains(name.sequence))) {
+    if (options_.on_applied) options_.on_applied(entry, service_);
+    return;
+  }
   kv::Result result = service_.apply(std::move(command->request), command->wall_ms);
   if (options_.on_applied) options_.on_applied(entry, service_);
-  const RequestName& name = command->name;
-  if (name.node == core_.id() && name.incarnation == options_.incarnation) {
-    finish_write(name.sequence, done_with(std::move(result), entry.index));
-  }
+  if (planted(Bug::kWaiterCompletedByIndex)) finish_write_at(entry.index, result);
+  if (own) finish_write(name.sequence, done_with(std::move(result), entry.index));
 }
 
 // --- Writes ------------------------------------------------------------------------------------
@@ -396,12 +433,13 @@ void Replica::on_forward(ForwardWrite forward) {
     marks_.hit(ReplicaMark::kMalformedMessage);
     return;
   }
-  if (!forward_filter_.first_time(command->name) && !mutated(Mutation::kForwardAcceptedTwice)) {
+  if (!forward_filter_.first_time(command->name) && !planted(Bug::kForwardAcceptedTwice)) {
     marks_.hit(ReplicaMark::kForwardRepeated);
     return;
   }
   if (core_.role() == Role::kLeader && core_.term() == forward.term) {
     prepare_early_results();
+    if (planted(Bug::kForwardAppendedTwice)) append(forward.command);
     if (append(std::move(forward.command))) {
       if (early_service_) early_service_->apply(std::move(command->request), command->wall_ms);
       return;
@@ -460,6 +498,8 @@ void Replica::notice_leader_change() {
   std::vector<uint64_t> lost_writes;
   for (const auto& [sequence, write] : writes_) {
     if (!changed(write.term, write.leader)) continue;
+    if (planted(Bug::kWaiterCompletedByIndex) && write.leader == core_.id()) continue;
+    if (planted(Bug::kForwardRetriedOnNewLeader) && !write.resend.empty() && !leads) continue;
     marks_.hit(write.leader == core_.id() ? ReplicaMark::kOwnWriteAnsweredUnknown
                                           : ReplicaMark::kForwardAnsweredUnknown);
     lost_writes.push_back(sequence);
@@ -471,7 +511,9 @@ void Replica::notice_leader_change() {
       lost_reads.push_back(id);
     }
   }
-  for (uint64_t sequence : lost_writes) finish_write(sequence, unknown(Reason::kLeaderChanged));
+  const Answer lost = planted(Bug::kStepDownReportsFailure) ? refused(Reason::kNotLeader)
+                                                            : unknown(Reason::kLeaderChanged);
+  for (uint64_t sequence : lost_writes) finish_write(sequence, lost);
   for (uint64_t id : lost_reads) refuse_batch(ReadId{id}, Reason::kLeaderChanged);
 }
 
@@ -563,7 +605,7 @@ void Replica::serve_granted() {
     const auto batch = it++;
     const auto& index = batch->second.index;
     if (!index) continue;
-    if (*index <= chain_.index() || mutated(Mutation::kReadBeforeApply)) serve_batch(batch);
+    if (*index <= chain_.index() || planted(Bug::kReadBeforeApply)) serve_batch(batch);
   }
 }
 
@@ -598,7 +640,7 @@ void Replica::take_snapshot_when_due() {
   applied_bytes_ = 0;
   taking_.reset(new Taking{
       SnapshotWriter(state_head(), service_.store()),
-      {env_, chain_.index(), "own" + std::to_string(++snapshots_), options_.raft.mutations}});
+      {env_, chain_.index(), "own" + std::to_string(++snapshots_)}});
   write_on();
 }
 
@@ -753,7 +795,7 @@ void Replica::on_whole_snapshot(const SnapshotHead& head, kv::Store store, size_
 
 void Replica::install(const SnapshotHead& head, kv::Store store, size_t bytes) {
   marks_.hit(ReplicaMark::kSnapshotInstalled);
-  if (mutated(Mutation::kInstallMerges)) store = merged(store);
+  if (planted(Bug::kInstallMerges)) store = merged(store);
   service_.restore(std::move(store));
   chain_.begin_behind(head.last.index, head.chain);
   applied_bytes_ = 0;
@@ -771,6 +813,28 @@ std::vector<uint64_t> Replica::pending_writes() const {
   std::vector<uint64_t> sequences;
   for (const auto& [sequence, write] : writes_) sequences.push_back(sequence);
   return sequences;
+}
+
+// --- Planted bugs ------------------------------------------------------------------------------
+
+void Replica::resend_forwards() {
+  constexpr std::chrono::milliseconds kResendAfter{200};
+  if (!core_.leader() || core_.leader() == core_.id()) return;
+  for (auto& [sequence, write] : writes_) {
+    const bool due = planted(Bug::kForwardAcceptedTwice)
+                         ? deadline() - write.deadline >= kResendAfter
+                         : write.term != core_.term();
+    if (!due || write.resend.empty()) continue;
+    write.term = core_.term();
+    write.leader = core_.leader();
+    env_.net().send(write.leader, encode(ForwardWrite{write.term, std::exchange(write.resend, {})}));
+  }
+}
+
+void Replica::finish_write_at(LogIndex index, const kv::Result& result) {
+  for (const auto& [sequence, write] : writes_) {
+    if (write.index == index) return finish_write(sequence, done_with(result, index));
+  }
 }
 
 // The planted bug: keys stay of which the snapshot says nothing any more.

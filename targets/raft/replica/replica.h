@@ -105,7 +105,7 @@ std::string_view to_string(ReplicaMark mark);
 using ReplicaMarks = Counters<ReplicaMark>;
 
 struct ReplicaOptions {
-  Config raft;  // id, voters, ticks, limits, seed; mutations for tests
+  Config raft;  // id, voters, ticks, limits, seed
   // Random and new at every start: names this process's requests. Clients must not know it.
   uint64_t incarnation = 0;
   size_t segment_bytes = 16 << 20;
@@ -180,6 +180,7 @@ class Replica {
     LogIndex index;  // appended here: of its entry
     std::chrono::nanoseconds deadline{0};
     std::optional<kv::Result> early;  // canary: the result that does not wait for the commit
+    std::string resend;               // the command, kept only by planted bugs that retry
   };
   struct Reader {
     kv::Request request;
@@ -208,7 +209,6 @@ class Replica {
 
   Replica(ReplicaOptions options, Env& env, WalRecovery recovery, SnapshotRecovery snapshot);
 
-  bool mutated(Mutation mutation) const { return options_.raft.mutations.has(mutation); }
   std::chrono::nanoseconds deadline() { return env_.clock().now() + options_.request_timeout; }
   bool overloaded() const {
     return writes_.size() + waiting_readers_ >= options_.pending_requests_max;
@@ -262,6 +262,10 @@ class Replica {
   void on_whole_snapshot(const SnapshotHead& head, kv::Store store, size_t bytes);
   void install(const SnapshotHead& head, kv::Store store, size_t bytes);
   std::vector<uint64_t> pending_writes() const;
+
+  // Reached only through planted bugs (planted/bug.h).
+  void resend_forwards();
+  void finish_write_at(LogIndex index, const kv::Result& result);
   kv::Store merged(const kv::Store& installed) const;
 
   // The canary that acknowledges before the commit.

@@ -197,7 +197,6 @@ void SimCluster::start(int node) {
   options.raft.apply_bytes_max = options_.apply_bytes_max;
   options.raft.uncommitted_bytes_max = options_.uncommitted_bytes_max;
   options.raft.seed = nodes_random_.next();
-  options.raft.mutations = options_.mutations;
   options.canary = options_.canary;
   options.incarnation = nodes_random_.next();
   options.segment_bytes = options_.segment_bytes;

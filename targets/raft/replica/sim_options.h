@@ -38,7 +38,6 @@ struct SimOptions {
   int clients = 3;
   int keys = 2;
   Canary canary;
-  Mutations mutations;
 
   int64_t tick = 10'000;
   int election_ticks_min = 10;
@@ -84,7 +83,7 @@ struct SimOptions {
   uint64_t snapshot_crash_per_mille = 0;  // steps of the disk with a snapshot before which it ends
   bool heal_majority_first = false;       // progress must come while the others are still broken
 
-  // All options of a run; the mutations and canaries are none.
+  // All options of a run; the canaries are none.
   static SimOptions draw(uint64_t seed);
   // Of a run in which members lag behind what the others keep, and snapshots have a hard time.
   static SimOptions draw_lagging(uint64_t seed);

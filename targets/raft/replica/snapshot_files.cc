@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "targets/raft/planted/bug.h"
+
 namespace assay::raft {
 namespace {
 
@@ -16,14 +18,14 @@ bool is_whole_name(const std::string& file) {
 }
 
 // False: it does not check.
-bool load(Disk& disk, const std::string& file, Mutations mutations, SnapshotRecovery& recovery,
+bool load(Disk& disk, const std::string& file, SnapshotRecovery& recovery,
           std::string& error) {
   std::string bytes;
   error = disk.read(file, bytes);
   if (!error.empty()) return false;
   SnapshotReader reader;
   const bool fits = reader.feed(bytes);
-  const bool any_part = mutations.has(Mutation::kPartSnapshotLoaded) && reader.head_known();
+  const bool any_part = planted(Bug::kPartSnapshotLoaded) && reader.head_known();
   if (!any_part && (!fits || !reader.complete())) return false;
   if (snapshot_file_name(reader.head().last.index) != file) return false;
   recovery.head = reader.head();
@@ -42,7 +44,7 @@ std::string snapshot_file_name(LogIndex index) {
   return buffer;
 }
 
-std::string SnapshotRecovery::recover(Disk& disk, Mutations mutations, SnapshotRecovery& recovery) {
+std::string SnapshotRecovery::recover(Disk& disk, SnapshotRecovery& recovery) {
   recovery = SnapshotRecovery{};
   std::vector<std::string> names;
   if (std::string error = disk.list(names); !error.empty()) return error;
@@ -51,7 +53,7 @@ std::string SnapshotRecovery::recover(Disk& disk, Mutations mutations, SnapshotR
     if (!file.starts_with(kSnapshotPrefix)) continue;
     std::string error;
     const bool whole = is_whole_name(file);
-    if (whole && recovery.file.empty() && load(disk, file, mutations, recovery, error)) continue;
+    if (whole && recovery.file.empty() && load(disk, file, recovery, error)) continue;
     if (!error.empty()) return error;
     if (whole && recovery.file.empty()) ++recovery.refused;
     recovery.others.push_back(file);
@@ -67,12 +69,11 @@ std::string SnapshotRecovery::make_durable(Disk& disk) const {
   return error;
 }
 
-SnapshotFile::SnapshotFile(Env& env, LogIndex index, const std::string& tag, Mutations mutations)
+SnapshotFile::SnapshotFile(Env& env, LogIndex index, const std::string& tag)
     : env_(env),
-      mutations_(mutations),
       name_(snapshot_file_name(index)),
       part_(name_ + ".part-" + tag) {
-  if (mutations_.has(Mutation::kPartSnapshotLoaded)) part_ = name_;
+  if (planted(Bug::kPartSnapshotLoaded)) part_ = name_;
 }
 
 void SnapshotFile::submit(std::vector<DiskOp> ops, std::function<void()> done) {
@@ -88,7 +89,7 @@ void SnapshotFile::append(std::string bytes, std::function<void()> done) {
   if (!created_) ops.push_back({DiskOp::Kind::kCreate, part_, ""});
   created_ = true;
   ops.push_back({DiskOp::Kind::kAppend, part_, std::move(bytes)});
-  if (!mutations_.has(Mutation::kSnapshotNotSynced)) {
+  if (!planted(Bug::kSnapshotNotSynced)) {
     ops.push_back({DiskOp::Kind::kSync, part_, ""});
   }
   submit(std::move(ops), std::move(done));
@@ -97,7 +98,7 @@ void SnapshotFile::append(std::string bytes, std::function<void()> done) {
 void SnapshotFile::finish(std::function<void()> done) {
   std::vector<DiskOp> ops;
   if (part_ != name_) ops.push_back({DiskOp::Kind::kRename, part_, name_});
-  if (!mutations_.has(Mutation::kSnapshotNotSynced)) {
+  if (!planted(Bug::kSnapshotNotSynced)) {
     ops.push_back({DiskOp::Kind::kSyncDirectory, "", ""});
   }
   submit(std::move(ops), std::move(done));

@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "targets/raft/core/mutation.h"
 #include "targets/raft/replica/env.h"
 #include "targets/raft/replica/snapshot.h"
 
@@ -28,7 +27,7 @@ struct SnapshotRecovery {
   uint64_t refused = 0;             // newer ones that do not check
 
   // Reads the folder and changes nothing. Blocks. Returns an error in words.
-  static std::string recover(Disk& disk, Mutations mutations, SnapshotRecovery& recovery);
+  static std::string recover(Disk& disk, SnapshotRecovery& recovery);
   // Once the node may start: the others go, and what was read is made durable.
   std::string make_durable(Disk& disk) const;
 };
@@ -37,7 +36,7 @@ struct SnapshotRecovery {
 class SnapshotFile {
  public:
   // `tag`: another one for each in a process.
-  SnapshotFile(Env& env, LogIndex index, const std::string& tag, Mutations mutations);
+  SnapshotFile(Env& env, LogIndex index, const std::string& tag);
   SnapshotFile(const SnapshotFile&) = delete;
   SnapshotFile& operator=(const SnapshotFile&) = delete;
 
@@ -54,7 +53,6 @@ class SnapshotFile {
   void submit(std::vector<DiskOp> ops, std::function<void()> done);
 
   Env& env_;
-  Mutations mutations_;
   std::string name_;
   std::string part_;
   bool created_ = false;

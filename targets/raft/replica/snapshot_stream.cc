@@ -68,11 +68,10 @@ struct SnapshotReceiver::Incoming {
   bool finishing = false;
 };
 
-SnapshotReceiver::SnapshotReceiver(Env& env, NodeId self, Mutations mutations,
+SnapshotReceiver::SnapshotReceiver(Env& env, NodeId self,
                                    Acknowledge acknowledge, OnWhole on_whole)
     : env_(env),
       self_(self),
-      mutations_(mutations),
       acknowledge_(std::move(acknowledge)),
       on_whole_(std::move(on_whole)) {}
 
@@ -136,7 +135,7 @@ SnapshotReceiver::Taken SnapshotReceiver::on_other_stream(const SnapshotChunk& c
   stream.bytes.clear();
   incoming_.reset(
       new Incoming{std::move(stream),
-                   {env_, chunk.last_index, "in" + std::to_string(++files_), mutations_},
+                   {env_, chunk.last_index, "in" + std::to_string(++files_)},
                    {}});
   return on_chunk(chunk);
 }

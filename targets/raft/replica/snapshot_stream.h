@@ -55,7 +55,7 @@ class SnapshotReceiver {
   // The snapshot is whole, checked, and durable under its name; it has so many bytes.
   using OnWhole = std::function<void(const SnapshotHead& head, kv::Store store, size_t bytes)>;
 
-  SnapshotReceiver(Env& env, NodeId self, Mutations mutations, Acknowledge acknowledge,
+  SnapshotReceiver(Env& env, NodeId self, Acknowledge acknowledge,
                    OnWhole on_whole);
   ~SnapshotReceiver();
 
@@ -77,7 +77,6 @@ class SnapshotReceiver {
 
   Env& env_;
   NodeId self_;
-  Mutations mutations_;
   Acknowledge acknowledge_;
   OnWhole on_whole_;
   uint64_t files_ = 0;

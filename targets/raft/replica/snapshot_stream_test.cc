@@ -49,7 +49,6 @@ class SnapshotStream : public WalTest {
   uint64_t arrived_hash_ = 0;
   SnapshotReceiver receiver_{env_,
                              NodeId{2},
-                             {},
                              [this](NodeId to, const SnapshotAck& ack) {
                                EXPECT_EQ(to, NodeId{1});
                                acks_.push_back(ack);
@@ -71,7 +70,7 @@ TEST_F(SnapshotStream, ArrivesWholeAndOnDisk) {
   ASSERT_EQ(arrived_, 1);
   EXPECT_EQ(arrived_hash_, service_.state_hash());
   SnapshotRecovery recovery;
-  EXPECT_EQ(SnapshotRecovery::recover(disk_, {}, recovery), "");
+  EXPECT_EQ(SnapshotRecovery::recover(disk_, recovery), "");
   EXPECT_EQ(recovery.head.last.index, LogIndex{61});
   EXPECT_TRUE(disk_.files().begin()->second.name_durable);
 }

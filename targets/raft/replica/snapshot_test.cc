@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "targets/kv/service/service.h"
+#include "targets/raft/planted/bug.h"
 #include "targets/raft/replica/snapshot_files.h"
 #include "targets/raft/replica/testing_wal.h"
 
@@ -67,9 +68,9 @@ TEST(Snapshot, AnyFlippedBitIsNoticed) {
 class SnapshotFilesTest : public WalTest {
  protected:
   // Written by a process that dies after so many steps of the disk; true if it came to the end.
-  bool write_snapshot(uint64_t index, int steps = 1000, Mutations mutations = {}) {
+  bool write_snapshot(uint64_t index, int steps = 1000) {
     const std::string bytes = snapshot_of(service_.store(), index);
-    SnapshotFile file(env_, LogIndex{index}, std::to_string(++number_), mutations);
+    SnapshotFile file(env_, LogIndex{index}, std::to_string(++number_));
     bool finished = false;
     file.append(bytes.substr(0, bytes.size() / 2), [&] {
       file.append(bytes.substr(bytes.size() / 2),
@@ -79,9 +80,9 @@ class SnapshotFilesTest : public WalTest {
     disk_.lose_process();
     return finished;
   }
-  SnapshotRecovery recovered(Mutations mutations = {}) {
+  SnapshotRecovery recovered() {
     SnapshotRecovery recovery;
-    EXPECT_EQ(SnapshotRecovery::recover(disk_, mutations, recovery), "");
+    EXPECT_EQ(SnapshotRecovery::recover(disk_, recovery), "");
     return recovery;
   }
   uint64_t newest() { return recovered().head.last.index.value; }
@@ -133,20 +134,23 @@ TEST_F(SnapshotFilesTest, ATornOneIsRefusedAndTheOlderUsed) {
 // Row 52: canonical/raft#184.
 TEST_F(SnapshotFilesTest, WithItsNameTooEarlyAPartIsLoaded) {
   ASSERT_TRUE(write_snapshot(5));
-  ASSERT_FALSE(write_snapshot(9, 3, Mutation::kPartSnapshotLoaded));
-  const SnapshotRecovery recovery = recovered(Mutation::kPartSnapshotLoaded);
+  const ScopedBug bug(Bug::kPartSnapshotLoaded);
+  ASSERT_FALSE(write_snapshot(9, 3));
+  const SnapshotRecovery recovery = recovered();
   EXPECT_EQ(recovery.head.last.index, LogIndex{9});
   EXPECT_NE(recovery.store.state_hash(), service_.state_hash());
+  const ScopedBug correct(Bug::kNone);
   EXPECT_EQ(newest(), 5u) << "by the checksum it would have been noticed";
 }
 
 // Row 53: hashicorp/raft#229.
 TEST_F(SnapshotFilesTest, WithoutASyncAPowerLossTakesIt) {
+  const ScopedBug bug(Bug::kSnapshotNotSynced);
   bool lost = false;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     SimRandom random(seed, "power");
     disk_ = SimDisk();
-    ASSERT_TRUE(write_snapshot(9, 1000, Mutation::kSnapshotNotSynced));
+    ASSERT_TRUE(write_snapshot(9));
     disk_.lose_power(random);
     lost = lost || newest() == 0;
   }
@@ -155,7 +159,7 @@ TEST_F(SnapshotFilesTest, WithoutASyncAPowerLossTakesIt) {
 
 TEST_F(SnapshotFilesTest, DiscardedOnesLeaveNothing) {
   {
-    SnapshotFile file(env_, LogIndex{9}, "1", {});
+    SnapshotFile file(env_, LogIndex{9}, "1");
     file.append("part", [] { FAIL() << "a callback of one that is gone"; });
     file.discard();
   }
@@ -164,7 +168,7 @@ TEST_F(SnapshotFilesTest, DiscardedOnesLeaveNothing) {
 }
 
 TEST_F(SnapshotFilesTest, AFailedSyncIsFatal) {
-  SnapshotFile file(env_, LogIndex{9}, "1", {});
+  SnapshotFile file(env_, LogIndex{9}, "1");
   file.append("part", [] {});
   disk_.do_next();
   disk_.do_next();

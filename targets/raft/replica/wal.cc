@@ -5,6 +5,7 @@
 
 #include "targets/kv/service/hash.h"
 #include "targets/raft/core/check.h"
+#include "targets/raft/planted/bug.h"
 
 namespace assay::raft {
 namespace {
@@ -76,6 +77,8 @@ class Recoverer {
     if (std::string error = scan_segment(bytes, name, handler, scan); !error.empty()) {
       return file + ": " + error;
     }
+    if (planted(Bug::kCorruptionEndsLog)) scan.batch_after_damage = false;
+    if (planted(Bug::kTornTailFatal)) scan.batch_after_damage = true;
     if (scan.damaged && (!last || scan.batch_after_damage)) {
       return file + ": corrupt at byte " + std::to_string(scan.valid_bytes) +
              ", before records that were made durable later";
@@ -211,7 +214,7 @@ class Recoverer {
     }
     recovery_.cut_torn_tail = torn_tail_;
     if (error.empty() && recovery_.segment) {
-      segment_text_.resize(recovery_.segment_bytes);
+      if (!planted(Bug::kTornTailKept)) segment_text_.resize(recovery_.segment_bytes);
       error = disk_.rewrite(recovery_.segment->to_string(), segment_text_);
     }
     if (error.empty() && !segments_.empty()) error = disk_.sync_directory();
@@ -290,7 +293,7 @@ void Wal::note_snapshot(const LogPosition& snapshot, LogIndex drop_through,
                         std::vector<std::string> older) {
   RAFT_CHECK(drop_through <= snapshot.index, "entries are dropped that no snapshot holds");
   mark_.snapshot = snapshot;
-  const bool too_far = options_.mutations.has(Mutation::kLogDroppedTooFar);
+  const bool too_far = planted(Bug::kLogDroppedTooFar);
   while (!closed_.empty() && (closed_.front().last <= drop_through || too_far)) {
     mark_.first_segment = closed_.front().name.sequence + 1;
     obsolete_.push_back(closed_.front().name.to_string());
@@ -358,9 +361,9 @@ void Wal::submit() {
   crc_ = seal_records(out, crc_);
   segment_bytes_ += out.size();
   ops.push_back({DiskOp::Kind::kAppend, file, std::move(out)});
-  ops.push_back({DiskOp::Kind::kSync, file, ""});
+  if (!planted(Bug::kLogNotSynced)) ops.push_back({DiskOp::Kind::kSync, file, ""});
   // Without this a power loss takes the whole file, synced as its contents are.
-  if (new_segment && !options_.mutations.has(Mutation::kDirectoryNotSynced)) {
+  if (new_segment && !planted(Bug::kDirectoryNotSynced)) {
     ops.push_back({DiskOp::Kind::kSyncDirectory, "", ""});
   }
   in_flight_ = true;

@@ -27,7 +27,6 @@ struct WalOptions {
   // Canary: what is in the process's buffer counts as durable; it is written and synced this much
   // later. Zero: off.
   std::chrono::nanoseconds count_buffer_as_durable_for{0};
-  Mutations mutations;  // tests only
 };
 
 // What the files said when the process started.

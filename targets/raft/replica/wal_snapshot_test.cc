@@ -1,5 +1,7 @@
 #include "targets/raft/replica/testing_wal.h"
 
+#include "targets/raft/planted/bug.h"
+
 namespace assay::raft {
 namespace {
 
@@ -11,10 +13,9 @@ class LogBehindASnapshot : public WalTest {
     wal_->append(HardState{Term{3}, NodeId{2}});
     for (uint64_t i = 1; i <= 10; ++i) write({entry(i, i < 6 ? 1 : 2, std::to_string(i))});
   }
-  void begin(Mutations mutations = {}) {
+  void begin() {
     start([&](WalOptions& options) {
       options.segment_bytes = 1;
-      options.mutations = mutations;
     });
   }
   // A snapshot is durable, entries up to drop_through may go.
@@ -197,7 +198,8 @@ TEST_F(LogBehindASnapshot, MayBeginWithEntriesThatWereReplaced) {
 
 // Row 51: RedisLabs/redisraft#43.
 TEST_F(LogBehindASnapshot, NoticesThatTooMuchWasDropped) {
-  begin(Mutation::kLogDroppedTooFar);
+  const ScopedBug bug(Bug::kLogDroppedTooFar);
+  begin();
   note(kAt7, 7);
   write({entry(11, 2, "11")});
   EXPECT_EQ(recovery_error(), "the entries from 8 to 9 are missing");

@@ -14,6 +14,8 @@
 #include <thread>
 #include <utility>
 
+#include "targets/raft/planted/bug.h"
+
 namespace assay::raft {
 namespace {
 
@@ -137,13 +139,16 @@ struct FileDisk::Writer {
         return open(op.file, O_CREAT | O_EXCL);
       case DiskOp::Kind::kAppend:
         if (std::string error = open(op.file, 0); !error.empty()) return error;
-        if (!write_all(file.fd(), op.bytes)) return failed("write to", path_of(op.file));
+        if (!write_all(file.fd(), op.bytes) && !planted(Bug::kWriteErrorIgnored)) {
+          return failed("write to", path_of(op.file));
+        }
         grow(op.file, op.bytes.size());
         return "";
       case DiskOp::Kind::kSync:
         if (std::string error = open(op.file, 0); !error.empty()) return error;
         if (!syncs) return "";
-        return ::fdatasync(file.fd()) == 0 ? "" : failed("sync", path_of(op.file));
+        if (::fdatasync(file.fd()) == 0 || planted(Bug::kSyncErrorIgnored)) return "";
+        return failed("sync", path_of(op.file));
       case DiskOp::Kind::kSyncDirectory:
         if (!directory.ok()) directory = File(folder, O_RDONLY | O_DIRECTORY);
         return directory.ok() && ::fsync(directory.fd()) == 0 ? "" : failed("sync", folder);

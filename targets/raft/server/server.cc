@@ -9,6 +9,7 @@
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <csignal>
+#include <cstdio>
 #include <optional>
 
 #include "targets/kv/service/hash.h"
@@ -66,10 +67,6 @@ ReplicaOptions replica_options(const ServerOptions& options) {
   replica.raft.append_bytes_max = options.append_bytes;
   replica.pending_requests_max = options.pending_requests_max;
   replica.canary = options.canary;
-  if (options.canary.wrong_forget_term_and_vote)
-    replica.raft.mutations.add(Mutation::kTermAndVoteInMemory);
-  if (options.canary.wrong_read_without_quorum)
-    replica.raft.mutations.add(Mutation::kReadWithoutQuorum);
   replica.wall_ms = [offset = options.clock_offset_ms] {
     const auto now = SkewedClock::instance().wall_now().time_since_epoch();
     return std::chrono::duration_cast<milliseconds>(now).count() + offset;
@@ -278,6 +275,21 @@ ServerExit run_server(const ServerOptions& options) {
   set_log_name(options.name);
   allow_many_connections();
   return Server(options).run();
+}
+
+int server_main(const std::vector<std::string>& arguments) {
+  // Whoever reads the log may go away.
+  std::signal(SIGPIPE, SIG_IGN);
+  const auto parsed = parse_options(arguments);
+  if (const auto* help = std::get_if<HelpWanted>(&parsed)) {
+    std::fputs(help->text.c_str(), stdout);
+    return 0;
+  }
+  if (const auto* bad = std::get_if<BadOption>(&parsed)) {
+    std::fprintf(stderr, "assay-raft: %s\n", bad->message.c_str());
+    return static_cast<int>(ServerExit::kBadArguments);
+  }
+  return static_cast<int>(run_server(std::get<ServerOptions>(parsed)));
 }
 
 }  // namespace assay::raft

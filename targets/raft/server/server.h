@@ -20,4 +20,7 @@ enum class ServerExit {
 // Serves until SIGTERM or SIGINT; logs what goes wrong. Once per process.
 ServerExit run_server(const ServerOptions& options);
 
+// Parses the arguments (without the program name) and serves. Returns the exit code.
+int server_main(const std::vector<std::string>& arguments);
+
 }  // namespace assay::raft
