@@ -260,11 +260,16 @@ include(cmake/planted.cmake OPTIONAL)
 
 assay_module(nemesis DEPS targets workloads_gen)
 assay_module(results DIRS results/report DEPS checkers nlohmann_json::nlohmann_json)
-assay_module(harness DIRS harness/run harness/trial harness/certify DEPS nemesis workloads results targets OpenSSL::Crypto)
+assay_module(harness DIRS harness/run harness/trial harness/suite harness/certify harness/calibrate
+             DEPS nemesis workloads results targets OpenSSL::Crypto)
 include(cmake/embed.cmake)
 file(GLOB experiments CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/experiments/*.json)
 assay_embed(${PROJECT_BINARY_DIR}/experiments_data.cc harness/experiments_data.h experiment_files ${experiments})
-target_sources(harness PRIVATE ${PROJECT_BINARY_DIR}/experiments_data.cc)
+file(GLOB profiles CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/suite/profiles/*.json)
+assay_embed(${PROJECT_BINARY_DIR}/profiles_data.cc harness/suite/profile.h profile_files ${profiles})
+# A unit of its own, so that editing a profile recompiles nothing else.
+set_source_files_properties(${PROJECT_BINARY_DIR}/profiles_data.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_sources(harness PRIVATE ${PROJECT_BINARY_DIR}/experiments_data.cc ${PROJECT_BINARY_DIR}/profiles_data.cc)
 assay_module(harness/cli DEPS harness)
 assay_program(assay harness/cli DEPS harness_cli)
 assay_module(harness/e2e SERIAL DEPS harness_cli TEST_NEEDS programs exec-rehearsal)

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "targets/node/shell_words.h"
+#include "results/text_map.h"
 
 namespace assay {
 namespace {
@@ -300,13 +301,17 @@ std::string diagnosis_text(const Diagnosis& diagnosis, size_t what_width) {
 Value to_value(const Diagnosis& diagnosis) {
   Value::Array prerequisites;
   for (const Prerequisite& found : diagnosis.prerequisites) prerequisites.push_back(to_value(found));
+  const auto& faults = diagnosis.unavailable_faults;
   return Value::object({{Symbol("machine"), Value(diagnosis.machine)},
+                        {Symbol("unavailable_faults"), faults ? text_map_to_value(*faults) : Value()},
                         {Symbol("prerequisites"), Value::array(std::move(prerequisites))}});
 }
 
 std::optional<Diagnosis> diagnosis_from(const Value& value) {
   if (!value.is_object() || !value["prerequisites"].is_array()) return {};
   Diagnosis diagnosis{.machine = std::string(value.text_or("machine", ""))};
+  if (const Value& faults = value["unavailable_faults"]; faults.is_object())
+    diagnosis.unavailable_faults = text_map_from_value(faults);
   for (const Value& one : value["prerequisites"].as_array()) {
     diagnosis.prerequisites.push_back(
         {.what = std::string(one.text_or("what", "")),

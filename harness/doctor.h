@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,6 +25,8 @@ struct Prerequisite {
 struct Diagnosis {
   std::string machine;  // "this machine", or a host's name
   std::vector<Prerequisite> prerequisites;
+  // Nemesis -> why it is not possible there. Unset: no agent could be asked.
+  std::optional<std::map<std::string, std::string>> unavailable_faults;
 
   const Prerequisite* obstacle() const;  // the first that fails and is needed
 };

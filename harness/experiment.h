@@ -23,8 +23,9 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/clauses.h"
 #include "checkers/history/time.h"
-#include "harness/cells.h"
+#include "harness/suite/attempt.h"
 
 namespace assay {
 
@@ -76,14 +77,14 @@ struct PlannedRun {
   const Experiment* experiment = nullptr;
   const ExperimentRun* run = nullptr;
   std::string x;  // empty: no sweep
-  Cell cell;
+  TestCase cell;
 };
 // Errors are those of the specs: programmer's mistakes that tests find.
 Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
                                                 const std::string& bin_dir);
 
 // Whether it came out as expected; else in which way not, as a sentence.
-std::string mismatch_of(const PlannedRun& planned, const CellResult& result);
+std::string mismatch_of(const PlannedRun& planned, const Attempt& result);
 
 // The answer to an operation in a word: "ok", "unknown", or of a refusal: "conflict" (another version is
 // there), "already exists" (it was to be absent), "not found" (it is absent), "compacted" (of a watch: what
@@ -97,6 +98,6 @@ std::string line_mismatch(const FigureLine& line, const std::vector<std::string>
                           const std::vector<std::optional<double>>& y);
 
 // A number of a figure; nothing where the run has no such count.
-std::optional<double> figure_value(const FigureLine& line, const CellResult& result);
+std::optional<double> figure_value(const FigureLine& line, const Attempt& result);
 
 }  // namespace assay

@@ -3,11 +3,14 @@
 #include <chrono>
 #include <ctime>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
 #include "harness/quorum.h"
+#include "harness/suite/runner.h"
 #include "results/files.h"
+#include "results/report/markup.h"
 #include "results/report/matrix.h"
 #include "results/report/series.h"
 #include "results/store.h"
@@ -17,8 +20,8 @@ namespace {
 
 struct Played {
   PlannedRun planned;
-  std::optional<CellResult> result;
-  int tries = 0;
+  std::optional<Attempt> result;
+  std::vector<Attempt> attempts;  // all of them; `result` is the last
   std::string beyond_verdict;       // how its history is not as expected, though the verdict may be
   std::vector<QuorumCell> quorum;   // the row of a matrix
 
@@ -26,11 +29,9 @@ struct Played {
   bool failed() const { return !result || !result->verdict || result->word() == "failed"; }
   bool undecided() const {
     const std::string& expect = planned.run->expect;
-    for (const QuorumCell& cell : quorum)
-      if (!cell.not_measured.empty()) return true;
-    if (!result || !result->verdict || result->word() == "failed") return true;
-    if (expect == "any" || expect == "sound") return false;
-    return result->word() == "vacuous" || result->word() == "unknown";
+    if (failed() || is_violation(result->outcome())) return false;
+    if (!quorum.empty()) return needs_remeasuring(quorum);
+    return expect != "any" && expect != "sound" && is_inconclusive(*result);
   }
   std::string mismatch() const {
     if (!result) return "it was not played";
@@ -80,11 +81,16 @@ class Play {
     folder_ = *made;
     console_.note("seed " + std::to_string(options_.seed) + ", " +
                   counted(played_.size(), "run", "runs") + ", results in " + folder_);
-    ExitCode code = play([](const Played&) { return true; });
-    for (int more = 0; more < 2 && code == kExitValid; ++more)
-      code = play([](const Played& played) { return played.undecided(); });
-    if (code == kExitInterrupted) console_.error("interrupted: the runs that ended are in " + folder_);
-    return code == kExitValid ? conclude() : code;
+    const SuiteOptions suite{
+        .size = played_.size(),
+        .test_case = [this](size_t index) { return played_[index].planned.cell; },
+        .on_attempt = [this](const Attempt& attempt) { return take(attempt); },
+        .lacks_evidence = [this](const Attempt& attempt) { return played_[attempt.test_case].undecided(); },
+        .jobs = options_.jobs};
+    const auto end = run_suite(suite, *make_process_executor(folder_), console_);
+    if (end && *end != SuiteEnd::kInterrupted) return conclude();
+    console_.error(end ? "interrupted: the runs that ended are in " + folder_ : end.error().message);
+    return end ? kExitInterrupted : kExitHarness;
   }
 
  private:
@@ -98,39 +104,25 @@ class Play {
     return {};
   }
 
-  template <typename Wanted>
-  ExitCode play(Wanted wanted) {
-    std::vector<Cell> cells;
-    std::vector<size_t> of;
-    for (size_t i = 0; i < played_.size(); ++i) {
-      if (!wanted(played_[i])) continue;
-      cells.push_back(played_[i].planned.cell);
-      cells.back().spec.time_limit = cells.back().spec.time_limit * (played_[i].tries + 1);
-      of.push_back(i);
-    }
-    if (cells.empty()) return kExitValid;
-    return play_cells(cells, folder_, options_.jobs,
-                      [&](const CellResult& result) { take(of[result.cell], result); }, console_);
-  }
-
-  void take(size_t at, const CellResult& result) {
-    Played& played = played_[at];
-    played.result = result;
-    ++played.tries;
+  SuiteControl take(const Attempt& attempt) {
+    if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kContinue;
+    Played& played = played_[attempt.test_case];
+    played.result = played.attempts.emplace_back(attempt);
     played.read_history_of_run();
     const std::string mismatch = played.mismatch();
-    console_.note(played.planned.cell.id + ": " + result.word() +
-                  (mismatch.empty() ? "" : played.failed() ? ": " + result.reason : "  NOT AS EXPECTED: " + mismatch));
+    if (mismatch.empty() || played.failed() || played.undecided()) return SuiteControl::kContinue;
+    console_.note(played.planned.cell.id + ": NOT AS EXPECTED: " + mismatch);
+    return options_.fail_fast ? SuiteControl::kAbort : SuiteControl::kContinue;
   }
 
   ExitCode conclude() {
     std::string table = "| experiment | run | expected | seen | clauses | witness | time |\n|---|---|---|---|---|---|---|\n";
-    int wrong = 0, right = 0, failed = 0, pending = 0;
+    int wrong = 0, right = 0, failed = 0, pending = 0, not_run = 0;
     Value::Array rows;
     for (const Played& played : played_) {
       const std::string mismatch = played.mismatch();
-      (played.failed() ? failed : mismatch.empty() ? right : wrong) += 1;
-      table += row(played, mismatch);
+      (!played.result ? not_run : played.failed() ? failed : mismatch.empty() ? right : wrong) += 1;
+      table += retried_rows(played) + row(played, mismatch);
       rows.push_back(as_value(played, mismatch));
     }
     for (const Experiment* experiment : experiments_) {
@@ -138,9 +130,10 @@ class Play {
       ++pending;
       table += "| " + experiment->name + " | | | pending | | " + experiment->pending + " | |\n";
     }
-    if (const int bad = draw_figures() + draw_matrices(); failed == 0) wrong += bad;  // without their runs they say nothing
+    if (const int bad = draw_figures() + draw_matrices(); failed + not_run == 0) wrong += bad;  // without their runs they say nothing
     const std::string summary = std::to_string(right) + " as expected, " + std::to_string(wrong) +
-                                " not, " + (failed > 0 ? std::to_string(failed) + " failed, " : "") + counted(static_cast<size_t>(pending), "experiment", "experiments") + " pending";
+                                " not, " + (failed > 0 ? std::to_string(failed) + " failed, " : "") +
+                                (not_run > 0 ? fmt::format("{} not run, ", not_run) : "") + counted(static_cast<size_t>(pending), "experiment", "experiments") + " pending";
     console_.say(table + "\n" + summary);
     for (const std::string& problem : problems_) console_.say(problem);
     const Value all = Value::object({{Symbol("format"), Value("assay-experiments")},
@@ -164,6 +157,18 @@ class Play {
     return worse(wrong > 0 ? kExitUnexpected : kExitValid, failed > 0 ? kExitHarness : kExitValid);
   }
 
+  static std::string retried_rows(const Played& played) {
+    const PlannedRun& planned = played.planned;
+    std::string rows;
+    for (size_t i = 0; i + 1 < played.attempts.size(); ++i) {
+      const Attempt& attempt = played.attempts[i];
+      rows += fmt::format("| {} | {} {} | {} | {} (attempt {}, retried) | | {} | {} |\n", planned.experiment->name,
+                          planned.run->name, planned.x, planned.run->expect, attempt.word(), attempt.number,
+                          report::markdown_text(attempt.witness()), format_point(attempt.took));
+    }
+    return rows;
+  }
+
   static std::string row(const Played& played, const std::string& mismatch) {
     const PlannedRun& planned = played.planned;
     std::string witness = played.result ? played.result->witness() : "";
@@ -179,6 +184,11 @@ class Play {
 
   static Value as_value(const Played& played, const std::string& mismatch) {
     const PlannedRun& planned = played.planned;
+    Value::Array attempts;
+    for (const Attempt& attempt : played.attempts)
+      attempts.push_back(Value::object({{Symbol("seen"), Value(attempt.word())},
+                                        {Symbol("witness"), Value(attempt.witness())},
+                                        {Symbol("run_folder"), Value(attempt.run_folder)}}));
     return Value::object(
         {{Symbol("experiment"), Value(planned.experiment->name)},
          {Symbol("run"), Value(planned.run->name)},
@@ -187,7 +197,8 @@ class Play {
          {Symbol("seen"), Value(played.result ? played.result->word() : "not played")},
          {Symbol("as_expected"), Value(mismatch.empty())},
          {Symbol("mismatch"), Value(mismatch)},
-         {Symbol("tries"), Value(played.tries)},
+         {Symbol("tries"), Value(std::ssize(played.attempts))},
+         {Symbol("attempts"), Value::array(std::move(attempts))},
          {Symbol("witness"), Value(played.result ? played.result->witness() : "")},
          {Symbol("run_folder"), Value(played.result ? played.result->run_folder : "")}});
   }

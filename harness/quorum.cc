@@ -174,6 +174,15 @@ std::string off_the_rule(const QuorumCell& cell) {
   return "";
 }
 
+bool needs_remeasuring(const std::vector<QuorumCell>& row) {
+  bool gap = false;
+  for (const QuorumCell& cell : row) {
+    if (!off_the_rule(cell).empty()) return false;
+    gap |= !cell.not_measured.empty();
+  }
+  return gap;
+}
+
 std::string quorum_text(const QuorumCell& cell) {
   if (!cell.not_measured.empty()) return "not measured";
   const bool alone = cell.cut_off == cell.members && cell.members > 1;

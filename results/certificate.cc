@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "results/text_map.h"
+
 namespace assay {
 namespace {
 
@@ -105,6 +107,13 @@ Value cell_to_value(const CertificateCell& cell) {
     put(clauses, id.c_str(),
         Value::array({Value(said.word), Value(said.check), Value(said.reason)}));
   put(members, "clauses", Value::object(std::move(clauses)));
+  put(members, "coverage", numbers(cell.coverage));
+  put(members, "nodes", Value(cell.nodes));
+  put(members, "elapsed_ms", Value(cell.elapsed_ms));
+  put(members, "rechecked", Value(cell.rechecked));
+  Value::Array earlier;
+  for (const CertificateCell& attempt : cell.earlier_attempts) earlier.push_back(cell_to_value(attempt));
+  if (!earlier.empty()) put(members, "earlier_attempts", Value::array(std::move(earlier)));
   return Value::object(std::move(members));
 }
 
@@ -124,12 +133,42 @@ CertificateCell cell_from_value(const Value& value) {
   cell.info = value["operations"].int_or("info", 0);
   cell.bit = numbers_in(value["bit"]);
   cell.healed = numbers_in(value["healed"]);
+  cell.coverage = numbers_in(value["coverage"]);
+  cell.nodes = value.int_or("nodes", 0);
+  cell.elapsed_ms = value.int_or("elapsed_ms", 0);
+  cell.rechecked = value.bool_or("rechecked", false);
+  if (value["earlier_attempts"].is_array())
+    for (const Value& attempt : value["earlier_attempts"].as_array())
+      cell.earlier_attempts.push_back(cell_from_value(attempt));
   if (!value["clauses"].is_object()) return cell;
   for (const auto& [id, said] : value["clauses"].as_object()) {
     const auto texts = texts_in(said);
     if (texts.size() == 3) cell.clauses[std::string(id.text())] = {texts[0], texts[1], texts[2]};
   }
   return cell;
+}
+
+std::vector<const CertificateCell*> CertificateCell::attempts() const {
+  std::vector<const CertificateCell*> all;
+  all.reserve(earlier_attempts.size() + 1);
+  for (const CertificateCell& attempt : earlier_attempts) all.push_back(&attempt);
+  all.push_back(this);
+  return all;
+}
+
+bool is_convicted(const CertificateCell& canary) {
+  const auto said = canary.clauses.find(canary.canary_of);
+  return said != canary.clauses.end() && said->second.word == "invalid";
+}
+
+std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>& cells) {
+  std::map<std::string, int64_t> total;
+  for (const CertificateCell& cell : cells) {
+    if (!cell.canary_of.empty()) continue;
+    for (const CertificateCell* attempt : cell.attempts())
+      for (const auto& [situation, count] : attempt->coverage) total[situation] += count;
+  }
+  return total;
 }
 
 size_t Certificate::runs() const {
@@ -150,15 +189,16 @@ Value certificate_to_value(const Certificate& certificate) {
         {"shard", &certificate.shard}, {"honest", &certificate.honest}})
     put(members, name, Value(*text));
   put(members, "seed", Value(static_cast<int64_t>(certificate.seed)));
-  Members settings;
-  for (const auto& [name, value] : certificate.settings) put(settings, name.c_str(), Value(value));
-  put(members, "settings", Value::object(std::move(settings)));
+  put(members, "settings", text_map_to_value(certificate.settings));
   Value::Array binaries;
   for (const auto& [name, hash] : certificate.binaries)
     binaries.push_back(Value::object({{Symbol("name"), Value(name)}, {Symbol("hash"), Value(hash)}}));
   put(members, "binaries", Value::array(std::move(binaries)));
   put(members, "exclusions", texts(certificate.exclusions));
   put(members, "not_exercised", texts(certificate.not_exercised));
+  put(members, "untested_claims", texts(certificate.untested_claims));
+  put(members, "coverage", numbers(total_coverage(certificate.cells)));
+  put(members, "rules", Value(static_cast<int>(certificate.rules)));
   Value::Array clauses, cells;
   for (const CertificateClause& clause : certificate.clauses) clauses.push_back(clause_value(clause));
   for (const CertificateCell& cell : certificate.cells) cells.push_back(cell_to_value(cell));
@@ -182,12 +222,12 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
         {"shard", &certificate.shard}, {"honest", &certificate.honest}})
     *text = text_in(value, member);
   certificate.seed = static_cast<uint64_t>(value.int_or("seed", 0));
-  if (value["settings"].is_object())
-    for (const auto& [option, setting] : value["settings"].as_object())
-      certificate.settings[std::string(option.text())] = std::string(setting.as_text());
+  certificate.settings = text_map_from_value(value["settings"]);
   if (value["binaries"].is_array())
     for (const Value& binary : value["binaries"].as_array())
       certificate.binaries.emplace_back(text_in(binary, "name"), text_in(binary, "hash"));
+  certificate.rules = static_cast<CertificateRules>(value.int_or("rules", 1));
+  certificate.untested_claims = texts_in(value["untested_claims"]);
   certificate.exclusions = texts_in(value["exclusions"]);
   certificate.not_exercised = texts_in(value["not_exercised"]);
   if (value["clauses"].is_array())

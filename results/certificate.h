@@ -42,6 +42,13 @@ struct CertificateCell {
     std::string reason;  // its witness, where the word is not valid
   };
   std::map<std::string, Said> clauses;
+  std::map<std::string, int64_t> coverage;  // situation -> times reached
+  int64_t nodes = 0;                        // 0: not recorded
+  int64_t elapsed_ms = 0;                   // from the start of the suite to the end of this run
+  bool rechecked = false;                   // with a larger budget
+  std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
+
+  std::vector<const CertificateCell*> attempts() const;  // the earlier ones, then this one
 };
 
 struct CertificateThreat {
@@ -66,10 +73,23 @@ struct CertificateClause {
   std::vector<std::string> not_exercised;
 };
 
+// Whether a canary was found out, for its clause: it may be invalid for another.
+bool is_convicted(const CertificateCell& canary);
+
+// Sums the coverage of all attempts against the target.
+std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>& cells);
+
+// How a certificate's verdict follows from its runs. `assay verify` applies the recorded rules.
+enum class CertificateRules {
+  kClausesOnly = 1,    // blocked, unknown and vacuous runs count only through the clauses
+  kWorstTestCase = 2,  // never better than the worst test case
+};
+
 struct Certificate {
+  CertificateRules rules = CertificateRules::kWorstTestCase;
   std::string target;
   std::map<std::string, std::string> settings;
-  std::string profile;   // quick, release, nightly
+  std::string profile;   // quick, release, nightly, or the name of a file
   std::string contract;  // strong, weak
   std::string assay_version;
   std::string started;
@@ -81,6 +101,7 @@ struct Certificate {
   std::string sentence;
   std::vector<std::string> exclusions;     // said first
   std::vector<std::string> not_exercised;  // by any run
+  std::vector<std::string> untested_claims;  // their faults were not possible
   std::string honest;                      // what the number of runs can say
   std::vector<CertificateClause> clauses;
   std::vector<CertificateCell> cells;

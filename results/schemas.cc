@@ -373,10 +373,11 @@ constexpr std::string_view kCertificate = R"json({
   "properties": {
     "format": {"const": "assay-certificate"},
     "version": {"const": 1},
-    "word": {"$ref": "#/$defs/word"},
+    "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
+    "rules": {"enum": [1, 2], "title": "2: the verdict is never better than the worst test case"},
     "sentence": {"type": "string"},
     "target": {"type": "string"},
-    "profile": {"enum": ["quick", "release", "nightly"]},
+    "profile": {"type": "string"},
     "contract": {"enum": ["strong", "weak"]},
     "assay": {"type": "string"},
     "started": {"type": "string"},
@@ -391,6 +392,8 @@ constexpr std::string_view kCertificate = R"json({
       "additionalProperties": false
     }},
     "exclusions": {"$ref": "#/$defs/texts"},
+    "untested_claims": {"$ref": "#/$defs/texts"},
+    "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
     "not_exercised": {"$ref": "#/$defs/texts"},
     "clauses": {"type": "array", "items": {
       "type": "object", "required": ["id", "title", "passage", "word", "cells", "operations"],
@@ -434,6 +437,10 @@ constexpr std::string_view kCertificateCell = R"json({
     "operations": {"type": "object", "additionalProperties": {"type": "integer"}},
     "bit": {"type": "object", "additionalProperties": {"type": "integer"}},
     "healed": {"type": "object", "additionalProperties": {"type": "integer"}},
+    "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
+    "nodes": {"type": "integer"},
+    "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
+    "rechecked": {"type": "boolean"},
     "clauses": {"type": "object", "additionalProperties": {
       "type": "array", "items": {"type": "string"}, "minItems": 3, "maxItems": 3
     }}
@@ -452,7 +459,7 @@ constexpr std::string_view kRequest = R"json({
     "version": {"const": 1},
     "target": {"type": "string"},
     "settings": {"type": "object", "additionalProperties": {"type": "string"}},
-    "profile": {"enum": ["quick", "release", "nightly"]},
+    "profile": {"type": "string"},
     "contract": {"enum": ["strong", "weak"]},
     "nodes": {"type": "integer", "minimum": 1},
     "net": {"type": "string"},
@@ -460,7 +467,12 @@ constexpr std::string_view kRequest = R"json({
     "seed": {"type": "integer", "minimum": 0},
     "shard": {"type": "integer", "minimum": 1},
     "shards": {"type": "integer", "minimum": 1},
-    "time_limit": {"type": "integer", "minimum": 0, "title": "ns; of nightly"}
+    "time_limit": {"type": "integer", "minimum": 0, "title": "ns; of a profile with a time budget"},
+    "profile_hash": {"type": "string", "title": "of profile.json in the same folder"},
+    "timing": {"type": "object", "additionalProperties": false, "properties": {
+      "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"}
+    }},
+    "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
   },
   "additionalProperties": false
 }

@@ -1,17 +1,19 @@
 #include "harness/certify/certify.h"
 
 #include <algorithm>
-#include <chrono>
 #include <ctime>
 #include <filesystem>
-#include <thread>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
+#include "harness/certify/probe.h"
 #include "harness/certify/records.h"
+#include "harness/certify/rounds.h"
 #include "harness/describe.h"
 #include "results/files.h"
 #include "results/store.h"
+#include "results/text_map.h"
 
 namespace assay {
 namespace {
@@ -24,10 +26,7 @@ ExitCode failed(const Error& error, Console& console) {
 }
 
 ExitCode code_of(const std::string& word) {
-  if (word == "valid") return kExitValid;
-  if (word == "invalid") return kExitInvalid;
-  if (word == "blocked") return kExitBlocked;
-  return word == "unknown" ? kExitUnknown : kExitVacuous;
+  return exit_code(parse_outcome(word).value_or(RunOutcome::kFailed));
 }
 
 // What there is for a clause that compares kinds of token.
@@ -40,193 +39,85 @@ std::string kinds_text(const Clause& clause, const Suite& suite) {
          std::string(kUnsoundTokens) + " must be convicted)";
 }
 
-// The harness's failures are never hidden by what it could not decide for them.
-bool any_failed(const Certificate& certificate) {
-  return std::any_of(certificate.cells.begin(), certificate.cells.end(),
-                     [](const CertificateCell& cell) { return cell.word == "failed"; });
+// Nothing is created for a suite that cannot run.
+Result<std::string> create_suite_folder(CertifyRequest& request, const std::string& out, Console& console) {
+  const auto suite = make_suite(request, 0);
+  if (!suite) return suite.error();
+  for (const SuiteCell& cell : suite->cells)
+    if (auto key = key_of(cell); !key) return key.error();
+  if (auto probed = probe_machines(request, console); !probed) return probed.error();
+  return make_new_folder(
+      fs::absolute(out).lexically_normal().string() + "/" +
+      run_folder_name({request.target, request.profile.name, request.contract, request.seed}, std::time(nullptr)));
 }
 
-class Certification {
- public:
-  Certification(const CertifyOptions& options, Console& console)
-      : options_(options), console_(console) {}
-
-  ExitCode run(Certificate* made) {
-    if (auto ready = prepare(); !ready) return failed(ready.error(), console_);
-    console_.note("seed " + std::to_string(request_.seed) + ", folder " + folder_);
-    const auto begin = std::chrono::steady_clock::now();
-    ExitCode played = kExitValid;
-    for (int round = 0; played == kExitValid; ++round) {
-      auto suite = make_suite(request_, round);
-      if (!suite) return failed(suite.error(), console_);
-      if (auto same = find_keys(first_); !same) return failed(same.error(), console_);
-      if (auto keyed = find_keys(*suite); !keyed) return failed(keyed.error(), console_);
-      for (int attempt = 0; attempt < 3 && played == kExitValid; ++attempt) {
-        played = play(*suite, attempt);
-        if (changed_) played = kExitHarness;
-      }
-      if (round == 0) first_ = std::move(*suite);
-      const Nanos spent{std::chrono::nanoseconds(std::chrono::steady_clock::now() - begin).count()};
-      if (request_.profile != "nightly" || spent >= request_.time_limit) break;
-    }
-    return conclude(played, made);
-  }
-
- private:
-  Result<void> prepare() {
-    request_ = options_.request;
-    if (options_.resume.empty()) {
-      auto suite = make_suite(request_, 0);  // nothing is made for what cannot be
-      if (!suite) return suite.error();
-      if (auto keyed = find_keys(*suite); !keyed) return keyed;
-      auto made = make_new_folder(
-          fs::absolute(options_.out).lexically_normal().string() + "/" +
-          run_folder_name({request_.target, request_.profile, request_.contract, request_.seed}, std::time(nullptr)));
-      if (!made) return made.error();
-      folder_ = *made;
-      if (auto locked = lock(); !locked) return locked;
-      return write_request(folder_, request_);
-    }
-    folder_ = fs::absolute(options_.resume).lexically_normal().string();
-    if (auto locked = lock(); !locked) return locked;
-    auto request = read_request(folder_);
-    if (!request) return request.error();
-    const std::string bin_dir = request_.bin_dir;
-    request_ = std::move(*request);
-    request_.bin_dir = bin_dir;
-    auto records = read_records(folder_);
-    if (!records) return records.error();
-    for (const std::string& warning : records->warnings) console_.note(warning);
-    records_ = std::move(records->cells);
-    return {};
-  }
-
-  Result<void> lock() {
-    auto taken = FolderLock::take(folder_);
-    if (!taken) return taken.error();
-    lock_ = std::move(*taken);
-    return {};
-  }
-
-  // What was recorded before must be of the very same suite.
-  Result<void> find_keys(const Suite& suite) {
-    for (const SuiteCell& cell : suite.cells) {
-      auto key = key_of(cell);
-      if (!key) return key.error();
-      for (const CertificateCell& record : records_) {
-        if (record.id != cell.cell.id || record.key == *key) continue;
-        return input_error(folder_ + ": cannot be continued: since the run " + record.id +
-                           " the program of " + record.target + ", its settings or Assay has changed "
-                           "(expected key " + record.key.substr(0, 19) + ", found " + key->substr(0, 19) + ")");
-      }
-      keys_[cell.cell.id] = *key;
-    }
-    return {};
-  }
-
-  const CertificateCell* recorded(const std::string& id) const {
-    for (const CertificateCell& record : records_)
-      if (record.id == id) return &record;
-    return nullptr;
-  }
-
-  // First what has no record, then what was not decided once more, with more time for its faults to
-  // bite.
-  ExitCode play(const Suite& suite, int attempt) {
-    std::vector<Cell> cells;
-    std::vector<const SuiteCell*> of;
-    for (const SuiteCell& cell : suite.cells) {
-      const CertificateCell* record = recorded(cell.cell.id);
-      if (record && (attempt == 0 || !is_undecided(*record))) continue;
-      cells.push_back(cell.cell);
-      cells.back().spec.time_limit = cell.cell.spec.time_limit * (attempt + 1);
-      of.push_back(&cell);
-    }
-    if (cells.empty()) return kExitValid;
-    const int jobs = jobs_at_once();
-    console_.note(counted(cells.size(), "run", "runs") + (attempt > 0 ? " once more and longer: they were not decided" : "") +
-                  ", " + std::to_string(jobs) + " at a time");
-    return play_cells(cells, folder_, jobs,
-                      [&](const CellResult& result) { take(*of[result.cell], result); }, console_);
-  }
-
-  // Two runs on the same hosts would break each other's links.
-  int jobs_at_once() const {
-    if (!request_.hosts.empty()) return 1;
-    if (options_.jobs > 0) return options_.jobs;
-    return static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
-  }
-
-  void take(const SuiteCell& cell, const CellResult& result) {
-    if (result.code == kExitInterrupted || result.code == kExitBadInput) return;
-    const std::string& key = keys_[cell.cell.id];
-    if (auto now = key_of(cell); !now || *now != key) {
-      if (!changed_)
-        console_.error(cell.cell.id + ": not counted: the program of " + cell.cell.spec.target +
-                       " has changed meanwhile");
-      changed_ = true;
-      return;
-    }
-    CertificateCell record = record_of(cell, key, result, folder_);
-    console_.note(record.id + ": " + record.word + (record.word == "valid" ? "" : ", " + record.witness));
-    if (auto appended = append_record(folder_, record); !appended) {
-      console_.error(appended.error().message);
-      unsaved_ = true;
-    }
-    std::erase_if(records_, [&](const CertificateCell& old) { return old.id == record.id; });
-    records_.push_back(std::move(record));
-  }
-
-  ExitCode conclude(ExitCode played, Certificate* made) {
-    if (played == kExitInterrupted)
-      console_.error("interrupted: `assay certify --resume " + folder_ + "` goes on");
-    if (played != kExitValid) return played;
-    Certificate certificate = make_certificate(request_, first_, records_);
-    certificate.assay_version = ASSAY_VERSION;
-    certificate.started = utc_stamp(std::time(nullptr));
-    certificate.host = describe_host();
-    if (!first_.cells.empty())
-      for (const SuiteCell& cell : first_.cells)
-        if (cell.canary_of.empty()) {
-          if (auto programs = programs_of(cell.cell.spec)) certificate.binaries = *programs;
-          break;
-        }
-    const auto written = write_certificate(folder_, certificate);
-    console_.say(certificate_text(certificate) + (written ? folder_ + "/certificate.html" : ""));
-    if (console_.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
-    if (made) *made = certificate;
-    if (!written) return failed(written.error(), console_);
-    return worse(code_of(certificate.word), unsaved_ || any_failed(certificate) ? kExitHarness : kExitValid);
-  }
-
-  const CertifyOptions& options_;
-  Console& console_;
-  CertifyRequest request_;
-  std::string folder_;
-  Suite first_;
-  std::map<std::string, std::string> keys_;
-  std::vector<CertificateCell> records_;
-  FolderLock lock_;
-  bool changed_ = false;  // a program of the suite
-  bool unsaved_ = false;  // a run could not be recorded: --resume would play it again
-};
+// What shards of one suite have in common. Machines may lack the same fault for different reasons.
+Value shared_by_shards(CertifyRequest request) {
+  for (auto& [fault, why] : request.unavailable_faults) why.clear();
+  return request_to_value(request);
+}
 
 }  // namespace
 
-ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
-  return Certification(options, console).run(made);
+Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console) {
+  CertifyRequest request = options.request;
+  const bool is_new = options.resume.empty();
+  const auto path = is_new ? create_suite_folder(request, options.out, console)
+                           : fs::absolute(options.resume).lexically_normal().string();
+  if (!path) return path.error();
+  auto lock = FolderLock::take(*path);
+  if (!lock) return lock.error();
+  if (is_new)
+    if (auto written = write_request(*path, request); !written) return written.error();
+  auto stored = read_request(*path);
+  if (!stored) return stored.error();
+  stored->bin_dir = request.bin_dir;
+  return SuiteFolder{*path, std::move(*stored), std::move(*lock)};
 }
 
-ExitCode print_suite(const CertifyRequest& request, Console& console) {
+ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
+  const auto folder = open_suite_folder(options, console);
+  if (!folder) return failed(folder.error(), console);
+  const CertifyRequest& request = folder->request;
+  console.note(fmt::format("seed {}, folder {}", request.seed, folder->path));
+  auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .fail_fast = options.fail_fast},
+                           *make_process_executor(folder->path), console);
+  if (!result) return failed(result.error(), console);
+  if (result->end == SuiteEnd::kInterrupted) {
+    console.error(fmt::format("interrupted: continue with `assay certify --resume {}`", folder->path));
+    return kExitInterrupted;
+  }
+
+  add_missing_records(result->first_round, result->records);
+  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records));
+  certificate.assay_version = ASSAY_VERSION;
+  certificate.started = utc_stamp(std::time(nullptr));
+  certificate.host = describe_host();
+  if (auto programs = programs_of(target_spec(request))) certificate.binaries = *programs;
+  const auto written = write_certificate(folder->path, certificate);
+  console.say(certificate_text(certificate) + (written ? folder->path + "/certificate.html" : ""));
+  if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
+  if (made) *made = certificate;
+  return worse(code_of(certificate.word), written ? kExitValid : failed(written.error(), console));
+}
+
+ExitCode print_suite(CertifyRequest request, Console& console) {
+  if (auto suite = make_suite(request, 0); !suite) return failed(suite.error(), console);
+  if (request.hosts.empty())  // a plan contacts no host
+    if (auto probed = probe_machines(request, console); !probed) return failed(probed.error(), console);
   auto suite = make_suite(request, 0);
   if (!suite) return failed(suite.error(), console);
   std::string text = "runs:\n";
-  for (const SuiteCell& cell : suite->cells)
-    text += "  " + cell.cell.id + (cell.canary_of.empty() ? "" : " (canary: must be convicted for " + cell.canary_of + ")") + "\n";
+  for (const SuiteCell& cell : suite->cells) {
+    const CertificateCell run = blank_record(cell);
+    text += fmt::format("  {:<32} {}, {} nodes, {}, faults {}{}\n", run.id, run.workload, run.nodes,
+                        format_duration(cell.cell.spec.time_limit), run.faults,
+                        run.canary_of.empty() ? "" : fmt::format(" ({} must violate {})", run.target, run.canary_of));
+  }
   text += "clauses, what each needs, and what there is:\n";
   for (const Clause& clause : all_clauses()) {
     std::vector<std::string> threats;
-    for (std::string_view fault : clause.threats) {
+    for (std::string_view fault : required_faults(clause, *suite)) {
       const auto& excluded = suite->excluded_faults;
       const bool possible = std::find(excluded.begin(), excluded.end(), fault) == excluded.end();
       threats.push_back(std::string(fault) + (possible ? "" : " (not possible here)"));
@@ -235,7 +126,7 @@ ExitCode print_suite(const CertifyRequest& request, Console& console) {
             "by " + judged_by(clause) + kinds_text(clause, *suite) +
             (threats.empty() ? "" : "; faults that must bite: " + listed(threats)) + "\n";
   }
-  for (const std::string& line : suite->exclusions) text += "not asked for: " + line + "\n";
+  for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
   for (const std::string& clause : suite->not_claimed) text += "not claimed: " + clause + "\n";
   console.say(text);
   return kExitValid;
@@ -253,7 +144,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     if (!one) return failed(one.error(), console);
     one->shard = one->shards = 1;
     one->bin_dir.clear();
-    if (request && request_to_value(*request).to_json() != request_to_value(*one).to_json())
+    if (request && shared_by_shards(*request) != shared_by_shards(*one))
       return failed(input_error(folder + ": its request is another than that of " + folders.front()), console);
     auto part = read_certificate(folder + "/certificate.json");
     if (!part) return failed(part.error(), console);
@@ -261,9 +152,12 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
       return failed(input_error(folder + ": other programs or another Assay than those of " + folders.front()), console);
     versions = *part;
     request = std::move(*one);
+    const auto relocate = [&](CertificateCell& run) {
+      if (!run.run_folder.empty()) run.run_folder = fs::relative(fs::absolute(folder) / run.run_folder, to).string();
+    };
     for (CertificateCell& cell : part->cells) {
-      if (!cell.run_folder.empty())
-        cell.run_folder = fs::relative(fs::absolute(folder) / cell.run_folder, to).string();
+      relocate(cell);
+      for (CertificateCell& attempt : cell.earlier_attempts) relocate(attempt);
       const auto same = std::find_if(records.begin(), records.end(),
                                      [&](const auto& record) { return record.id == cell.id; });
       if (same == records.end()) {
@@ -279,10 +173,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   request->bin_dir = own_folder();
   auto suite = make_suite(*request, 0);
   if (!suite) return failed(suite.error(), console);
-  for (const SuiteCell& cell : suite->cells) {
-    if (std::any_of(records.begin(), records.end(), [&](const auto& r) { return r.id == cell.cell.id; })) continue;
-    records.push_back(blank_record(cell));
-  }
+  add_missing_records(*suite, records);
   Certificate certificate = make_certificate(*request, *suite, std::move(records));
   certificate.assay_version = versions.assay_version;
   certificate.binaries = versions.binaries;
@@ -294,17 +185,15 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     if (auto kept = append_record(to, cell); !kept) return failed(kept.error(), console);
   if (auto written = write_certificate(to, certificate); !written) return failed(written.error(), console);
   console.say(certificate_text(certificate) + to + "/certificate.html");
-  return worse(code_of(certificate.word), any_failed(certificate) ? kExitHarness : kExitValid);
+  return code_of(certificate.word);
 }
 
 Value request_to_value(const CertifyRequest& request) {
-  Value::Object settings;
-  for (const auto& [name, value] : request.settings) settings.emplace_back(Symbol(name), Value(value));
   Value::Object members{{Symbol("format"), Value("assay-certify")},
                         {Symbol("version"), Value(1)},
                         {Symbol("target"), Value(request.target)},
-                        {Symbol("settings"), Value::object(std::move(settings))},
-                        {Symbol("profile"), Value(request.profile)},
+                        {Symbol("settings"), text_map_to_value(request.settings)},
+                        {Symbol("profile"), Value(request.profile.name)},
                         {Symbol("contract"), Value(request.contract)},
                         {Symbol("seed"), Value(static_cast<int64_t>(request.seed))},
                         {Symbol("shard"), Value(request.shard)},
@@ -313,13 +202,16 @@ Value request_to_value(const CertifyRequest& request) {
   if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
   if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
   if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
+  if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
+  members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
+  members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
   return Value::object(std::move(members));
 }
 
 CertifyRequest request_from_value(const Value& value) {
   CertifyRequest request;
   request.target = value.text_or("target", "");
-  request.profile = value.text_or("profile", "quick");
+  request.profile.name = value.text_or("profile", "quick");
   request.contract = value.text_or("contract", "strong");
   request.net = value.text_or("net", "");
   request.hosts = value.text_or("hosts", "");
@@ -328,9 +220,9 @@ CertifyRequest request_from_value(const Value& value) {
   request.shards = static_cast<int>(value.int_or("shards", 1));
   request.time_limit = Nanos{value.int_or("time_limit", 0)};
   if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
-  if (value["settings"].is_object())
-    for (const auto& [option, setting] : value["settings"].as_object())
-      request.settings[std::string(option.text())] = std::string(setting.as_text());
+  request.settings = text_map_from_value(value["settings"]);
+  request.timing = text_map_from_value(value["timing"]);
+  request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
   return request;
 }
 

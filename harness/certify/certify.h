@@ -2,6 +2,7 @@
 // certificate from the records. Everything lies in one folder:
 //
 //   certify.json        the request (format "assay-certify", version 1)
+//   profile.json        a copy of the profile
 //   cells.jsonl         one line per run that has ended: a cell of the certificate
 //   runs/ specs/        the run folders, and the specs they were played from
 //   certificate.json certificate.html junit.xml summary.md
@@ -16,6 +17,7 @@
 #include "harness/certify/suite.h"
 #include "harness/console.h"
 #include "results/certificate.h"
+#include "results/files.h"
 
 namespace assay {
 
@@ -23,15 +25,25 @@ struct CertifyOptions {
   CertifyRequest request;
   std::string out = "results/certificates";
   std::string resume;  // a folder; empty: a new one
-  int jobs = 0;        // 0: as many as CPUs
+  int jobs = 0;        // 0: as the profile says
+  bool fail_fast = false;
 };
+
+struct SuiteFolder {
+  std::string path;  // absolute
+  CertifyRequest request;
+  FolderLock lock;
+};
+
+// Opens the folder to resume, or probes the machines and creates a folder that holds the request.
+Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console);
 
 // The exit code is that of the certificate's word, 0 only for a valid one; 254 where a folder cannot be
 // continued, since something has changed. The certificate, where one was made, goes to `made`.
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made = nullptr);
 
 // What would be played, and for each clause: the evidence that it needs and what there is. Runs nothing.
-ExitCode print_suite(const CertifyRequest& request, Console& console);
+ExitCode print_suite(CertifyRequest request, Console& console);
 
 // Joins the folders of shards of one request into `out`: their records, and a certificate of all. The
 // run folders stay where they are. Refuses folders of different requests, versions or programs, and
@@ -46,7 +58,8 @@ ExitCode verify_certificate(const std::string& path, Console& console);
 
 // From the records: what they say, clause by clause.
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
-                             std::vector<CertificateCell> cells);
+                             std::vector<CertificateCell> cells,
+                             CertificateRules rules = CertificateRules::kWorstTestCase);
 
 // The file form of a request.
 Value request_to_value(const CertifyRequest& request);

@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "checkers/clauses.h"
+#include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/certify/certify.h"
 #include "harness/certify/records.h"
@@ -26,11 +27,14 @@ bool contains(const std::vector<std::string>& list, const std::string& item) {
 
 class Maker {
  public:
-  Maker(const CertifyRequest& request, const Suite& suite, std::vector<CertificateCell> cells)
+  Maker(const CertifyRequest& request, const Suite& suite, std::vector<CertificateCell> cells,
+        CertificateRules rules)
       : request_(request), suite_(suite) {
+    certificate_.rules = rules;
+    certificate_.untested_claims = suite.untested_claims;
     certificate_.target = request.target;
     certificate_.settings = request.settings;
-    certificate_.profile = request.profile;
+    certificate_.profile = request.profile.name;
     certificate_.contract = request.contract;
     certificate_.seed = request.seed;
     if (request.shards > 1)
@@ -66,7 +70,7 @@ class Maker {
       out.reason = "the weak contract does not ask for it";
       return out;
     }
-    for (std::string_view fault : clause.threats) out.threats.push_back({std::string(fault), 0, ""});
+    for (const std::string& fault : required_faults(clause, suite_)) out.threats.push_back({fault, 0, ""});
     if (compares) {
       compare_token_kinds(clause, suite_, certificate_.cells, out);
     } else {
@@ -113,6 +117,8 @@ class Maker {
     std::vector<std::string> missing;
     for (CertificateThreat& threat : out.threats) {
       if (contains(suite_.excluded_faults, threat.fault)) threat.excluded = "not possible here";
+      if (threat.fault == "power-loss" && threat.bit > 0)
+        std::erase(out.not_exercised, "loss of what was not synced to disk");
       if (threat.bit == 0 && threat.excluded.empty()) missing.push_back(threat.fault);
     }
     if (out.word == "vacuous" && out.reason.empty()) out.reason = "no run had anything to judge it by";
@@ -144,52 +150,76 @@ class Maker {
     }
   }
 
+  std::vector<std::string> clauses_that_are(std::string_view word) const {
+    std::vector<std::string> ids;
+    for (const CertificateClause& clause : certificate_.clauses)
+      if (clause.word == word) ids.push_back(clause.id);
+    return ids;
+  }
+
+  // A violation counts in any attempt. A negative control counts only if the harness failed.
+  std::vector<std::string> cases_that_are(std::string_view word) const {
+    std::vector<std::string> ids;
+    for (const CertificateCell& cell : certificate_.cells) {
+      if (!cell.canary_of.empty() && word != "failed") continue;
+      for (const CertificateCell* attempt : cell.attempts())
+        if (attempt->word == word && (attempt == &cell || shows_violation(*attempt)) && !contains(ids, cell.id))
+          ids.push_back(cell.id);
+    }
+    return ids;
+  }
+
+  // The first finding that applies decides the verdict.
+  void decide(const char* word, const char* finding, std::vector<std::string> names) {
+    constexpr size_t kNamesMax = 12;
+    if (names.empty() || !certificate_.word.empty()) return;
+    if (names.size() > kNamesMax) {
+      names[kNamesMax - 1] = fmt::format("{} more", names.size() - kNamesMax + 1);
+      names.resize(kNamesMax);
+    }
+    certificate_.word = word;
+    certificate_.sentence = finding + listed(names);
+  }
+
   void conclude() {
-    std::vector<std::string> invalid, blocked, unknown, vacuous;
-    size_t valid = 0;
-    for (const CertificateClause& clause : certificate_.clauses) {
-      if (clause.word == "invalid") invalid.push_back(clause.id);
-      if (clause.word == "blocked") blocked.push_back(clause.id);
-      if (clause.word == "unknown") unknown.push_back(clause.id);
-      if (clause.word == "vacuous") vacuous.push_back(clause.id);
-      valid += clause.word == "valid";
+    for (const CertificateClause& clause : certificate_.clauses)
       for (const std::string& what : clause.not_exercised)
         certificate_.not_exercised.push_back(clause.id + ": " + what);
+    const bool by_case = certificate_.rules == CertificateRules::kWorstTestCase;
+    decide("invalid", "it breaks ", clauses_that_are("invalid"));
+    decide("invalid", "a violation outside the clauses was found in ", cases_that_are("invalid"));
+    if (by_case) decide("failed", "the harness failed in ", cases_that_are("failed"));
+    decide("blocked", "no safety violation, but the store made no progress under ", clauses_that_are("blocked"));
+    if (by_case) decide("blocked", "no safety violation, but the store was unavailable in ", cases_that_are("blocked"));
+    decide("unknown", "not decided: ", clauses_that_are("unknown"));
+    if (by_case) decide("unknown", "not decided: ", cases_that_are("unknown"));
+    decide("vacuous", "test cases were not run: ", cases_that_are("not played"));
+    decide("vacuous", "negative controls were not detected: ", missed_);
+    decide("vacuous", "not exercised: ", clauses_that_are("vacuous"));
+    decide("vacuous", "too little was exercised in ", cases_that_are(by_case ? "vacuous" : "failed"));
+    if (certificate_.word.empty()) {
+      certificate_.word = "valid";
+      certificate_.sentence = fmt::format("all {} clauses that it claims hold in {}", clauses_that_are("valid").size(),
+                                          counted(certificate_.runs(), "run", "runs"));
+      if (canaries_ > 0)
+        certificate_.sentence += "; " + counted(canaries_, "negative control", "negative controls") + " detected";
     }
-    std::vector<std::string> failed, convicted;
-    for (const CertificateCell& cell : certificate_.cells) {
-      if (cell.canary_of.empty() && cell.word == "invalid") convicted.push_back(cell.id);
-      if (cell.word == "failed" || cell.word == "interrupted" || cell.word == "not played")
-        failed.push_back(cell.id);
-    }
-    std::string& word = certificate_.word;
-    std::string& sentence = certificate_.sentence;
-    if (!invalid.empty()) {
-      word = "invalid";
-      sentence = "it breaks " + listed(invalid);
-    } else if (!convicted.empty()) {
-      word = "invalid";
-      sentence = "no clause speaks of it, and runs were invalid: " + listed(convicted);
-    } else if (!blocked.empty()) {
-      word = "blocked";
-      sentence = "nothing wrong was answered, but nothing went on where it was due: " + listed(blocked);
-    } else if (!unknown.empty()) {
-      word = "unknown";
-      sentence = "not decided: " + listed(unknown);
-    } else if (!vacuous.empty() || !missed_.empty() || !failed.empty()) {
-      word = "vacuous";
-      sentence = !missed_.empty()   ? "canaries were missed: " + listed(missed_)
-                 : !vacuous.empty() ? "not exercised: " + listed(vacuous)
-                                    : "runs that failed: " + listed(failed);
-    } else {
-      word = "valid";
-      sentence = "all " + std::to_string(valid) + " clauses that it claims hold in " +
-                 counted(certificate_.runs(), "run", "runs") +
-                 (canaries_ > 0 ? "; " + std::to_string(canaries_) +
-                                      " canaries were convicted under the same specs"
-                                : "");
-    }
+    add_caveats();
     certificate_.honest = honest_number();
+  }
+
+  // What a reader of the verdict's line alone must not miss.
+  void add_caveats() {
+    std::string& sentence = certificate_.sentence;
+    if (const size_t blocked = cases_that_are("blocked").size(); blocked > 0 && certificate_.word != "blocked")
+      sentence += "; " + counted(blocked, "test case", "test cases") + " blocked";
+    size_t failures = 0;
+    for (const CertificateCell& cell : certificate_.cells)
+      for (const CertificateCell* attempt : cell.attempts()) failures += attempt->word == "failed";
+    if (failures > 0 && certificate_.word != "failed")
+      sentence += "; the harness failed in " + counted(failures, "attempt", "attempts");
+    if (!certificate_.untested_claims.empty())
+      sentence += "; could not be tested here: " + listed(certificate_.untested_claims);
   }
 
   // With n runs and none invalid, a fault that shows in a share p of runs goes unseen with (1-p)^n.
@@ -217,8 +247,8 @@ class Maker {
 }  // namespace
 
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
-                             std::vector<CertificateCell> cells) {
-  return Maker(request, suite, std::move(cells)).make();
+                             std::vector<CertificateCell> cells, CertificateRules rules) {
+  return Maker(request, suite, std::move(cells), rules).make();
 }
 
 std::string design_table(const std::vector<Certificate>& certificates, int& wrong) {

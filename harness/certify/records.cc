@@ -1,8 +1,10 @@
 #include "harness/certify/records.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <sstream>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/describe.h"
 #include "harness/plan.h"
@@ -58,7 +60,7 @@ std::map<std::string, CertificateCell::Said> clauses_said(const Verdict& verdict
 }  // namespace
 
 Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestSpec& spec) {
-  auto plan = make_plan(spec);
+  auto plan = spec.workload.empty() ? make_trial_plan(spec) : make_plan(spec);
   if (!plan) return plan.error();
   std::vector<std::pair<std::string, std::string>> programs;
   for (const std::string& path : plan->target->binaries(plan->layout)) {
@@ -91,15 +93,17 @@ CertificateCell blank_record(const SuiteCell& cell) {
       record.faults += (record.faults.empty() ? "" : ",") + fault.kind;
   if (record.faults.empty()) record.faults = "none";
   record.seed = spec.seed.value_or(0);
+  record.nodes = spec.nodes.value_or(0);
   record.canary_of = cell.canary_of;
   record.token_kind = cell.token_kind;
   return record;
 }
 
-CertificateCell record_of(const SuiteCell& cell, const std::string& key, const CellResult& result,
+CertificateCell record_of(const SuiteCell& cell, const std::string& key, const Attempt& result,
                           const std::string& folder) {
   CertificateCell record = blank_record(cell);
   record.key = key;
+  record.rechecked = result.rechecked;
   record.word = result.word();
   record.reason = result.reason;
   record.witness = result.witness();
@@ -118,25 +122,45 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const C
 void take_verdict(const Verdict& verdict, CertificateCell& record) {
   record.bit.clear();
   record.healed.clear();
+  record.coverage.clear();
+  if (const Verdict* coverage = verdict.find("coverage"))
+    record.coverage.insert(coverage->counts.begin(), coverage->counts.end());
   take_faults(verdict, record);
   record.clauses = clauses_said(verdict, record.workload);
 }
 
-bool is_convicted(const CertificateCell& canary) {
-  const auto said = canary.clauses.find(canary.canary_of);
-  return said != canary.clauses.end() && said->second.word == "invalid";
+bool shows_violation(const CertificateCell& record) {
+  const auto outcome = parse_outcome(record.word);
+  return record.canary_of.empty() && outcome && is_violation(*outcome);
 }
 
-bool is_undecided(const CertificateCell& record) {
-  if (!record.canary_of.empty()) return !is_convicted(record);
-  const std::string& word = record.word;
-  return word == "vacuous" || word == "unknown" || word == "failed" || word == "not played";
+void add_attempt(std::vector<CertificateCell>& records, CertificateCell attempt) {
+  const auto last = std::find_if(records.begin(), records.end(),
+                                 [&](const CertificateCell& old) { return old.id == attempt.id; });
+  if (last != records.end()) {
+    attempt.earlier_attempts = std::exchange(last->earlier_attempts, {});
+    const bool is_recheck = !attempt.run_folder.empty() && attempt.run_folder == last->run_folder;
+    if (!is_recheck && parse_outcome(last->word)) attempt.earlier_attempts.push_back(std::move(*last));
+    records.erase(last);
+  }
+  records.push_back(std::move(attempt));
+}
+
+void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records) {
+  for (const SuiteCell& cell : suite.cells)
+    if (std::none_of(records.begin(), records.end(), [&](const auto& r) { return r.id == cell.cell.id; }))
+      records.push_back(blank_record(cell));
 }
 
 std::string cells_path(const std::string& folder) { return folder + "/cells.jsonl"; }
 
 Result<void> append_record(const std::string& folder, const CertificateCell& record) {
-  return append_file_line(cells_path(folder), cell_to_value(record).to_json());
+  for (const CertificateCell* attempt : record.attempts()) {
+    CertificateCell line = *attempt;
+    line.earlier_attempts.clear();
+    if (auto added = append_file_line(cells_path(folder), cell_to_value(line).to_json()); !added) return added;
+  }
+  return {};
 }
 
 Result<Records> read_records(const std::string& folder) {
@@ -155,14 +179,14 @@ Result<Records> read_records(const std::string& folder) {
                                  valid.error().message.substr(2) + ": its run is played again");
       continue;
     }
-    CertificateCell record = cell_from_value(*value);
-    std::erase_if(records.cells, [&](const CertificateCell& old) { return old.id == record.id; });
-    records.cells.push_back(std::move(record));
+    add_attempt(records.cells, cell_from_value(*value));
   }
   return records;
 }
 
 Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
+  if (!request.profile.is_legacy())
+    if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;
   return write_file(folder + "/certify.json", pretty_json(request_to_value(request)));
 }
 
@@ -174,6 +198,15 @@ Result<CertifyRequest> read_request(const std::string& folder) {
   if (request.shard > request.shards)
     return input_error(path + ": shard: expected at most " + std::to_string(request.shards) +
                        ", found " + std::to_string(request.shard));
+  const std::string name = request.profile.name;
+  const std::string hash(value->text_or("profile_hash", ""));
+  auto profile = hash.empty() ? legacy_profile(name) : load_profile(folder + "/profile.json");
+  if (!profile) return hash.empty() ? input_error(path + ": " + profile.error().message) : profile.error();
+  if (!hash.empty() && hash_text(profile->text) != hash)
+    return input_error(fmt::format("{}/profile.json: changed after the suite began: expected {}, found {}",
+                                   folder, hash, hash_text(profile->text)));
+  request.profile = std::move(*profile);
+  request.profile.name = name;
   return request;
 }
 

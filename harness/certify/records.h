@@ -19,21 +19,24 @@ Result<std::string> key_of(const SuiteCell& cell);
 CertificateCell blank_record(const SuiteCell& cell);
 
 // What a finished run says, as it stands in the certificate; paths relative to `folder`.
-CertificateCell record_of(const SuiteCell& cell, const std::string& key, const CellResult& result,
+CertificateCell record_of(const SuiteCell& cell, const std::string& key, const Attempt& result,
                           const std::string& folder);
 
 // What the verdict of a run says in its record: the faults that bit and were healed, the clauses.
 void take_verdict(const Verdict& verdict, CertificateCell& record);
 
-// Whether a canary was found out, for its clause: it may be invalid for another.
-bool is_convicted(const CertificateCell& canary);
+// Whether a run of the target, not of a negative control, was invalid or blocked.
+bool shows_violation(const CertificateCell& record);
 
-// It says nothing about the store, or is a canary that was missed: worth another try.
-bool is_undecided(const CertificateCell& record);
+// Makes the attempt the record of its test case. The previous record becomes an earlier attempt.
+void add_attempt(std::vector<CertificateCell>& records, CertificateCell attempt);
+
+// Adds a blank record for each test case that has none.
+void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records);
 
 std::string cells_path(const std::string& folder);
 Result<void> append_record(const std::string& folder, const CertificateCell& record);
-// The last of each id. Lines that are no record are left out, and told of: their runs are played again.
+// One per test case. Lines that are no record are left out, and told of: their runs are played again.
 struct Records {
   std::vector<CertificateCell> cells;
   std::vector<std::string> warnings;  // "…/cells.jsonl:3:7: …"

@@ -9,14 +9,16 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/cells.h"
+#include "checkers/clauses.h"
+#include "harness/suite/attempt.h"
+#include "harness/suite/profile.h"
 
 namespace assay {
 
 struct CertifyRequest {
   std::string target;
   std::map<std::string, std::string> settings;  // "target.option" -> value, of --set
-  std::string profile = "quick";
+  Profile profile;
   std::string contract = "strong";
   std::optional<int> nodes;
   std::string net;    // as --net has it; empty: the default
@@ -24,26 +26,37 @@ struct CertifyRequest {
   uint64_t seed = 0;
   int shard = 1, shards = 1;  // this one of so many
   std::string bin_dir;
-  Nanos time_limit;  // of nightly: rounds of new seeds are begun until then; 0: one round
+  Nanos time_limit;  // the time budget in force, if the profile has one
+  std::map<std::string, std::string> timing;  // option of `run` -> value, over the profile's
+  std::map<std::string, std::string> unavailable_faults;  // nemesis -> why the machines lack it
 };
 
 struct SuiteCell {
-  Cell cell;
+  TestCase cell;
   std::string canary_of;  // the clause for which a canary must be convicted; empty: of the target
   std::string token_kind;  // of a target that has several; with each other one it is played as well
+  std::string name;        // of the profile's case; the same in every round
 };
 
 struct Suite {
   std::vector<SuiteCell> cells;
   std::vector<std::string> exclusions;          // "pause: …": what the target or this place cannot do
-  std::vector<std::string> excluded_faults;     // the kinds of these
+  std::vector<std::string> excluded_faults;     // those of these that clauses require
   std::vector<std::string> not_claimed;         // clauses
   std::vector<std::string> token_kinds;         // that are compared, that of the request first
+  std::vector<std::string> untested_claims;     // their faults are not possible here
+  bool requires_power_loss = false;             // the target claims to survive it
 };
 
 // The cells of one round (rounds count from 0 and differ in their seeds), of the request's shard.
 // What the target does not serve or claim is left out. Errors are the user's input.
 Result<Suite> make_suite(const CertifyRequest& request, int round);
+
+// The request's target at its location, without workload or faults.
+TestSpec target_spec(const CertifyRequest& request);
+
+// The faults that must have taken effect before the clause can be valid.
+std::vector<std::string> required_faults(const Clause& clause, const Suite& suite);
 
 // The canary whose kind of token is not sound: without it convicted, kinds are not compared.
 inline constexpr std::string_view kUnsoundTokens = "naive-content-hash";

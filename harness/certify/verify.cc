@@ -2,11 +2,13 @@
 #include <filesystem>
 
 #include "checkers/clauses.h"
+#include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/certify/certify.h"
 #include "harness/certify/records.h"
 #include "harness/checking.h"
 #include "harness/describe.h"
+#include "harness/suite/executor.h"
 
 namespace assay {
 namespace {
@@ -33,22 +35,30 @@ class Verification {
 
   ExitCode run() {
     size_t same = 0, different = 0, without = 0;
-    for (CertificateCell cell : certificate_.cells) {
-      if (std::any_of(seen_.begin(), seen_.end(), [&](const auto& other) { return other.id == cell.id; })) {
-        say(cell.id + ": it is there twice");
-        continue;
-      }
+    const auto check = [&](CertificateCell& cell) {
       const bool stored = !cell.history_hash.empty();
       const std::string what = stored || is_verdict(cell.word) ? difference(cell) : "";
       if (!what.empty()) say(cell.id + ": " + what);
       if (!stored) ++without;
       else (what.empty() ? same : different) += 1;
+    };
+    for (CertificateCell cell : certificate_.cells) {
+      if (std::any_of(seen_.begin(), seen_.end(), [&](const auto& other) { return other.id == cell.id; })) {
+        say(cell.id + ": it is there twice");
+        continue;
+      }
+      for (CertificateCell& attempt : cell.earlier_attempts) check(attempt);
+      check(cell);
       seen_.push_back(std::move(cell));
     }
-    auto asked = make_asked_suite();
+    const auto request = stored_request();
+    if (!request) say(request.error().message);
+    else if (request->profile.name != certificate_.profile)
+      say(differs("profile", certificate_.profile, request->profile.name));
+    const auto asked = request ? make_suite(*request, 0) : request.error();
     if (asked) look_for_missing_runs(*asked);
     else console_.note("not known here, which runs belong to it: " + asked.error().message);
-    compare_clauses(asked ? asked->token_kinds : kinds_seen());
+    compare_clauses(asked ? &*asked : nullptr);
     console_.say(counted(same, "history", "histories") + " checked again with the same verdict" +
                  (different > 0 ? ", " + std::to_string(different) + " not" : "") +
                  (without > 0 ? ", " + std::to_string(without) + " without a history" : ""));
@@ -71,7 +81,9 @@ class Verification {
     if (*hash != cell.history_hash)
       return "the history is another one: expected " + cell.history_hash + ", found " + *hash;
     if (!is_verdict(cell.word)) return "";
-    auto checked = check_file(history, {}, {});
+    CheckLimits limits;
+    if (cell.rechecked) limits.time = kRecheckBudget;
+    auto checked = check_file(history, {}, limits);
     if (!checked) return checked.error().message;
     const HistoryHeader& header = checked->history.header();
     if (header.workload != cell.workload || header.seed != cell.seed ||
@@ -86,6 +98,8 @@ class Verification {
     if (cell.word != said.word) return differs("verdict", said.word, cell.word) + ": " + verdict.reason;
     if (cell.bit != said.bit) return differs("faults that bit", numbers(said.bit), numbers(cell.bit));
     if (cell.healed != said.healed) return differs("faults healed", numbers(said.healed), numbers(cell.healed));
+    for (const auto& [situation, count] : said.coverage)
+      if (cell.coverage[situation] != count) return differs("coverage", numbers(said.coverage), numbers(cell.coverage));
     for (const Clause& clause : all_clauses()) {
       const std::string id(clause.id), expected = word_in(said, id), found = word_in(cell, id);
       if (expected != found) return differs(id, expected, found);
@@ -104,11 +118,17 @@ class Verification {
     return said == cell.clauses.end() ? "nothing" : said->second.word;
   }
 
-  Result<Suite> make_asked_suite() const {
+  Result<CertifyRequest> stored_request() const {
+    if (certificate_.rules != CertificateRules::kClausesOnly) return read_request(folder_);
     CertifyRequest request = requested();
+    auto profile = legacy_profile(certificate_.profile);
+    if (!profile) return profile.error();
+    request.profile = std::move(*profile);
     if (!certificate_.shard.empty())
       std::sscanf(certificate_.shard.c_str(), "%d/%d", &request.shard, &request.shards);
-    return make_suite(request, 0);
+    if (request.shard < 1 || request.shard > request.shards)
+      return input_error(differs("shard", "I/N with 1 <= I <= N", certificate_.shard));
+    return request;
   }
 
   std::vector<std::string> kinds_seen() const {
@@ -137,28 +157,30 @@ class Verification {
     CertifyRequest request;
     request.target = certificate_.target;
     request.settings = certificate_.settings;
-    request.profile = certificate_.profile;
+    request.profile.name = certificate_.profile;
     request.contract = certificate_.contract;
     request.seed = certificate_.seed;
     return request;
   }
 
   // The runs decide the clauses, and these the whole. What was not asked for is taken as it says.
-  void compare_clauses(std::vector<std::string> token_kinds) {
+  void compare_clauses(const Suite* asked) {
     Suite suite;
-    suite.token_kinds = std::move(token_kinds);
+    suite.token_kinds = asked ? asked->token_kinds : kinds_seen();
+    suite.requires_power_loss = asked && asked->requires_power_loss;
     suite.exclusions = certificate_.exclusions;
     for (const CertificateClause& clause : certificate_.clauses) {
       const bool spoken_of = std::any_of(seen_.begin(), seen_.end(), [&](const CertificateCell& cell) {
         return cell.canary_of.empty() && cell.clauses.count(clause.id) > 0;
       });
       if (clause.word == "not claimed" && !spoken_of) suite.not_claimed.push_back(clause.id);
+      for (const CertificateThreat& threat : clause.threats) suite.requires_power_loss |= threat.fault == "power-loss";
       for (const CertificateThreat& threat : clause.threats)
         for (const std::string& line : suite.exclusions)
           if (line.starts_with(threat.fault + ": ")) suite.excluded_faults.push_back(threat.fault);
     }
     const CertifyRequest request = requested();
-    const Certificate again = make_certificate(request, suite, seen_);
+    const Certificate again = make_certificate(request, suite, seen_, certificate_.rules);
     for (const CertificateClause& clause : again.clauses) {
       const auto said = std::find_if(certificate_.clauses.begin(), certificate_.clauses.end(),
                                      [&](const CertificateClause& one) { return one.id == clause.id; });
@@ -166,6 +188,12 @@ class Verification {
       if (word != clause.word) say(differs("clause " + clause.id, word, clause.word));
     }
     if (again.word != certificate_.word) say(differs("the certificate", certificate_.word, again.word));
+    if (certificate_.rules == CertificateRules::kClausesOnly) {
+      if (const Certificate today = make_certificate(request, suite, seen_); today.word != again.word)
+        console_.say(fmt::format("warning: made under older rules; today it would be {}: {}", today.word, today.sentence));
+    } else if (asked && asked->untested_claims != certificate_.untested_claims) {
+      say(differs("untested claims", fmt::to_string(certificate_.untested_claims), fmt::to_string(asked->untested_claims)));
+    }
   }
 
   const Certificate& certificate_;

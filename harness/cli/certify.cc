@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <random>
 
+#include "harness/calibrate/calibrate.h"
 #include "harness/certify/certify.h"
 #include "harness/cli/verbs.h"
 #include "harness/describe.h"
@@ -20,18 +21,26 @@ Result<void> take_shard(const std::string& text, CertifyRequest& request) {
 
 Result<CertifyRequest> request_of(const CertifyArgs& args) {
   CertifyRequest request;
-  request.profile = args.profile;
+  auto profile = load_profile(args.profile);
+  if (!profile) return profile.error();
+  request.profile = std::move(*profile);
   request.contract = args.contract;
   request.nodes = args.nodes;
   request.seed = args.seed ? *args.seed : std::random_device{}();
   if (auto taken = take_shard(args.shard, request); !taken) return taken.error();
-  if (!args.time_limit.empty() && args.profile != "nightly")
-    return input_error("--time-limit: expected --profile nightly beside it, found " + args.profile);
-  auto limit = parse_duration(args.time_limit.empty() ? "1h" : args.time_limit);
-  if (!limit || limit->count <= 0)
-    return input_error("--time-limit: expected a duration such as 8h, found \"" + args.time_limit + "\"");
-  request.time_limit = *limit;
+  request.time_limit = request.profile.time_budget.value_or(Nanos{});
+  if (!args.time_limit.empty()) {
+    if (!request.profile.time_budget)
+      return input_error("--time-limit: expected a profile with a time budget, such as nightly, found " + args.profile);
+    auto limit = parse_duration(args.time_limit);
+    if (!limit || limit->count <= 0)
+      return input_error("--time-limit: expected a duration such as 8h, found \"" + args.time_limit + "\"");
+    request.time_limit = *limit;
+  }
   TestSpec spec;
+  for (const auto& [option, value] : args.timing)
+    if (auto set = set_option(spec, option, value); !set) return set.error();
+  request.timing = args.timing;
   for (const std::string& setting : args.settings)
     if (auto set = set_option(spec, "set", setting); !set) return set.error();
   request.settings = spec.set;
@@ -70,7 +79,8 @@ int certify_verb(const CertifyArgs& args) {
   auto request = request_of(args);
   if (!request) return fail(request.error());
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
-  CertifyOptions options{.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs};
+  CertifyOptions options{.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs,
+                         .fail_fast = args.fail_fast};
   const auto targets = targets_of(args);
   ExitCode worst = kExitValid;
   std::vector<Certificate> made;
@@ -95,6 +105,16 @@ int certify_verb(const CertifyArgs& args) {
     return std::find(known.begin(), known.end(), target) != known.end();
   });
   return all_known ? kExitValid : worst;  // a table against what is known
+}
+
+int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs) {
+  auto request = request_of(args);
+  if (!request) return fail(request.error());
+  request->target = "raft";
+  Console console({.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
+  const auto code =
+      calibrate({.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs}, bugs, console);
+  return code ? *code : fail(code.error());
 }
 
 int merge_verb(const MergeArgs& args) {

@@ -165,6 +165,7 @@ class Cli {
     define_run();
     define_try();
     define_certify();
+    define_calibrate();
     define_experiment();
     define_rerun();
     define_check();
@@ -297,15 +298,21 @@ class Cli {
                     "naive designs)"))
         ->delimiter(',');
     suite_option(sub->add_option("--profile", certify_.profile,
-                    "quick (3 minutes), release (45 minutes) or nightly (new seeds until --time-limit)"))
-        ->check(CLI::IsMember({"quick", "release", "nightly"}));
+                    "quick (default; a few minutes), release (45 minutes), nightly, or a JSON file"))
+        ->type_name("PROFILE");
+    for (const std::string option : {"fault-duration", "nemesis-interval", "op-timeout"})
+      suite_option(sub->add_option_function<std::string>(
+                       "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
+                       "as for `assay run`; overrides the profile in every test case"))
+          ->type_name("TIME");
+    sub->add_flag("--fail-fast", certify_.fail_fast, "stop at the first invalid or blocked test case");
     suite_option(sub->add_option("--contract", certify_.contract,
                     "strong, or weak: convergence and reads that never go back (default strong)"))
         ->check(CLI::IsMember({"strong", "weak"}));
     suite_option(sub->add_option("--shard", certify_.shard, "this part of so many: i/n"))
         ->type_name("I/N")
         ->check(not_empty());
-    suite_option(sub->add_option("--time-limit", certify_.time_limit, "of nightly (default 1h)"))
+    suite_option(sub->add_option("--time-limit", certify_.time_limit, "time budget of release or nightly (default: the profile's)"))
         ->type_name("TIME")
         ->check(not_empty());
     suite_option(sub->add_option("--nodes", certify_.nodes, "size of the cluster (default: the profile's)"))
@@ -317,7 +324,7 @@ class Cli {
     suite_option(sub->add_option("--set", certify_.settings, "an option of the target (repeatable)"))
         ->type_name("TARGET.OPTION=VALUE");
     suite_option(sub->add_option("--seed", seed_, "what every draw follows from (default: drawn, printed first)"));
-    sub->add_option("--jobs", certify_.jobs, "runs at once (default: CPUs)")->check(CLI::Range(1, 64));
+    sub->add_option("--jobs", certify_.jobs, "runs at once (default: set by the profile, per CPU)")->check(CLI::Range(1, 64));
     suite_option(sub->add_option("--out", certify_.out, "where certificates go (default results/certificates)"))
         ->type_name("DIR")
         ->check(not_empty());
@@ -347,14 +354,46 @@ class Cli {
         ->check(not_empty());
   }
 
+  Result<void> take_seed(std::optional<uint64_t>& seed) const {
+    if (seed_.empty()) return {};
+    TestSpec spec;
+    auto set = set_option(spec, "seed", seed_);
+    seed = spec.seed;
+    return set;
+  }
+
   int certify() {
-    if (!seed_.empty()) {
-      TestSpec spec;
-      if (auto set = set_option(spec, "seed", seed_); !set) return fail(set.error());
-      certify_.seed = spec.seed;
-    }
+    if (auto taken = take_seed(certify_.seed); !taken) return fail(taken.error());
     certify_.voice = voice_;
     return certify_verb(certify_);
+  }
+
+  void define_calibrate() {
+    CLI::App* sub = define("calibrate", "measure which planted bugs a profile finds, and how fast", [this] {
+      if (auto taken = take_seed(calibrate_.seed); !taken) return fail(taken.error());
+      calibrate_.voice = voice_;
+      return calibrate_verb(calibrate_, bugs_);
+    });
+    const std::vector<CLI::Option*> stored = {
+        sub->add_option("--profile", calibrate_.profile, "quick (default), release, nightly, or a JSON file")
+            ->type_name("PROFILE"),
+        sub->add_option("--bug", bugs_, "a planted bug, or none for the correct store (repeatable; default: all of these)")
+            ->type_name("NAME")
+            ->delimiter(','),
+        sub->add_option("--seed", seed_, "random seed (default: random, printed first)"),
+        sub->add_option("--time-limit", calibrate_.time_limit, "time budget per bug, for release or nightly")
+            ->type_name("TIME"),
+        sub->add_option("--out", calibrate_.out, "where results go (default results/calibrations)")->type_name("DIR")};
+    auto* resume = sub->add_option("--resume", calibrate_.resume, "continue the calibration in this folder")
+                       ->type_name("DIR")
+                       ->check(not_empty());
+    for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
+    sub->add_option("--jobs", calibrate_.jobs, "runs at once (default: set by the profile, per CPU)")
+        ->check(CLI::Range(1, 64));
+    sub->add_option("--bin-dir", calibrate_.bin_dir,
+                    "where assay-raft-planted and the other programs are (default: beside this program)")
+        ->type_name("DIR");
+    add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
   void define_experiment() {
@@ -362,6 +401,7 @@ class Cli {
                            [this] { return experiment(); });
     sub->add_option("NAME", experiment_.names, "see `assay list experiments`");
     sub->add_flag("--all", experiment_.all, "every one that can be run");
+    sub->add_flag("--fail-fast", experiment_.fail_fast, "stop at the first run that is not as expected");
     sub->add_option("--seed", seed_, "of every run (default: drawn, printed first)");
     sub->add_option("--jobs", experiment_.jobs, "runs at once (default 1)")->check(CLI::Range(1, 64));
     sub->add_option("--out", experiment_.out, "where the results go (default results/experiments)")
@@ -374,11 +414,7 @@ class Cli {
   }
 
   int experiment() {
-    if (!seed_.empty()) {
-      TestSpec spec;
-      if (auto set = set_option(spec, "seed", seed_); !set) return fail(set.error());
-      experiment_.seed = spec.seed;
-    }
+    if (auto taken = take_seed(experiment_.seed); !taken) return fail(taken.error());
     experiment_.voice = voice_;
     return experiment_verb(experiment_);
   }
@@ -530,7 +566,7 @@ class Cli {
     CLI::App* schema = define("schema", "the JSON Schema of a file that Assay writes",
                               [this] { return schema_verb(topic_); });
     schema
-        ->add_option("NAME", topic_, "spec, verdict, certificate, certificate-cell, certify, proof, result, index, history-header, history-line, target or hosts")
+        ->add_option("NAME", topic_, "spec, verdict, certificate, certificate-cell, certify, proof, result, index, history-header, history-line, target, hosts or profile")
         ->required();
     define("version", "this program's version", [] { return version_verb(); });
   }
@@ -563,6 +599,8 @@ class Cli {
   std::string try_target_, try_net_, try_timeout_;
   std::vector<std::string> try_settings_;
   CertifyArgs certify_;
+  CertifyArgs calibrate_{.out = "results/calibrations"};
+  std::vector<std::string> bugs_;
   MergeArgs merge_;
   ExperimentArgs experiment_;
   RerunArgs rerun_;

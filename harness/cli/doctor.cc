@@ -1,13 +1,9 @@
 // assay doctor: what works here and on hosts, and what to do about the rest (harness/doctor.h).
-#include <fcntl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 
@@ -23,50 +19,6 @@ namespace {
 
 namespace fs = std::filesystem;
 using Outcome = Prerequisite::Outcome;
-
-std::string read_all(int fd) {
-  std::string text;
-  char block[4096];
-  for (ssize_t n; (n = ::read(fd, block, sizeof block)) > 0 || (n < 0 && errno == EINTR);)
-    if (n > 0) text.append(block, static_cast<size_t>(n));
-  return text;
-}
-
-void write_all(int fd, const std::string& text) {
-  for (size_t at = 0; at < text.size();) {
-    const ssize_t n = ::write(fd, text.data() + at, text.size() - at);
-    if (n < 0 && errno != EINTR) return;
-    if (n > 0) at += static_cast<size_t>(n);
-  }
-}
-
-// In a process of its own, which enters the private world of a run; hosts are not to be reached
-// from there. An error says why there is none.
-Result<Diagnosis> examine_in_private_world(const ExamineOptions& options) {
-  int line[2];
-  if (::pipe2(line, O_CLOEXEC) != 0) return environment_error(std::string("pipe: ") + std::strerror(errno));
-  const pid_t child = ::fork();
-  if (child < 0) return environment_error(std::string("fork: ") + std::strerror(errno));
-  if (child == 0) {
-    if (auto entered = enter_private_world(options.run_id); !entered)
-      write_all(line[1], Value::object({{Symbol("error"), Value(entered.error().message)}}).to_json());
-    else
-      write_all(line[1], to_value(examine_here(options, true)).to_json());
-    ::_exit(0);
-  }
-  ::close(line[1]);
-  const std::string said = read_all(line[0]);
-  ::close(line[0]);
-  while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
-  }
-  const auto value = parse_json(said, "doctor");
-  if (value) {
-    if (auto diagnosis = diagnosis_from(*value)) return *diagnosis;
-    if (const auto why = value->text_or("error", ""); !why.empty())
-      return environment_error(std::string(why));
-  }
-  return environment_error("no private network: it ended unexpectedly");
-}
 
 Prerequisite programs(const std::string& bin_dir) {
   std::string missing;

@@ -31,7 +31,7 @@ int experiment_verb(const ExperimentArgs& args) {
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity,
                    .color = args.voice.color});
   PlayOptions options{.seed = args.seed ? *args.seed : std::random_device{}(), .jobs = args.jobs,
-                      .out = args.out, .bin_dir = args.bin_dir};
+                      .out = args.out, .bin_dir = args.bin_dir, .fail_fast = args.fail_fast};
   if (options.bin_dir.empty()) options.bin_dir = own_folder();
   options.bin_dir = std::filesystem::absolute(options.bin_dir).lexically_normal().string();
   options.out = std::filesystem::absolute(options.out).lexically_normal().string();

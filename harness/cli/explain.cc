@@ -101,6 +101,22 @@ constexpr Topic kTopics[] = {
      "Power loss is SIGKILL, and what was not synced is gone: data but for sectors that were written by chance, names newer\n"
      "than the last sync; with power-loss.names=posix every name whose folder was not synced.\n"
      "Next: `assay run --swarm --seeds 1..20` draws which faults there are."},
+    {"profiles",
+     "A profile is a JSON file that lists the test cases of `assay certify` and `assay calibrate`.\n"
+     "quick, release and nightly are built in; `--profile ./mine.json` uses your own:\n"
+     "  {\"defaults\": {\"time_limit\": \"20s\"},\n"
+     "   \"cases\": [{\"name\": \"crashes\", \"workload\": \"register\", \"nodes\": 3, \"nemesis\": \"kill\"}]}\n"
+     "Faults that the target or the machine does not allow are dropped, and listed as skipped.\n"
+     "Next: `assay schema profile`, `assay certify --plan`, docs/profiles.md."},
+    {"retries",
+     "A suite never retries an invalid or blocked run, or a harness failure. It checks an undecided history\n"
+     "again with a larger budget. A vacuous test case gets up to three attempts, each longer than the last.\n"
+     "Every attempt is kept and listed, and a certificate is never better than its worst test case.\n"
+     "Next: docs/certify.md."},
+    {"calibration",
+     "`assay calibrate` runs a profile against the bundled store with one planted bug at a time, and reports\n"
+     "which bugs it found and how fast. It also runs the correct store, to count false alarms.\n"
+     "Next: `./assay calibrate --bug NAME`, docs/calibrate.md."},
     {"hosts",
      "--hosts FILE runs the nodes on other machines: Linux, over SSH, with nothing to install there.\n"
      "  {\"format\":\"assay-hosts\",\"version\":1,\n"

@@ -1,9 +1,9 @@
 #include <filesystem>
 
-#include "harness/campaign.h"
 #include "harness/cli/verbs.h"
 #include "harness/describe.h"
 #include "harness/pipeline.h"
+#include "harness/suite/series.h"
 
 namespace assay {
 
@@ -24,17 +24,16 @@ int run_verb(RunArgs args) {
   Console console(options_of(args.voice));
   if (!args.seeds) return run_pipeline(*plan, args.command_line, console);
 
-  Campaign campaign;
-  for (uint64_t seed = args.seeds->first;; ++seed) {
-    std::vector<std::string> arguments{"run"};
-    arguments.insert(arguments.end(), args.forwarded.begin(), args.forwarded.end());
-    arguments.push_back("--seed=" + std::to_string(seed));
-    campaign.runs.push_back({"seed " + std::to_string(seed), std::move(arguments)});
-    if (seed == args.seeds->second) break;
-  }
-  campaign.jobs = args.jobs;
-  campaign.stop_on = args.stop_on;
-  return run_campaign(campaign, console).worst;
+  SeriesOptions series{.size = args.seeds->second - args.seeds->first + 1,
+                       .jobs = args.jobs,
+                       .stop_on = parse_outcome(args.stop_on.value_or(""))};
+  series.test_case = [&args, first = args.seeds->first](size_t index) {
+    const std::string seed = std::to_string(first + index);
+    TestCase test_case{"seed " + seed, args.spec, args.forwarded};
+    test_case.arguments.push_back("--seed=" + seed);
+    return test_case;
+  };
+  return run_series(series, console).worst;
 }
 
 // What of this machine and program is other than it was.
@@ -75,16 +74,16 @@ int rerun_verb(const RerunArgs& args) {
 
   auto verdict = folder->read_verdict();
   if (!verdict) return fail(verdict.error());
-  Campaign campaign;
-  for (int i = 1; i <= args.times; ++i) {
-    campaign.runs.push_back({"run " + std::to_string(i),
-                             {"run", std::filesystem::absolute(folder->spec_path()),
-                              "--out=" + spec.out, "--bin-dir=" + spec.bin_dir}});
-  }
-  const CampaignResult result = run_campaign(campaign, console);
+  SeriesOptions series{.size = static_cast<size_t>(args.times)};
+  series.test_case = [&](size_t index) {
+    return TestCase{"run " + std::to_string(index + 1), spec,
+                    {std::filesystem::absolute(folder->spec_path()), "--out=" + spec.out,
+                     "--bin-dir=" + spec.bin_dir}};
+  };
+  const SeriesResult result = run_series(series, console);
   const std::string_view word = to_string(verdict->word());
   int same = 0;
-  for (const auto& [seen, count] : result.words) same += seen == word ? count : 0;
+  for (const auto& [seen, count] : result.verdicts) same += seen == word ? count : 0;
   console.say("reproduced " + std::to_string(same) + " of " + std::to_string(result.finished) +
               " (" + std::string(word) + ")");
   return result.worst;

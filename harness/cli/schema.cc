@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include "harness/cli/verbs.h"
+#include "harness/suite/profile.h"
 #include "targets/exec/description.h"
 #include "targets/node/hosts.h"
 
@@ -17,13 +18,17 @@ int schema_verb(const std::string& name) {
     std::printf("%s\n", std::string(hosts_schema()).c_str());
     return kExitValid;
   }
+  if (name == "profile") {
+    std::printf("%s\n", std::string(profile_schema()).c_str());
+    return kExitValid;
+  }
   const Schema* schema = find_schema(name);
   if (!schema) {
     std::string known;
     for (const Schema& s : all_schemas())
       known += (known.empty() ? "" : ", ") + std::string(s.name);
     return fail(
-        input_error("unknown schema \"" + name + "\": expected one of " + known + ", target, hosts"));
+        input_error("unknown schema \"" + name + "\": expected one of " + known + ", target, hosts, profile"));
   }
   std::printf("%s\n", std::string(schema->text).c_str());
   return kExitValid;

@@ -2,6 +2,7 @@
 // code.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -54,6 +55,7 @@ struct ReadArgs {
 struct ExperimentArgs {
   std::vector<std::string> names;
   bool all = false;
+  bool fail_fast = false;
   std::optional<uint64_t> seed;
   int jobs = 1;
   std::string out = "results/experiments";
@@ -68,7 +70,8 @@ struct CertifyArgs {
   std::string profile = "quick";
   std::string contract = "strong";
   std::string shard;  // "2/4"
-  std::string time_limit;  // of nightly; empty: 1h
+  std::string time_limit;  // empty: the profile's time budget
+  std::map<std::string, std::string> timing;  // option of `run` -> value
   std::optional<int> nodes;
   std::string net, hosts;
   std::optional<uint64_t> seed;
@@ -77,9 +80,11 @@ struct CertifyArgs {
   std::string bin_dir;
   int jobs = 0;
   bool plan = false;
+  bool fail_fast = false;
   Voice voice;
 };
 int certify_verb(const CertifyArgs& args);
+int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs);
 
 struct MergeArgs {
   std::vector<std::string> folders;

@@ -1,15 +1,23 @@
 #include "harness/run/examine.h"
 
+#include <fcntl.h>
+#include <sys/wait.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <memory>
 #include <utility>
 
+#include "checkers/history/json_text.h"
 #include "harness/run/real_loop.h"
+#include "nemesis/nemesis.h"
 #include "targets/node/local_node.h"
+#include "targets/node/private_net.h"
 #include "targets/node/remote_node.h"
 #include "targets/node/remote_shell.h"
 
@@ -31,6 +39,38 @@ int64_t wall_clock_ns() {
 
 Prerequisite obstacle(const char* what, const Error& error) {
   return {.what = what, .outcome = Prerequisite::Outcome::kFails, .text = error.message, .needed = true};
+}
+
+std::string read_all(int fd) {
+  std::string text;
+  char block[4096];
+  for (ssize_t n; (n = ::read(fd, block, sizeof block)) > 0 || (n < 0 && errno == EINTR);)
+    if (n > 0) text.append(block, static_cast<size_t>(n));
+  return text;
+}
+
+void write_all(int fd, const std::string& text) {
+  for (size_t at = 0; at < text.size();) {
+    const ssize_t n = ::write(fd, text.data() + at, text.size() - at);
+    if (n < 0 && errno != EINTR) return;
+    if (n > 0) at += static_cast<size_t>(n);
+  }
+}
+
+// Nemesis -> why the agent cannot inject it. Links count only where the agent controls them.
+std::map<std::string, std::string> unavailable_faults_of(const Examined& machine) {
+  const NodePowers& powers = machine.powers;
+  std::map<std::string, std::string> faults;
+  for (const Nemesis* nemesis : all_nemeses())
+    if (!nemesis->node_fault().empty())
+      faults.emplace(nemesis->kind(), powers.no_fault(std::string(nemesis->node_fault())));
+  if (machine.own_links) {
+    if (!powers.cut) faults["partition"] = powers.no_cut;
+    if (!powers.delay) faults["delay"] = powers.no_delay;
+    for (const char* kind : kPacketFaults) faults[kind] = powers.no_fault(kind);
+  }
+  std::erase_if(faults, [](const auto& fault) { return fault.second.empty(); });
+  return faults;
 }
 
 // The questions that go through a node's agent, one after the other.
@@ -148,6 +188,7 @@ class HostExam : public std::enable_shared_from_this<HostExam> {
     const std::string cache = fs::path(node_.bin_dir).parent_path().parent_path();
     std::make_shared<NodeExam>(*node_.node, cache, Examined{}, [self = shared_from_this()](Examined seen) {
       for (Prerequisite& found : prerequisites_of(seen)) self->add(std::move(found));
+      self->diagnosis_.unavailable_faults = unavailable_faults_of(seen);
       self->tidy();
     })->begin(true);
   }
@@ -184,6 +225,7 @@ Diagnosis examine_here(const ExamineOptions& options, bool in_private_world) {
     std::make_shared<NodeExam>(*node, fs::current_path(), Examined{.own_links = in_private_world},
                                [&](Examined seen) {
                                  diagnosis.prerequisites = prerequisites_of(seen);
+                                 diagnosis.unavailable_faults = unavailable_faults_of(seen);
                                  node->close([&](const Result<void>&) { ended = true; });
                                })
         ->begin(false);
@@ -195,6 +237,32 @@ Diagnosis examine_here(const ExamineOptions& options, bool in_private_world) {
   start_local_node(loop.context(), loop, local, look);
   loop.run_until([&] { return ended; }, loop.now() + kPatience);
   return diagnosis;
+}
+
+Result<Diagnosis> examine_in_private_world(const ExamineOptions& options) {
+  int line[2];
+  if (::pipe2(line, O_CLOEXEC) != 0) return environment_error(std::string("pipe: ") + std::strerror(errno));
+  const pid_t child = ::fork();
+  if (child < 0) return environment_error(std::string("fork: ") + std::strerror(errno));
+  if (child == 0) {
+    if (auto entered = enter_private_world(options.run_id); !entered)
+      write_all(line[1], Value::object({{Symbol("error"), Value(entered.error().message)}}).to_json());
+    else
+      write_all(line[1], to_value(examine_here(options, true)).to_json());
+    ::_exit(0);
+  }
+  ::close(line[1]);
+  const std::string said = read_all(line[0]);
+  ::close(line[0]);
+  while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
+  }
+  const auto value = parse_json(said, "doctor");
+  if (value) {
+    if (auto diagnosis = diagnosis_from(*value)) return *diagnosis;
+    if (const auto why = value->text_or("error", ""); !why.empty())
+      return environment_error(std::string(why));
+  }
+  return environment_error("no private network: it ended unexpectedly");
 }
 
 std::vector<Diagnosis> examine_hosts(const ExamineOptions& options, const std::vector<Host>& hosts) {

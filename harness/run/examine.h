@@ -19,6 +19,10 @@ struct ExamineOptions {
 // about links.
 Diagnosis examine_here(const ExamineOptions& options, bool in_private_world);
 
+// In a process of its own, which enters the private world of a run; hosts are not to be reached
+// from there. An error says why there is none.
+Result<Diagnosis> examine_in_private_world(const ExamineOptions& options);
+
 // All at once; one that cannot be reached has that as its last found. Of what is left on a host,
 // the cache folder with the programs is all.
 std::vector<Diagnosis> examine_hosts(const ExamineOptions& options, const std::vector<Host>& hosts);

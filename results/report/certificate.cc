@@ -1,6 +1,8 @@
 // The pages of a certificate: HTML, JUnit, Markdown, and a table for a terminal.
 #include <algorithm>
+#include <span>
 
+#include "checkers/history/formatting.h"
 #include "results/certificate.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_style.h"
@@ -92,21 +94,60 @@ std::string clauses_html(const Certificate& certificate) {
   return element("table", "", rows);
 }
 
+struct AttemptRow {
+  std::string name;  // "set-5 (attempt 1 of 2)"
+  const CertificateCell& cell;
+};
+
+std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells) {
+  std::vector<AttemptRow> rows;
+  for (const CertificateCell& cell : cells) {
+    const auto attempts = cell.attempts();
+    for (size_t i = 0; i < attempts.size(); ++i)
+      rows.push_back({attempts.size() == 1 ? cell.id : fmt::format("{} (attempt {} of {})", cell.id, i + 1, attempts.size()),
+                      *attempts[i]});
+  }
+  return rows;
+}
+
+std::string attempt_verdict(const CertificateCell& cell) {
+  return cell.word == "not played" ? "NOT RUN" : upper(cell.word);
+}
+
+std::string attempt_note(const CertificateCell& cell) {
+  std::string note = cell.canary_of.empty() ? "" : "Negative control for " + cell.canary_of + ". ";
+  if (cell.rechecked) note += "Rechecked with a larger budget. ";
+  return cell.word == "valid" ? note : note + (cell.witness.empty() ? cell.reason : cell.witness);
+}
+
+std::string attempt_line(const AttemptRow& row) {
+  return report::printable(fmt::format("{}: {} {}", row.name, attempt_verdict(row.cell), attempt_note(row.cell))) + "\n";
+}
+
+bool attempt_passed(const CertificateCell& cell) {
+  return cell.canary_of.empty() ? cell.word == "valid" : is_convicted(cell);
+}
+
+std::vector<std::string> coverage_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  for (const auto& [situation, count] : total_coverage(certificate.cells))
+    lines.push_back(situation + ": " + (count == 0 ? "not reached" : report::counted(count, "time", "times")));
+  return lines;
+}
+
 std::string cells_html(const Certificate& certificate) {
   std::string rows =
       "<tr><th>run</th><th>verdict</th><th>target</th><th>workload</th><th>faults</th><th>ok</th><th>fail</th>"
       "<th>info</th><th>why</th></tr>\n";
-  for (const CertificateCell& cell : certificate.cells) {
+  for (const auto& [title, cell] : attempt_rows(certificate.cells)) {
     const std::string name = cell.run_folder.empty()
-                                 ? escape(cell.id)
-                                 : "<a href=\"" + escape(cell.run_folder) + "/report.html\">" + escape(cell.id) + "</a>";
-    std::string why = cell.canary_of.empty() ? "" : "canary of " + cell.canary_of + ". ";
-    why += cell.word == "valid" ? "" : (cell.witness.empty() ? cell.reason : cell.witness);
-    rows += "<tr>" + report::cell(name) + report::cell(escape(cell.word)) +
+                                 ? escape(title)
+                                 : "<a href=\"" + escape(cell.run_folder) + "/report.html\">" + escape(title) + "</a>";
+    rows += "<tr>" + report::cell(name) + report::cell(escape(attempt_verdict(cell))) +
             report::cell(escape(cell.target)) + report::cell(escape(cell.workload)) +
             report::cell(escape(cell.faults)) + report::number_cell(report::grouped(cell.ok)) +
             report::number_cell(report::grouped(cell.fail)) + report::number_cell(report::grouped(cell.info)) +
-            report::cell(text_html(why)) + "</tr>\n";
+            report::cell(text_html(attempt_note(cell))) + "</tr>\n";
   }
   return element("table", "", rows);
 }
@@ -156,9 +197,10 @@ std::string certificate_html(const Certificate& certificate) {
   std::string body = "<h1>" + badge(certificate.word) + "<span class=\"sentence\">" +
                      text_html(certificate.sentence) + "</span></h1>\n";
   body += scope_html(certificate);
-  body += section("Not asked for", lines_html(certificate.exclusions));
+  body += section("Skipped", lines_html(certificate.exclusions));
   body += section("Clauses", clauses_html(certificate));
   body += section("What was done to it", matrix_html(certificate));
+  body += section("Coverage", lines_html(coverage_lines(certificate)));
   body += section("What the number of runs can say", element("p", "", text_html(certificate.honest)));
   body += section("Not exercised", lines_html(certificate.not_exercised));
   body += section("Runs", cells_html(certificate));
@@ -177,20 +219,33 @@ std::string certificate_html(const Certificate& certificate) {
 std::string certificate_junit(const Certificate& certificate) {
   int tests = 0, failures = 0, errors = 0;
   std::string cases;
-  const auto add = [&](const std::string& title, const std::string& word, const std::string& reason) {
+  const auto add = [&](const std::string& title, const std::string& word, const std::string& reason,
+                       const std::string& output = "") {
     ++tests;
     cases += "  <testcase classname=\"" + escape(certificate.target) + "\" name=\"" + escape(title) + "\">";
     const bool failure = word == "invalid" || word == "blocked";
-    if (word != "valid") {
+    if (word == "not played") {
+      cases += "<skipped/>";
+    } else if (word != "valid") {
       (failure ? failures : errors) += 1;
       const char* name = failure ? "failure" : "error";
       cases += "\n    <" + std::string(name) + " type=\"" + escape(word) + "\" message=\"" + escape(reason) + "\"/>\n  ";
     }
+    if (!output.empty()) cases += "<system-out>" + escape(output) + "</system-out>";
     cases += "</testcase>\n";
   };
   for (const CertificateClause& clause : certificate.clauses)
     if (clause.word != "not claimed") add(clause.id + " " + clause.title, clause.word, clause.reason);
-  add("certificate", certificate.word, certificate.sentence);
+  for (const CertificateCell& cell : certificate.cells) {
+    std::string attempts;
+    for (const AttemptRow& row : attempt_rows({&cell, 1})) attempts += attempt_line(row);
+    const bool missed_control = !cell.canary_of.empty() && cell.word != "failed" && cell.word != "not played";
+    add("test case " + cell.id, attempt_passed(cell) ? "valid" : missed_control ? "vacuous" : cell.word,
+        attempt_note(cell), attempts);
+  }
+  add("certificate", certificate.word, certificate.sentence,
+      fmt::format("{}: {}\n{}", upper(certificate.word), certificate.sentence,
+                  fmt::join(coverage_lines(certificate), "\n")));
   return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"assay certificate\" tests=\"" +
          std::to_string(tests) + "\" failures=\"" + std::to_string(failures) +
          "\" errors=\"" + std::to_string(errors) + "\">\n" + cases + "</testsuite>\n";
@@ -201,18 +256,25 @@ std::string certificate_markdown(const Certificate& certificate) {
   std::string text = "## " + upper(certificate.word) + ": " + safe(certificate.target) + "\n\n" +
                      safe(certificate.sentence) + "\n\n";
   if (!certificate.settings.empty()) text += "- settings: " + safe(settings_text(certificate)) + "\n";
-  for (const std::string& line : certificate.exclusions) text += "- not asked for: " + safe(line) + "\n";
+  for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
   text += "\n| clause | verdict | check | evidence | faults that bit | why |\n|---|---|---|---|---|---|\n";
   for (const CertificateClause& clause : certificate.clauses)
     text += "| " + clause.id + " " + clause.title + " | " + clause.word +
             (clause.expected.empty() ? "" : " (expected " + clause.expected + ")") + " | " + clause.check +
             " | " + evidence_text(clause) + " | " + threats_text(clause) + " | " + safe(clause.reason) + " |\n";
+  text += "\n| test case | verdict | workload | nodes | faults | note |\n|---|---|---|---|---|---|\n";
+  for (const auto& [name, cell] : attempt_rows(certificate.cells))
+    text += fmt::format("| {} | {} | {} | {} | {} | {} |\n", safe(name), safe(attempt_verdict(cell)), safe(cell.workload),
+                        cell.nodes > 0 ? std::to_string(cell.nodes) : "", safe(cell.faults), safe(attempt_note(cell)));
+  const auto coverage = coverage_lines(certificate);
+  if (!coverage.empty()) text += "\nCoverage:\n\n";
+  for (const std::string& line : coverage) text += "- " + safe(line) + "\n";
   return text + "\n" + certificate.honest + "\n";
 }
 
 std::string certificate_text(const Certificate& certificate) {
   std::string text;
-  for (const std::string& line : certificate.exclusions) text += "not asked for: " + line + "\n";
+  for (const std::string& line : certificate.exclusions) text += "skipped: " + line + "\n";
   for (const CertificateClause& clause : certificate.clauses) {
     std::string line = clause.id + std::string(clause.id.size() < 7 ? 7 - clause.id.size() : 1, ' ') +
                        upper(clause.word);
@@ -223,6 +285,11 @@ std::string certificate_text(const Certificate& certificate) {
       text += "                    " + (clause.check.empty() ? "" : clause.check + ": ") +
               report::printable(clause.reason) + "\n";
   }
+  if (const auto coverage = coverage_lines(certificate); !coverage.empty())
+    text += fmt::format("coverage:\n  {}\n", fmt::join(coverage, "\n  "));
+  for (const AttemptRow& row : attempt_rows(certificate.cells))
+    if (row.cell.word != "not played" && (!attempt_passed(row.cell) || !row.cell.earlier_attempts.empty()))
+      text += attempt_line(row);
   return text + certificate.honest + "\n" + upper(certificate.word) + ": " + certificate.sentence + "\n";
 }
 

@@ -1,0 +1,206 @@
+#include "harness/suite/profile.h"
+
+#include <algorithm>
+#include <cctype>
+#include <climits>
+#include <filesystem>
+#include <set>
+
+#include "checkers/clauses.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_schema.h"
+#include "checkers/history/json_text.h"
+#include "results/files.h"
+#include "results/report/markup.h"
+#include "targets/target.h"
+#include "workloads/workload.h"
+
+namespace assay {
+namespace {
+
+constexpr std::string_view kProfileSchema = R"json({
+  "$schema": "https://json-schema.org/draft/2020-12/schema",
+  "title": "a profile: the test cases of `assay certify` and `assay calibrate`",
+  "type": "object",
+  "required": ["cases"],
+  "properties": {
+    "format": {"const": "assay-profile"},
+    "version": {"const": 1},
+    "description": {"type": "string"},
+    "jobs_per_core": {"type": "number", "title": "concurrent runs per CPU core (default 1)"},
+    "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
+               "title": "default 1, or unlimited with time_budget"},
+    "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
+    "defaults": {"type": "object", "title": "spec members (`assay schema spec`) for every case"},
+    "cases": {"type": "array", "minItems": 1, "items": {
+      "title": "all other members are spec members",
+      "type": "object",
+      "required": ["name"],
+      "properties": {
+        "name": {"type": "string"},
+        "description": {"type": "string"},
+        "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
+        "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
+        "each_remaining_fault": {"type": "boolean", "title": "repeat for each fault that no case names"}
+      }
+    }},
+    "negative_controls": {"type": "array", "items": {
+      "title": "a broken store that must violate a clause; all other members are spec members",
+      "type": "object",
+      "required": ["name", "target", "clause"],
+      "properties": {
+        "name": {"type": "string"},
+        "description": {"type": "string"},
+        "target": {"type": "string"},
+        "clause": {"type": "string"}
+      }
+    }}
+  },
+  "additionalProperties": false
+})json";
+
+class ProfileReader {
+ public:
+  ProfileReader(const std::string& text, const std::string& file) : file_(file) {
+    profile_.name = std::filesystem::path(file).filename();
+    profile_.text = text;
+    profile_.defaults.workload = "register";
+  }
+
+  Result<Profile> read() {
+    const auto json = parse_json(profile_.text, file_);
+    if (!json) return json.error();
+    auto done = validate(*json, kProfileSchema, profile_.text, file_);
+    if (done) done = read_limits(*json);
+    if (done) done = read_members((*json)["defaults"], {"defaults"}, {}, profile_.defaults);
+    if (done)
+      done =
+          read_cases(*json, "cases",
+                     {"name", "description", "fallback", "each_token_kind", "each_remaining_fault"},
+                     profile_.cases);
+    if (done)
+      done = read_cases(*json, "negative_controls", {"name", "description", "target", "clause"},
+                        profile_.negative_controls);
+    if (!done) return done.error();
+    return std::move(profile_);
+  }
+
+ private:
+  using Path = std::vector<std::string>;
+  using Names = std::set<std::string_view>;
+
+  Error error_at(Path path, std::string_view member, std::string_view message) const {
+    path.emplace_back(member);
+    return input_error(report::printable(
+        fmt::format("{}:{}: {}", file_, locate_json(profile_.text, path, false), message)));
+  }
+
+  Error expected(const Value& object, const Path& path, std::string_view member,
+                 std::string_view what) const {
+    return error_at(
+        path, member,
+        fmt::format("{}: expected {}, found {}", member, what, object[member].to_json()));
+  }
+
+  Result<void> read_limits(const Value& json) {
+    if (const Value& jobs = json["jobs_per_core"]; !jobs.is_null()) {
+      profile_.jobs_per_core =
+          jobs.is_int() ? static_cast<double>(jobs.as_int()) : jobs.as_double();
+      if (profile_.jobs_per_core <= 0 || profile_.jobs_per_core > 64)
+        return expected(json, {}, "jobs_per_core", "a number above 0 and at most 64");
+    }
+    if (const Value& budget = json["time_budget"]; !budget.is_null()) {
+      const auto time = parse_duration(budget.as_text());
+      if (!time || *time <= Nanos{}) return expected(json, {}, "time_budget", "a time such as 40m");
+      profile_.time_budget = *time;
+    }
+    profile_.rounds = static_cast<int>(json.int_or("rounds", profile_.time_budget ? INT_MAX : 1));
+    return {};
+  }
+
+  // Applies all members except `own` to the spec.
+  Result<void> read_members(const Value& object, const Path& path, const Names& own,
+                            TestSpec& spec) const {
+    static const Names reserved = {"target",    "seed",    "out",      "net",    "hosts",
+                                   "base_port", "bin_dir", "contract", "expect", "leave_running"};
+    if (object.is_null()) return {};
+    for (const auto& [key, value] : object.as_object()) {
+      const std::string_view name = key.text();
+      if (own.contains(name)) continue;
+      if (reserved.contains(name))
+        return error_at(
+            path, name,
+            fmt::format("expected an option of a test case, found \"{}\", which the suite sets",
+                        name));
+      if (auto read = parse_spec(Value::object({{key, value}}).to_json(), "", spec); !read) {
+        const std::string& message = read.error().message;  // ":1:column: text"
+        return error_at(path, name, message.substr(message.find(' ') + 1));
+      }
+    }
+    for (const char* member : {"workload", "fallback"})
+      if (!object[member].is_null() && find_workload(object.text_or(member, "")) == nullptr)
+        return expected(object, path, member, "a name from `assay list workloads`");
+    return {};
+  }
+
+  Result<void> read_cases(const Value& json, const char* list, const Names& own,
+                          std::vector<ProfileCase>& cases) const {
+    if (json[list].is_null()) return {};
+    std::set<std::string> names;
+    for (const Value& item : json[list].as_array()) {
+      const Path path{list, std::to_string(cases.size())};
+      ProfileCase entry{.name = std::string(item["name"].as_text()),
+                        .spec = profile_.defaults,
+                        .fallback = std::string(item.text_or("fallback", "")),
+                        .each_token_kind = item.bool_or("each_token_kind", false),
+                        .each_remaining_fault = item.bool_or("each_remaining_fault", false),
+                        .clause = std::string(item.text_or("clause", ""))};
+      if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
+        return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
+      if (auto read = read_members(item, path, own, entry.spec); !read) return read;
+      if (own.contains("clause")) {
+        entry.spec.target = item["target"].as_text();
+        if (find_target(entry.spec.target) == nullptr)
+          return expected(item, path, "target", "a name from `assay list targets`");
+        if (find_clause(entry.clause) == nullptr)
+          return expected(item, path, "clause", "an id from `assay list clauses`");
+      }
+      cases.push_back(std::move(entry));
+    }
+    return {};
+  }
+
+  const std::string& file_;
+  Profile profile_;
+};
+
+}  // namespace
+
+bool is_plain_name(std::string_view name) {
+  return !name.empty() && name.size() <= 80 &&
+         std::all_of(name.begin(), name.end(),
+                     [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; });
+}
+
+std::string_view profile_schema() { return kProfileSchema; }
+
+Result<Profile> parse_profile(const std::string& text, const std::string& file) {
+  return ProfileReader(text, file).read();
+}
+
+Result<Profile> load_profile(const std::string& name_or_file) {
+  if (name_or_file.find('/') != std::string::npos || name_or_file.ends_with(".json")) {
+    const auto text = read_file(name_or_file);
+    if (!text) return text.error();
+    return parse_profile(*text, name_or_file);
+  }
+  std::vector<std::string_view> known;
+  for (const auto& [file, text] : profile_files()) {
+    known.push_back(file.substr(0, file.rfind('.')));
+    if (known.back() == name_or_file) return parse_profile(std::string(text), name_or_file);
+  }
+  return input_error(fmt::format("--profile: expected {} or a JSON file, found {}",
+                                 fmt::join(known, ", "), Value(name_or_file).to_json()));
+}
+
+}  // namespace assay

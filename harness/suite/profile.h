@@ -1,0 +1,53 @@
+// Profile: the test cases of a suite, independent of any target. See docs/profiles.md.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/spec.h"
+
+namespace assay {
+
+struct ProfileCase {
+  std::string name;
+  TestSpec spec;                      // with the profile's defaults applied
+  std::string fallback;               // the workload for a target that cannot serve the spec's
+  bool each_token_kind = false;       // also runs with the target's other kinds of token
+  bool each_remaining_fault = false;  // one test case per fault that no other case names
+  std::string clause;                 // of a negative control: the clause that it must violate
+};
+
+struct Profile {
+  std::string name;  // of a built-in profile, or the name of the file
+  std::string text;  // the JSON as it was read
+  TestSpec defaults;
+  std::vector<ProfileCase> cases;
+  std::vector<ProfileCase> negative_controls;
+  double jobs_per_core = 1;
+  int rounds = 1;                    // at most
+  std::optional<Nanos> time_budget;  // limits the rounds after the first
+  int legacy_seeds = 0;              // seeds per round of a legacy profile
+
+  bool is_legacy() const { return legacy_seeds > 0; }
+};
+
+// A built-in profile by name, or a file (anything with a slash or ending in ".json").
+Result<Profile> load_profile(const std::string& name_or_file);
+// Errors carry file:line:column.
+Result<Profile> parse_profile(const std::string& text, const std::string& file);
+std::string_view profile_schema();
+
+// Whether a name is safe in a file name and in a shell command.
+bool is_plain_name(std::string_view name);
+
+// The suites of certificates whose folders store no profile. They are frozen, and used only to
+// verify, merge and resume such folders.
+Result<Profile> legacy_profile(const std::string& name);
+
+// Name and text of each file in profiles/, embedded by the build.
+const std::vector<std::pair<std::string_view, std::string_view>>& profile_files();
+
+}  // namespace assay

@@ -1,0 +1,48 @@
+// The suite runner behind certify, calibrate, experiment, `run --seeds` and `rerun --times`.
+//
+// The retry policy:
+//   invalid, blocked        final, except for a negative control that lacks its evidence
+//   harness failure         final, so that a retry cannot hide it
+//   safety undecided        the same history is rechecked with a larger budget, never replaced
+//   insufficient evidence   run again; attempt N runs N times as long
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "harness/console.h"
+#include "harness/suite/executor.h"
+
+namespace assay {
+
+enum class SuiteControl {
+  kContinue,
+  kDrain,  // start nothing more, but let running attempts finish
+  kAbort,  // stop running attempts as well
+};
+
+// True for a vacuous run, and for one whose progress could not be checked.
+bool is_inconclusive(const Attempt& attempt);
+
+struct SuiteOptions {
+  size_t size = 0;
+  // Called when a test case is due, so it may depend on the results so far.
+  std::function<TestCase(size_t index)> test_case;
+  // Receives every attempt, including those that are retried or interrupted.
+  std::function<SuiteControl(const Attempt&)> on_attempt;
+  // Whether another attempt is wanted. The retry policy has the last word.
+  std::function<bool(const Attempt&)> lacks_evidence = is_inconclusive;
+  // When resuming: a test case's last attempt. After a harness failure the case runs again.
+  std::function<std::optional<Attempt>(size_t index)> previous;
+  int jobs = 1;
+  int attempts_max = 3;
+  // On the executor's clock. A test case that would end later is not started.
+  Nanos deadline = kNever;
+};
+
+enum class SuiteEnd { kCompleted, kOutOfTime, kStopped, kInterrupted };
+
+// Prints a progress line per attempt. An error means that a run could not be started.
+Result<SuiteEnd> run_suite(const SuiteOptions& options, Executor& executor, Console& console);
+
+}  // namespace assay
