@@ -30,8 +30,7 @@ struct Played {
   bool undecided() const {
     const std::string& expect = planned.run->expect;
     if (failed() || is_violation(result->outcome())) return false;
-    if (!quorum.empty()) return needs_remeasuring(quorum);
-    return expect != "any" && expect != "sound" && is_inconclusive(*result);
+    return needs_remeasuring(quorum, expect != "any" && expect != "sound" && is_inconclusive(*result));
   }
   std::string mismatch() const {
     if (!result) return "it was not played";

@@ -174,13 +174,13 @@ std::string off_the_rule(const QuorumCell& cell) {
   return "";
 }
 
-bool needs_remeasuring(const std::vector<QuorumCell>& row) {
+bool needs_remeasuring(const std::vector<QuorumCell>& row, bool inconclusive) {
   bool gap = false;
   for (const QuorumCell& cell : row) {
     if (!off_the_rule(cell).empty()) return false;
     gap |= !cell.not_measured.empty();
   }
-  return gap;
+  return gap || inconclusive;
 }
 
 std::string quorum_text(const QuorumCell& cell) {

@@ -44,9 +44,9 @@ bool is_quorum(size_t side, int members);
 // does one that was not measured.
 std::string off_the_rule(const QuorumCell& cell);
 
-// Whether a row should be run again: it has a gap, and no departure from the rule that another run
-// could hide.
-bool needs_remeasuring(const std::vector<QuorumCell>& row);
+// Whether a row should be run again: it has a gap or its run was inconclusive, and it shows no
+// departure from the rule, which another run could hide.
+bool needs_remeasuring(const std::vector<QuorumCell>& row, bool inconclusive);
 
 // "2 silent, 3 answer"; "not measured".
 std::string quorum_text(const QuorumCell& cell);

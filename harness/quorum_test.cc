@@ -167,5 +167,15 @@ TEST(Quorum, TheMatrixIsDrawn) {
   EXPECT_THAT(svg, HasSubstr("all alone, silent"));
 }
 
+TEST(QuorumRow, IsNotMeasuredAgainOnceAMinorityHasAnswered) {
+  const QuorumCell gap{3, 2, {}, "the cut was not seen"};
+  const QuorumCell correct{3, 1, {{{"n1"}, 0}, {{"n2", "n3"}, 2}}, ""};
+  const QuorumCell split_brain{3, 1, {{{"n1"}, 1}, {{"n2", "n3"}, 2}}, ""};
+  EXPECT_FALSE(needs_remeasuring({correct}, false));
+  EXPECT_TRUE(needs_remeasuring({correct}, true));
+  EXPECT_TRUE(needs_remeasuring({gap, correct}, false));
+  EXPECT_FALSE(needs_remeasuring({gap, split_brain}, true));
+}
+
 }  // namespace
 }  // namespace assay

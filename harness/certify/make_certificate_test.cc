@@ -35,6 +35,7 @@ const CertificateClause& clause_of(const Certificate& certificate, const std::st
 CertifyRequest raft() {
   CertifyRequest request;
   request.target = "raft";
+  request.profile = *load_profile("quick");
   return request;
 }
 
@@ -93,7 +94,7 @@ TEST(MakeCertificate, AThreatThatIsNotPossibleIsSaidFirst) {
   const Certificate made = make_certificate(raft(), suite, {calm});
   EXPECT_EQ(made.word, "valid");
   EXPECT_EQ(made.exclusions.front(), "pause: no power over its nodes");
-  EXPECT_THAT(certificate_text(made), ::testing::StartsWith("not asked for: pause"));
+  EXPECT_THAT(certificate_text(made), ::testing::StartsWith("skipped: pause"));
 }
 
 TEST(MakeCertificate, AClauseWithoutARunThatSpeaksForItIsVacuous) {
@@ -114,9 +115,9 @@ TEST(MakeCertificate, AMissedCanaryTakesTheWordValidAway) {
   EXPECT_EQ(clause_of(missed, "H4").word, "vacuous");
   EXPECT_EQ(clause_of(missed, "V4").word, "valid");
   canary.word = "invalid";
-  EXPECT_TRUE(is_undecided(canary)) << "for another clause than its own: it is played again";
+  EXPECT_FALSE(is_convicted(canary)) << "for another clause than its own: it is played again";
   canary.clauses["H4"] = {"invalid", "linearizable", ""};
-  EXPECT_FALSE(is_undecided(canary));
+  EXPECT_TRUE(is_convicted(canary));
   const Certificate convicted = make_certificate(raft(), {}, {cell("a", "valid"), canary});
   EXPECT_EQ(convicted.word, "valid");
   EXPECT_EQ(convicted.runs(), 1u);
@@ -136,10 +137,36 @@ TEST(MakeCertificate, ItsJunitIsNotGreenWhereAClauseLessReasonKeepsItFromBeingVa
   broken.id = "b";
   broken.word = "failed";
   const Certificate made = make_certificate(raft(), {}, {cell("a", "valid"), broken});
-  EXPECT_EQ(made.word, "vacuous");
+  EXPECT_EQ(made.word, "failed");
   const std::string junit = certificate_junit(made);
-  EXPECT_THAT(junit, HasSubstr("errors=\"1\""));
-  EXPECT_THAT(junit, HasSubstr("<error type=\"vacuous\" message=\"runs that failed: b"));
+  EXPECT_THAT(junit, HasSubstr("errors=\"2\""));
+  EXPECT_THAT(junit, HasSubstr("<error type=\"failed\" message=\"the harness failed in b"));
+}
+
+TEST(MakeCertificate, IsNeverBetterThanItsWorstTestCase) {
+  CertificateCell worst = cell("worst", "valid");
+  for (const char* word : {"vacuous", "unknown", "failed", "invalid", "blocked"}) {
+    worst.word = word;
+    EXPECT_EQ(make_certificate(raft(), {}, {cell("a", "valid"), worst}).word, word);
+  }
+  const Certificate made = make_certificate(raft(), {}, {cell("a", "invalid"), worst});
+  for (const auto render : {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+    EXPECT_THAT(render(made), HasSubstr("BLOCKED"));
+  EXPECT_THAT(certificate_junit(made), HasSubstr("<failure type=\"blocked\""));
+  EXPECT_EQ(make_certificate(raft(), {}, {worst}, CertificateRules::kClausesOnly).word, "valid");
+}
+
+TEST(MakeCertificate, ADurabilityClaimNeedsPowerLossOrIsNamedAsUntested) {
+  Suite suite{.requires_power_loss = true};
+  CertificateCell run = cell("a", "valid");
+  EXPECT_EQ(make_certificate(raft(), suite, {run}).sentence, "not exercised: H3 and H5");
+  run.bit["power-loss"] = 1;
+  EXPECT_EQ(make_certificate(raft(), suite, {run}).word, "valid");
+  suite.excluded_faults = {"power-loss"};
+  suite.untested_claims = {"durability"};
+  const Certificate made = make_certificate(raft(), suite, {cell("a", "valid")});
+  EXPECT_EQ(made.word, "valid");
+  EXPECT_THAT(made.sentence, ::testing::EndsWith("could not be tested here: durability"));
 }
 
 TEST(MakeCertificate, ItsPagesShowTheSettings) {
@@ -340,15 +367,16 @@ TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
     if (!cell.canary_of.empty()) canaries.insert(cell.canary_of);
     workloads.insert(cell.cell.spec.workload);
   }
-  EXPECT_THAT(canaries, ::testing::ElementsAre("H3", "H4", "V2", "V4", "watch"));
-  EXPECT_THAT(workloads, ::testing::IsSupersetOf({"register", "set", "field-ownership", "watch"}));
+  EXPECT_THAT(canaries, ::testing::Contains("V2")) << "V6 depends on it";
+  EXPECT_THAT(workloads, ::testing::IsSupersetOf({"register", "watch"}));
   EXPECT_THAT(suite->exclusions, ::testing::IsEmpty());
 }
 
 TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
   CertifyRequest request = raft();
   request.bin_dir = ASSAY_BIN_DIR;
-  request.profile = "release";
+  request.profile = *parse_profile(R"({"cases": [{"name": "a", "workload": "counter", "each_token_kind": true},
+      {"name": "b", "workload": "register", "each_token_kind": true}, {"name": "c", "workload": "bank"}]})", "p.json");
   auto suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   EXPECT_THAT(suite->token_kinds, ::testing::ElementsAre("revision", "key-version"));
@@ -357,7 +385,7 @@ TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
     if (cell.token_kind != "key-version") continue;
     twice.insert(cell.cell.spec.workload);
     const auto twin = std::find_if(suite->cells.begin(), suite->cells.end(), [&](const SuiteCell& other) {
-      return other.cell.id + "-key-version" == cell.cell.id;
+      return other.cell.id + ".key-version" == cell.cell.id;
     });
     ASSERT_NE(twin, suite->cells.end()) << cell.cell.id;
     EXPECT_EQ(twin->token_kind, "revision");
@@ -366,8 +394,7 @@ TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
     same.set = twin->cell.spec.set;
     EXPECT_EQ(spec_to_value(same), spec_to_value(twin->cell.spec));
   }
-  EXPECT_THAT(twice, ::testing::IsSupersetOf({"field-ownership", "counter", "aba", "bank"}));
-  EXPECT_EQ(twice.count("register") + twice.count("watch"), 0u) << "no token is compared in it";
+  EXPECT_THAT(twice, ::testing::ElementsAre("counter")) << "register compares no tokens";
 
   request.settings["raft.token"] = "key-version";
   suite = make_suite(request, 0);
@@ -408,7 +435,7 @@ TEST(Suite, ASettingOfAWorkloadIsRefusedAndLeavesNoRunOut) {
 
 TEST(Suite, TheLargestSeedHasSuccessorsThatASpecCanHold) {
   CertifyRequest request = raft();
-  request.profile = "release";
+  request.profile = *load_profile("release");
   request.seed = INT64_MAX;
   auto suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;

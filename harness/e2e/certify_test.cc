@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 #include "harness/e2e/program.h"
 
@@ -30,13 +29,33 @@ size_t lines_of(const std::string& path) {
   return static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
 }
 
-// Two runs on the target memory, one after the other.
-Launch small_suite(const std::string& out) {
-  return assay({"certify", "--target", "memory", "--shard", "1/6", "--jobs", "1", "--seed", "3", "--out", out});
-}
-
 class CertifyTest : public ::testing::Test {
  protected:
+  // The path of a profile with these members.
+  std::string profile(const std::string& members) const {
+    const std::string path = scratch_.path() + "/profile-" + std::to_string(std::hash<std::string>{}(members)) + ".json";
+    if (!fs::exists(path)) std::ofstream(path) << "{" << members << "}";
+    return path;
+  }
+  std::string three_cases() const {
+    return profile(R"("defaults": {"time_limit": "1s", "nodes": 3, "nemesis": "none"},
+                      "cases": [{"name": "a"}, {"name": "b"}, {"name": "c"}])");
+  }
+  // Three runs on the target memory, one after the other.
+  Launch small_suite(const std::string& out) const {
+    return assay({"certify", "--target", "memory", "--profile", three_cases(), "--jobs", "1", "--seed", "3", "--out", out});
+  }
+  // A folder with the programs of this build, and a shell script as the program `name`.
+  std::string programs_with(const std::string& name, const std::string& script) const {
+    const std::string folder = scratch_.path() + "/bin/";
+    fs::create_directory(folder);
+    for (const std::string program : {"assay-agent", "assay-raft"})
+      if (program != name) fs::create_symlink(bin_dir() + "/" + program, folder + program);
+    std::ofstream(folder + name) << "#!/bin/sh\n" << script << "\n";
+    fs::permissions(folder + name, fs::perms::owner_all);
+    return folder;
+  }
+
   ScratchFolder scratch_;
 };
 
@@ -45,7 +64,7 @@ TEST_F(CertifyTest, KilledInTheMiddleItGoesOnWithWhatIsMissing) {
     Program program(small_suite(scratch_.path()));
     ASSERT_TRUE(eventually([&] {
       const std::string folder = certificate_in(scratch_.path());
-      return !folder.empty() && lines_of(folder + "/cells.jsonl") == 1;
+      return !folder.empty() && lines_of(folder + "/cells.jsonl") >= 1;
     }, seconds(60)));
     program.signal(SIGKILL);
   }
@@ -73,13 +92,7 @@ TEST_F(CertifyTest, OfAnotherProgramItIsNotContinued) {
   fs::create_directories(folder);
   std::ofstream(folder + "/certify.json")
       << R"({"format":"assay-certify","version":1,"target":"memory","profile":"quick","contract":"strong","seed":3,"shard":1,"shards":6})";
-  const Ended plan = run(assay({"certify", "--plan", "--target", "memory", "--shard", "1/6", "--seed", "3"}));
-  ASSERT_EQ(plan.code, 0) << plan.err;
-  std::istringstream lines(plan.out);
-  std::string id;
-  std::getline(lines, id);
-  std::getline(lines, id);
-  id = id.substr(2, id.find(' ', 2) - 2);
+  const std::string id = "register-none-3";
   std::ofstream(folder + "/cells.jsonl") << R"({"id":")" << id << R"(","key":"sha256:of another program","word":"valid"})" << "\n";
   const Ended resumed = run(assay({"certify", "--resume", folder}));
   EXPECT_EQ(resumed.code, 254) << resumed.err;
@@ -98,7 +111,9 @@ TEST_F(CertifyTest, InterruptedItSaysHowToGoOn) {
 
 TEST_F(CertifyTest, TwoAtOnceOnOneMachineDoNotDisturbEachOther) {
   const auto one_run = [&](const char* seed, const char* out) {
-    return assay({"certify", "--target", "raft", "--shard", "1/40", "--seed", seed, "--out", scratch_.path() + out, "--json"});
+    return assay({"certify", "--target", "raft", "--profile", profile(R"("cases": [{"name": "a", "nodes": 3,
+                  "nemesis": "partition", "time_limit": "3s", "min_faults": 2}])"),
+                  "--seed", seed, "--out", scratch_.path() + out, "--json"});
   };
   Program first(one_run("1", "/a")), second(one_run("2", "/b"));
   for (Program* program : {&first, &second}) {
@@ -115,15 +130,15 @@ TEST_F(CertifyTest, TwoAtOnceOnOneMachineDoNotDisturbEachOther) {
 
 TEST_F(CertifyTest, ShardsAreMergedAndMixedOnesAreNot) {
   const auto shard = [&](const char* part, const char* seed, const char* out) {
-    return run(assay({"certify", "--target", "memory", "--shard", part, "--seed", seed, "--jobs", "2", "--out", scratch_.path() + out}), seconds(120));
+    return run(assay({"certify", "--target", "memory", "--profile", three_cases(), "--shard", part, "--seed", seed, "--jobs", "2", "--out", scratch_.path() + out}), seconds(120));
   };
-  shard("1/8", "3", "/a");
-  shard("2/8", "3", "/b");
-  shard("1/8", "4", "/c");
+  shard("1/3", "3", "/a");
+  shard("2/3", "3", "/b");
+  shard("1/3", "4", "/c");
   const std::string a = certificate_in(scratch_.path() + "/a"), b = certificate_in(scratch_.path() + "/b"),
                     c = certificate_in(scratch_.path() + "/c");
   const Ended merged = run(assay({"merge", a, b, "-o", scratch_.path() + "/merged"}));
-  EXPECT_EQ(merged.code, 4) << merged.out << merged.err;  // six of eight parts are missing
+  EXPECT_EQ(merged.code, 4) << merged.out << merged.err;  // one of three parts is missing
   EXPECT_THAT(text_of_file(scratch_.path() + "/merged/certificate.json"), HasSubstr("not played"));
   EXPECT_EQ(run(assay({"verify", scratch_.path() + "/merged"})).code, 0);
   const Ended twice = run(assay({"merge", a, b, a, "-o", scratch_.path() + "/twice"}));
@@ -137,7 +152,7 @@ TEST_F(CertifyTest, ShardsAreMergedAndMixedOnesAreNot) {
   EXPECT_THAT(over.err, HasSubstr("expected a new folder"));
 }
 
-// A certificate of the target memory is vacuous: its suite is one part of six.
+// A certificate of the target memory is vacuous: one workload does not cover every clause.
 TEST_F(CertifyTest, WhatWasImprovedByHandIsNotVerified) {
   run(small_suite(scratch_.path()), seconds(120));
   const std::string folder = certificate_in(scratch_.path()), path = folder + "/certificate.json";
@@ -164,6 +179,69 @@ TEST_F(CertifyTest, WhatWasImprovedByHandIsNotVerified) {
   const Ended torn = run(assay({"verify", folder}));
   EXPECT_EQ(torn.code, 254);
   EXPECT_THAT(torn.err, HasSubstr("certificate.json:"));
+}
+
+// The fixture is `assay certify --shard 1/40 --seed 3` of commit 35a200f, without reports and logs.
+TEST_F(CertifyTest, AFolderWithoutAStoredProfileStillVerifiesAndMerges) {
+  const std::string archive = ASSAY_SOURCE_DIR "/harness/certify/testdata/certificate-35a200f.tar.gz";
+  ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", scratch_.path()}}).code, 0);
+  const std::string old = certificate_in(scratch_.path()), merged = scratch_.path() + "/merged";
+  EXPECT_EQ(run(assay({"merge", old, "-o", merged})).code, 4);
+  EXPECT_EQ(lines_of(merged + "/cells.jsonl"), 18u) << "the test cases of that release's quick profile";
+  for (const std::string& folder : {old, merged}) {
+    const Ended verified = run(assay({"verify", folder}));
+    EXPECT_EQ(verified.code, 0) << verified.out << verified.err;
+    EXPECT_THAT(verified.out, HasSubstr("1 history checked again with the same verdict"));
+  }
+}
+
+TEST_F(CertifyTest, AHarnessFailureIsNeitherRetriedNorCalledVacuous) {
+  const Ended ended = run(assay({"certify", "--profile", three_cases(), "--shard", "1/3", "--json",
+                                 "--bin-dir", programs_with("assay-raft", "exit 1"), "--out", scratch_.path()}));
+  EXPECT_EQ(ended.code, 255) << ended.err;
+  EXPECT_EQ(ended.json().text_or("word", ""), "failed");
+  EXPECT_EQ(lines_of(certificate_in(scratch_.path()) + "/cells.jsonl"), 1u);
+}
+
+TEST_F(CertifyTest, AnUndecidedHistoryIsRecheckedAndKept) {
+  const Ended ended = run(assay({"certify", "--target", "memory", "--json", "--out", scratch_.path(), "--profile",
+                                 profile(R"("cases": [{"name": "cut-off", "deadline": "500ms"}])")}));
+  ASSERT_EQ(ended.code, 2) << ended.err;
+  EXPECT_EQ(ended.json()["cells"].as_array().at(0)["rechecked"], Value(true));
+  EXPECT_EQ(lines_of(certificate_in(scratch_.path()) + "/runs/index.jsonl"), 1u);
+}
+
+TEST_F(CertifyTest, FailFastStopsTheOtherRuns) {
+  const std::string endless = profile(R"("defaults": {"time_limit": "9m"},
+      "cases": [{"name": "a"}, {"name": "b", "set": {"memory.stale-reads": 20}}, {"name": "c"}])");
+  const Ended ended = run(assay({"certify", "--target", "memory", "--profile", endless, "--fail-fast", "--jobs", "2",
+                                 "--out", scratch_.path()}), seconds(120));
+  EXPECT_EQ(ended.code, 1) << ended.err;
+  EXPECT_EQ(run(assay({"verify", certificate_in(scratch_.path())})).code, 0);
+}
+
+TEST_F(CertifyTest, CalibrationTellsFoundFromMissedAndResumesWithoutRepeating) {
+  const std::string programs = programs_with("assay-raft-planted", "raft='" + bin_dir() + R"(/assay-raft'
+      case $1 in
+        --list-bugs) echo '[{"name": "stale", "class": "N"}, {"name": "harmless", "class": "N"}]' ;;
+        --bug=stale) shift; exec "$raft" "$@" --unsafe-canary-local-reads ;;
+        --bug=harmless) shift; exec "$raft" "$@" ;;
+        *) exec "$raft" "$@" ;;
+      esac)");
+  const std::string one_case = profile(R"("cases": [{"name": "a", "nodes": 3, "nemesis": "partition:leader",
+      "sequences": "none", "time_limit": "2s", "min_faults": 2}])");
+  EXPECT_EQ(run(assay({"calibrate", "--bin-dir", programs, "--bug", "nothing"})).code, 254);
+  const Ended ended = run(assay({"calibrate", "--bin-dir", programs, "--profile", one_case, "--json", "--out", scratch_.path()}));
+  ASSERT_EQ(ended.code, 0) << ended.err;
+  const Value card = ended.json();
+  EXPECT_EQ(card["bugs"].as_array().at(0)["client_visible"], Value(true)) << ended.out;
+  EXPECT_EQ(card["bugs"].as_array().at(1)["found"], Value(false));
+  EXPECT_EQ(card["false_alarms"], Value(0));
+  EXPECT_EQ(card["correct_store"]["test_cases"], Value(1));
+  const Launch resume = assay({"calibrate", "--bin-dir", programs, "--json", "--resume", certificate_in(scratch_.path())});
+  EXPECT_EQ(run(resume).out, ended.out);
+  std::ofstream(programs + "assay-raft-planted", std::ios::app) << "# another build\n";
+  EXPECT_EQ(run(resume).code, 254);
 }
 
 TEST_F(CertifyTest, ARequestThatIsDamagedIsRefusedWithItsPlace) {
@@ -231,7 +309,8 @@ TEST_F(CertifyTest, WhatIsAskedBadlyIsSaidInOneLine) {
            {"certify", "--resume", "/nowhere", "--plan"}, {"certify", "--shard", ""}, {"certify", "--out", ""},
            {"certify", "--time-limit", "1h"}, {"certify", "--set", "register.x=1", "--plan"},
            {"verify", "/nowhere"}, {"verify", ""}, {"merge", "/nowhere", "-o", "/nowhere-else"}, {"merge", "", "-o", ""},
-           {"experiment"}, {"experiment", "nothing"}, {"experiment", "flp"}}) {
+           {"certify", "--profile", "/nowhere.json"}, {"certify", "--op-timeout", "soon"}, {"calibrate", "--profile", "slow"},
+           {"calibrate", "--resume", "/nowhere"}, {"experiment"}, {"experiment", "nothing"}, {"experiment", "flp"}}) {
     const Ended ended = run(assay(arguments));
     EXPECT_EQ(ended.code, 254) << arguments[0] << " " << arguments.back() << ": " << ended.out << ended.err;
     EXPECT_EQ(std::count(ended.err.begin(), ended.err.end(), '\n'), 1) << ended.err;

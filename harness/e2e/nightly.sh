@@ -53,6 +53,7 @@ $bin/assay lab down --name nightly
 part experiments $bin/assay experiment --all
 part designs $bin/assay certify --target naive
 part release $bin/assay certify --target raft --profile release
+part calibrate ./assay calibrate
 part fuzz harness/e2e/fuzz.sh "$root" 600
 
 [ -z "$failed" ] && exit 0

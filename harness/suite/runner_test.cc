@@ -1,0 +1,90 @@
+#include "harness/suite/runner.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/suite/testing_executor.h"
+
+namespace assay {
+namespace {
+
+using ::testing::ElementsAre;
+
+class SuiteRunnerTest : public ::testing::Test {
+ protected:
+  // Returns the outcome of each reported attempt. Runs beyond the script are valid.
+  std::vector<std::string> run(std::deque<std::optional<Verdict>> script) {
+    ScriptedExecutor executor([&](const TestCase&, const Attempt&) {
+      script.emplace_back(Verdict{});
+      auto next = script.front();
+      script.pop_front();
+      return next;
+    });
+    std::vector<std::string> outcomes;
+    SuiteOptions options = options_;
+    options.test_case = [&](size_t) { return test_case_; };
+    options.on_attempt = [&](const Attempt& attempt) {
+      outcomes.push_back(attempt.word());
+      return is_violation(attempt.outcome()) ? on_violation_ : SuiteControl::kContinue;
+    };
+    Console console({});
+    ::testing::internal::CaptureStderr();
+    EXPECT_TRUE(run_suite(options, executor, console).ok());
+    progress_ = ::testing::internal::GetCapturedStderr();
+    started_ = executor.started;
+    return outcomes;
+  }
+
+  const Verdict vacuous_{.safety = Safety::kVacuous};
+  const Verdict undecided_{.safety = Safety::kUnknown};
+  const Verdict invalid_{.safety = Safety::kInvalid};
+  TestCase test_case_{.id = "case"};
+  SuiteOptions options_{.size = 1};
+  SuiteControl on_violation_ = SuiteControl::kContinue;
+  std::vector<TestCase> started_;
+  std::string progress_;
+};
+
+TEST_F(SuiteRunnerTest, RetriesAVacuousRunForLongerAndReportsEveryAttempt) {
+  EXPECT_THAT(run({vacuous_}), ElementsAre("vacuous", "valid"));
+  EXPECT_THAT(run({vacuous_, vacuous_, vacuous_}), ElementsAre("vacuous", "vacuous", "vacuous"));
+  EXPECT_EQ(started_.back().spec.time_limit, test_case_.spec.time_limit * 3);
+}
+
+TEST_F(SuiteRunnerTest, NeverRetriesAViolationOrAHarnessFailure) {
+  options_.lacks_evidence = [](const Attempt&) { return true; };
+  EXPECT_THAT(run({invalid_}), ElementsAre("invalid"));
+  EXPECT_THAT(run({Verdict{.progress = Progress::kBlocked}}), ElementsAre("blocked"));
+  EXPECT_THAT(run({std::nullopt}), ElementsAre("failed"));
+}
+
+TEST_F(SuiteRunnerTest, RechecksAnUndecidedHistoryInsteadOfReplacingIt) {
+  EXPECT_THAT(run({undecided_, invalid_}), ElementsAre("invalid"));
+  EXPECT_EQ(started_.size(), 1u);
+  EXPECT_THAT(run({undecided_, undecided_}), ElementsAre("unknown"));
+  EXPECT_EQ(started_.size(), 1u);
+}
+
+TEST_F(SuiteRunnerTest, RetriesASafeRunOnAStalledHost) {
+  EXPECT_THAT(run({Verdict{.progress = Progress::kUnknown}}), ElementsAre("unknown", "valid"));
+}
+
+TEST_F(SuiteRunnerTest, AbortingStopsRunningAttemptsAndDrainingDoesNot) {
+  options_ = {.size = 5, .jobs = 2};
+  on_violation_ = SuiteControl::kAbort;
+  EXPECT_THAT(run({invalid_}), ElementsAre("invalid", "interrupted"));
+  EXPECT_THAT(run({invalid_, invalid_}), ElementsAre("invalid", "invalid"));
+  on_violation_ = SuiteControl::kDrain;
+  EXPECT_THAT(run({invalid_}), ElementsAre("invalid", "valid"));
+}
+
+TEST_F(SuiteRunnerTest, ShowsProgressWithTheTimeLeft) {
+  options_.size = 4;
+  test_case_.spec.time_limit = milliseconds(29'900);
+  run({});
+  EXPECT_THAT(progress_, ::testing::HasSubstr("[1/4, 1:30 left] case: valid"));
+  EXPECT_THAT(progress_, ::testing::HasSubstr("[4/4] case: valid"));
+}
+
+}  // namespace
+}  // namespace assay
