@@ -236,7 +236,7 @@ class Key {
       if (!identified_.contains(write)) free_from_ = std::min(free_from_, write->call);
     // A delete that was acknowledged may have found the key gone already.
     for (const KeyEvent* write : writes_) {
-      if (write->type != OpType::kInfo || !write->deletes()) continue;
+      if (identified_.contains(write) || !write->deletes()) continue;
       for (State& state : states_)
         if (state.absent) state.made_from = std::min(state.made_from, write->call);
       break;

@@ -160,5 +160,14 @@ TEST(Conflicts, ARefusalOfSeveralGuardsIsNotJudgedAndNoGuardAtAllIsVacuous) {
   EXPECT_EQ(testing_verdicts::without_time(conflicts_checker(), kTwo).safety, Safety::kUnknown);
 }
 
+TEST(Conflicts, ADeleteThatWasAcknowledgedWithoutATokenIsACause) {
+  const Verdict verdict =
+      judge(kTwo + "0 invoke delete k expected=3\n0 ok delete k at=4\n"
+                   "1 invoke delete k expected=3\n1 fail delete k error=conflict current=0 at=4\n"
+                   "2 invoke delete k expected=3\n2 fail delete k error=conflict current=0 at=4\n"
+                   "3 invoke delete k expected=3\n3 info delete k error=timeout\n");
+  EXPECT_EQ(verdict.safety, Safety::kValid) << headline_of(verdict);
+}
+
 }  // namespace
 }  // namespace assay::conflicts
