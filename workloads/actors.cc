@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "workloads/gen/keys.h"
+
 namespace assay {
 namespace {
 
-class Actors final : public Generator {
+constexpr Nanos kStalledAfter = milliseconds(200);  // without an answer
+
+class Actors final : public gen::Draining {
  public:
   Actors(MakeActor make, int64_t operations) : make_(std::move(make)), left_(operations) {
     bounded_ = operations > 0;
@@ -17,8 +21,12 @@ class Actors final : public Generator {
     Next best = Next::done();
     for (Worker w = context.begin; w < context.end; ++w) {
       Seat& seat = seats_[w - context.begin];
+      if (seat.working && context.workers->is_free(w)) {
+        seat.working = false;
+        seat.actor->missed(context.now);
+      }
       if (!seat.turn && seat.working) {
-        wait_too(best, kNever);
+        wait_too(best, winds_down() && seat.stalls_at > context.now ? seat.stalls_at : kNever);
         continue;
       }
       if (!seat.turn && winds_down() && seat.actor->between()) continue;
@@ -36,6 +44,7 @@ class Actors final : public Generator {
     Seat& seat = seats_[next.worker - context.begin];
     seat.turn.reset();
     seat.working = true;
+    seat.stalls_at = context.now + kStalledAfter;
     --left_;
     last_ = next.worker;
   }
@@ -44,14 +53,26 @@ class Actors final : public Generator {
     if (seats_.empty() || worker < context.begin || worker >= context.end) return;
     Seat& seat = seats_[worker - context.begin];
     if (!std::exchange(seat.working, false)) return;
+    seat.refused = gen::left_no_trace(completion);
+    if (seat.refused && !winds_down()) ++left_;
     seat.actor->done(completion, context.now);
   }
+
+  bool only_stragglers(Nanos now) const override {
+    return winds_down() && std::all_of(seats_.begin(), seats_.end(), [&](const Seat& seat) {
+             return !seat.unfinished() || seat.refused || (seat.working && now >= seat.stalls_at);
+           });
+  }
+  bool holds(int place) const override { return seats_[place].unfinished(); }
 
  private:
   struct Seat {
     std::unique_ptr<Actor> actor;
     std::optional<Actor::Turn> turn;  // proposed, and not yet begun
     bool working = false;
+    bool refused = false;  // its last operation
+    Nanos stalls_at{};     // its operation, unless it is answered before
+    bool unfinished() const { return working || turn || !actor->between(); }
   };
 
   bool winds_down() const { return bounded_ && left_ <= 0; }

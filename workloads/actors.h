@@ -25,6 +25,9 @@ class Actor {
   virtual Turn turn(Nanos now) = 0;
   // The completion, `now` being the time at which it was taken in.
   virtual void done(const Op& completion, Nanos now) = 0;
+  // In place of done(): the operation completed between two phases of the run, when generators are
+  // not told. Its outcome is unknown to the actor, though the history has it.
+  virtual void missed(Nanos now) { done(complete(Op{}, OpType::kInfo), now); }
   // Nothing that it has begun would be left in the middle if it were never asked again.
   virtual bool between() const { return true; }
 };
@@ -33,7 +36,7 @@ class Actor {
 using MakeActor = std::function<std::unique_ptr<Actor>(int place)>;
 
 // Over the workers of a share. After `operations` (0: no bound) it asks only those actors that are
-// in the middle of something, and is done when none of them is.
+// in the middle of something, and is done when none of them is. Refused operations do not count.
 Gen actors(MakeActor make, int64_t operations);
 
 }  // namespace assay

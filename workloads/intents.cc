@@ -36,6 +36,7 @@ class IntentActor final : public Actor {
     const bool ok = completion.type == OpType::kOk;
     if (step_ == Step::kLook) return ok ? saw(completion, now) : pause(now, kRefusedPause);
     if (ok) return end();
+    if (step_ == Step::kLastLook) return pause(now, kRefusedPause);
     static const Symbol conflict("conflict");
     const bool lost = completion.error && completion.error->cls == conflict;
     if (attempts_ >= options_.retry.attempts_max) return end();
@@ -43,8 +44,13 @@ class IntentActor final : public Actor {
     pause(now, lost ? next_pause() : kRefusedPause);
   }
 
+  // The write may have been applied, so it is not repeated; or refused, so a read must follow it.
+  void missed(Nanos) override {
+    if (step_ == Step::kWrite) step_ = Step::kLastLook;
+  }
+
  private:
-  enum class Step { kBegin, kLook, kWrite };
+  enum class Step { kBegin, kLook, kWrite, kLastLook };
 
   void begin() {
     intent_ = numbers_->next();

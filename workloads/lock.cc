@@ -68,6 +68,12 @@ class Contender final : public Actor {
     }
   }
 
+  // Reads and the guarded release are repeated. The lock's record tells whether it was acquired.
+  void missed(Nanos now) override {
+    if (step_ == Step::kAcquire || step_ == Step::kRenew) look_again(now);
+    if (step_ == Step::kWriteObject) wrote(now);
+  }
+
  private:
   enum class Step { kRest, kLookAtLock, kAcquire, kRenew, kLookAtObject, kWriteObject, kRelease };
 
@@ -140,6 +146,11 @@ class Contender final : public Actor {
     const Token token = guard_of(read);
     if (!(token == seen_) || first_seen_ == kNever) first_seen_ = now;
     seen_ = token;
+    if (read.value["holder"] == Value(self_)) {  // see missed()
+      held_ = token;
+      step_ = Step::kRelease;
+      return;
+    }
     const bool held = read.value.is_object() && !read.value["holder"].is_null();
     const bool expired = options_.ttl > Nanos{} && now - first_seen_ > options_.ttl;
     if (held && !expired) return wait(now, kPoll);

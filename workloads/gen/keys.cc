@@ -6,16 +6,12 @@
 #include "workloads/gen/soonest.h"
 
 namespace assay::gen {
-namespace {
 
-// Refused before it could do or see anything: it costs a checker nothing.
 bool left_no_trace(const Op& completion) {
   static const Symbol conflict("conflict"), mismatch("mismatch");
   if (completion.type != OpType::kFail || !completion.error) return false;
   return completion.error->cls != conflict && completion.error->cls != mismatch;
 }
-
-}  // namespace
 
 ConcurrentKeys::ConcurrentKeys(KeysOptions options, Rng rng, KeyGenerator make)
     : options_(std::move(options)), rng_(rng), make_(std::move(make)) {
@@ -46,6 +42,49 @@ Next ConcurrentKeys::next(const Context& context) {
 }
 
 Next ConcurrentKeys::next_of(Group& group, const Context& share) {
+  const auto* draining = dynamic_cast<const Draining*>(group.gen.get());
+  if (draining != nullptr && draining->only_stragglers(share.now)) {
+    group.old_keys[group.key_number] = {
+        std::unique_ptr<Draining>(static_cast<Draining*>(group.gen.release())), group.key};
+  }
+  group.proposing = 0;
+  return group.old_keys.empty() ? next_of_current_key(group, share)
+                                : next_with_stragglers(group, share);
+}
+
+Next ConcurrentKeys::next_with_stragglers(Group& group, const Context& share) {
+  Workers available = *share.workers;  // to the current key, stragglers look busy
+  Next straggler = Next::done();
+  Nanos wake = kNever;
+  for (auto at = group.old_keys.begin(); at != group.old_keys.end();) {
+    const OldKey& old = at->second;
+    Next next = old.gen->next(share);
+    if (next.kind == Next::Kind::kDone) {
+      at = group.old_keys.erase(at);
+      continue;
+    }
+    for (Worker w = share.begin; w < share.end; ++w) {
+      if (available.is_free(w) && old.gen->holds(w - share.begin)) available.occupy(w);
+    }
+    wake = std::min(wake, next.wake);
+    if (next.kind == Next::Kind::kOp && group.proposing == 0) {
+      if (next.op.key.empty()) next.op.key = old.key;
+      straggler = std::move(next);
+      group.proposing = at->first;
+    }
+    ++at;
+  }
+  Next next = next_of_current_key(group, {share.now, &available, share.begin, share.end});
+  // Stragglers get one turn per round of the group, so that their retries do not use up the rate.
+  const bool their_turn = group.since_straggler >= options_.group_size;
+  if (group.proposing != 0 && (their_turn || next.kind != Next::Kind::kOp)) return straggler;
+  group.proposing = 0;
+  if (next.kind == Next::Kind::kDone && !group.old_keys.empty()) return Next::pending(wake);
+  next.wake = std::min(next.wake, wake);
+  return next;
+}
+
+Next ConcurrentKeys::next_of_current_key(Group& group, const Context& share) {
   while (!group.done) {
     const bool fresh = !group.gen;
     if (fresh && !begin_key(group)) break;
@@ -85,6 +124,12 @@ bool ConcurrentKeys::admits(const Group& group, Process process) const {
 
 void ConcurrentKeys::taken(const Context& context, const Next& next) {
   Group& group = groups_[chosen_];
+  if (group.proposing != 0) {
+    group.since_straggler = 0;
+    key_number_of_worker_[next.worker - context.begin] = group.proposing;
+    return group.old_keys.at(group.proposing).gen->taken(share_of(context, chosen_), next);
+  }
+  ++group.since_straggler;
   --group.ops_left;
   auto& processes = group.processes;
   if (std::find(processes.begin(), processes.end(), next.op.process) == processes.end()) {
@@ -100,6 +145,9 @@ void ConcurrentKeys::update(const Context& context, Worker worker, const Op& com
   if (groups_.empty() || worker < context.begin || worker >= context.end) return;
   const int index = group_of(context, worker);
   Group& group = groups_[index];
+  const auto old = group.old_keys.find(key_number_of_worker_[worker - context.begin]);
+  if (old != group.old_keys.end())
+    return old->second.gen->update(share_of(context, index), worker, completion);
   const bool of_this_key = key_number_of_worker_[worker - context.begin] == group.key_number;
   if (group.gen && of_this_key) {
     if (left_no_trace(completion)) ++group.ops_left;

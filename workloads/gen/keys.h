@@ -13,6 +13,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,19 @@ struct KeysOptions {
   int64_t ops_max = 300;
   int processes_max = 20;  // per key, distinct; at least group_size
   std::string prefix = "k";
+};
+
+// Refused before it could do or see anything: it costs a checker nothing.
+bool left_no_trace(const Op& completion);
+
+// A key's generator whose workers must finish what they have begun before they leave the key.
+// Workers on an unreachable node cannot, so the rest of the group moves on without them.
+class Draining : public Generator {
+ public:
+  // Whether the key is used up, and all workers that it still holds are stalled.
+  virtual bool only_stragglers(Nanos now) const = 0;
+  // Whether the worker at this place of the group, from 0, has unfinished work on the key.
+  virtual bool holds(int place) const = 0;
 };
 
 class ConcurrentKeys final : public Generator {
@@ -46,7 +60,14 @@ class ConcurrentKeys final : public Generator {
   std::vector<Symbol> keys_in_use() const;
 
  private:
+  struct OldKey {
+    std::unique_ptr<Draining> gen;
+    Symbol key;
+  };
   struct Group {
+    std::map<int64_t, OldKey> old_keys;  // that still hold stragglers, by key number
+    int64_t proposing = 0;               // the old key that made the last proposal; 0: none
+    int64_t since_straggler = 0;         // operations since the last one on an old key
     Gen gen;  // of the current key; none between two
     int64_t key_number = 0;
     Symbol key;
@@ -60,6 +81,8 @@ class ConcurrentKeys final : public Generator {
   void set_up(const Context& context);
   bool begin_key(Group& group);
   Next next_of(Group& group, const Context& share);
+  Next next_of_current_key(Group& group, const Context& share);
+  Next next_with_stragglers(Group& group, const Context& share);
   bool admits(const Group& group, Process process) const;
   int group_of(const Context& context, Worker worker) const {
     return (worker - context.begin) / options_.group_size;
