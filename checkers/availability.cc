@@ -3,7 +3,8 @@
 //
 //   gaps      in no span in which a majority stands does it take longer than `gap_ms_max`
 //             (threshold, default 5,000) until an operation is ok, while some are waiting for the
-//             nodes of that majority: who asks a node that is cut off may wait for ever
+//             nodes of that majority: who asks a node that is cut off may wait for ever. Time
+//             in which no request is offered does not count, nor does time under a degraded leader
 //   before    operations before the first fault, and none ok: blocked
 //   heal      operations after the last heal, and none ok: blocked
 //   final     a node whose final operations are not ok, tried for 5 s: blocked. One that says that
@@ -18,6 +19,7 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/recovery_time.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
@@ -27,11 +29,14 @@ namespace {
 const Symbol kNotLeader{"not-leader"}, kClientLied{"client-lied"}, kClientEnded{"client-ended"};
 constexpr Nanos kFinalSpan = seconds(5);
 constexpr Nanos kLeadMin = seconds(1);  // a shorter time before the first fault proves nothing
+constexpr Nanos kWarmUp = seconds(3);   // clients may need this long to start and connect
+constexpr Nanos kRetryPauseMax = seconds(1);  // a client that retries this soon is still waiting
 
 struct Gap {
   Nanos begin{};
   Nanos end{};
-  Nanos length() const { return end - begin; }
+  Nanos idle{};  // within it, no request was offered
+  Nanos length() const { return end - begin - idle; }
 };
 
 // When client operations were under way, and when they were ok.
@@ -40,16 +45,14 @@ struct Load {
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
       if (operation.invoke_time().count < 0) continue;
-      Asked& on = asked[operation.node()];
-      on.invoked.push_back(operation.invoke_time());
       invoked.push_back(operation.invoke_time());
-      if (operation.return_position() != kOpen) on.ended.push_back(operation.return_time());
       if (operation.type() == OpType::kOk) ok.push_back(operation.return_time());
+      // A watch stays open for as long as it was asked to.
+      if (operation.f() != f::watch || operation.type() != OpType::kOk)
+        requests.push_back({operation.invoke_time(), operation.return_time(), operation.node()});
     }
-    for (auto& [node, on] : asked) {
-      std::sort(on.invoked.begin(), on.invoked.end());
-      std::sort(on.ended.begin(), on.ended.end());
-    }
+    std::sort(requests.begin(), requests.end(),
+              [](const Request& a, const Request& b) { return a.begin < b.begin; });
     std::sort(invoked.begin(), invoked.end());
     std::sort(ok.begin(), ok.end());
   }
@@ -62,34 +65,54 @@ struct Load {
     return at == ok.end() ? std::nullopt : std::optional(*at);
   }
 
-  struct Asked {
-    std::vector<Nanos> invoked;
-    std::vector<Nanos> ended;  // however
-    Nanos waiting_since(Nanos from) const {
-      const auto next = std::upper_bound(invoked.begin(), invoked.end(), from);
-      const auto begun = next - invoked.begin();
-      const auto over = std::upper_bound(ended.begin(), ended.end(), from) - ended.begin();
-      if (begun > over) return from;
-      return next == invoked.end() ? kNever : *next;
-    }
+  struct Request {
+    Nanos begin;
+    Nanos end;
+    Symbol node;
   };
-  // From when on somebody waits for one of `nodes`, or for a node that nobody named, at `from` or
-  // later.
-  Nanos waiting_since(Nanos from, const std::vector<Symbol>& nodes) const {
-    Nanos since = kNever;
-    const auto consider = [&](Symbol node) {
-      const auto on = asked.find(node);
-      if (on != asked.end()) since = std::min(since, on->second.waiting_since(from));
-    };
-    consider({});
-    for (Symbol node : nodes) consider(node);
-    return since;
-  }
-
-  std::map<Symbol, Asked> asked;  // by node
+  std::vector<Request> requests;  // by invocation
   std::vector<Nanos> invoked;
   std::vector<Nanos> ok;
 };
+
+// When requests were outstanding at a majority's nodes, or at a node that the history does not name.
+class Demand {
+ public:
+  Demand(const Load& load, const MajoritySpan& span) {
+    for (const Load::Request& request : load.requests) {
+      if (request.begin > span.end) break;
+      if (request.end < span.begin) continue;
+      if (!request.node.empty() &&
+          std::count(span.members.begin(), span.members.end(), request.node) == 0)
+        continue;
+      if (busy_.empty() || request.begin > busy_.back().end) busy_.push_back({request.begin});
+      busy_.back().end = std::max(busy_.back().end, request.end);
+    }
+  }
+  // The part of [from, to] in which requests were offered.
+  std::optional<Gap> within(Nanos from, Nanos to) const {
+    auto at = std::partition_point(busy_.begin(), busy_.end(),
+                                   [&](const Gap& busy) { return busy.end <= from; });
+    if (from >= to || at == busy_.end() || at->begin >= to) return std::nullopt;
+    Gap gap{std::max(from, at->begin), std::min(to, at->end)};
+    for (++at; at != busy_.end() && at->begin < to; ++at) {
+      if (const Nanos pause = at->begin - gap.end; pause > kRetryPauseMax)
+        gap.idle = gap.idle + pause;
+      gap.end = std::min(to, at->end);
+    }
+    return gap;
+  }
+
+ private:
+  std::vector<Gap> busy_;  // disjoint, in order
+};
+
+// Whether a fault can leave a leader sending heartbeats but unable to work.
+bool degrades(const FaultInterval& fault) {
+  static const std::set<std::string_view> kinds = {"starve", "memory-limit", "disk-error",
+                                                   "disk-full", "clock"};
+  return !fault.delayed.empty() || !fault.faulty.empty() || kinds.contains(fault.kind);
+}
 
 class Progression {
  public:
@@ -98,7 +121,8 @@ class Progression {
         header_(history.header()),
         load_(history),
         faults_(outages(history)),
-        gap_max_(milliseconds(threshold_of(header_, "gap_ms_max", 5'000))),
+        gap_max_(milliseconds(threshold_of(header_, "gap_ms_max", to_ms(kDefaultGapMax)))),
+        failover_(failover_allowed(timing_of(header_))),
         election_timeout_min_(timing_of(header_).election_timeout_min) {
     verdict_.name = "availability";
   }
@@ -167,15 +191,39 @@ class Progression {
     }
   }
 
+  // Consensus protocols do not promise to replace a leader that is slow but alive.
+  bool under_degraded_leader(const Gap& gap, const MajoritySpan& span) const {
+    const auto in_force = [&](const FaultInterval& fault) {
+      return degrades(fault) && fault.asked < gap.end && fault.healed_at > gap.begin;
+    };
+    if (std::none_of(faults_.begin(), faults_.end(), in_force)) return false;
+    const auto is_member = [&](Symbol node) {
+      return std::count(span.members.begin(), span.members.end(), node) > 0;
+    };
+    const std::vector<StatusSample> samples = status_samples(history_);
+    return std::any_of(samples.begin(), samples.end(), [&](const StatusSample& sample) {
+      const Symbol leader = sample.role == "leader" ? sample.node : sample.leader;
+      return sample.time >= gap.end - gap_max_ && sample.time <= gap.end && !leader.empty() &&
+             !is_member(leader);
+    });
+  }
+
   void judge_gaps() {
     std::optional<Gap> longest;
     for (const MajoritySpan& span : majority_spans(header_, faults_, history_.end_time())) {
+      const Demand demand(load_, span);
       Nanos last = span.begin;
       auto consider = [&](Nanos until) {
-        const Gap gap{load_.waiting_since(last, span.members), until};
+        const std::optional<Gap> gap = demand.within(last, until);
         last = until;
-        if (gap.begin >= gap.end) return;  // nobody waited: nothing was due
-        if (!longest || gap.length() > longest->length()) longest = gap;
+        if (!gap) return;  // nobody waited: nothing was due
+        if (gap->length() > gap_max_ && under_degraded_leader(*gap, span)) {
+          verdict_.facts.emplace_back(fact::kNotClaimed,
+                                      "progress under a degraded leader: no operation was ok for " +
+                                          format_duration(gap->length()));
+          return;
+        }
+        if (!longest || gap->length() > longest->length()) longest = gap;
       };
       const auto first = std::lower_bound(load_.ok.begin(), load_.ok.end(), span.begin);
       for (auto at = first; at != load_.ok.end() && *at <= span.end; ++at) consider(*at);
@@ -198,6 +246,12 @@ class Progression {
     for (const FaultInterval& fault : faults_) first_fault = std::min(first_fault, fault.asked);
     if (load_.invoked.empty() || load_.invoked.front() + kLeadMin > first_fault) return;
     if (Load::count(load_.ok, Nanos{0}, first_fault) > 0) return seen("");
+    const bool warming_up = first_fault - load_.invoked.front() < std::max(kWarmUp, failover_);
+    if (warming_up && !load_.ok.empty()) return;
+    MajoritySpan lead{Nanos{0}, first_fault, {}};
+    for (const std::string& node : header_.nodes) lead.members.emplace_back(node);
+    const auto offered = Demand(load_, lead).within(lead.begin, lead.end);
+    if (!offered || offered->length() < kLeadMin) return;
     lacking("no operation was ok before the first fault", Nanos{0}, first_fault);
   }
 
@@ -255,7 +309,14 @@ class Progression {
             since, since + kFinalSpan, healed ? at_the_end() : Progress::kUnknown);
   }
   // What a run owes at its end is not owed by one that was cut short.
+  // Nor by a store with long timeouts that was not asked for long enough after the last heal.
   Progress at_the_end() const {
+    const auto too_recent = [&](const FaultInterval& fault) {
+      return fault.healed && !load_.invoked.empty() &&
+             load_.invoked.back() + timing_of(header_).op_timeout - fault.healed_at < failover_;
+    };
+    if (failover_ > kFinalSpan && std::any_of(faults_.begin(), faults_.end(), too_recent))
+      return Progress::kUnknown;
     return ended_early(history_).empty() ? Progress::kBlocked : Progress::kUnknown;
   }
 
@@ -264,6 +325,7 @@ class Progression {
   const Load load_;
   const std::vector<FaultInterval> faults_;
   const Nanos gap_max_;
+  const Nanos failover_;
   const Nanos election_timeout_min_;
   Verdict verdict_;
   std::vector<std::string> good_;

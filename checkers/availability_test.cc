@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/history/history_io.h"
 #include "checkers/history/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/run_script.h"
@@ -47,7 +48,7 @@ TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
   const Verdict verdict = judge(script);
   EXPECT_EQ(verdict.word(), Word::kBlocked);
   EXPECT_THAT(verdict.reason, HasSubstr("although a connected live majority stood"));
-  EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 9010)));
+  EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 8000)));
 }
 
 TEST(Availability, OnlyWhoAsksTheMajorityIsOwedAnAnswer) {
@@ -211,6 +212,58 @@ TEST(Availability, ANodeThatSaysThatAnotherOneLeadsHasAnswered) {
 
 TEST(Availability, IsNotAskedWhereNobodySaysWhichNodesThereAre) {
   EXPECT_FALSE(availability_checker().applies(history_of("0 invoke read k\n0 ok read k 1\n")));
+}
+
+TEST(Availability, TimeWithoutRequestsIsNotHeldAgainstTheStore) {
+  const auto history =
+      read_history(std::string(ASSAY_SOURCE_DIR) + "/checkers/testdata/false-blocked.jsonl.gz");
+  ASSERT_TRUE(history.ok()) << history.error().message;
+  const Verdict verdict = availability_checker().check(*history, Budget{});
+  EXPECT_EQ(verdict.progress, Progress::kOk) << verdict.reason;
+}
+
+TEST(Availability, RequestsThatAreRefusedAtOnceAndRetriedAreOffered) {
+  Script script;
+  script.load(100, 100, 10, kNodes).load(9000, 100, 10, kNodes);
+  for (int64_t at = 2000; at < 9000; at += 500)
+    script.op(at, at + 1, "read", "n1", "fail", "error=refused");
+  EXPECT_EQ(judge(script).word(), Word::kBlocked);
+}
+
+TEST(Availability, ASlowStartBeforeAnEarlyFaultIsNotBlocked) {
+  Script script;
+  script.op(100, 1700, "read", "n1", "info")
+      .fault("kill", 1800, 2500, kOneDown)
+      .load(2000, 100, 50, kNodes);
+  EXPECT_EQ(judge(script).word(), Word::kValid);
+}
+
+TEST(Availability, ASlowStoreIsBlockedOnlyAfterItsFailoverTime) {
+  const auto asked_until = [](int64_t at) {
+    Script script;
+    script.load(100, 100, 40, kNodes)
+        .fault("kill", 5000, 6000, kAllDown)
+        .op(at, at + 1, "read", "n1", "fail", "phase=final");
+    return judge(script, R"({"nodes":["n1","n2","n3"],"timing":{"election_timeout_min":1000000000}})")
+        .word();
+  };
+  EXPECT_EQ(asked_until(12'000), Word::kUnknown);
+  EXPECT_EQ(asked_until(16'500), Word::kBlocked);
+}
+
+TEST(Availability, ProgressIsNotDueUnderADegradedLeader) {
+  const auto led_by = [](const std::string& leader, const char* fault) {
+    Script script;
+    script.load(100, 100, 50, kNodes)
+        .fault(fault, 5200, 15'000, kOneDown)
+        .op(6000, 14'000, "read", "n1", "info")
+        .observe(13'000, "status", R"({"node":"n1","role":"follower","leader":")" + leader + "\"}")
+        .load(15'100, 100, 20, kNodes);
+    return judge(script).word();
+  };
+  EXPECT_EQ(led_by("n3", "starve"), Word::kValid);
+  EXPECT_EQ(led_by("n2", "starve"), Word::kBlocked);
+  EXPECT_EQ(led_by("n3", "kill"), Word::kBlocked);
 }
 
 }  // namespace
