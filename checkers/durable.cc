@@ -241,10 +241,13 @@ class Durable : public Checker {
     const KeyEvents events(history);
     const FinalReads finals(history, events);
     Findings findings(history, verdict);
+    const bool cut_short = !ended_early(history).empty();
     int64_t keys = 0, acknowledged = 0;
     each_key(events, budget, verdict, [&](const KeyTrack& track) {
       const std::vector<KeyEvent> reads = finals.of(track.key);
       if (reads.empty()) return;
+      // A node that the run no longer asked may have the write.
+      if (cut_short && !latest && reads.size() < history.header().nodes.size()) return;
       ++keys;
       for (const KeyEvent& event : track.events) acknowledged += event.accepted();
       auto found = counters ? first_bad(reads, latest, [&](const KeyEvent& read) {

@@ -101,5 +101,12 @@ TEST(Durable, WithoutAnAnswerInTheEndIsVacuousAndWithoutFinalReadsNotAsked) {
             Safety::kUnknown);
 }
 
+TEST(Durable, OneLateReplicaProvesNoLossIfTheRunEndedBeforeTheOthersWereRead) {
+  const char* header = R"({"nodes":["n1","n2"],"claims":{"read":"stale"}})";
+  const std::string end = R"(observer info phase {"phase":"end","why":"the harness failed: x"})";
+  EXPECT_EQ(judge(kWrites + last("1") + end, header).safety, Safety::kVacuous);
+  EXPECT_EQ(judge(kWrites + last("1") + last("1", "n2") + end, header).safety, Safety::kInvalid);
+}
+
 }  // namespace
 }  // namespace assay::durable

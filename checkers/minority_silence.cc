@@ -20,6 +20,7 @@
 #include <set>
 
 #include "checkers/findings.h"
+#include "checkers/harness_failure.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -32,8 +33,23 @@ struct Span {
   Nanos end;
 };
 
+// Even a stop that fails may restore some links.
+Nanos first_stop(const History& history, const FaultInterval& fault) {
+  const Symbol stop = stop_of(fault.kind);
+  for (const NemesisOp& op : history.nemesis()) {
+    if (op.invocation.f == stop && op.invocation.time > fault.asked) return op.invocation.time;
+  }
+  return kNever;
+}
+
 std::vector<FaultInterval> certain_cuts(const History& history) {
   std::vector<FaultInterval> cuts = fault_intervals(history);
+  const Nanos suspect_from = harness_suspect_from(history);
+  for (FaultInterval& fault : cuts) {
+    fault.end = std::min(fault.end, first_stop(history, fault));
+    // Agents that confirmed the heal had kept the cut until then.
+    if (!fault.healed) fault.end = std::min(fault.end, suspect_from);
+  }
   std::erase_if(cuts, [&](const FaultInterval& fault) {
     return fault.cut.empty() || !fault.installed || !fault.bit || !fault.completed ||
            !fault.back.empty() || fault.begin >= fault.end || is_own_fault(history.header(), fault.kind);

@@ -103,5 +103,26 @@ TEST(MinoritySilence, NobodyAskedIsVacuousAndACutThatWasNotVerifiedIsNone) {
             Safety::kUnknown);
 }
 
+TEST(MinoritySilence, ACutThatAFailedAgentMayHaveRemovedProvesNothing) {
+  const auto answered = [](int64_t at, const char* heal) {
+    Script script;
+    script.fault("partition", 1000, 20'000, cut(true), heal)
+        .op(at, at + 1, "write", "n1")
+        .observe(21'000, "phase", R"({"phase":"end","why":"the harness failed: agent lost"})");
+    return judge(script).safety;
+  };
+  EXPECT_EQ(answered(19'000, R"({"healed":false})"), Safety::kVacuous);
+  EXPECT_EQ(answered(2000, R"({"healed":false})"), Safety::kInvalid);
+  EXPECT_EQ(answered(19'000, R"({"healed":true})"), Safety::kInvalid);
+}
+
+TEST(MinoritySilence, AFailedHealMayHaveRestoredLinks) {
+  Script script;
+  script.fault("partition", 1000, 2000, cut(true), R"({"healed":false})")
+      .op(3000, 3001, "write", "n1")
+      .fault("partition", 4000, 5000, cut(true));
+  EXPECT_EQ(judge(script).safety, Safety::kVacuous);
+}
+
 }  // namespace
 }  // namespace assay::minority_silence

@@ -2,9 +2,11 @@
 //
 // A node that ends by itself is a crash: invalid, whatever the clients saw. So is a log line that
 // speaks of a panic, a failed assertion, or damaged data. Other findings are shown, not judged.
+// A panic is a legitimate way to stop on a disk that the nemesis broke.
 #include <algorithm>
 #include <array>
 
+#include "checkers/harness_failure.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -41,6 +43,27 @@ const LogLine* explanation(const NodeExit& exit, const std::vector<LogLine>& log
   return found;
 }
 
+bool restarted_between(const History& history, Symbol node, Nanos from, Nanos to) {
+  const auto& lines = history.observations();
+  return std::any_of(lines.begin(), lines.end(), [&](const Observation& line) {
+    return line.op.f == f::start && line.op.time >= from && line.op.time <= to &&
+           line.op.value.text_or("node", "") == node.text();
+  });
+}
+
+// A panic under a fault that entitles the node to stop. One after the restart is a failed recovery.
+bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faults,
+                  const LogLine& log) {
+  if (log.finding != "panic") return false;
+  return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
+    const bool may_stop = fault.kind == "disk-error" || fault.kind == "disk-full" ||
+                          is_own_fault(history.header(), fault.kind);
+    return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
+           log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
+           !restarted_between(history, log.node, fault.end, log.time);
+  });
+}
+
 class NodeExits : public Checker {
  public:
   std::string_view name() const override { return "node-exits"; }
@@ -58,7 +81,10 @@ class NodeExits : public Checker {
     }
     const std::vector<NodeExit> exits = node_exits(history);
     const std::vector<LogLine> logs = log_lines(history);
+    const std::vector<FaultInterval> faults = fault_intervals(history);
+    const Nanos suspect_from = harness_suspect_from(history);
     Witness witness;
+    std::vector<std::string> unproven;
     size_t crashes = 0, findings = 0;
     for (const NodeExit& exit : exits) {
       if (exit.expected) continue;
@@ -66,13 +92,14 @@ class NodeExits : public Checker {
       std::string line = std::string(exit.node.text()) + " ended by itself at " +
                          format_point(exit.time) + " (" + how(exit) + ")";
       if (const LogLine* log = explanation(exit, logs)) line += ", " + said(*log);
-      witness.lines.push_back(std::move(line));
+      (exit.time < suspect_from ? witness.lines : unproven).push_back(std::move(line));
     }
+    const bool crash_proven = !witness.lines.empty();
     for (const LogLine& log : logs) {
       if (log.finding.empty()) continue;
       ++findings;
-      if (is_grave(log.finding)) {
-        witness.lines.push_back(said(log));
+      if (is_grave(log.finding) && !is_fail_stop(history, faults, log)) {
+        (log.time < suspect_from ? witness.lines : unproven).push_back(said(log));
       } else if (verdict.facts.size() < kLinesMax) {
         verdict.facts.emplace_back("finding " + std::string(log.finding), said(log));
       }
@@ -80,14 +107,19 @@ class NodeExits : public Checker {
     verdict.counts = {{"exits expected", static_cast<int64_t>(exits.size() - crashes)},
                       {"exits unexpected", static_cast<int64_t>(crashes)},
                       {"log findings", static_cast<int64_t>(findings)}};
+    if (witness.lines.empty() && !unproven.empty()) {
+      verdict.safety = Safety::kUnknown;
+      verdict.reason = "possibly caused by the harness failure: " + unproven.front();
+      return verdict;
+    }
     if (witness.lines.empty()) {
       verdict.reason = "no node ended by itself; " +
                        counted(exits.size(), "exit was asked for", "exits were asked for");
       return verdict;
     }
     verdict.safety = Safety::kInvalid;
-    verdict.reason = crashes > 0 ? "unexpected exit: " + witness.lines.front()
-                                 : "finding in a log: " + witness.lines.front();
+    verdict.reason = crash_proven ? "unexpected exit: " + witness.lines.front()
+                                  : "finding in a log: " + witness.lines.front();
     if (witness.lines.size() > kLinesMax) {
       const size_t more = witness.lines.size() - kLinesMax;
       witness.lines.resize(kLinesMax);

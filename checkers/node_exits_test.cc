@@ -3,6 +3,7 @@
 
 #include "checkers/history/test_history.h"
 #include "checkers/registry.h"
+#include "checkers/run_script.h"
 
 namespace assay {
 namespace {
@@ -50,6 +51,33 @@ TEST(NodeExits, AGraveFindingIsInvalidOthersAreShown) {
 
 TEST(NodeExits, WithoutObserverIsVacuous) {
   EXPECT_EQ(judge("0 invoke read k\n0 ok read k 1\n").word(), Word::kVacuous);
+}
+
+TEST(NodeExits, AnExitJustBeforeAHarnessFailureProvesNothing) {
+  const auto ended = [](int64_t at, const std::string& why) {
+    run_script::Script script;
+    script.op(100, 101, "read", "n1")
+        .observe(1000, "exit", R"({"node":"n1","signal":9,"expected":false})")
+        .observe(at, "phase", R"({"phase":"end","why":")" + why + "\"}");
+    return judge(script.text()).word();
+  };
+  EXPECT_EQ(ended(2000, "the harness failed: agent lost"), Word::kUnknown);
+  EXPECT_EQ(ended(20'000, "the harness failed: agent lost"), Word::kInvalid);
+  EXPECT_EQ(ended(2000, "the run was interrupted"), Word::kInvalid);
+}
+
+TEST(NodeExits, ANodeMayPanicOnABrokenDiskButNotAfterItsRestart) {
+  const auto panic = [](const std::string& fault, const std::string& node, int64_t at) {
+    run_script::Script script;
+    script.fault(fault, 1000, 3000, R"({"victims":["n1"],"installed":true,"bit":true})")
+        .observe(3005, "start", R"({"node":"n1"})")
+        .observe(at, "log", R"({"line":"panic","finding":"panic","node":")" + node + "\"}");
+    return judge(script.text()).word();
+  };
+  EXPECT_EQ(panic("disk-full", "n1", 2000), Word::kValid);
+  EXPECT_EQ(panic("disk-full", "n2", 2000), Word::kInvalid);
+  EXPECT_EQ(panic("disk-full", "n1", 3100), Word::kInvalid);
+  EXPECT_EQ(panic("power-loss", "n1", 2000), Word::kInvalid);
 }
 
 }  // namespace

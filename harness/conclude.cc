@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/render.h"
 #include "results/files.h"
 
@@ -75,6 +77,22 @@ Verdict undecided(std::string reason) {
   verdict.safety = Safety::kUnknown;
   verdict.reason = std::move(reason);
   return verdict;
+}
+
+Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded) {
+  Verdict proven = undecided(judged.failure);
+  for (const Verdict& checked : judged.verdict.children) {
+    if (checked.safety == Safety::kInvalid) proven.add(checked);
+  }
+  const bool proof_stored = judged.checked && failed_fast(judged.checked->history);
+  if (recorded.proof && !proof_stored && proven.children.empty()) {
+    proven.add({.name = recorded.proof->checker,
+                .safety = Safety::kInvalid,
+                .reason = fmt::format("a violation on key \"{}\" was proven during the run at index "
+                                      "{}, but that part of the history could not be stored",
+                                      recorded.proof->key.text(), recorded.proof->index)});
+  }
+  return proven;
 }
 
 ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& recorded,

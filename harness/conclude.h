@@ -21,6 +21,10 @@ struct Judged {
 // A verdict that says nothing about the store, for this reason.
 Verdict undecided(std::string reason);
 
+// The verdict of a run whose harness failed: its proven violations, and otherwise undecided. The
+// checkers themselves discount what the failure may have caused (checkers/harness_failure.h).
+Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded);
+
 // Writes verdict.json, then the renderings and the index, prints the result, and gives the exit
 // code. What cannot be written is said, and makes the run 255.
 ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& recorded,

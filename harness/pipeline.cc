@@ -25,7 +25,7 @@ Judged judge(const RunFolder& folder, const Recorded& recorded,
   if (recorded.failure) judged.failure = recorded.failure->message;
   if (!checked) {  // our own file: whatever is wrong with it is our fault
     if (judged.failure.empty()) judged.failure = checked.error().message;
-    judged.verdict = undecided(judged.failure);
+    judged.verdict = proven_despite_failure(judged, recorded);
     return judged;
   }
   judged.checked = std::move(*checked);
@@ -39,15 +39,7 @@ Judged judge(const RunFolder& folder, const Recorded& recorded,
     judged.verdict = undecided(judged.failure);
     return judged;
   }
-  if (!recorded.failure) return judged;
-  // Operations that no order explains stay so, whatever failed after them; all else may be our
-  // doing.
-  Verdict rest = undecided(judged.failure);
-  for (const char* checker : {"linearizable", "version-order"}) {
-    const Verdict* convicting = judged.verdict.find(checker);
-    if (convicting && convicting->safety == Safety::kInvalid) rest.add(*convicting);
-  }
-  judged.verdict = std::move(rest);
+  if (recorded.failure) judged.verdict = proven_despite_failure(judged, recorded);
   return judged;
 }
 
