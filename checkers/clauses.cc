@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/root_cause.h"
 #include "checkers/words.h"
 
 namespace assay {
@@ -110,7 +111,7 @@ void take(ClauseVerdict& clause, const Verdict& checked) {
     }
   }
   const bool first = clause.safety == Safety::kVacuous;
-  if (!first && checked.safety <= clause.safety) return;
+  if (!first && checked.safety <= clause.safety && !names_root_cause(checked)) return;
   clause.safety = checked.safety;
   clause.check = checked.name;
   const Verdict* worst = checked.worst();

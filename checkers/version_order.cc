@@ -9,6 +9,7 @@
 //              value than was written there, are invalid
 //   real time  nothing of an earlier revision is invoked after something of a later one returned
 //   absence    a key that is gone at some revision was deleted since its last write, or may have been
+//   cas        a successful compare-and-set by value follows a state with the value that it expected
 //
 // A conflict that returns the current token observes it, like a read. A list reads every key under
 // its prefix at one revision, also those that it lacks; a txn writes each of its keys at one
@@ -26,12 +27,16 @@
 #include <tuple>
 
 #include "checkers/findings.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/root_cause.h"
 #include "checkers/words.h"
 
 namespace assay {
 namespace {
+
+constexpr const char* kWrongCas = "compare-and-set on the wrong value";
 
 // One operation's place in the order of revisions.
 struct Placed {
@@ -90,7 +95,8 @@ class Key {
     if (auto found = check_values()) return found;
     if (scope_ == Scope::kEverything) {
       if (auto found = check_real_time(placed_)) return found;
-      return check_absence();
+      if (auto found = check_absence()) return found;
+      return check_cas();
     }
     std::vector<Placed> writes;
     for (const Placed& p : placed_)
@@ -106,6 +112,9 @@ class Key {
     one_scale_ &= !event.ok() || !revision || !at || *revision <= *at;
     const bool unknown = event.type == OpType::kInfo;
     unplaced_delete_ |= event.deletes() && (unknown || (event.ok() && !placed));
+    if (event.did != Did::kWrite || !event.may_have_happened()) return;
+    has_delete_ |= event.deletes();
+    if (!placed) unplaced_writes_.try_emplace(event.value, event.call);
   }
   bool accepted(const Placed& placed) const { return placed.event->accepted(); }
   // The accepted writes that made a state of their own.
@@ -203,10 +212,48 @@ class Key {
             {}};
   }
 
+  static Value value_at(const Placed& p) { return p.absent ? Value() : p.event->value; }
+  // Whether a write without a known revision may have stored `value` between the two.
+  bool may_intervene(const Value& value, const Placed& previous, const Placed& cas) const {
+    if (value.is_null() && has_delete_ && !one_scale_) return true;
+    const auto write = unplaced_writes_.find(value);
+    return write != unplaced_writes_.end() && write->second < cas.ret() &&
+           previous.revision < cas.revision - 1;
+  }
+  std::optional<Finding> check_cas() const {
+    const Placed* previous = nullptr;  // the latest state whose value is known
+    for (const Placed& p : placed_) {
+      if (!p.event->ok() || (previous && previous->same_state(p))) continue;
+      if (previous && makes(p)) {
+        if (auto found = wrong_cas(*previous, p)) return found;
+      }
+      previous = &p;
+    }
+    return std::nullopt;
+  }
+  std::optional<Finding> wrong_cas(const Placed& previous, const Placed& write) const {
+    const Operation op = history_[write.event->id];
+    if (op.f() != f::cas || write.event->guarded()) return std::nullopt;
+    const Value pair = op.argument();
+    if (!pair.is_array() || pair.as_array().size() != 2) return std::nullopt;
+    const Value& expected = pair.as_array()[0];
+    if (expected == value_at(previous) || may_intervene(expected, previous, write))
+      return std::nullopt;
+    return Finding{kWrongCas,
+                   fmt::format("cas {} -> {} by {} succeeded at revision {}, but the value was {} "
+                               "(revision {})",
+                               expected.to_json(), write.event->value.to_json(), who(op),
+                               write.revision, value_at(previous).to_json(), previous.revision),
+                   {*previous.event, *write.event},
+                   {}};
+  }
+
   const History& history_;
   const Scope scope_;
   std::vector<Placed> placed_;  // of the track's events
   bool unplaced_delete_ = false;
+  bool has_delete_ = false;
+  std::unordered_map<Value, Position, ValueHasher> unplaced_writes_;  // first invocation by value
   bool one_scale_;
 };
 
@@ -255,7 +302,12 @@ class VersionOrder : public Checker {
       const Key key(history, track, Scope::kEverything, scale);
       placed += static_cast<int64_t>(key.size());
       states += static_cast<int64_t>(key.states());
-      if (auto found = key.judge()) findings.add(track.key, std::move(*found));
+      auto found = key.judge();
+      if (!found) return;
+      // By values alone the writes can often be reordered, so that a later read gets the blame.
+      if (findings.size() == 0 && found->anomaly == kWrongCas)
+        verdict.facts.emplace_back(fact::kRootCause, found->headline);
+      findings.add(track.key, std::move(*found));
     });
     findings.conclude();
     verdict.counts = {{"operations with a revision", placed}, {"states", states}};

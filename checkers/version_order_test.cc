@@ -278,5 +278,43 @@ TEST(VersionOrder, AgreesWithBruteForceOnSmallVersionedHistories) {
   EXPECT_GT(beyond, 100);
 }
 
+// By values alone, the cas fits between the two writes and only the read is wrong.
+std::string cas_after_overwrite(int revision, const std::string& before = "") {
+  const std::string at = " revision=" + std::to_string(revision) + "\n";
+  return before + "0 invoke write k 2\n0 ok write k 2 revision=956\n" +
+         "1 invoke cas k [2,3]\n0 invoke write k 0\n0 ok write k 0 revision=958\n" +
+         "1 ok cas k [2,3]" + at + "2 invoke read k\n2 ok read k 3" + at;
+}
+
+TEST(VersionOrder, BlamesTheCasThatSucceededOnAnotherValue) {
+  const auto run =
+      check_history(history_of(cas_after_overwrite(959), R"({"token":"orderable"})"), {}, Budget{});
+  ASSERT_TRUE(run.ok());
+  EXPECT_EQ(run->find("linearizable")->safety, Safety::kInvalid);
+  EXPECT_EQ(run->reason, "compare-and-set on the wrong value of k");
+  EXPECT_EQ(run->worst()->witness->lines[0],
+            "cas 2 -> 3 by p1 succeeded at revision 959, but the value was 0 (revision 958)");
+}
+
+TEST(VersionOrder, AnUnknownWriteExplainsACasOnlyWithItsValueAndAFreeRevision) {
+  const auto with_unknown = [](const std::string& value, int revision) {
+    return judge_versions(cas_after_overwrite(revision, "5 invoke write k " + value + "\n")).safety;
+  };
+  EXPECT_EQ(with_unknown("2", 960), Safety::kValid);
+  EXPECT_EQ(with_unknown("2", 959), Safety::kInvalid);
+  EXPECT_EQ(with_unknown("4", 960), Safety::kInvalid);
+}
+
+TEST(VersionOrder, ACasFromAbsentMayFollowADelete) {
+  for (const bool store_revisions : {false, true}) {
+    const auto at = [&](int n) { return store_revisions ? " at=" + std::to_string(n) + "\n" : "\n"; };
+    const std::string write = "0 invoke write k 1\n0 ok write k 1 revision=2" + at(2);
+    const std::string remove = "0 invoke delete k\n0 ok delete k revision=0" + at(3);
+    const std::string cas = "0 invoke cas k [null,5]\n0 ok cas k [null,5] revision=4" + at(4);
+    EXPECT_EQ(judge_versions(write + remove + cas).safety, Safety::kValid);
+    EXPECT_EQ(judge_versions(write + cas).safety, Safety::kInvalid);
+  }
+}
+
 }  // namespace
 }  // namespace assay
