@@ -2,7 +2,11 @@
 
 #include <algorithm>
 
+#include "checkers/facts.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/root_cause.h"
+#include "checkers/selection.h"
+#include "checkers/words.h"
 
 namespace assay {
 
@@ -99,33 +103,32 @@ const Verdict* Verdict::worst() const {
 
 Result<Verdict> check_history(const History& history, const std::vector<std::string>& checkers,
                               const Budget& budget, Proof* proof) {
-  std::vector<const Checker*> chosen;
-  const auto& named = checkers.empty() ? history.header().checkers : checkers;
-  for (const std::string& name : named) {
-    const Checker* checker = find_checker(name);
-    if (checker == nullptr) {
-      std::string known;
-      for (const Checker* c : all_checkers()) {
-        known += (known.empty() ? "" : ", ") + std::string(c->name());
-      }
-      return input_error("there is no checker " + name + ": expected one of " + known);
-    }
-    if (std::find(chosen.begin(), chosen.end(), checker) == chosen.end()) {
-      chosen.push_back(checker);
-    }
-  }
-  if (named.empty()) chosen = all_checkers();
-  std::erase_if(chosen, [&](const Checker* checker) { return !checker->applies(history); });
-  for (const Checker* checker : chosen) {
-    if (auto accepted = checker->accepts(history); !accepted) return accepted.error();
-  }
+  const auto selection = select_checkers(history, checkers);
+  if (!selection) return selection.error();
   Verdict run{.name = "run"};
   if (const std::string why = ended_early(history); !why.empty()) {
     run.add({.name = "end", .safety = Safety::kUnknown, .reason = why});
   }
-  for (const Checker* checker : chosen) {
-    run.add(proof ? checker->check_and_prove(history, budget, *proof)
-                  : checker->check(history, budget));
+  std::vector<Verdict> verdicts;
+  for (const Checker* checker : selection->required) {
+    verdicts.push_back(proof ? checker->check_and_prove(history, budget, *proof)
+                             : checker->check(history, budget));
+  }
+  for (const Checker* checker : selection->extra) {
+    Verdict verdict = checker->check(history, budget);
+    if (verdict.word() == Word::kVacuous) {
+      run.facts.emplace_back(fact::kNotTested, verdict.name + ": " + verdict.reason);
+    } else {
+      verdicts.push_back(std::move(verdict));
+    }
+  }
+  std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
+  for (Verdict& verdict : verdicts) run.add(std::move(verdict));
+  if (!selection->unchecked.empty()) {
+    Verdict unchecked{.name = "unchecked", .safety = Safety::kUnknown};
+    unchecked.reason = listed(selection->unchecked);
+    unchecked.facts.emplace_back(fact::kRemedy, "name a checker: `assay check --checker NAME`");
+    run.add(std::move(unchecked));
   }
   if (run.children.empty()) {
     run.safety = Safety::kVacuous;

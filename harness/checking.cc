@@ -165,10 +165,8 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
 
   const auto read = Clock::now();
   budget.exhausted = exhausted_from(read, limits);
-  const auto& named =
-      conventions.checkers.empty() ? checked.history.header().checkers : conventions.checkers;
   Proof* proof = conventions.prove ? &checked.proof : nullptr;
-  auto verdict = check_history(checked.history, named, budget, proof);
+  auto verdict = check_history(checked.history, conventions.checkers, budget, proof);
   if (!verdict) return about_file(checked.history, verdict.error());
   checked.verdict = std::move(*verdict);
   if (proof && proof->model.empty()) {  // no checker that was asked for finds orders
