@@ -4,6 +4,9 @@
 #include <filesystem>
 #include <random>
 
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/recovery_time.h"
 #include "harness/swarm.h"
 #include "nemesis/own.h"
 #include "nemesis/victims.h"
@@ -220,10 +223,31 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
   return {};
 }
 
+std::string why_no_compaction(const Plan& plan) {
+  return fmt::format(
+      "it discards old revisions of all keys in the cluster (--set {}.allow-compaction=true allows it)",
+      plan.target->name());
+}
+
+// Turns a workload's compaction off on a shared cluster. An explicit setting is left for
+// check_vocabulary() to refuse.
+void skip_compaction_if_shared(Plan& plan, WorkloadOptions& options) {
+  const auto ops = plan.workload->ops();
+  if (!plan.target->claims().shared || std::find(ops.begin(), ops.end(), f::compact) == ops.end())
+    return;
+  options.settings.emplace("compact", "false");
+  plan.not_tested.push_back("compaction: skipped because " + why_no_compaction(plan));
+}
+
 Result<void> check_vocabulary(const Plan& plan) {
   const auto served = plan.target->ops();
   for (Symbol op : plan.load->ops()) {
     if (std::find(served.begin(), served.end(), op) != served.end()) continue;
+    if (op == f::compact && plan.target->claims().shared) {
+      return input_error(fmt::format(
+          "workload {}: expected operations on the run's own keys, found compact: {}",
+          plan.spec.workload, why_no_compaction(plan)));
+    }
     return input_error("the workload \"" + plan.spec.workload + "\" needs the operation \"" +
                        std::string(op.text()) + "\", which the target \"" + plan.spec.target +
                        "\" does not serve");
@@ -254,6 +278,7 @@ Result<void> plan_workload(Plan& plan) {
   auto settings = workload_settings_of(spec, *plan.workload);
   if (!settings) return settings.error();
   options.settings = std::move(*settings);
+  skip_compaction_if_shared(plan, options);
   auto load = plan.workload->start(options);
   if (!load) return load.error();
   plan.load = std::move(*load);
@@ -370,6 +395,9 @@ void note_what_is_not_claimed(Plan& plan) {
         "): they are compared for equality only, and no watch begins at one");
   if (plan.starts_nodes && claims.durable != "sync")
     plan.not_claimed.push_back("acknowledged writes are not claimed to survive power loss");
+  if (plan.spec.weak_contract && asks(*plan.load, f::watch))
+    plan.not_claimed.emplace_back(
+        "complete and ordered watches: the weak contract checks only that their values were written");
   if (claims.watch && !asks(*plan.load, f::watch))
     plan.not_tested.push_back("watches: the workload \"watch\" asks for them");
 }
@@ -415,6 +443,33 @@ void note_what_nobody_asks_for(Plan& plan) {
       continue;
     plan.not_tested.push_back(std::string(op.text()) + ": no workload asks for it");
   }
+}
+
+// Checkers that hold for any workload under the target's claims, and that the workload does not
+// name itself (checkers/selection.h). Those of an application's invariant (bank, lock, ...) hold
+// only for their own workloads.
+std::vector<std::string> extra_checkers(const Plan& plan) {
+  std::vector<std::string> extra = {"version-order", "one-history", "update-chain",
+                                    "conflicts",     "dirty-reads", "watch"};
+  const Claims claims = plan.target->claims();
+  if (claims.guarded_write) extra.emplace_back("revisions");
+  // durable takes arrays for append-only lists, and a script may write any value.
+  if (claims.read == "linearizable" && plan.spec.script.is_null()) extra.emplace_back("durable");
+  const std::vector<std::string> named = plan.checkers();
+  std::erase_if(extra, [&](const std::string& checker) {
+    return std::find(named.begin(), named.end(), checker) != named.end() ||
+           (plan.spec.weak_contract && !of_weak_contract(checker));
+  });
+  return extra;
+}
+
+void note_unordered_reads(Plan& plan) {
+  const std::vector<std::string> named = plan.workload->checkers();
+  if (plan.target->claims().orderable ||
+      std::find(named.begin(), named.end(), "linearizable") != named.end())
+    return;
+  plan.not_tested.emplace_back(
+      "stale reads: this workload detects them by revision, and the target's tokens have no order");
 }
 
 // The target and its nodes.
@@ -482,6 +537,7 @@ Result<Plan> make_plan(const TestSpec& spec) {
   plan_times(plan);
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
+  note_unordered_reads(plan);
   return plan;
 }
 
@@ -520,6 +576,7 @@ Value Plan::header() const {
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
   put("checkers", list_of(checked_by));
+  put("extra_checkers", list_of(extra_checkers(*this)));
   const Value conventions = workload->header();
   std::map<std::string, Value> thresholds;  // the user's before the workload's
   if (conventions.is_object()) {
@@ -532,6 +589,9 @@ Value Plan::header() const {
         thresholds[std::string(counter.text())] = number;
     }
   }
+  const Nanos gap_max = gap_allowed({.election_timeout_min = target->claims().election_timeout_min,
+                                     .op_timeout = spec.op_timeout});
+  if (gap_max > kDefaultGapMax) thresholds["gap_ms_max"] = Value(to_ms(gap_max));
   if (!contends) thresholds["conflicts_percent"] = Value(0);
   for (const auto& [name, number] : spec.thresholds) thresholds[name] = Value(number);
   const Claims claims = target->claims();

@@ -10,7 +10,10 @@
 #include <iterator>
 #include <set>
 
+#include "checkers/history/history_io.h"
+#include "checkers/history/vocabulary.h"
 #include "results/report/lanes.h"
+#include "workloads/gen/simulate.h"
 
 namespace assay {
 namespace {
@@ -308,6 +311,64 @@ TEST(Plan, EveryNemesisHasALookInTheReport) {
     looks.insert(look);
   }
   EXPECT_GE(looks.size(), 11u);
+}
+
+// In virtual time: nothing is sent.
+int compactions_of(const Plan& plan) {
+  int compactions = 0;
+  int64_t revision = 0;
+  SimulateOptions options{.clients = plan.concurrency, .until = seconds(5)};
+  options.effect = [&](const Op& op, Worker) {
+    compactions += op.f == f::compact;
+    Op done = complete(op, op.f == f::list ? OpType::kFail : OpType::kOk);
+    done.at = Token(++revision);
+    return done;
+  };
+  simulate(*plan.load->load(), options);
+  return compactions;
+}
+
+TEST(Plan, CompactsARunningClusterOnlyIfAllowed) {
+  TestSpec spec =
+      spec_of({{"target", "etcd-endpoints"}, {"set", kEndpoints}, {"workload", "watch"}, {"seed", "1"}});
+  const auto shared = make_plan(spec);
+  ASSERT_TRUE(shared.ok()) << shared.error().message;
+  EXPECT_EQ(compactions_of(*shared), 0);
+  EXPECT_THAT(shared->not_tested, testing::Contains(testing::StartsWith("compaction: skipped")));
+  spec.set["etcd-endpoints.allow-compaction"] = "true";
+  const auto allowed = make_plan(spec);
+  ASSERT_TRUE(allowed.ok()) << allowed.error().message;
+  EXPECT_GT(compactions_of(*allowed), 0);
+}
+
+TEST(Plan, RefusesAnExplicitCompactionOfASharedCluster) {
+  TestSpec script = spec_of({{"target", "etcd-endpoints"}, {"set", kEndpoints}}), watch = script;
+  script.workload = "script";
+  script.script = *parse_value(R"([{"on":"n1","f":"compact","value":3}])");
+  watch.workload = "watch";
+  watch.set["watch.compact"] = "true";
+  for (const TestSpec& spec : {script, watch}) {
+    const auto plan = make_plan(spec);
+    ASSERT_FALSE(plan.ok());
+    EXPECT_THAT(plan.error().message, testing::HasSubstr("etcd-endpoints.allow-compaction=true"));
+  }
+}
+
+TEST(Plan, AddsTheGeneralCheckersThatTheContractAsksFor) {
+  TestSpec spec = spec_of({{"workload", "script"}, {"nemesis", "none"}});
+  spec.script = *parse_value(R"([{"on":"n1","f":"read","key":"k"}])");
+  const auto extra = [&] { return make_plan(spec)->header()["extra_checkers"].to_json(); };
+  EXPECT_EQ(extra(), R"(["dirty-reads","watch","revisions"])");
+  spec.weak_contract = true;
+  EXPECT_EQ(extra(), R"(["dirty-reads"])");
+}
+
+TEST(Plan, AllowsLongerGapsWithLongerTimeouts) {
+  TestSpec spec = spec_of({{"op-timeout", "10s"}});
+  const auto gap = [&] { return make_plan(spec)->header()["thresholds"].int_or("gap_ms_max", 0); };
+  EXPECT_EQ(gap(), 14'000);
+  spec.thresholds["gap_ms_max"] = 2000;
+  EXPECT_EQ(gap(), 2000);
 }
 
 }  // namespace

@@ -20,6 +20,7 @@
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"
+#include "workloads/settings.h"
 
 namespace assay {
 namespace {
@@ -185,8 +186,11 @@ class Sessions final : public Generator {
 class Writers final : public Generator {
  public:
   // `wanted`: Sessions::next_wanted().
-  Writers(Rng rng, int64_t keys, std::function<int64_t()> wanted)
-      : rng_(rng), keys_(keys > 0 ? keys : kWatchedKeys), wanted_(std::move(wanted)) {}
+  Writers(Rng rng, int64_t keys, bool compacts, std::function<int64_t()> wanted)
+      : rng_(rng),
+        keys_(keys > 0 ? keys : kWatchedKeys),
+        compacts_(compacts),
+        wanted_(std::move(wanted)) {}
 
   Next next(const Context& context) override {
     const Worker worker = context.idlest();
@@ -207,7 +211,7 @@ class Writers final : public Generator {
   Op draw() {
     const uint64_t what = rng_.below(100);
     Op op;
-    if (what == 0 && highest_ > compacted_ + 1) return compaction();
+    if (compacts_ && what == 0 && highest_ > compacted_ + 1) return compaction();
     op.key = key();
     if (what < 60) {
       op.f = f::write;
@@ -250,6 +254,7 @@ class Writers final : public Generator {
 
   Rng rng_;
   const int64_t keys_;
+  const bool compacts_;
   const std::function<int64_t()> wanted_;
   Op op_;
   bool drawn_ = false;
@@ -260,15 +265,16 @@ class Writers final : public Generator {
 
 class WatchRun final : public WorkloadRun {
  public:
-  WatchRun(const Workload& workload, const WorkloadOptions& options)
+  WatchRun(const Workload& workload, const WorkloadOptions& options, bool compacts)
       : workload_(workload),
+        compacts_(compacts),
         options_(options),
         followers_(std::clamp(2 * nodes(), 1, options.concurrency / 2)),
         sessions_(options.rng.stream("sessions"), followers_,
                   [group = options.group_size, nodes = nodes()](Worker w) {
                     return node_of_worker(w, group, nodes);
                   }),
-        writers_(options.rng.stream("writers"), options.keys,
+        writers_(options.rng.stream("writers"), options.keys, compacts,
                  [this] { return sessions_.next_wanted(); }) {}
 
   Gen load() override {
@@ -283,13 +289,18 @@ class WatchRun final : public WorkloadRun {
     list.key = kPrefix;
     return final_operations(options_, [list] { return std::vector<Op>{list}; });
   }
-  std::vector<Symbol> ops() const override { return workload_.ops(); }
+  std::vector<Symbol> ops() const override {
+    std::vector<Symbol> needed = workload_.ops();
+    if (!compacts_) std::erase(needed, f::compact);
+    return needed;
+  }
   bool guarded() const override { return false; }
 
  private:
   int nodes() const { return static_cast<int>(options_.nodes.size()); }
 
   const Workload& workload_;
+  const bool compacts_;
   const WorkloadOptions options_;
   const int followers_;
   Sessions sessions_;
@@ -309,6 +320,9 @@ class WatchWorkload final : public Workload {
     return with_usual_checkers({"watch", "revisions"});
   }
   Value header() const override { return Value::object({}); }
+  std::vector<WorkloadOption> options() const override {
+    return {{"compact", "true", "compact the store now and then (false on a shared cluster)"}};
+  }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (options.concurrency < 2) {
       return input_error(
@@ -318,7 +332,10 @@ class WatchWorkload final : public Workload {
     }
     if (options.keys < 0)
       return input_error("keys: expected 0 or more, found " + std::to_string(options.keys));
-    return std::unique_ptr<WorkloadRun>(std::make_unique<WatchRun>(*this, options));
+    SettingsReader settings(*this, options);
+    const bool compacts = settings.one_of("compact", {"true", "false"}) == "true";
+    if (settings.mistake()) return *settings.mistake();
+    return std::unique_ptr<WorkloadRun>(std::make_unique<WatchRun>(*this, options, compacts));
   }
 };
 
