@@ -36,6 +36,7 @@ class Coverage final : public Checker {
 
   Verdict check(const History& history, const Budget&) const override {
     Verdict verdict{.name = "coverage", .reason = "the run used no fault sequences"};
+    if (history.size() == 0) verdict.safety = Safety::kVacuous;
     if (!applies(history)) return verdict;
     std::vector<Value> episodes;
     for (const Observation& observation : history.observations())

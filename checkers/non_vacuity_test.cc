@@ -57,6 +57,17 @@ TEST(NonVacuity, ARunThatExercisedEverythingIsValid) {
   EXPECT_THAT(verdict.counts, Contains(Pair("kill bit", 1)));
 }
 
+TEST(NonVacuity, APacedFaultThatOnlyEverOverlappedWithAnotherWasNotTested) {
+  Script script;
+  script.load(100, 40, 100, kNodes)
+      .fault("kill", 5000, 10'000, std::string(kKilled))
+      .fault("pause", 5100, 9900, R"({"victims":["n2"],"installed":true,"bit":true})")
+      .op(5200, 5300, "read", "n3", "fail", "error=refused")
+      .load(10'100, 40, 100, kNodes);
+  EXPECT_THAT(missing(judge(script, header(R"(,"sequences":[])"))),
+              Contains("kill: 0 ok of 20 needed on the majority during a fault"));
+}
+
 TEST(NonVacuity, IsNotAskedOfForeignHistories) {
   const History foreign = history_of("0 invoke read k\n0 ok read k 1\n");
   EXPECT_FALSE(non_vacuity_checker().applies(foreign));

@@ -177,10 +177,11 @@ void Episode::observe(Nanos now) {
     result_.failover = now - std::exchange(leader_lost_, kNever);
     shared_.failover = std::max(shared_.failover, *result_.failover);
   }
-  const bool alone = faults_started_ == 1 && in_force_.size() == 1;
-  if (alone && in_force_.front().bit && served.ok >= kServed &&
-      shared_.traffic.errors() > errors_before_ && !slowed_)
-    result_.exercised = in_force_.front().kind;
+  if (in_force_.empty() || !in_force_.front().bit || shared_.traffic.errors() == errors_before_)
+    return;
+  // Under a slowed network, which sequences start first, no service is due.
+  if (slowed_ || (faults_started_ == 1 && served.ok >= kServed))
+    result_.exercised.insert(in_force_.front().kind);
 }
 
 bool Episode::all_serve() const {

@@ -29,9 +29,9 @@ struct EpisodeContext {
 struct EpisodeResult {
   bool reached = true;  // every fault took effect, and every awaited condition came true
   bool recovered = true;
-  std::optional<Nanos> failover;  // from a fault that stopped the leader to the next write
-  Nanos recovery;                 // from the start of the last heal until all nodes served
-  std::string exercised;  // a fault kind that clients noticed while a majority served; or empty
+  std::optional<Nanos> failover;    // from a fault that stopped the leader to the next write
+  Nanos recovery;                   // from the start of the last heal until all nodes served
+  std::set<std::string> exercised;  // fault kinds that clients noticed while a majority served
 };
 
 class Episode final : public Generator {

@@ -96,7 +96,7 @@ class PacedSchedule final : public Generator {
     ++completed_;
     options_.report(name_, result);
     for (FaultKind& kind : kinds_)
-      if (kind.fault->kind == result.exercised) kind.tries_owed = 0;
+      if (result.exercised.contains(kind.fault->kind)) kind.tries_owed = 0;
   }
 
   void choose(Nanos elapsed) {

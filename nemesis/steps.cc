@@ -56,7 +56,8 @@ void Steps::mute(const NodeSet& group) { cut(links_between(group, all_but(group)
 void Steps::slow_network(Nanos by) {
   if (!means_.can("delay")) return;
   Value::Object value = on_links(links_between(all_but({}), all_but({})));
-  value.emplace_back(Symbol("by"), Value(by.count));
+  // Agents take whole milliseconds.
+  value.emplace_back(Symbol("by"), Value(milliseconds(std::max<int64_t>(1, to_ms(by))).count));
   add(step::Start{"delay", Value::object(std::move(value))});
 }
 

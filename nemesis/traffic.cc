@@ -11,6 +11,7 @@ constexpr int64_t kBurstFactor = 6;
 constexpr int64_t kTrickleRate = 50;
 constexpr Nanos kProbeGap =
     milliseconds(4);  // a node that refuses at once must not flood the history
+constexpr Nanos kSlowAnswer = milliseconds(110);  // the non-vacuity checker counts 100 ms as slow
 constexpr size_t kProbedKeys = 3;
 
 bool writes_one_key(Symbol what) {
@@ -62,8 +63,8 @@ Next Traffic::next_probe(const Context& context) const {
   for (Worker worker = options_.workers; worker < static_cast<int>(slots_.size()); ++worker) {
     const Slot& slot = slots_[worker];
     if (slot.open || std::ranges::count(aimed_, options_.node_of_worker[worker]) == 0) continue;
-    wake = std::min(wake, slot.due);
-    if (slot.due > context.now) continue;
+    wake = std::min(wake, slot.invoked + kProbeGap);
+    if (slot.invoked + kProbeGap > context.now) continue;
     Op read;
     read.f = f::read;
     read.key = written_[key_choice_ % written_.size()];
@@ -77,7 +78,7 @@ Next Traffic::next_probe(const Context& context) const {
 void Traffic::taken(const Context& context, const Next& next) {
   // A watch stays open by design, and may end ok on a node that is cut off.
   const bool telling = next.op.f != f::watch;
-  slots_[next.worker] = {.open = telling, .tallied = telling, .due = context.now + kProbeGap};
+  slots_[next.worker] = {.open = telling, .tallied = telling, .invoked = context.now};
   tallies_[options_.node_of_worker[next.worker]].asked |= telling;
   if (next.worker < options_.workers) {
     paced_->taken(context.within(0, options_.workers), next);
@@ -91,7 +92,8 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
     paced_->update(context.within(0, options_.workers), worker, completion);
   const bool ok = completion.type == OpType::kOk;
   const bool working = shows_a_working_node(completion);
-  errors_ += !working;
+  errors_ +=
+      !working || (slots_[worker].open && context.now - slots_[worker].invoked > kSlowAnswer);
   if (ok && writes_one_key(completion.f)) remember_key(completion.key);
   slots_[worker].open = false;
   if (!slots_[worker].tallied) return;

@@ -49,13 +49,13 @@ class Traffic final : public Generator {
   Tally tally(const NodeSet& nodes) const;
 
   // Over the whole run.
-  int64_t errors() const { return errors_; }  // timeouts and refusals, without conflicts
+  int64_t errors() const { return errors_; }  // timeouts, refusals and slow answers
 
  private:
   struct Slot {
     bool open = false;
     bool tallied = false;  // its operation was invoked since restart_tally
-    Nanos due;             // of a probe's next read
+    Nanos invoked;
   };
 
   Next next_probe(const Context& context) const;

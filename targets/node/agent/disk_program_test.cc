@@ -10,6 +10,7 @@
 #include <sys/mount.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -222,6 +223,25 @@ const Script kJournalScripts[] = {
 };
 
 TEST_F(DiskProgram, WithAJournalEverySyncMakesAllNamesDurable) { lose_after_each(kJournalScripts); }
+
+TEST_F(DiskProgram, ASyncThatHangsWhenThePowerFailsHasSyncedNothing) {
+  play("create a base;fsync a;append a more");
+  const int fd = ::open(path("a").c_str(), O_WRONLY);
+  ask("hang");
+  const pid_t syncing = ::fork();
+  if (syncing == 0) ::_exit(::fsync(fd) == 0 ? 0 : errno);
+  // The program serves a request that is queued before a command that comes later.
+  const std::string proc = "/proc/" + std::to_string(syncing);
+  while (!read_whole(proc + "/syscall").starts_with(std::to_string(SYS_fsync) + " "))
+    ASSERT_EQ(::waitpid(syncing, nullptr, WNOHANG), 0) << "the sync did not hang";
+  ask("abort");
+  int status = 0;
+  ::waitpid(syncing, &status, 0);
+  EXPECT_EQ(WEXITSTATUS(status), EIO);
+  ::close(fd);
+  ask("lose");
+  EXPECT_EQ(read_whole(path("a")), "base");
+}
 
 TEST_F(DiskProgram, AnAppendedPartIsTornAtASector) {
   std::set<size_t> sizes;

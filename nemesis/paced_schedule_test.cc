@@ -1,0 +1,225 @@
+#include "nemesis/paced_schedule.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "nemesis/testing_cluster.h"
+#include "workloads/gen/combinators.h"
+#include "workloads/gen/simulate.h"
+
+namespace assay {
+namespace {
+
+// A leader-based store in virtual time, under the real nemeses: a node serves while it reaches a
+// leader that reaches a majority, and the node with the longest log wins an election.
+class PacedRun {
+ public:
+  struct Reported {
+    std::string name;
+    EpisodeResult result;
+  };
+
+  PacedRun(int nodes, const std::vector<std::string>& kinds)
+      : cluster(nodes), logs_(nodes), up_at_(nodes) {
+    cluster.leader_ = 0;
+    options.traffic = {.rate = 200, .workers = nodes, .nodes = nodes};
+    for (int worker = 0; worker < 2 * nodes; ++worker)
+      options.traffic.node_of_worker.push_back(worker % nodes);
+    options.means = {nodes, true, true, {kinds.begin(), kinds.end()}};
+    options.tick = milliseconds(300);
+    options.stall_limit = seconds(5);
+    options.time_limit = seconds(30);
+    options.report = [this](std::string_view name, const EpisodeResult& result) {
+      reported.push_back({std::string(name), result});
+    };
+    for (const std::string& kind : kinds) {
+      NemesisOptions given(Rng(1));
+      given.duration = kNever;
+      const Worker lane = 2 * nodes + static_cast<int>(runs_.size());
+      runs_[lane] = find_nemesis(kind)->start(cluster, given);
+      options.faults.push_back({kind, runs_[lane]->pattern(), lane});
+    }
+  }
+
+  SimulatedRun run(uint64_t seed = 1) {
+    const Gen schedule = paced_schedule(cluster, options, Rng(seed),
+                                        gen::always({.f = f::write, .key = Symbol("k")}));
+    SimulatedRun run = simulate(*schedule, {.clients = 2 * size(),
+                                            .lanes = static_cast<int>(runs_.size()),
+                                            .effect = [this](const Op& op, Worker worker) {
+                                              return op.process.is_client()
+                                                         ? serve(op, worker % size())
+                                                         : inject(op, worker);
+                                            }});
+    EXPECT_TRUE(run.done);
+    return run;
+  }
+
+  bool is_whole() const {
+    return cluster.down.empty() && cluster.paused.empty() && cluster.cuts.empty() &&
+           cluster.slow.empty() && cluster.faults.empty();
+  }
+
+  FakeCluster cluster;
+  PacedOptions options;
+  Nanos failover = milliseconds(400);
+  Nanos restart = milliseconds(50);
+  std::vector<Reported> reported;
+  int starts_before_recovery = 0;
+
+ private:
+  int size() const { return static_cast<int>(logs_.size()); }
+  bool crashed(int node) const {
+    return cluster.down.contains(node) || cluster.faults.contains({"power-loss", node});
+  }
+  bool linked(int a, int b, Nanos now) const {
+    const auto up = [&](int node) {
+      return cluster.runs(node) && !crashed(node) && now >= up_at_[node];
+    };
+    return up(a) && up(b) &&
+           std::ranges::count(cluster.cuts, Cut{a, b}) +
+                   std::ranges::count(cluster.cuts, Cut{b, a}) ==
+               0;
+  }
+  bool could_lead(int node, Nanos now) const {
+    int votes = 0;
+    for (int voter = 0; voter < size(); ++voter)
+      votes += linked(node, voter, now) && logs_[voter] <= logs_[node];
+    return 2 * votes > size();
+  }
+
+  Op serve(const Op& op, int node) {
+    int& leader = cluster.leader_;
+    for (int other = 0; other < size() && op.time - led_at_ > failover; ++other)
+      if (could_lead(other, op.time)) leader = other;
+    if (could_lead(leader, op.time)) led_at_ = op.time;
+    if (led_at_ != op.time || !linked(node, leader, op.time))
+      return complete(op, OpType::kFail, {.cls = Symbol("unavailable")});
+    ++logs_[leader];
+    for (int other = 0; other < size(); ++other)
+      if (linked(other, leader, op.time)) logs_[other] = logs_[leader];
+    return complete(op, OpType::kOk);
+  }
+
+  Op inject(const Op& op, Worker lane) {
+    if (!started_fault(op.f).empty())
+      starts_before_recovery += !is_whole() || op.time < std::ranges::max(up_at_);
+    for (int node = 0; node < size(); ++node)
+      if (crashed(node)) up_at_[node] = op.time + restart;
+    Op completion;
+    runs_[lane]->invoke(op, [&](Op done) { completion = std::move(done); });
+    for (const auto& start : std::exchange(FakeCluster::due(), {})) start();
+    return completion;
+  }
+
+  std::map<Worker, std::unique_ptr<NemesisRun>> runs_;
+  std::vector<int> logs_;
+  std::vector<Nanos> up_at_;
+  Nanos led_at_;
+};
+
+TEST(PacedSchedule, WaitsUntilASlowStoreHasRecovered) {
+  PacedRun slow(3, {"partition", "pause", "kill"});
+  slow.failover = seconds(3);
+  slow.restart = seconds(4);
+  slow.options.min_faults = 18;
+  slow.run();
+  EXPECT_EQ(slow.reported.size(), 18u);
+  EXPECT_EQ(slow.starts_before_recovery, 0);
+  Nanos failover, recovery;
+  for (const auto& [name, result] : slow.reported) {
+    failover = std::max(failover, result.failover.value_or(Nanos{}));
+    recovery = std::max(recovery, result.recovery);
+  }
+  EXPECT_NEAR(to_seconds(failover), 3, 0.1);
+  EXPECT_NEAR(to_seconds(recovery), 4, 0.3);
+}
+
+TEST(PacedSchedule, AFastStoreGetsMoreFaultsInTheSameTime) {
+  PacedRun fast(3, {"kill"}), slow(3, {"kill"});
+  slow.restart = seconds(4);
+  EXPECT_NEAR(to_seconds(fast.run().end), 30, 1);
+  slow.run();
+  EXPECT_GT(fast.reported.size(), 3 * slow.reported.size());
+}
+
+TEST(PacedSchedule, ExercisesEveryKindHoweverShortTheRun) {
+  PacedRun brief(5, {"partition", "pause", "kill"});
+  brief.options.time_limit = milliseconds(100);
+  brief.run();
+  std::vector<std::string> exercised;
+  for (const auto& [name, result] : brief.reported)
+    exercised.insert(exercised.end(), result.exercised.begin(), result.exercised.end());
+  EXPECT_THAT(exercised, testing::ElementsAre("partition", "pause", "kill"));
+}
+
+TEST(PacedSchedule, LeavesAStoreAloneThatDoesNotRecover) {
+  PacedRun stuck(3, {"kill"});
+  stuck.restart = seconds(3600);
+  stuck.options.min_faults = 100;
+  stuck.run();
+  ASSERT_EQ(stuck.reported.size(), 1u);
+  EXPECT_FALSE(stuck.reported[0].result.recovered);
+}
+
+TEST(PacedSchedule, EverySequenceReachesItsSituationAndHeals) {
+  for (const FaultSequence& sequence : all_sequences()) {
+    for (const int nodes : {3, 4, 5}) {
+      SCOPED_TRACE(testing::Message() << sequence.name << " on " << nodes);
+      PacedRun paced(nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error"});
+      paced.options.sequences = {&sequence};
+      paced.options.single_faults = false;
+      paced.options.latest = paced.options.time_limit = seconds(4);
+      paced.options.min_faults = 100;
+      paced.run(nodes);
+      EXPECT_TRUE(paced.is_whole());
+      ASSERT_FALSE(paced.reported.empty());
+      // With four nodes, two of the new majority have the latest writes and either may win.
+      const bool certain = nodes != 4 || sequence.name != "lagging-follower-leads";
+      for (const auto& [name, result] : paced.reported) {
+        EXPECT_EQ(name, sequence.name);
+        EXPECT_TRUE(result.reached || !certain);
+        EXPECT_TRUE(result.recovered);
+      }
+    }
+  }
+}
+
+TEST(PacedSchedule, ASituationIsNotReachedByFaultsWithoutEffectOrWithoutFailover) {
+  for (const bool powerless : {true, false}) {
+    PacedRun paced(3, {"partition"});
+    paced.cluster.powerless = powerless;
+    if (!powerless) paced.failover = seconds(3600);
+    paced.options.sequences = {find_sequence("old-leader-returns")};
+    paced.options.single_faults = false;
+    paced.run();
+    ASSERT_FALSE(paced.reported.empty());
+    EXPECT_EQ(paced.reported[0].name, "old-leader-returns");
+    EXPECT_FALSE(paced.reported[0].result.reached);
+    EXPECT_TRUE(paced.is_whole());
+  }
+}
+
+TEST(Traffic, AimsReadsOfWrittenKeysAndChangesItsRate) {
+  const auto invocations = [](LoadLevel level) {
+    Traffic traffic({.rate = 100, .workers = 2, .nodes = 2, .node_of_worker = {0, 1, 0, 1}}, Rng(1),
+                    gen::always({.f = f::write, .key = Symbol("k")}));
+    traffic.set_level(level);
+    traffic.aim_reads({1});
+    std::vector<int> by_worker(4);
+    for (const auto& [op, worker] : simulate(traffic, {.clients = 4, .until = seconds(5)}).events) {
+      EXPECT_EQ(op.key, Symbol("k"));
+      EXPECT_EQ(op.f, worker < 2 ? f::write : f::read);
+      by_worker[worker] += op.type == OpType::kInvoke;
+    }
+    return by_worker;
+  };
+  const auto normal = invocations(LoadLevel::kNormal), burst = invocations(LoadLevel::kBurst);
+  EXPECT_NEAR(normal[0] + normal[1], 500, 50);
+  EXPECT_NEAR(burst[0] + burst[1], 3000, 300);
+  EXPECT_EQ(normal[2], 0);
+  EXPECT_GT(normal[3], 500);
+}
+
+}  // namespace
+}  // namespace assay
