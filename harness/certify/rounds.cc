@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "checkers/history/formatting.h"
+#include "checkers/words.h"
 #include "harness/certify/records.h"
 
 namespace assay {
@@ -62,7 +63,8 @@ class RoundRunner {
     };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
 
-    std::string heading = fmt::format("{} test cases, {} at a time", cells.size(), options.jobs);
+    std::string heading = fmt::format(
+        "{}, {} at a time", counted(cells.size(), "test case", "test cases"), options.jobs);
     if (request_.profile.rounds > 1) heading = fmt::format("round {}: {}", round + 1, heading);
     if (request_.profile.time_budget) {
       const Nanos deadline = request_.time_limit - spent_before_;

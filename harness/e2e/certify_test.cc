@@ -211,6 +211,11 @@ TEST_F(CertifyTest, AnUndecidedHistoryIsRecheckedAndKept) {
   EXPECT_EQ(lines_of(certificate_in(scratch_.path()) + "/runs/index.jsonl"), 1u);
 }
 
+TEST_F(CertifyTest, TheProbeKeepsFaultsThatNeedNoPrivileges) {
+  const Ended plan = run(assay({"certify", "--plan", "--profile", profile(R"("cases": [{"name": "a", "nemesis": "clock,kill"}])")}));
+  EXPECT_THAT(plan.out, HasSubstr("faults clock,kill")) << plan.err;
+}
+
 TEST_F(CertifyTest, FailFastStopsTheOtherRuns) {
   const std::string endless = profile(R"("defaults": {"time_limit": "9m"},
       "cases": [{"name": "a"}, {"name": "b", "set": {"memory.stale-reads": 20}}, {"name": "c"}])");

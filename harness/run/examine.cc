@@ -230,12 +230,18 @@ Diagnosis examine_here(const ExamineOptions& options, bool in_private_world) {
                                })
         ->begin(false);
   };
+  // An agent without a data folder reports clock faults as impossible.
+  std::error_code ignored;
+  std::string scratch = fs::temp_directory_path(ignored) / "assay-examine-XXXXXX";
+  const bool has_scratch = ::mkdtemp(scratch.data()) != nullptr;
   const LocalNodeOptions local{.name = "n1",
                                .run_id = options.run_id,
                                .agent_path = options.bin_dir + "/assay-agent",
+                               .data_folder = has_scratch ? scratch + "/data" : "",
                                .private_network = in_private_world};
   start_local_node(loop.context(), loop, local, look);
   loop.run_until([&] { return ended; }, loop.now() + kPatience);
+  if (has_scratch) fs::remove_all(scratch, ignored);
   return diagnosis;
 }
 
