@@ -17,6 +17,10 @@
 #include "targets/raft/replica/testing_wal.h"
 #include "targets/raft/server/file_disk.h"
 
+namespace assay {
+void PrintTo(const BugInfo& info, std::ostream* out) { *out << info.name; }
+}  // namespace assay
+
 namespace assay::raft::planted_test {
 namespace {
 
@@ -126,6 +130,24 @@ bool vote_waits_for_sync() {
   return ready.messages.empty() && ready.after_sync.size() == 1;
 }
 
+bool read_needs_fresh_heartbeat() {
+  Core core({.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}}, {});
+  const auto both_reply = [&](MessageType type) {
+    for (const NodeId from : {NodeId{2}, NodeId{3}}) {
+      core.step(
+          {.type = type, .from = from, .to = NodeId{1}, .term = Term{1}, .index = LogIndex{1}});
+    }
+  };
+  core.campaign();
+  both_reply(MessageType::kPreVoteReply);
+  both_reply(MessageType::kVoteReply);
+  both_reply(MessageType::kAppendReply);
+  EXPECT_TRUE(core.read_index(ReadId{1}));
+  core.ready();
+  both_reply(MessageType::kHeartbeatReply);  // to a heartbeat sent before the read
+  return core.ready().reads.empty();
+}
+
 bool disk_reports_error(DiskOp::Kind kind, int fd) {
   std::promise<std::string> error;
   auto reported = error.get_future();
@@ -153,6 +175,7 @@ bool sync_of_pipe_fails() {
 
 const std::map<Bug, bool (*)()> kScenarios = {
     {Bug::kVoteBeforeSync, vote_waits_for_sync},
+    {Bug::kOldHeartbeatConfirmsRead, read_needs_fresh_heartbeat},
     {Bug::kWriteErrorIgnored, write_to_sealed_file_fails},
     {Bug::kSyncErrorIgnored, sync_of_pipe_fails},
     {Bug::kGuardCheckedBeforeProposal, one_of_two_creates_wins},
