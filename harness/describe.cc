@@ -11,6 +11,8 @@
 #include <memory>
 #include <thread>
 
+#include "harness/run/value_sizes.h"
+
 namespace assay {
 namespace {
 
@@ -122,6 +124,7 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
                              {Symbol("cores"), Value(machine.cores)}});
   info.not_claimed = plan.not_claimed;
   info.not_tested = plan.not_tested;
+  if (auto sizes = untested_value_sizes(plan)) info.not_tested.push_back(std::move(*sizes));
   info.seed = plan.seed;
   info.folder = folder.path();
   info.rerun = "assay rerun " + folder.path();

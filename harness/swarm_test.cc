@@ -60,6 +60,32 @@ TEST(Swarm, EveryValueOfEveryOptionIsDrawnAndFits) {
   EXPECT_GT(known, 10u);
 }
 
+TEST(Stress, EveryDeclaredValueIsPickedAndAccepted) {
+  for (const char* target : {"etcd", "redis", "raft"}) {
+    std::set<std::pair<std::string, std::string>> picked;
+    for (uint64_t seed = 0; seed < 60; ++seed) {
+      TestSpec spec;
+      spec.target = target;
+      spec.stress = true;
+      spec.seed = seed;
+      const auto plan = make_plan(spec);
+      ASSERT_TRUE(plan.ok()) << plan.error().message;
+      picked.insert(plan->settings.begin(), plan->settings.end());
+    }
+    for (const TargetOption& option : find_target(target)->options)
+      for (const std::string& value : option.stress)
+        EXPECT_TRUE(picked.contains({option.name, value})) << option.name << "=" << value;
+  }
+}
+
+TEST(Stress, KeepsTheUsersSettings) {
+  TestSpec spec;
+  spec.set["redis.aof-rewrite-bytes"] = "77";
+  const TestSpec stressed = with_stress_settings(spec, 1, *find_target("redis"));
+  EXPECT_EQ(stressed.set.at("redis.aof-rewrite-bytes"), "77");
+  EXPECT_EQ(stressed.set.at("redis.backlog-bytes"), "16384");
+}
+
 TEST(Swarm, WhatTheUserSaidIsKept) {
   TestSpec spec = swarm_spec();
   spec.nemesis = std::vector<FaultSpec>{FaultSpec{"kill", {"leader"}}};

@@ -79,7 +79,9 @@ class MemoryTarget : public Target {
       : store_(std::make_shared<Store>(settings, seed)) {}
 
   std::string_view name() const override { return "memory"; }
-  Claims claims() const override { return {.watch = true, .durable = "none"}; }
+  Claims claims() const override {
+    return {.watch = true, .durable = "none", .value_bytes_max = 1 << 20};
+  }
   std::vector<Symbol> ops() const override {
     return {f::read,        f::write, f::cas,   f::delete_,
             f::list,        f::txn,   f::watch, f::compact};

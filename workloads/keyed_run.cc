@@ -11,6 +11,8 @@ namespace {
 
 constexpr Nanos kFinalReadPause = milliseconds(100);
 constexpr int kTurnedAwayMax = 10;  // in a row
+constexpr size_t kOldKeysMax = 64;
+constexpr Nanos kOldKeysSpan = seconds(1);
 
 // Done early where a node keeps answering that another one leads, and some other does serve: it
 // will not read for us.
@@ -84,6 +86,65 @@ Gen final_operation(Op op) {
       [op] { return gen::sequence(gen::once(gen::always(op)), gen::sleep(kFinalReadPause)); }));
 }
 
+// Final reads in batches of kFinalKeysMax keys. Time is checked only between batches, because the
+// checkers compare nodes: a key is asked of all of them or of none.
+class FinalBatches final : public Generator {
+ public:
+  FinalBatches(const WorkloadOptions& options, std::function<std::vector<Symbol>()> keys,
+               std::function<Op(Symbol)> look)
+      : options_(options), keys_(std::move(keys)), look_(std::move(look)) {}
+
+  Next next(const Context& context) override {
+    if (!batch_) {
+      left_ = keys_();
+      end_ = context.now + kFinalReadsSpan;
+      begin_batch();
+    }
+    for (;; begin_batch()) {
+      Next next = batch_->next(context);
+      if (next.kind != Next::Kind::kDone || left_.empty() || context.now >= end_) return next;
+      if (!context.all_free()) return Next::pending();
+      end_ = std::min(end_, context.now + kOldKeysSpan);
+    }
+  }
+  void taken(const Context& context, const Next& next) override { batch_->taken(context, next); }
+  void update(const Context& context, Worker worker, const Op& done) override {
+    if (batch_) batch_->update(context, worker, done);
+  }
+
+ private:
+  void begin_batch() {
+    const auto end = left_.begin() + std::min(left_.size(), kFinalKeysMax);
+    batch_ = final_reads_of(
+        options_, [keys = std::vector<Symbol>(left_.begin(), end)] { return keys; }, look_);
+    left_.erase(left_.begin(), end);
+  }
+
+  const WorkloadOptions& options_;
+  const std::function<std::vector<Symbol>()> keys_;
+  const std::function<Op(Symbol)> look_;
+  std::vector<Symbol> left_;
+  Gen batch_;
+  Nanos end_;  // no batch begins later
+};
+
+// Borrows a generator and reports its completions to KeyedShape::on_completion.
+class ObservedLoad final : public Generator {
+ public:
+  ObservedLoad(Generator& load, const KeyedShape& shape) : load_(load), shape_(shape) {}
+
+  Next next(const Context& context) override { return load_.next(context); }
+  void taken(const Context& context, const Next& next) override { load_.taken(context, next); }
+  void update(const Context& context, Worker worker, const Op& done) override {
+    if (shape_.on_completion) shape_.on_completion(done, context.now);
+    load_.update(context, worker, done);
+  }
+
+ private:
+  Generator& load_;
+  const KeyedShape& shape_;
+};
+
 }  // namespace
 
 int node_of_worker(Worker worker, int group_size, int nodes) {
@@ -155,12 +216,40 @@ KeyedRun::KeyedRun(const Workload& workload, const WorkloadOptions& options,
     : workload_(workload),
       options_(options),
       shape_(std::move(shape)),
-      keys_(keys_options(options, shape_.whole), options.rng.stream("keys"), std::move(make)) {}
+      keys_(keys_options(options, shape_.whole), options.rng.stream("keys"),
+            [this, make = std::move(make)](Symbol key, Rng rng) {
+              remember_keys();  // one of them is being retired
+              return make(key, rng);
+            }) {}
 
-Gen KeyedRun::load() { return gen::on_workers(0, options_.concurrency, gen::borrow(keys_)); }
+Gen KeyedRun::load() {
+  return gen::on_workers(0, options_.concurrency, std::make_unique<ObservedLoad>(keys_, shape_));
+}
 
 Gen KeyedRun::final_reads() {
-  return final_reads_of(options_, [this] { return keys_.keys_in_use(); }, shape_.last_look);
+  return std::make_unique<FinalBatches>(
+      options_, [this] { return final_keys(); }, shape_.last_look);
+}
+
+void KeyedRun::remember_keys() {
+  for (Symbol key : keys_.keys_in_use())
+    if (remembered_.insert(key).second) used_.push_back(key);
+}
+
+std::vector<Symbol> KeyedRun::final_keys() {
+  remember_keys();
+  std::vector<Symbol> keys = keys_.keys_in_use();
+  keys.resize(std::min(keys.size(), kFinalKeysMax));
+  const auto add = [&](Symbol key) {
+    if (std::find(keys.begin(), keys.end(), key) == keys.end()) keys.push_back(key);
+  };
+  if (shape_.other_keys)
+    for (Symbol key : shape_.other_keys()) add(key);
+  std::vector<Symbol> old = used_;
+  options_.rng.stream("old keys").shuffle(old);
+  old.resize(std::min(old.size(), kOldKeysMax));
+  for (Symbol key : old) add(key);
+  return keys;
 }
 
 }  // namespace assay

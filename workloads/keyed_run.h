@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "workloads/gen/keys.h"
@@ -19,6 +20,10 @@ struct KeyedShape {
   bool whole = false;
   // The operation that looks at a key in the end; without: a read of it.
   std::function<Op(Symbol key)> last_look;
+  // For a workload that also uses keys of its own: sees every completion, even after the group has
+  // moved to another key, and names those keys for the final reads, most important first.
+  std::function<void(const Op& completion, Nanos now)> on_completion;
+  std::function<std::vector<Symbol>()> other_keys;
 };
 // So many operations for this key, of a `whole` shape.
 int64_t operations_of_key(const WorkloadOptions& options, const Rng& key_stream);
@@ -34,15 +39,21 @@ class KeyedRun final : public WorkloadRun {
   KeyedRun(const Workload& workload, const WorkloadOptions& options,
            gen::ConcurrentKeys::KeyGenerator make, KeyedShape shape);
   Gen load() override;
+  // The keys in use, then older keys for about a second.
   Gen final_reads() override;
   std::vector<Symbol> ops() const override { return workload_.ops(); }
   bool guarded() const override { return workload_.guarded(); }
 
  private:
+  void remember_keys();
+  std::vector<Symbol> final_keys();
+
   const Workload& workload_;
   const WorkloadOptions options_;
   const KeyedShape shape_;
   gen::ConcurrentKeys keys_;
+  std::vector<Symbol> used_;  // keys that had an operation, oldest first
+  std::unordered_set<Symbol> remembered_;
 };
 
 // Of a group, so many workers (the first ones) only read: writes that hang must not keep all

@@ -6,6 +6,7 @@
 // To add a workload, write workloads/foo.cc with `const Workload& foo_workload()`, and a line here.
 #define ASSAY_WORKLOADS(X)        \
   X(register_workload)            \
+  X(churn_workload)               \
   X(cas_versioned_workload)       \
   X(field_ownership_workload)     \
   X(counter_workload)             \

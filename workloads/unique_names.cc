@@ -9,12 +9,12 @@ namespace {
 
 constexpr int kNames = 4;
 
-std::string prefix_of(Symbol key) { return std::string(key.text()) + "/"; }
+std::string names_prefix(Symbol key) { return std::string(key.text()) + "/"; }
 
 class Claim final : public Change {
  public:
   Claim(Symbol key, std::shared_ptr<Numbers> owners, Rng rng)
-      : prefix_(prefix_of(key)), owners_(std::move(owners)), rng_(rng) {}
+      : prefix_(names_prefix(key)), owners_(std::move(owners)), rng_(rng) {}
   void begin() override {
     name_ = Symbol(prefix_ + "name" + std::to_string(rng_.below(kNames)));
     owner_ = owners_->next();
@@ -66,7 +66,7 @@ class UniqueNames final : public IntentWorkload {
       return std::make_unique<Claim>(key, owners, rng);
     };
   }
-  Op look(Symbol key) const override { return list_of_prefix(prefix_of(key)); }
+  Op look(Symbol key) const override { return list_of_prefix(names_prefix(key)); }
 };
 
 }  // namespace

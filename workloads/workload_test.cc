@@ -275,7 +275,7 @@ SimulatedRun final_reads(WorkloadRun& run, int clients, size_t load,
   return simulated;
 }
 
-TEST(FinalReads, EveryWorkerOfOneGroupReadsEveryKeyInUseUntilItIsAnswered) {
+TEST(FinalReads, EveryWorkerOfOneGroupReadsEveryKeyUntilItIsAnswered) {
   auto run = started("register", small(1));
   Rng rng(9);
   const auto simulated = final_reads(*run, 8, 500, [&](const Op& op, Worker) {
@@ -288,7 +288,10 @@ TEST(FinalReads, EveryWorkerOfOneGroupReadsEveryKeyInUseUntilItIsAnswered) {
     EXPECT_LT(event.worker, 4);
     if (event.op.type == OpType::kOk) ++answered[{event.worker, std::string(event.op.key.text())}];
   }
-  EXPECT_THAT(answered, SizeIs(4 * 2));  // two groups, each at a key
+  for (Worker worker = 0; worker < 4; ++worker) {
+    for (int key = 1; key <= 500 / 45; ++key)
+      EXPECT_TRUE(answered.contains({worker, "k" + std::to_string(key)})) << worker << " " << key;
+  }
   for (const auto& [what, times] : answered) EXPECT_EQ(times, 1) << what.first << what.second;
 }
 
@@ -308,7 +311,7 @@ TEST(FinalReads, GoOnForFiveSecondsWhereANodeRefusesWithoutFloodingIt) {
 
 TEST(FinalReads, EndSoonWhereANodeKeepsSayingThatAnotherOneLeads) {
   auto run = started("register", small(1));
-  const auto simulated = final_reads(*run, 8, 500, [&](const Op& op, Worker w) {
+  const auto simulated = final_reads(*run, 8, 250, [&](const Op& op, Worker w) {
     if (node_of_worker(w, 4, 3) == 0) return complete(op, OpType::kOk);
     return complete(op, OpType::kFail, {Symbol("not-leader"), "another leads", {}, {}});
   });
@@ -335,7 +338,7 @@ TEST(FinalReads, CoverAllNodesWhereGroupsAreSmallerThanTheCluster) {
   EXPECT_THAT(nodes, ElementsAre(0, 1, 2, 3, 4));
 }
 
-TEST(FinalReads, AreBoundedToTheMostRecentKeys) {
+TEST(FinalReads, IncludeABoundedSampleOfOldKeys) {
   WorkloadOptions options = small(1);
   options.concurrency = 40;
   options.group_size = 1;
@@ -348,8 +351,20 @@ TEST(FinalReads, AreBoundedToTheMostRecentKeys) {
     keys.emplace(event.op.key.text());
     least = std::min<int64_t>(least, std::stoll(std::string(event.op.key.text().substr(1))));
   }
-  EXPECT_THAT(keys, SizeIs(kFinalKeysMax));
-  EXPECT_GT(least, 40);
+  EXPECT_THAT(keys, SizeIs(AllOf(::testing::Ge(64u), ::testing::Le(kFinalKeysMax + 64))));
+  EXPECT_LT(least, 10);
+}
+
+TEST(FinalReads, OfOldKeysStopEarlyOnASlowStoreWithEachKeyAskedOfAllNodes) {
+  auto run = started("churn", small(1));
+  SimulateOptions options;
+  options.clients = 8;
+  options.latency = [](const Op&, Worker w) { return Latency{milliseconds(w ? 1 : 40), {}}; };
+  const Gen all = load_then_final_reads(*run);
+  std::map<Symbol, int> reads;
+  for (const auto& [op, worker] : simulate(*all, options).events)
+    if (op.type == OpType::kInvoke && op.extra["phase"] == Value("final")) ++reads[op.key];
+  EXPECT_THAT(reads, AllOf(SizeIs(3 * kFinalKeysMax), Each(::testing::Pair(::testing::_, 4))));
 }
 
 TEST(FinalReads, OfARunWithoutLoadAreNone) {

@@ -11,6 +11,7 @@
 #include "harness/run/real_loop.h"
 #include "harness/run/set_up.h"
 #include "harness/run/story.h"
+#include "harness/run/value_sizes.h"
 #include "nemesis/script.h"
 
 namespace assay {
@@ -312,7 +313,8 @@ class LiveRun::Impl {
     return {
         .open_client =
             [this](Worker w, auto done) {
-              plan_.target->open_client(loop_, node_of(w), std::move(done));
+              plan_.target->open_client(loop_, node_of(w),
+                                        with_value_sizes(value_sizes_, std::move(done)));
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
         .nemesis = [this](Worker w, const Op& op,
@@ -398,6 +400,7 @@ class LiveRun::Impl {
   Plan& plan_;
   const RunFolder& folder_;
   Console& console_;
+  const std::shared_ptr<ValueSizes> value_sizes_ = plan_value_sizes(plan_);
   RealLoop loop_;
   HistoryWriter writer_;
   Recorder recorder_{loop_, writer_, [this](const Error& error) { fail(error); }};

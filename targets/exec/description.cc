@@ -134,6 +134,8 @@ class Reader {
       d.options.push_back({text, std::string(option["default"].as_text()),
                            std::string(option.text_or("summary", "")),
                            option.bool_or("canary", false)});
+      for (const Value& value : items(option["stress"]))
+        d.options.back().stress.emplace_back(value.as_text());
       settings_.emplace_back(text, d.options.back().fallback);
     }
   }
@@ -149,6 +151,7 @@ class Reader {
     if (claims.text_or("clock", "") == "libfaketime") d.claims.clock = "libfaketime";
     d.claims.election_timeout_min = duration(json, {"claims", "election_timeout_min"}, Nanos{});
     d.claims.watch = claims.bool_or("watch", false);
+    d.claims.value_bytes_max = claims.normalized().int_or("value_bytes_max", 0);
     const bool has_status = d.client_status || !d.status.empty();
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {
       wrong({"claims", "election_timeout_min"},

@@ -56,6 +56,7 @@ std::string_view description_schema() {
         "watch": {"type": "boolean"},
         "durable": {"enum": ["sync", "process", "none"]},
         "clock": {"description": "how its daemon's clock can be skewed: a program that asks the C library for the time heeds libfaketime (Go's do not)", "enum": ["libfaketime", "none"]},
+        "value_bytes_max": {"description": "the largest value that it stores, in bytes of JSON text; --vary-values writes values up to this size", "type": "integer", "minimum": 16},
         "election_timeout_min": {"$ref": "#/$defs/duration"}
       },
       "additionalProperties": false
@@ -68,6 +69,7 @@ std::string_view description_schema() {
         "properties": {
           "default": {"type": "string"},
           "summary": {"type": "string"},
+          "stress": {"description": "values that force rare paths, such as frequent snapshots; --stress picks one", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "canary": {"type": "boolean"}
         },
         "additionalProperties": false

@@ -57,6 +57,20 @@ TEST(ExecDescription, WhatIsNotSaidIsNotClaimed) {
   EXPECT_TRUE(d->ready.tcp);
 }
 
+TEST(ExecDescription, DeclaresStressValuesAndAValueLimit) {
+  const auto with = [](const std::string& limit, const std::string& stress) {
+    return R"({"name": "s", "start": ["s"], "client": ["c"],
+               "claims": {"read": "stale", "value_bytes_max": )" + limit +
+           R"(}, "options": {"snap": {"default": "1000", "stress": )" + stress + "}}}";
+  };
+  const auto d = parse_description(with("4096", R"(["2", "10"])"), "s.json");
+  ASSERT_TRUE(d.ok()) << d.error().message;
+  EXPECT_EQ(d->claims.value_bytes_max, 4096);
+  EXPECT_THAT(d->options[0].stress, ElementsAre("2", "10"));
+  EXPECT_THAT(error_of(with("-1", R"(["2"])")).message, HasSubstr("claims.value_bytes_max"));
+  EXPECT_THAT(error_of(with("4096", "[]")).message, HasSubstr("options.snap.stress"));
+}
+
 TEST(ExecDescription, EveryMemberIsRead) {
   const auto d = parse_description(kWhole, "dir/s.json");
   ASSERT_TRUE(d.ok()) << d.error().message;

@@ -70,9 +70,12 @@ std::string list_body(const Op& op, const KvClientOptions& options) {
   return out + (options.serializable_reads ? R"(,"serializable":true})" : "}");
 }
 
+// JSON, except that the empty text is zero bytes: an edge case for stores that JSON never reaches.
+std::string stored_bytes(const Value& value) { return value == Value("") ? "" : value.to_json(); }
+
 std::string put_body(Symbol key, const Value& value, const KvClientOptions& options) {
   std::string out = with_key(key, options) + ',';
-  append_bytes(out, "value", value.to_json());
+  append_bytes(out, "value", stored_bytes(value));
   return out += '}';
 }
 
@@ -145,7 +148,7 @@ std::string compare_of(const std::string& key, Token token, const KvClientOption
 std::string value_compare_of(const std::string& key, const Value& value) {
   if (value.is_null()) return key + R"(,"target":"CREATE","create_revision":"0"})";
   std::string out = key + R"(,"target":"VALUE",)";
-  append_bytes(out, "value", value.to_json());
+  append_bytes(out, "value", stored_bytes(value));
   return out += '}';
 }
 

@@ -170,6 +170,14 @@ TEST_F(KvOps, EveryValueComesBack) {
   }
 }
 
+TEST_F(KvOps, TheEmptyTextIsZeroBytesAndDiffersFromAbsence) {
+  EXPECT_TRUE(kv_call_of(write(""), {}).body.ends_with(R"("value":""})"));
+  const Op from_empty = op_of(f::cas, Value::pair("", 1));
+  EXPECT_EQ(run(from_empty).type, OpType::kFail);
+  run(write(""));
+  EXPECT_EQ(run(from_empty).type, OpType::kOk);
+}
+
 TEST_F(KvOps, AnyKeyIsAKey) {
   for (const char* key : {"a", "\"quoted\"\\", "mit Umlaut \xc3\xa4", " "}) {
     Op op = write(1);

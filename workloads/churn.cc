@@ -1,0 +1,252 @@
+// churn: unique values on hot and cold keys, with deletes.
+//
+// Hot keys are contended and expose ordering bugs, but a lost write is overwritten before anyone
+// misses it. Cold keys rarely change and are read again later, so data loss stays visible.
+#include "workloads/churn.h"
+
+#include <algorithm>
+#include <deque>
+#include <unordered_set>
+
+#include "checkers/history/formatting.h"
+#include "workloads/keyed_run.h"
+#include "workloads/registry.h"
+
+namespace assay {
+namespace churn {
+namespace {
+
+constexpr size_t kColdKeysMax = 1024;   // bounds the size of the store
+constexpr size_t kWriteOnceStride = 4;  // every fourth cold key never changes
+constexpr size_t kFinalColdKeys = 192;
+// Long enough for a crash or failover that loses a change to have begun.
+constexpr Nanos kRereadDelay = seconds(1);
+constexpr Nanos kLargeInterval = seconds(2);
+constexpr Nanos kLargeLifetimeMax = milliseconds(200);
+constexpr int kLargeReads = 3;
+
+Op operation(Symbol function, Symbol key, Value value = {}) {
+  Op op;
+  op.f = function;
+  op.key = key;
+  op.value = std::move(value);
+  return op;
+}
+
+class ColdKeys {
+ public:
+  bool empty() const { return written_.empty(); }
+
+  Op change(Rng& rng, int64_t value) const {
+    size_t index = empty() ? 0 : rng.below(written_.size());
+    if (written_.size() < kColdKeysMax && (index % kWriteOnceStride == 0 || rng.chance(1, 2)))
+      return operation(f::write, Symbol(fmt::format("c{}", value)), value);
+    while (index % kWriteOnceStride == 0) index = rng.below(written_.size());
+    const Symbol key = written_[index];
+    return rng.chance(1, 2) ? operation(f::delete_, key) : operation(f::write, key, value);
+  }
+
+  Op read(Rng& rng, Nanos now) const {
+    const bool due = !rereads_.empty() && rereads_.front().due <= now;
+    return operation(f::read, due && rng.chance(7, 8) ? rereads_.front().key
+                                                      : written_[rng.below(written_.size())]);
+  }
+
+  void invoked(const Op& op, Nanos now) {
+    if (op.f != f::read || rereads_.empty()) return;
+    if (rereads_.front().key != op.key || rereads_.front().due > now) return;
+    rereads_.pop_front();
+    rereading_.insert(op.key);
+  }
+
+  void completed(const Op& op, Nanos now) {
+    if (op.f == f::read) {
+      if (rereading_.erase(op.key) && op.type != OpType::kOk) rereads_.push_front({op.key, now});
+    } else if (op.type != OpType::kFail) {
+      if (known_.insert(op.key).second) written_.push_back(op.key);
+      rereads_.push_back({op.key, now + kRereadDelay});
+    }
+  }
+
+  // Changes that were not read again yet, alternating with a random sample of all keys.
+  std::vector<Symbol> for_final_reads(Rng rng) const {
+    std::vector<Symbol> sample = written_, keys;
+    rng.shuffle(sample);
+    for (size_t i = 0; i < sample.size() && keys.size() < kFinalColdKeys; ++i) {
+      if (i < rereads_.size()) keys.push_back(rereads_[i].key);
+      keys.push_back(sample[i]);
+    }
+    return keys;
+  }
+
+ private:
+  struct Reread {
+    Symbol key;
+    Nanos due;
+  };
+  std::vector<Symbol> written_;  // certainly or possibly, oldest first
+  std::unordered_set<Symbol> known_;
+  std::deque<Reread> rereads_;
+  std::unordered_set<Symbol> rereading_;
+};
+
+// The cycle of kLargeValueKey: write, read a few times, delete, rest.
+class LargeKey {
+ public:
+  std::optional<Op> due(bool reading, Nanos now, int64_t value) const {
+    if (reading) return reads_left_ > 0 ? std::optional(operation(f::read, key_)) : std::nullopt;
+    if (now < next_change_) return std::nullopt;
+    return present_ ? operation(f::delete_, key_) : operation(f::write, key_, value);
+  }
+
+  void invoked(const Op& op, Nanos now) {
+    if (op.f == f::read) {
+      --reads_left_;
+    } else {
+      next_change_ = now + kLargeInterval;
+      reads_left_ = answers_left_ = 0;
+    }
+  }
+
+  void completed(const Op& op, Nanos now) {
+    if (op.f == f::read && answers_left_ > 0) {
+      if (op.type != OpType::kOk) ++reads_left_;
+      if (op.type == OpType::kOk && --answers_left_ == 0) next_change_ = now;
+    } else if (op.f == f::write && op.type != OpType::kFail) {
+      present_ = true;
+      reads_left_ = answers_left_ = kLargeReads;
+      next_change_ = now + kLargeLifetimeMax;
+    } else if (op.f == f::delete_) {
+      present_ = op.type != OpType::kOk;
+      if (present_) next_change_ = now;
+    }
+  }
+
+ private:
+  const Symbol key_{kLargeValueKey};
+  Nanos next_change_{};
+  int reads_left_ = 0;    // to invoke
+  int answers_left_ = 0;  // to wait for, so that the delete does not overtake the reads
+  bool present_ = false;  // possibly
+};
+
+enum class Role : uint8_t { kWriter, kReader, kBoth };
+
+// Each node gets writers and readers, so that requests of one kind that hang during a fault cannot
+// keep the other kind from being offered.
+std::vector<Role> assign_roles(const WorkloadOptions& options) {
+  const int nodes = std::max(1, static_cast<int>(options.nodes.size()));
+  std::vector<std::vector<Worker>> by_node(nodes);
+  for (Worker worker = 0; worker < options.concurrency; ++worker)
+    by_node[node_of_worker(worker, options.group_size, nodes)].push_back(worker);
+  std::vector<Role> roles(std::max(0, options.concurrency), Role::kBoth);
+  for (size_t node = 0; node < by_node.size(); ++node) {
+    const std::vector<Worker>& workers = by_node[node];
+    for (size_t i = 0; i < workers.size() / 2 * 2; ++i)
+      roles[workers[i]] = (node + i) % 2 ? Role::kReader : Role::kWriter;
+  }
+  return roles;
+}
+
+// What all groups of workers share.
+struct State {
+  std::vector<Role> roles;
+  ColdKeys cold;
+  LargeKey large;
+  int64_t next_value = 1;
+
+  static bool is_cold(Symbol key) { return key.text().starts_with('c'); }
+  void invoked(const Op& op, Nanos now) {
+    if (op.f != f::read) ++next_value;
+    if (is_cold(op.key)) cold.invoked(op, now);
+    if (op.key.text() == kLargeValueKey) large.invoked(op, now);
+  }
+  void completed(const Op& op, Nanos now) {
+    if (is_cold(op.key)) cold.completed(op, now);
+    if (op.key.text() == kLargeValueKey) large.completed(op, now);
+  }
+};
+
+// The operations of one group while it is on one hot key.
+class GroupLoad final : public Generator {
+ public:
+  GroupLoad(State& state, Symbol hot, Rng rng)
+      : state_(state), hot_(hot), rng_(rng), seed_(rng_.next()) {}
+
+  Next next(const Context& context) override {
+    const Worker worker = context.idlest();
+    if (worker == kNoWorker) return Next::pending();
+    Op op = choose(state_.roles[worker], context.now);
+    op.process = context.workers->process(worker);
+    op.time = context.now;
+    return Next::ready(std::move(op), worker);
+  }
+
+  void taken(const Context& context, const Next& next) override {
+    seed_ = rng_.next();
+    state_.invoked(next.op, context.now);
+  }
+
+  void update(const Context&, Worker, const Op& done) override {
+    if (done.key != hot_ || done.type != OpType::kOk || done.f == f::read) return;
+    previous_ = std::exchange(latest_, done.f == f::cas ? done.value.as_array()[1] : done.value);
+  }
+
+ private:
+  Op choose(Role role, Nanos now) const {
+    Rng rng(seed_);
+    const int64_t value = state_.next_value;
+    const bool reading = role == Role::kBoth ? rng.chance(1, 2) : role == Role::kReader;
+    if (auto op = state_.large.due(reading, now, value)) return *op;
+    if (reading) {
+      const bool hot = state_.cold.empty() || rng.chance(1, 2);
+      return hot ? operation(f::read, hot_) : state_.cold.read(rng, now);
+    }
+    if (rng.chance(1, 3)) return state_.cold.change(rng, value);
+    if (rng.chance(1, 10)) return operation(f::delete_, hot_);
+    if (rng.chance(1, 2)) return operation(f::write, hot_, value);
+    // A cas from the previous value usually has to fail.
+    return operation(f::cas, hot_, Value::pair(rng.chance(3, 4) ? latest_ : previous_, value));
+  }
+
+  State& state_;
+  const Symbol hot_;
+  Rng rng_;
+  uint64_t seed_;            // of the next operation, however often it is proposed
+  Value latest_, previous_;  // acknowledged values of the hot key
+};
+
+class Churn final : public Workload {
+ public:
+  std::string_view name() const override { return kChurnName; }
+  std::string_view summary() const override {
+    return "writes, compare-and-set and deletes on hot and cold keys; old keys are read again";
+  }
+  std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
+  std::vector<std::string> checkers() const override { return register_checkers(); }
+  Value header() const override { return cas_register_header(); }
+
+  Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
+    const auto state = std::make_shared<State>();
+    state->roles = assign_roles(options);
+    KeyedShape shape;
+    shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
+    shape.other_keys = [state, rng = options.rng.stream("final")] {
+      return state->cold.for_final_reads(rng);
+    };
+    const auto make = [state](Symbol key, Rng rng) {
+      return std::make_unique<GroupLoad>(*state, key, rng);
+    };
+    return KeyedRun::start(*this, options, make, std::move(shape));
+  }
+};
+
+}  // namespace
+}  // namespace churn
+
+const Workload& churn_workload() {
+  static const churn::Churn workload;
+  return workload;
+}
+
+}  // namespace assay
