@@ -24,8 +24,8 @@ class PlanSuiteTest : public ::testing::Test {
     std::ofstream(request_.target) << R"({"format": "assay-target", "version": 1, "name": "mine",
         "start": ["true"], "client": ["true"], "ops": ["read", "write", "cas"],
         "faults": {"defrag": {"begin": ["true"], "verify": ["true"]}},
-        "claims": {"read": "linearizable", "durable": ")" << durable
-                                   << "\"}}";
+        "claims": {"read": "linearizable", "durable": ")"
+                                   << durable << "\"}}";
   }
 
   TempFolder folder_;

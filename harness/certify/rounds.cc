@@ -8,6 +8,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/certify/records.h"
+#include "targets/target.h"
 
 namespace assay {
 namespace {
@@ -79,8 +80,14 @@ class RoundRunner {
   int jobs() const {
     if (!request_.hosts.empty()) return 1;  // concurrent runs would cut each other's links
     if (options_.jobs > 0) return options_.jobs;
-    return std::max(1, static_cast<int>(std::lround(request_.profile.jobs_per_core *
-                                                    std::thread::hardware_concurrency())));
+    // An overloaded machine makes a correct store look unavailable. Only the bundled stores are
+    // known to be light, and a described one needs a process per client besides.
+    const std::string& target = request_.target;
+    double per_core = request_.profile.jobs_per_core;
+    if (target != "raft" && target != "memory" && !target.starts_with("naive-"))
+      per_core = std::min(per_core, find_target(target) != nullptr ? 1.0 : 0.5);
+    return std::max(1,
+                    static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
   }
 
   bool must_stop() const {

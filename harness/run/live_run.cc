@@ -171,7 +171,7 @@ class LiveRun::Impl {
 
   // The load ends here, as if its time were over.
   void proven(const ProvenAnomaly& proof) {
-    if (ending_ || !loading_) return;  // it has ended already
+    if (ending_ || !loading_ || recorded_.proof) return;  // it has ended already
     recorded_.proof = proof;
     observer_->note_proof(proof);
     const std::string key(proof.key.text());
@@ -367,6 +367,8 @@ class LiveRun::Impl {
         .exited =
             [this](int node, int code, int signal, bool expected) {
               if (!closed_) observer_->note_exit(node, code, signal, expected);
+              if (!expected && fail_fast_)
+                proven({"node-exits", {}, recorder_.lines() - 1, loop_.now()});
             },
         .logged =
             [this](int node, std::string_view line) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
+#include "checkers/recovery_time.h"
 #include "harness/run/observer.h"
 #include "nemesis/paced_schedule.h"
 #include "workloads/gen/combinators.h"
@@ -133,7 +134,8 @@ class Story {
         .sequences = pacing.sequences,
         .single_faults = !spec.sequences,
         .tick = election > Nanos{} ? election : kTickWithoutElections,
-        .stall_limit = seconds(5),
+        .stall_limit = milliseconds(
+            plan_.header()["thresholds"].int_or("gap_ms_max", to_ms(kDefaultGapMax))),
         .lead_in = plan_.lead_in,
         .time_limit = spec.time_limit,
         .latest = std::max(spec.time_limit, spec.deadline / 2),
