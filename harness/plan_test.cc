@@ -210,8 +210,11 @@ TEST(Plan, TimesFollowFromTheTimeLimit) {
   auto plan = make_plan(spec_of({{"time-limit", "30s"}}));
   ASSERT_TRUE(plan.ok());
   EXPECT_EQ(plan->lead_in, seconds(3));
-  EXPECT_EQ(plan->duration, milliseconds(2500));
-  EXPECT_EQ(plan->interval, seconds(5));
+  EXPECT_TRUE(plan->pacing);
+  auto timed = make_plan(spec_of({{"time-limit", "30s"}, {"nemesis-interval", "6s"}}));
+  ASSERT_TRUE(timed.ok());
+  EXPECT_EQ(timed->duration, milliseconds(2500));
+  EXPECT_EQ(timed->interval, seconds(6));
   auto longer = make_plan(spec_of({{"time-limit", "10m"}, {"fault-duration", "7s"}}));
   ASSERT_TRUE(longer.ok());
   EXPECT_EQ(longer->lead_in, seconds(5));
