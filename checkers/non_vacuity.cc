@@ -208,12 +208,11 @@ class Audit {
   }
   Effect effect_of(const FaultInterval& fault) const {
     Effect effect;
-    const std::vector<Symbol> members =
-        connected_majority(header_, faults_, fault.begin, fault.end);
     // In a paced run an overlap with other faults is no excuse for a majority that never served.
-    effect.majority =
-        !members.empty() ||
-        (paced_ && !connected_majority(header_, {fault}, fault.begin, fault.end).empty());
+    const std::vector<Symbol> members =
+        paced_ ? connected_majority(header_, {fault}, fault.begin, fault.end)
+               : connected_majority(header_, faults_, fault.begin, fault.end);
+    effect.majority = !members.empty();
     const Nanos after_end = std::min(fault.healed_at + kAfterHeal, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty();

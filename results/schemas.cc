@@ -226,6 +226,8 @@ constexpr std::string_view kHistoryHeader = R"json({
     "target": {"type": "string"},
     "workload": {"type": "string"},
     "checkers": {"type": "array", "items": {"type": "string"}},
+    "extra_checkers": {"type": "array", "items": {"type": "string"}},
+    "sequences": {"type": "array", "items": {"type": "string"}},
     "model": {"title": "one of `assay list models`", "type": "string"},
     "initial": {},
     "failed_cas": {"enum": ["observe", "ignore"]},

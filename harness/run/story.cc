@@ -125,6 +125,11 @@ class Story {
     return gen::stagger(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
   }
 
+  // After which the availability checker calls a silent majority blocked.
+  Nanos stall_limit() const {
+    return milliseconds(plan_.header()["thresholds"].int_or("gap_ms_max", to_ms(kDefaultGapMax)));
+  }
+
   Gen paced_by_observation(const Pacing& pacing) const {
     const TestSpec& spec = plan_.spec;
     const Nanos election = plan_.target->claims().election_timeout_min;
@@ -134,8 +139,7 @@ class Story {
         .sequences = pacing.sequences,
         .single_faults = !spec.sequences,
         .tick = election > Nanos{} ? election : kTickWithoutElections,
-        .stall_limit = milliseconds(
-            plan_.header()["thresholds"].int_or("gap_ms_max", to_ms(kDefaultGapMax))),
+        .stall_limit = stall_limit(),
         .lead_in = plan_.lead_in,
         .time_limit = spec.time_limit,
         .latest = std::max(spec.time_limit, spec.deadline / 2),
@@ -189,7 +193,7 @@ class Story {
 
   Gen recovery() const {
     return clients(gen::time_limit(
-        kRecoveryMax,
+        std::max(kRecoveryMax, failover_allowed({plan_.target->claims().election_timeout_min})),
         std::make_unique<UntilServed>(static_cast<int>(plan_.layout.nodes.size()), kServedPerNode,
                                       in_phase("recovery", paced("recovery")))));
   }
