@@ -111,11 +111,11 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const A
   record.ok = operations.int_or("ok", 0);
   record.fail = operations.int_or("fail", 0);
   record.info = operations.int_or("info", 0);
+  if (result.verdict) take_verdict(*result.verdict, record);
   if (result.run_folder.empty()) return record;
   record.run_folder = relative_to(result.run_folder, folder);
   record.rerun = "assay rerun " + result.run_folder;
   if (auto hash = hash_file(result.run_folder + "/history.jsonl")) record.history_hash = *hash;
-  if (result.verdict) take_verdict(*result.verdict, record);
   return record;
 }
 
