@@ -256,7 +256,7 @@ assay_program(assay-rehearsal targets/node/rehearsal TEST_ONLY DEPS targets_node
 assay_program(exec-rehearsal targets/exec/rehearsal TEST_ONLY)
 assay_program(assay-raft targets/raft/server STATIC DEPS targets_raft_server)
 assay_program(assay-naive targets/naive/server STATIC DEPS targets_naive_server)
-include(cmake/planted.cmake OPTIONAL)
+include(cmake/planted.cmake)
 
 assay_module(nemesis DEPS targets workloads_gen)
 assay_module(results DIRS results/report DEPS checkers nlohmann_json::nlohmann_json)

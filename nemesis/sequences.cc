@@ -108,6 +108,19 @@ void contested_election(Steps& s) {
   s.await_writes(1);
 }
 
+// The voter is all that two elections in a row have in common, so it has to remember the first.
+void voter_crashes(Steps& s) {
+  const NodeSet first = minority_with(s, s.leader());
+  const NodeSet voter = s.pick(1, first);
+  s.isolate(first);
+  s.hold(s.tick() / 2);
+  s.hold_up_to(s.tick());
+  const std::string kind = s.crash(voter);
+  s.isolate(s.pick(s.minority(), plus(first, voter)));
+  s.stop(kind);
+  s.await_writes(5);
+}
+
 void paused_leader_resumes(Steps& s) {
   const int leader = s.leader();
   s.aim_reads({leader});
@@ -293,6 +306,10 @@ const std::vector<FaultSequence>& all_sequences() {
        "an election on a slow network, during which voters restart",
        {kLeader, kPartition, kDelay},
        contested_election},
+      {"voter-crashes",
+       "a node crashes around an election, then joins those who missed it",
+       {kLeader, kPartition, kCrash},
+       voter_crashes},
       {"paused-leader-resumes",
        "a burst of reads meets a leader that was deposed while paused",
        {kLeader, kPause, kProbes},

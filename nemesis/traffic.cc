@@ -104,6 +104,7 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
 }
 
 void Traffic::remember_key(Symbol key) {
+  if (key == options_.unprobed_key) return;
   std::erase(written_, key);
   written_.push_front(key);
   if (written_.size() > kProbedKeys) written_.pop_back();

@@ -20,6 +20,7 @@ struct TrafficOptions {
   int64_t rate = 0;  // operations per second at the normal level; 0: as fast as answers come
   int workers = 0;   // of the workload; the remaining client workers are probes
   int nodes = 0;
+  Symbol unprobed_key;              // too large to be read in bursts
   std::vector<int> node_of_worker;  // for every client worker
 };
 

@@ -254,7 +254,7 @@ TargetInfo raft_target_as(RaftPolicy policy) {
                   {"segment-bytes", "16777216", "after which the log begins a new file", false,
                    {"4096", "65536", "16777216"}, {"4096", "16384"}},
                   {"snapshot-chunk-bytes", "262144", "size of a snapshot chunk", false, {},
-                   {"4096", "16384", "65536"}},
+                   {"1024", "4096", "65536"}},
                   {"append-entries", "4096", "maximum entries in one append message", false, {},
                    {"1", "4", "64"}},
                   {"append-bytes", "1048576", "maximum payload of one append message", false, {},

@@ -205,10 +205,24 @@ class Writers final : public Generator {
   void taken(const Context&, const Next&) override { drawn_ = false; }
   void update(const Context&, Worker, const Op& completion) override {
     if (completion.at.is_number()) highest_ = std::max(highest_, completion.at.number());
+    if (completion.f == f::compact && completion.type == OpType::kOk) boundary_due_ = true;
   }
 
  private:
+  // A short watch from the oldest revision that is kept, or the one before: off-by-one errors of
+  // compaction show nowhere else.
+  Op boundary_watch() {
+    const int64_t from = std::max<int64_t>(1, compacted_ - rng_.chance(1, 4));
+    Op op;
+    op.f = f::watch;
+    op.key = kPrefix;
+    op.value = to_value(WatchWish{kPrefix, from, milliseconds(100)});
+    op.extra = Value::object({{kSession, Value("b" + std::to_string(++boundary_watches_))}});
+    return op;
+  }
+
   Op draw() {
+    if (std::exchange(boundary_due_, false)) return boundary_watch();
     const uint64_t what = rng_.below(100);
     Op op;
     if (compacts_ && what == 0 && highest_ > compacted_ + 1) return compaction();
@@ -258,6 +272,8 @@ class Writers final : public Generator {
   const std::function<int64_t()> wanted_;
   Op op_;
   bool drawn_ = false;
+  bool boundary_due_ = false;
+  int64_t boundary_watches_ = 0;
   int64_t last_value_ = 0;
   int64_t highest_ = 0;    // revision that was seen
   int64_t compacted_ = 0;  // that was asked for

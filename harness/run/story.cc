@@ -6,6 +6,7 @@
 #include "checkers/recovery_time.h"
 #include "harness/run/observer.h"
 #include "nemesis/paced_schedule.h"
+#include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
 
 namespace assay {
@@ -148,6 +149,7 @@ class Story {
         .report = [observer = parts_.observer](std::string_view name, const EpisodeResult& result) {
           observer->note_episode(name, result);
         }};
+    options.traffic.unprobed_key = Symbol(kLargeValueKey);
     for (Worker client = 0; client < plan_.clients(); ++client)
       options.traffic.node_of_worker.push_back(plan_.node_of(client));
     for (size_t i = 0; i < parts_.faults.size(); ++i)
