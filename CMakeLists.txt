@@ -122,9 +122,10 @@ endif()
 #   main.cc belongs to assay_program, *_test.cc becomes <name>_test (a ctest test per case),
 #   *_bench.cc becomes <name>_bench, and each x_fuzz.cc becomes the fuzzer x_fuzz.
 # DEPS are modules or imported targets; they are the arrows of CONTRIBUTING.md's picture.
-# TEST_DEPS are for the tests alone. SERIAL tests (real clusters) never run two at once.
+# TEST_DEPS are for the tests alone. SERIAL tests (real clusters) run one at a time, except that
+# those which match the GoogleTest filter SECOND_LANE queue separately: they mostly wait.
 function(assay_module dir)
-  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL" "" "DIRS;DEPS;TEST_DEPS;TEST_NEEDS")
+  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL" "SECOND_LANE" "DIRS;DEPS;TEST_DEPS;TEST_NEEDS")
   string(REPLACE "/" "_" name ${dir})
   set(patterns)
   foreach(folder ${dir} ${M_DIRS})
@@ -172,11 +173,17 @@ function(assay_module dir)
       add_dependencies(${name}_test ${M_TEST_NEEDS})
     endif()
     set(properties TIMEOUT 600 LABELS "${dir}")
+    set(filter "*")
+    if(M_SECOND_LANE)
+      set(filter "-${M_SECOND_LANE}")
+      gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
+                           TEST_FILTER ${M_SECOND_LANE} PROPERTIES ${properties} RESOURCE_LOCK second_cluster COST 100)
+    endif()
     if(M_SERIAL)
       list(APPEND properties RESOURCE_LOCK cluster COST 100)  # first, and all else beside them
     endif()
     gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-                         PROPERTIES ${properties})
+                         TEST_FILTER ${filter} PROPERTIES ${properties})
     add_dependencies(tests ${name}_test)
   endif()
   if(benches AND benchmark_FOUND)
@@ -272,7 +279,9 @@ set_source_files_properties(${PROJECT_BINARY_DIR}/profiles_data.cc PROPERTIES SK
 target_sources(harness PRIVATE ${PROJECT_BINARY_DIR}/experiments_data.cc ${PROJECT_BINARY_DIR}/profiles_data.cc)
 assay_module(harness/cli DEPS harness)
 assay_program(assay harness/cli DEPS harness_cli)
-assay_module(harness/e2e SERIAL DEPS harness_cli TEST_NEEDS programs exec-rehearsal)
+# The lanes use different targets or faults, so that two runs never get the same id.
+assay_module(harness/e2e SERIAL SECOND_LANE "RedisRun.*:ExecRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*"
+             DEPS harness_cli TEST_NEEDS programs exec-rehearsal)
 
 if(NOT ASSAY_FUZZ)
   include(cmake/package.cmake)

@@ -8,7 +8,7 @@ namespace assay {
 namespace {
 
 // Of a kind that clients do not notice, such as a skewed clock.
-constexpr int kOwedTriesMax = 2;
+constexpr int kOwedTriesMax = 3;
 
 class PacedSchedule final : public Generator {
  public:
@@ -122,10 +122,17 @@ class PacedSchedule final : public Generator {
   // Clients are surest to notice a fault of the leader, and a majority to survive one of a
   // follower.
   void begin_owed(FaultKind& kind) {
-    const std::string wanted = kind.tries_owed-- == kOwedTriesMax ? "leader" : "one";
-    const bool allowed = std::ranges::count(kind.fault->pattern.shapes, wanted) > 0;
-    if (!allowed && kind.fault->pattern.shapes.size() == 1) kind.tries_owed = 0;
-    begin_single(*kind.fault, allowed ? wanted : kind.shapes.draw());
+    const PacedFault& fault = *kind.fault;
+    const bool first = kind.tries_owed-- == kOwedTriesMax;
+    if (fault.pattern.shapes.size() == 1) kind.tries_owed = 0;
+    if (!first && fault.takes_nodes && options_.means.can(fault.kind)) {
+      const auto& nodes = shared_.cluster.nodes();
+      const size_t follower = std::max(shared_.cluster.leader(), 0) + 1 + kind.tries_owed;
+      return begin_single(fault, nodes[follower % nodes.size()].name);
+    }
+    const std::string wanted = first ? "leader" : "one";
+    const bool allowed = std::ranges::count(fault.pattern.shapes, wanted) > 0;
+    begin_single(fault, allowed ? wanted : kind.shapes.draw());
   }
 
   void begin_single(const PacedFault& fault, const std::string& shape) {

@@ -16,6 +16,7 @@ struct PacedFault {
   std::string kind;
   FaultPattern pattern;
   Worker lane = 0;
+  bool takes_nodes = false;  // as in Nemesis
 };
 
 struct PacedOptions {

@@ -37,7 +37,8 @@ class PacedRun {
       given.duration = kNever;
       const Worker lane = 2 * nodes + static_cast<int>(runs_.size());
       runs_[lane] = find_nemesis(kind)->start(cluster, given);
-      options.faults.push_back({kind, runs_[lane]->pattern(), lane});
+      options.faults.push_back(
+          {kind, runs_[lane]->pattern(), lane, find_nemesis(kind)->takes_nodes()});
     }
   }
 
@@ -151,6 +152,17 @@ TEST(PacedSchedule, ExercisesEveryKindHoweverShortTheRun) {
   for (const auto& [name, result] : brief.reported)
     exercised.insert(exercised.end(), result.exercised.begin(), result.exercised.end());
   EXPECT_THAT(exercised, testing::ElementsAre("partition", "pause", "kill"));
+}
+
+TEST(PacedSchedule, TurnsToAFollowerIfNothingIsServedWithoutTheLeader) {
+  for (uint64_t seed = 1; seed <= 5; ++seed) {
+    PacedRun primary(3, {"kill"});
+    primary.failover = seconds(3600);
+    primary.options.time_limit = milliseconds(100);
+    primary.run(seed);
+    ASSERT_EQ(primary.reported.size(), 2u);
+    EXPECT_THAT(primary.reported[1].result.exercised, testing::ElementsAre("kill"));
+  }
 }
 
 TEST(PacedSchedule, LeavesAStoreAloneThatDoesNotRecover) {

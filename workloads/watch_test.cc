@@ -159,7 +159,7 @@ TEST(WatchWorkload, ASessionResumesExactlyWhereItsWatchLeftOff) {
       if (op.f == f::list) {
         EXPECT_EQ(due[session], 0);
         ++listed;
-      } else {
+      } else if (!session.starts_with('b')) {  // not a single watch at a compaction boundary
         EXPECT_EQ(watch_wish(op.value)->from, due[session]) << session;
         ++resumed;
       }
@@ -174,11 +174,23 @@ TEST(WatchWorkload, ASessionResumesExactlyWhereItsWatchLeftOff) {
   EXPECT_GT(listed, 10);
 }
 
+TEST(WatchWorkload, MostCompactionsAreFollowedByAWatchFromTheirRevision) {
+  std::set<int64_t> compacted, watched;
+  for (const SimulatedEvent& event : run_watch(1).events) {
+    const Op& op = event.op;
+    if (op.f == f::compact && op.type == OpType::kOk) compacted.insert(op.value.as_int());
+    if (op.f != f::watch || op.type != OpType::kInvoke || compacted.empty()) continue;
+    if (watch_wish(op.value)->from == *compacted.rbegin()) watched.insert(*compacted.rbegin());
+  }
+  EXPECT_GT(watched.size(), compacted.size() / 2);
+}
+
 TEST(WatchWorkload, AWatchThatWasCutGoesOnOnAnotherNode) {
   std::map<Process, std::string> open;
   std::map<std::string, std::pair<int, bool>> last;  // node, and whether it went well
   int moved = 0, stayed_after_cut = 0, kept = 0;
-  for (const SimulatedEvent& event : run_watch(2).events) {
+  const auto run = find_workload("watch")->start(options_of(2));
+  for (const SimulatedEvent& event : run_watch(**run, 2, false, seconds(30)).events) {
     const Op& op = event.op;
     if (op.f != f::watch) continue;
     const int node = node_of_worker(event.worker, 10, 3);

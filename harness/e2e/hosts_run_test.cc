@@ -338,7 +338,8 @@ TEST_F(HostsRun, AHostThatCannotCutEndsTheRunBeforeItBegins) {
   const Ended ended = run_with("partition");
   EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
   EXPECT_THAT(ended.err, HasSubstr("the nemesis \"partition\" is not possible on n1"));
-  EXPECT_EQ(run_with("none").code, 0) << "without it, all is well";
+  const Ended without = run_with("none");
+  EXPECT_EQ(without.code, 0) << "without it, all is well: " << without.err;
 }
 
 // Its agents would refuse to cut off the driver, and the others would not.

@@ -56,8 +56,16 @@ class RealRun : public testing::Test {
   ScratchFolder scratch_;
 };
 
+TEST_F(RealRun, FaultSequencesReachTheirSituationsOnAHealthyCluster) {
+  const Ended ended = run_json({"--workload", "churn", "--nodes", "3", "--nemesis", "partition,kill",
+                                "--sequences", "old-leader-returns,quorum-member-crashes", "--stress",
+                                "--rate", "300", "--time-limit", "2s", "--min-faults", "8", "--seed", "1"});
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_NE(text_of_file(latest("verdict.json")).find("2 of 2 situations reached"), std::string::npos);
+}
+
 TEST_F(RealRun, AHealthyClusterIsValidUnderAllFaultsAndEachBit) {
-  const Ended ended = run_until_it_says({"--time-limit", "20s"});
+  const Ended ended = run_until_it_says({"--time-limit", "12s", "--sequences", "none", "--min-faults", "12"});
   const Value result = ended.json();
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_EQ(result.text_or("verdict", ""), "valid");
@@ -352,7 +360,7 @@ TEST_P(SecretlyNotInstalled, FaultsAreNeverReportedAsSurvived) {
   for (const std::string& fault : skipped.faults) faults += (faults.empty() ? "" : ",") + fault;
   if (needs_fuse(faults) && !no_fuse().empty()) GTEST_SKIP() << no_fuse();
   std::vector<std::string> arguments{"run", "--json",       "--nemesis", faults,   "--nodes",
-                                     "3",   "--time-limit", "6s",        "--seed", "1"};
+                                     "3",   "--time-limit", "1s",        "--seed", "1"};
   if (*skipped.setting) arguments.insert(arguments.end(), {"--set", skipped.setting});
   Launch launch = in_scratch(arguments);
   launch.before_exec = [skip = std::string(skipped.skip)] {

@@ -16,8 +16,8 @@ started=$(date +%s)
 built=$(date +%s)
 [ -z "$budget" ] || echo "build: $(((built - started) / 60)) min $(((built - started) % 60)) s"
 
-# Clusters take a lock of their own; everything else shares the two cores.
-ctest --test-dir "$build" --output-on-failure --parallel 2 "$@"
+# Two lanes of cluster tests, which mostly wait, and one for everything else.
+ctest --test-dir "$build" --output-on-failure --parallel 3 "$@"
 status=$?
 [ -z "$budget" ] || echo "tests: $((($(date +%s) - built) / 60)) min $((($(date +%s) - built) % 60)) s (by label above)"
 exit $status

@@ -15,7 +15,6 @@ struct Observer::Watched {
   bool asked = false;
   Value status;
   Nanos led_since{};  // of one whose status says that it leads
-  bool led = false;   // at its last answer: a deposed leader that wakes up has not been elected anew
 };
 
 static bool leads(const Value& status) { return status["role"] == Value("leader"); }
@@ -81,9 +80,9 @@ void Observer::sampled(int index, Result<Value> status) {
   Watched& node = nodes_[index];
   node.asked = false;
   if (!running_) return;
+  const bool led = leads(node.status);
   node.status = status ? *status : Value();
-  if (leads(node.status) && !node.led) node.led_since = loop_.now();
-  if (status) node.led = leads(node.status);
+  if (leads(node.status) && !led) node.led_since = loop_.now();
   const Value line = status ? *status : object({{"role", "down"}, {"why", status.error().message}});
   recorder_.observe(f::status, with_node(node.info.name, line));
   // A watcher may add further ones: those start with the next sample.
@@ -133,7 +132,6 @@ void Observer::note_start(int node) {
 
 void Observer::note_exit(int node, int code, int signal, bool expected) {
   nodes_[node].status = Value();
-  nodes_[node].led = false;
   recorder_.observe(f::exit, object({{"node", nodes_[node].info.name},
                                      {"code", code},
                                      {"signal", signal},

@@ -154,7 +154,8 @@ class Story {
       options.traffic.node_of_worker.push_back(plan_.node_of(client));
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
-          {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i)});
+          {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
+           plan_.faults[i].nemesis->takes_nodes()});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
                           parts_.workload.load());
   }

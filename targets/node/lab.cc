@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <net/if.h>
 #include <shadow.h>
 #include <string.h>
 #include <sys/file.h>
@@ -406,7 +407,9 @@ Result<std::string> remove_lab(const std::string& name) {
   }
   if (killed > 0) removed.push_back(count_of(static_cast<size_t>(killed), "process", "processes"));
   if (fs::exists("/sys/class/net/" + link)) {
-    if (auto gone = ip("link del " + link + "\n"); !gone) return gone.error();
+    // The kernel may be quicker: the link goes with the namespace of its other end.
+    const auto gone = ip("link del " + link + "\n");
+    if (!gone && ::if_nametoindex(link.c_str()) != 0) return gone.error();
     removed.push_back("the link " + link);
   }
   for (const std::string& one : names) {
