@@ -1,4 +1,5 @@
-// coverage: which situations a paced run reached, and how fast the store recovered. It never fails.
+// coverage: which situations a paced run reached, and how fast the store recovered.
+// A run whose faults stopped because the store did not recover is at best vacuous.
 //
 // The header's "sequences" names the fault sequences that the run could use. After each fault or
 // sequence the observer records an "episode": {"name", "reached", "failover", "recovery"}, times in
@@ -55,6 +56,11 @@ class Coverage final : public Checker {
     if (!missed.empty())
       verdict.facts.emplace_back(
           fact::kNotTested, fmt::format("situations not reached: {}", fmt::join(missed, ", ")));
+    if (!episodes.empty() && !episodes.back()["recovery"].is_int()) {
+      verdict.safety = Safety::kVacuous;
+      verdict.reason = fmt::format("faults stopped because the store did not recover from {}",
+                                   episodes.back().text_or("name", "one"));
+    }
     add_episode_times(episodes, "failover", verdict);
     add_episode_times(episodes, "recovery", verdict);
     return verdict;

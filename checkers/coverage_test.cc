@@ -25,6 +25,16 @@ TEST(Coverage, CountsOnlyTheSituationsThatWereReached) {
                                    Pair("failover time", "median 400 ms, longest 400 ms, of 1")));
 }
 
+TEST(Coverage, ARunWhoseFaultsStoppedForWantOfRecoveryIsNotValid) {
+  const auto verdict_after = [](const char* episode) {
+    run_script::Script script;
+    script.op(1, 2, "read", "n1").observe(10, "episode", episode);
+    return coverage_checker().check(history_of(script.text(), R"({"sequences":[]})"), {}).word();
+  };
+  EXPECT_EQ(verdict_after(R"({"name":"kill","recovery":5})"), Word::kValid);
+  EXPECT_EQ(verdict_after(R"({"name":"kill"})"), Word::kVacuous);
+}
+
 // Otherwise a node that has rejoined would be blamed for answering while cut off.
 TEST(FaultIntervals, ACutEndsWhenAnotherReplacesIt) {
   const auto faults = fault_intervals(history_of(R"(

@@ -59,6 +59,9 @@ Result<void> plan_pacing(Plan& plan) {
       if (sequence.possible(pacing.means)) pacing.sequences.push_back(&sequence);
   }
   if (pacing.means.has_probes && !pacing.sequences.empty()) pacing.probes = pacing.means.nodes;
+  if (paced && !pacing.means.has_leader)
+    plan.not_tested.emplace_back(
+        "fault sequences aimed at a leader: the target does not claim an election_timeout_min");
   if (paced) plan.pacing = std::move(pacing);
   return {};
 }

@@ -131,7 +131,8 @@ Next Episode::run(const step::Stop& stop, const Context& context) {
   return invoke(stop.kind, {.f = stop_of(stop.kind)}, stop.wait, context);
 }
 
-Next Episode::run(const step::Hold& hold, const Context& context) const {
+Next Episode::run(const step::Hold& hold, const Context& context) {
+  observe(context.now);
   const Nanos until = current_.began + hold.span;
   return context.now < until ? Next::pending(until) : Next::done();
 }
@@ -172,7 +173,8 @@ Next Episode::run(const step::Await& await, const Context& context) {
 
 void Episode::observe(Nanos now) {
   const Tally served = shared_.traffic.tally(majority_);
-  if (served.ok > 0) current_.first_ok = std::min(current_.first_ok, now);
+  if (served.ok > current_.ok && current_.ok < kServed) current_.progress = now;
+  current_.ok = served.ok;
   if (served.writes_ok > 0 && leader_lost_ != kNever) {
     result_.failover = now - std::exchange(leader_lost_, kNever);
     shared_.failover = std::max(shared_.failover, *result_.failover);
@@ -185,6 +187,8 @@ void Episode::observe(Nanos now) {
 }
 
 bool Episode::all_serve() const {
+  const Tally all = shared_.traffic.tally(majority_);
+  if (all.write_asked && !all.write_answered) return false;
   return std::ranges::all_of(majority_, [&](int node) {
     const Tally& tally = shared_.traffic.tally(node);
     return tally.answered || !tally.asked || !shared_.cluster.runs(node);
@@ -217,16 +221,18 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
 Nanos Episode::deadline(const step::Await& await) const {
   const Nanos began = current_.began;
   const Nanos unavailable = shared_.stall_limit + seconds(1);
-  const Nanos patient = std::max(shared_.tick * 8, shared_.failover * 2);
+  const Nanos patient =
+      std::min(std::max(shared_.tick * 8, shared_.failover * 2), shared_.stall_limit * 2 / 3);
   if (await.condition == Condition::kHealed) return kNever;  // the operations have their own limits
-  if (await.condition == Condition::kRecovered && !all_serve()) return began + unavailable * 2;
+  if (await.condition == Condition::kRecovered && !all_serve())
+    return std::max(began + unavailable * 2, shared_.load_end);
   if (await.condition == Condition::kServing) return began + unavailable;
-  if (current_.first_ok != kNever)
-    return current_.first_ok + (await.condition == Condition::kLeader ? shared_.tick * 2 : patient);
+  if (current_.progress != kNever)
+    return current_.progress + (await.condition == Condition::kLeader ? shared_.tick * 2 : patient);
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
   if (clean_split_ && shared_.means.has_leader) return began + unavailable;
-  return began + std::min(patient, shared_.stall_limit * 2 / 3);
+  return began + patient;
 }
 
 void Episode::time_out(const step::Await& await) {

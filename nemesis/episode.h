@@ -24,6 +24,7 @@ struct EpisodeContext {
   Nanos stall_limit;  // a healthy majority that answers nothing for longer is unavailable
   std::function<void()> sample_now;  // asks all nodes for their status
   Nanos failover = {};  // the longest observed time from a fault to the next acknowledged write
+  Nanos load_end = {};  // at the time limit
 };
 
 struct EpisodeResult {
@@ -49,7 +50,8 @@ class Episode final : public Generator {
   // The progress of the first step in the queue.
   struct Current {
     Nanos began = kNever;
-    Nanos first_ok = kNever;
+    Nanos progress = kNever;  // the latest of the first few ok operations
+    int ok = 0;
     Nanos next_sample;
     bool invoked = false;
   };
@@ -58,7 +60,7 @@ class Episode final : public Generator {
   Next run(const step::Start& start, const Context& context);
   Next run(const step::Stop& stop, const Context& context);
   Next run(const step::Await& await, const Context& context);
-  Next run(const step::Hold& hold, const Context& context) const;
+  Next run(const step::Hold& hold, const Context& context);
   Next run(const step::SetLoad& load, const Context& context);
   Next run(const step::AimReads& reads, const Context& context);
   Next run(const step::Then& then, const Context& context);

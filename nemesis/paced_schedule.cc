@@ -76,6 +76,7 @@ class PacedSchedule final : public Generator {
   Next next_fault(const Context& context) {
     if (origin_ == kNever) {
       origin_ = context.now;
+      shared_.load_end = origin_ + options_.time_limit;
       begin("", [this](Steps& s) { s.hold(options_.lead_in); });
     }
     while (episode_) {
@@ -87,8 +88,7 @@ class PacedSchedule final : public Generator {
       // Another fault could restart a stuck node and so destroy the evidence.
       if (result.recovered) choose(context.now - origin_);
     }
-    const Nanos end = origin_ + options_.time_limit;
-    return context.now < end ? Next::pending(end) : Next::done();
+    return context.now < shared_.load_end ? Next::pending(shared_.load_end) : Next::done();
   }
 
   void record(const EpisodeResult& result) {
@@ -124,7 +124,7 @@ class PacedSchedule final : public Generator {
   void begin_owed(FaultKind& kind) {
     const PacedFault& fault = *kind.fault;
     const bool first = kind.tries_owed-- == kOwedTriesMax;
-    if (fault.pattern.shapes.size() == 1) kind.tries_owed = 0;
+    if (fault.pattern.shapes.size() == 1 || fault.pattern.duration != kNever) kind.tries_owed = 0;
     if (!first && fault.takes_nodes && options_.means.can(fault.kind)) {
       const auto& nodes = shared_.cluster.nodes();
       const size_t follower = std::max(shared_.cluster.leader(), 0) + 1 + kind.tries_owed;
@@ -138,8 +138,10 @@ class PacedSchedule final : public Generator {
   void begin_single(const PacedFault& fault, const std::string& shape) {
     begin(fault.kind, [&fault, shape](Steps& s) {
       s.add(step::Start{fault.kind, Value::object({{Symbol("shape"), Value(shape)}})});
-      if (fault.pattern.duration != kNever) return s.hold(fault.pattern.duration);
-      s.add(step::Await{step::Condition::kExercised});
+      if (fault.pattern.duration == kNever) return s.add(step::Await{step::Condition::kExercised});
+      s.hold(fault.pattern.duration);
+      s.stop(fault.kind);
+      s.hold(s.tick() * 2);  // a one-shot fault has its effect only now
     });
   }
 

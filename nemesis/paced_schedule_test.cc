@@ -43,8 +43,7 @@ class PacedRun {
   }
 
   SimulatedRun run(uint64_t seed = 1) {
-    const Gen schedule = paced_schedule(cluster, options, Rng(seed),
-                                        gen::always({.f = f::write, .key = Symbol("k")}));
+    const Gen schedule = paced_schedule(cluster, options, Rng(seed), std::move(load));
     SimulatedRun run = simulate(*schedule, {.clients = 2 * size(),
                                             .lanes = static_cast<int>(runs_.size()),
                                             .effect = [this](const Op& op, Worker worker) {
@@ -63,6 +62,8 @@ class PacedRun {
 
   FakeCluster cluster;
   PacedOptions options;
+  Gen load = gen::always({.f = f::write, .key = Symbol("k")});
+  Nanos writes_fail_from = kNever;
   Nanos failover = milliseconds(400);
   Nanos restart = milliseconds(50);
   std::vector<Reported> reported;
@@ -94,7 +95,8 @@ class PacedRun {
     for (int other = 0; other < size() && op.time - led_at_ > failover; ++other)
       if (could_lead(other, op.time)) leader = other;
     if (could_lead(leader, op.time)) led_at_ = op.time;
-    if (led_at_ != op.time || !linked(node, leader, op.time))
+    if (led_at_ != op.time || (op.f == f::write && op.time >= writes_fail_from) ||
+        !linked(node, leader, op.time))
       return complete(op, OpType::kFail, {.cls = Symbol("unavailable")});
     ++logs_[leader];
     for (int other = 0; other < size(); ++other)
@@ -163,6 +165,33 @@ TEST(PacedSchedule, TurnsToAFollowerIfNothingIsServedWithoutTheLeader) {
     ASSERT_EQ(primary.reported.size(), 2u);
     EXPECT_THAT(primary.reported[1].result.exercised, testing::ElementsAre("kill"));
   }
+}
+
+TEST(PacedSchedule, GoesOnAfterAVerySlowRecovery) {
+  PacedRun slow(3, {"kill"});
+  slow.restart = seconds(20);
+  slow.options.time_limit = seconds(50);
+  slow.run();
+  ASSERT_GE(slow.reported.size(), 2u);
+  EXPECT_TRUE(slow.reported[0].result.recovered);
+}
+
+TEST(PacedSchedule, HoldsAFaultLongerAtALowRate) {
+  PacedRun quiet(3, {"kill"});
+  quiet.options.traffic.rate = 5;
+  quiet.options.time_limit = milliseconds(100);
+  quiet.run();
+  ASSERT_EQ(quiet.reported.size(), 1u);
+  EXPECT_THAT(quiet.reported[0].result.exercised, testing::ElementsAre("kill"));
+}
+
+TEST(PacedSchedule, AStoreThatOnlyReadsHasNotRecovered) {
+  PacedRun wedged(3, {"kill"});
+  wedged.load = gen::any(std::move(wedged.load), gen::always({.f = f::read}));
+  wedged.writes_fail_from = milliseconds(500);
+  wedged.run();
+  ASSERT_EQ(wedged.reported.size(), 1u);
+  EXPECT_FALSE(wedged.reported[0].result.recovered);
 }
 
 TEST(PacedSchedule, LeavesAStoreAloneThatDoesNotRecover) {

@@ -79,7 +79,9 @@ void Traffic::taken(const Context& context, const Next& next) {
   // A watch stays open by design, and may end ok on a node that is cut off.
   const bool telling = next.op.f != f::watch;
   slots_[next.worker] = {.open = telling, .tallied = telling, .invoked = context.now};
-  tallies_[options_.node_of_worker[next.worker]].asked |= telling;
+  Tally& tally = tallies_[options_.node_of_worker[next.worker]];
+  tally.asked |= telling;
+  tally.write_asked |= is_write(next.op.f);
   if (next.worker < options_.workers) {
     paced_->taken(context.within(0, options_.workers), next);
   } else {
@@ -99,6 +101,7 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   if (!slots_[worker].tallied) return;
   Tally& tally = tallies_[options_.node_of_worker[worker]];
   tally.answered |= working;
+  tally.write_answered |= working && is_write(completion.f);
   tally.ok += ok;
   tally.writes_ok += ok && is_write(completion.f);
 }
@@ -122,6 +125,8 @@ Tally Traffic::tally(const NodeSet& nodes) const {
   for (const int node : nodes) {
     sum.asked |= tallies_[node].asked;
     sum.answered |= tallies_[node].answered;
+    sum.write_asked |= tallies_[node].write_asked;
+    sum.write_answered |= tallies_[node].write_answered;
     sum.ok += tallies_[node].ok;
     sum.writes_ok += tallies_[node].writes_ok;
   }

@@ -28,6 +28,8 @@ struct TrafficOptions {
 struct Tally {
   bool asked = false;     // includes operations that were already open
   bool answered = false;  // ok, or a refusal that only a working node gives
+  bool write_asked = false;
+  bool write_answered = false;
   int ok = 0;
   int writes_ok = 0;
 };

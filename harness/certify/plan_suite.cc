@@ -37,6 +37,19 @@ bool names_fault(const TestSpec& spec, std::string_view kind) {
                      [&](const FaultSpec& f) { return f.kind == kind; });
 }
 
+bool is_fault_setting(const std::string& name) {
+  return find_nemesis(name.substr(0, name.find('.'))) != nullptr;
+}
+
+// Fixed timing ignores min_faults, so the time limit has to make room for the faults.
+void fit_time_to_faults(TestSpec& spec) {
+  if (faults_in(spec).empty()) return;
+  const Nanos duration = spec.fault_duration.value_or(Nanos{});
+  const Nanos interval = std::max(duration, spec.nemesis_interval.value_or(duration * 2));
+  spec.time_limit = std::max(spec.time_limit, interval * 4);
+  spec.deadline = std::max(spec.deadline, interval * 8);
+}
+
 // Picks the cluster size nearest to the spec's that the target and the hosts allow.
 void fit_nodes(TestSpec& spec) {
   const int wanted = spec.nodes.value_or(5);
@@ -55,6 +68,7 @@ TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
   TestSpec spec;
   spec.target = entry.spec.target;
   if (entry.clause.empty() && spec.target == request.target) spec.set = request.settings;
+  std::erase_if(spec.set, [](const auto& setting) { return is_fault_setting(setting.first); });
   if (!request.net.empty()) (void)set_option(spec, "net", request.net);
   spec.hosts = request.hosts;
   spec.bin_dir = request.bin_dir;
@@ -105,6 +119,10 @@ class SuitePlanner {
     for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
     for (const OwnFault& fault : plan->target->faults()) known_faults_.push_back(fault.kind);
     choose_token_kinds();
+    if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
+        !profile_.is_legacy())
+      exclude("fault sequences aimed at a leader",
+              "the target does not claim an election_timeout_min");
 
     spec.workload = "watch";
     if (info_.workload.empty() && !make_plan(spec)) suite_.not_claimed.emplace_back("watch");
@@ -208,9 +226,19 @@ class SuitePlanner {
       if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
     }
 
+    const Claims claims = served->target->claims();
+    minimal.nemesis = faults;
+    // A case about crashes still crashes the store where it cannot lose power.
+    const auto power = std::ranges::find(wanted, "power-loss", &FaultSpec::kind);
+    if (power != wanted.end() && !names_fault(minimal, "power-loss") &&
+        !names_fault(minimal, "kill") && obstacle_to("kill", minimal, claims).empty())
+      faults.push_back({"kill", power->shapes});
     minimal.nemesis = std::move(faults);
     auto spec = full_spec(entry, minimal);
     if (!spec) return spec.error();
+    // A store that does not claim to sync may never call fsync.
+    if (claims.durable != "sync" && names_fault(*spec, "disk-error"))
+      spec->set.emplace("disk-error.call", "write");
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();
     SuiteCell cell{{id_of(entry, *plan), std::move(*spec)}, entry.clause, "", entry.name};
@@ -250,11 +278,15 @@ class SuitePlanner {
             ? legacy_seed_
             : Rng(request_.seed).stream(fmt::format("{}/{}", entry.name, round_)).next() >> 32;
     if (faults_in(spec).empty()) spec.min_faults = 0;
+    for (const auto& [name, value] : request_.settings)
+      if (entry.clause.empty() && is_fault_setting(name)) spec.set[name] = value;
     std::erase_if(spec.set, [&](const auto& setting) { return !applies(setting.first, spec); });
     for (const auto& [name, value] : minimal.set) spec.set[name] = value;
     if (entry.clause.empty())
       for (const auto& [option, value] : request_.timing)
         if (auto set = set_option(spec, option, value); !set) return set.error();
+    if (request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
+      fit_time_to_faults(spec);
     return spec;
   }
 

@@ -55,6 +55,26 @@ TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
   EXPECT_THAT(suite->untested_claims, ElementsAre("durability under power loss"));
 }
 
+TEST_F(PlanSuiteTest, AStoreThatDoesNotSyncIsKilledAndGetsWriteErrors) {
+  describe_store("process");
+  const auto suite = plan(R"({"name": "a", "nemesis": "power-loss,disk-error"})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "disk-error,kill");
+  EXPECT_EQ(suite->cells[0].cell.spec.set.at("disk-error.call"), "write");
+}
+
+TEST_F(PlanSuiteTest, FaultSettingsAndFixedTimingReachTheCasesWithThatFault) {
+  request_.settings = {{"kill.tree", "true"}};
+  request_.timing = {{"fault-duration", "5s"}};
+  const auto suite = plan(R"({"name": "a", "nemesis": "kill", "time_limit": "5s"},
+      {"name": "b", "nemesis": "none", "time_limit": "5s"})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_EQ(suite->cells.at(0).cell.spec.set, request_.settings);
+  EXPECT_EQ(suite->cells.at(0).cell.spec.time_limit, seconds(40));
+  EXPECT_THAT(suite->cells.at(1).cell.spec.set, ElementsAre());
+  EXPECT_EQ(suite->cells.at(1).cell.spec.time_limit, seconds(5));
+}
+
 TEST_F(PlanSuiteTest, UsesTheFallbackWorkloadOrSkipsTheCase) {
   describe_store("sync");
   const auto suite = plan(R"({"name": "a", "workload": "bank"},

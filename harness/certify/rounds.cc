@@ -49,7 +49,8 @@ class RoundRunner {
     options.test_case = [&](size_t index) {
       TestCase test_case = cells[index].cell;
       test_case.spec.fail_fast |= options_.fail_fast;
-      if (round > 0 && !test_case.spec.sequences)
+      // Every other round stays broad: named sequences leave out the single faults.
+      if (round % 2 == 1 && !test_case.spec.sequences)
         test_case.spec.sequences = least_reached(cells[index]);
       return test_case;
     };

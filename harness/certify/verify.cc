@@ -2,6 +2,7 @@
 #include <filesystem>
 
 #include "checkers/clauses.h"
+#include "checkers/harness_failure.h"
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/certify/certify.h"
@@ -92,7 +93,10 @@ class Verification {
                      std::string(header.raw["spec"].text_or("target", "")) + " " + header.workload + " " +
                          std::to_string(header.seed));
     const CertificateCell said = cell;
-    const Verdict& verdict = checked->verdict;
+    Verdict& verdict = checked->verdict;
+    // Of a run whose harness failed, only the proven violations were recorded.
+    if (harness_suspect_from(checked->history) != kNever)
+      std::erase_if(verdict.children, [](const Verdict& part) { return part.safety != Safety::kInvalid; });
     cell.word = to_string(verdict.word());
     take_verdict(verdict, cell);
     if (cell.word != said.word) return differs("verdict", said.word, cell.word) + ": " + verdict.reason;

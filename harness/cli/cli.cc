@@ -24,7 +24,7 @@ constexpr SpecFlag kSpecFlags[] = {
      "faults such as kill:leader,partition:halves,pause, or none (default partition,pause,kill as "
      "far as possible)"},
     {"nodes", "N", "size of the cluster (default 5)"},
-    {"time-limit,time", "TIME", "how long load and faults last (default 30s)"},
+    {"time-limit,time", "TIME", "duration of the load (default 30s); pending faults may extend it"},
     {"rate", "N", "operations per second over all workers, or max (default 1000)"},
     {"concurrency", "N",
      "workers, in whole groups of 10, or per node as 4n (default 20, and at least one per node)"},
