@@ -144,7 +144,12 @@ void Observer::note_clock(int node, Nanos offset) {
 }
 
 void Observer::note_log(int node, std::string_view line) {
-  const std::string_view finding = target_.log_finding(line);
+  // The user names the node's folder, so a "corrupt" or "panic" in it is not the store's word.
+  std::string words(line);
+  const std::string& folder = nodes_[node].info.folder;
+  for (size_t at; !folder.empty() && (at = words.find(folder)) != std::string::npos;)
+    words.erase(at, folder.size());
+  const std::string_view finding = target_.log_finding(words);
   if (finding.empty() || findings_left_ == 0) return;
   --findings_left_;
   recorder_.observe(f::log, object({{"node", nodes_[node].info.name},

@@ -29,7 +29,9 @@ class TalkingTarget : public Target {
     });
   }
   void chain(Loop&, const NodeInfo&, int64_t, Callback<Value>) override {}
-  std::string_view log_finding(std::string_view) const override { return ""; }
+  std::string_view log_finding(std::string_view line) const override {
+    return line.find("corrupt") == std::string_view::npos ? "" : "corruption";
+  }
 };
 
 class ObserverTest : public testing::Test {
@@ -62,6 +64,15 @@ class ObserverTest : public testing::Test {
   Observer observer_{loop_, recorder_, target_, nodes_};
   std::string path_;
 };
+
+TEST_F(ObserverTest, AWordInTheNameOfANodesFolderIsNoFinding) {
+  Observer observer(loop_, recorder_, target_, {{.name = "n1", .folder = "/corruption-tests/n1"}});
+  const int64_t before = recorder_.lines();
+  observer.note_log(0, "opened /corruption-tests/n1/wal");
+  EXPECT_EQ(recorder_.lines(), before);
+  observer.note_log(0, "/corruption-tests/n1/wal is corrupt");
+  EXPECT_EQ(recorder_.lines(), before + 1);
+}
 
 TEST_F(ObserverTest, TheLeaderOfTheHighestTermLeads) {
   EXPECT_EQ(leader_when({}), -1);
