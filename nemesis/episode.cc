@@ -179,6 +179,8 @@ void Episode::observe(Nanos now) {
     result_.failover = now - std::exchange(leader_lost_, kNever);
     shared_.failover = std::max(shared_.failover, *result_.failover);
   }
+  // Once the heal was invoked, a store may serve only because its node is back.
+  if (stage_ == Stage::kHealing) return;
   if (in_force_.empty() || !in_force_.front().bit || shared_.traffic.errors() == errors_before_)
     return;
   // Under a slowed network, which sequences start first, no service is due.

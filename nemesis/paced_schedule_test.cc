@@ -44,13 +44,19 @@ class PacedRun {
 
   SimulatedRun run(uint64_t seed = 1) {
     const Gen schedule = paced_schedule(cluster, options, Rng(seed), std::move(load));
-    SimulatedRun run = simulate(*schedule, {.clients = 2 * size(),
-                                            .lanes = static_cast<int>(runs_.size()),
-                                            .effect = [this](const Op& op, Worker worker) {
-                                              return op.process.is_client()
-                                                         ? serve(op, worker % size())
-                                                         : inject(op, worker);
-                                            }});
+    SimulatedRun run = simulate(
+        *schedule, {.clients = 2 * size(),
+                    .lanes = static_cast<int>(runs_.size()),
+                    .latency =
+                        [this](const Op& op, Worker) {
+                          return Latency{milliseconds(1),
+                                         op.f == stop_of("kill") ? restart_confirmed : Nanos{}};
+                        },
+                    .effect =
+                        [this](const Op& op, Worker worker) {
+                          return op.process.is_client() ? serve(op, worker % size())
+                                                        : inject(op, worker);
+                        }});
     EXPECT_TRUE(run.done);
     return run;
   }
@@ -66,6 +72,7 @@ class PacedRun {
   Nanos writes_fail_from = kNever;
   Nanos failover = milliseconds(400);
   Nanos restart = milliseconds(50);
+  Nanos restart_confirmed;
   std::vector<Reported> reported;
   int starts_before_recovery = 0;
 
@@ -160,6 +167,7 @@ TEST(PacedSchedule, TurnsToAFollowerIfNothingIsServedWithoutTheLeader) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     PacedRun primary(3, {"kill"});
     primary.failover = seconds(3600);
+    primary.restart_confirmed = seconds(1);  // what is served meanwhile was not served without it
     primary.options.time_limit = milliseconds(100);
     primary.run(seed);
     ASSERT_EQ(primary.reported.size(), 2u);
