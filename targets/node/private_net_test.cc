@@ -8,11 +8,13 @@
 #include <pty.h>
 #include <signal.h>
 #include <stddef.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <sstream>
 
 #include "targets/node/agent/child.h"
 #include "targets/node/agent/proc_fs.h"
@@ -117,19 +119,24 @@ TEST_F(PrivateWorld, HasItsOwnProcessTableAndNetwork) {
   EXPECT_EQ(launched.wait(), 0);
 }
 
+// Other tests change the real host's links and mounts, so this one makes a host of its own.
+int count_changes_to_the_host() {
+  if (!agent::become_namespace_root() || unshare(CLONE_NEWNET | CLONE_NEWNS) != 0 ||
+      mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+      mount(nullptr, "/", nullptr, MS_REC | MS_SHARED, nullptr) != 0)
+    abort();
+  const std::string mounts = read_whole("/proc/self/mountinfo"), links = ip({"-o", "link"});
+  if (launch([] { return 0; }).wait() != 0) abort();
+  int changes = ip({"-o", "link"}) != links;
+  // Only new lines count: a mount vanishes here too when another test removes its mount point.
+  const std::string mounts_after = read_whole("/proc/self/mountinfo");
+  std::istringstream lines(mounts_after);
+  for (std::string line; std::getline(lines, line);) changes += mounts.find(line) == mounts.npos;
+  return changes + mounts_after.empty();
+}
+
 TEST_F(PrivateWorld, LeavesTheHostsNetworkAndMountsAlone) {
-  const auto mounts = [] { return read_whole("/proc/self/mountinfo"); };
-  const auto links = [] { return ip({"-o", "link"}); };
-  const std::string mounts_before = mounts(), links_before = links();
-  const Launched launched = launch([] {
-    char letter;
-    say("x");
-    return read(STDIN_FILENO, &letter, 0) < 0;
-  });
-  launched.rest();
-  EXPECT_EQ(mounts(), mounts_before);
-  EXPECT_EQ(links(), links_before);
-  EXPECT_EQ(launched.wait(), 0);
+  EXPECT_EXIT(_exit(count_changes_to_the_host()), testing::ExitedWithCode(0), "");
 }
 
 TEST_F(PrivateWorld, EveryProcessCarriesTheMarkThoughItWasSetLate) {
