@@ -7,6 +7,8 @@
 //             in which no request is offered does not count, nor does time under a degraded leader
 //   before    operations before the first fault, and none ok: blocked
 //   heal      operations after the last heal, and none ok: blocked
+//   writes    after the last heal, writes were offered for longer than `gap_ms_max` and none was
+//             answered any more, whatever reads did: blocked
 //   final     a node whose final operations are not ok, tried for 5 s: blocked. One that says that
 //             another leads (error class "not-leader") has answered, if there is one that is ok
 //
@@ -39,12 +41,28 @@ struct Gap {
   Nanos length() const { return end - begin - idle; }
 };
 
+// A write that a follower turned away was never offered to a node that could take it.
+bool is_offered_write(const Operation& operation) {
+  const Symbol what = operation.f();
+  return (what == f::write || what == f::cas || what == f::delete_ || what == f::txn ||
+          what == f::add || what == f::append) &&
+         operation.error_class() != kNotLeader;
+}
+
+// A failed comparison is an answer of a working store.
+bool was_decided(const Operation& operation) {
+  const std::string_view cls = operation.error_class().text();
+  return operation.type() == OpType::kOk ||
+         (operation.type() == OpType::kFail &&
+          (cls.empty() || cls == "conflict" || cls == "mismatch"));
+}
+
 // When client operations were under way, and when they were ok.
 struct Load {
-  explicit Load(const History& history) {
+  explicit Load(const History& history, bool (*counts)(const Operation&) = nullptr) {
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
-      if (operation.invoke_time().count < 0) continue;
+      if (operation.invoke_time().count < 0 || (counts && !counts(operation))) continue;
       invoked.push_back(operation.invoke_time());
       if (operation.type() == OpType::kOk) ok.push_back(operation.return_time());
       // A watch stays open for as long as it was asked to.
@@ -132,6 +150,7 @@ class Progression {
     judge_lead();
     judge_heal();
     judge_final();
+    check_writes();
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     const std::string stall = stalled(Nanos{0}, history_.end_time());
     if (!stall.empty()) good_.push_back(stall);
@@ -268,6 +287,32 @@ class Progression {
     }
     if (Load::count(load_.invoked, heal, history_.end_time()) == 0) return;
     lacking("no operation was ok after the last heal", heal, history_.end_time(), at_the_end());
+  }
+
+  void check_writes() {
+    if (verdict_.progress != Progress::kOk) return;
+    MajoritySpan healthy{Nanos{0}, history_.end_time(), {}};
+    for (const std::string& node : header_.nodes) healthy.members.emplace_back(node);
+    for (const FaultInterval& fault : faults_)
+      healthy.begin = std::max(healthy.begin, fault.healed_at);
+    int64_t undecided = 0;
+    for (size_t id = 0; id < history_.size(); ++id) {
+      const Operation operation = history_[id];
+      if (!is_offered_write(operation)) continue;
+      if (was_decided(operation)) {
+        healthy.begin = std::max(healthy.begin, operation.return_time());
+        undecided = 0;
+      } else {
+        undecided += operation.invoke_time() >= healthy.begin;
+      }
+    }
+    if (undecided < 2) return;  // a single lost answer is no outage
+    const auto gap =
+        Demand(Load(history_, is_offered_write), healthy).within(healthy.begin, healthy.end);
+    if (!gap || gap->length() <= gap_max_) return;
+    lacking("no write succeeded from " + format_point(gap->begin) + " to the end (" +
+                format_duration(gap->length()) + ") although no fault was active",
+            gap->begin, gap->end);
   }
 
   void judge_final() {

@@ -51,6 +51,23 @@ TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
   EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 8000)));
 }
 
+TEST(Availability, AStoreThatOnlyReadsAfterTheLastHealIsBlocked) {
+  const auto verdict = [](const std::string& error, int64_t writes_until) {
+    Script script;
+    script.load(100, 100, 30, kNodes).fault("kill", 2000, 3000, kOneDown);
+    for (int64_t at = 3100; at < 12'000; at += 100) {
+      script.op(at, at + 1, "read", "n1");
+      if (at < writes_until) script.op(at, at + 1, "cas", "n2", "fail", "error=" + error);
+    }
+    return judge(script);
+  };
+  EXPECT_EQ(verdict("unavailable", 12'000).word(), Word::kBlocked);
+  EXPECT_THAT(verdict("unavailable", 12'000).reason, HasSubstr("no write succeeded from 3.1 s"));
+  EXPECT_EQ(verdict("unavailable", 6000).word(), Word::kValid);
+  EXPECT_EQ(verdict("mismatch", 12'000).word(), Word::kValid);
+  EXPECT_EQ(verdict("not-leader", 12'000).word(), Word::kValid);
+}
+
 TEST(Availability, OnlyWhoAsksTheMajorityIsOwedAnAnswer) {
   const std::string one_cut = R"({"victims":["n3"],"cut":[["n1","n3"],["n3","n1"],["n2","n3"],)"
                               R"(["n3","n2"]],"installed":true,"bit":true})";

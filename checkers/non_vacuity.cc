@@ -160,10 +160,13 @@ class Audit {
     count(kind + " healed", healed);
     const bool own = is_own_fault(header_, kind);
     const std::string by_hand = "its commands: `assay try` runs them one by one";
+    // Timing flags would switch pacing off.
+    const std::string more = "more faults: `--min-faults 20`";
     const std::string longer =
         own && started > 0 ? by_hand
+        : paced_           ? more
                            : "longer: `--time-limit 60s`, or more often: `--nemesis-interval 5s`";
-    const std::string deeper = own ? by_hand : "longer faults: `--fault-duration 5s`";
+    const std::string deeper = own ? by_hand : paced_ ? more : "longer faults: `--fault-duration 5s`";
     auto of = [&](int64_t number) {
       return std::to_string(number) + " of " + std::to_string(bitten_needed) + " needed";
     };
