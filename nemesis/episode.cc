@@ -9,6 +9,10 @@ using step::Condition;
 
 constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
 
+bool awaits_election(const step::Await& await) {
+  return await.condition == Condition::kLeader || await.condition == Condition::kCandidate;
+}
+
 FaultInterval in_force_by(const Op& started) {
   FaultInterval fault{.kind = std::string(started_fault(started.f))};
   fault.completed = true;
@@ -164,7 +168,7 @@ Next Episode::run(const step::Await& await, const Context& context) {
   }
   // Status samples arrive without a completion, so the condition is polled.
   const Nanos poll = shared_.tick / 15;
-  if (await.condition == Condition::kLeader && context.now >= current_.next_sample) {
+  if (awaits_election(await) && context.now >= current_.next_sample) {
     current_.next_sample = context.now + poll;
     shared_.sample_now();
   }
@@ -207,6 +211,9 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
     case Condition::kServing:
       return std::ranges::all_of(await.nodes,
                                  [&](int node) { return shared_.traffic.tally(node).answered; });
+    case Condition::kCandidate:
+      if (std::ranges::count(await.nodes, shared_.cluster.candidate()) > 0) return true;
+      [[fallthrough]];
     case Condition::kLeader:
       return std::ranges::count(await.nodes, leader) > 0;
     case Condition::kExercised:
@@ -230,7 +237,7 @@ Nanos Episode::deadline(const step::Await& await) const {
     return std::max(began + unavailable * 2, shared_.load_end);
   if (await.condition == Condition::kServing) return began + unavailable;
   if (current_.progress != kNever)
-    return current_.progress + (await.condition == Condition::kLeader ? shared_.tick * 2 : patient);
+    return current_.progress + (awaits_election(await) ? shared_.tick * 2 : patient);
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
   if (clean_split_ && shared_.means.has_leader) return began + unavailable;

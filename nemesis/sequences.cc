@@ -5,7 +5,7 @@
 namespace assay {
 namespace {
 
-// More than a store keeps in its log under its stress settings.
+// More than a store keeps in its log under tight stress settings.
 constexpr int kFarBehind = 250;
 
 NodeSet plus(NodeSet nodes, const NodeSet& more) {
@@ -83,6 +83,53 @@ void new_leader_fails(Steps& s) {
   depose_new_leaders(s, first, static_cast<int>(s.rng().between(1, 3)));
 }
 
+// Leaders that nobody hears alternate with leaders that replicate part of their log, so that logs
+// differ in length and in term (figure 8 of the Raft paper).
+void cut_terms_short(Steps& s, int deposed, int terms) {
+  if (terms == 0) return s.await_writes(1);
+  const bool unheard = terms % 2 == 0;
+  const NodeSet others = s.all_but({deposed});
+  // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
+  unheard ? s.await_candidate(others) : s.await_leader(others);
+  s.then([=](Steps& next) {
+    const bool stands = unheard && std::ranges::count(others, next.candidate()) > 0;
+    const int winner = stands ? next.candidate() : next.leader();
+    if (!unheard) next.hold_up_to(next.tick() * 2 / 3);
+    next.mute({winner});
+    cut_terms_short(next, winner, terms - 1);
+  });
+}
+
+void short_terms(Steps& s) {
+  const int first = s.leader();
+  s.slow_network(s.tick() / 12);
+  strand(s, {first});
+  cut_terms_short(s, first, 2);
+}
+
+// A pause about as long as the election timeout, as from garbage collection.
+void leader_resumes_in_election(Steps& s) {
+  s.slow_network(s.tick() / 6);
+  s.strike("pause", {s.leader()});
+  s.hold(s.tick());
+  s.hold_up_to(s.tick());
+  s.stop("pause");
+  s.await_writes(1);
+}
+
+// Reaches by chance the orders of lost messages that no other sequence describes.
+void flapping_links(Steps& s) {
+  s.slow_network(s.tick() / s.rng().between(8, 40));
+  std::vector<Cut> links;
+  for (const int from : s.all_but({}))
+    for (const int to : s.all_but({from})) links.push_back({from, to});
+  for (int changes = 0; changes < 6; ++changes) {
+    s.rng().shuffle(links);
+    s.cut({links.begin(), links.begin() + s.rng().between(1, std::ssize(links) * 2 / 3)});
+    s.hold_up_to(s.tick() * 2);
+  }
+}
+
 void new_leader_read(Steps& s) {
   const int leader = s.leader();
   s.slow_network(s.tick() / 40);
@@ -139,6 +186,7 @@ void paused_leader_resumes(Steps& s) {
 void fall_behind(Steps& s) {
   s.load(LoadLevel::kBurst);
   s.await_writes(kFarBehind);
+  if (s.rng().chance(1, 3)) s.hold_up_to(s.tick() * 6);  // for stores that keep more
   s.load(LoadLevel::kNormal);
 }
 
@@ -298,6 +346,18 @@ const std::vector<FaultSequence>& all_sequences() {
        "up to three leaders in a row are cut off just after their election",
        {kLeader, kPartition},
        new_leader_fails},
+      {"short-terms",
+       "one leader is muted as it wins, the next while it replicates its log",
+       {kLeader, kPartition, kDelay},
+       short_terms},
+      {"leader-resumes-in-election",
+       "a paused leader resumes while the others begin an election",
+       {kLeader, kPause, kDelay},
+       leader_resumes_in_election},
+      {"flapping-links",
+       "random one-way cuts change faster than an election completes",
+       {kLeader, kPartition, kDelay},
+       flapping_links},
       {"new-leader-read",
        "a burst of reads meets a leader as it is elected",
        {kLeader, kPartition, kProbes},

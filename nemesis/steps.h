@@ -28,6 +28,7 @@ enum class Condition : uint8_t {
   kWrites,     // the majority has acknowledged `count` writes
   kServing,    // each of `nodes` has answered
   kLeader,     // one of `nodes` reports that it leads
+  kCandidate,  // one of `nodes` stands for election, or has already won
   kExercised,  // the faults in force have lasted long enough to have been tested
   kHealed,     // no fault operation is open
   kRecovered,  // every running node serves, and writes are acknowledged
@@ -78,6 +79,7 @@ class Steps {
   Rng& rng() { return rng_; }
   Nanos tick() const { return tick_; }
   int leader() const { return cluster_.leader(); }  // -1: none is known
+  int candidate() const { return cluster_.candidate(); }
   int minority() const { return (means_.nodes - 1) / 2; }
   NodeSet all_but(const NodeSet& excluded) const;
   // Up to `count` random nodes that are not excluded.
@@ -98,6 +100,9 @@ class Steps {
   void await_writes(int count) { add(step::Await{step::Condition::kWrites, {}, count}); }
   void await_serving(const NodeSet& nodes) { add(step::Await{step::Condition::kServing, nodes}); }
   void await_leader(const NodeSet& among) { add(step::Await{step::Condition::kLeader, among}); }
+  void await_candidate(const NodeSet& among) {
+    add(step::Await{step::Condition::kCandidate, among});
+  }
   void hold(Nanos span) { add(step::Hold{span}); }
   void hold_up_to(Nanos span) { hold(Nanos{rng_.between(0, span.count)}); }
   void load(LoadLevel level) { add(step::SetLoad{level}); }

@@ -45,6 +45,8 @@ class Cluster {
   // The node that most recently reported itself leader of the highest term, by the observer's
   // samples; -1 when none does.
   virtual int leader() const = 0;
+  // Likewise the candidate of the highest term, unless that term already has a leader.
+  virtual int candidate() const { return -1; }
   // Its process was started and neither killed nor stopped since, and has not ended by itself.
   virtual bool runs(int node) const = 0;
 

@@ -545,6 +545,7 @@ Powers NodeCluster::powers() const {
   return powers;
 }
 int NodeCluster::leader() const { return state_->options.hooks.leader(); }
+int NodeCluster::candidate() const { return state_->options.hooks.candidate(); }
 bool NodeCluster::runs(int node) const {
   return state_->members[node].running && !state_->members[node].stands_still();
 }

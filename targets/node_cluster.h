@@ -24,6 +24,7 @@ struct NodeClusterOptions {
     std::function<void(int node, std::string_view line)> logged;
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
     std::function<int()> leader;                                       // Cluster::leader
+    std::function<int()> candidate = [] { return -1; };                // Cluster::candidate
     std::function<int64_t()> term = [] { return -1; };                 // that leader's; -1: unknown
     std::function<void(int node, Nanos offset)> clocked = [](int, Nanos) {};  // ahead by so much
     std::function<void(Error)> lost;  // an agent died, healed by itself; a delay did not hold, …
@@ -53,6 +54,7 @@ class NodeCluster : public Cluster {
   const std::vector<NodeInfo>& nodes() const override;
   Powers powers() const override;
   int leader() const override;
+  int candidate() const override;
   bool runs(int node) const override;
   void kill(int node, Callback<Effect> done) override;
   void start(int node, Callback<Effect> done) override;

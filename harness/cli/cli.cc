@@ -298,7 +298,7 @@ class Cli {
                     "naive designs)"))
         ->delimiter(',');
     suite_option(sub->add_option("--profile", certify_.profile,
-                    "quick (default; a few minutes), release (45 minutes), nightly, or a JSON file"))
+                    "quick (default; a few minutes), release (30 minutes), nightly, or a JSON file"))
         ->type_name("PROFILE");
     for (const std::string option : {"fault-duration", "nemesis-interval", "op-timeout"})
       suite_option(sub->add_option_function<std::string>(

@@ -380,6 +380,7 @@ class LiveRun::Impl {
               NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
             },
         .leader = [this] { return observer_->leader(); },
+        .candidate = [this] { return observer_->candidate(); },
             .term = [this] { return observer_->term(); },
         .clocked =
             [this](int node, Nanos offset) {

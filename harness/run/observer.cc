@@ -113,6 +113,18 @@ int64_t Observer::term() const {
   return leader < 0 ? -1 : nodes_[leader].status.int_or("term", -1);
 }
 
+int Observer::candidate() const {
+  int candidate = -1;
+  int64_t highest = term();
+  for (const Watched& node : nodes_) {
+    if (node.status["role"] != Value("candidate") || node.status.int_or("term", -1) <= highest)
+      continue;
+    candidate = node.info.index;
+    highest = node.status.int_or("term", -1);
+  }
+  return candidate;
+}
+
 const Value& Observer::status(int node) const { return nodes_[node].status; }
 
 bool Observer::converged() const {

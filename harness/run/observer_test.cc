@@ -65,6 +65,15 @@ class ObserverTest : public testing::Test {
   std::string path_;
 };
 
+TEST_F(ObserverTest, ACandidateCountsOnlyInATermWithoutALeader) {
+  ASSERT_EQ(leader_when({{"n1", 3}}), 0);
+  for (const auto& [term, candidate] : {std::pair(3, -1), std::pair(4, 1)}) {
+    target_.said["n2"] = Value::object({{Symbol("role"), "candidate"}, {Symbol("term"), term}});
+    loop_.run(loop_.now() + kInterval);
+    EXPECT_EQ(observer_.candidate(), candidate);
+  }
+}
+
 TEST_F(ObserverTest, AWordInTheNameOfANodesFolderIsNoFinding) {
   Observer observer(loop_, recorder_, target_, {{.name = "n1", .folder = "/corruption-tests/n1"}});
   const int64_t before = recorder_.lines();
