@@ -16,9 +16,9 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 # The search is where the checker's time goes: a unit of its own.
-set_source_files_properties(checkers/linearizable/search.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(checkers/linearizable/register/search.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 if(CMAKE_BUILD_TYPE STREQUAL Release)
-  set_source_files_properties(checkers/linearizable/search.cc PROPERTIES COMPILE_OPTIONS -O3)
+  set_source_files_properties(checkers/linearizable/register/search.cc PROPERTIES COMPILE_OPTIONS -O3)
 endif()
 add_compile_options(-Wall -Wextra -Wno-missing-field-initializers)
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)  # false alarms of g++ 12 on string + string
@@ -83,23 +83,23 @@ if(ASSAY_QUICK OR ASSAY_FUZZ)
   # Files whose own names are those of a neighbour.
   set_source_files_properties(
     checkers/history/history_test.cc checkers/history/json_text.cc checkers/history/json_text_test.cc
-    checkers/history/json_schema.cc checkers/exposure_test.cc checkers/node_exits_test.cc checkers/stats_test.cc
-    checkers/linearizable/sensitivity_test.cc results/node_log.cc results/report/markdown.cc
-    results/report/run_strip.cc targets/raft_target.cc targets/third_party/etcd.cc
-    targets/third_party/etcd_endpoints.cc targets/third_party/etcd_test.cc
-    targets/third_party/etcd_endpoints_test.cc
-    targets/third_party/redis.cc targets/third_party/redis_client.cc targets/third_party/redis_connection.cc
-    targets/third_party/redis_members.cc targets/third_party/redis_group.cc targets/third_party/redis_test.cc
-    targets/third_party/redis_client_test.cc
+    checkers/history/json_schema.cc checkers/cluster/exposure_test.cc checkers/cluster/node_exits_test.cc checkers/cluster/stats_test.cc
+    checkers/linearizable/explain/sensitivity_test.cc results/node_log.cc results/report/markdown.cc
+    results/report/run_strip.cc targets/adapters/raft_target.cc targets/adapters/etcd/etcd.cc
+    targets/adapters/etcd/etcd_endpoints.cc targets/adapters/etcd/etcd_test.cc
+    targets/adapters/etcd/etcd_endpoints_test.cc
+    targets/adapters/redis/redis.cc targets/adapters/redis/redis_client.cc targets/adapters/redis/redis_connection.cc
+    targets/adapters/redis/redis_members.cc targets/adapters/redis/redis_group.cc targets/adapters/redis/redis_test.cc
+    targets/adapters/redis/redis_client_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
   # Tests are not optimized, but for those that search millions of states.
   set_source_files_properties(
-    targets/raft/replica/sim_cluster_test.cc targets/raft/replica/sim_oracle_test.cc
-    checkers/linearizable/search_test.cc checkers/linearizable/unique_test.cc
-    checkers/linearizable/general_search_test.cc
-    checkers/versioned_brute_force_test.cc checkers/watch_brute_force_test.cc
+    targets/stores/raft/sim/sim_cluster_test.cc targets/stores/raft/sim/sim_oracle_test.cc
+    checkers/linearizable/register/search_test.cc checkers/linearizable/register/unique_test.cc
+    checkers/linearizable/generic/general_search_test.cc
+    checkers/versions/versioned_brute_force_test.cc checkers/versions/watch_brute_force_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS -O2)
   # Two precompiled headers for the whole house: the standard library's, and the tests' besides.
   set(headers <algorithm> <chrono> <cstdint> <functional> <map> <memory> <optional> <set> <sstream>
@@ -118,7 +118,7 @@ if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
   endif()
 endif()
 
-# A module is one folder (and the folders named by DIRS): every .cc in it, except that
+# A module is one folder (and the folders named by DIRS, relative to it): every .cc in it, except that
 #   main.cc belongs to assay_program, *_test.cc becomes <name>_test (a ctest test per case),
 #   *_bench.cc becomes <name>_bench, and each x_fuzz.cc becomes the fuzzer x_fuzz.
 # DEPS are modules or imported targets; they are the arrows of CONTRIBUTING.md's picture.
@@ -127,8 +127,9 @@ endif()
 function(assay_module dir)
   cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL" "SECOND_LANE" "DIRS;DEPS;TEST_DEPS;TEST_NEEDS")
   string(REPLACE "/" "_" name ${dir})
-  set(patterns)
-  foreach(folder ${dir} ${M_DIRS})
+  set(patterns ${dir}/*.cc)
+  foreach(folder ${M_DIRS})
+    cmake_path(SET folder NORMALIZE ${dir}/${folder})
     list(APPEND patterns ${folder}/*.cc)
   endforeach()
   file(GLOB sources CONFIGURE_DEPENDS ${patterns})
@@ -224,54 +225,60 @@ add_custom_target(fuzzers)
 if(ASSAY_SANITIZE MATCHES undefined)
   set_source_files_properties(
     targets/asio/asio_impl.cc targets/asio/process/process_impl.cc
-    targets/kv/http/http_server.cc targets/kv/http/http_client.cc
-    targets/kv/http/http_test.cc targets/kv/http/kv_client_test.cc
-    targets/raft/server/peer_net.cc targets/raft/server/server.cc targets/raft/server/server_test.cc
-    targets/naive/server/server.cc targets/naive/server/server_test.cc
-    targets/node/local_node.cc targets/node/local_node_test.cc targets/node/rehearsal/main.cc
-    targets/node/child_carrier.cc targets/node/ssh_shell.cc targets/node/via_shell.cc targets/node/remote_node_test.cc
-    targets/node/agent/agent_test.cc targets/node/agent/faults_test.cc targets/node/agent/lifeline_test.cc
-    targets/node/agent_node_test.cc
+    targets/stores/kv/http/http_server.cc targets/stores/kv/http/http_client.cc
+    targets/stores/kv/http/http_test.cc targets/adapters/kv/kv_client_test.cc
+    targets/stores/raft/server/peer_net.cc targets/stores/raft/server/server.cc targets/stores/raft/server/server_test.cc
+    targets/stores/naive/server/server.cc targets/stores/naive/server/server_test.cc
+    targets/backends/process/local/local_node.cc targets/backends/process/local/local_node_test.cc targets/backends/process/rehearsal/main.cc
+    targets/backends/process/child_carrier.cc targets/backends/process/ssh/ssh_shell.cc targets/backends/process/ssh/via_shell.cc targets/backends/process/ssh/remote_node_test.cc
+    targets/agent/agent_test.cc targets/agent/faults_test.cc targets/agent/lifeline_test.cc
+    targets/backends/process/agent_node_test.cc
     PROPERTIES COMPILE_OPTIONS -fno-sanitize=undefined)
 endif()
 
 # The house, from the ground up.
-assay_module(checkers/history DEPS nlohmann_json::nlohmann_json packing)
-assay_module(checkers DIRS checkers/linearizable checkers/models DEPS checkers_history)
+assay_module(checkers/history DIRS formats DEPS nlohmann_json::nlohmann_json packing)
+assay_module(checkers DIRS cluster invariants versions models
+             linearizable linearizable/explain linearizable/generic linearizable/register DEPS checkers_history)
 assay_module(workloads/gen DEPS checkers_history)
 assay_module(workloads DEPS workloads_gen checkers)
 
+assay_module(targets/api DEPS checkers_history)
 assay_module(targets/asio DEPS Boost::headers)
 assay_module(targets/asio/process DEPS targets_asio Boost::filesystem)
-assay_module(targets/kv/service)
-assay_module(targets/raft/core)
-assay_module(targets/raft/replica DEPS targets_raft_core targets_kv_service)
-assay_module(targets/kv/http DEPS targets_kv_service targets_asio nlohmann_json::nlohmann_json checkers_history)
-assay_module(targets/raft/server SERIAL DEPS targets_raft_replica targets_kv_http TEST_NEEDS assay-raft)
-assay_module(targets/naive DEPS targets_kv_service)
-assay_module(targets/naive/server SERIAL DEPS targets_naive targets_raft_server TEST_NEEDS assay-naive)
-assay_module(targets/node/agent DEPS nlohmann_json::nlohmann_json fuse3 TEST_NEEDS assay-agent)
-assay_module(targets/node DEPS targets_node_agent targets_asio_process nlohmann_json::nlohmann_json checkers_history
+assay_module(targets/stores/kv/service)
+assay_module(targets/stores/raft/core)
+assay_module(targets/stores/raft/replica DIRS ../storage ../sim DEPS targets_stores_raft_core targets_stores_kv_service)
+assay_module(targets/stores/kv/http DEPS targets_stores_kv_service targets_asio nlohmann_json::nlohmann_json checkers_history)
+assay_module(targets/stores/raft/server SERIAL DEPS targets_stores_raft_replica targets_stores_kv_http
+             TEST_DEPS targets_adapters_kv TEST_NEEDS assay-raft)
+assay_module(targets/stores/naive DEPS targets_stores_kv_service)
+assay_module(targets/stores/naive/server SERIAL DEPS targets_stores_naive targets_stores_raft_server
+             TEST_DEPS targets_adapters_kv TEST_NEEDS assay-naive)
+assay_module(targets/agent DIRS disk net process DEPS nlohmann_json::nlohmann_json fuse3 TEST_NEEDS assay-agent)
+assay_module(targets/backends/process DIRS lab local proxy ssh
+             DEPS targets_api targets_agent targets_asio_process nlohmann_json::nlohmann_json checkers_history
              ssh2 OpenSSL::Crypto
              TEST_NEEDS assay-agent assay-rehearsal)
-assay_module(targets/exec DEPS checkers_history targets_node targets_asio nlohmann_json::nlohmann_json
+assay_module(targets/adapters/kv DEPS targets_api targets_stores_kv_http)
+assay_module(targets/adapters/exec DEPS targets_api targets_agent targets_asio nlohmann_json::nlohmann_json
              TEST_NEEDS exec-rehearsal)
-assay_module(targets DIRS targets/third_party DEPS checkers_history targets_node targets_kv_http targets_exec hiredis
-             TEST_DEPS targets_raft_server targets_naive_server)
-assay_program(assay-agent targets/node/agent STATIC DEPS targets_node_agent)
-assay_program(assay-rehearsal targets/node/rehearsal TEST_ONLY DEPS targets_node)
-assay_program(exec-rehearsal targets/exec/rehearsal TEST_ONLY)
-assay_program(assay-raft targets/raft/server STATIC DEPS targets_raft_server)
-assay_program(assay-naive targets/naive/server STATIC DEPS targets_naive_server)
+assay_module(targets DIRS adapters adapters/etcd adapters/redis DEPS targets_adapters_kv targets_adapters_exec hiredis
+             TEST_DEPS targets_stores_raft_server targets_stores_naive_server)
+assay_program(assay-agent targets/agent STATIC DEPS targets_agent)
+assay_program(assay-rehearsal targets/backends/process/rehearsal TEST_ONLY DEPS targets_backends_process)
+assay_program(exec-rehearsal targets/adapters/exec/rehearsal TEST_ONLY)
+assay_program(assay-raft targets/stores/raft/server STATIC DEPS targets_stores_raft_server)
+assay_program(assay-naive targets/stores/naive/server STATIC DEPS targets_stores_naive_server)
 include(cmake/planted.cmake)
 
-assay_module(nemesis DEPS targets workloads_gen)
-assay_module(results DIRS results/report DEPS checkers nlohmann_json::nlohmann_json)
-assay_module(harness DIRS harness/run harness/trial harness/suite harness/certify harness/calibrate
-             DEPS nemesis workloads results targets OpenSSL::Crypto)
+assay_module(nemesis DEPS targets_api workloads_gen TEST_DEPS targets targets_backends_process)
+assay_module(results DIRS report DEPS checkers nlohmann_json::nlohmann_json)
+assay_module(harness DIRS plan run trial suite suite/certify suite/calibrate suite/experiment
+             DEPS nemesis workloads results targets targets_backends_process OpenSSL::Crypto)
 include(cmake/embed.cmake)
-file(GLOB experiments CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/experiments/*.json)
-assay_embed(${PROJECT_BINARY_DIR}/experiments_data.cc harness/experiments_data.h experiment_files ${experiments})
+file(GLOB experiments CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/suite/experiment/definitions/*.json)
+assay_embed(${PROJECT_BINARY_DIR}/experiments_data.cc harness/suite/experiment/experiments_data.h experiment_files ${experiments})
 file(GLOB profiles CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/suite/profiles/*.json)
 assay_embed(${PROJECT_BINARY_DIR}/profiles_data.cc harness/suite/profile.h profile_files ${profiles})
 # A unit of its own, so that editing a profile recompiles nothing else.

@@ -6,9 +6,9 @@
 #include <iostream>
 
 #include "checkers/checker.h"
-#include "checkers/history/history_export.h"
+#include "checkers/history/formats/history_export.h"
 #include "checkers/history/history_io.h"
-#include "checkers/testing_manifest.h"
+#include "checkers/testing/testing_manifest.h"
 
 namespace assay {
 namespace {

@@ -10,7 +10,7 @@
 #include "checkers/history/test_history.h"
 #include "checkers/models/registry.h"
 #include "checkers/registry.h"
-#include "checkers/testing_manifest.h"
+#include "checkers/testing/testing_manifest.h"
 
 namespace assay {
 namespace {

@@ -16,6 +16,15 @@ install(DIRECTORY checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONE
         PATTERN "testing_*" EXCLUDE PATTERN "*oracle*.h" EXCLUDE PATTERN "random_histories.h" EXCLUDE
         PATTERN "formatting.h" EXCLUDE
         PATTERN "reg_sim.h" EXCLUDE PATTERN "testdata" EXCLUDE PATTERN "example" EXCLUDE)
+# A released header that has moved keeps its include path through a forwarding header.
+set(forwarders ${PROJECT_BINARY_DIR}/forwarders)
+file(STRINGS cmake/released_headers.txt moves REGEX "^checkers/.* ")
+foreach(move ${moves})
+  separate_arguments(move)
+  list(POP_FRONT move from to)
+  file(CONFIGURE OUTPUT ${forwarders}/${from} CONTENT "#include \"${to}\"\n")
+endforeach()
+install(DIRECTORY ${forwarders}/checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONENT checkers)
 install(EXPORT assay NAMESPACE assay:: FILE assay-targets.cmake DESTINATION ${package_dir} COMPONENT checkers)
 
 # What the libraries link must be found again: X::y by the package X; an imported target of our own

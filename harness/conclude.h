@@ -6,7 +6,7 @@
 #include "harness/checking.h"
 #include "harness/console.h"
 #include "harness/exit_code.h"
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "harness/run/live_run.h"
 #include "results/run_info.h"
 
@@ -22,7 +22,7 @@ struct Judged {
 Verdict undecided(std::string reason);
 
 // The verdict of a run whose harness failed: its proven violations, and otherwise undecided. The
-// checkers themselves discount what the failure may have caused (checkers/harness_failure.h).
+// checkers themselves discount what the failure may have caused (checkers/cluster/harness_failure.h).
 Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded);
 
 // Writes verdict.json, then the renderings and the index, prints the result, and gives the exit

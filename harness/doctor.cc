@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "targets/node/shell_words.h"
+#include "targets/backends/process/ssh/shell_words.h"
 #include "results/text_map.h"
 
 namespace assay {

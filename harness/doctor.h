@@ -9,7 +9,7 @@
 
 #include "checkers/history/time.h"
 #include "checkers/history/value.h"
-#include "targets/node/node.h"
+#include "targets/api/node.h"
 
 namespace assay {
 

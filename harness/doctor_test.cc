@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "targets/node/agent/child.h"
-#include "targets/node/agent/test_support.h"
+#include "targets/agent/process/child.h"
+#include "targets/agent/test_support.h"
 
 namespace assay {
 namespace {

@@ -4,11 +4,11 @@
 
 #include "harness/checking.h"
 #include "harness/conclude.h"
-#include "harness/describe.h"
+#include "harness/plan/describe.h"
 #include "harness/run/live_run.h"
 #include "harness/signal_flag.h"
 #include "results/store.h"
-#include "targets/node/private_net.h"
+#include "targets/backends/process/local/private_net.h"
 
 namespace assay {
 namespace {

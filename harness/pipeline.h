@@ -6,7 +6,7 @@
 
 #include "harness/console.h"
 #include "harness/exit_code.h"
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 
 namespace assay {
 

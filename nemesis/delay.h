@@ -7,7 +7,7 @@
 
 #include "checkers/history/error.h"
 #include "nemesis/nemesis.h"
-#include "targets/link_delay.h"
+#include "targets/api/link_delay.h"
 
 namespace assay {
 

@@ -1,5 +1,5 @@
 // Links between nodes that lose packets, carry only so many, or break what is connected over them
-// (targets/link_fault.h), in the shapes of a partition.
+// (targets/api/link_fault.h), in the shapes of a partition.
 #include <charconv>
 #include <set>
 

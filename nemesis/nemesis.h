@@ -12,7 +12,7 @@
 
 #include "checkers/history/error.h"
 #include "checkers/history/rng.h"
-#include "targets/cluster.h"
+#include "targets/api/cluster.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {

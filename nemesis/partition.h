@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkers/history/rng.h"
-#include "targets/cluster.h"
+#include "targets/api/cluster.h"
 
 namespace assay {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "nemesis/traffic.h"
-#include "targets/cluster.h"
+#include "targets/api/cluster.h"
 
 namespace assay {
 

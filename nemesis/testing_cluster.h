@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 
-#include "targets/cluster.h"
+#include "targets/api/cluster.h"
 
 namespace assay {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checkers/history/rng.h"
-#include "targets/cluster.h"
+#include "targets/api/cluster.h"
 
 namespace assay {
 

@@ -1,12 +1,12 @@
-#include "targets/exec/exec_target.h"
-#include "targets/memory.h"
-#include "targets/naive_policies.h"
-#include "targets/naive_target.h"
-#include "targets/raft_target.h"
-#include "targets/target.h"
-#include "targets/third_party/etcd.h"
-#include "targets/third_party/etcd_endpoints.h"
-#include "targets/third_party/redis.h"
+#include "targets/adapters/exec/exec_target.h"
+#include "targets/adapters/memory.h"
+#include "targets/adapters/naive_policies.h"
+#include "targets/adapters/naive_target.h"
+#include "targets/adapters/raft_target.h"
+#include "targets/api/target.h"
+#include "targets/adapters/etcd/etcd.h"
+#include "targets/adapters/etcd/etcd_endpoints.h"
+#include "targets/adapters/redis/redis.h"
 
 // One line per target, in the order in which they are shown; the naive ones, which are there to be
 // convicted, come after them.

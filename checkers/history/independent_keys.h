@@ -14,7 +14,7 @@
 #include <optional>
 #include <vector>
 
-#include "checkers/history/history_collector.h"
+#include "checkers/history/formats/history_collector.h"
 
 namespace assay {
 

@@ -55,7 +55,7 @@ class Token {
 };
 
 struct OpError {
-  Symbol cls;        // "conflict", "refused", "timeout", … : docs in targets/target.h
+  Symbol cls;        // "conflict", "refused", "timeout", … : docs in targets/api/target.h
   std::string text;  // for people
   Token current;     // of a conflict: the token that the store holds now
   Value extra;       // anything else in it, as an object

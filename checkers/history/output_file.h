@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "checkers/history/byte_source.h"
+#include "checkers/history/formats/byte_source.h"
 
 namespace assay {
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/registry.h"
-#include "checkers/testing_verdicts.h"
+#include "checkers/testing/testing_verdicts.h"
 
 namespace assay::linearizable {
 namespace {

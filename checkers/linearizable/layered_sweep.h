@@ -33,7 +33,7 @@
 #include <vector>
 
 #include "checkers/linearizable/layers.h"
-#include "checkers/linearizable/search.h"
+#include "checkers/linearizable/register/search.h"
 
 namespace assay::linearizable {
 

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "checkers/checker.h"
-#include "checkers/linearizable/sensitivity.h"
-#include "checkers/linearizable/witness.h"
+#include "checkers/linearizable/explain/sensitivity.h"
+#include "checkers/linearizable/explain/witness.h"
 
 namespace assay::linearizable {
 

@@ -10,13 +10,13 @@
 #include <thread>
 
 #include "checkers/history/history_io.h"
-#include "checkers/linearizable/general_search.h"
-#include "checkers/linearizable/judge.h"
+#include "checkers/linearizable/generic/general_search.h"
+#include "checkers/linearizable/register/judge.h"
 #include "checkers/linearizable/linearizable.h"
-#include "checkers/linearizable/oracles.h"
-#include "checkers/linearizable/reg_sim.h"
-#include "checkers/testing_manifest.h"
-#include "checkers/linearizable/testing_toys.h"
+#include "checkers/testing/oracles.h"
+#include "checkers/testing/reg_sim.h"
+#include "checkers/testing/testing_manifest.h"
+#include "checkers/testing/testing_toys.h"
 #include "checkers/models/registry.h"
 
 namespace assay::linearizable {

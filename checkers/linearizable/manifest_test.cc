@@ -13,7 +13,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/models/registry.h"
-#include "checkers/testing_manifest.h"
+#include "checkers/testing/testing_manifest.h"
 
 namespace assay::linearizable {
 namespace {

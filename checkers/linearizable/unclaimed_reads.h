@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "checkers/linearizable/story.h"
+#include "checkers/linearizable/explain/story.h"
 
 namespace assay::linearizable {
 

@@ -6,8 +6,8 @@
 #include "checkers/facts.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/test_history.h"
-#include "checkers/linearizable/general_problem.h"
-#include "checkers/linearizable/testing_toys.h"
+#include "checkers/linearizable/generic/general_problem.h"
+#include "checkers/testing/testing_toys.h"
 #include "checkers/models/registry.h"
 #include "checkers/registry.h"
 

@@ -2,7 +2,7 @@
 
 namespace assay {
 
-// register and cas-register have a search of their own (checkers/linearizable/search.h); the tests
+// register and cas-register have a search of their own (checkers/linearizable/register/search.h); the tests
 // compare it with the one for every model.
 const std::vector<const Model*>& all_models() {
   static const std::vector<const Model*> models = {

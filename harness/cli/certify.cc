@@ -2,10 +2,10 @@
 #include <filesystem>
 #include <random>
 
-#include "harness/calibrate/calibrate.h"
-#include "harness/certify/certify.h"
+#include "harness/suite/calibrate/calibrate.h"
+#include "harness/suite/certify/certify.h"
 #include "harness/cli/verbs.h"
-#include "harness/describe.h"
+#include "harness/plan/describe.h"
 
 namespace assay {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "harness/cli/verbs.h"
 #include "harness/run/real_loop.h"
-#include "targets/node/remote_node.h"
+#include "targets/backends/process/ssh/remote_node.h"
 
 namespace assay {
 

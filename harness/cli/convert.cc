@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/history/history_export.h"
+#include "checkers/history/formats/history_export.h"
 #include "checkers/history/history_io.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"

@@ -9,10 +9,10 @@
 
 #include "checkers/history/json_text.h"
 #include "harness/cli/verbs.h"
-#include "harness/describe.h"
+#include "harness/plan/describe.h"
 #include "harness/run/examine.h"
-#include "targets/node/lab.h"
-#include "targets/node/private_net.h"
+#include "targets/backends/process/lab/lab.h"
+#include "targets/backends/process/local/private_net.h"
 
 namespace assay {
 namespace {

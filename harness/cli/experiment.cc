@@ -3,8 +3,8 @@
 #include <random>
 
 #include "harness/cli/verbs.h"
-#include "harness/describe.h"
-#include "harness/play_experiments.h"
+#include "harness/plan/describe.h"
+#include "harness/suite/experiment/play_experiments.h"
 
 namespace assay {
 

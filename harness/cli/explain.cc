@@ -6,7 +6,7 @@
 
 #include "checkers/clauses.h"
 #include "harness/cli/verbs.h"
-#include "harness/experiment.h"
+#include "harness/suite/experiment/experiment.h"
 #include "results/store.h"
 
 namespace assay {

@@ -1,10 +1,10 @@
-// assay lab: SSH nodes on this machine (targets/node/lab.h).
+// assay lab: SSH nodes on this machine (targets/backends/process/lab/lab.h).
 #include <csignal>
 #include <cstdio>
 #include <fstream>
 
 #include "harness/cli/verbs.h"
-#include "targets/node/lab.h"
+#include "targets/backends/process/lab/lab.h"
 
 namespace assay {
 namespace {

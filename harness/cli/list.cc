@@ -7,11 +7,11 @@
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
 #include "harness/cli/verbs.h"
-#include "harness/experiment.h"
+#include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
 #include "results/store.h"
-#include "targets/target.h"
+#include "targets/api/target.h"
 #include "workloads/workload.h"
 
 namespace assay {

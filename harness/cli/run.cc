@@ -1,7 +1,7 @@
 #include <filesystem>
 
 #include "harness/cli/verbs.h"
-#include "harness/describe.h"
+#include "harness/plan/describe.h"
 #include "harness/pipeline.h"
 #include "harness/suite/series.h"
 

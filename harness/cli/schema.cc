@@ -4,8 +4,8 @@
 
 #include "harness/cli/verbs.h"
 #include "harness/suite/profile.h"
-#include "targets/exec/description.h"
-#include "targets/node/hosts.h"
+#include "targets/adapters/exec/description.h"
+#include "targets/backends/process/ssh/hosts.h"
 
 namespace assay {
 

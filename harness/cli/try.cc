@@ -4,9 +4,9 @@
 
 #include "harness/cli/verbs.h"
 #include "harness/console.h"
-#include "harness/describe.h"
+#include "harness/plan/describe.h"
 #include "harness/trial/trial.h"
-#include "targets/node/private_net.h"
+#include "targets/backends/process/local/private_net.h"
 
 namespace assay {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/exit_code.h"
-#include "harness/spec.h"
+#include "harness/plan/spec.h"
 
 namespace assay {
 

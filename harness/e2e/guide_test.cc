@@ -38,7 +38,7 @@ TEST(Guide, TheCommandsOfYourStoreInFifteenMinutesWorkAsPrinted) {
     if (e2e::run({.argv = {"/bin/sh", "-c", std::string("command -v ") + program}}).code != 0)
       GTEST_SKIP() << "there is no " << program << " here (package " << package << ")";
   }
-  const auto commands = commands_of("targets/exec/GUIDE.md");
+  const auto commands = commands_of("docs/your-store.md");
   ASSERT_GE(commands.size(), 4u);
   ScratchFolder scratch;
   fs::create_symlink(bin_dir() + "/assay", scratch.path() + "/assay");

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "harness/e2e/program.h"
-#include "targets/node/lab.h"
+#include "targets/backends/process/lab/lab.h"
 
 namespace assay::e2e {
 namespace {

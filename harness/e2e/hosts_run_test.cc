@@ -18,8 +18,8 @@
 
 #include "checkers/history/rng.h"
 #include "harness/e2e/program.h"
-#include "targets/node/agent/child.h"
-#include "targets/node/lab.h"
+#include "targets/agent/process/child.h"
+#include "targets/backends/process/lab/lab.h"
 
 namespace assay::e2e {
 namespace {

@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "harness/e2e/program.h"
-#include "targets/node/lab.h"
+#include "targets/backends/process/lab/lab.h"
 
 namespace assay::e2e {
 namespace {

@@ -11,9 +11,10 @@ WORDS = sys.argv[3:]
 ENGINE = os.path.join(ROOT, "checkers/linearizable")
 FLAGS = ["-std=c++20", "-O1", "-w", "-DNDEBUG", "-DASSAY_SOURCE_DIR=\"" + ROOT + "\""]
 PARTS = ["linearizable/" + name for name in (
-    "search", "unique", "mending", "problem", "judge", "order", "key_history", "general_search",
-    "general_problem", "general_order", "search_test", "unique_test", "mending_test",
-    "general_search_test")]
+    "register/search", "register/unique", "explain/mending", "register/problem", "register/judge",
+    "register/order", "register/key_history", "generic/general_search", "generic/general_problem",
+    "generic/general_order", "register/search_test", "register/unique_test", "explain/mending_test",
+    "generic/general_search_test")]
 PARTS += ["model"] + ["models/" + name for name in (
     "kv", "multi_register", "mutex", "register", "registry", "set")]
 PARTS += ["history/" + name for name in (
@@ -21,7 +22,7 @@ PARTS += ["history/" + name for name in (
 # The tests of a file, and how many histories they draw for one of HISTORIES.
 REGISTERS = ("Search.*:Unique.*:Mending.*:Pitfalls*", 1)
 MODELS = ("GeneralSearch.AgreesWithTryingEveryOrder", 0.1)
-GENERAL = ("general_search.cc", "general_problem.cc")
+GENERAL = ("generic/general_search.cc", "generic/general_problem.cc")
 
 
 def compile_one(source, obj, *first):
@@ -49,8 +50,8 @@ def mutate(mutant, objects, work):
     if mutant["from"] not in text:
         return None
     shadow = os.path.join(work, "shadow", "checkers", "linearizable")  # found before the original
-    os.makedirs(shadow, exist_ok=True)
     copy = os.path.join(shadow, mutant["file"])
+    os.makedirs(os.path.dirname(copy), exist_ok=True)
     with open(copy, "w") as f:
         f.write(text.replace(mutant["from"], mutant["to"], 1))
     unit = mutant.get("unit", mutant["file"])

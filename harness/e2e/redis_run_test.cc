@@ -61,7 +61,7 @@ TEST_F(RedisRun, IsConvictedWhereItFailsOver) {
 }
 
 TEST_F(RedisRun, LosesAnAcknowledgedWriteOfAPrimaryThatWasCutOff) {
-  const std::string spec = ASSAY_SOURCE_DIR "/targets/third_party/examples/redis/lost_write.json";
+  const std::string spec = ASSAY_SOURCE_DIR "/targets/adapters/examples/redis/lost_write.json";
   Ended ended;
   // On a machine that is too busy to fail over in time nothing is lost.
   for (const char* seed : {"1", "2", "3"}) {

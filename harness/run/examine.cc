@@ -16,10 +16,10 @@
 #include "checkers/history/json_text.h"
 #include "harness/run/real_loop.h"
 #include "nemesis/nemesis.h"
-#include "targets/node/local_node.h"
-#include "targets/node/private_net.h"
-#include "targets/node/remote_node.h"
-#include "targets/node/remote_shell.h"
+#include "targets/backends/process/local/local_node.h"
+#include "targets/backends/process/local/private_net.h"
+#include "targets/backends/process/ssh/remote_node.h"
+#include "targets/backends/process/ssh/remote_shell.h"
 
 namespace assay {
 namespace {

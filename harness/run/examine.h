@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/doctor.h"
-#include "targets/node/hosts.h"
+#include "targets/backends/process/ssh/hosts.h"
 
 namespace assay {
 

@@ -10,7 +10,7 @@
 #include <memory>
 
 #include "harness/run/follower.h"
-#include "targets/loop.h"
+#include "targets/api/loop.h"
 
 namespace assay {
 

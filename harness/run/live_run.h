@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "harness/console.h"
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "harness/run/follower.h"
 #include "harness/run/runner.h"
 #include "results/store.h"

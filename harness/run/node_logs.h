@@ -9,7 +9,7 @@
 
 #include "checkers/history/time.h"
 #include "results/store.h"
-#include "targets/target.h"
+#include "targets/api/target.h"
 
 namespace assay {
 

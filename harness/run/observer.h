@@ -12,7 +12,7 @@
 
 #include "harness/run/follower.h"
 #include "harness/run/recorder.h"
-#include "targets/target.h"
+#include "targets/api/target.h"
 
 namespace assay {
 

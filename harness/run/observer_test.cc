@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "checkers/history/history_io.h"
-#include "targets/virtual_loop.h"
+#include "targets/api/virtual_loop.h"
 
 namespace assay {
 namespace {

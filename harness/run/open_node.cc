@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "harness/run/real_loop.h"
-#include "targets/node/local_node.h"
+#include "targets/backends/process/local/local_node.h"
 
 namespace assay {
 namespace {

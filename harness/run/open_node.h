@@ -1,10 +1,10 @@
 // One node of a plan comes into being: its agent, here or on its host, and its folder.
 #pragma once
 
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "results/store.h"
-#include "targets/node/remote_node.h"
-#include "targets/node_cluster.h"
+#include "targets/backends/process/ssh/remote_node.h"
+#include "targets/backends/process/node_cluster.h"
 
 namespace assay {
 

@@ -3,10 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/node/agent/base64.h"
-#include "targets/node/agent/test_support.h"
-#include "targets/node/scripted_agent.h"
-#include "targets/virtual_loop.h"
+#include "targets/agent/base64.h"
+#include "targets/agent/test_support.h"
+#include "targets/backends/process/scripted_agent.h"
+#include "targets/api/virtual_loop.h"
 
 namespace assay {
 namespace {

@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "checkers/history/history_io.h"
-#include "targets/loop.h"
+#include "targets/api/loop.h"
 
 namespace assay {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/run/recorder.h"
-#include "targets/target.h"
+#include "targets/api/target.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {

@@ -7,7 +7,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/watch_value.h"
-#include "targets/virtual_loop.h"
+#include "targets/api/virtual_loop.h"
 #include "workloads/gen/combinators.h"
 
 namespace assay {

@@ -14,10 +14,10 @@
 
 #include "harness/run/open_node.h"
 #include "harness/run/real_loop.h"
-#include "targets/agent_links.h"
-#include "targets/link_proxies.h"
-#include "targets/node/agent/held_name.h"
-#include "targets/node/private_net.h"
+#include "targets/backends/process/agent_links.h"
+#include "targets/backends/process/proxy/link_proxies.h"
+#include "targets/agent/held_name.h"
+#include "targets/backends/process/local/private_net.h"
 
 namespace assay {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <memory>
 
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "results/store.h"
-#include "targets/node_cluster.h"
+#include "targets/backends/process/node_cluster.h"
 
 namespace assay {
 

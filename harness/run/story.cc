@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
-#include "checkers/recovery_time.h"
+#include "checkers/cluster/recovery_time.h"
 #include "harness/run/observer.h"
 #include "nemesis/paced_schedule.h"
 #include "workloads/churn.h"

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 
 namespace assay {
 

@@ -5,7 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "workloads/churn.h"
 
 namespace assay {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "checkers/history/rng.h"
-#include "targets/target.h"
+#include "targets/api/target.h"
 
 namespace assay {
 

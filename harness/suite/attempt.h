@@ -8,7 +8,7 @@
 
 #include "checkers/checker.h"
 #include "harness/exit_code.h"
-#include "harness/spec.h"
+#include "harness/plan/spec.h"
 
 namespace assay {
 

@@ -12,7 +12,7 @@
 #include "checkers/history/json_text.h"
 #include "results/files.h"
 #include "results/report/markup.h"
-#include "targets/target.h"
+#include "targets/api/target.h"
 #include "workloads/workload.h"
 
 namespace assay {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/spec.h"
+#include "harness/plan/spec.h"
 
 namespace assay {
 

@@ -10,12 +10,12 @@
 #include <optional>
 #include <string>
 
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "harness/run/node_logs.h"
 #include "harness/run/real_loop.h"
 #include "results/store.h"
 #include "targets/asio/relay.h"
-#include "targets/node_cluster.h"
+#include "targets/backends/process/node_cluster.h"
 
 namespace assay::trial {
 

@@ -12,7 +12,7 @@
 
 #include "checkers/history/op.h"
 #include "harness/console.h"
-#include "harness/plan.h"
+#include "harness/plan/plan.h"
 #include "results/store.h"
 
 namespace assay {

@@ -2,7 +2,7 @@
 // kind (virtual time) has no sockets, and they say so.
 #pragma once
 
-#include "targets/loop.h"
+#include "targets/api/loop.h"
 
 namespace boost::asio {
 class io_context;

@@ -1,0 +1,55 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "checkers/history/test_history.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/registry.h"
+#include "checkers/testing/run_script.h"
+
+namespace assay {
+namespace {
+
+TEST(Coverage, CountsOnlyTheSituationsThatWereReached) {
+  using testing::Pair;
+  run_script::Script script;
+  script.op(1, 2, "read", "n1")
+      .observe(10, "episode", R"({"name":"a","reached":true,"failover":400000000})")
+      .observe(20, "episode", R"({"name":"b","reached":false})")
+      .observe(30, "episode", R"({"name":"kill","reached":true})")
+      .observe(40, "episode", R"({"name":"a","reached":true})");
+  const Verdict verdict =
+      coverage_checker().check(history_of(script.text(), R"({"sequences":["a","b"]})"), {});
+  EXPECT_THAT(verdict.counts, testing::ElementsAre(Pair("a", 2), Pair("b", 0)));
+  EXPECT_THAT(verdict.facts,
+              testing::ElementsAre(Pair("not tested", "situations not reached: b"),
+                                   Pair("failover time", "median 400 ms, longest 400 ms, of 1")));
+}
+
+TEST(Coverage, ARunWhoseFaultsStoppedForWantOfRecoveryIsNotValid) {
+  const auto verdict_after = [](const char* episode) {
+    run_script::Script script;
+    script.op(1, 2, "read", "n1").observe(10, "episode", episode);
+    return coverage_checker().check(history_of(script.text(), R"({"sequences":[]})"), {}).word();
+  };
+  EXPECT_EQ(verdict_after(R"({"name":"kill","recovery":5})"), Word::kValid);
+  EXPECT_EQ(verdict_after(R"({"name":"kill"})"), Word::kVacuous);
+}
+
+// Otherwise a node that has rejoined would be blamed for answering while cut off.
+TEST(FaultIntervals, ACutEndsWhenAnotherReplacesIt) {
+  const auto faults = fault_intervals(history_of(R"(
+nemesis info start-partition {} time=10ms
+nemesis info start-partition {"cut":[["n1","n2"]],"installed":true} time=20ms
+nemesis info start-partition {"replaces":true} time=30ms
+nemesis info start-partition {"cut":[["n2","n3"]],"installed":true} time=40ms
+nemesis info stop-partition {} time=50ms
+nemesis info stop-partition {"healed":true} time=60ms
+)"));
+  ASSERT_EQ(faults.size(), 2u);
+  EXPECT_EQ(faults[0].end, milliseconds(30));
+  EXPECT_EQ(faults[0].healed_at, milliseconds(40));
+  EXPECT_EQ(faults[1].end, milliseconds(50));
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,140 @@
+// node-exits: did a node end, or say something in its log, that nobody asked for?
+//
+// A node that ends by itself is a crash: invalid, whatever the clients saw. So is a log line that
+// speaks of a panic, a failed assertion, or damaged data. Other findings are shown, not judged.
+// A panic is a legitimate way to stop on a disk that the nemesis broke.
+#include <algorithm>
+#include <array>
+
+#include "checkers/cluster/harness_failure.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/registry.h"
+#include "checkers/words.h"
+
+namespace assay {
+namespace {
+
+constexpr std::array<std::string_view, 5> kGrave = {"panic", "assertion", "corruption", "data loss",
+                                                    "sanitizer"};
+constexpr size_t kLinesMax = 10;
+constexpr Nanos kAround = seconds(2);
+
+bool is_grave(std::string_view finding) {
+  return std::find(kGrave.begin(), kGrave.end(), finding) != kGrave.end();
+}
+
+std::string how(const NodeExit& exit) {
+  return exit.signal > 0 ? "signal " + std::to_string(exit.signal)
+                         : "code " + std::to_string(exit.code);
+}
+
+std::string said(const LogLine& log) {
+  return std::string(log.node.text()) + " logged at " + format_point(log.time) + ": " +
+         std::string(log.line);
+}
+
+// The last finding of that node shortly before or after it ended.
+const LogLine* explanation(const NodeExit& exit, const std::vector<LogLine>& logs) {
+  const LogLine* found = nullptr;
+  for (const LogLine& log : logs) {
+    if (log.node != exit.node || log.finding.empty()) continue;
+    if (log.time + kAround >= exit.time && log.time <= exit.time + kAround) found = &log;
+  }
+  return found;
+}
+
+bool restarted_between(const History& history, Symbol node, Nanos from, Nanos to) {
+  const auto& lines = history.observations();
+  return std::any_of(lines.begin(), lines.end(), [&](const Observation& line) {
+    return line.op.f == f::start && line.op.time >= from && line.op.time <= to &&
+           line.op.value.text_or("node", "") == node.text();
+  });
+}
+
+// A panic under a fault that entitles the node to stop. One after the restart is a failed recovery.
+bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faults,
+                  const LogLine& log) {
+  if (log.finding != "panic") return false;
+  return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
+    const bool may_stop = fault.kind == "disk-error" || fault.kind == "disk-full" ||
+                          is_own_fault(history.header(), fault.kind);
+    return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
+           log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
+           !restarted_between(history, log.node, fault.end, log.time);
+  });
+}
+
+class NodeExits : public Checker {
+ public:
+  std::string_view name() const override { return "node-exits"; }
+  std::string_view summary() const override {
+    return "no node ends by itself, panics or finds its data damaged";
+  }
+  bool applies(const History& history) const override { return !history.observations().empty(); }
+
+  Verdict check(const History& history, const Budget&) const override {
+    Verdict verdict{.name = "node-exits"};
+    if (history.observations().empty()) {
+      verdict.safety = Safety::kVacuous;
+      verdict.reason = "nobody observed the nodes";
+      return verdict;
+    }
+    const std::vector<NodeExit> exits = node_exits(history);
+    const std::vector<LogLine> logs = log_lines(history);
+    const std::vector<FaultInterval> faults = fault_intervals(history);
+    const Nanos suspect_from = harness_suspect_from(history);
+    Witness witness;
+    std::vector<std::string> unproven;
+    size_t crashes = 0, findings = 0;
+    for (const NodeExit& exit : exits) {
+      if (exit.expected) continue;
+      ++crashes;
+      std::string line = std::string(exit.node.text()) + " ended by itself at " +
+                         format_point(exit.time) + " (" + how(exit) + ")";
+      if (const LogLine* log = explanation(exit, logs)) line += ", " + said(*log);
+      (exit.time < suspect_from ? witness.lines : unproven).push_back(std::move(line));
+    }
+    const bool crash_proven = !witness.lines.empty();
+    for (const LogLine& log : logs) {
+      if (log.finding.empty()) continue;
+      ++findings;
+      if (is_grave(log.finding) && !is_fail_stop(history, faults, log)) {
+        (log.time < suspect_from ? witness.lines : unproven).push_back(said(log));
+      } else if (verdict.facts.size() < kLinesMax) {
+        verdict.facts.emplace_back("finding " + std::string(log.finding), said(log));
+      }
+    }
+    verdict.counts = {{"exits expected", static_cast<int64_t>(exits.size() - crashes)},
+                      {"exits unexpected", static_cast<int64_t>(crashes)},
+                      {"log findings", static_cast<int64_t>(findings)}};
+    if (witness.lines.empty() && !unproven.empty()) {
+      verdict.safety = Safety::kUnknown;
+      verdict.reason = "possibly caused by the harness failure: " + unproven.front();
+      return verdict;
+    }
+    if (witness.lines.empty()) {
+      verdict.reason = "no node ended by itself; " +
+                       counted(exits.size(), "exit was asked for", "exits were asked for");
+      return verdict;
+    }
+    verdict.safety = Safety::kInvalid;
+    verdict.reason = crash_proven ? "unexpected exit: " + witness.lines.front()
+                                  : "finding in a log: " + witness.lines.front();
+    if (witness.lines.size() > kLinesMax) {
+      const size_t more = witness.lines.size() - kLinesMax;
+      witness.lines.resize(kLinesMax);
+      witness.lines.push_back("and " + std::to_string(more) + " more");
+    }
+    verdict.witness = std::move(witness);
+    return verdict;
+  }
+};
+
+}  // namespace
+
+const Checker& node_exits_checker() {
+  static const NodeExits checker;
+  return checker;
+}
+
+}  // namespace assay

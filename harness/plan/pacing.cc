@@ -1,0 +1,69 @@
+#include "harness/plan/pacing.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "harness/plan/plan.h"
+
+namespace assay {
+namespace {
+
+bool needs_fixed_timing(const Plan& plan) {
+  // "elected" waits for an election that a concurrent fault has to cause.
+  const auto overlaps = [](const PlannedFault& fault) {
+    return std::ranges::count(fault.shapes, "elected") > 0;
+  };
+  return plan.spec.fault_duration || plan.spec.nemesis_interval || plan.spec.workload == "script" ||
+         std::ranges::any_of(plan.faults, overlaps);
+}
+
+SequenceMeans sequence_means(const Plan& plan) {
+  SequenceMeans means{.nodes = static_cast<int>(plan.layout.nodes.size()),
+                      .has_leader = plan.target->claims().election_timeout_min > Nanos{},
+                      .has_probes = std::ranges::count(plan.load->ops(), f::read) > 0};
+  for (const PlannedFault& fault : plan.faults) {
+    // A sequence would override these choices of the user.
+    const bool fixed = !fault.shapes.empty() || fault.settings.contains("restart_after") ||
+                       fault.settings.contains("by") || fault.settings.contains("jitter");
+    if (!fixed) means.faults.emplace(fault.nemesis->kind());
+  }
+  return means;
+}
+
+Error unknown_sequence(const std::string& name) {
+  std::vector<std::string_view> known;
+  for (const FaultSequence& sequence : all_sequences()) known.push_back(sequence.name);
+  return input_error(fmt::format("--sequences: expected all, none, or some of {}, found {:?}",
+                                 fmt::join(known, ", "), name));
+}
+
+}  // namespace
+
+Result<void> plan_pacing(Plan& plan) {
+  const bool paced = !plan.faults.empty() && !needs_fixed_timing(plan);
+  Pacing pacing{.means = sequence_means(plan)};
+  if (plan.spec.sequences) {
+    for (const std::string& name : *plan.spec.sequences) {
+      const FaultSequence* sequence = find_sequence(name);
+      if (sequence == nullptr) return unknown_sequence(name);
+      if (!paced || !sequence->possible(pacing.means)) {
+        plan.not_tested.push_back(
+            fmt::format("the sequence {}: it needs {}", name,
+                        paced ? sequence->needs_text() : "faults without fixed timing"));
+      } else if (std::ranges::count(pacing.sequences, sequence) == 0) {
+        pacing.sequences.push_back(sequence);
+      }
+    }
+  } else if (!pacing.means.faults.empty()) {
+    for (const FaultSequence& sequence : all_sequences())
+      if (sequence.possible(pacing.means)) pacing.sequences.push_back(&sequence);
+  }
+  if (pacing.means.has_probes && !pacing.sequences.empty()) pacing.probes = pacing.means.nodes;
+  if (paced && !pacing.means.has_leader)
+    plan.not_tested.emplace_back(
+        "fault sequences aimed at a leader: the target does not claim an election_timeout_min");
+  if (paced) plan.pacing = std::move(pacing);
+  return {};
+}
+
+}  // namespace assay

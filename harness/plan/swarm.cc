@@ -1,0 +1,66 @@
+#include "harness/plan/swarm.h"
+
+#include <algorithm>
+
+#include "checkers/history/rng.h"
+
+namespace assay {
+namespace {
+
+// What no machine lacks that can cut links. Others are drawn where --nemesis names them.
+std::vector<FaultSpec> known_faults(NetMode net) {
+  std::vector<FaultSpec> all;
+  for (const char* kind : {"partition", "pause", "kill", "delay", "reset", "crash-loop", "clock"})
+    all.push_back({kind, {}});
+  if (net == NetMode::kLoopback) {
+    all.push_back({"stall", {}});
+  } else {
+    for (const char* kind : {"loss", "rate"}) all.push_back({kind, {}});
+  }
+  return all;
+}
+
+// About two, beside the one that is always there.
+std::vector<FaultSpec> draw_faults(std::vector<FaultSpec> all, Rng rng) {
+  if (all.empty()) return all;
+  std::vector<FaultSpec> drawn;
+  const size_t spared = rng.below(all.size());  // that one is always there
+  for (size_t i = 0; i < all.size(); ++i)
+    if (rng.chance(2, std::max<size_t>(all.size(), 4)) || i == spared)
+      drawn.push_back(std::move(all[i]));
+  return drawn;
+}
+
+}  // namespace
+
+TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& target) {
+  const Rng rng = Rng(seed).stream("swarm");
+  TestSpec drawn = spec;
+  drawn.swarm = false;
+  drawn.nemesis = draw_faults(spec.nemesis.value_or(known_faults(spec.net)), rng.stream("faults"));
+  Rng times = rng.stream("times");
+  const Nanos length = std::min(milliseconds(times.between(2000, 6000)), spec.time_limit / 4);
+  if (!spec.fault_duration) drawn.fault_duration = length;
+  // From hardly any quiet to long quiet between them, and yet each of them comes in the time there is.
+  const int64_t quarters = times.between(5, 12);
+  if (!spec.nemesis_interval)
+    drawn.nemesis_interval = std::min(*drawn.fault_duration * quarters / 4, spec.time_limit / 4);
+  for (const TargetOption& option : target.options) {
+    const std::string path = target.name + "." + option.name;
+    if (option.swarm.empty() || spec.set.contains(path)) continue;
+    drawn.set[path] = option.swarm[rng.stream(option.name).below(option.swarm.size())];
+  }
+  return drawn;
+}
+
+TestSpec with_stress_settings(TestSpec spec, uint64_t seed, const TargetInfo& target) {
+  const Rng rng = Rng(seed).stream("stress");
+  for (const TargetOption& option : target.options) {
+    if (option.stress.empty()) continue;
+    spec.set.emplace(target.name + "." + option.name,
+                     option.stress[rng.stream(option.name).below(option.stress.size())]);
+  }
+  return spec;
+}
+
+}  // namespace assay

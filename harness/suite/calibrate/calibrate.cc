@@ -1,0 +1,179 @@
+#include "harness/suite/calibrate/calibrate.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "harness/plan/describe.h"
+#include "harness/suite/calibrate/score_card.h"
+#include "harness/suite/captured_process.h"
+#include "harness/suite/certify/records.h"
+#include "harness/suite/certify/rounds.h"
+
+namespace assay {
+namespace {
+
+constexpr const char* kPlantedProgram = "assay-raft-planted";
+constexpr const char* kCorrectStore = "none";
+
+// The planted bugs, followed by the correct store.
+Result<std::vector<PlantedBug>> list_planted_bugs(const std::string& program) {
+  auto process = CapturedProcess::start(program, {kPlantedProgram, "--list-bugs"});
+  if (!process) return process.error();
+  const auto list = parse_json(process->finish().output, program);
+  if (!list || !list->is_array())
+    return environment_error(
+        fmt::format("cannot run {} --list-bugs (`./assay calibrate` builds the program)", program));
+  std::vector<PlantedBug> bugs;
+  for (const Value& item : list->as_array()) {
+    bugs.push_back({std::string(item.text_or("name", "")), std::string(item.text_or("class", "")),
+                    item["row"], std::string(item.text_or("summary", ""))});
+    if (!is_plain_name(bugs.back().name))
+      return environment_error(
+          fmt::format("{}: expected the name of a bug, found {}", program, item["name"].to_json()));
+  }
+  bugs.push_back({.name = kCorrectStore});
+  return bugs;
+}
+
+class Calibration {
+ public:
+  Calibration(CertifyOptions options, Console& console)
+      : options_(std::move(options)),
+        program_(options_.request.bin_dir + "/" + kPlantedProgram),
+        console_(console) {}
+
+  Result<ExitCode> run(const std::vector<std::string>& names) {
+    if (auto ready = prepare(names); !ready) return ready.error();
+    console_.note(fmt::format("seed {}, folder {}", folder_.request.seed, folder_.path));
+    ScoreCard card{.profile = folder_.request.profile.name,
+                   .seed = folder_.request.seed,
+                   .host = describe_host(),
+                   .pending = bugs_.size()};
+    ExitCode code = kExitValid;
+    for (const PlantedBug& bug : bugs_) {
+      console_.note(
+          fmt::format("bug {}/{}: {}", bugs_.size() - card.pending + 1, bugs_.size(), bug.name));
+      const auto result = test_store(bug);
+      if (!result) return result.error();
+      if (result->end == SuiteEnd::kInterrupted) {
+        console_.error(
+            fmt::format("interrupted: continue with `assay calibrate --resume {}`", folder_.path));
+        return kExitInterrupted;
+      }
+      StoreScore& score = bug.name == kCorrectStore ? card.correct_store : card.bugs.emplace_back();
+      score = score_of(bug, result->records);
+      if (score.harness_failures > 0) code = kExitHarness;
+      --card.pending;
+      auto written =
+          write_file(folder_.path + "/calibration.json", pretty_json(score_card_to_value(card)));
+      if (written) written = write_file(folder_.path + "/summary.md", score_card_markdown(card));
+      if (!written) return written.error();
+    }
+    console_.say(score_card_markdown(card) + folder_.path + "/summary.md");
+    if (console_.json()) std::fputs(pretty_json(score_card_to_value(card)).c_str(), stdout);
+    return card.correct_store.detections.empty() ? code : kExitUnexpected;
+  }
+
+ private:
+  Result<void> prepare(std::vector<std::string> names) {
+    if (!options_.resume.empty()) {
+      const auto text = read_file(options_.resume + "/bugs.txt");
+      if (!text) return text.error();
+      std::istringstream lines(*text);
+      for (std::string name; lines >> name;) names.push_back(name);
+    }
+    if (auto chosen = choose_bugs(names); !chosen) return chosen;
+    auto folder = open_suite_folder(options_, console_);
+    if (!folder) return folder.error();
+    folder_ = std::move(*folder);
+    folder_.request.profile.negative_controls.clear();
+    std::string list;
+    for (const PlantedBug& bug : bugs_) list += bug.name + "\n";
+    return write_file(folder_.path + "/bugs.txt", list);
+  }
+
+  Result<void> choose_bugs(const std::vector<std::string>& names) {
+    const auto known = list_planted_bugs(program_);
+    if (!known) return known.error();
+    if (names.empty()) bugs_ = *known;
+    for (const std::string& name : names) {
+      const auto has_name = [&](const PlantedBug& bug) { return bug.name == name; };
+      const auto bug = std::find_if(known->begin(), known->end(), has_name);
+      if (bug == known->end())
+        return input_error(
+            fmt::format("--bug: expected none or a name from `{} --list-bugs`, found {}", program_,
+                        Value(name).to_json()));
+      if (std::none_of(bugs_.begin(), bugs_.end(), has_name)) bugs_.push_back(*bug);
+    }
+    return {};
+  }
+
+  // The suite sees only a program named assay-raft, so it cannot know the bug. The script holds
+  // the real program's hash, so that --resume refuses results from another build.
+  Result<void> install_store(const PlantedBug& bug, const std::string& bin_dir) const {
+    const auto hash = hash_file(program_);
+    if (!hash) return hash.error();
+    const std::string wrapper = bin_dir + "/assay-raft";
+    auto done = make_folders(bin_dir);
+    for (const char* program : {"assay-agent", kPlantedProgram})
+      if (done)
+        done = point_link(bin_dir + "/" + program, options_.request.bin_dir + "/" + program);
+    if (done)
+      done = write_file(wrapper, fmt::format("#!/bin/sh\n# {}\nexec \"${{0%/*}}/{}\" {} \"$@\"\n",
+                                             *hash, kPlantedProgram,
+                                             bug.name == kCorrectStore ? "" : "--bug=" + bug.name));
+    if (!done) return done;
+    std::error_code error;
+    std::filesystem::permissions(wrapper, std::filesystem::perms{0755}, error);
+    if (error)
+      return environment_error(
+          fmt::format("cannot make {} executable: {}", wrapper, error.message()));
+    return {};
+  }
+
+  Result<RoundsResult> test_store(const PlantedBug& bug) {
+    const RoundsOptions options{.folder = fmt::format("{}/bugs/{}", folder_.path, bug.name),
+                                .jobs = options_.jobs,
+                                .fail_fast = bug.name != kCorrectStore,
+                                .discard_valid = true};
+    CertifyRequest request = folder_.request;
+    request.bin_dir = options.folder + "/bin";
+    if (auto installed = install_store(bug, request.bin_dir); !installed) return installed.error();
+    return run_rounds(request, options, *make_process_executor(options.folder), console_);
+  }
+
+  StoreScore score_of(const PlantedBug& bug, const std::vector<CertificateCell>& records) const {
+    StoreScore score{.bug = bug, .test_cases = static_cast<int>(records.size())};
+    for (const CertificateCell& record : records) {
+      if (parse_outcome(record.word) == RunOutcome::kFailed) ++score.harness_failures;
+      if (!shows_violation(record)) continue;
+      Detection detection{.test_case = record.id,
+                          .verdict = record.word,
+                          .witness = record.witness,
+                          .run_folder = fmt::format("bugs/{}/{}", bug.name, record.run_folder),
+                          .after = milliseconds(record.elapsed_ms)};
+      if (const auto verdict = stored_verdict(folder_.path + "/" + detection.run_folder))
+        attribute_detection(*verdict, detection);
+      score.detections.push_back(std::move(detection));
+    }
+    return score;
+  }
+
+  const CertifyOptions options_;
+  const std::string program_;
+  Console& console_;
+  SuiteFolder folder_;
+  std::vector<PlantedBug> bugs_;
+};
+
+}  // namespace
+
+Result<ExitCode> calibrate(const CertifyOptions& options, const std::vector<std::string>& bugs,
+                           Console& console) {
+  return Calibration(options, console).run(bugs);
+}
+
+}  // namespace assay

@@ -1,0 +1,229 @@
+#include "harness/suite/certify/certify.h"
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "checkers/words.h"
+#include "harness/suite/certify/probe.h"
+#include "harness/suite/certify/records.h"
+#include "harness/suite/certify/rounds.h"
+#include "harness/plan/describe.h"
+#include "results/files.h"
+#include "results/store.h"
+#include "results/text_map.h"
+
+namespace assay {
+namespace {
+
+namespace fs = std::filesystem;
+
+ExitCode failed(const Error& error, Console& console) {
+  console.error(error.message);
+  return exit_code(error);
+}
+
+ExitCode code_of(const std::string& word) {
+  return exit_code(parse_outcome(word).value_or(RunOutcome::kFailed));
+}
+
+// What there is for a clause that compares kinds of token.
+std::string kinds_text(const Clause& clause, const Suite& suite) {
+  if (clause.same_verdicts.empty()) return "";
+  if (suite.token_kinds.size() < 2) return " (not claimed: there is one kind)";
+  size_t pairs = 0;
+  for (const SuiteCell& cell : suite.cells) pairs += cell.token_kind == suite.token_kinds[1];
+  return " (" + listed(suite.token_kinds) + ": " + counted(pairs, "pair", "pairs") + " of runs; and " +
+         std::string(kUnsoundTokens) + " must be convicted)";
+}
+
+// Nothing is created for a suite that cannot run.
+Result<std::string> create_suite_folder(CertifyRequest& request, const std::string& out, Console& console) {
+  const auto suite = make_suite(request, 0);
+  if (!suite) return suite.error();
+  for (const SuiteCell& cell : suite->cells)
+    if (auto key = key_of(cell); !key) return key.error();
+  if (auto probed = probe_machines(request, console); !probed) return probed.error();
+  return make_new_folder(
+      fs::absolute(out).lexically_normal().string() + "/" +
+      run_folder_name({request.target, request.profile.name, request.contract, request.seed}, std::time(nullptr)));
+}
+
+// What shards of one suite have in common. Machines may lack the same fault for different reasons.
+Value shared_by_shards(CertifyRequest request) {
+  for (auto& [fault, why] : request.unavailable_faults) why.clear();
+  return request_to_value(request);
+}
+
+}  // namespace
+
+Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console) {
+  CertifyRequest request = options.request;
+  const bool is_new = options.resume.empty();
+  const auto path = is_new ? create_suite_folder(request, options.out, console)
+                           : fs::absolute(options.resume).lexically_normal().string();
+  if (!path) return path.error();
+  auto lock = FolderLock::take(*path);
+  if (!lock) return lock.error();
+  if (is_new)
+    if (auto written = write_request(*path, request); !written) return written.error();
+  auto stored = read_request(*path);
+  if (!stored) return stored.error();
+  stored->bin_dir = request.bin_dir;
+  return SuiteFolder{*path, std::move(*stored), std::move(*lock)};
+}
+
+ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
+  const auto folder = open_suite_folder(options, console);
+  if (!folder) return failed(folder.error(), console);
+  const CertifyRequest& request = folder->request;
+  console.note(fmt::format("seed {}, folder {}", request.seed, folder->path));
+  auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .fail_fast = options.fail_fast},
+                           *make_process_executor(folder->path), console);
+  if (!result) return failed(result.error(), console);
+  if (result->end == SuiteEnd::kInterrupted) {
+    console.error(fmt::format("interrupted: continue with `assay certify --resume {}`", folder->path));
+    return kExitInterrupted;
+  }
+
+  add_missing_records(result->first_round, result->records);
+  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records));
+  certificate.assay_version = ASSAY_VERSION;
+  certificate.started = utc_stamp(std::time(nullptr));
+  certificate.host = describe_host();
+  if (auto programs = programs_of(target_spec(request))) certificate.binaries = *programs;
+  const auto written = write_certificate(folder->path, certificate);
+  console.say(certificate_text(certificate) + (written ? folder->path + "/certificate.html" : ""));
+  if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
+  if (made) *made = certificate;
+  return worse(code_of(certificate.word), written ? kExitValid : failed(written.error(), console));
+}
+
+ExitCode print_suite(CertifyRequest request, Console& console) {
+  if (auto suite = make_suite(request, 0); !suite) return failed(suite.error(), console);
+  if (request.hosts.empty())  // a plan contacts no host
+    if (auto probed = probe_machines(request, console); !probed) return failed(probed.error(), console);
+  auto suite = make_suite(request, 0);
+  if (!suite) return failed(suite.error(), console);
+  std::string text = "runs:\n";
+  for (const SuiteCell& cell : suite->cells) {
+    const CertificateCell run = blank_record(cell);
+    text += fmt::format("  {:<32} {}, {} nodes, {}, faults {}{}\n", run.id, run.workload, run.nodes,
+                        format_duration(cell.cell.spec.time_limit), run.faults,
+                        run.canary_of.empty() ? "" : fmt::format(" ({} must violate {})", run.target, run.canary_of));
+  }
+  text += "clauses, what each needs, and what there is:\n";
+  for (const Clause& clause : all_clauses()) {
+    std::vector<std::string> threats;
+    for (std::string_view fault : required_faults(clause, *suite)) {
+      const auto& excluded = suite->excluded_faults;
+      const bool possible = std::find(excluded.begin(), excluded.end(), fault) == excluded.end();
+      threats.push_back(std::string(fault) + (possible ? "" : " (not possible here)"));
+    }
+    text += "  " + std::string(clause.id) + " " + std::string(clause.title) + ": " +
+            "by " + judged_by(clause) + kinds_text(clause, *suite) +
+            (threats.empty() ? "" : "; faults that must bite: " + listed(threats)) + "\n";
+  }
+  for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
+  for (const std::string& clause : suite->not_claimed) text += "not claimed: " + clause + "\n";
+  console.say(text);
+  return kExitValid;
+}
+
+ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
+                            Console& console) {
+  std::optional<CertifyRequest> request;
+  std::vector<CertificateCell> records;
+  const std::string to = fs::absolute(out).lexically_normal().string();
+  if (fs::exists(to)) return failed(input_error(to + ": expected a new folder, found one that is there"), console);
+  Certificate versions;
+  for (const std::string& folder : folders) {
+    auto one = read_request(folder);
+    if (!one) return failed(one.error(), console);
+    one->shard = one->shards = 1;
+    one->bin_dir.clear();
+    if (request && shared_by_shards(*request) != shared_by_shards(*one))
+      return failed(input_error(folder + ": its request is another than that of " + folders.front()), console);
+    auto part = read_certificate(folder + "/certificate.json");
+    if (!part) return failed(part.error(), console);
+    if (request && (part->binaries != versions.binaries || part->assay_version != versions.assay_version))
+      return failed(input_error(folder + ": other programs or another Assay than those of " + folders.front()), console);
+    versions = *part;
+    request = std::move(*one);
+    const auto relocate = [&](CertificateCell& run) {
+      if (!run.run_folder.empty()) run.run_folder = fs::relative(fs::absolute(folder) / run.run_folder, to).string();
+    };
+    for (CertificateCell& cell : part->cells) {
+      relocate(cell);
+      for (CertificateCell& attempt : cell.earlier_attempts) relocate(attempt);
+      const auto same = std::find_if(records.begin(), records.end(),
+                                     [&](const auto& record) { return record.id == cell.id; });
+      if (same == records.end()) {
+        records.push_back(std::move(cell));
+      } else if (same->word == "not played") {
+        *same = std::move(cell);
+      } else if (cell.word != "not played") {
+        return failed(input_error(folder + ": the run " + cell.id + " is in another of the folders too"), console);
+      }
+    }
+  }
+  if (!request) return failed(input_error("merge: expected the folders of shards"), console);
+  request->bin_dir = own_folder();
+  auto suite = make_suite(*request, 0);
+  if (!suite) return failed(suite.error(), console);
+  add_missing_records(*suite, records);
+  Certificate certificate = make_certificate(*request, *suite, std::move(records));
+  certificate.assay_version = versions.assay_version;
+  certificate.binaries = versions.binaries;
+  certificate.started = versions.started;
+  certificate.host = versions.host;
+  if (auto made = make_folders(to); !made) return failed(made.error(), console);
+  if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
+  for (const CertificateCell& cell : certificate.cells)
+    if (auto kept = append_record(to, cell); !kept) return failed(kept.error(), console);
+  if (auto written = write_certificate(to, certificate); !written) return failed(written.error(), console);
+  console.say(certificate_text(certificate) + to + "/certificate.html");
+  return code_of(certificate.word);
+}
+
+Value request_to_value(const CertifyRequest& request) {
+  Value::Object members{{Symbol("format"), Value("assay-certify")},
+                        {Symbol("version"), Value(1)},
+                        {Symbol("target"), Value(request.target)},
+                        {Symbol("settings"), text_map_to_value(request.settings)},
+                        {Symbol("profile"), Value(request.profile.name)},
+                        {Symbol("contract"), Value(request.contract)},
+                        {Symbol("seed"), Value(static_cast<int64_t>(request.seed))},
+                        {Symbol("shard"), Value(request.shard)},
+                        {Symbol("shards"), Value(request.shards)},
+                        {Symbol("time_limit"), Value(request.time_limit.count)}};
+  if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
+  if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
+  if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
+  if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
+  members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
+  members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
+  return Value::object(std::move(members));
+}
+
+CertifyRequest request_from_value(const Value& value) {
+  CertifyRequest request;
+  request.target = value.text_or("target", "");
+  request.profile.name = value.text_or("profile", "quick");
+  request.contract = value.text_or("contract", "strong");
+  request.net = value.text_or("net", "");
+  request.hosts = value.text_or("hosts", "");
+  request.seed = static_cast<uint64_t>(value.int_or("seed", 0));
+  request.shard = static_cast<int>(value.int_or("shard", 1));
+  request.shards = static_cast<int>(value.int_or("shards", 1));
+  request.time_limit = Nanos{value.int_or("time_limit", 0)};
+  if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
+  request.settings = text_map_from_value(value["settings"]);
+  request.timing = text_map_from_value(value["timing"]);
+  request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
+  return request;
+}
+
+}  // namespace assay

@@ -1,0 +1,367 @@
+// Fits a profile to a target and a machine.
+#include <algorithm>
+#include <set>
+
+#include "checkers/history/formatting.h"
+#include "harness/plan/plan.h"
+#include "harness/suite/certify/suite.h"
+
+namespace assay {
+namespace {
+
+// The faults that clauses require, and the property that goes untested without each.
+constexpr std::pair<const char*, const char*> kRequiredFaults[] = {
+    {"partition", "safety under partitions"},
+    {"pause", "safety under process pauses"},
+    {"kill", "crash recovery"},
+    {"power-loss", "durability under power loss"}};
+
+// Why the target's claims rule a fault out; empty if they do not.
+std::string beyond_claims(const Claims& claims, std::string_view fault) {
+  static const std::set<std::string_view> crashes = {"kill", "crash-loop", "memory-limit",
+                                                     "disk-error", "disk-full"};
+  if (fault == "power-loss" && claims.durable != "sync")
+    return "the target does not claim to survive power loss";
+  if (crashes.contains(fault) && claims.durable == "none")
+    return "the target does not claim to keep its data across a crash";
+  return "";
+}
+
+std::vector<FaultSpec> faults_in(const TestSpec& spec) {
+  return spec.nemesis.value_or(std::vector<FaultSpec>{{"partition"}, {"pause"}, {"kill"}});
+}
+
+bool names_fault(const TestSpec& spec, std::string_view kind) {
+  const auto faults = faults_in(spec);
+  return std::any_of(faults.begin(), faults.end(),
+                     [&](const FaultSpec& f) { return f.kind == kind; });
+}
+
+bool is_fault_setting(const std::string& name) {
+  return find_nemesis(name.substr(0, name.find('.'))) != nullptr;
+}
+
+// Fixed timing ignores min_faults, so the time limit has to make room for the faults.
+void fit_time_to_faults(TestSpec& spec) {
+  if (faults_in(spec).empty()) return;
+  const Nanos duration = spec.fault_duration.value_or(Nanos{});
+  const Nanos interval = std::max(duration, spec.nemesis_interval.value_or(duration * 2));
+  spec.time_limit = std::max(spec.time_limit, interval * 4);
+  spec.deadline = std::max(spec.deadline, interval * 8);
+}
+
+// Picks the cluster size nearest to the spec's that the target and the hosts allow.
+void fit_nodes(TestSpec& spec) {
+  const int wanted = spec.nodes.value_or(5);
+  for (int distance = 0; distance < 64; ++distance) {
+    for (const int nodes : {wanted - distance, wanted + distance}) {
+      spec.nodes = nodes;
+      if (make_trial_plan(spec)) return;
+    }
+  }
+  spec.nodes = wanted;  // the size is not the problem; planning reports what is
+}
+
+// The least that plans a target at the request's location, without faults. Planning it tells what
+// is impossible there apart from mistakes in the profile.
+TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
+  TestSpec spec;
+  spec.target = entry.spec.target;
+  if (entry.clause.empty() && spec.target == request.target) spec.set = request.settings;
+  std::erase_if(spec.set, [](const auto& setting) { return is_fault_setting(setting.first); });
+  if (!request.net.empty()) (void)set_option(spec, "net", request.net);
+  spec.hosts = request.hosts;
+  spec.bin_dir = request.bin_dir;
+  spec.seed = request.seed;
+  spec.nemesis.emplace();
+  spec.nodes = request.nodes ? request.nodes : entry.spec.nodes;
+  if (!request.nodes) fit_nodes(spec);
+  return spec;
+}
+
+class SuitePlanner {
+ public:
+  SuitePlanner(const CertifyRequest& request, int round)
+      : request_(request), profile_(request.profile), round_(round) {}
+
+  Result<Suite> plan() {
+    if (auto examined = examine_target(); !examined) return examined.error();
+    for (int i = 0; i < std::max(1, profile_.legacy_seeds); ++i) {
+      legacy_seed_ =
+          (request_.seed + static_cast<uint64_t>(round_) * profile_.legacy_seeds + i) & INT64_MAX;
+      if (auto added = add_all(target_cases()); !added) return added.error();
+    }
+    legacy_seed_ = request_.seed;
+    if (round_ == 0 && needs_controls())
+      if (auto added = add_all(profile_.negative_controls); !added) return added.error();
+    keep_shard();
+    return std::move(suite_);
+  }
+
+ private:
+  bool needs_controls() const {
+    return !request_.target.starts_with("naive-") && request_.contract == "strong";
+  }
+  std::string token_option() const { return request_.target + ".token"; }
+
+  // A target with a fixed workload is a client recipe on top of the bundled store.
+  std::string target_for(const std::string& workload) const {
+    return info_.workload.empty() || workload == info_.workload ? request_.target : "raft";
+  }
+
+  Result<void> examine_target() {
+    auto info = load_target(request_.target);
+    if (!info) return info.error();
+    info_ = std::move(*info);
+    TestSpec spec = target_spec(request_);
+    const auto plan = make_trial_plan(spec);
+    if (!plan) return plan.error();
+    for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
+    for (const OwnFault& fault : plan->target->faults()) known_faults_.push_back(fault.kind);
+    choose_token_kinds();
+    if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
+        !profile_.is_legacy())
+      exclude("fault sequences aimed at a leader",
+              "the target does not claim an election_timeout_min");
+
+    spec.workload = "watch";
+    if (info_.workload.empty() && !make_plan(spec)) suite_.not_claimed.emplace_back("watch");
+    for (const Workload* workload : all_workloads()) {
+      spec.workload = workload->name();
+      if (make_plan(spec)) break;
+    }
+    note_required_faults(spec, plan->target->claims());
+    return {};
+  }
+
+  void note_required_faults(const TestSpec& spec, const Claims& claims) {
+    suite_.requires_power_loss = claims.durable == "sync" && !profile_.is_legacy();
+    for (const auto& [fault, property] : kRequiredFaults) {
+      if (std::string_view(fault) == "power-loss" && !suite_.requires_power_loss) continue;
+      const std::string why = obstacle_to(fault, spec, claims);
+      if (why.empty()) continue;
+      suite_.excluded_faults.emplace_back(fault);
+      exclude(fault, why);
+      if (beyond_claims(claims, fault).empty()) suite_.untested_claims.emplace_back(property);
+    }
+  }
+
+  void choose_token_kinds() {
+    if (info_.token_kinds.size() < 2 || !needs_controls()) return;
+    auto& kinds = suite_.token_kinds = info_.token_kinds;
+    const auto set = request_.settings.find(token_option());
+    if (set == request_.settings.end()) return;
+    const auto chosen = std::find(kinds.begin(), kinds.end(), set->second);
+    if (chosen != kinds.end()) std::rotate(kinds.begin(), chosen, chosen + 1);
+  }
+
+  // Why a fault cannot be used; empty if it can.
+  std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims) const {
+    if (std::string why = beyond_claims(claims, fault); !why.empty() && !profile_.is_legacy())
+      return why;
+    minimal.nemesis = std::vector<FaultSpec>{{fault}};
+    if (const auto plan = make_plan(minimal); !plan) return plan.error().message;
+    const auto unavailable = request_.unavailable_faults.find(fault);
+    return unavailable == request_.unavailable_faults.end() ? "" : unavailable->second;
+  }
+
+  std::vector<ProfileCase> target_cases() const {
+    std::vector<ProfileCase> cases;
+    for (const ProfileCase& entry : profile_.cases) {
+      if (entry.each_remaining_fault) {
+        expand_faults(entry, cases);
+      } else {
+        cases.push_back(entry);
+      }
+    }
+    if (!info_.workload.empty()) {
+      cases.push_back({.name = "own." + info_.workload, .spec = profile_.defaults});
+      cases.back().spec.workload = info_.workload;
+      cases.back().spec.nemesis.emplace();
+    }
+    for (ProfileCase& entry : cases) entry.spec.target = target_for(entry.spec.workload);
+    return cases;
+  }
+
+  // The added fault comes first in each spec.
+  void expand_faults(const ProfileCase& entry, std::vector<ProfileCase>& cases) const {
+    for (const std::string& fault : known_faults_) {
+      const auto names_it = [&](const ProfileCase& other) {
+        return names_fault(other.spec, fault);
+      };
+      if (std::any_of(profile_.cases.begin(), profile_.cases.end(), names_it)) continue;
+      auto faults = faults_in(entry.spec);
+      faults.insert(faults.begin(), FaultSpec{fault});
+      cases.push_back(entry);
+      cases.back().name += "." + fault;
+      cases.back().spec.nemesis = std::move(faults);
+    }
+  }
+
+  Result<void> add_all(const std::vector<ProfileCase>& cases) {
+    for (const ProfileCase& entry : cases)
+      if (auto added = add(entry); !added)
+        return Error{
+            fmt::format("{}: test case {}: {}", profile_.name, entry.name, added.error().message),
+            added.error().fault};
+    return {};
+  }
+
+  Result<void> add(const ProfileCase& entry) {
+    const auto& unclaimed = suite_.not_claimed;
+    if (!profile_.is_legacy() && std::count(unclaimed.begin(), unclaimed.end(), entry.clause) > 0)
+      return {};
+    TestSpec minimal = minimal_spec(request_, entry);
+    const auto served = choose_workload(entry, minimal);
+    if (!served) return {};
+
+    const auto wanted = faults_in(entry.spec);
+    std::vector<FaultSpec> faults;
+    for (const FaultSpec& fault : wanted) {
+      const std::string why = obstacle_to(fault.kind, minimal, served->target->claims());
+      if (std::count(known_faults_.begin(), known_faults_.end(), fault.kind) == 0)
+        return input_error(why);
+      if (why.empty()) faults.push_back(fault);
+      if (!why.empty() && entry.clause.empty()) exclude(fault.kind, why);
+      if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
+    }
+
+    const Claims claims = served->target->claims();
+    minimal.nemesis = faults;
+    // A case about crashes still crashes the store where it cannot lose power.
+    const auto power = std::ranges::find(wanted, "power-loss", &FaultSpec::kind);
+    if (power != wanted.end() && !names_fault(minimal, "power-loss") &&
+        !names_fault(minimal, "kill") && obstacle_to("kill", minimal, claims).empty())
+      faults.push_back({"kill", power->shapes});
+    minimal.nemesis = std::move(faults);
+    auto spec = full_spec(entry, minimal);
+    if (!spec) return spec.error();
+    // A store that does not claim to sync may never call fsync.
+    if (claims.durable != "sync" && names_fault(*spec, "disk-error"))
+      spec->set.emplace("disk-error.call", "write");
+    const auto plan = make_plan(*spec);
+    if (!plan) return plan.error();
+    SuiteCell cell{{id_of(entry, *plan), std::move(*spec)}, entry.clause, "", entry.name};
+    cell.cell.negative_control = !entry.clause.empty();
+    // Later rounds can be cut short, which would leave half a pair.
+    const bool paired =
+        entry.each_token_kind && plan->load->guarded() && (round_ == 0 || profile_.is_legacy());
+    add_token_kinds(std::move(cell), paired);
+    return {};
+  }
+
+  std::optional<Plan> choose_workload(const ProfileCase& entry, TestSpec& minimal) {
+    for (const std::string& workload : {entry.spec.workload, entry.fallback}) {
+      if (workload.empty()) continue;
+      minimal.workload = workload;
+      minimal.script = workload == "script" ? entry.spec.script : Value();
+      auto plan = make_plan(minimal);
+      if (plan) return std::move(*plan);
+      exclude("workload " + workload, plan.error().message);
+    }
+    return std::nullopt;
+  }
+
+  Result<TestSpec> full_spec(const ProfileCase& entry, const TestSpec& minimal) const {
+    TestSpec spec = entry.spec;
+    if (spec.workload != minimal.workload) spec.script = minimal.script;
+    spec.workload = minimal.workload;
+    spec.nemesis = minimal.nemesis;
+    spec.nodes = minimal.nodes;
+    spec.net = minimal.net;
+    spec.hosts = minimal.hosts;
+    spec.bin_dir = minimal.bin_dir;
+    spec.weak_contract = request_.contract == "weak";
+    // Seeds follow from names, so that adding a test case does not change the others.
+    spec.seed =
+        profile_.is_legacy()
+            ? legacy_seed_
+            : Rng(request_.seed).stream(fmt::format("{}/{}", entry.name, round_)).next() >> 32;
+    if (faults_in(spec).empty()) spec.min_faults = 0;
+    for (const auto& [name, value] : request_.settings)
+      if (entry.clause.empty() && is_fault_setting(name)) spec.set[name] = value;
+    std::erase_if(spec.set, [&](const auto& setting) { return !applies(setting.first, spec); });
+    for (const auto& [name, value] : minimal.set) spec.set[name] = value;
+    if (entry.clause.empty())
+      for (const auto& [option, value] : request_.timing)
+        if (auto set = set_option(spec, option, value); !set) return set.error();
+    if (request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
+      fit_time_to_faults(spec);
+    return spec;
+  }
+
+  // A setting with an unknown prefix is kept, so that planning reports it.
+  bool applies(const std::string& setting, const TestSpec& spec) const {
+    const std::string owner = setting.substr(0, setting.find('.'));
+    if (owner == (spec.target == request_.target ? info_.name : spec.target) ||
+        owner == spec.workload)
+      return true;
+    if (spec.net == NetMode::kLoopback &&
+        (setting == "delay.reorder" || setting == "delay.duplicate"))
+      return false;  // proxies carry bytes in order
+    if (find_nemesis(owner) != nullptr) return names_fault(spec, owner);
+    return owner != info_.name && find_target(owner) == nullptr && find_workload(owner) == nullptr;
+  }
+
+  std::string id_of(const ProfileCase& entry, const Plan& plan) const {
+    const bool control = !entry.clause.empty();
+    if (profile_.is_legacy())
+      return fmt::format("{}{}-{}-{}", control ? "canary-" + entry.spec.target + "-" : "",
+                         plan.spec.workload, plan.faults_name(), plan.seed);
+    if (control) return "control." + entry.name;
+    return round_ == 0 ? entry.name : fmt::format("{}.round{}", entry.name, round_ + 1);
+  }
+
+  void add_token_kinds(SuiteCell cell, bool paired) {
+    const auto& kinds = suite_.token_kinds;
+    if (!kinds.empty() && cell.canary_of.empty()) cell.token_kind = kinds.front();
+    suite_.cells.push_back(cell);
+    for (size_t i = 1; paired && i < kinds.size(); ++i) {
+      SuiteCell& twin = suite_.cells.emplace_back(cell);
+      twin.cell.id += (profile_.is_legacy() ? "-" : ".") + kinds[i];
+      twin.cell.spec.set[token_option()] = twin.token_kind = kinds[i];
+    }
+  }
+
+  void exclude(const std::string& what, const std::string& why) {
+    if (excluded_.insert(what).second) suite_.exclusions.push_back(what + ": " + why);
+  }
+
+  void keep_shard() {
+    std::vector<SuiteCell> kept;
+    for (size_t i = request_.shard - 1; i < suite_.cells.size(); i += request_.shards)
+      kept.push_back(std::move(suite_.cells[i]));
+    suite_.cells = std::move(kept);
+  }
+
+  const CertifyRequest& request_;
+  const Profile& profile_;
+  const int round_;
+  uint64_t legacy_seed_ = 0;
+  TargetInfo info_;
+  std::vector<std::string> known_faults_;
+  std::set<std::string> excluded_;
+  Suite suite_;
+};
+
+}  // namespace
+
+TestSpec target_spec(const CertifyRequest& request) {
+  ProfileCase entry;
+  entry.spec.target = request.target;
+  return minimal_spec(request, entry);
+}
+
+Result<Suite> make_suite(const CertifyRequest& request, int round) {
+  return SuitePlanner(request, round).plan();
+}
+
+std::vector<std::string> required_faults(const Clause& clause, const Suite& suite) {
+  std::vector<std::string> faults(clause.threats.begin(), clause.threats.end());
+  // These two clauses promise that acknowledged writes stay.
+  if (suite.requires_power_loss && (clause.id == "H3" || clause.id == "H5"))
+    faults.emplace_back("power-loss");
+  return faults;
+}
+
+}  // namespace assay

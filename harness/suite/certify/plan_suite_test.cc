@@ -1,0 +1,128 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "harness/suite/certify/records.h"
+#include "nemesis/nemesis.h"
+#include "results/temp_folder.h"
+
+namespace assay {
+namespace {
+
+using ::testing::ElementsAre;
+
+class PlanSuiteTest : public ::testing::Test {
+ protected:
+  Result<Suite> plan(const std::string& cases) {
+    request_.profile = *parse_profile(R"({"cases": [)" + cases + "]}", "p.json");
+    return make_suite(request_, 0);
+  }
+
+  void describe_store(const std::string& durable) {
+    request_.target = folder_ / (durable + ".json");
+    std::ofstream(request_.target) << R"({"format": "assay-target", "version": 1, "name": "mine",
+        "start": ["true"], "client": ["true"], "ops": ["read", "write", "cas"],
+        "faults": {"defrag": {"begin": ["true"], "verify": ["true"]}},
+        "claims": {"read": "linearizable", "durable": ")"
+                                   << durable << "\"}}";
+  }
+
+  TempFolder folder_;
+  CertifyRequest request_{.target = "raft"};
+};
+
+TEST_F(PlanSuiteTest, ClaimsDecideTheFaults) {
+  const std::pair<std::string, const char*> expected[] = {
+      {"sync", "pause,kill,power-loss"}, {"process", "pause,kill"}, {"none", "pause"}};
+  for (const auto& [durable, faults] : expected) {
+    describe_store(durable);
+    const auto suite = plan(R"({"name": "a", "nemesis": "pause,kill,power-loss"})");
+    ASSERT_TRUE(suite.ok()) << suite.error().message;
+    EXPECT_EQ(blank_record(suite->cells.at(0)).faults, faults);
+    EXPECT_EQ(suite->requires_power_loss, durable == "sync");
+    EXPECT_THAT(suite->untested_claims, ElementsAre());
+  }
+}
+
+TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
+  request_.unavailable_faults = {{"power-loss", "no FUSE"}};
+  const auto suite =
+      plan(R"({"name": "a", "nemesis": "kill,power-loss", "set": {"power-loss.names": "posix"}})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "kill");
+  EXPECT_THAT(suite->exclusions, ElementsAre("power-loss: no FUSE"));
+  EXPECT_THAT(suite->untested_claims, ElementsAre("durability under power loss"));
+}
+
+TEST_F(PlanSuiteTest, AStoreThatDoesNotSyncIsKilledAndGetsWriteErrors) {
+  describe_store("process");
+  const auto suite = plan(R"({"name": "a", "nemesis": "power-loss,disk-error"})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "disk-error,kill");
+  EXPECT_EQ(suite->cells[0].cell.spec.set.at("disk-error.call"), "write");
+}
+
+TEST_F(PlanSuiteTest, FaultSettingsAndFixedTimingReachTheCasesWithThatFault) {
+  request_.settings = {{"kill.tree", "true"}};
+  request_.timing = {{"fault-duration", "5s"}};
+  const auto suite = plan(R"({"name": "a", "nemesis": "kill", "time_limit": "5s"},
+      {"name": "b", "nemesis": "none", "time_limit": "5s"})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_EQ(suite->cells.at(0).cell.spec.set, request_.settings);
+  EXPECT_EQ(suite->cells.at(0).cell.spec.time_limit, seconds(40));
+  EXPECT_THAT(suite->cells.at(1).cell.spec.set, ElementsAre());
+  EXPECT_EQ(suite->cells.at(1).cell.spec.time_limit, seconds(5));
+}
+
+TEST_F(PlanSuiteTest, UsesTheFallbackWorkloadOrSkipsTheCase) {
+  describe_store("sync");
+  const auto suite = plan(R"({"name": "a", "workload": "bank"},
+      {"name": "b", "workload": "set", "fallback": "register", "set": {"raft.snapshot-entries": 5}})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  ASSERT_EQ(suite->cells.size(), 1u);
+  EXPECT_EQ(suite->cells[0].cell.spec.workload, "register");
+  EXPECT_THAT(suite->not_claimed, ElementsAre("watch"));
+}
+
+TEST_F(PlanSuiteTest, AMistakeInACaseIsAnErrorAndNotASkip) {
+  for (const std::string member : {R"("nemesis": "kil")", R"("nemesis": "kill:nobody")",
+                                   R"("set": {"raft.colour": 1})", R"("set": {"rift.a": 1})"}) {
+    const auto suite = plan(R"({"name": "a", )" + member + "}");
+    ASSERT_FALSE(suite.ok()) << member;
+    EXPECT_THAT(suite.error().message, ::testing::StartsWith("p.json: test case a: unknown"));
+  }
+}
+
+TEST_F(PlanSuiteTest, AppliesOverridesAndFitsTheClusterSize) {
+  request_ = {
+      .target = "redis", .settings = {{"redis.wait", "3"}}, .timing = {{"op-timeout", "7s"}}};
+  const auto suite =
+      plan(R"({"name": "a", "nodes": 3, "op_timeout": "2s"}, {"name": "b", "nodes": 5})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  const TestSpec& a = suite->cells.at(0).cell.spec;
+  const TestSpec& b = suite->cells.at(1).cell.spec;
+  EXPECT_EQ(a.op_timeout, seconds(7));
+  EXPECT_EQ(a.nodes, 4);
+  EXPECT_EQ(b.nodes, 5);
+  EXPECT_NE(a.seed, b.seed);
+}
+
+TEST_F(PlanSuiteTest, ReleaseAndNightlyUseEveryPossibleFault) {
+  describe_store("sync");
+  for (const char* name : {"release", "nightly"}) {
+    request_.profile = *load_profile(name);
+    const auto suite = make_suite(request_, 0);
+    ASSERT_TRUE(suite.ok()) << suite.error().message;
+    std::set<std::string> unused{"defrag"};
+    for (const Nemesis* nemesis : all_nemeses()) unused.emplace(nemesis->kind());
+    for (const SuiteCell& cell : suite->cells)
+      for (const FaultSpec& fault : cell.cell.spec.nemesis.value_or(std::vector<FaultSpec>{}))
+        unused.erase(fault.kind);
+    // The description does not allow clock skew, and stall needs --net loopback.
+    EXPECT_THAT(unused, ElementsAre("clock", "stall")) << name;
+  }
+}
+
+}  // namespace
+}  // namespace assay

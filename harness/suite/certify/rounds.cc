@@ -1,0 +1,189 @@
+#include "harness/suite/certify/rounds.h"
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <thread>
+
+#include "checkers/history/formatting.h"
+#include "checkers/words.h"
+#include "harness/suite/certify/records.h"
+#include "targets/api/target.h"
+
+namespace assay {
+namespace {
+
+class RoundRunner {
+ public:
+  RoundRunner(const CertifyRequest& request, const RoundsOptions& options, Executor& executor,
+              Console& console)
+      : request_(request), options_(options), executor_(executor), console_(console) {}
+
+  Result<RoundsResult> run() {
+    auto stored = read_records(options_.folder);
+    if (!stored) return stored.error();
+    for (const std::string& warning : stored->warnings) console_.note(warning);
+    result_.records = std::move(stored->cells);
+    for (const CertificateCell& record : result_.records)
+      spent_before_ = std::max(spent_before_, milliseconds(record.elapsed_ms));
+
+    for (int round = 0; round < request_.profile.rounds && result_.end == SuiteEnd::kCompleted;
+         ++round) {
+      const auto suite = make_suite(request_, round);
+      if (!suite) return suite.error();
+      if (round == 0) result_.first_round = *suite;
+      if (suite->cells.empty()) break;
+      if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
+      const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
+      if (!end) return end.error();
+      if (error_) return *error_;
+      result_.end = *end;
+    }
+    return std::move(result_);
+  }
+
+ private:
+  Result<SuiteEnd> run_round(const Suite& suite, int round) {
+    const auto& cells = suite.cells;
+    SuiteOptions options{.size = cells.size(), .jobs = jobs()};
+    options.test_case = [&](size_t index) {
+      TestCase test_case = cells[index].cell;
+      test_case.spec.fail_fast |= options_.fail_fast;
+      // Every other round stays broad: named sequences leave out the single faults.
+      if (round % 2 == 1 && !test_case.spec.sequences)
+        test_case.spec.sequences = least_reached(cells[index]);
+      return test_case;
+    };
+    options.on_attempt = [&](const Attempt& attempt) {
+      if (auto kept = keep(cells[attempt.test_case], attempt); !kept) error_ = kept.error();
+      return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
+    };
+    options.lacks_evidence = [&](const Attempt& attempt) {
+      const TestCase& test_case = cells[attempt.test_case].cell;
+      return test_case.negative_control ? !is_convicted(*recorded(test_case.id))
+                                        : is_inconclusive(attempt);
+    };
+    options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
+
+    std::string heading = fmt::format(
+        "{}, {} at a time", counted(cells.size(), "test case", "test cases"), options.jobs);
+    if (request_.profile.rounds > 1) heading = fmt::format("round {}: {}", round + 1, heading);
+    if (request_.profile.time_budget) {
+      const Nanos deadline = request_.time_limit - spent_before_;
+      if (round > 0) options.deadline = deadline;
+      heading += fmt::format(", {} of the time budget left",
+                             format_duration(std::max(Nanos{}, deadline - executor_.now())));
+    }
+    console_.note(heading);
+    return run_suite(options, executor_, console_);
+  }
+
+  int jobs() const {
+    if (!request_.hosts.empty()) return 1;  // concurrent runs would cut each other's links
+    if (options_.jobs > 0) return options_.jobs;
+    // An overloaded machine makes a correct store look unavailable. Only the bundled stores are
+    // known to be light, and a described one needs a process per client besides.
+    const std::string& target = request_.target;
+    double per_core = request_.profile.jobs_per_core;
+    if (target != "raft" && target != "memory" && !target.starts_with("naive-"))
+      per_core = std::min(per_core, find_target(target) != nullptr ? 1.0 : 0.5);
+    return std::max(1,
+                    static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
+  }
+
+  bool must_stop() const {
+    return options_.fail_fast &&
+           std::any_of(result_.records.begin(), result_.records.end(), shows_violation);
+  }
+
+  // The less often reached half of the situations that applied to the case in the first round.
+  // Aiming at unreached ones alone would waste every round on those that a store cannot reach.
+  std::optional<std::vector<std::string>> least_reached(const SuiteCell& cell) const {
+    const CertificateCell* first = recorded(cell.name);
+    if (first == nullptr || first->coverage.empty()) return std::nullopt;
+    const auto total = total_coverage(result_.records);
+    std::vector<std::string> situations;
+    situations.reserve(first->coverage.size());
+    for (const auto& [name, count] : first->coverage) situations.push_back(name);
+    std::stable_sort(situations.begin(), situations.end(),
+                     [&](const auto& a, const auto& b) { return total.at(a) < total.at(b); });
+    size_t kept = (situations.size() + 1) / 2;
+    while (kept < situations.size() && total.at(situations[kept]) == 0) ++kept;
+    situations.resize(kept);
+    return situations;
+  }
+
+  const CertificateCell* recorded(const std::string& id) const {
+    for (const CertificateCell& record : result_.records)
+      if (record.id == id && parse_outcome(record.word)) return &record;
+    return nullptr;
+  }
+
+  std::optional<Attempt> last_attempt(const std::string& id, size_t index) const {
+    const CertificateCell* record = recorded(id);
+    if (record == nullptr) return std::nullopt;
+    Attempt attempt{.test_case = index,
+                    .number = static_cast<int>(record->earlier_attempts.size()) + 1,
+                    .code = exit_code(parse_outcome(record->word).value_or(RunOutcome::kFailed)),
+                    .reason = record->reason,
+                    .run_folder = options_.folder + "/" + record->run_folder,
+                    .printed = cell_to_value(*record),  // for its operation counts
+                    .rechecked = record->rechecked};
+    if (attempt.code == kExitUnknown) attempt.verdict = stored_verdict(attempt.run_folder);
+    return attempt;
+  }
+
+  Result<void> compute_keys(const Suite& suite) {
+    for (const SuiteCell& cell : suite.cells) {
+      const auto key = key_of(cell);
+      if (!key) return key.error();
+      const CertificateCell* record = recorded(cell.cell.id);
+      if (record != nullptr && record->key != *key)
+        return input_error(
+            fmt::format("{}: cannot be continued: the program of {}, its settings or Assay changed "
+                        "after the run {} (expected key {:.19}, found {:.19})",
+                        options_.folder, record->target, record->id, record->key, *key));
+      keys_[cell.cell.id] = *key;
+    }
+    return {};
+  }
+
+  Result<void> keep(const SuiteCell& cell, const Attempt& attempt) {
+    if (attempt.outcome() == RunOutcome::kInterrupted) return {};
+    // The first test case reveals a program that was replaced between two rounds.
+    for (const SuiteCell* checked : {&cell, &std::as_const(result_).first_round.cells.front()})
+      if (const auto key = key_of(*checked); !key || *key != keys_[checked->cell.id])
+        return environment_error(
+            fmt::format("{}: not counted: the program of {} changed during the suite", cell.cell.id,
+                        checked->cell.spec.target));
+    CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt, options_.folder);
+    record.elapsed_ms = to_ms(spent_before_ + executor_.now());
+    if (auto appended = append_record(options_.folder, record); !appended) return appended;
+    add_attempt(result_.records, std::move(record));
+    if (options_.discard_valid && attempt.outcome() == RunOutcome::kValid &&
+        !attempt.run_folder.empty()) {
+      std::error_code ignored;
+      for (const char* bulky : {"/history.jsonl", "/report.html", "/nodes"})
+        std::filesystem::remove_all(attempt.run_folder + bulky, ignored);
+    }
+    return {};
+  }
+
+  const CertifyRequest& request_;
+  const RoundsOptions& options_;
+  Executor& executor_;
+  Console& console_;
+  RoundsResult result_;
+  std::map<std::string, std::string> keys_;  // by test case
+  Nanos spent_before_;                       // by the sessions that this one resumes
+  std::optional<Error> error_;
+};
+
+}  // namespace
+
+Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,
+                                Executor& executor, Console& console) {
+  return RoundRunner(request, options, executor, console).run();
+}
+
+}  // namespace assay

@@ -1,0 +1,30 @@
+// Runs the rounds of a profile against a target and records every attempt in cells.jsonl.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/suite/certify/suite.h"
+#include "harness/suite/runner.h"
+#include "results/certificate.h"
+
+namespace assay {
+
+struct RoundsOptions {
+  std::string folder;          // absolute; attempts recorded there are not repeated
+  int jobs = 0;                // 0: as the profile says
+  bool fail_fast = false;      // stop everything at the target's first violation
+  bool discard_valid = false;  // delete the histories and logs of valid runs
+};
+
+struct RoundsResult {
+  SuiteEnd end = SuiteEnd::kCompleted;
+  Suite first_round;
+  std::vector<CertificateCell> records;  // in the order in which they finished
+};
+
+// An input error if the folder's records come from other programs or settings.
+Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,
+                                Executor& executor, Console& console);
+
+}  // namespace assay

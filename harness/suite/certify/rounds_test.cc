@@ -1,0 +1,71 @@
+#include "harness/suite/certify/rounds.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/suite/certify/records.h"
+#include "harness/suite/testing_executor.h"
+#include "results/temp_folder.h"
+
+namespace assay {
+namespace {
+
+class RoundsTest : public ::testing::Test {
+ protected:
+  // A second call resumes the first.
+  Certificate run(const std::string& profile, ScriptedExecutor& executor) {
+    CertifyRequest request{.target = "memory", .profile = *parse_profile(profile, "p.json")};
+    request.time_limit = request.profile.time_budget.value_or(Nanos{});
+    Console console({.verbosity = -1});
+    const auto result =
+        run_rounds(request, {.folder = folder_.path(), .jobs = 1}, executor, console);
+    EXPECT_TRUE(result.ok()) << result.error().message;
+    return make_certificate(request, result->first_round, result->records);
+  }
+
+  TempFolder folder_;
+};
+
+TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
+  ScriptedExecutor executor([](const TestCase&, const Attempt& attempt) -> std::optional<Verdict> {
+    if (attempt.number == 2) return std::nullopt;
+    return Verdict{.safety = attempt.number == 1 ? Safety::kVacuous : Safety::kValid};
+  });
+  const std::string profile = R"({"cases": [{"name": "a"}]})";
+  EXPECT_EQ(run(profile, executor).word, "failed");
+  const Certificate resumed =
+      *certificate_from_value(certificate_to_value(run(profile, executor)), "");
+  EXPECT_EQ(resumed.cells.at(0).word, "valid");
+  EXPECT_THAT(resumed.sentence, ::testing::HasSubstr("the harness failed in 1 attempt"));
+  for (const auto render :
+       {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+    for (const char* text : {"attempt 1 of 3", "attempt 2 of 3", "FAILED"})
+      EXPECT_THAT(render(resumed), ::testing::HasSubstr(text));
+}
+
+TEST_F(RoundsTest, LaterRoundsAimAtRareSituationsWithinTheBudget) {
+  ScriptedExecutor executor([](const TestCase&, const Attempt&) {
+    return Verdict{
+        .children = {{.name = "coverage",
+                      .counts = {{"common", 9}, {"never", 0}, {"often", 5}, {"rare", 1}}}}};
+  });
+  const std::string profile =
+      R"({"time_budget": "35s", "cases": [{"name": "a", "time_limit": "10s"}]})";
+  const Certificate made = run(profile, executor);
+  ASSERT_EQ(executor.started.size(), 3u);
+  EXPECT_FALSE(executor.started[0].spec.sequences);
+  EXPECT_THAT(executor.started[1].spec.sequences,
+              ::testing::Optional(::testing::ElementsAre("never", "rare")));
+  EXPECT_NE(executor.started[1].spec.seed, executor.started[2].spec.seed);
+  EXPECT_EQ(certificate_to_value(made)["coverage"].int_or("common", 0), 27);
+  for (const auto render :
+       {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+    for (const char* text : {"never: not reached", "rare: 3 times"})
+      EXPECT_THAT(render(made), ::testing::HasSubstr(text));
+
+  ScriptedExecutor resuming([](const TestCase&, const Attempt&) { return Verdict{}; });
+  EXPECT_EQ(run(profile, resuming).cells.size(), 3u) << "the budget is already spent";
+}
+
+}  // namespace
+}  // namespace assay

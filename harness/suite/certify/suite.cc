@@ -1,0 +1,53 @@
+#include "harness/suite/certify/suite.h"
+
+#include <array>
+
+namespace assay {
+namespace {
+
+// Rows: N1 … N9. F, p, B and - as contracts.md has them; "?" where it depends (p/F, p*, F*).
+struct ExpectedRow {
+  const char* target;
+  const char* marks;  // V1 V2 V3 V4 V5 watch H1 H2 H3 H4 H5
+};
+constexpr std::array kColumns = {"V1", "V2", "V3", "V4", "V5", "watch", "H1", "H2", "H3", "H4", "H5"};
+constexpr ExpectedRow kExpected[] = {
+    {"naive-broadcast-copies", "FFFF-FFFFFF"},
+    {"naive-both-sides-accept", "FFFF-FF?FFF"},
+    {"naive-timeout-failover", "FFFF-FF?FFF"},
+    {"naive-reachable-group", "FFFF-FF?FFF"},
+    {"naive-last-writer-wins", "ppFFFpppppp"},
+    {"naive-lock-without-timeout", "pp-pBpppppp"},
+    {"naive-lock-with-timeout", "pp-F-ppppFp"},
+    {"naive-local-reads", "ppppp?p?pFp"},
+    {"naive-unversioned", "pFFFFFppppp"},
+};
+
+}  // namespace
+
+std::string expected_of(std::string_view target, std::string_view clause) {
+  for (const ExpectedRow& row : kExpected) {
+    if (row.target != target) continue;
+    for (size_t i = 0; i < kColumns.size(); ++i) {
+      if (kColumns[i] != clause) continue;
+      switch (row.marks[i]) {
+        case 'F': return "invalid";
+        case 'p': return "valid";
+        case 'B': return "blocked";
+        default: return "";
+      }
+    }
+  }
+  return "";
+}
+
+const std::vector<std::string>& naive_designs() {
+  static const std::vector<std::string> designs = [] {
+    std::vector<std::string> names;
+    for (const ExpectedRow& row : kExpected) names.emplace_back(row.target);
+    return names;
+  }();
+  return designs;
+}
+
+}  // namespace assay

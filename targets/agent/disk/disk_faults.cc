@@ -1,0 +1,189 @@
+// What goes wrong with a node's disk: power that goes before writes were synced, calls that fail, no
+// room. All three need the disk program (disk_program.h) under the daemon's data folder from its
+// first start on; `prepare` mounts it.
+#include <stdlib.h>
+
+#include <utility>
+
+#include "targets/agent/disk/disk_mount.h"
+#include "targets/agent/disk/disk_program.h"
+#include "targets/agent/node_fault.h"
+
+namespace assay::agent {
+namespace {
+
+constexpr Nanos kDies = seconds(4);
+constexpr Nanos kBites = seconds(4);  // until the daemon meets what was prepared for it
+
+std::shared_ptr<DiskMount> disk_of(const FaultContext& context) {
+  static std::map<std::string, std::weak_ptr<DiskMount>> disks;
+  auto& known = disks[disk_mount_name(context.run, context.node)];
+  auto disk = known.lock();
+  if (!disk) known = disk = std::make_shared<DiskMount>(disk_mount_name(context.run, context.node));
+  return disk;
+}
+
+// "failed=2" of an answer.
+uint64_t number_in(const std::string& answer, const std::string& name) {
+  const size_t at = answer.find(name + "=");
+  return at == std::string::npos ? 0 : strtoull(answer.c_str() + at + name.size() + 1, nullptr, 10);
+}
+
+std::string setting(const NodeFault::Settings& settings, const char* name, const char* fallback) {
+  const auto found = settings.find(name);
+  return found == settings.end() || found->second.empty() ? fallback : found->second;
+}
+
+class DiskFault : public NodeFault {
+ public:
+  explicit DiskFault(const FaultContext& context) : context_(context), disk_(disk_of(context)) {}
+  Result<void> probe(bool* leftover) override { return disk_->probe(leftover); }
+  void prepare(const Settings& settings, Done<Environment> done) override {
+    const auto mounted = disk_->mount(setting(settings, "folder", context_.data_folder.c_str()));
+    if (!mounted) return done(mounted.error());
+    prepared_ = true;
+    done(Environment{});
+  }
+  // Of one that was not prepared nobody waits for anything.
+  pid_t program() const override { return prepared_ ? disk_->program() : -1; }
+  void program_ended(const ExitStatus& exit) override {
+    disk_->ended();
+    context_.lost(kind(), "its disk program: " + describe(exit));
+  }
+  Result<void> heal() override { return {}; }
+  Result<void> remove() override {
+    disk_->unmount();
+    return {};
+  }
+
+ protected:
+  bool skipped() const { return context_.skip.contains("no-" + kind()); }
+  FaultContext context_;
+  std::shared_ptr<DiskMount> disk_;
+
+ private:
+  bool prepared_ = false;
+};
+
+class PowerLoss : public DiskFault {
+ public:
+  using DiskFault::DiskFault;
+  std::string kind() const override { return "power-loss"; }
+
+  void prepare(const Settings& settings, Done<Environment> done) override {
+    DiskFault::prepare(settings, [this, names = setting(settings, "names", "journal"),
+                                  done = std::move(done)](Result<Environment> mounted) {
+      if (!mounted) return done(std::move(mounted));
+      const auto told = disk_->ask("names " + names);
+      told ? done(std::move(mounted)) : done(told.error());
+    });
+  }
+
+  // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
+  // torn writes show, and on a fast disk it would rarely happen by chance.
+  void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
+    const Nanos hang = milliseconds(strtoll(setting(settings, "hang_ms", "0").c_str(), nullptr, 10));
+    if (hang == Nanos{} || skipped()) return cut_power(settings, daemon, Extinction(), done);
+    if (const auto told = disk_->ask("hang"); !told) return done(told.error());
+    context_.loop.after(hang, [this, settings, daemon, done] {
+      Extinction begun;
+      begun.reached(context_.daemons.tree(daemon));  // sends SIGKILL
+      if (const auto told = disk_->ask("abort"); !told) return done(told.error());
+      cut_power(settings, daemon, begun, done);
+    });
+  }
+
+  // Everything dies, then what was not synced is gone.
+  void cut_power(const Settings& settings, const std::string& daemon, const Extinction& begun,
+                 const Done<FaultSeen>& done) {
+    const pid_t leader = context_.daemons.leader(daemon);
+    const auto dead = [this, daemon, extinction = begun]() mutable {
+      return extinction.reached(context_.daemons.tree(daemon)) &&
+             context_.daemons.leader(daemon) == 0;
+    };
+    // Other draws at every loss, and on every node.
+    uint64_t seed = strtoull(setting(settings, "seed", "1").c_str(), nullptr, 10) * 1000 + ++losses_;
+    for (const char c : context_.node) seed = seed * 31 + static_cast<unsigned char>(c);
+    context_.loop.until(dead, kDies, [this, leader, seed = std::to_string(seed), done](bool all) {
+      if (!all) return done(FaultSeen{.evidence = "its processes do not die"});
+      if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was dropped"});
+      const auto lost = disk_->ask("lose " + seed);
+      if (!lost) return done(lost.error());
+      lost_ = leader != 0;
+      done(FaultSeen{.installed = true,
+                     .bit = lost_,
+                     .evidence = "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
+                                 std::to_string(number_in(*lost, "files")) + " files and " +
+                                 std::to_string(number_in(*lost, "entries")) +
+                                 " entries were not synced and are gone"});
+    });
+  }
+  void end(Done<FaultSeen> done) override {
+    done(FaultSeen{.installed = true, .bit = std::exchange(lost_, false)});
+  }
+
+ private:
+  uint64_t losses_ = 0;
+  bool lost_ = false;
+};
+
+// Calls fail until it is ended.
+class DiskTrouble : public DiskFault {
+ public:
+  DiskTrouble(const FaultContext& context, std::string kind, std::string word, std::string counter, std::string what)
+      : DiskFault(context),
+        kind_(std::move(kind)),
+        word_(std::move(word)),
+        counter_(std::move(counter)),
+        what_(std::move(what)) {}
+  std::string kind() const override { return kind_; }
+
+  void begin(const Settings& settings, const std::string&, Done<FaultSeen> done) override {
+    if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was made to fail"});
+    const std::string command = word_ == "full"
+                                    ? "full " + setting(settings, "room", "0")
+                                    : "fail " + setting(settings, "call", "fsync") + " " + setting(settings, "nth", "1");
+    if (const auto told = disk_->ask(command); !told) return done(told.error());
+    active_ = true;
+    const auto seen = std::make_shared<uint64_t>(0);
+    context_.loop.until(
+        [this, seen] {
+          const auto looked = disk_->ask("look");
+          return !looked || (*seen = number_in(*looked, counter_)) > 0;
+        },
+        kBites, [this, seen, done](bool) { done(report(*seen)); });
+  }
+  void end(Done<FaultSeen> done) override {
+    if (!active_) return done(FaultSeen{.installed = true});
+    const auto healed = disk_->ask("heal " + word_);
+    if (!healed) return done(healed.error());
+    active_ = false;
+    done(report(number_in(*healed, counter_)));
+  }
+  Result<void> heal() override {
+    if (active_) (void)disk_->ask("heal " + word_);
+    active_ = false;
+    return {};
+  }
+
+ private:
+  FaultSeen report(uint64_t times) const {
+    return {.installed = true, .bit = times > 0, .evidence = std::to_string(times) + " calls " + what_};
+  }
+  const std::string kind_, word_, counter_, what_;
+  bool active_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<NodeFault> make_power_loss(const FaultContext& context) {
+  return std::make_unique<PowerLoss>(context);
+}
+std::unique_ptr<NodeFault> make_disk_error(const FaultContext& context) {
+  return std::make_unique<DiskTrouble>(context, "disk-error", "fail", "failed", "failed with EIO");
+}
+std::unique_ptr<NodeFault> make_disk_full(const FaultContext& context) {
+  return std::make_unique<DiskTrouble>(context, "disk-full", "full", "refused", "met a full disk (ENOSPC)");
+}
+
+}  // namespace assay::agent

@@ -1,0 +1,101 @@
+// The disk program in the agent's hands: its answers, its end, and what is left of it.
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "targets/agent/agent_under_test.h"
+#include "targets/agent/disk/disk_mount.h"
+#include "targets/agent/disk/disk_program.h"
+#include "targets/agent/process/proc_fs.h"
+
+namespace assay::agent {
+namespace {
+
+class DiskFaults : public testing::Test {
+ protected:
+  void SetUp() override {
+    bool leftover = false;
+    const auto possible = DiskMount("assay-disk-probe").probe(&leftover);
+    if (!possible) GTEST_SKIP() << possible.error().message;
+    std::filesystem::create_directory(data());
+  }
+  std::string data() const { return scratch_.path("data"); }
+  std::set<std::string> beside_data() const {
+    std::set<std::string> names;
+    for (const auto& entry : std::filesystem::directory_iterator(scratch_.path()))
+      names.insert(entry.path().filename());
+    names.erase("data");
+    return names;
+  }
+  // The disk program's pid.
+  pid_t prepare(AgentUnderTest& agent, const std::string& kind) const {
+    const json reply =
+        agent.ask({{"do", "prepare"}, {"kind", kind}, {"settings", {{"folder", data()}}}});
+    EXPECT_TRUE(reply.contains("env")) << reply;
+    const auto children = children_of(agent.pid());
+    EXPECT_EQ(children.size(), 1u);
+    return children.at(0);
+  }
+  static bool is_mounted(const AgentUnderTest& agent) {
+    return read_whole("/proc/self/mounts").find(disk_mount_name(agent.run_id(), "n1")) !=
+           std::string::npos;
+  }
+
+  ScratchFolder scratch_;
+};
+
+TEST_F(DiskFaults, AFolderThatTheyArePreparedForCanBeRemovedWhole) {
+  const std::string folder = scratch_.path("node");
+  std::filesystem::create_directories(folder + "/data");
+  AgentUnderTest agent({.args = {"--data", folder}});
+  ASSERT_TRUE(agent
+                  .ask({{"do", "prepare"},
+                        {"kind", "power-loss"},
+                        {"settings", {{"folder", folder + "/data"}}}})
+                  .contains("env"));
+  std::ofstream(folder + "/data/file") << "not synced";
+  const json reply = agent.ask({{"do", "rm"}, {"path", folder}});
+  EXPECT_FALSE(reply.contains("error")) << reply;
+  EXPECT_FALSE(std::filesystem::exists(folder));
+}
+
+TEST_F(DiskFaults, AnAnswerThatComesTooLateIsNotTakenForTheNextOne) {
+  DiskMount disk("assay-disk-test", 50);
+  ASSERT_TRUE(disk.mount(data()));
+  ::kill(disk.program(), SIGSTOP);
+  EXPECT_FALSE(disk.ask("names posix"));
+  ::kill(disk.program(), SIGCONT);
+  Result<std::string> answer = environment_error("not asked");
+  ASSERT_TRUE(eventually([&] { return (answer = disk.ask("look")).ok(); }));
+  EXPECT_EQ(*answer, "failed=0 refused=0");
+  EXPECT_EQ(*disk.ask("names journal"), "");
+}
+
+TEST_F(DiskFaults, TheAgentsEndLeavesTheFolderAsItWasSeenAndNothingElse) {
+  AgentUnderTest agent;
+  prepare(agent, "power-loss");
+  agent.start_shell("d", "echo one >" + data() + "/a; setsid sleep 1000 & wait");
+  ASSERT_TRUE(eventually([&] { return read_whole(data() + "/a") == "one\n"; }));
+  agent.ask({{"do", "close"}});
+  EXPECT_FALSE(is_mounted(agent));
+  EXPECT_EQ(agent.wait(), 0);
+  EXPECT_EQ(read_whole(data() + "/a"), "one\n");
+  EXPECT_EQ(beside_data(), std::set<std::string>{});
+}
+
+TEST_F(DiskFaults, TheEndOfTheirProgramIsToldAsALossOfWhatWasPrepared) {
+  AgentUnderTest agent;
+  ::kill(prepare(agent, "disk-full"), SIGKILL);
+  const json lost = agent.event("fault-lost");
+  EXPECT_EQ(lost["kind"], "disk-full");
+  EXPECT_EQ(lost["why"], "its disk program: killed by signal 9 (Killed)");
+  EXPECT_FALSE(is_mounted(agent));
+}
+
+}  // namespace
+}  // namespace assay::agent

@@ -1,0 +1,439 @@
+// The disk program as a program sees it: scripts of calls, then the power goes.
+#include "targets/agent/disk/disk_program.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <gtest/gtest.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/mount.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <map>
+#include <sstream>
+
+#include "targets/agent/test_support.h"
+
+namespace assay::agent {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Script {
+  const char* name;
+  const char* calls;
+  const char* before;  // the power goes
+  const char* after;
+};
+
+class DiskProgram : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (::geteuid() != 0) GTEST_SKIP() << "not root";
+    const int fuse = ::open("/dev/fuse", O_RDWR);
+    if (fuse < 0) GTEST_SKIP() << "/dev/fuse: " << strerror(errno);
+    ::close(fuse);
+    fs::create_directory(data());
+    start();
+  }
+  void TearDown() override { stop(); }
+
+  std::string data() const { return scratch_.path("data"); }
+  std::string path(const std::string& name) const { return data() + "/" + name; }
+
+  void start() {
+    int to[2], from[2];
+    ASSERT_EQ(::pipe2(to, O_CLOEXEC), 0);
+    ASSERT_EQ(::pipe2(from, O_CLOEXEC), 0);
+    pid_ = ::fork();
+    if (pid_ == 0) {
+      ::close(to[1]);
+      ::close(from[0]);
+      ::_exit(run_disk_program(data(), "assay-disk-test", to[0], from[1]));
+    }
+    ::close(to[0]);
+    ::close(from[1]);
+    to_ = to[1];
+    from_ = from[0];
+    ASSERT_EQ(hear(), "ok mounted");
+  }
+  void stop() {
+    if (pid_ < 0) return;
+    ::close(to_);
+    ::waitpid(pid_, nullptr, 0);
+    ::close(from_);
+    pid_ = -1;
+  }
+  std::string hear() {
+    std::string line;
+    for (char c; ::read(from_, &c, 1) == 1 && c != '\n';) line += c;
+    return line;
+  }
+  std::string ask(const std::string& command) {
+    const std::string line = command + "\n";
+    EXPECT_EQ(::write(to_, line.data(), line.size()), ssize_t(line.size()));
+    return hear();
+  }
+
+  // One call a line; "" or the name of what went wrong.
+  std::string call(const std::string& line) {
+    std::istringstream words(line);
+    std::string word, name, other;
+    words >> word >> name >> other;
+    const std::string file = path(name);
+    const auto said = [](int done) { return done < 0 ? std::string(strerrorname_np(errno)) : std::string(); };
+    const auto with = [&](int flags, const std::function<int(int)>& what) {
+      const int fd = ::open(file.c_str(), flags, 0644);
+      if (fd < 0) return said(-1);
+      const std::string result = said(what(fd));
+      ::close(fd);
+      return result;
+    };
+    const auto put = [&](int fd) { return static_cast<int>(::write(fd, other.data(), other.size())); };
+    if (word == "create") return with(O_WRONLY | O_CREAT | O_EXCL, put);
+    if (word == "append") return with(O_WRONLY | O_APPEND, put);
+    if (word == "rewrite") return with(O_WRONLY, put);
+    if (word == "replace") return with(O_WRONLY | O_TRUNC, put);
+    if (word == "append-sync") return with(O_WRONLY | O_APPEND | O_DSYNC, put);
+    if (word == "fsync") return with(O_WRONLY, [](int fd) { return ::fsync(fd); });
+    if (word == "fdatasync") return with(O_WRONLY, [](int fd) { return ::fdatasync(fd); });
+    if (word == "read") {
+      char byte;
+      return with(O_RDONLY, [&](int fd) { return static_cast<int>(::read(fd, &byte, 1)); });
+    }
+    if (word == "fsync-dir") return with(O_RDONLY | O_DIRECTORY, [](int fd) { return ::fsync(fd); });
+    if (word == "truncate") return said(::truncate(file.c_str(), std::stol(other)));
+    if (word == "unlink") return said(::unlink(file.c_str()));
+    if (word == "mkdir") return said(::mkdir(file.c_str(), 0755));
+    if (word == "rmdir") return said(::rmdir(file.c_str()));
+    if (word == "link") return said(::link(file.c_str(), path(other).c_str()));
+    if (word == "rename") return said(::rename(file.c_str(), path(other).c_str()));
+    ADD_FAILURE() << "what is " << line << "?";
+    return "";
+  }
+  void play(const std::string& script) {
+    std::istringstream lines(script);
+    for (std::string line; std::getline(lines, line, ';');) {
+      const size_t equals = line.find(" = ");
+      const std::string expected = equals == std::string::npos ? "" : line.substr(equals + 3);
+      EXPECT_EQ(call(line.substr(0, equals)), expected) << line;
+    }
+  }
+  template <size_t N>
+  void lose_after_each(const Script (&scripts)[N]) {
+    for (const Script& script : scripts) {
+      SCOPED_TRACE(script.name);
+      play(script.calls);
+      EXPECT_EQ(content(), script.before);
+      const std::string answer = ask("lose");
+      EXPECT_EQ(answer.substr(0, 3), "ok ");
+      EXPECT_EQ(content(), script.after);
+      for (const auto& entry : fs::directory_iterator(data())) fs::remove_all(entry);
+      const int folder = ::open(data().c_str(), O_RDONLY | O_DIRECTORY);
+      ::fsync(folder);
+      ::close(folder);
+    }
+  }
+  // "a=text b/=" of all that is there, in order.
+  std::string content() const {
+    std::map<std::string, std::string> found;
+    for (const auto& entry : fs::recursive_directory_iterator(data())) {
+      const std::string name = fs::relative(entry.path(), data());
+      if (entry.is_directory())
+        found[name + "/"] = "";
+      else
+        found[name] = read_whole(entry.path());
+    }
+    std::string text;
+    for (const auto& [name, bytes] : found) text += (text.empty() ? "" : " ") + name + "=" + bytes;
+    return text;
+  }
+
+  ScratchFolder scratch_;
+  pid_t pid_ = -1;
+  int to_ = -1, from_ = -1;
+};
+
+const Script kScripts[] = {
+    {"WhatWasSyncedStays", "create a one;fsync a;fsync-dir .", "a=one", "a=one"},
+    {"AnUnsyncedFileIsEmptyWhereItsNameIsDurable", "create a one;fsync-dir .", "a=one", "a="},
+    {"ASyncedFileIsGoneWhereItsNameIsNot", "create a one;fsync a", "a=one", ""},
+    {"AppendsSinceTheSyncGo", "create a one;fsync a;fsync-dir .;append a two", "a=onetwo", "a=one"},
+    {"OverwrittenBytesComeBack", "create a one;fsync a;fsync-dir .;rewrite a XY", "a=XYe", "a=one"},
+    {"ATruncatedFileIsWholeAgain", "create a onetwo;fsync a;fsync-dir .;truncate a 2", "a=on", "a=onetwo"},
+    {"AReplacedFileIsTheOldOne", "create a one;fsync a;fsync-dir .;replace a four", "a=four", "a=one"},
+    {"AnUnlinkedFileComesBack", "create a one;fsync a;fsync-dir .;unlink a", "", "a=one"},
+    {"AnUnlinkThatWasSyncedStays", "create a one;fsync a;fsync-dir .;unlink a;fsync-dir .", "", ""},
+    {"ARenameIsUndone", "create a one;fsync a;fsync-dir .;rename a b", "b=one", "a=one"},
+    {"ARenameOverAnotherIsUndone",
+     "create a one;fsync a;create b two;fsync b;fsync-dir .;rename a b", "b=one", "a=one b=two"},
+    {"ASyncedRenameStays", "create a one;fsync a;fsync-dir .;create b two;fsync b;rename b a;fsync-dir .",
+     "a=two", "a=two"},
+    {"ASynchronousWriteIsDurable", "create a one;fsync a;fsync-dir .;append-sync a two", "a=onetwo", "a=onetwo"},
+    {"FdatasyncMakesTheLongerFileDurable", "create a one;fsync a;fsync-dir .;append a two;fdatasync a", "a=onetwo",
+     "a=onetwo"},
+    {"AHardLinkIsAnEntryOfItsOwn", "create a one;fsync a;fsync-dir .;link a b", "a=one b=one", "a=one"},
+    {"AHardLinkStaysOnceItsFolderIsSynced", "create a one;fsync a;link a b;fsync-dir .;unlink a;fsync-dir .",
+     "b=one", "b=one"},
+    {"OneOfTwoNamesComesBack", "create a one;fsync a;link a b;fsync-dir .;unlink a", "b=one", "a=one b=one"},
+    {"WhatIsWrittenByOneNameIsSyncedByTheOther", "create a one;link a b;fsync-dir .;append a two;fsync b",
+     "a=onetwo b=onetwo", "a=onetwo b=onetwo"},
+    {"AFolderGoesWithAllThatIsInIt", "mkdir d;create d/a one;fsync d/a;fsync-dir d", "d/= d/a=one", ""},
+    {"AFolderStaysOnceItsParentIsSynced", "mkdir d;fsync-dir .;create d/a one;fsync d/a;fsync-dir d",
+     "d/= d/a=one", "d/= d/a=one"},
+    {"ARemovedFolderComesBack", "mkdir d;fsync-dir .;rmdir d", "", "d/="},
+    {"AFolderThatIsNotEmptyStays", "mkdir d;fsync-dir .;create d/a x;rmdir d = ENOTEMPTY;unlink d/a;fsync-dir d", "d/=", "d/="},
+    {"AFolderThatIsNotEmptyIsNotReplaced",
+     "mkdir d;mkdir e;create e/a x;fsync-dir .;fsync-dir e;fsync e/a;rename d e = ENOTEMPTY", "d/= e/= e/a=x",
+     "d/= e/= e/a=x"},
+    {"ARenameToAnotherFolderIsDurableWithThatFolder",
+     "mkdir d;create a one;fsync a;fsync-dir .;rename a d/b;fsync-dir d", "d/= d/b=one", "a=one d/= d/b=one"},
+    {"ARenameToAnotherFolderIsUndoneWhereOnlyTheOldOneIsSynced",
+     "mkdir d;create a one;fsync a;fsync-dir .;rename a d/b;fsync-dir .", "d/= d/b=one", "a=one d/="},
+    {"ARenameToAnotherFolderIsDoneWithBoth",
+     "mkdir d;create a one;fsync a;fsync-dir .;rename a d/b;fsync-dir .;fsync-dir d", "d/= d/b=one", "d/= d/b=one"},
+    {"ANewFileStaysWhereAnOlderOneWouldComeBack",
+     "mkdir d;create a one;fsync a;fsync-dir .;rename a d/b;create a two;fsync a;fsync-dir .", "a=two d/= d/b=one",
+     "a=two d/="},
+    {"AnEmptyFolderIsReplaced", "mkdir d;mkdir e;create d/a x;fsync d/a;fsync-dir d;fsync-dir .;rename d e;fsync-dir .",
+     "e/= e/a=x", "e/= e/a=x"},
+};
+
+TEST_F(DiskProgram, LosesWhatWasNotSyncedAndNothingElse) {
+  ask("names posix");
+  lose_after_each(kScripts);
+}
+
+// Of a file system that keeps names in a journal: each sync writes all of it that there is.
+const Script kJournalScripts[] = {
+    {"ANameIsDurableWithItsFile", "create a one;fsync a", "a=one", "a=one"},
+    {"ANameIsDurableWithAnotherFile", "create b two;create a one;fsync a", "a=one b=two", "a=one b="},
+    {"ANameThatIsNewerThanTheLastSyncIsGone", "create a one;fsync a;create b two", "a=one b=two", "a=one"},
+    {"AFolderIsDurableWithAFileInIt", "mkdir d;create d/a one;fsync d/a", "d/= d/a=one", "d/= d/a=one"},
+    {"ARenameWithoutASyncIsUndone", "create a one;fsync a;rename a b", "b=one", "a=one"},
+    {"ARenameIsDurableWithAnySync", "create a one;fsync a;create c x;rename a b;fsync c", "b=one c=x", "b=one c=x"},
+    {"AnUnlinkIsDurableWithAnySync", "create a one;fsync a;create b x;unlink a;fsync b", "b=x", "b=x"},
+    {"AppendsSinceTheSyncGo", "create a one;fsync a;append a two;create b x;fsync b", "a=onetwo b=x", "a=one b=x"},
+};
+
+TEST_F(DiskProgram, WithAJournalEverySyncMakesAllNamesDurable) { lose_after_each(kJournalScripts); }
+
+TEST_F(DiskProgram, ASyncThatHangsWhenThePowerFailsHasSyncedNothing) {
+  play("create a base;fsync a;append a more");
+  const int fd = ::open(path("a").c_str(), O_WRONLY);
+  ask("hang");
+  const pid_t syncing = ::fork();
+  if (syncing == 0) ::_exit(::fsync(fd) == 0 ? 0 : errno);
+  // The program serves a request that is queued before a command that comes later.
+  const std::string proc = "/proc/" + std::to_string(syncing);
+  while (!read_whole(proc + "/syscall").starts_with(std::to_string(SYS_fsync) + " "))
+    ASSERT_EQ(::waitpid(syncing, nullptr, WNOHANG), 0) << "the sync did not hang";
+  ask("abort");
+  int status = 0;
+  ::waitpid(syncing, &status, 0);
+  EXPECT_EQ(WEXITSTATUS(status), EIO);
+  ::close(fd);
+  ask("lose");
+  EXPECT_EQ(read_whole(path("a")), "base");
+}
+
+TEST_F(DiskProgram, AnAppendedPartIsTornAtASector) {
+  std::set<size_t> sizes;
+  for (int seed = 1; seed <= 40; ++seed) {
+    play("create a base;fsync a;fsync-dir .");
+    const std::string added(4 * 512, 'x');
+    { std::ofstream(path("a"), std::ios::app) << added; }
+    ask("lose " + std::to_string(seed));
+    const std::string left = read_whole(path("a"));
+    EXPECT_TRUE(left.starts_with("base"));
+    const bool whole = left.size() == 4 || left.size() == 4 + added.size();
+    EXPECT_TRUE(whole || left.size() % 512 == 0) << left.size();
+    sizes.insert(left.size());
+    play("unlink a;fsync-dir .");
+  }
+  EXPECT_GT(sizes.size(), 2u);
+}
+
+TEST_F(DiskProgram, AnySectorThatWasOverwrittenMayStay) {
+  const std::string old(4 * 512, 'a'), written(4 * 512, 'b');
+  std::set<std::string> left;
+  for (int seed = 1; seed <= 40; ++seed) {
+    play("create a " + old + ";fsync a;rewrite a " + written);
+    ask("lose " + std::to_string(seed));
+    std::string sectors;
+    const std::string text = read_whole(path("a"));
+    ASSERT_EQ(text.size(), old.size());
+    for (size_t at = 0; at < text.size(); at += 512) {
+      EXPECT_EQ(text.substr(at, 512), std::string(512, text[at]));
+      sectors += text[at];
+    }
+    left.insert(sectors);
+    play("unlink a;fsync-dir .");
+  }
+  EXPECT_GT(left.size(), 8u) << "of 16";
+}
+
+TEST_F(DiskProgram, WhatWasSyncedStaysWhateverTheSeed) {
+  for (int seed = 1; seed <= 20; ++seed) {
+    play("create a one;fsync a;append a two;rewrite a XY;fsync a");
+    ask("lose " + std::to_string(seed));
+    EXPECT_EQ(content(), "a=XYetwo");
+    play("unlink a;fsync-dir .");
+  }
+}
+
+TEST_F(DiskProgram, AFileThatWasReplacedIsTheOldOneWhateverTheSeed) {
+  for (int seed = 1; seed <= 20; ++seed) {
+    play("create a one;fsync a;replace a four");
+    ask("lose " + std::to_string(seed));
+    EXPECT_EQ(content(), "a=one");
+    play("unlink a;fsync-dir .");
+  }
+}
+
+TEST_F(DiskProgram, WhatAFailedSyncWasToWriteIsNotDurableByTheNextOne) {
+  play("create a one;fsync a;fsync-dir .;append a two");
+  EXPECT_EQ(ask("fail fsync 2"), "ok");
+  play("fsync-dir .;fsync a = EIO;fsync a");
+  EXPECT_EQ(ask("look"), "ok failed=1 refused=0");
+  EXPECT_EQ(content(), "a=onetwo");
+  ask("lose");
+  EXPECT_EQ(content(), "a=one");
+}
+
+TEST_F(DiskProgram, AfterAFailedSyncWhatIsWrittenAnewIsDurableWithTheNextOne) {
+  play("create a one;fsync a;append a two");
+  ask("fail fsync 1");
+  play("fsync a = EIO;rewrite a one;fsync a");  // the page is written as a whole
+  ask("lose");
+  EXPECT_EQ(content(), "a=onetwo");
+}
+
+TEST_F(DiskProgram, AfterAFailedSyncOtherPagesAreDurableAroundZeros) {
+  const std::string page(4096, 'x');
+  play("create a " + page + ";fsync a;append a " + page);
+  ask("fail fsync 1");
+  play("fsync a = EIO;append a end;fsync a");
+  ask("lose");
+  EXPECT_EQ(read_whole(path("a")), page + std::string(4096, 0) + "end");
+}
+
+TEST_F(DiskProgram, AFullDiskRefusesAndHasRoomAgain) {
+  play("create a one");
+  EXPECT_EQ(ask("full 4"), "ok");
+  play("append a 1234;append a 5 = ENOSPC;rewrite a XYZ;create b x = ENOSPC");
+  EXPECT_EQ(ask("heal full"), "ok failed=0 refused=2");
+  play("append a 5");
+  EXPECT_EQ(read_whole(path("a")), "XYZ12345");
+}
+
+TEST_F(DiskProgram, TheCallThatIsToldFailsOnce) {
+  play("create a one");
+  EXPECT_EQ(ask("fail write 1"), "ok");
+  play("append a two = EIO;append a four");
+  EXPECT_EQ(read_whole(path("a")), "onefour");
+  EXPECT_EQ(ask("fail write 3"), "ok");
+  play("append a 5;append a 6;append a 7 = EIO;append a 8");
+  EXPECT_EQ(read_whole(path("a")), "onefour568");
+  EXPECT_EQ(ask("fail read 2"), "ok");
+  play("read a;read a = EIO;read a");
+  EXPECT_EQ(ask("heal fail"), "ok failed=1 refused=0");
+}
+
+TEST_F(DiskProgram, AnAllocatedPartIsAsItWasSynced) {
+  play("create a one");
+  const int fd = ::open(path("a").c_str(), O_RDWR);
+  ASSERT_EQ(::fallocate(fd, 0, 0, 8192), 0) << strerror(errno);
+  ASSERT_EQ(::fsync(fd), 0);
+  ASSERT_EQ(::pwrite(fd, "two", 3, 4096), 3);
+  ASSERT_EQ(::fallocate(fd, 0, 8192, 4096), 0);
+  ::close(fd);
+  ask("lose");
+  EXPECT_EQ(read_whole(path("a")), "one" + std::string(8189, 0));
+}
+
+TEST_F(DiskProgram, WhatIsWrittenThroughAMappingIsDurableOnceItWasSynced) {
+  play("create a one;fsync a");
+  const int fd = ::open(path("a").c_str(), O_RDWR);
+  const auto mapped =
+      static_cast<char*>(::mmap(nullptr, 3, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0));
+  ASSERT_NE(mapped, MAP_FAILED) << strerror(errno);
+  mapped[0] = 'O';
+  EXPECT_EQ(::msync(mapped, 3, MS_SYNC), 0) << strerror(errno);
+  mapped[1] = 'N';
+  ::munmap(mapped, 3);
+  ::close(fd);
+  EXPECT_EQ(content(), "a=ONe");
+  ask("lose");
+  EXPECT_EQ(content(), "a=One");
+}
+
+TEST_F(DiskProgram, ItsEndLeavesTheFolderAsItWasSeenAndNothingMounted) {
+  play("create a one;mkdir d;create d/b two;unlink a;create c three");
+  stop();
+  EXPECT_EQ(content(), "c=three d/= d/b=two");
+  EXPECT_EQ(read_whole("/proc/self/mounts").find("assay-disk-test"), std::string::npos);
+  for (const auto& entry : fs::directory_iterator(scratch_.path())) EXPECT_EQ(entry.path().filename(), "data");
+}
+
+TEST_F(DiskProgram, WhatIsMadeBelongsToWhoMadeIt) {
+  constexpr uid_t kUser = 12'345;
+  constexpr gid_t kGroup = 23'456;
+  fs::permissions(scratch_.path(), fs::perms::all);
+  fs::permissions(data(), fs::perms::all);
+  ASSERT_EQ(::setegid(kGroup), 0);
+  ASSERT_EQ(::seteuid(kUser), 0);
+  play("create file x;mkdir folder");
+  EXPECT_EQ(::symlink("file", path("link").c_str()), 0);
+  EXPECT_EQ(::mkfifo(path("pipe").c_str(), 0600), 0) << strerror(errno);
+  ASSERT_EQ(::seteuid(0), 0);
+  ASSERT_EQ(::setegid(0), 0);
+  for (const char* name : {"file", "folder", "link", "pipe"}) {
+    struct stat info {};
+    EXPECT_EQ(::lstat(path(name).c_str(), &info), 0) << name;
+    EXPECT_EQ(info.st_uid, kUser) << name;
+    EXPECT_EQ(info.st_gid, kGroup) << name;
+  }
+}
+
+TEST_F(DiskProgram, HasDescriptorsForMoreFilesThanAreUsual) {
+  stop();
+  rlimit usual{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &usual), 0);
+  const rlimit low{32, usual.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &low), 0);
+  start();
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
+  for (int i = 0; i < 40; ++i) play("create " + std::to_string(i) + " x");
+  play("fsync-dir .");
+  EXPECT_TRUE(ask("lose").starts_with("ok files=40 bytes=40 "));
+}
+
+TEST_F(DiskProgram, AFileIsReadThroughAMappingToo) {
+  play("create a one;fsync a");
+  const int fd = ::open(path("a").c_str(), O_RDONLY);
+  void* mapped = ::mmap(nullptr, 3, PROT_READ, MAP_PRIVATE, fd, 0);
+  ASSERT_NE(mapped, MAP_FAILED) << strerror(errno);
+  EXPECT_EQ(std::string(static_cast<char*>(mapped), 3), "one");
+  ::munmap(mapped, 3);
+  ::close(fd);
+}
+
+TEST_F(DiskProgram, AFileThatIsOpenAndUnlinkedIsStillRead) {
+  play("create a one");
+  const int fd = ::open(path("a").c_str(), O_RDONLY);
+  play("unlink a;fsync-dir .");
+  char text[8] = {};
+  EXPECT_EQ(::pread(fd, text, sizeof text, 0), 3);
+  EXPECT_STREQ(text, "one");
+  ::close(fd);
+}
+
+}  // namespace
+}  // namespace assay::agent

@@ -1,0 +1,591 @@
+#include "targets/backends/process/node_cluster.h"
+
+#include <signal.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "targets/backends/process/own_fault.h"
+
+namespace assay {
+namespace {
+
+constexpr Nanos kPoll = milliseconds(50);    // between two questions whether a daemon answers
+constexpr Nanos kGrace = seconds(2);         // of a daemon that is asked to end
+constexpr Nanos kOwnBegins = seconds(5);     // until a fault of the store's own is in force
+constexpr Nanos kOwnEnds = seconds(10);      // until it is not any more, once its daemon is ready
+constexpr Nanos kClockLook = seconds(1);     // between two looks at a daemon's clock
+constexpr const char* kClock = "clock";      // the fault of it
+constexpr Nanos kHurriedGrace = seconds(1);  // kGrace where somebody waits for the end
+
+std::string describe(const ProcessEnd& end) {
+  return end.signal ? "signal " + std::to_string(end.signal) : "code " + std::to_string(end.code);
+}
+
+// Of nodes that have no network of their own: nothing can be done to it.
+class NoLinks : public LinkControl {
+ public:
+  explicit NoLinks(Loop& loop) : loop_(loop) {}
+
+  Powers powers() const override { return {}; }
+  void cut(const std::vector<Cut>&, Callback<Effect> done) override { refuse(std::move(done)); }
+  void heal_cuts(Callback<Effect> done) override { refuse(std::move(done)); }
+  void delay(const std::vector<SlowLink>&, Callback<Effect> done) override {
+    refuse(std::move(done));
+  }
+  void heal_delays(Callback<Effect> done) override { refuse(std::move(done)); }
+  void break_links(const LinkFault&, const std::vector<Cut>&, Callback<Effect> done) override {
+    refuse(std::move(done));
+  }
+  void mend_links(const std::string&, Callback<Effect> done) override { refuse(std::move(done)); }
+  void release(int, std::function<void()> done) override { loop_.post(std::move(done)); }
+
+ private:
+  void refuse(Callback<Effect> done) {
+    loop_.post([done = std::move(done)] {
+      done(Effect{false, false, "there is no network between the nodes"});
+    });
+  }
+
+  Loop& loop_;
+};
+
+}  // namespace
+
+// Shared with callbacks that may outlive the cluster.
+struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
+  State(Loop& loop, Target& target, const Layout& layout, std::vector<std::unique_ptr<Node>> hands,
+        NodeClusterOptions options)
+      : loop(loop), target(target), layout(layout), options(std::move(options)) {
+    for (auto& hand : hands) members.push_back({std::move(hand)});
+    if (!this->options.links) this->options.links = std::make_unique<NoLinks>(loop);
+  }
+
+  struct Member {
+    std::unique_ptr<Node> hand;
+    std::string daemon;  // its name on the node
+    bool running = false;
+    bool paused = false;
+    bool prepared = false;
+    std::map<std::string, std::string> env;   // of its daemon, for faults that were prepared
+    std::set<std::string> own_faults;         // that were begun, and not yet seen to have ended
+    std::map<std::string, NodeFault> faults;  // of the node; likewise
+    std::vector<std::pair<NodeFault, Nanos>> past;  // since its start; when each ended
+    bool fell = false;                              // ended by itself under one of them
+    bool asked = false;                       // the last end
+    bool starting = false;
+    bool clock_watched = false;
+    std::vector<Callback<Effect>> others;  // who asked for a start that was under way
+
+    bool has(bool NodeFault::*property) const {
+      return std::any_of(faults.begin(), faults.end(),
+                         [&](const auto& fault) { return fault.second.*property; });
+    }
+    // What a fault of the node does to a daemon is to kill it, or to give it reason to stop.
+    static bool explains(const NodeFault& fault, const ProcessEnd& end) {
+      return fault.fails_daemon || (fault.ends_daemon && end.signal == SIGKILL);
+    }
+    bool falls(const ProcessEnd& end) const {
+      return !own_faults.empty() ||
+             std::any_of(faults.begin(), faults.end(),
+                         [&](const auto& fault) { return explains(fault.second, end); });
+    }
+    // One that was struck may take a moment to end of it.
+    bool falls_late(const ProcessEnd& end, Nanos now, Nanos aftermath) const {
+      return std::any_of(past.begin(), past.end(), [&](const auto& fault) {
+        return explains(fault.first, end) && now - fault.second <= aftermath;
+      });
+    }
+    bool stands_still() const { return paused || has(&NodeFault::stops_daemon); }
+    bool is_held_down() const { return !own_faults.empty() || has(&NodeFault::ends_daemon); }
+  };
+
+  Loop& loop;
+  Target& target;
+  const Layout layout;
+  NodeClusterOptions options;
+  std::vector<Member> members;
+  bool closing = false;
+
+  const std::string& name(int node) const { return layout.nodes[node].name; }
+
+  void listen(int node) {
+    NodeEvents events;
+    const std::weak_ptr<State> weak = weak_from_this();
+    events.on_exit = [weak, node](const std::string&, int, ProcessEnd end, bool asked) {
+      const auto state = weak.lock();
+      if (!state) return;
+      Member& member = state->members[node];
+      member.running = member.paused = false;
+      member.asked = asked;
+      const bool falls = member.falls(end);
+      const bool late =
+          !falls && member.falls_late(end, state->loop.now(), state->options.aftermath);
+      member.fell |= (falls || late) && !asked;
+      state->options.hooks.exited(node, end.code, end.signal,
+                                  asked || falls || late || state->closing);
+      // Nobody will end that fault any more. What becomes of the start shows as with any other.
+      if (late && !asked) state->pick_up(node, {}, [](const auto&) {});
+    };
+    events.on_fault_lost = [weak, node](const std::string& kind, const std::string& why) {
+      const auto state = weak.lock();
+      if (state && !state->closing)
+        state->options.hooks.lost(
+            environment_error(kind + " on " + state->name(node) + " did not hold: " + why));
+    };
+    events.on_lost = [weak, node](const Error& why) {
+      const auto state = weak.lock();
+      if (!state || state->closing) return;
+      std::string text = "the agent of " + state->name(node) + " is lost: " + why.message;
+      for (const std::string& kind : state->members[node].own_faults)
+        text += "; " + kind + " may still be in force there: its end was not run";
+      state->options.hooks.lost(environment_error(text));
+    };
+    events.on_undelayed = [weak, node](const std::string& why) {
+      const auto state = weak.lock();
+      if (state && !state->closing)
+        state->options.hooks.lost(
+            environment_error("a delay at " + state->name(node) + " did not hold: " + why));
+    };
+    members[node].hand->set_events(std::move(events));
+  }
+
+  // The lines reach the hook as they are written, from the first one on.
+  void tail(int node, const std::string& path) {
+    if (path.empty()) return;
+    const std::weak_ptr<State> weak = weak_from_this();
+    members[node].hand->tail(path, [weak, node](const auto& line) {
+      if (const auto state = weak.lock()) state->options.hooks.logged(node, line.text);
+    });
+  }
+
+  void start(int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (member.running) return answer(std::move(done), Effect{true, true, ""});
+    if (member.has(&NodeFault::ends_daemon))
+      return answer(std::move(done),
+                    Effect{true, true, name(node) + " starts when a fault of its node has ended"});
+    member.others.push_back(std::move(done));
+    if (std::exchange(member.starting, true)) return;
+    launch(node, [self = shared_from_this(), node](const Result<Effect>& started) {
+      Member& member = self->members[node];
+      member.starting = false;
+      for (const auto& waiting : std::exchange(member.others, {})) waiting(started);
+    });
+  }
+
+  void launch(int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.prepared) return prepare(node, std::move(done));
+    auto spec = target.daemon(layout, layout.nodes[node]);
+    if (!spec) return answer(std::move(done), spec.error());
+    member.daemon = spec->name;
+    for (const auto& [variable, value] : member.env) spec->env[variable] = value;
+    member.hand->start(
+        *spec, [self = shared_from_this(), node, done = std::move(done)](Result<int> pid) {
+          if (!pid) return done(environment_error(self->name(node) + ": " + pid.error().message));
+          self->members[node].running = true;
+          self->members[node].fell = false;
+          self->members[node].past.clear();
+          self->options.hooks.started(node);
+          self->await_answer(node, self->loop.now() + self->options.ready_within, done);
+        });
+  }
+
+  // Once, before the first start.
+  void prepare(int node, Callback<Effect> done) {
+    members[node].prepared = true;
+    prepare_faults(node, 0, [self = shared_from_this(), node, done](const Result<void>& prepared) {
+      if (!prepared)
+        return done(environment_error(self->name(node) + ": " + prepared.error().message));
+      self->prepare_store(node, done);
+    });
+  }
+
+  // One after the other, from this one on.
+  void prepare_faults(int node, size_t first, Callback<void> done) {
+    if (first == options.prepared.size()) return answer<void>(std::move(done), Result<void>());
+    NodeFault fault = options.prepared[first];
+    fault.settings["folder"] = layout.nodes[node].folder + "/data";
+    members[node].hand->prepare_fault(
+        fault, [self = shared_from_this(), node, first, done = std::move(done)](const auto& env) {
+          if (!env) return done(env.error());
+          self->members[node].env.insert(env->begin(), env->end());
+          self->prepare_faults(node, first + 1, done);
+        });
+  }
+
+  void prepare_store(int node, Callback<Effect> done) {
+    const NodeInfo& info = layout.nodes[node];
+    auto commands = target.preparations(layout, info);
+    run(node, std::move(commands),
+        [self = shared_from_this(), node, done = std::move(done)](Result<void> ran) {
+          if (!ran) return done(environment_error(self->name(node) + ": " + ran.error().message));
+          const NodeInfo& info = self->layout.nodes[node];
+          if (auto spec = self->target.daemon(self->layout, info)) self->tail(node, spec->log_path);
+          for (const std::string& path : self->target.logs(self->layout, info))
+            self->tail(node, path);
+          self->launch(node, done);
+        });
+  }
+
+  // One after the other, up to the first that fails.
+  void run(int node, std::vector<CommandSpec> commands, Callback<void> done) {
+    if (commands.empty()) return answer<void>(std::move(done), Result<void>());
+    const CommandSpec first = std::move(commands.front());
+    commands.erase(commands.begin());
+    members[node].hand->run(
+        first, [self = shared_from_this(), node, program = first.argv[0],
+                rest = std::move(commands), done = std::move(done)](Result<CommandOutput> ran) {
+          if (!ran) return done(ran.error());
+          if (const std::string why = complaint(program, *ran); !why.empty())
+            return done(environment_error(why));
+          self->run(node, rest, done);
+        });
+  }
+
+  // Asks for its status until it answers, it dies, or the time is up.
+  void await_answer(int node, Nanos limit, Callback<Effect> done) {
+    target.status(
+        loop, layout.nodes[node],
+        [self = shared_from_this(), node, limit, done](Result<Value> status) {
+          if (status) return done(Effect{true, true, self->name(node) + " answers"});
+          if (!self->members[node].running) {
+            if (self->members[node].asked)
+              return done(Effect{true, false, self->name(node) + " was killed again"});
+            return done(environment_error(self->name(node) +
+                                          " ended before it answered: see its log in " +
+                                          self->layout.nodes[node].folder));
+          }
+          if (self->loop.now() >= limit) {
+            return done(Effect{
+                true, false,
+                self->name(node) + " was started but does not answer: " + status.error().message});
+          }
+          self->loop.at(self->loop.now() + kPoll,
+                        [self, node, limit, done] { self->await_answer(node, limit, done); });
+        });
+  }
+
+  void kill(int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.running)
+      return answer(std::move(done), Effect{true, false, name(node) + " was not running"});
+    member.hand->kill(member.daemon, [self = shared_from_this(), node,
+                                      done = std::move(done)](Result<KillReport> report) {
+      if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
+      self->members[node].running = self->members[node].paused = false;
+      if (!report->was_running)
+        return done(Effect{true, false, self->name(node) + " was not running"});
+      self->confirm_down(node, self->name(node) + " ended by " + describe(report->end), done);
+    });
+  }
+
+  void confirm_down(int node, const std::string& how, Callback<Effect> done) {
+    target.status(loop, layout.nodes[node], [how, done](Result<Value> status) {
+      if (status) return done(Effect{true, false, how + ", and yet it answers"});
+      done(Effect{true, true, how + ", its port: " + status.error().message});
+    });
+  }
+
+  void pause(int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.running)
+      return answer(std::move(done), Effect{true, false, name(node) + " was not running"});
+    member.hand->pause(member.daemon, [self = shared_from_this(), node,
+                                       done = std::move(done)](Result<PauseReport> report) {
+      if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
+      if (!report->was_running)
+        return done(Effect{true, false, self->name(node) + " was not running"});
+      self->members[node].paused = true;
+      done(Effect{true, report->threads > 0,
+                  self->name(node) + ": " + std::to_string(report->threads) + " threads stopped"});
+    });
+  }
+
+  void resume(int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.running) return answer(std::move(done), Effect{true, false, ""});
+    const bool ours = member.paused;
+    member.hand->resume(member.daemon, [self = shared_from_this(), node, ours,
+                                        done = std::move(done)](Result<ResumeReport> report) {
+      if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
+      self->members[node].paused = false;
+      if (!ours || !report->was_running) return done(Effect{true, false, ""});
+      done(Effect{true, report->held,
+                  self->name(node) + (report->held ? " stood still until now"
+                                                   : " did not stand still: " + report->why)});
+    });
+  }
+
+  void begin_fault(const NodeFault& fault, int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.running)
+      return answer(std::move(done), Effect{false, false, name(node) + " is not running"});
+    member.faults[fault.kind] = fault;
+    if (fault.kind == kClock && !std::exchange(member.clock_watched, true)) watch_clock(node);
+    member.hand->begin_fault(
+        fault, member.daemon,
+        [self = shared_from_this(), kind = fault.kind, node,
+         done = std::move(done)](Result<FaultReport> report) {
+          if (!report)
+            return done(environment_error(self->name(node) + ": " + report.error().message));
+          const Effect seen{report->installed, report->bit,
+                            self->name(node) + ": " + report->evidence};
+          if (kind == kClock) self->look_at_clock(node);
+          if (self->members[node].running || !seen.bit) return done(seen);
+          self->confirm_down(node, seen.evidence, done);
+        });
+  }
+
+  // How far off the daemon's clock is, from the first fault of clocks on.
+  void watch_clock(int node) {
+    look_at_clock(node);
+    loop.at(loop.now() + kClockLook, [self = shared_from_this(), node] {
+      if (!self->closing) self->watch_clock(node);
+    });
+  }
+  void look_at_clock(int node) {
+    members[node].hand->look_at_fault(
+        kClock, [self = shared_from_this(), node](const Result<FaultReport>& seen) {
+          if (seen && !self->closing) self->options.hooks.clocked(node, nanoseconds(seen->figure));
+        });
+  }
+
+  void end_fault(const std::string& kind, int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.faults.contains(kind)) return answer(std::move(done), Effect{true, false, ""});
+    member.hand->end_fault(kind, [self = shared_from_this(), kind, node,
+                                  done = std::move(done)](Result<FaultReport> report) {
+      if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
+      const Effect seen{report->installed, report->bit,
+                        report->evidence.empty() ? "" : self->name(node) + ": " + report->evidence};
+      if (kind == kClock) self->look_at_clock(node);
+      if (!seen.installed) return done(seen);
+      Member& member = self->members[node];
+      if (const auto ended = member.faults.extract(kind))
+        member.past.emplace_back(ended.mapped(), self->loop.now());
+      self->pick_up(node, seen, done);
+    });
+  }
+
+  // Polled: the observer samples about as often.
+  void await_election(Nanos patience, Callback<int> done) {
+    struct Waiting : std::enable_shared_from_this<Waiting> {
+      std::shared_ptr<State> state;
+      int leader;
+      int64_t term;
+      Nanos limit;
+      Callback<int> done;
+      void look() {
+        const int now = state->options.hooks.leader();
+        const bool elected = now >= 0 && (now != leader || state->options.hooks.term() > term);
+        if (elected || state->loop.now() >= limit || state->closing)
+          return done(elected ? now : -1);
+        state->loop.at(state->loop.now() + kPoll, [self = shared_from_this()] { self->look(); });
+      }
+    };
+    const auto waiting = std::make_shared<Waiting>();
+    waiting->state = shared_from_this();
+    waiting->leader = options.hooks.leader();
+    waiting->term = options.hooks.term();
+    waiting->limit = loop.now() + patience;
+    waiting->done = std::move(done);
+    loop.post([waiting] { waiting->look(); });
+  }
+
+  void begin_own(const std::string& kind, int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.running || member.stands_still()) {
+      return answer(std::move(done),
+                    Effect{false, false,
+                           name(node) + (member.running ? " stands still" : " is not running")});
+    }
+    const FaultCommands commands = target.fault_commands(kind, layout, layout.nodes[node]);
+    member.own_faults.insert(kind);
+    begin_own_fault(loop, *member.hand, kind, commands, kOwnBegins,
+                    [self = shared_from_this(), done = std::move(done)](auto seen) { done(seen); });
+  }
+
+  void end_own(const std::string& kind, int node, Callback<Effect> done) {
+    Member& member = members[node];
+    if (!member.own_faults.contains(kind)) return answer(std::move(done), Effect{true, false, ""});
+    end_own_fault(loop, *member.hand, kind, target.fault_commands(kind, layout, layout.nodes[node]),
+                  options.ready_within + kOwnEnds,
+                  [self = shared_from_this(), kind, node, done = std::move(done)](auto seen) {
+                    if (!seen || !seen->installed) return done(seen);
+                    self->members[node].own_faults.erase(kind);
+                    self->pick_up(node, *seen, done);
+                  });
+  }
+
+  // A daemon that fell under faults is started again once they have all ended.
+  void pick_up(int node, Effect effect, const Callback<Effect>& done) {
+    Member& member = members[node];
+    if (!member.fell || member.running || member.is_held_down() || closing)
+      return done(std::move(effect));
+    start(node, [effect, done](const Result<Effect>& started) {
+      if (!started || !started->bit) return done(started);
+      Effect both = effect;
+      both.evidence += (both.evidence.empty() ? "" : "; ") + started->evidence + " again";
+      done(std::move(both));
+    });
+  }
+
+  // Ends its own faults, asks how it is, lets its daemon end in an orderly way, and ends the agent.
+  void see_off(int node, const Hurry& hurry, const std::function<void()>& done) {
+    Node& hand = *members[node].hand;
+    const auto end = [self = shared_from_this(), &hand, node, hurry, done](const auto&) {
+      self->options.hooks.leaving(node, hand, hurry, [self, &hand, node, done] {
+        // The agent undoes once more what could not be undone until then: its word is the last.
+        hand.close([self, node, done](const Result<void>& closed) {
+          if (!closed) self->options.hooks.lost(self->left_behind(node, closed.error()));
+          done();
+        });
+      });
+    };
+    const auto stop = [self = shared_from_this(), node, hurry, end] {
+      Member& member = self->members[node];
+      // A paused one cannot hear it.
+      if (!member.running || member.paused) return end(0);
+      const Nanos grace = *hurry ? kHurriedGrace : kGrace;
+      const auto farewells = *hurry
+                                 ? std::vector<CommandSpec>{}
+                                 : self->target.farewells(self->layout, self->layout.nodes[node]);
+      self->run(node, farewells, [self, &member, grace, end](const Result<void>&) {
+        member.running ? member.hand->stop(member.daemon, grace, end) : end(0);
+      });
+    };
+    const auto diagnosed = [self = shared_from_this(), node, hurry, stop] {
+      *hurry ? stop() : self->diagnose(node, stop);
+    };
+    if (members[node].own_faults.empty()) return diagnosed();
+    hand.undo([self = shared_from_this(), node, diagnosed](const Result<void>& undone) {
+      // Without its daemon it may be out of reach; then it ends with the node.
+      if (!undone && self->members[node].running)
+        self->options.hooks.lost(
+            environment_error(self->name(node) + ": " + undone.error().message));
+      diagnosed();
+    });
+  }
+
+  Error left_behind(int node, const Error& why) const {
+    return environment_error("what was done to " + name(node) + " (" + layout.nodes[node].address +
+                             ") may be in force there still: " + why.message);
+  }
+
+  void diagnose(int node, std::function<void()> done) {
+    const auto command = target.diagnosis(layout, layout.nodes[node]);
+    if (!command) return done();
+    members[node].hand->run(*command, [self = shared_from_this(), node, program = command->argv[0],
+                                       done = std::move(done)](const Result<CommandOutput>& ran) {
+      const std::string why = ran ? complaint(program, *ran) : ran.error().message;
+      std::string text = ran ? ran->out + ran->err : "";
+      if (!why.empty()) text += "(" + why + ")\n";
+      self->options.hooks.diagnosed(node, text);
+      done();
+    });
+  }
+
+  template <typename T>
+  void answer(Callback<T> done, Result<T> result) {
+    loop.post([done = std::move(done), result = std::move(result)] { done(result); });
+  }
+  void answer(Callback<Effect> done, Effect effect) {
+    answer<Effect>(std::move(done), Result<Effect>(std::move(effect)));
+  }
+  void answer(Callback<Effect> done, const Error& error) {
+    answer<Effect>(std::move(done), Result<Effect>(error));
+  }
+};
+
+NodeCluster::NodeCluster(Loop& loop, Target& target, const Layout& layout,
+                         std::vector<std::unique_ptr<Node>> nodes, NodeClusterOptions options)
+    : state_(std::make_shared<State>(loop, target, layout, std::move(nodes), std::move(options))) {
+  for (const NodeInfo& node : layout.nodes) state_->listen(node.index);
+}
+
+NodeCluster::~NodeCluster() { state_->closing = true; }
+
+void NodeCluster::set_up(Callback<void> done) {
+  const auto left = std::make_shared<size_t>(state_->members.size());
+  const auto problem = std::make_shared<std::optional<Error>>();
+  for (const NodeInfo& node : state_->layout.nodes) {
+    start(node.index, [left, problem, done](Result<Effect> effect) {
+      if (!effect && !*problem) *problem = effect.error();
+      if (effect && !effect->bit && !*problem) *problem = environment_error(effect->evidence);
+      if (--*left > 0) return;
+      *problem ? done(**problem) : done({});
+    });
+  }
+}
+
+void NodeCluster::close(Hurry hurry, std::function<void()> done) {
+  state_->closing = true;
+  const auto left = std::make_shared<size_t>(state_->members.size());
+  for (const NodeInfo& node : state_->layout.nodes) {
+    for (const auto& [kind, fault] : state_->members[node.index].faults)
+      state_->members[node.index].hand->end_fault(kind, [](const auto&) {});
+    // Who is cut off may not hear what undoes a fault of the store's own: so the links come first.
+    state_->options.links->release(node.index,
+                                   [state = state_, node = node.index, hurry, left, done] {
+                                     state->see_off(node, hurry, [left, done] {
+                                       if (--*left == 0) done();
+                                     });
+                                   });
+  }
+}
+
+const std::vector<NodeInfo>& NodeCluster::nodes() const { return state_->layout.nodes; }
+Powers NodeCluster::powers() const {
+  Powers powers = state_->options.links ? state_->options.links->powers() : Powers{};
+  powers.kill = powers.pause = powers.run = powers.faults = true;
+  return powers;
+}
+int NodeCluster::leader() const { return state_->options.hooks.leader(); }
+int NodeCluster::candidate() const { return state_->options.hooks.candidate(); }
+bool NodeCluster::runs(int node) const {
+  return state_->members[node].running && !state_->members[node].stands_still();
+}
+void NodeCluster::kill(int node, Callback<Effect> done) { state_->kill(node, std::move(done)); }
+void NodeCluster::start(int node, Callback<Effect> done) { state_->start(node, std::move(done)); }
+void NodeCluster::pause(int node, Callback<Effect> done) { state_->pause(node, std::move(done)); }
+void NodeCluster::cut(const std::vector<Cut>& cuts, Callback<Effect> done) {
+  state_->options.links->cut(cuts, std::move(done));
+}
+void NodeCluster::heal_cuts(Callback<Effect> done) {
+  state_->options.links->heal_cuts(std::move(done));
+}
+void NodeCluster::delay(const std::vector<SlowLink>& links, Callback<Effect> done) {
+  state_->options.links->delay(links, std::move(done));
+}
+void NodeCluster::heal_delays(Callback<Effect> done) {
+  state_->options.links->heal_delays(std::move(done));
+}
+void NodeCluster::break_links(const LinkFault& fault, const std::vector<Cut>& links,
+                              Callback<Effect> done) {
+  state_->options.links->break_links(fault, links, std::move(done));
+}
+void NodeCluster::mend_links(const std::string& kind, Callback<Effect> done) {
+  state_->options.links->mend_links(kind, std::move(done));
+}
+void NodeCluster::resume(int node, Callback<Effect> done) { state_->resume(node, std::move(done)); }
+void NodeCluster::begin_fault(const NodeFault& fault, int node, Callback<Effect> done) {
+  state_->begin_fault(fault, node, std::move(done));
+}
+void NodeCluster::end_fault(const std::string& kind, int node, Callback<Effect> done) {
+  state_->end_fault(kind, node, std::move(done));
+}
+void NodeCluster::await_election(Nanos patience, Callback<int> done) {
+  state_->await_election(patience, std::move(done));
+}
+void NodeCluster::begin_own(const std::string& kind, int node, Callback<Effect> done) {
+  state_->begin_own(kind, node, std::move(done));
+}
+void NodeCluster::end_own(const std::string& kind, int node, Callback<Effect> done) {
+  state_->end_own(kind, node, std::move(done));
+}
+
+}  // namespace assay

@@ -1,0 +1,80 @@
+// What a cluster makes of what its agents say, with scripted agents and in virtual time.
+#include "targets/backends/process/node_cluster.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <signal.h>
+
+#include "targets/backends/process/scripted_cluster.h"
+
+namespace assay {
+namespace {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class NodeClusterTest : public testing::Test {
+ protected:
+  void go_through(const NodeFault& fault, int node) {
+    it_.cluster->begin_fault(fault, node, [](const auto&) {});
+    it_.run_for(milliseconds(100));
+    it_.cluster->end_fault(fault.kind, node, [](const auto&) {});
+    it_.run_for(milliseconds(100));
+  }
+  void fall(int node, int signal) {
+    it_.agents()[node]->fall(signal);
+    it_.run_for(milliseconds(100));
+  }
+  void close() {
+    bool closed = false;
+    it_.cluster->close(std::make_shared<bool>(false), [&] { closed = true; });
+    it_.run_for(seconds(20));
+    EXPECT_TRUE(closed);
+  }
+
+  ScriptedCluster it_{2};
+};
+
+TEST_F(NodeClusterTest, WhatAnAgentCannotUndoAtTheEndFailsTheRunAndIsNamed) {
+  it_.agents()[1]->answers["close"] = {{"heal_error", "cuts: nft went away; disk-full: busy"}};
+  close();
+  EXPECT_THAT(it_.lost, ElementsAre(AllOf(HasSubstr("n2 (10.0.0.2)"), HasSubstr("nft went away"),
+                                          HasSubstr("disk-full: busy"))));
+}
+
+TEST_F(NodeClusterTest, AClusterThatEndsInOrderHasNothingToSay) {
+  close();
+  EXPECT_THAT(it_.lost, ElementsAre());
+}
+
+const NodeFault kFullDisk{.kind = "disk-full", .ends_daemon = true, .fails_daemon = true};
+
+TEST_F(NodeClusterTest, ADaemonThatEndsOfADiskFaultJustAfterItIsNoCrashAndStartsAgain) {
+  go_through(kFullDisk, 0);
+  EXPECT_THAT(it_.events, ElementsAre());
+  fall(0, SIGABRT);
+  EXPECT_THAT(it_.events, ElementsAre("end n1", "start n1"));
+  EXPECT_TRUE(it_.cluster->runs(0));
+}
+
+TEST_F(NodeClusterTest, ADaemonThatEndsLongAfterADiskFaultOrAfterItsRestartHasCrashed) {
+  go_through(kFullDisk, 0);
+  fall(0, SIGABRT);
+  fall(0, SIGABRT);  // started on a disk that works
+  go_through(kFullDisk, 1);
+  it_.run_for(NodeClusterOptions{}.aftermath);
+  fall(1, SIGABRT);
+  EXPECT_THAT(it_.events, ElementsAre("end n1", "start n1", "crash n1", "crash n2"));
+}
+
+TEST_F(NodeClusterTest, AMemoryLimitThatHasEndedExplainsNothingButAKill) {
+  const NodeFault limit{.kind = "memory-limit", .ends_daemon = true};
+  for (int node : {0, 1}) go_through(limit, node);
+  fall(0, SIGKILL);
+  fall(1, SIGSEGV);
+  EXPECT_THAT(it_.events, ElementsAre("end n1", "start n1", "crash n2"));
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,86 @@
+// For tests: a NodeCluster over scripted agents, in virtual time.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "targets/backends/process/scripted_agent.h"
+#include "targets/backends/process/node_cluster.h"
+#include "targets/api/virtual_loop.h"
+
+namespace assay {
+
+// Answers where its daemon runs.
+class ScriptedStore : public Target {
+ public:
+  std::vector<std::shared_ptr<ScriptedAgent::Script>> agents;  // by node
+
+  std::string_view name() const override { return "scripted"; }
+  Claims claims() const override { return {}; }
+  std::vector<Symbol> ops() const override { return {}; }
+  bool has_daemons() const override { return true; }
+  Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override {
+    return DaemonSpec{.name = "d", .argv = {"d"}};
+  }
+  std::vector<std::string> binaries(const Layout&) const override { return {}; }
+  void open_client(Loop&, const NodeInfo&, Callback<std::unique_ptr<Client>>) override {}
+  void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
+    loop.post([done = std::move(done), agent = agents[node.index]] {
+      agent->runs ? done(Value(true)) : done(environment_error("refused"));
+    });
+  }
+  void chain(Loop&, const NodeInfo&, int64_t, Callback<Value>) override {}
+  std::string_view log_finding(std::string_view) const override { return ""; }
+};
+
+struct ScriptedCluster {
+  explicit ScriptedCluster(int count) {
+    std::vector<std::unique_ptr<Node>> nodes;
+    for (int i = 0; i < count; ++i) {
+      const std::string name = "n" + std::to_string(i + 1);
+      layout.nodes.push_back(
+          {.index = i, .name = name, .address = "10.0.0." + std::to_string(i + 1)});
+      agents().push_back(std::make_shared<ScriptedAgent::Script>());
+      auto node = std::make_unique<AgentNode>(loop, AgentNodeOptions{.name = name, .run_id = "r"});
+      node->connect(std::make_unique<ScriptedAgent>(loop, name, agents()[i]), [](const auto&) {});
+      nodes.push_back(std::move(node));
+    }
+    run_for(milliseconds(10));
+    NodeClusterOptions options;
+    options.hooks = {
+        .started = [this](int node) { events.push_back("start " + layout.nodes[node].name); },
+        .exited =
+            [this](int node, int, int, bool expected) {
+              events.push_back((expected ? "end " : "crash ") + layout.nodes[node].name);
+            },
+        .logged = [](int, std::string_view) {},
+        .diagnosed = [](int, const std::string&) {},
+        .leader = [this] { return leader; },
+        .term = [this] { return term; },
+        .lost = [this](const Error& error) { lost.push_back(error.message); }};
+    cluster =
+        std::make_unique<NodeCluster>(loop, store, layout, std::move(nodes), std::move(options));
+    std::optional<Result<void>> ready;
+    cluster->set_up([&](Result<void> done) { ready = std::move(done); });
+    run_for(seconds(1));
+    EXPECT_TRUE(ready && *ready);
+    events.clear();
+  }
+
+  std::vector<std::shared_ptr<ScriptedAgent::Script>>& agents() { return store.agents; }
+  void run_for(Nanos time) { loop.run(loop.now() + time); }
+
+  VirtualLoop loop;
+  ScriptedStore store;
+  Layout layout;
+  std::vector<std::string> events, lost;  // what the cluster told
+  int leader = -1;
+  int64_t term = -1;
+  std::unique_ptr<NodeCluster> cluster;
+};
+
+}  // namespace assay

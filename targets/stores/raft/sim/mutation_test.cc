@@ -1,0 +1,233 @@
+// Every planted bug must break something that the correct store gets right. The simulator finds
+// most of them. Those outside its model, or too rare in it, have a scripted scenario.
+#include <fcntl.h>
+#include <gtest/gtest.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <future>
+#include <map>
+#include <string>
+
+#include "targets/stores/kv/service/watcher.h"
+#include "targets/stores/raft/planted/catalog.h"
+#include "targets/stores/raft/sim/sim_cluster.h"
+#include "targets/stores/raft/storage/testing_wal.h"
+#include "targets/stores/raft/server/file_disk.h"
+
+namespace assay {
+void PrintTo(const BugInfo& info, std::ostream* out) { *out << info.name; }
+}  // namespace assay
+
+namespace assay::raft::planted_test {
+namespace {
+
+// Each scenario returns whether the store behaved correctly.
+
+// Revisions 2 and 3 write a and b; revision 4 deletes a.
+kv::Service after_delete() {
+  kv::Service service;
+  service.apply(kv::PutRequest{"a", "1"});
+  service.apply(kv::PutRequest{"b", "2"});
+  service.apply(kv::DeleteRangeRequest{"a"});
+  return service;
+}
+
+kv::Watcher watch_from(int64_t revision, const kv::Service& service) {
+  kv::Watcher watcher({"a", "z", {revision}, true}, service.store());
+  watcher.next(service.store());  // the "created" response
+  return watcher;
+}
+
+bool watch_survives_compaction() {
+  kv::Service service = after_delete();
+  service.apply(kv::CompactionRequest{{4}});
+  const auto too_old = watch_from(3, service).next(service.store());
+  return too_old && too_old->canceled && watch_from(4, service).next(service.store());
+}
+
+bool watch_keeps_its_position() {
+  const kv::Service service = after_delete();
+  kv::Watcher watcher = watch_from(2, service);
+  watcher.next(service.store());
+  const auto progress = watcher.progress(service.store());
+  return progress && progress->revision.value == 4 &&
+         watch_from(9, service).next_revision().value == 9;
+}
+
+bool large_value_survives_snapshot() {
+  const std::string value(70'000, 'x');
+  kv::Service service;
+  service.apply(kv::PutRequest{"a", value});
+  SnapshotReader reader;
+  reader.feed(SnapshotWriter({{LogIndex{1}, Term{1}}}, service.store()).next(1 << 20));
+  return reader.complete() && reader.release().get("a")->value == value;
+}
+
+bool range_passes_deleted_key() {
+  return after_delete().store().range("a", "z", {4}, 0).count == 1;
+}
+
+kv::TxnRequest put_if_unchanged(const std::map<std::string, int64_t>& revisions) {
+  kv::TxnRequest txn{.success = {{kv::PutRequest{"a", "new"}}}};
+  for (const auto& [key, revision] : revisions) {
+    txn.compare.push_back({.target = kv::CompareTarget::kMod, .key = key, .number = revision});
+  }
+  return txn;
+}
+
+bool stale_guard_fails() {
+  kv::Service service = after_delete();
+  service.apply(put_if_unchanged({{"a", 2}, {"b", 3}}));
+  return service.revision().value == 4;
+}
+
+// A cluster of one node, which leads.
+struct SingleNode {
+  SingleNode() {
+    for (int i = 0; i < Config{}.election_ticks_max; ++i) replica->on_tick();
+    settle();
+  }
+  std::unique_ptr<Replica> open() {
+    std::string error;
+    return Replica::open({.raft = {.id = NodeId{1}, .voters = {NodeId{1}}}}, env, error);
+  }
+  void settle() {
+    replica->pump();
+    disk.do_all();
+  }
+
+  SimDisk disk;
+  TestEnv env{disk};
+  std::unique_ptr<Replica> replica = open();
+};
+
+bool one_of_two_creates_wins() {
+  SingleNode node;
+  for (int i = 0; i < 2; ++i)
+    node.replica->propose(put_if_unchanged({{"a", 0}}), [](const Answer&) {});
+  node.settle();
+  return node.replica->service().revision().value == 2;
+}
+
+bool corruption_prevents_startup() {
+  SingleNode node;
+  for (const char* value : {"first", "second"}) {
+    node.replica->propose(kv::PutRequest{"a", value}, [](const Answer&) {});
+    node.settle();
+  }
+  std::string& bytes = node.disk.files().begin()->second.bytes;
+  bytes.at(bytes.find("first")) = 'F';
+  return node.open() == nullptr;
+}
+
+bool vote_waits_for_sync() {
+  Core core({.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}}, {});
+  core.step({.type = MessageType::kVote, .from = NodeId{2}, .to = NodeId{1}, .term = Term{1}});
+  const Ready ready = core.ready();
+  return ready.messages.empty() && ready.after_sync.size() == 1;
+}
+
+bool read_needs_fresh_heartbeat() {
+  Core core({.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}}, {});
+  const auto both_reply = [&](MessageType type) {
+    for (const NodeId from : {NodeId{2}, NodeId{3}}) {
+      core.step(
+          {.type = type, .from = from, .to = NodeId{1}, .term = Term{1}, .index = LogIndex{1}});
+    }
+  };
+  core.campaign();
+  both_reply(MessageType::kPreVoteReply);
+  both_reply(MessageType::kVoteReply);
+  both_reply(MessageType::kAppendReply);
+  EXPECT_TRUE(core.read_index(ReadId{1}));
+  core.ready();
+  both_reply(MessageType::kHeartbeatReply);  // to a heartbeat sent before the read
+  return core.ready().reads.empty();
+}
+
+bool disk_reports_error(DiskOp::Kind kind, int fd) {
+  std::promise<std::string> error;
+  auto reported = error.get_future();
+  FileDisk disk("/proc/self/fd", [](const std::function<void()>& done) { done(); });
+  disk.submit({{kind, std::to_string(fd), "x"}},
+              [&](const std::string& text) { error.set_value(text); });
+  return !reported.get().empty();
+}
+
+bool write_to_sealed_file_fails() {
+  const int fd = ::memfd_create("sealed", MFD_ALLOW_SEALING);
+  EXPECT_EQ(::fcntl(fd, F_ADD_SEALS, F_SEAL_GROW), 0);
+  const bool failed = disk_reports_error(DiskOp::Kind::kAppend, fd);
+  ::close(fd);
+  return failed;
+}
+
+bool sync_of_pipe_fails() {
+  int fds[2] = {-1, -1};
+  EXPECT_EQ(::pipe(fds), 0);
+  const bool failed = disk_reports_error(DiskOp::Kind::kSync, fds[1]);
+  for (const int fd : fds) ::close(fd);
+  return failed;
+}
+
+const std::map<Bug, bool (*)()> kScenarios = {
+    {Bug::kVoteBeforeSync, vote_waits_for_sync},
+    {Bug::kOldHeartbeatConfirmsRead, read_needs_fresh_heartbeat},
+    {Bug::kWriteErrorIgnored, write_to_sealed_file_fails},
+    {Bug::kSyncErrorIgnored, sync_of_pipe_fails},
+    {Bug::kGuardCheckedBeforeProposal, one_of_two_creates_wins},
+    {Bug::kCorruptionEndsLog, corruption_prevents_startup},
+    {Bug::kCompactionDropsDeleteEvent, watch_survives_compaction},
+    {Bug::kWatchSkipsCompacted, watch_survives_compaction},
+    {Bug::kWatchRewindsOnLaggingNode, watch_keeps_its_position},
+    {Bug::kWatchProgressAhead, watch_keeps_its_position},
+    {Bug::kWatchRepeatsAfterBacklog, watch_keeps_its_position},
+    {Bug::kValueLengthWraps, large_value_survives_snapshot},
+    {Bug::kSnapshotTruncatesValues, large_value_survives_snapshot},
+    {Bug::kGuardSeesDeletedKey, stale_guard_fails},
+    {Bug::kTxnChecksLastGuardOnly, stale_guard_fails},
+    {Bug::kRangeStopsAtDeletedKey, range_passes_deleted_key},
+};
+
+std::optional<std::string> violation_with(Bug bug, uint64_t seed) {
+  SimOptions options = SimOptions::draw(seed);
+  // As in the server, so that a bug which these defences mask does not pass.
+  options.pre_vote = true;
+  options.check_quorum = true;
+  options.repeat_per_mille = 0;
+  const ScopedBug enabled(bug);
+  return simulate(options).violation;
+}
+
+class PlantedBug : public ::testing::TestWithParam<BugInfo> {};
+
+TEST_P(PlantedBug, IsFound) {
+  const Bug bug = GetParam().bug;
+  if (const auto scenario = kScenarios.find(bug); scenario != kScenarios.end()) {
+    EXPECT_TRUE(scenario->second());
+    const ScopedBug enabled(bug);
+    EXPECT_FALSE(scenario->second());
+    return;
+  }
+  constexpr uint64_t kBase = 1'000'000;  // far from the seeds of the other tests
+  for (uint64_t count = 1; count <= 1000; ++count) {
+    if (const auto violation = violation_with(bug, kBase + count)) {
+      std::printf("found after %lu seeds: %.160s\n", count, violation->c_str());
+      EXPECT_EQ(violation_with(Bug::kNone, kBase + count), std::nullopt);
+      return;
+    }
+  }
+  FAIL() << "no simulation exposed it";
+}
+
+INSTANTIATE_TEST_SUITE_P(All, PlantedBug, ::testing::ValuesIn(kBugCatalog), [](const auto& info) {
+  std::string name(info.param.name);
+  std::replace(name.begin(), name.end(), '-', '_');
+  return name;
+});
+
+}  // namespace
+}  // namespace assay::raft::planted_test
