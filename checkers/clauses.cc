@@ -1,6 +1,7 @@
 #include "checkers/clauses.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "checkers/root_cause.h"
 #include "checkers/words.h"
@@ -14,81 +15,80 @@ const std::vector<std::string_view> kUpdates = {"counter", "append", "ref-update
 
 std::vector<Clause> make_clauses() {
   return {
-      {"H1", "History must become singular",
-       "Many machines may observe and remember events, but eventually there must exist one "
-       "authoritative sequence of committed events. Not several competing histories.",
+      {"H1", "All nodes commit the same sequence of writes",
+       "No two nodes or clients see different committed changes at the same position in the log.",
        {{"one-history", {}}, {"member-agreement", {}}},
        {"partition", "pause"},
-       {"single messages dropped"}},
-      {"H2", "Every participant eventually builds on the same history",
-       "Temporary disagreement is unavoidable. Permanent disagreement is not.",
+       {"loss of individual messages"}},
+      {"H2", "Replicas converge after faults heal",
+       "A replica may lag during a fault, but once the fault is healed all replicas reach the same"
+       " state.",
        {{"convergence", {}}, {"member-agreement", {}}},
        {"partition", "kill"},
-       {"members replaced"}},
-      {"H3", "History must never permanently fork",
-       "Independent branches may appear during failures. The system must converge upon one shared "
-       "history before future decisions are built.",
+       {"member replacement"}},
+      {"H3", "Failures leave no divergent commits",
+       "After a partition or crash, acknowledged writes survive, and no client has seen a write "
+       "that was later rolled back.",
        {{"durable", kAcknowledged}, {"one-history", {}}, {"dirty-reads", {}},
         {"member-agreement", {}}},
        {"partition", "kill"},
        {}},
-      {"H4", "Future decisions use shared history",
-       "A machine may observe, speculate, or temporarily lack information, but distributed actions "
-       "must be grounded in the globally accepted history rather than private memory.",
+      {"H4", "Reads return the latest committed state",
+       "A read reflects every write that completed before it began. An isolated node does not "
+       "serve reads from its local copy.",
        {{"linearizable", {}}, {"version-order", {}}, {"revisions/header-revision", {}},
         {"snapshot-reads", {}}, {"dirty-reads", {}}, {"minority-silence/reads", {}},
         {"lock", {"lock-with-timeout"}}},
        {"partition", "pause", "kill"},
        {}},
-      {"H5", "Agreement is more fundamental than replication",
-       "Copying history protects it from loss. Agreement protects it from contradiction. Replication "
-       "without agreement merely creates multiple copies of uncertainty.",
+      {"H5", "Only a majority can acknowledge a write",
+       "A node that cannot reach a majority acknowledges no writes, and acknowledged writes "
+       "survive the failure of a minority.",
        {{"durable", kAcknowledged}, {"minority-silence/changes", {}}, {"one-history", {}},
         {"member-agreement", {}}},
        {"partition", "kill"},
-       {"loss of what was not synced to disk"}},
-      {"V1", "Construct one accepted history",
-       "Independent replicas are insufficient. Agreement must precede acceptance.",
+       {"loss of unsynced writes"}},
+      {"V1", "Acknowledged writes are already committed",
+       "The store reports success only after the cluster has committed the write at a fixed "
+       "position in its log.",
        {{"one-history", {}}, {"durable", kAcknowledged}, {"member-agreement", {}}},
        {"partition", "pause", "kill"},
        {}},
-      {"V2", "Distinguish every accepted history",
-       "A shared history that evolves over time must give every accepted state a unique identity.",
+      {"V2", "Each write gets a new version token",
+       "A version token identifies exactly one committed state of a key and is never reused, even "
+       "after a restart.",
        {{"revisions/tokens", {}}},
        {"kill"},
-       {"clocks that jump"}},
-      {"V3", "Detect stale understanding",
-       "The responsibility for detecting stale understanding belongs to the system, never the "
-       "writer's assumptions.",
+       {"clock jumps"}},
+      {"V3", "The store rejects stale conditional writes",
+       "The store checks the version token of each conditional write and returns a conflict if it "
+       "is out of date.",
        {{"conflicts", {}}, {"update-chain", {}}, {"bank", {}}},
        {"partition", "pause"},
-       {"requests that are sent again above TCP, which drops the packets that a network repeats"}},
-      {"V4", "Protect newer history",
-       "Never silently replace newer accepted history with updates derived from older observations. "
-       "Correctness precedes convenience.",
+       {"duplicate requests above TCP (TCP itself discards duplicate packets)"}},
+      {"V4", "Concurrent updates do not overwrite each other",
+       "A read-modify-write does not overwrite a change that was committed after its read.",
        {{"update-chain", {}}, {"field-ownership", {}}, {"durable", kUpdates}, {"bank", {}},
         {"unique-names", {}}, {"object-count", {}}, {"lock", {"lock-with-timeout", "lock-with-fencing"}}},
        {"partition", "pause"},
        {}},
-      {"V5", "Require reconciliation after rejection",
-       "A rejected update returns to reconciliation: the writer observes latest reality before "
-       "deciding again.",
+      {"V5", "Clients re-read after a conflict",
+       "After a conflict, a client reads the current value and recomputes its update before it "
+       "retries.",
        // Who is not refused never reconciles: a stale writer that is let through where the value came back.
        {{"reconcile", {}}, {"durable", kUpdates}, {"update-chain", {"aba"}},
         {"lock", {"lock-without-timeout"}}},
        {"partition", "kill"},
        {}},
-      {"V6", "Separate architecture from implementation",
-       "Generation numbers, revision identifiers, version vectors: the implementation is "
-       "replaceable. The responsibility is not.",
+      {"V6", "The guarantees hold for every token type",
+       "The verdicts for V2 to V5 are the same with every correct type of version token.",
        {},
        {"partition", "pause", "kill"},
        {},
        {"V2", "V3", "V4", "V5"}},
-      {"watch", "A position marker to resume a broken stream",
-       "A watcher uses it as a position marker to resume a broken stream. Same field, two contracts, "
-       "both made possible by one property: every accepted change carries a unique, monotonically "
-       "advancing identity.",
+      {"watch", "Watches deliver every event once, in order",
+       "A watch that resumes from a revision receives every later event exactly once and in order,"
+       " or an explicit compaction error.",
        {{"watch", {}}},
        {"partition", "kill"},
        {}},
@@ -132,6 +132,27 @@ const Clause* find_clause(std::string_view id) {
     if (clause.id == id) return &clause;
   }
   return nullptr;
+}
+
+std::string_view clause_name(std::string_view id) {
+  static constexpr std::pair<std::string_view, std::string_view> kNames[] = {
+      {"H1", "single committed history"},
+      {"H2", "convergence"},
+      {"H3", "no split brain"},
+      {"H4", "linearizable reads"},
+      {"H5", "quorum writes"},
+      {"V1", "commit before acknowledgement"},
+      {"V2", "unique versions"},
+      {"V3", "conflict detection"},
+      {"V4", "no lost updates"},
+      {"V5", "retry after conflict"},
+      {"V6", "token independence"},
+      {"watch", "resumable watches"},
+  };
+  for (const auto& [clause, name] : kNames) {
+    if (clause == id) return name;
+  }
+  return {};
 }
 
 std::string judged_by(const Clause& clause) {

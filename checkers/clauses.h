@@ -22,8 +22,8 @@ struct ClauseCheck {
 
 struct Clause {
   std::string_view id;       // "H1"
-  std::string_view title;    // the contract's words
-  std::string_view passage;  // what the contract says of it
+  std::string_view title;    // the guarantee, as a short statement
+  std::string_view passage;  // its definition
   std::vector<ClauseCheck> checks;
   // Faults, by kind, that must have bitten before a store may be called sound in this clause.
   std::vector<std::string_view> threats;
@@ -37,6 +37,8 @@ struct Clause {
 // In the order of the contracts: H1 … H5, V1 … V6, watch.
 const std::vector<Clause>& all_clauses();
 const Clause* find_clause(std::string_view id);  // nullptr when there is none
+// The standard name of the guarantee ("H4": "linearizable reads"); empty for an unknown id.
+std::string_view clause_name(std::string_view id);
 // "one-history, durable": its checks, or what stands for them.
 std::string judged_by(const Clause& clause);
 
