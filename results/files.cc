@@ -132,7 +132,7 @@ Result<void> make_folders(const std::string& path) {
   if (!error && !std::filesystem::is_directory(path, error) && !error) {
     error = std::make_error_code(std::errc::not_a_directory);
   }
-  if (error) return environment_error("cannot make folder " + path + ": " + error.message());
+  if (error) return environment_error("cannot create folder " + path + ": " + error.message());
   return {};
 }
 
@@ -142,7 +142,7 @@ Result<std::string> make_new_folder(const std::string& wanted) {
   std::string path = wanted;
   for (int n = 2; ::mkdir(path.c_str(), 0755) != 0; ++n) {
     if (errno != EEXIST || n > kSameNameMax)
-      return environment_error("cannot make folder " + path + ": " + cause(errno));
+      return environment_error("cannot create folder " + path + ": " + cause(errno));
     path = wanted + "-" + std::to_string(n);
   }
   return path;
@@ -152,7 +152,7 @@ Result<FolderLock> FolderLock::take(const std::string& folder) {
   FolderLock lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (lock.fd_ < 0) return input_error("cannot read " + folder + ": " + cause(errno));
   if (::flock(lock.fd_, LOCK_EX | LOCK_NB) == 0) return lock;
-  if (errno == EWOULDBLOCK) return input_error(folder + ": another assay is at work in it");
+  if (errno == EWOULDBLOCK) return input_error(folder + ": in use by another assay process");
   return environment_error("cannot lock " + folder + ": " + cause(errno));
 }
 
@@ -173,7 +173,7 @@ Result<void> point_link(const std::string& link, const std::string& target) {
   if (error == 0 && ::rename(temporary.c_str(), link.c_str()) != 0) error = errno;
   if (error == 0) return {};
   ::unlink(temporary.c_str());
-  return environment_error("cannot point " + link + " to " + target + ": " + cause(error));
+  return environment_error("cannot link " + link + " to " + target + ": " + cause(error));
 }
 
 }  // namespace assay

@@ -35,7 +35,7 @@ TEST(Files, AFolderIsHeldByOneAndFreeOnceThatOneIsGone) {
     auto refused = FolderLock::take(temp.path());
     ASSERT_FALSE(refused.ok());
     EXPECT_EQ(refused.error().fault, Fault::kInput);
-    EXPECT_THAT(refused.error().message, HasSubstr("another assay is at work in it"));
+    EXPECT_THAT(refused.error().message, HasSubstr("in use by another assay process"));
   }
   EXPECT_TRUE(FolderLock::take(temp.path()).ok());
 }
@@ -118,7 +118,7 @@ TEST(Files, MissingPermissionNamesThePathAndTheCause) {
     EXPECT_EQ(append_file_line(folder / "a", "x").error().message,
               "cannot write " + folder / "a" + ": Permission denied");
     EXPECT_EQ(make_folders(folder / "b/c").error().message,
-              "cannot make folder " + folder / "b/c" + ": Permission denied");
+              "cannot create folder " + folder / "b/c" + ": Permission denied");
     EXPECT_THAT(point_link(folder / "latest", "x").error().message,
                 HasSubstr("latest to x: Permission denied"));
   }

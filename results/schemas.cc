@@ -6,7 +6,7 @@ namespace {
 
 constexpr std::string_view kSpec = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "spec.json: what to run; in a run folder, the spec as used and how the run was made",
+  "title": "spec.json: test specification; in a run folder, the effective settings and run metadata",
   "type": "object",
   "properties": {
     "format": {"const": "assay-spec"},
@@ -50,9 +50,9 @@ constexpr std::string_view kSpec = R"json({
   "$defs": {
     "duration": {"type": ["string", "number"]},
     "names": {"anyOf": [{"type": "string"}, {"type": "array", "items": {"type": "string"}}]},
-    "word": {"enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
+    "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
     "run": {
-      "title": "written by Assay into the run folder: how this run was made",
+      "title": "run metadata, written by Assay",
       "type": "object",
       "required": ["assay", "command", "started"],
       "properties": {
@@ -90,9 +90,9 @@ constexpr std::string_view kVerdict = R"json({
       "type": "object",
       "required": ["path", "name", "word", "safety", "progress", "reason", "counts", "facts", "children"],
       "properties": {
-        "path": {"title": "names from the root's children on, joined by /", "type": "string"},
+        "path": {"title": "checker names below the root, joined by /", "type": "string"},
         "name": {"type": "string"},
-        "word": {"enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
+        "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
         "safety": {"enum": ["valid", "vacuous", "unknown", "invalid"]},
         "progress": {"enum": ["not-due", "ok", "unknown", "blocked"]},
         "reason": {"type": "string"},
@@ -106,7 +106,7 @@ constexpr std::string_view kVerdict = R"json({
           "required": ["operations", "text"],
           "properties": {
             "operations": {
-              "title": "ordinals among the client operations, in order of invocation, from 0",
+              "title": "zero-based positions of client operations, in invocation order",
               "type": "array", "items": {"type": "integer", "minimum": 0}
             },
             "text": {"type": "array", "items": {"type": "string"}},
@@ -117,19 +117,19 @@ constexpr std::string_view kVerdict = R"json({
               }
             },
             "last_order": {
-              "title": "an order of the longest beginning that can be explained: its last steps",
+              "title": "the last steps of a linearization of the longest linearizable prefix",
               "type": "object",
               "required": ["before", "start", "steps"],
               "properties": {
-                "of": {"title": "what it is an order of, where that is not the whole key", "type": "string"},
-                "before": {"title": "steps before these", "type": "integer", "minimum": 0},
-                "start": {"title": "the state before the first of these", "type": "string"},
+                "of": {"title": "the operations covered, if not all operations on the key", "type": "string"},
+                "before": {"title": "number of earlier steps omitted", "type": "integer", "minimum": 0},
+                "start": {"title": "state before the first listed step", "type": "string"},
                 "steps": {"type": "array", "items": {
-                  "title": "[operation, the state that it leaves]; operations and breaks: ordinals as above",
+                  "title": "[operation, resulting state]; operations are numbered as in witness.operations",
                   "type": "array", "minItems": 2, "maxItems": 2
                 }},
                 "breaks": {
-                  "title": "the operation with which no order explains it any more",
+                  "title": "the first operation that cannot be linearized, numbered as in witness.operations",
                   "type": "integer", "minimum": 0
                 }
               },
@@ -147,7 +147,7 @@ constexpr std::string_view kVerdict = R"json({
 
 constexpr std::string_view kProof = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "a line of what `assay check --proof` writes: first the header, then one for each key",
+  "title": "a line of `assay check --proof` output: a header, then one line per key",
   "anyOf": [
     {
       "title": "the model and the conventions",
@@ -159,23 +159,23 @@ constexpr std::string_view kProof = R"json({
         "model": {"type": "string"},
         "failed_cas": {"enum": ["observe", "ignore"]},
         "null_read": {"enum": ["value", "unknown"]},
-        "reads": {"title": "what the target claims of them", "enum": ["linearizable", "sequential", "stale"]},
-        "only_key": {"title": "of check --key: nothing else in the history is proven", "type": "string"}
+        "reads": {"title": "read consistency that the target claims", "enum": ["linearizable", "sequential", "stale"]},
+        "only_key": {"title": "set by check --key: the proof covers only this key", "type": "string"}
       },
       "additionalProperties": false
     },
     {
-      "title": "a key, or several that operations connect",
+      "title": "one key, or a group of keys linked by multi-key operations",
       "type": "object",
       "required": ["keys", "initial"],
       "properties": {
-        "keys": {"title": "empty where the history has none", "type": "array", "items": {"type": "string"}},
-        "initial": {"title": "the initial value of each", "type": "array"},
+        "keys": {"title": "empty if the history has no keys", "type": "array", "items": {"type": "string"}},
+        "initial": {"title": "initial value of each key", "type": "array"},
         "order": {
           "title": "indexes of invocations in the history file",
           "type": "array", "items": {"type": "integer", "minimum": 0}
         },
-        "verdict": {"title": "where there is no order", "enum": ["invalid", "unknown"]}
+        "verdict": {"title": "present if no linearization was found", "enum": ["invalid", "unknown"]}
       },
       "additionalProperties": false
     }
@@ -192,7 +192,7 @@ constexpr std::string_view kIndex = R"json({
   "properties": {
     "format": {"const": "assay-index"},
     "version": {"const": 1},
-    "folder": {"title": "beside the index", "type": "string"},
+    "folder": {"title": "run folder, relative to the index file", "type": "string"},
     "started": {"title": "UTC", "type": "string"},
     "target": {"type": "string"},
     "workload": {"type": "string"},
@@ -248,7 +248,7 @@ constexpr std::string_view kHistoryHeader = R"json({
 
 constexpr std::string_view kHistoryLine = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "a further line of history.jsonl: an invocation, a completion, or an observation",
+  "title": "a line of history.jsonl after the header: an invocation, a completion, or an observation",
   "type": "object",
   "required": ["process", "type", "f"],
   "properties": {
@@ -303,7 +303,7 @@ constexpr std::string_view kResult = R"json({
           "type": "object",
           "required": ["index", "process", "f", "type"],
           "properties": {
-            "index": {"title": "of the invocation in history.jsonl", "type": "integer"},
+            "index": {"title": "index of the invocation in history.jsonl", "type": "integer"},
             "process": {"type": "integer"},
             "f": {"type": "string"},
             "key": {"type": "string"},
@@ -316,23 +316,23 @@ constexpr std::string_view kResult = R"json({
           }
         }},
         "last_order": {
-          "title": "an order of the longest beginning that can be explained: its last steps",
+          "title": "the last steps of a linearization of the longest linearizable prefix",
           "type": "object",
           "required": ["before", "start", "steps"],
           "properties": {
-            "of": {"title": "what it is an order of, where that is not the whole key", "type": "string"},
-            "before": {"title": "steps before these", "type": "integer", "minimum": 0},
-            "start": {"title": "the state before the first of these", "type": "string"},
+            "of": {"title": "the operations covered, if not all operations on the key", "type": "string"},
+            "before": {"title": "number of earlier steps omitted", "type": "integer", "minimum": 0},
+            "start": {"title": "state before the first listed step", "type": "string"},
             "steps": {"type": "array", "items": {
               "type": "object",
               "required": ["index", "state"],
               "properties": {
-                "index": {"title": "of the invocation in history.jsonl", "type": "integer"},
-                "state": {"title": "that it leaves, in the model's words", "type": "string"}
+                "index": {"title": "index of the invocation in history.jsonl", "type": "integer"},
+                "state": {"title": "model state after this step", "type": "string"}
               }
             }},
             "breaks": {
-              "title": "index of the invocation with which no order explains it any more",
+              "title": "invocation index of the first operation that cannot be linearized",
               "type": "integer"
             }
           }
@@ -340,7 +340,7 @@ constexpr std::string_view kResult = R"json({
       }
     }]},
     "weaker": {
-      "title": "of an invalid history: which weaker promises it keeps or breaks, in words",
+      "title": "for an invalid history: the weaker guarantees that it satisfies or violates",
       "type": "array", "items": {"type": "string"}
     },
     "operations": {
@@ -349,7 +349,7 @@ constexpr std::string_view kResult = R"json({
       "additionalProperties": {"type": "integer", "minimum": 0}
     },
     "faults": {
-      "title": "per kind",
+      "title": "counts per kind of fault; bit is the number that took effect",
       "type": "object",
       "additionalProperties": {
         "type": "object",
@@ -369,7 +369,7 @@ constexpr std::string_view kResult = R"json({
 
 constexpr std::string_view kCertificate = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "certificate.json: what a suite of runs says of a store, clause by clause",
+  "title": "certificate.json: the verdict of a test suite for each clause",
   "type": "object",
   "required": ["format", "version", "word", "sentence", "target", "profile", "contract", "seed", "clauses", "cells"],
   "properties": {
@@ -385,7 +385,7 @@ constexpr std::string_view kCertificate = R"json({
     "started": {"type": "string"},
     "host": {"type": "string"},
     "shard": {"type": "string"},
-    "honest": {"type": "string"},
+    "honest": {"title": "confidence bound", "type": "string"},
     "seed": {"type": "integer"},
     "settings": {"type": "object", "additionalProperties": {"type": "string"}},
     "binaries": {"type": "array", "items": {
@@ -402,7 +402,7 @@ constexpr std::string_view kCertificate = R"json({
       "properties": {"id": {"type": "string"}, "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "not claimed"}]},
                      "checks": {"$ref": "#/$defs/texts"}}
     }},
-    "cells": {"type": "array", "items": {
+    "cells": {"title": "test cases", "type": "array", "items": {
       "type": "object", "required": ["id", "key", "target", "workload", "faults", "word", "run_folder", "history_hash"],
       "properties": {"id": {"type": "string"},
                      "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"enum": ["failed", "not played"]}]}}
@@ -410,7 +410,7 @@ constexpr std::string_view kCertificate = R"json({
   },
   "additionalProperties": false,
   "$defs": {
-    "word": {"enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
+    "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked"]},
     "texts": {"type": "array", "items": {"type": "string"}}
   }
 }
@@ -418,7 +418,7 @@ constexpr std::string_view kCertificate = R"json({
 
 constexpr std::string_view kCertificateCell = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "a line of cells.jsonl: one run of a certificate that has ended",
+  "title": "a line of cells.jsonl: one finished attempt at a test case",
   "type": "object",
   "required": ["id", "key", "word"],
   "properties": {
@@ -427,9 +427,9 @@ constexpr std::string_view kCertificateCell = R"json({
     "target": {"type": "string"},
     "workload": {"type": "string"},
     "faults": {"type": "string"},
-    "canary_of": {"type": "string"},
+    "canary_of": {"title": "for a negative control: the clause that it must violate", "type": "string"},
     "token_kind": {"type": "string"},
-    "word": {"enum": ["valid", "invalid", "unknown", "vacuous", "blocked", "failed", "not played"]},
+    "word": {"title": "verdict", "enum": ["valid", "invalid", "unknown", "vacuous", "blocked", "failed", "not played"]},
     "reason": {"type": "string"},
     "witness": {"type": "string"},
     "run_folder": {"type": "string"},
@@ -437,7 +437,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "rerun": {"type": "string"},
     "seed": {"type": "integer"},
     "operations": {"type": "object", "additionalProperties": {"type": "integer"}},
-    "bit": {"type": "object", "additionalProperties": {"type": "integer"}},
+    "bit": {"title": "faults that took effect, per kind", "type": "object", "additionalProperties": {"type": "integer"}},
     "healed": {"type": "object", "additionalProperties": {"type": "integer"}},
     "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
     "nodes": {"type": "integer"},
@@ -453,7 +453,7 @@ constexpr std::string_view kCertificateCell = R"json({
 
 constexpr std::string_view kRequest = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "certify.json: what a certificate was asked for; `assay certify --resume` and `assay merge` read it",
+  "title": "certify.json: the options of a certification; `assay certify --resume` and `assay merge` read it",
   "type": "object",
   "required": ["format", "version", "target", "profile", "contract", "seed", "shard", "shards"],
   "properties": {
@@ -469,8 +469,8 @@ constexpr std::string_view kRequest = R"json({
     "seed": {"type": "integer", "minimum": 0},
     "shard": {"type": "integer", "minimum": 1},
     "shards": {"type": "integer", "minimum": 1},
-    "time_limit": {"type": "integer", "minimum": 0, "title": "ns; of a profile with a time budget"},
-    "profile_hash": {"type": "string", "title": "of profile.json in the same folder"},
+    "time_limit": {"type": "integer", "minimum": 0, "title": "time budget in ns, if the profile has one"},
+    "profile_hash": {"type": "string", "title": "hash of profile.json in the same folder"},
     "timing": {"type": "object", "additionalProperties": false, "properties": {
       "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"}
     }},
@@ -484,15 +484,15 @@ constexpr std::string_view kRequest = R"json({
 
 const std::vector<Schema>& all_schemas() {
   static const std::vector<Schema> schemas = {
-      {"spec", "spec.json: what to run, and how a run was made", kSpec},
+      {"spec", "spec.json: test specification and run metadata", kSpec},
       {"verdict", "verdict.json: the verdict tree", kVerdict},
-      {"proof", "a line of what `assay check --proof` writes", kProof},
+      {"proof", "a line of `assay check --proof` output", kProof},
       {"index", "a line of index.jsonl: one finished run", kIndex},
       {"history-header", "the first line of history.jsonl", kHistoryHeader},
-      {"history-line", "a further line of history.jsonl", kHistoryLine},
+      {"history-line", "a line of history.jsonl after the header", kHistoryLine},
       {"certificate", "certificate.json: what `assay certify` found, clause by clause", kCertificate},
-      {"certificate-cell", "a line of cells.jsonl: one run of a certificate", kCertificateCell},
-      {"certify", "certify.json: what a certificate was asked for", kRequest},
+      {"certificate-cell", "a line of cells.jsonl: one attempt at a test case", kCertificateCell},
+      {"certify", "certify.json: the options of a certification", kRequest},
       {"result", "what --json prints for one run or check", kResult},
   };
   return schemas;

@@ -126,13 +126,13 @@ Result<RunFolder> RunFolder::open(const std::string& run, const std::string& run
   const std::string path = followed(given);
   std::error_code ignored;
   if (!exists(path)) {
-    if (path != given) return input_error(given + " points to " + path + ", which is gone");
+    if (path != given) return input_error(given + " points to " + path + ", which does not exist");
     return input_error("no run folder " + run + (bare ? " here or in " + runs : ""));
   }
-  if (!fs::is_directory(path, ignored)) return input_error(path + " is not a run folder: a file");
+  if (!fs::is_directory(path, ignored)) return input_error(path + " is a file, not a run folder");
   RunFolder folder(path);
   if (!exists(folder.spec_path()) && !exists(folder.history_path())) {
-    return input_error(path + " is not a run folder: neither spec.json nor history.jsonl in it");
+    return input_error(path + " is not a run folder: it has neither spec.json nor history.jsonl");
   }
   return folder;
 }

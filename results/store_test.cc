@@ -140,11 +140,11 @@ TEST(Store, WhatIsNoRunFolderIsRefusedWithOneClearLine) {
   EXPECT_EQ(message("latest"), "no run folder latest here or in " + temp.path());
   const RunFolder folder = folder_in(temp);
   EXPECT_EQ(message(folder.path()),
-            folder.path() + " is not a run folder: neither spec.json nor history.jsonl in it");
+            folder.path() + " is not a run folder: it has neither spec.json nor history.jsonl");
   ASSERT_TRUE(write_file(temp / "file", "x").ok());
-  EXPECT_EQ(message(temp / "file"), temp / "file" + " is not a run folder: a file");
+  EXPECT_EQ(message(temp / "file"), temp / "file" + " is a file, not a run folder");
   std::filesystem::remove_all(folder.path());
-  EXPECT_EQ(message("latest"), temp / "latest" + " points to " + folder.path() + ", which is gone");
+  EXPECT_EQ(message("latest"), temp / "latest" + " points to " + folder.path() + ", which does not exist");
 }
 
 TEST(Store, MissingAndMalformedFilesOfARunGiveOneClearLine) {

@@ -19,7 +19,7 @@ template <typename T, size_t N>
 T named(const std::array<T, N>& all, std::string_view word) {
   const auto found =
       std::find_if(all.begin(), all.end(), [&](T value) { return to_string(value) == word; });
-  ASSAY_CHECK(found != all.end(), "the schema let the word %.*s pass",
+  ASSAY_CHECK(found != all.end(), "the schema accepted the unknown verdict %.*s",
               static_cast<int>(word.size()), word.data());
   return *found;
 }

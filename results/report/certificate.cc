@@ -6,6 +6,7 @@
 #include "results/certificate.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_style.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -29,15 +30,31 @@ std::string joined(const std::vector<std::string>& items) {
 std::string threats_text(const CertificateClause& clause) {
   std::vector<std::string> told;
   for (const CertificateThreat& threat : clause.threats)
-    told.push_back(threat.fault + " " + (threat.excluded.empty() ? std::to_string(threat.bit) : "excluded"));
+    told.push_back(threat.fault + " " + (threat.excluded.empty() ? std::to_string(threat.bit) : "skipped"));
   return joined(told);
 }
 
 std::string evidence_text(const CertificateClause& clause) {
   return report::counted(clause.cells, "run", "runs") + ", " + report::grouped(clause.operations) +
-         " operations, " + report::counted(clause.faults_bit, "fault", "faults") + " that bit, " +
-         report::counted(clause.recoveries, "recovery", "recoveries");
+         " ok operations, " + report::counted(clause.faults_bit, "fault", "faults") + " took effect, " +
+         report::grouped(clause.recoveries) + " healed";
 }
+
+// One line for each group of clauses with the same counts.
+std::vector<std::string> evidence_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  std::map<std::string, std::vector<std::string>> ids;
+  for (const CertificateClause& clause : certificate.clauses) {
+    if (clause.cells == 0) continue;
+    const std::string counts = evidence_text(clause);
+    if (!ids.contains(counts)) lines.push_back(counts);
+    ids[counts].push_back(clause.id);
+  }
+  for (std::string& line : lines) line = fmt::format("{}: {}", joined(ids[line]), line);
+  return lines;
+}
+
+std::string clause_heading(const CertificateClause& clause) { return report::clause_label(clause.id, clause.title); }
 
 // The classes of a clause's word are those of a verdict's badge.
 std::string badge(const std::string& word) {
@@ -65,13 +82,13 @@ std::string matrix_html(const Certificate& certificate) {
   std::string rows = fault_header(faults);
   for (const CertificateClause& clause : certificate.clauses) {
     if (clause.threats.empty()) continue;
-    rows += "<tr><td>" + escape(clause.id) + "</td>";
+    rows += "<tr><td>" + escape(clause_heading(clause)) + "</td>";
     for (const std::string& fault : faults) {
       std::string content;
       for (const CertificateThreat& threat : clause.threats)
         if (threat.fault == fault)
-          content = threat.excluded.empty() ? "bit " + std::to_string(threat.bit) + " times"
-                                            : "excluded: " + threat.excluded;
+          content = threat.excluded.empty() ? report::grouped(threat.bit)
+                                            : "skipped: " + threat.excluded;
       rows += report::cell(escape(content));
     }
     rows += "</tr>\n";
@@ -80,18 +97,17 @@ std::string matrix_html(const Certificate& certificate) {
 }
 
 std::string clauses_html(const Certificate& certificate) {
-  std::string rows = "<tr><th>clause</th><th></th><th>what the contract says</th><th>evidence</th></tr>\n";
+  std::string rows = "<tr><th>verdict</th><th>clause</th><th>checked by</th></tr>\n";
   for (const CertificateClause& clause : certificate.clauses) {
-    std::string what = "<strong>" + escape(clause.id + " " + clause.title) + "</strong><br/><span class=\"quote\">" +
-                       escape(clause.passage) + "</span>";
+    std::string what = element("strong", "", escape(clause_heading(clause))) + "<br/>" +
+                       element("span", "reason", escape(clause.passage));
     if (!clause.reason.empty())
       what += "<br/>" + text_html((clause.check.empty() ? "" : clause.check + ": ") + clause.reason);
-    if (!clause.expected.empty()) what += "<br/>expected of this design: " + escape(clause.expected);
-    rows += "<tr><td>" + badge(clause.word) + "</td><td></td>" + report::cell(what) +
-            report::cell(escape(evidence_text(clause)) + "<br/>checks: " + escape(joined(clause.checks))) +
-            "</tr>\n";
+    if (!clause.expected.empty()) what += "<br/>expected for this design: " + escape(clause.expected);
+    rows += "<tr>" + report::cell(badge(clause.word)) + report::cell(what) +
+            report::cell(element("code", "", escape(joined(clause.checks)))) + "</tr>\n";
   }
-  return element("table", "", rows);
+  return element("table", "clauses", rows);
 }
 
 struct AttemptRow {
@@ -110,18 +126,24 @@ std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells) {
   return rows;
 }
 
+bool is_missed_control(const CertificateCell& cell) {
+  return !cell.canary_of.empty() && !is_convicted(cell) && cell.word != "failed" && cell.word != "not played";
+}
+
 std::string attempt_verdict(const CertificateCell& cell) {
+  if (is_convicted(cell)) return "detected, as expected";
+  if (is_missed_control(cell)) return "NOT DETECTED (" + cell.word + ")";
   return cell.word == "not played" ? "NOT RUN" : upper(cell.word);
 }
 
 std::string attempt_note(const CertificateCell& cell) {
-  std::string note = cell.canary_of.empty() ? "" : "Negative control for " + cell.canary_of + ". ";
+  std::string note = cell.canary_of.empty() ? "" : "Negative control for " + report::clause_label(cell.canary_of) + ". ";
   if (cell.rechecked) note += "Rechecked with a larger budget. ";
   return cell.word == "valid" ? note : note + (cell.witness.empty() ? cell.reason : cell.witness);
 }
 
 std::string attempt_line(const AttemptRow& row) {
-  return report::printable(fmt::format("{}: {} {}", row.name, attempt_verdict(row.cell), attempt_note(row.cell))) + "\n";
+  return report::printable(fmt::format("{}: {}. {}", row.name, attempt_verdict(row.cell), attempt_note(row.cell))) + "\n";
 }
 
 bool attempt_passed(const CertificateCell& cell) {
@@ -137,17 +159,17 @@ std::vector<std::string> coverage_lines(const Certificate& certificate) {
 
 std::string cells_html(const Certificate& certificate) {
   std::string rows =
-      "<tr><th>run</th><th>verdict</th><th>target</th><th>workload</th><th>faults</th><th>ok</th><th>fail</th>"
-      "<th>info</th><th>why</th></tr>\n";
+      "<tr><th>test case</th><th>verdict</th><th>target</th><th>workload</th><th>faults</th><th>ok</th><th>fail</th>"
+      "<th>info</th><th>note</th></tr>\n";
   for (const auto& [title, cell] : attempt_rows(certificate.cells)) {
     const std::string name = cell.run_folder.empty()
                                  ? escape(title)
                                  : "<a href=\"" + escape(cell.run_folder) + "/report.html\">" + escape(title) + "</a>";
-    rows += "<tr>" + report::cell(name) + report::cell(escape(attempt_verdict(cell))) +
+    rows += "<tr>" + report::cell(name) + element("td", "verdict", escape(attempt_verdict(cell))) +
             report::cell(escape(cell.target)) + report::cell(escape(cell.workload)) +
             report::cell(escape(cell.faults)) + report::number_cell(report::grouped(cell.ok)) +
             report::number_cell(report::grouped(cell.fail)) + report::number_cell(report::grouped(cell.info)) +
-            report::cell(text_html(attempt_note(cell))) + "</tr>\n";
+            element("td", "note", text_html(attempt_note(cell))) + "</tr>\n";
   }
   return element("table", "", rows);
 }
@@ -176,7 +198,7 @@ std::string scope_html(const Certificate& certificate) {
   item("contract", certificate.contract);
   item("profile", certificate.profile + (certificate.shard.empty() ? "" : ", shard " + certificate.shard));
   item("seed", std::to_string(certificate.seed));
-  item("made", certificate.started + " by Assay " + certificate.assay_version);
+  item("created", certificate.started + " by Assay " + certificate.assay_version);
   item("host", certificate.host);
   return element("dl", "scope", list);
 }
@@ -199,19 +221,18 @@ std::string certificate_html(const Certificate& certificate) {
   body += scope_html(certificate);
   body += section("Skipped", lines_html(certificate.exclusions));
   body += section("Clauses", clauses_html(certificate));
-  body += section("What was done to it", matrix_html(certificate));
+  body += section("Evidence", lines_html(evidence_lines(certificate)));
+  body += section("Required faults: how often each took effect", matrix_html(certificate));
   body += section("Coverage", lines_html(coverage_lines(certificate)));
-  body += section("What the number of runs can say", element("p", "", text_html(certificate.honest)));
-  body += section("Not exercised", lines_html(certificate.not_exercised));
-  body += section("Runs", cells_html(certificate));
-  body += "<h2>To repeat it</h2>\n<p>Every run: <code>assay rerun</code> with its folder. The stored histories, checked "
-          "again: <code>assay verify</code> with this folder.</p>\n";
-  return "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">" +
+  body += section("Confidence bound", element("p", "", text_html(certificate.honest)));
+  body += section("Not tested", lines_html(certificate.not_exercised));
+  body += section("Test cases", cells_html(certificate));
+  body += "<h2>Reproduce</h2>\n<p>To repeat a run, pass its folder to <code>assay rerun</code>. To recheck the stored "
+          "histories, pass this folder to <code>assay verify</code>.</p>\n";
+  return "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"/>"
+         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>" +
          element("title", "", text_html("Certificate: " + certificate.target + " " + certificate.word)) +
-         element("style", "", std::string(report::html_style()) +
-                                  "\ntable { border-collapse: collapse; font-size: 13px; } td, th { text-align: left; "
-                                  "vertical-align: top; padding: 5px 10px 5px 0; border-bottom: 1px solid var(--line); } "
-                                  ".quote { color: var(--soft); } .badge { white-space: nowrap; font-size: 14px; }\n") +
+         element("style", "", report::html_style()) +
          "</head>\n<body>\n" + body + "</body></html>\n";
 }
 
@@ -235,12 +256,11 @@ std::string certificate_junit(const Certificate& certificate) {
     cases += "</testcase>\n";
   };
   for (const CertificateClause& clause : certificate.clauses)
-    if (clause.word != "not claimed") add(clause.id + " " + clause.title, clause.word, clause.reason);
+    if (clause.word != "not claimed") add(clause_heading(clause), clause.word, clause.reason);
   for (const CertificateCell& cell : certificate.cells) {
     std::string attempts;
     for (const AttemptRow& row : attempt_rows({&cell, 1})) attempts += attempt_line(row);
-    const bool missed_control = !cell.canary_of.empty() && cell.word != "failed" && cell.word != "not played";
-    add("test case " + cell.id, attempt_passed(cell) ? "valid" : missed_control ? "vacuous" : cell.word,
+    add("test case " + cell.id, attempt_passed(cell) ? "valid" : is_missed_control(cell) ? "vacuous" : cell.word,
         attempt_note(cell), attempts);
   }
   add("certificate", certificate.word, certificate.sentence,
@@ -257,36 +277,44 @@ std::string certificate_markdown(const Certificate& certificate) {
                      safe(certificate.sentence) + "\n\n";
   if (!certificate.settings.empty()) text += "- settings: " + safe(settings_text(certificate)) + "\n";
   for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
-  text += "\n| clause | verdict | check | evidence | faults that bit | why |\n|---|---|---|---|---|---|\n";
+  text += "\n| clause | verdict | checker | required faults that took effect | note |\n|---|---|---|---|---|\n";
   for (const CertificateClause& clause : certificate.clauses)
-    text += "| " + clause.id + " " + clause.title + " | " + clause.word +
-            (clause.expected.empty() ? "" : " (expected " + clause.expected + ")") + " | " + clause.check +
-            " | " + evidence_text(clause) + " | " + threats_text(clause) + " | " + safe(clause.reason) + " |\n";
+    text += fmt::format("| {} | {}{} | {} | {} | {} |\n", safe(clause_heading(clause)), clause.word,
+                        clause.expected.empty() ? "" : " (expected " + clause.expected + ")", safe(clause.check),
+                        safe(threats_text(clause)), safe(clause.reason));
+  const auto list = [&](const char* title, const std::vector<std::string>& lines) {
+    if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
+    for (const std::string& line : lines) text += "- " + safe(line) + "\n";
+  };
+  list("Evidence", evidence_lines(certificate));
   text += "\n| test case | verdict | workload | nodes | faults | note |\n|---|---|---|---|---|---|\n";
   for (const auto& [name, cell] : attempt_rows(certificate.cells))
     text += fmt::format("| {} | {} | {} | {} | {} | {} |\n", safe(name), safe(attempt_verdict(cell)), safe(cell.workload),
                         cell.nodes > 0 ? std::to_string(cell.nodes) : "", safe(cell.faults), safe(attempt_note(cell)));
-  const auto coverage = coverage_lines(certificate);
-  if (!coverage.empty()) text += "\nCoverage:\n\n";
-  for (const std::string& line : coverage) text += "- " + safe(line) + "\n";
+  list("Coverage", coverage_lines(certificate));
   return text + "\n" + certificate.honest + "\n";
 }
 
 std::string certificate_text(const Certificate& certificate) {
   std::string text;
   for (const std::string& line : certificate.exclusions) text += "skipped: " + line + "\n";
+  size_t width = 0;
+  for (const CertificateClause& clause : certificate.clauses) width = std::max(width, clause_heading(clause).size());
   for (const CertificateClause& clause : certificate.clauses) {
-    std::string line = clause.id + std::string(clause.id.size() < 7 ? 7 - clause.id.size() : 1, ' ') +
-                       upper(clause.word);
-    line += std::string(line.size() < 20 ? 20 - line.size() : 1, ' ') + clause.title;
-    if (clause.cells > 0) line += ": " + evidence_text(clause);
-    text += line + "\n";
+    text += fmt::format("{:<{}}  {}\n", clause_heading(clause), width, upper(clause.word));
     if (!clause.reason.empty())
-      text += "                    " + (clause.check.empty() ? "" : clause.check + ": ") +
-              report::printable(clause.reason) + "\n";
+      text += "    " + (clause.check.empty() ? "" : clause.check + ": ") + report::printable(clause.reason) + "\n";
   }
-  if (const auto coverage = coverage_lines(certificate); !coverage.empty())
-    text += fmt::format("coverage:\n  {}\n", fmt::join(coverage, "\n  "));
+  const auto list = [&](const char* title, const std::vector<std::string>& lines) {
+    if (!lines.empty()) text += fmt::format("{}:\n  {}\n", title, fmt::join(lines, "\n  "));
+  };
+  list("evidence", evidence_lines(certificate));
+  list("coverage", coverage_lines(certificate));
+  std::vector<std::string> detected;  // the others are listed below, with their reasons
+  for (const CertificateCell& cell : certificate.cells)
+    if (is_convicted(cell))
+      detected.push_back(report::printable(fmt::format("{} ({}): {}", cell.id, cell.canary_of, attempt_verdict(cell))));
+  list("negative controls", detected);
   for (const AttemptRow& row : attempt_rows(certificate.cells))
     if (row.cell.word != "not played" && (!attempt_passed(row.cell) || !row.cell.earlier_attempts.empty()))
       text += attempt_line(row);

@@ -4,6 +4,7 @@
 #include "checkers/clauses.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -38,7 +39,7 @@ std::string clauses_line(const Report& report) {
     std::string& ids = by_word[word];
     if (ids.empty()) order.push_back(word);
     ids += (ids.empty() ? "" : ", ") + std::string(verdict.clause->id);
-    if (word != "valid") ids += " (" + verdict.check + ")";
+    if (word != "valid") ids += " " + std::string(clause_name(verdict.clause->id)) + " (" + verdict.check + ")";
   }
   std::string line;
   for (const std::string& word : order) line += (line.empty() ? "" : "; ") + word + ": " + by_word[word];
@@ -49,17 +50,16 @@ std::string clauses_html(const Report& report) {
   std::string rows;
   for (const ClauseVerdict& verdict : spoken_of(report)) {
     const std::string word = word_of(verdict);
-    std::string what = "<strong>" + escape(std::string(verdict.clause->id) + " " +
-                                           std::string(verdict.clause->title)) + "</strong><br/>" +
+    std::string what = "<strong>" + escape(clause_label(verdict.clause->id, verdict.clause->title)) + "</strong><br/>" +
                        text_html(verdict.clause->passage);
-    std::string why = text_html(verdict.check);
+    std::string why = "checker: " + text_html(verdict.check);
     if (word != "valid") why += "<br/>" + text_html(verdict.reason);
     rows += "<tr>" + cell("<strong class=\"" + escape(word) + "\" style=\"color: var(--tone)\">" + escape(word) +
                           "</strong>") +
             cell(what) + cell(why) + "</tr>\n";
   }
   if (rows.empty()) return "";
-  return "<h2>Clauses of the two contracts</h2>\n" + element("table", "", rows);
+  return "<h2>Clauses</h2>\n" + element("table", "clauses", rows);
 }
 
 }  // namespace assay::report

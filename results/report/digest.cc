@@ -105,8 +105,8 @@ std::string outcomes_text(const Outcomes& outcomes) {
 std::string fault_text(const FaultCount& count) {
   std::string out = count.kind + " " + (count.started == 0 ? "none" : grouped(count.started));
   if (count.started == 0) return out;
-  if (count.bit == count.started) return out + " (all bit)";
-  return out + " (" + grouped(count.bit) + " bit)";
+  if (count.bit == count.started) return out + " (all took effect)";
+  return out + " (" + grouped(count.bit) + " took effect)";
 }
 
 }  // namespace assay::report

@@ -71,15 +71,20 @@ TEST(TextReport, TellsAWitnessInWordsWithItsOperations) {
   EXPECT_THAT(text, HasSubstr("p1001 on n3  k7  cas 4 → 5  ok"));
   EXPECT_THAT(text, HasSubstr("p1003 on n2  k7  read → 4  ok"));
   EXPECT_THAT(text, HasSubstr("independent of your error mapping"));
-  EXPECT_THAT(text, Not(HasSubstr("could have been caught")));
-  EXPECT_THAT(text, HasSubstr("again         assay rerun results/runs/"));
+  EXPECT_THAT(text, Not(HasSubstr("exposure (what this run could detect)")));
+  EXPECT_THAT(text, HasSubstr("rerun         assay rerun results/runs/"));
 }
 
 TEST(TextReport, AValidOneSaysWhatItCouldHaveCaughtAndWhatNot) {
   const std::string text = text_of(sample::valid());
-  EXPECT_THAT(text, HasSubstr("could have been caught\n    - 318 reads were served by"));
+  EXPECT_THAT(text, HasSubstr("exposure (what this run could detect)\n    - 318 reads were served by"));
   EXPECT_THAT(text, HasSubstr("not tested\n    - power loss"));
   EXPECT_THAT(text, HasSubstr("conventions\n    - an ok read of null is a value"));
+}
+
+TEST(TextReport, SaysOnceThatAllFaultsTookEffect) {
+  EXPECT_THAT(text_of(sample::valid()),
+              testing::ContainsRegex("partition [0-9]+, pause [0-9]+, kill [0-9]+ \\(all took effect\\)"));
 }
 
 TEST(Forms, WhatIsNotClaimedStandsBesideWhatWasNotTested) {
@@ -97,7 +102,7 @@ TEST(Forms, WhatIsNotClaimedStandsBesideWhatWasNotTested) {
 TEST(TextReport, AnUndecidedOneSaysWhatWasMissingAndWhatChangesIt) {
   const std::string vacuous = text_of(sample::vacuous());
   EXPECT_THAT(vacuous, HasSubstr("missing\n    - cas: 3 ok of 10 needed"));
-  EXPECT_THAT(vacuous, HasSubstr("what changes it\n    - more operations: `--rate 1000`"));
+  EXPECT_THAT(vacuous, HasSubstr("what to try\n    - more operations: `--rate 1000`"));
   const std::string unknown = text_of(sample::unknown());  // its checker names no remedy
   EXPECT_THAT(unknown, HasSubstr("missing\n    - not decided within the budget"));
   EXPECT_THAT(unknown, HasSubstr("`--budget 10m`"));
@@ -255,12 +260,12 @@ TEST(Headline, AnAnomalyIsNotHiddenByAFailureOfTheHarness) {
   SampleRun run = sample::invalid({});
   run.info.failure = "disk full";
   EXPECT_THAT(text_of(run), StartsWith("INVALID"));
-  EXPECT_THAT(text_of(run), HasSubstr("The harness failed as well: disk full."));
+  EXPECT_THAT(text_of(run), HasSubstr("The harness also failed: disk full."));
   SampleRun interrupted = sample::valid();
   interrupted.info.interrupted = true;
   EXPECT_THAT(text_of(interrupted),
-              StartsWith("INTERRUPTED: Stopped by a signal; the part that was "
-                         "recorded: valid, every operation"));
+              StartsWith("INTERRUPTED: Stopped by a signal; verdict on the partial "
+                         "history: valid, every operation"));
 }
 
 TEST(Evidence, IsGatheredOnceFromTheWholeTreeAndFilledInWhereNobodySpoke) {
@@ -271,9 +276,9 @@ TEST(Evidence, IsGatheredOnceFromTheWholeTreeAndFilledInWhereNobodySpoke) {
   run.verdict.children.clear();
   const Report bare(run.history, run.verdict, run.info);
   EXPECT_THAT(bare.evidence.could_have_been_caught,
-              testing::Contains(testing::EndsWith("kills that bit")));
+              testing::Contains(testing::EndsWith("kill faults took effect")));
   EXPECT_THAT(bare.evidence.could_have_been_caught,
-              testing::Contains(testing::EndsWith("changes of leader")));
+              testing::Contains(testing::EndsWith("leader changes")));
 }
 
 TEST(Evidence, LogsAreWantedAroundTheWitnessOrOfTheEnd) {

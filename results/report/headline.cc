@@ -61,14 +61,14 @@ void gather_reasons(const Verdict& verdict, Word word, std::vector<std::string>&
 void say_what_happened(const Digest& digest, std::vector<std::string>& lines) {
   for (const FaultCount& fault : digest.faults) {
     if (fault.bit > 0) {
-      lines.push_back(counted(fault.bit, fault.kind, fault.kind + "s") + " that bit");
+      lines.push_back(counted(fault.bit, fault.kind + " fault", fault.kind + " faults") + " took effect");
     }
   }
   if (digest.elections > 0) {
-    lines.push_back(counted(digest.elections, "change", "changes") + " of leader");
+    lines.push_back(counted(digest.elections, "leader change", "leader changes"));
   }
   if (digest.unknown_updates > 0) {
-    lines.push_back(counted(digest.unknown_updates, "update", "updates") + " of unknown outcome");
+    lines.push_back(counted(digest.unknown_updates, "indeterminate write", "indeterminate writes"));
   }
 }
 
@@ -79,10 +79,10 @@ std::vector<std::string> usual_remedies(Word word) {
               "shorter histories per key: `--ops-per-key 100`"};
     case Word::kVacuous:
       return {"a longer run: `--time-limit 60s`", "more load: `--rate 2000`",
-              "faults that last: `--fault-duration 5s`"};
+              "longer faults: `--fault-duration 5s`"};
     case Word::kBlocked:
-      return {"the logs of the nodes in nodes/ say what they were waiting for",
-              "the same faults one at a time: `--nemesis kill`"};
+      return {"check the node logs in nodes/ for the cause",
+              "inject one kind of fault at a time: `--nemesis kill`"};
     default:
       return {};
   }
@@ -128,11 +128,15 @@ std::string binaries_text(const RunInfo& info) {
 }
 
 std::string faults_of(const Digest& digest) {
+  if (digest.faults.empty()) return "none";
+  const bool all = std::all_of(digest.faults.begin(), digest.faults.end(), [](const FaultCount& fault) {
+    return fault.started > 0 && fault.bit == fault.started;
+  });
   std::string out;
   for (const FaultCount& fault : digest.faults) {
-    out += (out.empty() ? "" : ", ") + fault_text(fault);
+    out += (out.empty() ? "" : ", ") + (all ? fault.kind + " " + grouped(fault.started) : fault_text(fault));
   }
-  return out.empty() ? "none" : out;
+  return all ? out + " (all took effect)" : out;
 }
 
 }  // namespace
@@ -176,14 +180,14 @@ Headline headline_of(const Verdict& verdict, const RunInfo& info) {
   if (headline.outcome == Outcome::kFailed) {
     reason = info.failure;
   } else if (headline.outcome == Outcome::kInterrupted) {
-    reason = "stopped by a signal; the part that was recorded: " +
+    reason = "stopped by a signal; verdict on the partial history: " +
              std::string(assay::to_string(verdict.word())) +
              (verdict.reason.empty() ? "" : ", " + verdict.reason);
   }
   headline.sentence = sentence(capitalised(reason));
   if (headline.outcome == Outcome::kInvalid) {
     if (!info.failure.empty())
-      headline.note = sentence("The harness failed as well: " + info.failure);
+      headline.note = sentence("The harness also failed: " + info.failure);
     if (info.interrupted) headline.note = "The run was interrupted by a signal.";
   }
   const Found witness = find_witness(verdict);
@@ -209,7 +213,7 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
   for (const std::string& line : info.not_claimed) add_once(evidence.not_claimed, line);
   for (const std::string& line : info.not_tested) add_once(evidence.not_tested, line);
   for (const FaultCount& fault : digest.faults) {
-    if (fault.bit == 0) add_once(evidence.not_tested, fault.kind + ": none of them bit");
+    if (fault.bit == 0) add_once(evidence.not_tested, fault.kind + ": no fault took effect");
   }
   const Word word = verdict.word();
   if (evidence.missing.empty() && word != Word::kValid && word != Word::kInvalid) {

@@ -22,20 +22,19 @@ std::string plots_html(const Report& report, const Timeline& timeline, bool stri
   if (!report.digest.timed || report.history.size() == 0) return "";
   std::string out = "<h2>Over time</h2>\n";
   if (strip) {
-    out += figure("The whole run", report::run_strip(report, timeline, kPlotWidth), "plot");
+    out += figure("Timeline", report::run_strip(report, timeline, kPlotWidth), "plot");
   }
   out += figure(
-      "Operations per second <span>by time of completion; shaded: a fault was certainly in "
-      "force</span>",
+      "Operations per second <span>by completion time; shaded: a fault was active</span>",
       report::throughput_plot(report, timeline, kPlotWidth), "plot");
   out += figure(
       "Latency of ok operations <span>invocation to completion; darker: more operations; "
       "median, 95th and 99th percentile</span>",
       report::latency_plot(report, timeline, kPlotWidth), "plot");
-  out += figure("Outcomes per node <span>share of ok, fail and info of what ended</span>",
+  out += figure("Outcomes per node <span>share of ok, fail and info among completed operations</span>",
                 report::availability_plot(report, timeline, kPlotWidth), "plot");
   if (const std::string clocks = report::clock_plot(report, kPlotWidth); !clocks.empty())
-    out += figure("Clocks <span>by how much the store's clock was ahead, a row per node</span>",
+    out += figure("Clock offsets <span>how far each node's clock was ahead</span>",
                   clocks, "plot");
   return out;
 }
@@ -45,7 +44,7 @@ std::string footer_html(const Report& report) {
   if (!report.info.assay_version.empty()) out += " " + report.info.assay_version;
   return element(
       "footer", "",
-      text_html(out) + ". A valid verdict says that this history shows no violation, and no more.");
+      text_html(out) + ". A valid verdict means only that this history shows no violation.");
 }
 
 std::string page_title(const Report& report) {
@@ -72,7 +71,7 @@ class Page {
   std::string finish(std::string_view end) {
     if (left_out_) {
       out_ +=
-          element("p", "", "Sections that would make this page larger than 3 MB were left out.");
+          element("p", "", "Sections that would make this page larger than 3 MB were omitted.");
     }
     return out_.append(end);
   }

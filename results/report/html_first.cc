@@ -68,7 +68,7 @@ std::string log_html(const NodeLog& log) {
         "li", "",
         "<time></time>" +
             element("span", "",
-                    counted(static_cast<int64_t>(left_out), "line", "lines") + " left out"));
+                    counted(static_cast<int64_t>(left_out), "line", "lines") + " omitted"));
   }
   return out + element("ol", "", items);
 }
@@ -87,8 +87,8 @@ std::string logs_card(const Report& report) {
     content =
         "No node logged anything from " + format_point(from) + " to " + format_point(to) + ".";
   }
-  return card(report.witness_operations.empty() ? "Logs of the nodes at the end"
-                                                : "Logs of the nodes around the witness",
+  return card(report.witness_operations.empty() ? "Node logs at the end of the run"
+                                                : "Node logs around the witness",
               element("div", "logs", content));
 }
 
@@ -102,8 +102,8 @@ std::string witness_caption(const Report& report) {
   const size_t size = report.witness_operations.size();
   std::string out =
       "The witness: " + counted(static_cast<int64_t>(size), "operation", "operations");
-  if (!report.witness.path.empty()) out += " of " + text_html(report.witness.path, 80);
-  if (size > kDrawn) out += "; the first " + std::to_string(kDrawn) + " are drawn";
+  if (!report.witness.path.empty()) out += " from " + text_html(report.witness.path, 80);
+  if (size > kDrawn) out += "; the first " + std::to_string(kDrawn) + " are shown";
   return out;
 }
 
@@ -114,13 +114,13 @@ std::string left_html(const Report& report, const Timeline& timeline) {
   }
   const bool nothing = report.history.size() == 0 && report.digest.samples.empty();
   const std::string strip = nothing ? ""
-                                    : figure("The whole run, by the driver&#39;s clock",
+                                    : figure("Timeline, by the harness&#39;s clock",
                                              run_strip(report, timeline, kWidth));
   if (!strip.empty()) return strip + story_html(report);
   return element("div", "nothing",
                  report.history.size() == 0
-                     ? "The history holds no operation: there is nothing to draw."
-                     : "The history carries no times: there is nothing to draw.") +
+                     ? "No timeline: the history has no operations."
+                     : "No timeline: the history has no timestamps.") +
          story_html(report);
 }
 
@@ -129,24 +129,24 @@ std::string right_html(const Report& report) {
   std::string out;
   switch (report.headline.outcome) {
     case Outcome::kValid:
-      out = list_card("What could have been caught", evidence.could_have_been_caught) +
+      out = list_card("Exposure: what this run could detect", evidence.could_have_been_caught) +
             list_card("What is not claimed", evidence.not_claimed) +
             list_card("What was not tested", evidence.not_tested) + rerun_card(report);
       break;
     case Outcome::kInvalid:
-      out = rerun_card(report) + list_card("Rests on", evidence.rests_on) +
-            list_card("Weaker promises", evidence.weaker) + logs_card(report) +
+      out = rerun_card(report) + list_card("Assumptions", evidence.rests_on) +
+            list_card("Weaker guarantees", evidence.weaker) + logs_card(report) +
             list_card("Conventions", evidence.conventions);
       break;
     case Outcome::kFailed:
       out = card("What it means",
-                 "The harness, the set-up or the environment failed. This says "
+                 "The harness, the setup or the environment failed. This says "
                  "nothing about the store.") +
             logs_card(report) + rerun_card(report);
       break;
     default:
       out = list_card("What was missing", evidence.missing) +
-            list_card("What changes it", evidence.remedies) + rerun_card(report) +
+            list_card("What to try", evidence.remedies) + rerun_card(report) +
             logs_card(report);
   }
   return out;
@@ -169,7 +169,7 @@ std::string headline_html(const Report& report) {
   }
   out += "<dl class=\"scope\">";
   for (const auto& [name, value] : report.scope) {
-    out += element("div", "", element("dt", "", name) + element("dd", "", text_html(value, 160)));
+    out += element("div", "", element("dt", "", name) + element("dd", "", text_html(value, 400)));
   }
   return out + "</dl></header>\n";
 }

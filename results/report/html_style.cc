@@ -25,6 +25,7 @@ constexpr std::string_view kStyle = R"css(
 * { box-sizing: border-box; }
 html { color-scheme: light dark; }
 body { margin: 0 auto; max-width: 1280px; padding: 18px 24px 40px; background: var(--paper); color: var(--ink);
+  overflow-wrap: break-word;
   font: 14px/1.45 system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, "DejaVu Sans", sans-serif; }
 code, pre, .mono { font-family: ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono", monospace; font-size: 12px; }
 h1 { display: flex; align-items: flex-start; gap: 16px; margin: 0; font-size: 19px; line-height: 1.35; font-weight: 500; }
@@ -32,7 +33,7 @@ h1 .sentence { padding-top: 3px; overflow-wrap: anywhere; }
 h2 { margin: 30px 0 10px; font-size: 15px; font-weight: 650; }
 h3 { margin: 0 0 6px; font-size: 11.5px; font-weight: 650; letter-spacing: 0.05em; text-transform: uppercase; color: var(--soft); }
 p { margin: 0 0 8px; }
-.badge { flex: none; display: inline-flex; align-items: center; gap: 8px; padding: 4px 14px 4px 10px; border-radius: 6px;
+.badge { flex: none; white-space: nowrap; display: inline-flex; align-items: center; gap: 8px; padding: 4px 14px 4px 10px; border-radius: 6px;
   font-size: 17px; font-weight: 700; letter-spacing: 0.04em; color: var(--tone); border: 2px solid var(--tone); }
 .badge svg { stroke: var(--tone); fill: none; stroke-width: 2.4; stroke-linecap: round; stroke-linejoin: round; }
 .valid { --tone: var(--good); } .invalid { --tone: var(--bad); } .failed { --tone: var(--bad); }
@@ -43,7 +44,7 @@ p { margin: 0 0 8px; }
 .scope div { display: flex; gap: 6px; } .scope dt { color: var(--faint); } .scope dd { margin: 0; overflow-wrap: anywhere; }
 .expectation { margin: 10px 0 0; font-weight: 600; }
 .first { display: grid; grid-template-columns: minmax(0, 1fr) 344px; gap: 24px; align-items: start; }
-figure { margin: 0; } figure svg { display: block; width: 100%; height: auto; }
+figure { margin: 0; overflow-x: auto; } figure svg { display: block; width: 100%; height: auto; }
 figcaption { margin: 0 0 8px; color: var(--soft); font-size: 12.5px; }
 .story { margin: 10px 0 0; padding-left: 20px; } .story li { margin: 0 0 3px; }
 .nothing { padding: 60px 20px; border: 1px dashed var(--line); border-radius: 8px; text-align: center; color: var(--soft); }
@@ -62,17 +63,20 @@ aside { display: grid; gap: 14px; }
 .tree .root { margin-left: 0; border-left: 0; padding-left: 0; }
 .tree summary, .tree .leaf { overflow-wrap: anywhere; } .tree summary { cursor: pointer; }
 .tree .leaf { padding-left: 27px; }
-.word { display: inline-block; min-width: 1.4em; font-weight: 650; color: var(--tone); }
+.word { display: inline-block; white-space: nowrap; min-width: 1.4em; font-weight: 650; color: var(--tone); }
 .name { font-weight: 600; }
 .reason { color: var(--soft); }
 .detail { margin: 2px 0 4px 18px; color: var(--soft); font-size: 12.5px; overflow-wrap: anywhere; }
 .count { display: inline-block; margin: 1px 5px 1px 0; padding: 0 7px; border: 1px solid var(--line); border-radius: 9px; background: var(--panel); }
 .plot { margin: 0 0 18px; } .plot figcaption { margin: 0 0 2px; font-weight: 600; color: var(--ink); font-size: 13px; }
 .plot figcaption span { font-weight: 400; color: var(--soft); }
-.scroll { overflow-x: auto; }
-table { border-collapse: collapse; font-size: 12.5px; }
+table { display: block; max-width: 100%; overflow-x: auto; border-collapse: collapse; font-size: 12.5px; }
 th { padding: 3px 12px 3px 0; text-align: left; font-weight: 600; color: var(--soft); border-bottom: 1px solid var(--line); white-space: nowrap; }
-td { padding: 2px 12px 2px 0; border-bottom: 1px solid var(--line); vertical-align: top; overflow-wrap: anywhere; }
+td { padding: 2px 12px 2px 0; border-bottom: 1px solid var(--line); vertical-align: top; }
+td .badge { padding: 1px 8px; font-size: 12px; }
+.clauses td { padding-top: 6px; padding-bottom: 6px; }
+.clauses td + td, .settings td + td, td.note { min-width: 12em; overflow-wrap: anywhere; }
+td.note { min-width: 22em; } td.verdict { white-space: nowrap; }
 td.n, th.n { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap; }
 tr.hit td { background: color-mix(in srgb, var(--info) 18%, transparent); font-weight: 600; }
 tr.gap td { color: var(--faint); text-align: center; }
@@ -129,7 +133,19 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
 .q { fill: none; stroke: var(--ink); stroke-width: 1.4; } .q95 { stroke-dasharray: 5 3; } .q99 { stroke-dasharray: 1.5 2.5; }
 
 @media (max-width: 960px) { .first, .settings { grid-template-columns: minmax(0, 1fr); } }
+/* Drawings and wide tables scroll by themselves: scaled down, they could not be read. */
+@media screen and (max-width: 640px) {
+  body { padding: 14px 14px 30px; }
+  h1 { flex-direction: column; gap: 6px; font-size: 17px; }
+  figure svg { min-width: 780px; } .plot svg { min-width: 1080px; }
+  figcaption { position: sticky; left: 0; }
+  .tree details, .tree .leaf, .detail { margin-left: 6px; }
+  .clauses th { display: none; } .clauses tbody, .clauses tr, .clauses td { display: block; }
+  .clauses tr { padding: 6px 0; border-bottom: 1px solid var(--line); } .clauses td { padding: 1px 0; border: 0; }
+  .operations td { white-space: nowrap; }
+}
 @media print {
+  td { overflow-wrap: anywhere; } .clauses td:first-child { white-space: nowrap; }
   :root { --paper: #ffffff; --panel: #f6f7f9; --line: #d5dade; --ink: #000000; --soft: #333a41; --faint: #545d66; }
   body { padding: 0; font-size: 11px; -webkit-print-color-adjust: exact; print-color-adjust: exact; }
   .first { display: block; }

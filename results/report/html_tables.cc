@@ -122,7 +122,7 @@ std::string fault_table(const Digest& digest) {
     }
     rows += element("tr", "", row);
   }
-  return rows.empty() ? "" : table({"fault", "#started", "#installed", "#bit", "#healed"}, rows);
+  return rows.empty() ? "" : table({"fault", "#started", "#installed", "#took effect", "#healed"}, rows);
 }
 
 using Rows = std::vector<std::pair<std::string, std::string>>;
@@ -132,7 +132,7 @@ std::string two_columns(std::string_view title, const Rows& rows) {
   std::string out;
   for (const auto& [name, value] : rows) {
     if (out.size() > kSpecBytesMax) {
-      out += element("tr", "", cell("…") + cell("spec.json has the rest"));
+      out += element("tr", "", cell("…") + cell("see spec.json for the rest"));
       break;
     }
     out += element("tr", "", cell(text_html(name, 80)) + cell(text_html(value)));
@@ -162,9 +162,9 @@ Rows run_rows(const Report& report) {
   put("environment", info.environment);
   if (info.host.is_object()) put("host", info.host.to_json());
   for (const Binary& binary : info.binaries) put(binary.name, binary.hash);
-  for (const auto& [name, time] : info.timings) put("took: " + name, format_duration(time));
-  if (info.read_time) put("took: read", format_duration(*info.read_time));
-  if (info.check_time) put("took: check", format_duration(*info.check_time));
+  for (const auto& [name, time] : info.timings) put(name + " time", format_duration(time));
+  if (info.read_time) put("read time", format_duration(*info.read_time));
+  if (info.check_time) put("check time", format_duration(*info.check_time));
   for (const std::string& convention : report.evidence.conventions) put("convention", convention);
   for (const std::string& warning : report.history.warnings()) put("warning", warning);
   return rows;
@@ -195,10 +195,10 @@ std::string operations_html(const Report& report) {
   }
   if (skipped > 0) rows += gap_row(skipped);
   std::vector<std::string_view> columns = {"#index"};
-  if (report.digest.timed) columns.insert(columns.end(), {"#invoked, s", "#took"});
+  if (report.digest.timed) columns.insert(columns.end(), {"#invoked (s)", "#latency"});
   columns.insert(columns.end(), {"#process", "node", "key", "operation", "outcome", "error"});
   return "<h2>Operations around the witness</h2>\n" +
-         element("div", "scroll", table(columns, rows));
+         element("div", "operations", table(columns, rows));
 }
 
 std::string counts_html(const Report& report, const Timeline& timeline) {

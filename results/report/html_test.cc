@@ -47,10 +47,10 @@ TEST(HtmlReport, AValidRunShowsTheWholeRunAndWhatItCouldHaveCaught) {
   const std::string page = page_of(sample::valid(), "valid");
   EXPECT_THAT(page, HasSubstr("VALID</span>"));
   EXPECT_THAT(page, HasSubstr("Every operation fits one order that respects real time"));
-  EXPECT_THAT(page, HasSubstr("The whole run: faults, a lane per node"));
+  EXPECT_THAT(page, HasSubstr("Timeline: faults, node roles"));
   EXPECT_THAT(page, HasSubstr("n1: leader in term "));
-  EXPECT_THAT(page, HasSubstr("does not answer"));
-  EXPECT_THAT(page, HasSubstr("What could have been caught"));
+  EXPECT_THAT(page, HasSubstr("not responding"));
+  EXPECT_THAT(page, HasSubstr("Exposure: what this run could detect"));
   EXPECT_THAT(page, HasSubstr("What was not tested"));
   EXPECT_THAT(page, HasSubstr("assay rerun results/runs/"));
   EXPECT_THAT(page, Not(HasSubstr("The witness")));
@@ -64,26 +64,26 @@ TEST(HtmlReport, AnInvalidRunShowsItsWitnessWithValuesNodesFaultsAndOrder) {
   EXPECT_THAT(page, HasSubstr(">p1003</text>"));
   EXPECT_THAT(page, HasSubstr("212 ms later in real time"));
   EXPECT_EQ(count(page, "class=\"arrow\""), 2u);  // write before cas before read
-  EXPECT_THAT(page, HasSubstr("partition (one) of n2, certain from"));
+  EXPECT_THAT(page, HasSubstr("partition (one) of n2, active from"));
   EXPECT_THAT(page, HasSubstr("stepping down: no quorum for 600 ms, term 6"));
-  EXPECT_THAT(page, HasSubstr("3 lines left out"));
+  EXPECT_THAT(page, HasSubstr("3 lines omitted"));
   EXPECT_EQ(count(page, "<tr class=\"hit\">"), 3u);
   EXPECT_THAT(page, HasSubstr("independent of your error mapping"));
 }
 
 TEST(HtmlReport, TheLastLegalOrderIsDrawnWithItsStatesAndWhereItBreaks) {
   const std::string page = page_of(sample::invalid({}), "order");
-  EXPECT_THAT(page, HasSubstr("The last legal order, the last 2 of 39 steps"));
+  EXPECT_THAT(page, HasSubstr("Longest linearizable prefix, last 2 of 39 steps"));
   EXPECT_THAT(page, HasSubstr(">after 37 steps<"));
-  EXPECT_THAT(page, HasSubstr(">leaves 5<"));
-  EXPECT_THAT(page, HasSubstr(">fits in no order<"));
+  EXPECT_THAT(page, HasSubstr(">state: 5<"));
+  EXPECT_THAT(page, HasSubstr(">not linearizable<"));
   EXPECT_EQ(count(page, "class=\"state\""), 3u) << "null, 4, 5";
   EXPECT_THAT(page, HasSubstr(">state</text>"));
   EXPECT_EQ(count(page, "class=\"cross\""), 2u);
   EXPECT_THAT(page, HasSubstr("monotonic reads: kept: none went back"));
   SampleRun run = sample::invalid({});
   run.verdict.children[0].children.back().witness->order.reset();
-  EXPECT_THAT(page_of(run, "no_order"), Not(HasSubstr("The last legal order")));
+  EXPECT_THAT(page_of(run, "no_order"), Not(HasSubstr("Longest linearizable prefix")));
 }
 
 // Whatever a checker says, the page stands.
@@ -122,7 +122,7 @@ TEST(HtmlReport, AnUndecidedRunSaysWhatWasMissingAndWhichFlagChangesIt) {
 }
 
 TEST(HtmlReport, AHistoryWithoutOperationsOrTimesIsStillAPage) {
-  EXPECT_THAT(page_of(sample::empty(), "empty"), HasSubstr("The history holds no operation"));
+  EXPECT_THAT(page_of(sample::empty(), "empty"), HasSubstr("No timeline: the history has no operations"));
   const std::string foreign = page_of(sample::foreign(), "foreign");
   EXPECT_THAT(foreign, HasSubstr(">read → null<"));
   EXPECT_THAT(foreign, HasSubstr("process 1 read null after 1 had been written"));
@@ -228,7 +228,7 @@ TEST(HtmlReport, ARunThatNeverRestsIsStillAPage) {
   }
   SampleRun run{builder.build(), {}, {}};
   const std::string page = page_of(run, "restless");
-  EXPECT_THAT(page, HasSubstr("The whole run"));
+  EXPECT_THAT(page, HasSubstr("Timeline"));
   EXPECT_THAT(page, HasSubstr("Outcomes per node"));  // nothing had to be left out
   EXPECT_THAT(page, HasSubstr("and 40 more nodes"));
 }

@@ -2,6 +2,7 @@
 
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
+#include "results/report/labels.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
@@ -53,7 +54,7 @@ class Tree {
     std::string counts;
     for (const auto& [name, count] : verdict.counts) {
       if (counts.size() > kPartBytesMax) break;
-      counts += element("span", "count", text_html(name, 80) + " " + grouped(count));
+      counts += element("span", "count", text_html(display_label(name), 80) + ": " + grouped(count));
     }
     std::string out = counts.empty() ? "" : element("div", "detail", counts);
     if (verdict.progress == Progress::kUnknown || verdict.progress == Progress::kBlocked) {
@@ -64,7 +65,7 @@ class Tree {
     for (const auto& [name, fact] : verdict.facts) {
       if (out.size() > kPartBytesMax) break;
       out += element("div", "detail",
-                     element("span", "name", text_html(name, 80)) + ": " + code_html(fact));
+                     element("span", "name", text_html(display_label(name), 80)) + ": " + code_html(fact));
     }
     if (verdict.witness) {
       for (const std::string& witness : verdict.witness->lines) {
@@ -99,7 +100,7 @@ class Tree {
     const bool folded = valid.size() > kValidPartsUnfolded;
     if (folded) {
       out_ += "<details class=\"fold\">" +
-              element("summary", "", grouped(static_cast<int64_t>(valid.size())) + " valid parts");
+              element("summary", "", grouped(static_cast<int64_t>(valid.size())) + " valid results");
     }
     append_all(valid, kValidPartsMax);
     if (folded) out_ += "</details>\n";
@@ -110,7 +111,7 @@ class Tree {
       if (i == max || out_.size() > kTreeBytesMax) {
         out_ += element("div", "leaf",
                         "and " + grouped(static_cast<int64_t>(verdicts.size() - i)) +
-                            " more; verdict.json has them");
+                            " more in verdict.json");
         return;
       }
       append(*verdicts[i], false);

@@ -58,8 +58,8 @@ std::vector<Stretch> pixels_of(const std::vector<StatusSample>& samples, Symbol 
 }
 
 std::string stretch_title(Symbol node, const Stretch& stretch) {
-  constexpr std::string_view kNames[] = {"",          "answers",         "follower",
-                                         "candidate", "does not answer", "leader"};
+  constexpr std::string_view kNames[] = {"",          "responding",         "follower",
+                                         "candidate", "not responding", "leader"};
   std::string out = shortened(node.text(), 40);
   out.append(": ").append(kNames[static_cast<size_t>(stretch.role)]);
   if (stretch.term >= 0) out += " in term " + std::to_string(stretch.term);
@@ -126,11 +126,11 @@ std::string fault_title(const FaultInterval& fault) {
     victims.append(victims.empty() ? " of " : ", ").append(victim.text());
   }
   out += shortened(victims, 100);
-  if (!fault.completed) return out + ", asked at " + point_text(fault.asked, 3) + ", no answer";
-  out += ", certain from " + point_text(fault.begin, 3);
+  if (!fault.completed) return out + ", requested at " + point_text(fault.asked, 3) + ", not confirmed";
+  out += ", active from " + point_text(fault.begin, 3);
   out += fault.end == kNever ? ", never healed" : " to " + point_text(fault.end, 3);
   if (!fault.installed) out += "; not installed";
-  if (!fault.bit) out += "; did not bite";
+  if (!fault.bit) out += "; did not take effect";
   if (!fault.evidence.empty()) out += "; " + fault.evidence;
   return shortened(out, 240);
 }

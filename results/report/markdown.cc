@@ -123,12 +123,12 @@ std::string markdown_report(const Report& report) {
   put_witness(out, report);
   put_checkers(out, report.verdict);
   const auto& evidence = report.evidence;
-  put_list(out, "Rests on", evidence.rests_on);
+  put_list(out, "Assumptions", evidence.rests_on);
   if (headline.outcome == Outcome::kValid) {
-    put_list(out, "What could have been caught", evidence.could_have_been_caught);
+    put_list(out, "Exposure: what this run could detect", evidence.could_have_been_caught);
   } else if (headline.outcome != Outcome::kInvalid) {
     put_list(out, "What was missing", evidence.missing);
-    put_list(out, "What changes it", evidence.remedies);
+    put_list(out, "What to try", evidence.remedies);
   }
   if (headline.outcome == Outcome::kValid) {
     put_list(out, "What is not claimed", evidence.not_claimed);

@@ -40,7 +40,7 @@ std::string whose(const Operation& o) {
   return out;
 }
 
-std::string says(const std::string& state) { return state.empty() ? "" : "leaves " + state; }
+std::string says(const std::string& state) { return state.empty() ? "" : "state: " + state; }
 
 Cell cell_of(const Operation& o, size_t number, const std::string& state) {
   const bool unknown = is_open(o);
@@ -48,7 +48,7 @@ Cell cell_of(const Operation& o, size_t number, const std::string& state) {
           .what = operation_text(o, 24) + (o.type() == OpType::kFail ? ", failed" : ""),
           .state = says(state),
           .title = whose(o) + ": " + operation_text(o, 80) + ", " + outcome_text(o) +
-                   (unknown ? ": taken as having happened" : "") + ", index " +
+                   (unknown ? ": assumed to have taken effect" : "") + ", index " +
                    std::to_string(o.invoke_index()) +
                    (state.empty() ? "" : "; then " + shortened(state, kTitleMax))};
 }
@@ -56,8 +56,8 @@ Cell cell_of(const Operation& o, size_t number, const std::string& state) {
 std::vector<Cell> cells_of(const LastOrder& order, const History& history) {
   std::vector<Cell> cells;
   const bool first = order.before == 0;
-  cells.push_back({.head = first ? "at first" : "after " + counted(static_cast<int64_t>(order.before), "step", "steps"),
-                   .what = order.start.empty() ? "the state" : order.start,
+  cells.push_back({.head = first ? "initial state" : "after " + counted(static_cast<int64_t>(order.before), "step", "steps"),
+                   .what = order.start.empty() ? "state" : order.start,
                    .state = "",
                    .title = shortened(order.start, kTitleMax)});
   for (size_t i = 0; i < std::min(order.steps.size(), kStepsMax); ++i) {
@@ -69,7 +69,7 @@ std::vector<Cell> cells_of(const LastOrder& order, const History& history) {
   if (order.breaks && *order.breaks < history.size()) {
     Cell cell = cell_of(history[*order.breaks], 0, "");
     cell.head = whose(history[*order.breaks]);
-    cell.state = "fits in no order";
+    cell.state = "not linearizable";
     cell.breaks = true;
     cells.push_back(std::move(cell));
   }
@@ -89,13 +89,13 @@ void draw_cell(Svg& svg, const Cell& cell, const Box& box, bool start) {
 }
 
 std::string title_of(const LastOrder& order) {
-  std::string out = "The last legal order";
+  std::string out = "Longest linearizable prefix";
   if (!order.of.empty()) out += " of " + shortened(order.of, 60);
   if (order.before > 0) {
-    out += ", the last " + std::to_string(order.steps.size()) + " of " +
+    out += ", last " + std::to_string(order.steps.size()) + " of " +
            grouped(static_cast<int64_t>(order.before + order.steps.size())) + " steps";
   }
-  return out + ": each step, and the state that it leaves";
+  return out + ", with the state after each step";
 }
 
 }  // namespace

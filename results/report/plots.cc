@@ -125,7 +125,7 @@ std::string throughput_plot(const Report& report, const Timeline& timeline, doub
   Plot plot = begin_plot(report, width, kHeight);
   draw_stacked_rate(plot.svg, timeline.all, timeline.column_seconds(), plot.area);
   const double legend =
-      draw_legend(plot.svg, {{"s-ok", "ok"}, {"s-fail", "fail"}, {"s-info", "info (unknown)"}},
+      draw_legend(plot.svg, {{"s-ok", "ok"}, {"s-fail", "fail"}, {"s-info", "info (indeterminate)"}},
                   {kLeft, kTop + kHeight + kAxisRow}, plot.area.width);
   return plot.svg.finish(width, kTop + kHeight + kAxisRow + legend, "Operations per second");
 }
@@ -135,7 +135,7 @@ std::string latency_plot(const Report& report, const Timeline& timeline, double 
   Plot plot = begin_plot(report, width, kHeight);
   const std::pair<int, int> bins = used_bins(timeline);
   if (bins.first >= bins.second) {
-    plot.svg.text({kLeft + 12, kTop + 24}, "no operation was ok", "tick");
+    plot.svg.text({kLeft + 12, kTop + 24}, "no successful operations", "tick");
     return plot.svg.finish(width, kTop + kHeight + kAxisRow, "Latency");
   }
   draw_raster(plot.svg, timeline, bins, plot.area);
@@ -150,7 +150,7 @@ std::string latency_plot(const Report& report, const Timeline& timeline, double 
   draw_quantile(plot.svg, timeline, 0.95, "q q95", bins, plot.area, taken);
   draw_quantile(plot.svg, timeline, 0.99, "q q99", bins, plot.area, taken);
   return plot.svg.finish(width, kTop + kHeight + kAxisRow,
-                         "Latency of ok operations: raster and quantiles");
+                         "Latency of ok operations: heat map and percentiles");
 }
 
 std::string availability_plot(const Report& report, const Timeline& timeline, double width) {

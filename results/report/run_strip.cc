@@ -71,7 +71,7 @@ void draw_marks(Svg& svg, const Report& report, Symbol node, const Axis& axis, c
     if (exit.node != node || exit.expected) continue;
     const std::string how = exit.signal != 0 ? "signal " + std::to_string(exit.signal)
                                              : "code " + std::to_string(exit.code);
-    mark(exit.time, std::string(node.text()) + " ended by itself (" + how + ") at " +
+    mark(exit.time, std::string(node.text()) + " exited unexpectedly (" + how + ") at " +
                         point_text(exit.time, 3));
   }
   for (const LogLine& line : log_lines(report.history)) {
@@ -140,17 +140,17 @@ constexpr struct {
   std::string_view cls;
   const char* look;
   const char* words;
-} kFaultWords[] = {{"partition", "x-partition", "under partition"},
+} kFaultWords[] = {{"partition", "x-partition", "partitioned"},
                    {"pause", "x-pause", "paused"},
                    {"kill", "x-kill", "killed"},
-                   {"delay", "x-delay", "behind slow links"},
-                   {"loss", "x-loss", "behind links that lose packets"},
-                   {"reset", "x-reset", "connections broken"},
-                   {"starve", "x-starve", "starved of processor time"},
-                   {"memory", "x-memory", "short of memory"},
-                   {"clock", "x-clock", "clock off"},
-                   {"power", "x-power", "without power"},
-                   {"disk", "x-disk", "disk fails"},
+                   {"delay", "x-delay", "network delay"},
+                   {"loss", "x-loss", "packet loss"},
+                   {"reset", "x-reset", "connections reset"},
+                   {"starve", "x-starve", "CPU starvation"},
+                   {"memory", "x-memory", "memory limit"},
+                   {"clock", "x-clock", "clock skew"},
+                   {"power", "x-power", "power loss"},
+                   {"disk", "x-disk", "disk fault"},
                    {"other", "x-other", "other fault"}};
 
 std::vector<LegendItem> legend_of(const Report& report) {
@@ -159,7 +159,7 @@ std::vector<LegendItem> legend_of(const Report& report) {
     items = {{"r-leader", "leader (term)"},
              {"r-follower", "follower"},
              {"r-candidate", "candidate"},
-             {"r-down", "does not answer"}};
+             {"r-down", "not responding"}};
   }
   std::set<std::string_view> named;
   for (const FaultCount& fault : report.digest.faults) {
@@ -200,7 +200,7 @@ std::string run_strip(const Report& report, const Timeline& timeline, double wid
   const double legend =
       draw_legend(svg, legend_of(report), {kLeft, bottom + kAxisRow + 2}, axis.x_to() - kLeft);
   return svg.finish(width, bottom + kAxisRow + 4 + legend,
-                    "The whole run: faults, a lane per node, operations per second");
+                    "Timeline: faults, node roles, operations per second");
 }
 
 }  // namespace assay::report

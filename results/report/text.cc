@@ -184,12 +184,12 @@ std::string text_report(const Report& report, const TextOptions& options) {
   put_checkers(report, page);
   const auto& evidence = report.evidence;
   const bool valid = report.headline.outcome == Outcome::kValid;
-  page.list("rests on", evidence.rests_on);
-  page.list("weaker promises", evidence.weaker);
-  if (valid) page.list("could have been caught", evidence.could_have_been_caught);
+  page.list("assumptions", evidence.rests_on);
+  page.list("weaker guarantees", evidence.weaker);
+  if (valid) page.list("exposure (what this run could detect)", evidence.could_have_been_caught);
   if (!valid && report.headline.outcome != Outcome::kInvalid) {
     page.list("missing", evidence.missing);
-    page.list("what changes it", evidence.remedies);
+    page.list("what to try", evidence.remedies);
   }
   if (valid) page.list("not claimed", evidence.not_claimed);
   if (valid) page.list("not tested", evidence.not_tested);
@@ -198,10 +198,10 @@ std::string text_report(const Report& report, const TextOptions& options) {
   if (const std::string times = times_text(report.info); !times.empty()) page.row("took", times);
   if (!report.info.expected.empty()) {
     page.row("expected",
-             report.info.expected + (report.info.as_expected ? ": so it is" : ": it is not so"));
+             report.info.expected + (report.info.as_expected ? ": as expected" : ": not as expected"));
   }
   if (!report.info.folder.empty()) page.row("folder", report.info.folder);
-  if (!report.info.rerun.empty()) page.row("again", report.info.rerun);
+  if (!report.info.rerun.empty()) page.row("rerun", report.info.rerun);
   return page.take();
 }
 

@@ -65,8 +65,8 @@ TEST(Digest, CountsWhatTheHistoryHolds) {
   EXPECT_EQ(digest.by_error[0].first.text(), "mismatch");
   EXPECT_TRUE(digest.timed);
   EXPECT_FALSE(digest_of(sample::foreign().history).timed);
-  EXPECT_EQ(fault_text({"kill", 3, 3, 2, 3}), "kill 3 (2 bit)");
-  EXPECT_EQ(fault_text({"kill", 3, 3, 3, 3}), "kill 3 (all bit)");
+  EXPECT_EQ(fault_text({"kill", 3, 3, 2, 3}), "kill 3 (2 took effect)");
+  EXPECT_EQ(fault_text({"kill", 3, 3, 3, 3}), "kill 3 (all took effect)");
   EXPECT_EQ(fault_text({"kill"}), "kill none");
 }
 

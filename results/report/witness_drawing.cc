@@ -75,7 +75,7 @@ class Drawing {
       y += draw_order(svg_, *order_, report_.history, {kLeft, y, width_ - kLeft - kRight, 0});
     }
     return svg_.finish(width_, y + 2,
-                       "The witness: its operations by process and time, and the last legal order");
+                       "The witness: its operations by process and time, and the longest linearizable prefix");
   }
 
  private:
@@ -184,7 +184,7 @@ class Drawing {
   std::string label_of(const Operation& o) const {
     std::string text = several_keys_ && !o.key().empty() ? std::string(o.key().text()) + " " : "";
     text += operation_text(o, 14);
-    if (o.type() != OpType::kOk) text += o.type() == OpType::kFail ? ", failed" : ", unknown";
+    if (o.type() != OpType::kOk) text += o.type() == OpType::kFail ? ", failed" : ", info";
     return text;
   }
 
@@ -402,14 +402,14 @@ class Drawing {
              std::any_of(context_.begin(), context_.end(), is);
     };
     if (any(OpType::kFail)) items.push_back({"o-fail", "failed"});
-    if (any(OpType::kInfo)) items.push_back({"o-info", "unknown outcome"});
-    if (!context_.empty()) items.push_back({"o-ok faint", "others on the key"});
+    if (any(OpType::kInfo)) items.push_back({"o-info", "info (indeterminate)"});
+    if (!context_.empty()) items.push_back({"o-ok faint", "other operations on the key"});
     if (timed_ && !report_.digest.samples.empty()) {
       items.push_back({"r-leader", "leader (term)"});
       items.push_back({"r-follower", "follower"});
     }
-    if (order_ && order_->breaks) items.push_back({"breaks", "has no place in any order"});
-    if (axis_.stretched()) items.push_back({"none", "time is stretched where events are close"});
+    if (order_ && order_->breaks) items.push_back({"breaks", "not linearizable"});
+    if (axis_.stretched()) items.push_back({"none", "time axis not to scale"});
     return items;
   }
 

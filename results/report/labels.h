@@ -1,0 +1,16 @@
+// Display labels for names that the JSON formats fix.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace assay::report {
+
+// The label of a verdict's count or fact: "partition bit" is shown as "partition took effect".
+// A name without a label is returned unchanged.
+std::string display_label(std::string_view name);
+
+// "H4: linearizable reads". `title` is used for a clause that this version does not know.
+std::string clause_label(std::string_view id, std::string_view title = {});
+
+}  // namespace assay::report

@@ -1,0 +1,29 @@
+#include "results/report/labels.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "results/report/html.h"
+#include "results/report/sample_run.h"
+
+namespace assay {
+namespace {
+
+TEST(Labels, ReplaceTheNamesOfCountsAndFactsInThePage) {
+  sample::SampleRun run = sample::foreign();
+  run.verdict.counts = {{"illegal edits", 30}, {"<drop> bit", 2}, {"orbit", 7}};
+  run.verdict.facts = {{"belief overlap", "p1 and p2"}};
+  const std::string page = html_report(Report(run.history, run.verdict, run.info));
+  for (const char* label : {">injected anomalies: 30<", ">&lt;drop&gt; took effect: 2<",
+                            ">orbit: 7<", ">overlapping lock holders<"})
+    EXPECT_THAT(page, testing::HasSubstr(label));
+}
+
+TEST(Labels, UseTheStoredTitleOnlyForAnUnknownClause) {
+  EXPECT_EQ(report::clause_label("V4", "Protect newer history"), "V4: no lost updates");
+  EXPECT_EQ(report::clause_label("X1", "stored title"), "X1: stored title");
+  EXPECT_EQ(report::clause_label("X1"), "X1");
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,102 @@
+// Checks the layout of the HTML pages in headless Chromium.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include <cstdlib>
+#include <map>
+#include <string>
+
+#include "checkers/history/formatting.h"
+#include "results/files.h"
+#include "results/report/html.h"
+#include "results/report/markup.h"
+#include "results/report/sample_certificate.h"
+#include "results/report/sample_run.h"
+#include "results/temp_folder.h"
+
+namespace assay {
+namespace {
+
+// Replaces the document with one line per iframe: its title, its width and any layout problems.
+constexpr std::string_view kMeasureFrames = R"html(<script>
+function layoutProblems(page) {
+  for (const details of page.querySelectorAll('details')) details.open = true;
+  const problems = new Set();
+  const root = page.documentElement;
+  if (root.scrollWidth > root.clientWidth) problems.add('overflow');
+  const verdicts = /\b(valid|invalid|unknown|blocked|vacuous|failed|detected)\b/gi;
+  const texts = page.createTreeWalker(page.body, NodeFilter.SHOW_TEXT);
+  const range = page.createRange();
+  let visible = 0;
+  while (texts.nextNode()) {
+    for (const match of texts.currentNode.data.matchAll(verdicts)) {
+      range.setStart(texts.currentNode, match.index);
+      range.setEnd(texts.currentNode, match.index + match[0].length);
+      const boxes = [...range.getClientRects()].filter(box => box.width > 0);
+      visible += boxes.length;
+      if (boxes.some(box => box.top !== boxes[0].top)) problems.add('broken ' + match[0]);
+    }
+  }
+  if (visible === 0) problems.add('no verdict');
+  return [...problems].join(', ') || 'ok';
+}
+onload = () => {
+  document.body.textContent = [...document.querySelectorAll('iframe')].map(frame =>
+    `[${frame.title} ${frame.contentWindow.innerWidth}: ${layoutProblems(frame.contentDocument)}]`
+  ).join('\n');
+};
+</script>)html";
+
+// The folder is passed in the environment, so that the shell does not interpret its name.
+constexpr std::string_view kChromiumCommand =
+    "cd \"$ASSAY_LAYOUT_FOLDER\" && HOME=\"$PWD\" chromium --headless --disable-gpu --disable-quic "
+    "--no-first-run --disable-background-networking --disable-component-update --disable-sync "
+    "--disable-dev-shm-usage --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND' "
+    "--user-data-dir=\"$PWD/profile\" {} --dump-dom \"$PWD/frames.html\" >dom.html";
+
+// Returns the document after its scripts have run. Chromium logs to the test's standard error.
+Result<std::string> load_in_chromium(const std::string& html) {
+  const TempFolder folder;
+  if (auto written = write_file(folder / "frames.html", html); !written) return written.error();
+  ::setenv("ASSAY_LAYOUT_FOLDER", folder.path().c_str(), 1);
+  const std::string command = fmt::format(kChromiumCommand, ::geteuid() == 0 ? "--no-sandbox" : "");
+  if (const int status = std::system(command.c_str()); status != 0)
+    return environment_error(fmt::format("chromium failed with wait status {}", status));
+  return read_file(folder / "dom.html");
+}
+
+TEST(PageLayout, FitsPhoneAndDesktopWidthsWithoutBreakingVerdicts) {
+  if (std::system("command -v chromium >/dev/null") != 0) GTEST_SKIP() << "chromium is not on PATH";
+  const auto render = [](const sample::SampleRun& run) {
+    return html_report(Report(run.history, run.verdict, run.info));
+  };
+  const std::map<std::string, std::string> pages = {
+      {"valid", render(sample::valid())},
+      {"invalid", render(sample::invalid())},
+      {"certificate", certificate_html(sample::certificate())},
+      // Has both problems, to show that the script detects them.
+      {"control",
+       "<!doctype html><hr style='width: 2000px'>"
+       "<p style='width: 1em; overflow-wrap: anywhere'>invalid</p>"}};
+
+  // Iframes give exact widths (a browser window has a minimum) and need only one browser start.
+  constexpr int kWidths[] = {400, 1300};
+  std::string frames = "<!doctype html><meta charset='utf-8'><body>";
+  for (const auto& [name, page] : pages) {
+    for (const int width : kWidths)
+      frames += fmt::format("<iframe title='{}' width='{}' height='800' srcdoc='{}'></iframe>",
+                            name, width, report::escape(page));
+  }
+  const Result<std::string> measured = load_in_chromium(frames.append(kMeasureFrames));
+  ASSERT_TRUE(measured.ok()) << measured.error().message;
+
+  for (const auto& [name, page] : pages) {
+    const char* expected = name == "control" ? "overflow, broken invalid" : "ok";
+    for (const int width : kWidths)
+      EXPECT_THAT(*measured, testing::HasSubstr(fmt::format("[{} {}: {}]", name, width, expected)));
+  }
+}
+
+}  // namespace
+}  // namespace assay
