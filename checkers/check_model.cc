@@ -58,7 +58,7 @@ Result<void> operations_fit(const History& history, const Model& model) {
     const Operation operation = history[id];
     const std::string f(operation.f().text());
     if (std::find(known.begin(), known.end(), operation.f()) == known.end()) {
-      return history.error_at(operation, "the model " + std::string(model.name()) + " judges " +
+      return history.error_at(operation, "the model " + std::string(model.name()) + " supports " +
                                              listed(words) + ", not " + f);
     }
     if (const std::string wrong = model.wrong(operation); !wrong.empty())
@@ -92,7 +92,7 @@ Result<void> keys_fit(const History& history, const Model* model) {
   if (!with || !without) return {};
   const Symbol key = history[*with].key();
   return history.error_at(history[*without],
-                          "expected a key as operation " +
+                          "expected a key because operation " +
                               std::to_string(history[*with].invoke_index()) + " has one" +
                               (key.empty() ? "" : ", " + quoted(key)) + ", found none");
 }
@@ -119,7 +119,7 @@ Result<const Model*> general_model_of(const History& history) {
   if (!name.empty()) {
     const Model* model = find_model(name);
     if (model == nullptr) {
-      return input_error("the model " + name + " is not known: there are " + model_names());
+      return input_error("unknown model " + name + ": expected one of " + model_names());
     }
     return is_register(model) ? nullptr : model;
   }

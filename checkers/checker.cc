@@ -132,7 +132,7 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   }
   if (run.children.empty()) {
     run.safety = Safety::kVacuous;
-    run.reason = "there is nothing in this history for the checkers to judge";
+    run.reason = "no checker applies to this history";
   } else if (run.word() == Word::kValid) {
     run.reason = run.children.front().reason;
   }

@@ -14,9 +14,9 @@ std::string whose_word(const History& history, const std::vector<KeyEvent>& even
     return event.type == OpType::kFail;
   });
   if (refused == events.end())
-    return "independent of your error mapping: it rests on what was acknowledged and read";
-  return "rests on the operation at index " +
-         std::to_string(history[refused->id].invoke_index()) + " being a definite failure";
+    return "independent of your error mapping: based on acknowledged writes and successful reads";
+  return "assumes that the operation at index " +
+         std::to_string(history[refused->id].invoke_index()) + " definitely failed";
 }
 
 }  // namespace
@@ -28,7 +28,7 @@ void Findings::add(Symbol key, Finding finding) {
   }
   Verdict child{.name = key.empty() ? "register" : std::string(key.text()),
                 .safety = Safety::kInvalid};
-  child.reason = finding.anomaly + (key.empty() ? "" : " of " + std::string(key.text()));
+  child.reason = finding.anomaly + (key.empty() ? "" : " on " + std::string(key.text()));
   Witness witness;
   std::stable_sort(finding.events.begin(), finding.events.end(),
                    [](const KeyEvent& a, const KeyEvent& b) { return a.call < b.call; });

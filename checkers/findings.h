@@ -40,8 +40,8 @@ bool each_key(const KeyEvents& events, const Budget& budget, Verdict& verdict, c
   for (const KeyTrack& track : events.keys()) {
     if (budget.exhausted()) {
       verdict.safety = std::max(verdict.safety, Safety::kUnknown);
-      if (verdict.reason.empty()) verdict.reason = "not decided within its budget";
-      verdict.facts.emplace_back(fact::kMissing, "not decided within its budget");
+      if (verdict.reason.empty()) verdict.reason = "not decided within the time budget";
+      verdict.facts.emplace_back(fact::kMissing, "not decided within the time budget");
       verdict.facts.emplace_back(fact::kRemedy, "more time: `--budget 600s`");
       return false;
     }

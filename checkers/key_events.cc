@@ -343,10 +343,10 @@ std::string when(const Operation& operation) {
   const bool open = operation.return_position() == kOpen;
   if (operation.invoke_time().count < 0) {
     return "index " + std::to_string(operation.invoke_index()) +
-           (open ? ", not answered" : " to " + std::to_string(operation.return_index()));
+           (open ? ", no response" : " to " + std::to_string(operation.return_index()));
   }
   return format_point(operation.invoke_time()) +
-         (open ? ", not answered" : " to " + format_point(operation.return_time()));
+         (open ? ", no response" : " to " + format_point(operation.return_time()));
 }
 
 std::string token_text(Token token) {
@@ -362,27 +362,26 @@ std::string sentence_of(const History& history, const KeyEvent& event) {
   const std::string written =
       event.deletes() ? "delete the key" : "write " + event.value.to_json();
   if (event.did == Did::kGuard) {
-    text += event.ok() ? "found its guard to hold" : "compared the token in a transaction";
+    text += event.ok() ? "passed its version check" : "compared the token in a transaction";
   } else if (event.did == Did::kRead) {
     text += event.value.is_null() ? "found the key absent" : "read " + event.value.to_json();
   } else if (event.ok()) {
     text += event.deletes() ? "deleted the key" : "wrote " + event.value.to_json();
   } else if (event.type == OpType::kFail) {
-    text += "was refused to " + written;
+    text += "failed to " + written;
   } else {
     text += "tried to " + written + ", outcome unknown";
   }
   if (event.conflict && !event.revision.none()) {
-    text += absent ? ", the key being absent" : ", current being revision " + token_text(event.revision);
+    text += absent ? ", key absent" : ", current revision " + token_text(event.revision);
   } else if (event.ok() && !event.revision.none() && !absent) {
     text += " at revision " + token_text(event.revision);
   } else if (event.ok() && absent && !event.at.none()) {
-    text += ", the store being at revision " + token_text(event.at);
+    text += ", store revision " + token_text(event.at);
   }
   if (event.guarded())
-    text += event.creates() ? ", on condition that the key was absent"
-                            : ", on condition that revision " + token_text(event.expected) +
-                                  " was current";
+    text += event.creates() ? ", conditional on the key being absent"
+                            : ", conditional on revision " + token_text(event.expected);
   return text + " (" + when(operation) + ")";
 }
 

@@ -27,15 +27,15 @@ bool Model::tells(const ModelOp& op) const {
 }
 
 std::string Model::did(const Operation& operation) const {
-  std::string text = "did " + std::string(operation.f().text());
+  std::string text = "invoked " + std::string(operation.f().text());
   const Value argument = operation.argument();
   if (!argument.is_null()) text += " " + argument.to_json();
   if (operation.type() != OpType::kOk || operation.result() == argument) return text;
-  return text + " and was answered " + operation.result().to_json();
+  return text + " and received " + operation.result().to_json();
 }
 
 std::string Model::anomaly(const Operation& last) const {
-  return std::string(last.f().text()) + " that no order explains";
+  return std::string(last.f().text()) + " with a non-linearizable result";
 }
 
 }  // namespace assay

@@ -70,7 +70,7 @@ class Model {
  public:
   virtual ~Model() = default;
   virtual std::string_view name() const = 0;
-  virtual std::string_view summary() const { return "a model of your own"; }  // one line
+  virtual std::string_view summary() const { return "a custom model"; }  // one line
   virtual std::vector<ModelCall> calls() const = 0;
 
   // --- How a history is read.

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """verify_proof.py HISTORY PROOF
 
-Verifies what `assay check HISTORY --proof PROOF` wrote, trusting nothing but this script: that each key's
-order is one that the model can go through from its initial value, respects real time, and holds every
-operation that happened once, what may have happened at most once, and what failed not at all (a failed cas
-that found another value may stand where it found it). A proof of one key alone (check --key) leaves the others
-out, and the script says so. HISTORY: JSON Lines, plain or gzip. Exit code 0: verified; 1: rejected; 2: cannot be read."""
+Independently verifies a proof written by `assay check HISTORY --proof PROOF`. Each key's linearization must
+satisfy the model from its initial value and respect real time. It must contain each successful operation once,
+each indeterminate operation at most once, and no failed operation, except a cas that found a different value.
+A proof for a single key (check --key) does not cover the other keys, and the output says so.
+HISTORY: JSON Lines, plain or gzip. Exit code 0: verified; 1: rejected; 2: cannot be read."""
 import gzip, json, sys
 
 
@@ -83,17 +83,17 @@ def apply(state, model, op, step):
     f, key, value = step
     need(f in CALLS[model], f"the model {model} does not have {f}")
     if model == "mutex":
-        need((f == "acquire") != state[key], "the lock was not so")
+        need((f == "acquire") != state[key], "the lock was acquired while held, or released while free")
         state[key] = f == "acquire"
     elif model == "set" and f == "read":
-        need(sorted(map(text, value or [])) == sorted(state[key]), f"read {value}, and there was {sorted(state[key])}")
+        need(sorted(map(text, value or [])) == sorted(state[key]), f"read {value}, but the state was {sorted(state[key])}")
     elif model == "set":
         state[key] = state[key] | {text(value)} if f == "add" else state[key] - {text(value)}
     elif f in ("read", "get"):
-        need(text(value) == state[key], f"read {value}, and there was {state[key]}")
+        need(text(value) == state[key], f"read {value}, but the state was {state[key]}")
     elif f == "cas":
         same = text(value[0]) == state[key]
-        need(same == (op["type"] != "fail"), f"cas of {value} {op['type']}, and there was {state[key]}")
+        need(same == (op["type"] != "fail"), f"cas of {value} {op['type']}, but the state was {state[key]}")
         state[key] = text(value[1]) if same else state[key]
     elif f == "append":
         old = json.loads(state[key])
@@ -124,18 +124,18 @@ def main(history, proof):
         ops = {index: op for index, op in ops.items() if op["key"] == rules["only_key"]}
     for part in parts:
         need("order" in part, f"no order for {part['keys']}: {part.get('verdict')}")
-        need(keys.isdisjoint(part["keys"]), f"{part['keys']} come twice")
+        need(keys.isdisjoint(part["keys"]), f"{part['keys']} are listed twice")
         keys.update(part["keys"])
         state, latest = {k: start(model, v) for k, v in zip(part["keys"], part["initial"])}, -1
         for index in part["order"]:
-            need(index in ops and index not in placed, f"operation {index} is not one, or comes twice")
+            need(index in ops and index not in placed, f"operation {index} is unknown or duplicated")
             op = ops[index]
             placed.add(index)
             need(op["type"] != "fail" or op["f"] == "cas", f"operation {index} failed")
-            need(op["ret"] > latest, f"operation {index} had returned before another one that precedes it began")
+            need(op["ret"] > latest, f"operation {index} had returned before an operation ordered ahead of it was invoked")
             latest = max(latest, op["call"])
             for step in steps(op, rules):
-                need(step[1] in state, f"operation {index} is of another key")
+                need(step[1] in state, f"operation {index} belongs to another key")
                 apply(state, model, op, step)
     missing = [i for i, op in ops.items() if i not in placed and must_be_there(op, rules)]
     need(not missing, f"operations {missing[:9]} are missing")
@@ -143,7 +143,7 @@ def main(history, proof):
     print(f"verified: {len(placed)} operations in {len(parts)} orders; model {model}, initial {' '.join(sorted(initial))}, "
           f"failed_cas {rules['failed_cas']}, null_read {rules['null_read']}, reads {rules['reads']}")
     if "only_key" in rules:
-        print(f"left out: {all_ops - len(ops)} operations on other keys than {text(rules['only_key'])}, of which this is no proof")
+        print(f"left out: {all_ops - len(ops)} operations on other keys than {text(rules['only_key'])}, which this proof does not cover")
 
 
 if __name__ == "__main__":

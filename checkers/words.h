@@ -24,12 +24,12 @@ inline std::string counted(size_t n, std::string_view one, std::string_view many
 // Why a history is linearizable.
 inline std::string one_order_sentence(size_t operations, size_t keys) {
   if (keys != 1) {
-    return "the operations of each of " + std::to_string(keys) +
-           " keys fit one order that respects real time";
+    return "the operations on each of " + std::to_string(keys) +
+           " keys are linearizable";
   }
-  return operations == 1 ? "the one operation fits"
+  return operations == 1 ? "the only operation is linearizable"
                          : "all " + std::to_string(operations) +
-                               " operations fit one order that respects real time";
+                               " operations are linearizable";
 }
 
 // "a, b and c".

@@ -155,7 +155,7 @@ class Progression {
     const std::string stall = stalled(Nanos{0}, history_.end_time());
     if (!stall.empty()) good_.push_back(stall);
     if (verdict_.progress == Progress::kNotDue) {
-      verdict_.reason = "progress was not due: no connected live majority was verified";
+      verdict_.reason = "progress was not required: no healthy majority was verified";
     } else if (verdict_.progress == Progress::kOk) {
       verdict_.reason = listed(good_);
     }
@@ -190,7 +190,7 @@ class Progression {
       const Symbol cls = operation.error_class();
       if (cls != kClientLied && cls != kClientEnded) return "";
       if (broken.empty()) broken = operation.error_text();
-      if (broken.empty()) broken = "client programs broke their protocol";
+      if (broken.empty()) broken = "client programs violated the client protocol";
     }
     return broken;
   }
@@ -238,7 +238,7 @@ class Progression {
         if (!gap) return;  // nobody waited: nothing was due
         if (gap->length() > gap_max_ && under_degraded_leader(*gap, span)) {
           verdict_.facts.emplace_back(fact::kNotClaimed,
-                                      "progress under a degraded leader: no operation was ok for " +
+                                      "progress under a degraded leader: no operation succeeded for " +
                                           format_duration(gap->length()));
           return;
         }
@@ -251,9 +251,9 @@ class Progression {
     if (!longest) return;
     verdict_.counts.emplace_back("longest gap ms", to_ms(longest->length()));
     if (longest->length() > gap_max_) {
-      lacking("no operation was ok from " + format_point(longest->begin) + " to " +
+      lacking("no operation succeeded from " + format_point(longest->begin) + " to " +
                   format_point(longest->end) + " (" + format_duration(longest->length()) +
-                  ") although a connected live majority stood",
+                  ") although a majority was healthy",
               longest->begin, longest->end);
     } else {
       seen("longest gap " + format_duration(longest->length()));
@@ -271,7 +271,7 @@ class Progression {
     for (const std::string& node : header_.nodes) lead.members.emplace_back(node);
     const auto offered = Demand(load_, lead).within(lead.begin, lead.end);
     if (!offered || offered->length() < kLeadMin) return;
-    lacking("no operation was ok before the first fault", Nanos{0}, first_fault);
+    lacking("no operation succeeded before the first fault", Nanos{0}, first_fault);
   }
 
   void judge_heal() {
@@ -283,10 +283,10 @@ class Progression {
     if (heal.count < 0) return;
     if (const auto first = load_.first_ok(heal)) {
       verdict_.counts.emplace_back("heal to first ok ms", to_ms(*first - heal));
-      return seen("first ok " + format_duration(*first - heal) + " after the last heal");
+      return seen("first success " + format_duration(*first - heal) + " after the last heal");
     }
     if (Load::count(load_.invoked, heal, history_.end_time()) == 0) return;
-    lacking("no operation was ok after the last heal", heal, history_.end_time(), at_the_end());
+    lacking("no operation succeeded after the last heal", heal, history_.end_time(), at_the_end());
   }
 
   void check_writes() {
@@ -346,11 +346,11 @@ class Progression {
     }
     verdict_.counts.emplace_back("final operations ok", ok);
     if (silent.empty()) {
-      return seen("final operations ok on " + counted(nodes.size(), "node", "nodes"));
+      return seen("final operations succeeded on " + counted(nodes.size(), "node", "nodes"));
     }
     // Who is still under a fault owes nothing; who is not cannot be told apart from it.
     lacking(listed(silent) + " did not answer within 5 s after the recovery" +
-                (healed ? "" : "; a fault was not seen to have ended"),
+                (healed ? "" : "; a fault was not confirmed as healed"),
             since, since + kFinalSpan, healed ? at_the_end() : Progress::kUnknown);
   }
   // What a run owes at its end is not owed by one that was cut short.
@@ -380,8 +380,7 @@ class Availability : public Checker {
  public:
   std::string_view name() const override { return "availability"; }
   std::string_view summary() const override {
-    return "progress: operations are answered while a majority is connected, and on every node "
-           "after the last heal";
+    return "operations succeed while a majority is healthy, and on every node after the last heal";
   }
   // Where nobody says which nodes there are, no majority can be verified.
   bool applies(const History& history) const override {
@@ -390,7 +389,7 @@ class Availability : public Checker {
   Verdict check(const History& history, const Budget&) const override {
     if (history.size() > 0) return Progression(history).run();
     Verdict verdict{.name = "availability", .safety = Safety::kVacuous};
-    verdict.reason = "there is no client operation to wait for";
+    verdict.reason = "the history has no client operations";
     return verdict;
   }
 };

@@ -34,8 +34,8 @@ TEST(Availability, ProgressThroughoutIsOk) {
   EXPECT_EQ(verdict.word(), Word::kValid) << verdict.reason;
   EXPECT_EQ(verdict.progress, Progress::kOk);
   EXPECT_THAT(verdict.reason, HasSubstr("longest gap 1 ms"));
-  EXPECT_THAT(verdict.reason, HasSubstr("first ok 91 ms after the last heal"));
-  EXPECT_THAT(verdict.reason, HasSubstr("final operations ok on 2 nodes"));
+  EXPECT_THAT(verdict.reason, HasSubstr("first success 91 ms after the last heal"));
+  EXPECT_THAT(verdict.reason, HasSubstr("final operations succeeded on 2 nodes"));
   EXPECT_THAT(verdict.counts, Contains(Pair("heal to first ok ms", 91)));
 }
 
@@ -47,7 +47,7 @@ TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
       .load(15'100, 100, 20, kNodes);
   const Verdict verdict = judge(script);
   EXPECT_EQ(verdict.word(), Word::kBlocked);
-  EXPECT_THAT(verdict.reason, HasSubstr("although a connected live majority stood"));
+  EXPECT_THAT(verdict.reason, HasSubstr("although a majority was healthy"));
   EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 8000)));
 }
 
@@ -198,7 +198,7 @@ TEST(Availability, NoProgressAfterTheLastHealIsBlocked) {
       .op(6100, 7100, "read", "n1", "info");
   const Verdict verdict = judge(script);
   EXPECT_EQ(verdict.word(), Word::kBlocked);
-  EXPECT_EQ(verdict.reason, "no operation was ok after the last heal");
+  EXPECT_EQ(verdict.reason, "no operation succeeded after the last heal");
 }
 
 TEST(Availability, ANodeThatDoesNotAnswerInTheEndBlocks) {

@@ -25,7 +25,7 @@ bool differ(const KeyEvent& a, const KeyEvent& b, bool by_revision) {
 }
 
 std::string says(const Operation& op, const KeyEvent& read) {
-  return (op.node().empty() ? "the store" : std::string(op.node().text())) + " says " +
+  return (op.node().empty() ? "the store" : std::string(op.node().text())) + " returned " +
          (read.value.is_null() ? "absent" : read.value.to_json()) +
          (read.value.is_null() || read.revision.none() ? "" : " at revision " + token_text(read.revision));
 }
@@ -34,7 +34,7 @@ class Convergence : public Checker {
  public:
   std::string_view name() const override { return "convergence"; }
   std::string_view summary() const override {
-    return "in the end all nodes say the same of each key";
+    return "the final reads of each key agree on all nodes";
   }
   // Where no key was read from two nodes (one alone serves), availability says so.
   bool applies(const History& history) const override {
@@ -60,11 +60,11 @@ class Convergence : public Checker {
       if (other == reads.end()) return;
       const std::string headline = says(history[reads[0].id], reads[0]) + ", " +
                                    says(history[other->id], *other) +
-                                   ": the nodes did not become one";
+                                   ": the nodes did not converge";
       if (may_change_between(track, reads[0], *other)) {
         ++excused;
       } else if (latest) {
-        findings.add(track.key, {"nodes that differ in the end", headline, {reads[0], *other}, {}});
+        findings.add(track.key, {"replica divergence", headline, {reads[0], *other}, {}});
       } else {
         ++late;
       }
@@ -99,27 +99,27 @@ class Convergence : public Checker {
                        const std::string& first, Verdict& verdict) {
     if (verdict.safety != Safety::kValid) return;
     if (compared == 0)
-      return nothing_judged("no key was read from two nodes in the end",
-                            "final reads of one key that two nodes answered",
-                            "see the verdict of availability", verdict);
+      return nothing_judged("no key has final reads from two nodes",
+                            "successful final reads of the same key on two nodes",
+                            "see the availability verdict", verdict);
     const bool whole = ended_early(history).empty();
     if (late > 0 && !claims_to_converge(history)) {
       verdict.progress = Progress::kOk;
-      verdict.reason = "copies may be late: " + first;
+      verdict.reason = "replicas are allowed to lag: " + first;
       verdict.facts.emplace_back(fact::kNotClaimed,
-                                 "that all nodes say the same in the end: of " + grouped(compared) +
-                                     " keys " + grouped(late) + " differ");
+                                 "convergence of the final reads: of " + grouped(compared) +
+                                     " keys, " + grouped(late) + " differ");
     } else if (late > 0) {
       verdict.progress = whole ? Progress::kBlocked : Progress::kUnknown;
-      verdict.reason = "the nodes did not become one: " + first;
+      verdict.reason = "the nodes did not converge: " + first;
       verdict.facts.emplace_back(fact::kMissing, first);
     } else if (excused > 0) {
       verdict.progress = Progress::kUnknown;
-      verdict.reason = "writes may have come between the final reads: " + first;
+      verdict.reason = "writes may have taken effect between the final reads: " + first;
     } else {
       verdict.progress = Progress::kOk;
-      verdict.reason = "all nodes say the same of " +
-                       counted(static_cast<size_t>(compared), "key", "keys") + " in the end";
+      verdict.reason = "all nodes agree on " +
+                       counted(static_cast<size_t>(compared), "key", "keys") + " in the final reads";
     }
   }
 };

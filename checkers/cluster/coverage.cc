@@ -21,7 +21,7 @@ void add_episode_times(const std::vector<Value>& episodes, const char* name, Ver
   std::sort(times.begin(), times.end());
   verdict.facts.emplace_back(
       fmt::format("{} time", name),
-      fmt::format("median {}, longest {}, of {}", format_duration(times[times.size() / 2]),
+      fmt::format("median {}, max {}, count {}", format_duration(times[times.size() / 2]),
                   format_duration(times.back()), times.size()));
 }
 

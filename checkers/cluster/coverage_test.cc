@@ -22,7 +22,7 @@ TEST(Coverage, CountsOnlyTheSituationsThatWereReached) {
   EXPECT_THAT(verdict.counts, testing::ElementsAre(Pair("a", 2), Pair("b", 0)));
   EXPECT_THAT(verdict.facts,
               testing::ElementsAre(Pair("not tested", "situations not reached: b"),
-                                   Pair("failover time", "median 400 ms, longest 400 ms, of 1")));
+                                   Pair("failover time", "median 400 ms, max 400 ms, count 1")));
 }
 
 TEST(Coverage, ARunWhoseFaultsStoppedForWantOfRecoveryIsNotValid) {

@@ -67,8 +67,8 @@ class Exposure : public Checker {
  public:
   std::string_view name() const override { return "exposure"; }
   std::string_view summary() const override {
-    return "what could have been caught: reads on nodes that were cut off or deposed, unknown "
-           "writes, elections under load";
+    return "counts the situations that can expose a bug: reads on isolated nodes and deposed "
+           "leaders, indeterminate writes, elections under load";
   }
   bool applies(const History& history) const override { return history.size() > 0; }
 
@@ -99,19 +99,19 @@ class Exposure : public Checker {
     // Reads that may be stale show nothing there that would be held against the target.
     if (read_claim(history.header()) == "linearizable") {
       tell(cut_off, claimed, "read was served", "reads were served",
-           " by nodes that were cut off from the majority",
-           "reads on nodes that were cut off: none was answered", verdict);
+           " by nodes isolated from the majority",
+           "reads on isolated nodes: none succeeded", verdict);
       tell(deposed, claimed, "read was served", "reads were served",
            " by nodes that had lost leadership",
-           "reads on nodes that had lost leadership: none was answered", verdict);
+           "reads on nodes that had lost leadership: none succeeded", verdict);
     }
     tell(under_load, claimed, "election", "elections", " under load",
-         "elections under load: there was none", verdict);
-    tell(unknown, false, "change", "changes", " of unknown outcome", "", verdict);
+         "elections under load: none occurred", verdict);
+    tell(unknown, false, "write", "writes", " of unknown outcome", "", verdict);
     verdict.reason = counted(static_cast<size_t>(cut_off + deposed), "read", "reads") +
-                     " where a stale one was possible, " +
+                     " that could have been stale, " +
                      counted(elections.changes.size(), "leader change", "leader changes") + ", " +
-                     counted(static_cast<size_t>(unknown), "change", "changes") +
+                     counted(static_cast<size_t>(unknown), "write", "writes") +
                      " of unknown outcome";
     return verdict;
   }

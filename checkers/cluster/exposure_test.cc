@@ -83,7 +83,7 @@ TEST(Exposure, SaysWhatWasNotTested) {
   const Verdict verdict = judge(script);
   EXPECT_EQ(verdict.word(), Word::kValid) << "it judges nothing";
   EXPECT_THAT(verdict.facts,
-              Contains(Pair("not tested", HasSubstr("reads on nodes that were cut off: none"))));
+              Contains(Pair("not tested", HasSubstr("reads on isolated nodes: none"))));
   EXPECT_THAT(verdict.counts, Contains(Pair("partition installed", 0)));
 }
 

@@ -66,21 +66,21 @@ std::optional<Verdict> check_chains(const std::vector<StatusSample>& samples,
     const auto& [a, b] = lowest->second;
     verdict = conflict(
         "chains",
-        "members have applied different histories: they differ at index " +
+        "log divergence: members differ at index " +
             std::to_string(lowest->first),
         {std::string(b.node.text()) + " and " + std::string(a.node.text()) + " had both applied " +
              std::to_string(lowest->first) + " entries, but not the same ones",
-         where(a.node, a.time) + ": applied " + std::to_string(lowest->first) + ", chain " +
+         where(a.node, a.time) + ": applied " + std::to_string(lowest->first) + ", chain hash " +
              std::string(a.chain.text()),
-         where(b.node, b.time) + ": applied " + std::to_string(lowest->first) + ", chain " +
+         where(b.node, b.time) + ": applied " + std::to_string(lowest->first) + ", chain hash " +
              std::string(b.chain.text())});
   } else if (compared == 0) {
     verdict.safety = Safety::kVacuous;
-    verdict.reason = "no two samples speak of the same applied index: nothing was compared";
+    verdict.reason = "no two status samples have the same applied index, so nothing was compared";
     verdict.facts.emplace_back(fact::kMissing, verdict.reason);
     verdict.facts.emplace_back(fact::kRemedy, "a longer run: `--time-limit 60s`");
   } else {
-    verdict.reason = "wherever two members had applied equally much, their chains are equal";
+    verdict.reason = "members at the same applied index have the same chain hash";
   }
   verdict.counts = {{"chain hashes compared", compared},
                     {"applied indexes", static_cast<int64_t>(first.size())}};
@@ -102,11 +102,11 @@ std::optional<Verdict> check_elections(const std::vector<StatusSample>& samples)
         leaders.try_emplace(sample.term, Said{leader, sample.node, sample.time});
     if (inserted || at->second.leader == leader) continue;
     const Said& other = at->second;
-    return conflict("election-safety", "term " + std::to_string(sample.term) + " has two leaders",
+    return conflict("election-safety", "split brain: term " + std::to_string(sample.term) + " has two leaders",
                     {std::string(other.leader.text()) + " and " + std::string(leader.text()) +
                          " both led term " + std::to_string(sample.term),
-                     where(other.by, other.time) + " named " + std::string(other.leader.text()),
-                     where(sample.node, sample.time) + " named " + std::string(leader.text())});
+                     where(other.by, other.time) + " reported leader " + std::string(other.leader.text()),
+                     where(sample.node, sample.time) + " reported leader " + std::string(leader.text())});
   }
   if (leaders.empty()) return std::nullopt;
   Verdict verdict{.name = "election-safety"};
@@ -125,7 +125,7 @@ std::string disagreement(const std::map<Symbol, StatusSample>& latest, size_t no
   }
   for (const auto& [node, sample] : latest) {
     const std::string name(node.text());
-    if (sample.leader.empty() && sample.role != "leader") return name + " knows no leader";
+    if (sample.leader.empty() && sample.role != "leader") return name + " has no leader";
     const Symbol leader = sample.role == "leader" ? sample.node : sample.leader;
     const Symbol head_leader = head->role == "leader" ? head->node : head->leader;
     if (leader != head_leader) {
@@ -136,7 +136,7 @@ std::string disagreement(const std::map<Symbol, StatusSample>& latest, size_t no
       return name + " has applied " + std::to_string(sample.applied) + " of " +
              std::to_string(head->applied);
     }
-    if (sample.chain != head->chain) return name + " has another history";
+    if (sample.chain != head->chain) return name + " has a different chain hash";
     if (sample.at >= 0 && head->at >= 0 && sample.at != head->at)
       return name + " is at revision " + std::to_string(sample.at) + ", " +
              std::string(head->node.text()) + " at " + std::to_string(head->at);
@@ -165,14 +165,14 @@ std::optional<Verdict> check_convergence(const History& history,
     latest[sample.node] = sample;
     why = disagreement(latest, nodes.size());
     if (why.empty()) {
-      verdict.reason = "all members were one " + format_duration(sample.time - due) +
+      verdict.reason = "all members converged " + format_duration(sample.time - due) +
                        " after the recovery began";
       verdict.counts = {{"convergence ms", to_ms(sample.time - due)}};
       return verdict;
     }
   }
   verdict.progress = ended_early(history).empty() ? Progress::kBlocked : Progress::kUnknown;
-  verdict.reason = "the members did not become one after the last heal: " + why;
+  verdict.reason = "the members did not converge after the last heal: " + why;
   const Timing timing = timing_of(history.header());
   for (const HostStall& stall : host_stalls(history, timing.election_timeout_min)) {
     if (timing.election_timeout_min.count == 0 || stall.end < due) continue;
@@ -189,8 +189,8 @@ class MemberAgreement : public Checker {
  public:
   std::string_view name() const override { return "member-agreement"; }
   std::string_view summary() const override {
-    return "members that have applied equally much have applied the same, one leader per term, "
-           "all one at the end";
+    return "members apply the same log, elect at most one leader per term, and converge after the "
+           "last heal";
   }
   bool applies(const History& history) const override {
     const auto& observations = history.observations();
@@ -213,7 +213,7 @@ class MemberAgreement : public Checker {
       verdict.add(std::move(*child));
     } else {
       verdict.facts.emplace_back(fact::kNotTested,
-                                 "that members applied the same: they report no chain hash");
+                                 "log agreement: members report no chain hash");
     }
     if (auto child = check_elections(samples)) verdict.add(std::move(*child));
     if (auto child = check_convergence(history, samples)) verdict.add(std::move(*child));
@@ -222,7 +222,7 @@ class MemberAgreement : public Checker {
     } else if (verdict.children.empty()) {
       // What they say is not of the kind that members could disagree in.
       verdict.reason = "nothing to compare: members reported neither hashes nor terms";
-      verdict.facts.emplace_back(fact::kNotTested, "one leader per term: they report no terms");
+      verdict.facts.emplace_back(fact::kNotTested, "one leader per term: members report no terms");
     }
     return verdict;
   }

@@ -46,7 +46,7 @@ TEST(MemberAgreement, OneIndexWithTwoHashesIsInvalid) {
   const Verdict verdict = judge(status("n1", "leader", 2, "n1", 7, "aa", "1s") +
                                 status("n2", "follower", 2, "n1", 7, "bb", "5s"));
   EXPECT_EQ(verdict.safety, Safety::kInvalid);
-  EXPECT_THAT(verdict.reason, HasSubstr("they differ at index 7"));
+  EXPECT_THAT(verdict.reason, HasSubstr("members differ at index 7"));
   ASSERT_TRUE(verdict.find("chains")->witness);
   EXPECT_EQ(verdict.find("chains")->witness->lines[0],
             "n2 and n1 had both applied 7 entries, but not the same ones");
@@ -71,7 +71,7 @@ TEST(MemberAgreement, TwoLeadersInOneTermAreInvalidInTwoTermsLegal) {
   const Verdict split = judge(status("n1", "leader", 3, "n1", 7, "aa", "1s") +
                               status("n2", "leader", 3, "n2", 7, "aa", "9s"));
   EXPECT_EQ(split.safety, Safety::kInvalid);
-  EXPECT_EQ(split.reason, "term 3 has two leaders");
+  EXPECT_EQ(split.reason, "split brain: term 3 has two leaders");
 }
 
 TEST(MemberAgreement, AMemberThatStaysBehindBlocksUnlessTheHostStalled) {

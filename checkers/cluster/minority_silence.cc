@@ -121,7 +121,7 @@ class MinoritySilence : public Checker {
  public:
   std::string_view name() const override { return "minority-silence"; }
   std::string_view summary() const override {
-    return "no node that is verifiably cut off from every majority answers ok";
+    return "no operation succeeds on a node that is isolated from every majority";
   }
   bool applies(const History& history) const override {
     return !silent_spans(history.header(), certain_cuts(history)).empty();
@@ -137,7 +137,7 @@ class MinoritySilence : public Checker {
     for (size_t id = 0; id < history.size(); ++id) {
       if (id % 4096 == 0 && budget.exhausted()) {
         verdict.safety = std::max(verdict.safety, Safety::kUnknown);
-        verdict.reason = "not decided within its budget";
+        verdict.reason = "not decided within the time budget";
         break;
       }
       const Operation op = history[id];
@@ -172,15 +172,15 @@ class MinoritySilence : public Checker {
     std::string left;
     if (reads_left > 0)
       left = counted(static_cast<size_t>(reads_left), "read", "reads") +
-             " there left to linearizable: that reads ask a majority is not claimed";
+             " on such nodes left to the linearizable checker, because quorum reads are not claimed";
     if (asked == 0)
-      nothing_judged("nobody asked a node that was cut off from every majority" +
-                         (left.empty() ? "" : " for a change; " + left),
-                     "operations on a node that is cut off from every majority",
+      nothing_judged("no request went to a node isolated from every majority" +
+                         (left.empty() ? "" : ", apart from reads; " + left),
+                     "operations on a node isolated from every majority",
                      "longer faults: `--fault-duration 5s`", verdict);
     if (verdict.reason.empty())
       verdict.reason = "none of " + counted(static_cast<size_t>(asked), "operation", "operations") +
-                       " on nodes cut off from every majority was answered ok before the heal" +
+                       " on nodes isolated from every majority succeeded before the heal" +
                        (left.empty() ? "" : "; " + left);
     return verdict;
   }
@@ -195,21 +195,21 @@ class MinoritySilence : public Checker {
   }
   static Verdict tell(const Operation& op, const Span& span) {
     Verdict child{.name = std::string(op.node().text()), .safety = Safety::kInvalid};
-    child.reason = "an answer from the minority: " + std::string(op.node().text());
+    child.reason = "success without a quorum on " + std::string(op.node().text());
     const std::string cut = std::string(op.node().text()) +
-                            " was verifiably cut off from every majority from " +
+                            " was isolated from every majority from " +
                             format_point(span.begin) + " to " + format_point(span.end);
     child.witness = Witness{
         .operations = {op.id()},
-        .lines = {author_text(op) + " was answered ok to " + std::string(op.f().text()) + " " +
-                      std::string(op.key().text()) + " by " + std::string(op.node().text()) + ", " +
+        .lines = {author_text(op) + " successfully completed " + std::string(op.f().text()) + " " +
+                      std::string(op.key().text()) + " on " + std::string(op.node().text()) + ", " +
                       format_duration(span.end - op.return_time()) +
-                      " before the cut of that node was healed",
+                      " before that node's partition was healed",
                   cut, who(op) + ": invoked at " + format_point(op.invoke_time()) +
-                           ", answered at " + format_point(op.return_time())}};
+                           ", completed at " + format_point(op.return_time())}};
     child.facts.emplace_back(fact::kRestsOn,
-                             "independent of your error mapping: it rests on an acknowledgement and "
-                             "on the cut, which was verified");
+                             "independent of your error mapping: based on an acknowledgement and a"
+                             " verified partition");
     return child;
   }
 };

@@ -47,8 +47,8 @@ TEST(MinoritySilence, AnAcknowledgementFromTheMinorityIsInvalidAlsoWhereOneDirec
     for (const char* f : {"write", "read", "cas"}) {
       const Verdict verdict =
           judge(Script().fault("partition", 1000, 5000, cut(both)).op(2000, 2001, f, "n1"));
-      EXPECT_EQ(verdict.reason, "an answer from the minority: n1");
-      EXPECT_THAT(headline_of(verdict), HasSubstr("by n1, 3 s before the cut of that node was healed"));
+      EXPECT_EQ(verdict.reason, "success without a quorum on n1");
+      EXPECT_THAT(headline_of(verdict), HasSubstr("on n1, 3 s before that node's partition was healed"));
     }
   }
 }
@@ -80,11 +80,11 @@ TEST(MinoritySilence, ReadsAreLeftAloneWhereTheStoreDoesNotClaimThatTheyAskAMajo
   script.fault("partition", 1000, 5000, cut(true)).op(1001, 1002, "read", "n1");
   const Verdict reads = judge(script, header);
   EXPECT_EQ(reads.safety, Safety::kVacuous);
-  EXPECT_THAT(reads.reason, HasSubstr("1 read there left to linearizable"));
+  EXPECT_THAT(reads.reason, HasSubstr("1 read on such nodes left to the linearizable checker"));
   const Verdict silent =
       judge(Script(script).op(2000, 3000, "write", "n1", "info", "error=timeout"), header);
   EXPECT_EQ(silent.safety, Safety::kValid);
-  EXPECT_THAT(silent.reason, HasSubstr("1 read there left to linearizable"));
+  EXPECT_THAT(silent.reason, HasSubstr("1 read on such nodes left to the linearizable checker"));
   EXPECT_EQ(judge(Script(script).op(2000, 2001, "write", "n1"), header).safety, Safety::kInvalid);
   EXPECT_EQ(judge(script).safety, Safety::kInvalid);
 }

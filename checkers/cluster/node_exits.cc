@@ -68,7 +68,7 @@ class NodeExits : public Checker {
  public:
   std::string_view name() const override { return "node-exits"; }
   std::string_view summary() const override {
-    return "no node ends by itself, panics or finds its data damaged";
+    return "no node exits unexpectedly, panics or reports corrupt data";
   }
   bool applies(const History& history) const override { return !history.observations().empty(); }
 
@@ -76,7 +76,7 @@ class NodeExits : public Checker {
     Verdict verdict{.name = "node-exits"};
     if (history.observations().empty()) {
       verdict.safety = Safety::kVacuous;
-      verdict.reason = "nobody observed the nodes";
+      verdict.reason = "the nodes were not monitored";
       return verdict;
     }
     const std::vector<NodeExit> exits = node_exits(history);
@@ -89,7 +89,7 @@ class NodeExits : public Checker {
     for (const NodeExit& exit : exits) {
       if (exit.expected) continue;
       ++crashes;
-      std::string line = std::string(exit.node.text()) + " ended by itself at " +
+      std::string line = std::string(exit.node.text()) + " exited unexpectedly at " +
                          format_point(exit.time) + " (" + how(exit) + ")";
       if (const LogLine* log = explanation(exit, logs)) line += ", " + said(*log);
       (exit.time < suspect_from ? witness.lines : unproven).push_back(std::move(line));
@@ -113,13 +113,13 @@ class NodeExits : public Checker {
       return verdict;
     }
     if (witness.lines.empty()) {
-      verdict.reason = "no node ended by itself; " +
-                       counted(exits.size(), "exit was asked for", "exits were asked for");
+      verdict.reason = "no node exited unexpectedly; " +
+                       counted(exits.size(), "expected exit", "expected exits");
       return verdict;
     }
     verdict.safety = Safety::kInvalid;
-    verdict.reason = crash_proven ? "unexpected exit: " + witness.lines.front()
-                                  : "finding in a log: " + witness.lines.front();
+    verdict.reason = crash_proven ? "crash: " + witness.lines.front()
+                                  : "error in a node log: " + witness.lines.front();
     if (witness.lines.size() > kLinesMax) {
       const size_t more = witness.lines.size() - kLinesMax;
       witness.lines.resize(kLinesMax);

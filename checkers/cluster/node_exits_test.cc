@@ -22,7 +22,7 @@ TEST(NodeExits, ThatWereAskedForAreValid) {
     observer info exit {"node":"n2","code":0,"signal":0,"expected":true} time=2s
   )");
   EXPECT_EQ(verdict.word(), Word::kValid);
-  EXPECT_EQ(verdict.reason, "no node ended by itself; 2 exits were asked for");
+  EXPECT_EQ(verdict.reason, "no node exited unexpectedly; 2 expected exits");
 }
 
 TEST(NodeExits, ACrashIsInvalidAndNamesTheLogLine) {
@@ -32,7 +32,7 @@ TEST(NodeExits, ACrashIsInvalidAndNamesTheLogLine) {
   )");
   EXPECT_EQ(verdict.safety, Safety::kInvalid);
   EXPECT_EQ(verdict.reason,
-            "unexpected exit: n2 ended by itself at 13.2 s (signal 6), n2 logged at 13.0 s: apply: "
+            "crash: n2 exited unexpectedly at 13.2 s (signal 6), n2 logged at 13.0 s: apply: "
             "index went back");
   ASSERT_TRUE(verdict.witness);
   EXPECT_THAT(verdict.counts, Contains(Pair("exits unexpected", 1)));

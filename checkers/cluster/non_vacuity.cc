@@ -74,9 +74,9 @@ class Audit {
       verdict_.reason = "every counter is at or above its threshold";
     } else {
       verdict_.safety = Safety::kVacuous;
-      verdict_.reason = "the run did not exercise what it claims" +
+      verdict_.reason = "the run did not test enough" +
                         std::string(failed_fast(history_)
-                                        ? ", as it ended at the first anomaly (--fail-fast): "
+                                        ? ", because it stopped at the first anomaly (--fail-fast): "
                                         : ": ") +
                         listed(missing_);
     }
@@ -96,7 +96,7 @@ class Audit {
     missing_.push_back(what);
     verdict_.facts.emplace_back(fact::kMissing, what);
     const std::pair<std::string, std::string> fact(
-        fact::kRemedy, failed_fast(history_) ? "without `--fail-fast`" : remedy);
+        fact::kRemedy, failed_fast(history_) ? "a run without `--fail-fast`" : remedy);
     auto& facts = verdict_.facts;
     if (std::find(facts.begin(), facts.end(), fact) == facts.end()) facts.push_back(fact);
   }
@@ -108,12 +108,12 @@ class Audit {
       ok[std::string(operation.f().text())] += operation.type() == OpType::kOk;
     }
     const int64_t needed = threshold("ok_per_f", 10);
-    if (ok.empty() && needed > 0) miss("no client operation", "longer: `--time-limit 60s`");
+    if (ok.empty() && needed > 0) miss("no client operation", "a longer run: `--time-limit 60s`");
     for (const auto& [name, number] : ok) {
       count(name + " ok", number);
       if (number >= needed) continue;
       miss(name + ": " + std::to_string(number) + " ok of " + std::to_string(needed) + " needed",
-           "longer or faster: `--time-limit 60s`, `--rate 2000`");
+           "a longer run or more load: `--time-limit 60s`, `--rate 2000`");
     }
   }
 
@@ -131,7 +131,7 @@ class Audit {
     count("conflicts", conflicts);
     if (conflicts * 100 >= guarded * percent) return;
     miss("conflicts: " + std::to_string(conflicts) + " of " + std::to_string(guarded) +
-             " guarded writes, " + std::to_string(percent) + " % needed",
+             " conditional writes, " + std::to_string(percent) + " % needed",
          "more writers on fewer keys: `--keys 2`, `--concurrency 40`");
   }
 
@@ -159,13 +159,14 @@ class Audit {
     count(kind + " bit", bit);
     count(kind + " healed", healed);
     const bool own = is_own_fault(header_, kind);
-    const std::string by_hand = "its commands: `assay try` runs them one by one";
+    const std::string by_hand = "check the fault's commands: `assay try` runs them one by one";
     // Timing flags would switch pacing off.
     const std::string more = "more faults: `--min-faults 20`";
     const std::string longer =
         own && started > 0 ? by_hand
         : paced_           ? more
-                           : "longer: `--time-limit 60s`, or more often: `--nemesis-interval 5s`";
+                           : "a longer run: `--time-limit 60s`, or more frequent faults: "
+                             "`--nemesis-interval 5s`";
     const std::string deeper = own ? by_hand : paced_ ? more : "longer faults: `--fault-duration 5s`";
     auto of = [&](int64_t number) {
       return std::to_string(number) + " of " + std::to_string(bitten_needed) + " needed";
@@ -178,15 +179,15 @@ class Audit {
       return;
     }
     if (bit < bitten_needed)
-      return miss(kind + ": observed to bite " + of(bit) + because(kind, true), deeper);
+      return miss(kind + ": took effect " + of(bit) + because(kind, true), deeper);
     if (healed < bitten_needed) return miss(kind + ": healed " + of(healed), longer);
     if (healed < installed && ended_early(history_).empty()) {
       return miss(kind + ": " + std::to_string(installed - healed) + " of " +
                       std::to_string(installed) + " never healed" + because(kind, false),
-                  "see `assay try` for a store's own faults; else the agents' logs");
+                  "check custom faults with `assay try`; for other faults, see the agent logs");
     }
     if (felt < bitten_needed && !own) {
-      return miss(kind + ": no operation and no sample went differently because of it", deeper);
+      return miss(kind + ": no operation or status sample was affected", deeper);
     }
     if (best.majority && best.ok_under_fault < under_needed && !own) {
       miss(kind + ": " + std::to_string(best.ok_under_fault) + " ok of " +
@@ -196,7 +197,7 @@ class Audit {
     if (best.majority_after && best.ok_after_heal < after_needed) {
       miss(kind + ": " + std::to_string(best.ok_after_heal) + " ok of " +
                std::to_string(after_needed) + " needed within 5 s after a heal",
-           "more rest between faults: `--nemesis-interval 20s`");
+           "more time between faults: `--nemesis-interval 20s`");
     }
   }
 
@@ -311,14 +312,14 @@ class Audit {
     if (final_ok < needed) {
       miss("final operations: " + std::to_string(final_ok) + " ok of " + std::to_string(needed) +
                " needed",
-           "see the verdict of availability");
+           "see the availability verdict");
     }
     if (!any_changes || header_.faults.empty()) return;
     count("changes ok after the last heal", changes);
     if (changes < needed) {
-      miss("changes after the last heal: " + std::to_string(changes) + " ok of " +
+      miss("writes after the last heal: " + std::to_string(changes) + " ok of " +
                std::to_string(needed) + " needed",
-           "see the verdict of availability");
+           "see the availability verdict");
     }
   }
 
@@ -337,8 +338,8 @@ class NonVacuity : public Checker {
  public:
   std::string_view name() const override { return "non-vacuity"; }
   std::string_view summary() const override {
-    return "the run exercised what it claims: operations of each kind, faults that bit, progress "
-           "around them";
+    return "the run tested enough: operations of each type, faults that took effect, and progress "
+           "during and after them";
   }
   bool applies(const History& history) const override {
     return makes_claims(history) || !any_ok(history);
@@ -346,11 +347,11 @@ class NonVacuity : public Checker {
   Verdict check(const History& history, const Budget&) const override {
     if (makes_claims(history) || history.size() == 0) return Audit(history).run();
     Verdict verdict{.name = "non-vacuity"};
-    verdict.reason = "not asked: the header names no workload and claims no fault";
+    verdict.reason = "skipped: the history header names no workload or fault";
     if (any_ok(history)) return verdict;
     verdict.safety = Safety::kVacuous;
-    verdict.reason = "no operation was ok: nothing was observed";
-    verdict.facts.emplace_back(fact::kMissing, "no operation was ok");
+    verdict.reason = "no operation succeeded, so nothing was observed";
+    verdict.facts.emplace_back(fact::kMissing, "no operation succeeded");
     return verdict;
   }
 

@@ -107,7 +107,7 @@ TEST(NonVacuity, AClaimedFaultMustHaveBeenInstalledHaveBittenAndBeHealed) {
   Script no_bite;
   no_bite.load(100, 40, 100, kNodes)
       .fault("kill", 5000, 6000, R"({"victims":["n3"],"installed":true,"bit":false})");
-  EXPECT_THAT(missing(judge(no_bite, header())), Contains("kill: observed to bite 0 of 1 needed"));
+  EXPECT_THAT(missing(judge(no_bite, header())), Contains("kill: took effect 0 of 1 needed"));
 
   Script no_heal;
   no_heal.load(100, 40, 100, kNodes)
@@ -121,7 +121,7 @@ TEST(NonVacuity, SomethingMustHaveGoneDifferentlyBecauseOfTheFault) {
       .fault("kill", 5000, 10'000, std::string(kKilled))
       .load(5100, 40, 300, kMajority);
   EXPECT_THAT(missing(judge(script, header())),
-              Contains("kill: no operation and no sample went differently because of it"));
+              Contains("kill: no operation or status sample was affected"));
   // A node that does not answer the observer is enough.
   script.observe(4000, "status", R"({"node":"n3","role":"follower","term":1})")
       .observe(6000, "status", R"({"node":"n3","role":"down"})");
@@ -204,8 +204,8 @@ TEST(NonVacuity, AFaultOfTheStoresOwnNeedNotBeFelt) {
   };
   EXPECT_EQ(judge(run("true"), own).word(), Word::kValid);
   EXPECT_THAT(missing(judge(run("false"), own)),
-              Contains("compact: observed to bite 0 of 1 needed"));
-  EXPECT_THAT(missing(judge(run("true"), others)), Contains(HasSubstr("went differently")));
+              Contains("compact: took effect 0 of 1 needed"));
+  EXPECT_THAT(missing(judge(run("true"), others)), Contains(HasSubstr("was affected")));
 }
 
 TEST(NonVacuity, GuardedWritesMustMeetConflicts) {
@@ -216,7 +216,7 @@ TEST(NonVacuity, GuardedWritesMustMeetConflicts) {
   }
   const std::string no_fault = R"({"workload":"cas-versioned","nodes":["n1"]})";
   EXPECT_THAT(missing(judge(script, no_fault)),
-              Contains("conflicts: 0 of 100 guarded writes, 2 % needed"));
+              Contains("conflicts: 0 of 100 conditional writes, 2 % needed"));
 }
 
 TEST(NonVacuity, TheFinalPhaseMustHaveBeenAnswered) {

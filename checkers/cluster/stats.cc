@@ -40,7 +40,7 @@ std::string quantile(std::vector<int64_t>& sorted, size_t percent) {
 std::string latency_text(std::vector<int64_t>& latencies) {
   std::sort(latencies.begin(), latencies.end());
   return "median " + quantile(latencies, 50) + ", 95 % " + quantile(latencies, 95) + ", 99 % " +
-         quantile(latencies, 99) + ", most " + quantile(latencies, 100);
+         quantile(latencies, 99) + ", max " + quantile(latencies, 100);
 }
 
 // By text, so that the order of the report does not depend on that of interning.
@@ -57,7 +57,7 @@ class Stats : public Checker {
  public:
   std::string_view name() const override { return "stats"; }
   std::string_view summary() const override {
-    return "counts and latencies by kind of operation and by node, error classes";
+    return "counts and latencies by operation type and by node, and error classes";
   }
   bool applies(const History& history) const override { return history.size() > 0; }
 
@@ -65,7 +65,7 @@ class Stats : public Checker {
     Verdict verdict{.name = "stats"};
     if (history.size() == 0) {
       verdict.safety = Safety::kVacuous;
-      verdict.reason = "there is no client operation to count";
+      verdict.reason = "the history has no client operations";
       return verdict;
     }
     Table by_f, by_node;

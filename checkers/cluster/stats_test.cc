@@ -46,7 +46,7 @@ TEST(Stats, LatenciesAreQuantilesOfWhatWasOk) {
   script += "0 invoke read k @n1 time=" + std::to_string(at) + "ms\n";
   script += "0 info read k @n1 time=" + std::to_string(at + 9000) + "ms\n";
   const Verdict verdict = judge(script);
-  const std::string expected = "median 51 ms, 95 % 96 ms, 99 % 100 ms, most 101 ms";
+  const std::string expected = "median 51 ms, 95 % 96 ms, 99 % 100 ms, max 101 ms";
   EXPECT_THAT(verdict.facts, Contains(Pair("latency of read", expected)));
   EXPECT_THAT(verdict.facts, Contains(Pair("latency on n1", expected)));
 }

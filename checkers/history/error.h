@@ -69,7 +69,7 @@ class [[nodiscard]] Result<void> {
 #define ASSAY_CHECK(condition, ...)                                                     \
   do {                                                                                  \
     if (!(condition)) {                                                                 \
-      std::fprintf(stderr, "%s:%d: broken promise: %s ", __FILE__, __LINE__, #condition); \
+      std::fprintf(stderr, "%s:%d: assertion failed: %s ", __FILE__, __LINE__, #condition); \
       std::fprintf(stderr, "" __VA_ARGS__);                                             \
       std::fputc('\n', stderr);                                                         \
       std::abort();                                                                     \

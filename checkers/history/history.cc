@@ -527,7 +527,7 @@ Result<void> HistoryBuilder::Pairing::check_order(const Op& line) {
     const std::string text =
         std::to_string(line.time.count) + " after " + std::to_string(last_time.count);
     if (store.header.present)
-      return input_error("expected a time that does not go back, found " + text);
+      return input_error("expected non-decreasing times, found " + text);
     if (times_back++ == 0)
       first_time_back = "first at event " + std::to_string(store.events) + " (" + text + ")";
   }
@@ -553,7 +553,7 @@ Result<void> HistoryBuilder::Pairing::add_client(const Op& line) {
   if (line.type == OpType::kInvoke) {
     if (open != kNone) {
       const Record& record = store.record(open);
-      return input_error("expected the completion of what process " + process_name(line.process) +
+      return input_error("expected the completion of the operation that process " + process_name(line.process) +
                          " invoked at index " +
                          std::to_string(store.index_of(record.invoke_position)) +
                          ", found another invocation by it");
@@ -823,7 +823,7 @@ size_t HistoryBuilder::memory_bytes() const {
 
 History HistoryBuilder::build() {
   if (pairing_->times_back > 0)
-    warn("time goes back on " + std::to_string(pairing_->times_back) +
+    warn("time decreases on " + std::to_string(pairing_->times_back) +
          (pairing_->times_back == 1 ? " line, " : " lines, ") + pairing_->first_time_back);
   History history;
   std::swap(history.store_, store_);

@@ -59,7 +59,7 @@ Result<History> parse_history(std::string_view text, const std::string& name = "
 // an error where only the binary test.jepsen is there. Nothing: it is no such folder.
 std::optional<Result<std::string>> jepsen_history_in(const std::string& folder);
 inline constexpr std::string_view kHowToExportJepsen =
-    "write its history as EDN, (run! prn (:history (jepsen.store/latest))) in its REPL";
+    "export the history as EDN with (run! prn (:history (jepsen.store/latest))) in the Jepsen REPL";
 
 // One value of JSON; the position in an error is a column (from 1, in bytes).
 Result<Value> parse_value(std::string_view json);

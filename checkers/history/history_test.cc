@@ -115,8 +115,8 @@ TEST(History, ObserverLinesStandAlone) {
 
 TEST(History, RefusesWhatCannotBePaired) {
   EXPECT_EQ(refusal("0 invoke read k\n0 invoke read k"),
-            "expected the completion of what process 0 invoked at index 0, found another "
-            "invocation by it");
+            "expected the completion of the operation that process 0 invoked at index 0, found "
+            "another invocation by it");
   EXPECT_EQ(
       refusal("3 ok read k 1"),
       "expected an invocation of process 3 before its completion, found ok of \"read\" alone");
@@ -159,11 +159,11 @@ TEST(History, ATimeThatGoesBackIsRefusedUnderOurHeaderAndWarnedOfWithout) {
       1 invoke read k time=4ms
       0 ok read k time=4ms
       1 ok read k time=3ms)";
-  EXPECT_EQ(refusal(script), "expected a time that does not go back, found 4000000 after 5000000");
+  EXPECT_EQ(refusal(script), "expected non-decreasing times, found 4000000 after 5000000");
   EXPECT_EQ(refusal("0 invoke read k time=5ms\n0 ok read k time=5ms"), "");
   const History history = history_of(script);
   EXPECT_THAT(history.warnings(),
-              ElementsAre("time goes back on 2 lines, first at event 1 (4000000 after 5000000)"));
+              ElementsAre("time decreases on 2 lines, first at event 1 (4000000 after 5000000)"));
   EXPECT_EQ(history[0].return_time(), milliseconds(4)) << "before its invocation, but kept";
 }
 

@@ -54,7 +54,8 @@ Result<void> IndependentKeys::finish() {
   for (const Waiting& each : waiting_) {
     if (!each.op.process.is_client()) continue;
     collector_.warn(
-        "every value is a pair [a b], taken as it is: --independent yes takes it as [key value]");
+        "every value is a pair [a b] and is read as one value; use --independent yes to read it as"
+        " [key value]");
     break;
   }
   return decide(false);
@@ -76,7 +77,7 @@ Error IndependentKeys::misfit(const Op& op, Place place) const {
   if (found.size() > 60) found = found.substr(0, 60) + "…";
   const std::string why =
       was_asked_ ? "--independent yes"
-                 : "line " + std::to_string(decided_at_) + "; --independent no takes it as it is";
+                 : "line " + std::to_string(decided_at_) + "; use --independent no to read values unchanged";
   return collector_.error(
       place, "expected [key value] as the value of each operation (" + why + "), found " + found);
 }

@@ -48,14 +48,14 @@ class Builder {
   bool number_integer(json::number_integer_t n) { return put(static_cast<int64_t>(n)); }
   bool number_unsigned(json::number_unsigned_t n) {
     if (n > static_cast<uint64_t>(INT64_MAX)) {
-      return fail("expected an integer of 64 bits with sign, found " + std::to_string(n));
+      return fail("expected a signed 64-bit integer, found " + std::to_string(n));
     }
     return put(static_cast<int64_t>(n));
   }
   bool number_float(json::number_float_t d, const std::string& text) {
     // Integers beyond 64 bits arrive here; losing digits without a word would be worse.
     if (text.find_first_of(".eE") == std::string::npos) {
-      return fail("expected an integer of 64 bits with sign, found " + text);
+      return fail("expected a signed 64-bit integer, found " + text);
     }
     return put(d);
   }

@@ -42,10 +42,9 @@ TEST(JsonText, AnErrorSaysWhereAndWhat) {
       {"{\n  \"a\": 1,\n  \"b\": }", "x.json:3:8: not JSON: "},
       {"{\"a\": 1} x", "x.json:1:10: not JSON: "},
       {"[1,\n 18446744073709551615]",
-       "x.json:2:2: expected an integer of 64 bits with sign, found 18446744073709551615"},
+       "x.json:2:2: expected a signed 64-bit integer, found 18446744073709551615"},
       {"[123456789012345678901234567890]",
-       "x.json:1:2: expected an integer of 64 bits with sign, found "
-       "123456789012345678901234567890"},
+       "x.json:1:2: expected a signed 64-bit integer, found 123456789012345678901234567890"},
       {"{\"a\": 1,\n \"a\": 2}", "x.json:2:2: expected each member once, found \"a\" twice"},
       {"{\"a\": 1e999}", "x.json:1:"},
       {"\"\xff\"", "x.json:1:"},

@@ -87,7 +87,7 @@ Value Value::object(Object members) {
 }
 
 void Value::fail_kind(size_t wanted) const {
-  ASSAY_CHECK(data_.index() == wanted, "%s was wanted, the value is %s", kKindNames[wanted],
+  ASSAY_CHECK(data_.index() == wanted, "expected %s, found %s", kKindNames[wanted],
               to_json().c_str());
   std::abort();
 }

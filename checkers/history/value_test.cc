@@ -181,8 +181,8 @@ TEST(Value, JsonStringsEscapeWhatJsonWants) {
 }
 
 TEST(ValueDeathTest, AMistakeAbortsWithTheValue) {
-  EXPECT_DEATH((void)Value("seven").as_int(), "an integer was wanted, the value is \"seven\"");
-  EXPECT_DEATH((void)Value(7).as_array(), "an array was wanted, the value is 7");
+  EXPECT_DEATH((void)Value("seven").as_int(), "expected an integer, found \"seven\"");
+  EXPECT_DEATH((void)Value(7).as_array(), "expected an array, found 7");
   EXPECT_DEATH(Value(std::nan("")), "JSON has no number");
   EXPECT_DEATH(object({{"a", 1}, {"a", 2}}), "two members named \"a\"");
 }

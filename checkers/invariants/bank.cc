@@ -126,7 +126,7 @@ class Bank : public Checker {
  public:
   std::string_view name() const override { return "bank"; }
   std::string_view summary() const override {
-    return "the sum of all accounts is the same whenever somebody looks";
+    return "every read of all accounts returns the same total balance";
   }
   bool applies(const History& history) const override {
     return history.header().raw["total"].is_int();
@@ -140,7 +140,7 @@ class Bank : public Checker {
     for (size_t id = 0; id < history.size() && accounts.total; ++id) {
       if (id % 1024 == 0 && budget.exhausted()) {
         verdict.safety = std::max(verdict.safety, Safety::kUnknown);
-        verdict.reason = "not decided within its budget";
+        verdict.reason = "not decided within the time budget";
         break;
       }
       const Operation op = history[id];
@@ -161,11 +161,11 @@ class Bank : public Checker {
     verdict.counts = {{"looks at all accounts", looks}, {"before all were set up", early},
                       {"wrong sums", wrong}};
     if (looks == 0)
-      nothing_judged("nobody looked at all accounts at once", "lists of all accounts",
-                     "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no operation read all accounts at once", "lists of all accounts",
+                     "a longer run: `--time-limit 60s`", verdict);
     if (verdict.reason.empty())
       verdict.reason = "the sum was " + std::to_string(*accounts.total) + " in all of " +
-                       counted(static_cast<size_t>(looks), "look", "looks");
+                       counted(static_cast<size_t>(looks), "read", "reads");
     return verdict;
   }
 
@@ -173,10 +173,10 @@ class Bank : public Checker {
   static void tell(const History& history, const Operation& op, int64_t sum, const Accounts& accounts,
                    Verdict& verdict) {
     verdict.safety = Safety::kInvalid;
-    verdict.reason = "the accounts sum to " + std::to_string(sum) + " instead of " +
+    verdict.reason = "wrong total: the accounts sum to " + std::to_string(sum) + " instead of " +
                      std::to_string(*accounts.total);
     Witness witness{.operations = {}, .lines = {}};
-    witness.lines.push_back(who(op) + " found the accounts to sum to " + std::to_string(sum) +
+    witness.lines.push_back(who(op) + " read a total of " + std::to_string(sum) +
                             " instead of " + std::to_string(*accounts.total) + " (" + when(op) + ")");
     // The last look before that had the right sum: what went wrong came between the two.
     for (size_t id = op.id(); id-- > 0;) {
@@ -187,14 +187,14 @@ class Bank : public Checker {
       const auto was = accounts.sum(before);
       if (!was || *was != *accounts.total) continue;
       witness.operations.push_back(id);
-      witness.lines.push_back(who(before) + " had found " + std::to_string(*was) + " (" + when(before) +
+      witness.lines.push_back(who(before) + " had read " + std::to_string(*was) + " (" + when(before) +
                               ")");
       break;
     }
     witness.operations.push_back(op.id());
     verdict.witness = std::move(witness);
     verdict.facts.emplace_back(fact::kRestsOn,
-                               "independent of your error mapping: it rests on what one answer shows");
+                               "independent of your error mapping: based on a single response");
   }
 };
 

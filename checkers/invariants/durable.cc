@@ -57,9 +57,9 @@ class Register {
         return lower_token(read);
       case Sight::kTooEarly:
       case Sight::kNobodys:
-        return Finding{"a value that nobody wrote",
+        return Finding{"unexpected value",
                        place(op) + " has " + read.value.to_json() +
-                           " in the end, which no write that may have happened had",
+                           " in the final read, but no successful or indeterminate write produced it",
                        {read},
                        {}};
       case Sight::kReplaced:
@@ -79,7 +79,7 @@ class Register {
     const Operation op = history_[read.id];
     const std::string what = write.deletes() ? "the delete" : write.value.to_json();
     return {"lost acknowledged write",
-            place(op) + " has " + shown(read.value) + " in the end, though " + what + " of " +
+            place(op) + " has " + shown(read.value) + " in the final read, although " + what + " by " +
                 author_text(history_[write.id]) + " was acknowledged" +
                 (read.value.is_null() ? "" : " after it"),
             {write, read},
@@ -123,15 +123,15 @@ class AppendList {
     for (const auto& [item, count] : found) {
       const auto at = items_.find(item);
       if (at == items_.end())
-        return Finding{"an element that nobody appended",
+        return Finding{"unexpected element",
                        where + " has " + item.to_json() +
-                           " in the end, which no write that may have happened had",
+                           " in the final read, but no successful or indeterminate write produced it",
                        {read},
                        {}};
       if (count <= std::max(1, at->second.appended)) continue;
-      return Finding{"an element twice",
+      return Finding{"duplicate element",
                      where + " has " + item.to_json() + " " + std::to_string(count) +
-                         " times in the end, though it was appended " +
+                         " times in the final read, although it was appended " +
                          (at->second.appended <= 1 ? "once"
                                                    : std::to_string(at->second.appended) + " times"),
                      {read},
@@ -147,9 +147,9 @@ class AppendList {
     }
     if (!first) return std::nullopt;
     return Finding{"lost acknowledged write",
-                   where + " lacks " + lost->to_json() + " in the end, which " +
-                       author_text(history_[first->id]) + " had appended and was acknowledged" +
-                       (missing > 1 ? "; " + std::to_string(missing) + " are missing in all" : ""),
+                   where + " lacks " + lost->to_json() + " in the final read, although its append by " +
+                       author_text(history_[first->id]) + " was acknowledged" +
+                       (missing > 1 ? "; " + std::to_string(missing) + " are missing in total" : ""),
                    {*first, read},
                    {}};
   }
@@ -196,14 +196,14 @@ class Counters {
     const std::string where = place(history_[read.id]);
     if (value < low)
       return Finding{"lost increments",
-                     where + " counts " + std::to_string(value) + " in the end, though " +
-                         std::to_string(low) + " were acknowledged",
+                     where + " has the count " + std::to_string(value) + " in the final read, although " +
+                         std::to_string(low) + " increments were acknowledged",
                      {read},
                      {}};
-    return Finding{"increments that nobody made",
-                   where + " counts " + std::to_string(value) + " in the end, though only " +
-                       std::to_string(low) + " were acknowledged and " +
-                       std::to_string(at->second.possible) + " more may have happened",
+    return Finding{"unexpected increments",
+                   where + " has the count " + std::to_string(value) + " in the final read, although only " +
+                       std::to_string(low) + " increments were acknowledged and " +
+                       std::to_string(at->second.possible) + " more are indeterminate",
                    {read},
                    {}};
   }
@@ -224,7 +224,7 @@ class Durable : public Checker {
  public:
   std::string_view name() const override { return "durable"; }
   std::string_view summary() const override {
-    return "what was acknowledged is in the final reads of every node, and nothing else is";
+    return "the final reads on every node contain all acknowledged writes and no unexpected values";
   }
   bool applies(const History& history) const override {
     if (changes_in_other_words(history) && !counts(history.header())) return false;
@@ -262,8 +262,8 @@ class Durable : public Checker {
                       {"acknowledged writes", acknowledged},
                       {"nodes", static_cast<int64_t>(finals.nodes().size())}};
     if (keys == 0)
-      nothing_judged("no final read was answered: nobody looked at what is left",
-                     "final reads that were answered", "see the verdict of availability", verdict);
+      nothing_judged("no final read succeeded, so the final state is unknown",
+                     "successful final reads", "see the availability verdict", verdict);
     if (verdict.reason.empty())
       verdict.reason = counted(static_cast<size_t>(acknowledged), "acknowledged write is",
                                "acknowledged writes are") +

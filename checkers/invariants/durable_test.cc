@@ -30,8 +30,9 @@ TEST(Durable, TheLastAcknowledgedWriteOrAnUnknownOneIsThereInTheEnd) {
 
 TEST(Durable, AnAcknowledgedWriteThatIsGoneIsLostOnWhicheverNode) {
   const Verdict verdict = judge(kWrites + last("5") + last("1", "n3"));
-  EXPECT_EQ(verdict.reason, "lost acknowledged write of k");
-  EXPECT_EQ(headline_of(verdict), "n3 has 1 in the end, though 5 of p0 was acknowledged after it");
+  EXPECT_EQ(verdict.reason, "lost acknowledged write on k");
+  EXPECT_EQ(headline_of(verdict), "n3 has 1 in the final read, although 5 by p0 was acknowledged"
+                                  " after it");
   EXPECT_EQ(judge(kWrites + last("null")).safety, Safety::kInvalid);
   EXPECT_EQ(judge(kWrites + last("1") + last("5")).safety, Safety::kValid) << "the last read counts";
 }
@@ -58,7 +59,7 @@ TEST(Durable, TokensThatStartAnewAfterADeleteTellNothing) {
 }
 
 TEST(Durable, NothingAppearsThatNobodyWrote) {
-  EXPECT_EQ(judge(kWrites + last("8")).reason, "a value that nobody wrote of k");
+  EXPECT_EQ(judge(kWrites + last("8")).reason, "unexpected value on k");
 }
 
 TEST(Durable, AFinalListLacksNoKeyOfASet) {
@@ -67,8 +68,8 @@ TEST(Durable, AFinalListLacksNoKeyOfASet) {
   const std::string list = "9 invoke list s/ @n2 phase=final\n9 ok list s/ ";
   EXPECT_EQ(judge(set + list + "[[\"s/1\",1,2],[\"s/2\",2,3]] @n2\n").safety, Safety::kValid);
   const Verdict lost = judge(set + list + "[[\"s/1\",1,2],[\"s/3\",3,4]] @n2\n");
-  EXPECT_EQ(lost.reason, "lost acknowledged write of s/2");
-  EXPECT_EQ(headline_of(lost), "n2 has nothing in the end, though 2 of p0 was acknowledged");
+  EXPECT_EQ(lost.reason, "lost acknowledged write on s/2");
+  EXPECT_EQ(headline_of(lost), "n2 has nothing in the final read, although 2 by p0 was acknowledged");
 }
 
 TEST(Durable, AListToWhichIntentsAppendKeepsEachElementOnce) {
@@ -76,9 +77,9 @@ TEST(Durable, AListToWhichIntentsAppendKeepsEachElementOnce) {
                            "0 ok write k [1,2]\n1 invoke write k [1,2,3]\n1 info write k error=timeout\n";
   EXPECT_EQ(judge(list + last("[1,2]")).safety, Safety::kValid);
   EXPECT_EQ(judge(list + last("[1,2,3]")).safety, Safety::kValid);
-  EXPECT_THAT(headline_of(judge(list + last("[2,3]"))), HasSubstr("n1 lacks 1 in the end"));
-  EXPECT_THAT(headline_of(judge(list + last("[1,2,2]"))), HasSubstr("has 2 2 times in the end"));
-  EXPECT_THAT(headline_of(judge(list + last("[1,2,9]"))), HasSubstr("has 9 in the end"));
+  EXPECT_THAT(headline_of(judge(list + last("[2,3]"))), HasSubstr("n1 lacks 1 in the final read"));
+  EXPECT_THAT(headline_of(judge(list + last("[1,2,2]"))), HasSubstr("has 2 2 times in the final read"));
+  EXPECT_THAT(headline_of(judge(list + last("[1,2,9]"))), HasSubstr("has 9 in the final read"));
 }
 
 TEST(Durable, ACounterCountsWhatWasAcknowledgedAndAtMostTheUnknown) {
@@ -89,8 +90,8 @@ TEST(Durable, ACounterCountsWhatWasAcknowledgedAndAtMostTheUnknown) {
                              "2 invoke write k 3 intent=c\n2 info write k error=timeout\n";
   EXPECT_EQ(judge(counts + last("2"), header).safety, Safety::kValid);
   EXPECT_EQ(judge(counts + last("3"), header).safety, Safety::kValid);
-  EXPECT_EQ(judge(counts + last("1"), header).reason, "lost increments of k");
-  EXPECT_EQ(judge(counts + last("4"), header).reason, "increments that nobody made of k");
+  EXPECT_EQ(judge(counts + last("1"), header).reason, "lost increments on k");
+  EXPECT_EQ(judge(counts + last("4"), header).reason, "unexpected increments on k");
 }
 
 TEST(Durable, WithoutAnAnswerInTheEndIsVacuousAndWithoutFinalReadsNotAsked) {

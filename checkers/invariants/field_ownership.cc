@@ -169,7 +169,7 @@ class Object {
         finding.events.push_back(read);
         return finding;
       }
-      Finding finding{"lost field",
+      Finding finding{"lost field update",
                       who(history_[read.id]) + " found " + std::string(field.text()) + " to be " +
                           shown(value),
                       {read},
@@ -179,7 +179,7 @@ class Object {
                             shown(owner->value);
         finding.events.push_back(*owner->event);
       } else {
-        finding.headline += ", which nobody set it to";
+        finding.headline += ", but no client wrote that value";
       }
       return finding;
     }
@@ -225,14 +225,14 @@ class Object {
     }
     const bool had_read = basis && (!set || basis->call < set->ret);
     if (write.did == Did::kRead) {
-      finding.headline += "then it was " + shown(back) + " to " + who(op) +
-                          ", which nobody set it to";
+      finding.headline += "then " + shown(back) + " was read by " + who(op) +
+                          ", but no client wrote that value";
       return finding;
     }
     std::string own;
     for (Symbol other : sets_.at(&write)) own += (own.empty() ? "" : ", ") + std::string(other.text());
     finding.headline += author_text(op) + (had_read ? ", who had read the object before," : "") +
-                        (set ? " wrote it back to " : " wrote " + name + " to ") + shown(back) +
+                        (set ? " reverted it to " : " set " + name + " to ") + shown(back) +
                         (own.empty() ? "" : " while setting " + own);
     if (basis) finding.events.push_back(*basis);
     return finding;
@@ -251,7 +251,7 @@ class FieldOwnership : public Checker {
  public:
   std::string_view name() const override { return "field-ownership"; }
   std::string_view summary() const override {
-    return "each field of an object keeps what its owner set last";
+    return "each field of an object keeps the value that its owner last wrote";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id) {
@@ -276,11 +276,11 @@ class FieldOwnership : public Checker {
     findings.conclude();
     verdict.counts = {{"objects", objects}, {"fields", fields}, {"fields compared", judged}};
     if (judged == 0)
-      nothing_judged("no write of an object was accepted, and none was read",
-                     "accepted writes of objects", "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no object was successfully written or read",
+                     "accepted writes of objects", "a longer run: `--time-limit 60s`", verdict);
     if (verdict.reason.empty())
       verdict.reason = "every field of " + counted(static_cast<size_t>(objects), "object", "objects") +
-                       " has what its owner set last";
+                       " has the value that its owner last wrote";
     return verdict;
   }
 };

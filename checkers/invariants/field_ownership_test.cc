@@ -37,11 +37,11 @@ TEST(FieldOwnership, AcceptsWritersWhoKeepEachOthersFields) {
 TEST(FieldOwnership, AFieldThatIsWrittenBackIsALostUpdateWithAndWithoutTokens) {
   for (const char* tokens : {R"({"token":"orderable"})", "{}"}) {
     const Verdict verdict = judge(kCreate + kRead7 + kScale + label(3), tokens);
-    EXPECT_EQ(verdict.reason, "lost update of o");
+    EXPECT_EQ(verdict.reason, "lost update on o");
     EXPECT_THAT(headline_of(verdict), HasSubstr("p3 (intent a) set replicas to 5 ("));
     EXPECT_THAT(headline_of(verdict),
-                HasSubstr("); p7 (intent b), who had read the object before, wrote it back to 3 while "
-                          "setting label"));
+                HasSubstr("); p7 (intent b), who had read the object before, reverted it to 3 "
+                          "while setting label"));
     EXPECT_EQ(verdict.children[0].witness->operations.size(), 3u);
   }
 }
@@ -51,12 +51,12 @@ TEST(FieldOwnership, OfWritesThatOverlapTheTokensTellWhoWroteBack) {
                            " sets=replicas\n7 invoke write o " + object(3, "x") +
                            " sets=label intent=b\n3 ok write o " + object(5, "") +
                            " revision=3\n7 ok write o " + object(3, "x") + " revision=4\n";
-  EXPECT_THAT(headline_of(judge(both)), HasSubstr("wrote it back to 3 while setting label"));
+  EXPECT_THAT(headline_of(judge(both)), HasSubstr("reverted it to 3 while setting label"));
   EXPECT_EQ(judge(both, "{}").safety, Safety::kValid) << "by time alone either order may be";
   EXPECT_EQ(judge(both + "9 invoke read o phase=final\n9 ok read o " + object(3, "x") + "\n",
                   R"({"claims":{"read":"stale"}})")
                 .reason,
-            "lost update of o")
+            "lost update on o")
       << "the final read tells";
 }
 

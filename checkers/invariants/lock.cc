@@ -169,9 +169,9 @@ class Lock {
       if (fence.is_null() || record->value["holder"].is_null()) continue;
       const auto [at, fresh] = holder_of.try_emplace(fence, record);
       if (fresh || at->second->value["holder"] == record->value["holder"]) continue;
-      return Finding{"one fence number for two holders",
+      return Finding{"duplicate fencing token",
                      name_of(at->second->value["holder"]) + " and " +
-                         name_of(record->value["holder"]) + " both hold the lock as number " +
+                         name_of(record->value["holder"]) + " both hold the lock with fencing token " +
                          fence.to_json(),
                      {*at->second, *record},
                      {}};
@@ -290,10 +290,10 @@ std::optional<Finding> falling_fence(const History& history, const KeyTrack& tra
   }
   if (writes.size() < 2) return std::nullopt;
   const auto found = [&](const Write& higher, const Write& lower) {
-    return Finding{"a lower fence number after a higher one",
-                   author_text(history[lower.event->id]) + " had a write accepted under number " +
-                       std::to_string(lower.fence) + " of the lock, after " +
-                       author_text(history[higher.event->id]) + " had written under number " +
+    return Finding{"stale fencing token accepted",
+                   author_text(history[lower.event->id]) + " had a write accepted with fencing token " +
+                       std::to_string(lower.fence) + ", after " +
+                       author_text(history[higher.event->id]) + " had written with token " +
                        std::to_string(higher.fence),
                    {*higher.event, *lower.event},
                    {}};
@@ -334,8 +334,8 @@ class LockChecker : public Checker {
  public:
   std::string_view name() const override { return "lock"; }
   std::string_view summary() const override {
-    return "fence numbers of a lock never go down where it protects, and it can be obtained after its "
-           "holder is gone";
+    return "the fencing tokens of protected writes never decrease, and a lock can be acquired "
+           "after its holder is gone";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id) {
@@ -376,7 +376,7 @@ class LockChecker : public Checker {
         belief = overlap_text(one);
       }
       if (exclusive && !both.empty())
-        findings.add(track.key, {"two holders at once", overlap_text(both[0]),
+        findings.add(track.key, {"mutual exclusion violation", overlap_text(both[0]),
                                  {*both[0].first->acquired, *both[0].second->acquired}, {}});
       else if (auto found = lock.one_number_for_two())
         findings.add(track.key, std::move(*found));
@@ -395,19 +395,20 @@ class LockChecker : public Checker {
                       {"ms blocked", ms_blocked}};
     if (overlaps > 0) verdict.facts.emplace_back("belief overlap", belief);
     if (holds == 0)
-      nothing_judged("nobody obtained a lock", "locks that were obtained",
-                     "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no client acquired a lock", "successful lock acquisitions",
+                     "a longer run: `--time-limit 60s`", verdict);
     if (verdict.reason.empty())
-      verdict.reason = counted(holds, "hold", "holds") + ", " + std::to_string(overlaps) +
-                       " of them while another believed to hold; fence numbers never went down";
+      verdict.reason = counted(holds, "acquisition", "acquisitions") + ", " + std::to_string(overlaps) +
+                       " of them while another client believed it held the lock; fencing tokens "
+                       "never decreased";
     return verdict;
   }
 
  private:
   static std::string overlap_text(const Lock::Overlap& overlap) {
     return name_of(overlap.first->holder) + " and " + name_of(overlap.second->holder) +
-           " both believed that they held the lock for " + format_duration(overlap.length) + " from " +
-           format_point(overlap.second->begin) + " on";
+           " both believed that they held the lock for " + format_duration(overlap.length) + ", starting at " +
+           format_point(overlap.second->begin);
   }
   static void judge_progress(const History& history, Symbol key, const Lock& lock, Verdict& verdict) {
     const Nanos bound = milliseconds(threshold_of(history.header(), "lock_ms_max", 10'000));
@@ -416,7 +417,7 @@ class LockChecker : public Checker {
         if (wait.obtained) verdict.progress = std::max(verdict.progress, Progress::kOk);
         continue;
       }
-      const std::string what = "nobody obtained the lock " + std::string(key.text()) + " for " +
+      const std::string what = "no client acquired the lock " + std::string(key.text()) + " for " +
                                format_duration(wait.length()) + " after its holder, " +
                                name_of(wait.record->value["holder"]) + ", was gone";
       verdict.facts.emplace_back(fact::kMissing, what);

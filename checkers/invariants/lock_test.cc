@@ -47,9 +47,9 @@ TEST(Lock, ALowerFenceNumberAfterAHigherOneIsInvalid) {
   const std::string late = take(1, 1, 10) + take(2, 5, 200) + work(2, 5, 210, 100);
   for (const char* tokens : {R"({"token":"orderable"})", "{}"}) {
     const Verdict verdict = judge(late + work(1, 1, 220, 101), tokens);
-    EXPECT_EQ(verdict.reason, "a lower fence number after a higher one of o");
-    EXPECT_THAT(headline_of(verdict), HasSubstr("p1 had a write accepted under number 1 of the lock, "
-                                                "after p2 had written under number 5"));
+    EXPECT_EQ(verdict.reason, "stale fencing token accepted on o");
+    EXPECT_THAT(headline_of(verdict), HasSubstr("p1 had a write accepted with fencing token 1, "
+                                                "after p2 had written with token 5"));
   }
 }
 
@@ -72,7 +72,7 @@ TEST(Lock, WhoWritesUnderItsNumberStillBelieves) {
 
 TEST(Lock, TwoHoldersNeverHaveOneNumber) {
   EXPECT_EQ(judge(take(1, 1, 10, "ok", 5) + take(2, 1, 200)).reason,
-            "one fence number for two holders of lock");
+            "duplicate fencing token on lock");
 }
 
 TEST(Lock, ThatNobodyObtainsAfterItsHolderIsGoneBlocks) {
@@ -81,7 +81,7 @@ TEST(Lock, ThatNobodyObtainsAfterItsHolderIsGoneBlocks) {
   for (int i = 0; i < 20; ++i) tries += take(2, 5, 100 + 100 * i, "fail");
   const Verdict blocked = judge(take(1, 1, 10, "ok", 0) + tries, header);
   EXPECT_EQ(blocked.word(), Word::kBlocked);
-  EXPECT_EQ(blocked.reason, "nobody obtained the lock lock for 1.9 s after its holder, h1, was gone");
+  EXPECT_EQ(blocked.reason, "no client acquired the lock lock for 1.9 s after its holder, h1, was gone");
   EXPECT_EQ(judge(take(1, 1, 10, "ok", 0) + tries + work(1, 1, 2200, 100), header).word(),
             Word::kValid)
       << "it was not gone";

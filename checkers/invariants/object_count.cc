@@ -45,7 +45,7 @@ class ObjectCounting {
     for (size_t id = 0; id < history_.size(); ++id) {
       if (budget.exhausted()) {
         verdict_.safety = Safety::kUnknown;
-        verdict_.reason = "not decided within its budget";
+        verdict_.reason = "not decided within the time budget";
         return verdict_;
       }
       const Operation list = history_[id];
@@ -56,11 +56,11 @@ class ObjectCounting {
     verdict_.counts = {{"lists", lists_}, {"most objects", most_}, {"most wanted", most_wanted_}};
     if (verdict_.safety != Safety::kValid) return verdict_;
     if (most_ == 0) {
-      nothing_judged("no list holds an object", "objects that were created",
+      nothing_judged("no list returned an object", "objects that were created",
                      "a longer run: `--time-limit 60s`", verdict_);
       return verdict_;
     }
-    verdict_.reason = "no list holds more objects than were wanted";
+    verdict_.reason = "no list returned more objects than the desired count";
     return verdict_;
   }
 
@@ -82,7 +82,7 @@ class ObjectCounting {
     convicted_[prefix] = true;
     findings.add(list.key(), {"too many objects",
                               who(list) + " found " + std::to_string(objects) + " objects where at most " +
-                                  std::to_string(wanted) + " had been asked for (" + when(list) + ")",
+                                  std::to_string(wanted) + " were desired (" + when(list) + ")",
                               {event_of(list)},
                               {}});
   }
@@ -108,7 +108,7 @@ class ObjectCount : public Checker {
  public:
   std::string_view name() const override { return "object-count"; }
   std::string_view summary() const override {
-    return "there are never more objects than were asked for (workload controller)";
+    return "the number of objects never exceeds the desired count (controller workload)";
   }
   bool applies(const History& history) const override {
     return history.header().workload == "controller";

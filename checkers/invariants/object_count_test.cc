@@ -34,7 +34,7 @@ TEST(ObjectCount, OneMoreIsTooMany) {
   const Verdict verdict = judged(wish(1, 1, "ok") + list(kTwo));
   ASSERT_EQ(verdict.word(), Word::kInvalid);
   EXPECT_EQ(verdict.worst()->witness->lines[0],
-            "p9 found 2 objects where at most 1 had been asked for (index 2 to 3)");
+            "p9 found 2 objects where at most 1 were desired (index 2 to 3)");
 }
 
 TEST(ObjectCount, AWishOfUnknownOutcomeMayHaveBeenSeen) {

@@ -118,7 +118,7 @@ class Loops {
     for (uint32_t id = 0; id < history_.size(); ++id) {
       if (id % 4096 == 0 && budget.exhausted()) {
         verdict_.safety = Safety::kUnknown;
-        verdict_.reason = "not decided within its budget";
+        verdict_.reason = "not decided within the time budget";
         return std::move(verdict_);
       }
       const Operation op = history_[id];
@@ -203,12 +203,12 @@ class Loops {
       ++token_alone_;
       return;
     }
-    find(of.key, "wrote again without looking",
-         author_text(op) + " was refused to write " + std::string(of.key.text()) +
+    find(of.key, "retry without a re-read",
+         author_text(op) + " had a write rejected on " + std::string(of.key.text()) +
              ", and wrote again " +
              (token.none() ? "without reading it first"
-                           : "on condition that revision " + token_text(token) +
-                                 " was current, which it had not read since"),
+                           : "conditional on revision " + token_text(token) +
+                                 ", which it had not read since"),
          {refusal, op});
   }
   void count_write(const Operation& op, OfKey& of) {
@@ -216,11 +216,11 @@ class Loops {
     most_ = std::max(most_, of.writes);
     if (bound_ > 0 && of.writes == bound_ + 1)
       find(of.key, "too many attempts",
-           author_text(op) + " tried more often than " + std::to_string(bound_) + " times to write " +
+           author_text(op) + " tried more than " + std::to_string(bound_) + " times to write " +
                std::string(of.key.text()),
            {op});
     if (op.type() == OpType::kOk && of.ok && !of_a_lock(op))
-      find(of.key, "an intent applied twice",
+      find(of.key, "update applied twice",
            author_text(op) + " had two writes of " + std::string(of.key.text()) + " acknowledged",
            {history_[*of.ok], op});
   }
@@ -240,8 +240,9 @@ class Loops {
     if (last.invoke_extra().bool_or("gives_up", false)) return void(++given_up_);
     if (last_of_[last.process().id] == i) return void(++cut_off_);
     if (looks(last) && last.type() == OpType::kOk) return void(++looked_and_left_);
-    find(last.key(), "an intent dropped in silence",
-         author_text(last) + " was refused and went on to something else, without a word", {last});
+    find(last.key(), "silently dropped update",
+         author_text(last) + " had a write rejected and moved on without retrying or reporting "
+                             "that it gave up", {last});
   }
   bool may_be_twice(const OfKey& of) const {
     return of.ok && of.unknown && !of_a_lock(history_[*of.ok]);
@@ -262,9 +263,9 @@ class Loops {
                                 : unknown.argument();
         const auto seen = uniques.seen(of.key, value);
         if (!seen) continue;
-        find(of.key, "an intent applied twice",
-             author_text(unknown) + " had a write of unknown outcome, which took effect, and another "
-                                    "one acknowledged",
+        find(of.key, "update applied twice",
+             author_text(unknown) + " had an indeterminate write that took effect, and a second "
+                                    "write acknowledged",
              {unknown, history_[*of.ok], history_[*seen]});
       }
     }
@@ -284,10 +285,10 @@ class Loops {
       witness.operations.push_back(op.id());
       std::string line = author_text(op) + ": " + std::string(op.f().text()) + " " +
                          std::string(op.key().text());
-      if (!op.expected().none()) line += ", comparing revision " + token_text(op.expected());
+      if (!op.expected().none()) line += ", expected revision " + token_text(op.expected());
       line += op.type() == OpType::kOk     ? ": ok"
-              : op.type() == OpType::kFail ? ": refused"
-                                           : ": unknown";
+              : op.type() == OpType::kFail ? ": rejected"
+                                           : ": indeterminate";
       if (!op.error_current().none()) line += ", current " + token_text(op.error_current());
       if (op.type() == OpType::kOk && !op.revision().none())
         line += ", revision " + token_text(op.revision());
@@ -312,17 +313,17 @@ class Loops {
     if (bound_ > 0)
       verdict_.facts.emplace_back("threshold attempts_max", std::to_string(bound_));
     else
-      verdict_.facts.emplace_back(fact::kNotTested, "a bound of attempts: the header gives none");
+      verdict_.facts.emplace_back(fact::kNotTested, "the retry limit: the history header sets none");
     if (retries_ == 0)
       verdict_.facts.emplace_back(fact::kNotTested,
-                                  "what writers do after a conflict: none tried again");
+                                  "retries after a conflict: no client retried");
     if (ok_ + unknown_ + given_up_ == 0)
-      nothing_judged("no intent came to an end", "intents that ended", "longer: `--time-limit 60s`",
+      nothing_judged("no intended update completed", "completed updates", "a longer run: `--time-limit 60s`",
                      verdict_);
     if (verdict_.reason.empty())
-      verdict_.reason = counted(intents_.size(), "intent", "intents") + ": " + std::to_string(ok_) +
-                        " ended acknowledged, " + std::to_string(unknown_) + " unknown, " +
-                        std::to_string(given_up_) + " given up";
+      verdict_.reason = counted(intents_.size(), "intended update", "intended updates") + ": " + std::to_string(ok_) +
+                        " acknowledged, " + std::to_string(unknown_) + " indeterminate, " +
+                        std::to_string(given_up_) + " abandoned";
     return std::move(verdict_);
   }
 
@@ -340,8 +341,7 @@ class Reconcile : public Checker {
  public:
   std::string_view name() const override { return "reconcile"; }
   std::string_view summary() const override {
-    return "who was refused looks again before it writes again, and every intent comes to an end, "
-           "once";
+    return "clients re-read after a conflict, and each intended update finishes exactly once";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id)

@@ -43,9 +43,9 @@ TEST(Reconcile, WhoIsRefusedReadsAgainAndIsAcceptedOnce) {
 
 TEST(Reconcile, ATokenFromBeforeTheRefusalIsNoneToTryAgainWith) {
   const Verdict verdict = judge(read(2) + write(2, kRefused) + write(2, kOk));
-  EXPECT_EQ(verdict.reason, "wrote again without looking");
-  EXPECT_THAT(headline_of(verdict), HasSubstr("p1 (intent a) was refused to write k, and wrote again "
-                                              "on condition that revision 2 was current"));
+  EXPECT_EQ(verdict.reason, "retry without a re-read");
+  EXPECT_THAT(headline_of(verdict), HasSubstr("p1 (intent a) had a write rejected on k, and wrote"
+                                              " again conditional on revision 2"));
 }
 
 TEST(Reconcile, ThatWhichTheAnswerNamedMayBeTakenAndIsCounted) {
@@ -56,7 +56,7 @@ TEST(Reconcile, ThatWhichTheAnswerNamedMayBeTakenAndIsCounted) {
 
 TEST(Reconcile, AnIntentThatIsRefusedSaysThatItGivesUpOrWasCutOffByTheEnd) {
   const std::string other = read(5, "b") + write(5, kOk, "b");
-  EXPECT_EQ(judge(read(2) + write(2, kRefused) + other).reason, "an intent dropped in silence");
+  EXPECT_EQ(judge(read(2) + write(2, kRefused) + other).reason, "silently dropped update");
   const Verdict given_up = judge(read(2) + write(2, kRefused, "a", "gives_up=true") + other);
   EXPECT_EQ(given_up.safety, Safety::kValid) << headline_of(given_up);
   EXPECT_EQ(count(given_up, "given up"), 1);
@@ -73,14 +73,14 @@ TEST(Reconcile, AttemptsAreBoundedWhereTheHeaderSays) {
 
 TEST(Reconcile, NoIntentIsAppliedTwice) {
   EXPECT_EQ(judge(read(2) + write(2, kOk) + read(9) + write(9, "ok write k revision=10")).reason,
-            "an intent applied twice");
+            "update applied twice");
   const std::string unknown =
       "1 invoke write k 7 intent=a expected=2\n1 info write k error=timeout\n";
   const std::string seen = "2 invoke read k\n2 ok read k 7 revision=5\n";
   EXPECT_EQ(judge(read(2) + unknown + seen + "3 invoke write k 8 intent=a expected=5\n"
                                              "3 ok write k 8 revision=6\n")
                 .reason,
-            "an intent applied twice");
+            "update applied twice");
   EXPECT_EQ(judge(read(2) + unknown + "3 invoke write k 8 intent=a expected=5\n"
                                       "3 ok write k 8 revision=6\n")
                 .safety,

@@ -29,15 +29,16 @@ TEST(Convergence, NodesThatSayTheSameAreOne) {
 TEST(Convergence, NodesThatDifferAreInvalidOrWhereReadsMayBeOldBlockedIfTheyClaimToConverge) {
   const std::string differ = kWrite + last("1", "n1") + last("null", "n3");
   const Verdict verdict = judged_by(convergence_checker(), differ);
-  EXPECT_EQ(verdict.reason, "nodes that differ in the end of k");
-  EXPECT_EQ(headline_of(verdict), "n1 says 1, n3 says absent: the nodes did not become one");
+  EXPECT_EQ(verdict.reason, "replica divergence on k");
+  EXPECT_EQ(headline_of(verdict), "n1 returned 1, n3 returned absent: the nodes did not converge");
   EXPECT_EQ(judged_by(convergence_checker(), differ,
                       R"({"claims":{"read":"stale","converges":true}})")
                 .word(),
             Word::kBlocked);
   const Verdict late = judged_by(convergence_checker(), differ, R"({"claims":{"read":"stale"}})");
   EXPECT_EQ(late.word(), Word::kValid);
-  EXPECT_EQ(late.reason, "copies may be late: k: n1 says 1, n3 says absent: the nodes did not become one");
+  EXPECT_EQ(late.reason, "replicas are allowed to lag: k: n1 returned 1, n3 returned absent: the"
+                         " nodes did not converge");
   EXPECT_EQ(judged_by(convergence_checker(),
                       kWrite + last("1", "n1", "revision=2") + last("1", "n2", "revision=3"))
                 .safety,
@@ -74,9 +75,9 @@ TEST(Bank, TheSumIsTheSameWheneverSomebodyLooks) {
   EXPECT_EQ(judged_by(bank_checker(), kAccounts + look(60, 40) + look(10, 90), kBank).safety,
             Safety::kValid);
   const Verdict verdict = judged_by(bank_checker(), kAccounts + look(60, 40) + look(60, 30), kBank);
-  EXPECT_EQ(verdict.reason, "the accounts sum to 90 instead of 100");
+  EXPECT_EQ(verdict.reason, "wrong total: the accounts sum to 90 instead of 100");
   EXPECT_EQ(verdict.witness->operations.size(), 2u);
-  EXPECT_THAT(headline_of(verdict), HasSubstr("p1 from n2 found the accounts to sum to 90"));
+  EXPECT_THAT(headline_of(verdict), HasSubstr("p1 from n2 read a total of 90"));
 }
 
 TEST(Bank, BanksAreSetUpOneByOne) {
@@ -115,7 +116,7 @@ TEST(UniqueNames, ANameThatWasGivenBackMayBeTakenAgain) {
   EXPECT_EQ(judged_by(unique_names_checker(), create(1, 2) + free + create(2, 4)).safety,
             Safety::kValid);
   EXPECT_EQ(judged_by(unique_names_checker(), create(1, 2) + create(2, 4)).reason,
-            "one name, two owners of n/a");
+            "uniqueness violation on n/a");
   EXPECT_EQ(judged_by(unique_names_checker(), create(1, 2) + create(2, 4) + free, "{}").safety,
             Safety::kInvalid)
       << "too late";
@@ -156,11 +157,11 @@ TEST(SnapshotReads, AnOldStateIsFineWhereItIsThatOfItsRevision) {
 }
 
 TEST(SnapshotReads, WhatItsRevisionDoesNotHaveIsOfNoState) {
-  EXPECT_EQ(judge_snapshots(kTwo + stale("1", 2, 5)).reason, "a read of no state of its revision of k");
-  EXPECT_EQ(judge_snapshots(kTwo + stale("2", 4, 3)).reason, "a read newer than its own revision of k");
+  EXPECT_EQ(judge_snapshots(kTwo + stale("1", 2, 5)).reason, "inconsistent snapshot read on k");
+  EXPECT_EQ(judge_snapshots(kTwo + stale("2", 4, 3)).reason, "read newer than its snapshot on k");
   EXPECT_EQ(judge_snapshots(kTwo + stale("7", 2, 3)).safety, Safety::kInvalid);
   EXPECT_EQ(judge_snapshots(kTwo + stale("null", 0, 5)).safety, Safety::kInvalid);
-  EXPECT_EQ(judge_snapshots(stale("1", 2, 3) + kTwo).reason, "a state that was not yet of k");
+  EXPECT_EQ(judge_snapshots(stale("1", 2, 3) + kTwo).reason, "future read on k");
 }
 
 TEST(SnapshotReads, WhereEachNodeCountsItsOwnRevisionsOnlyGoingBackIsWrong) {
@@ -168,7 +169,7 @@ TEST(SnapshotReads, WhereEachNodeCountsItsOwnRevisionsOnlyGoingBackIsWrong) {
       R"({"token":"orderable","claims":{"read":"stale","own-revisions":true}})";
   EXPECT_EQ(judge_snapshots(kTwo + stale("1", 2, 5) + stale("2", 9, 9), kWeak).word(), Word::kValid);
   EXPECT_EQ(judge_snapshots(kTwo + stale("2", 4, 5) + stale("1", 2, 5), kWeak).reason,
-            "a session that goes back of k");
+            "non-monotonic read on k");
   EXPECT_EQ(judge_snapshots(kTwo + stale("null", 0, 1), kWeak).word(), Word::kVacuous);
 }
 
@@ -178,7 +179,7 @@ TEST(SnapshotReads, ADeleteThatFoundTheKeyGoneMadeNoState) {
   EXPECT_EQ(judge_snapshots(kTwo + gone + stale("null", 0, 7) + again).safety, Safety::kValid);
   const std::string guarded = "0 invoke delete k expected=4\n0 ok delete k revision=0 at=5\n";
   EXPECT_EQ(judge_snapshots(kTwo + stale("null", 0, 5) + guarded).reason,
-            "a state that was not yet of k");
+            "future read on k");
 }
 
 TEST(SnapshotReads, AnUnknownWriteMayBeBehindANewerState) {
@@ -189,7 +190,7 @@ TEST(SnapshotReads, AnUnknownWriteMayBeBehindANewerState) {
 
 TEST(SnapshotReads, ASessionNeverGoesBackOnOneNode) {
   EXPECT_EQ(judge_snapshots(kTwo + stale("2", 4, 5) + stale("1", 2, 3)).reason,
-            "a session that goes back of k");
+            "non-monotonic read on k");
   EXPECT_EQ(judge_snapshots(kTwo + stale("2", 4, 5) + stale("1", 2, 3, "n3")).safety, Safety::kValid);
 }
 

@@ -74,9 +74,9 @@ class Name {
     return end != deletes_.begin() && latest_[static_cast<size_t>(end - deletes_.begin()) - 1] > from;
   }
   Finding two(const KeyEvent& a, const KeyEvent& b) const {
-    return {"one name, two owners",
+    return {"uniqueness violation",
             author_text(history_[a.id]) + " and " + author_text(history_[b.id]) +
-                " were both given the name, and nobody gave it back between",
+                " both acquired the name, with no release in between",
             {a, b},
             {}};
   }
@@ -94,7 +94,7 @@ class UniqueNames : public Checker {
  public:
   std::string_view name() const override { return "unique-names"; }
   std::string_view summary() const override {
-    return "a name that is taken while it is free has one owner at a time";
+    return "a name acquired with create-if-absent has one owner at a time";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id) {
@@ -121,11 +121,11 @@ class UniqueNames : public Checker {
     findings.conclude();
     verdict.counts = {{"names", names}, {"owners", owners}};
     if (owners == 0)
-      nothing_judged("no name was given to anybody", "accepted writes on condition of absence",
-                     "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no client acquired a name", "successful create-if-absent writes",
+                     "a longer run: `--time-limit 60s`", verdict);
     if (verdict.reason.empty())
       verdict.reason = "each of " + counted(static_cast<size_t>(names), "name", "names") +
-                       " had one owner at a time, " + std::to_string(owners) + " in all";
+                       " had one owner at a time, " + std::to_string(owners) + " in total";
     return verdict;
   }
 };

@@ -27,7 +27,7 @@ Verdict judge_keywise(const std::string& script) {
 TEST(Keywise, ListsAndTransactionsAreJudgedKeyByKey) {
   const Verdict valid = judge_keywise(kTwo + list("[[\"s/a\",3,9],[\"s/b\",2,9]]"));
   EXPECT_EQ(valid.safety, Safety::kValid) << valid.reason;
-  EXPECT_THAT(valid.facts, Contains(Pair("not tested", HasSubstr("of one instant"))));
+  EXPECT_THAT(valid.facts, Contains(Pair("not tested", HasSubstr("atomicity of list and txn"))));
 }
 
 TEST(Keywise, WatchesAndCompactionsArePassedOver) {

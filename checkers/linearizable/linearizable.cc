@@ -70,7 +70,7 @@ class Keys {
     if (result.found.outcome != Outcome::kValid) return;
     const KeyHistory key = key_history(history_, groups[i]);
     const std::string wrong = replay(key, result.order);
-    ASSAY_CHECK(wrong.empty(), "the order found for key \"%s\" is not one: %s",
+    ASSAY_CHECK(wrong.empty(), "the linearization of key \"%s\" is invalid: %s",
                 std::string(groups[i].key.text()).c_str(), wrong.c_str());
     if (!proof || proof->safety != Safety::kValid) return;
     for (uint32_t op : result.order) proof->order.push_back(key.ops[op].id);
@@ -93,9 +93,9 @@ Verdict tell_unknown(const History& history, const KeyGroup& group, const KeyFin
   const Problem problem = prepare(key);
   const size_t events = problem.events.size();
   const size_t event = std::min<size_t>(result.found.event, events > 0 ? events - 1 : 0);
-  verdict.reason = "not decided within its " + std::string(result.found.out_of_memory ? "memory" : "budget") +
+  verdict.reason = "not decided within the " + std::string(result.found.out_of_memory ? "memory limit" : "time budget") +
                    ": " + std::to_string(event) + " of " +
-                   std::to_string(events) + " events" + of_key(group.key) + " explained";
+                   std::to_string(events) + " events" + of_key(group.key) + " linearized";
   if (events > 0) {
     const uint32_t what = problem.events[event];
     const Operation at = history[key.ops[problem.ops[what / 2].source].id];
@@ -110,7 +110,7 @@ Verdict tell_unknown(const History& history, const KeyGroup& group, const KeyFin
   verdict.facts.emplace_back(fact::kRemedy, result.found.out_of_memory
                                                 ? "more memory: `--memory 16G`"
                                                 : "more time: `--budget 600s`");
-  verdict.facts.emplace_back(fact::kRemedy, "fewer operations on a key: `--ops-per-key 100`");
+  verdict.facts.emplace_back(fact::kRemedy, "fewer operations per key: `--ops-per-key 100`");
   return verdict;
 }
 
@@ -120,14 +120,14 @@ void add_conventions(const History& history, Model model, Verdict& verdict) {
     verdict.facts.emplace_back(fact::kConvention, std::move(text));
   };
   assume("each key is a " + std::string(to_string(model)) +
-         (header.model.empty() ? " (guessed)" : ""));
+         (header.model.empty() ? " (inferred)" : ""));
   assume("the initial value is " + header.initial.to_json());
   if (model == Model::kCasRegister) {
-    assume(header.failed_cas_observes ? "a failed CAS observes that the value differed"
-                                      : "a failed CAS says nothing of the value");
+    assume(header.failed_cas_observes ? "a failed CAS means that the value differed"
+                                      : "a failed CAS is ignored");
   }
-  assume(header.null_read_is_value ? "an ok read of null is a value"
-                                   : "an ok read of null says nothing");
+  assume(header.null_read_is_value ? "a successful read of null is treated as a value"
+                                   : "a successful read of null is ignored");
 }
 
 void add_counts(const History& history, const Keys& keys, Verdict& verdict) {
@@ -185,7 +185,7 @@ void add_invalid_keys(const History& history, const Keys& keys, const std::vecto
   for (Told& t : told) verdict.add(std::move(t.verdict));
   for (size_t i = kWitnessesMax; i < std::min(invalid.size(), kChildrenMax); ++i) {
     Verdict child{.name = key_name(keys.groups[invalid[i]].key), .safety = Safety::kInvalid};
-    child.reason = "no order explains the operations" + of_key(keys.groups[invalid[i]].key);
+    child.reason = "non-linearizable history" + of_key(keys.groups[invalid[i]].key);
     verdict.add(std::move(child));
   }
   if (invalid.size() > 1) {
@@ -208,19 +208,21 @@ void add_weaker_promises(const History& history, const Keys& keys,
 // Nothing but unclaimed reads observed a value, or nothing at all did.
 void conclude_unobserved(const History& history, const UnclaimedReads& reads, Verdict& verdict) {
   if (reads.telling > 0) {
-    verdict.reason = found_sentence(reads) + "; nothing else observed the order of the changes";
+    verdict.reason = found_sentence(reads) + "; no other operation observed the write order";
     verdict.facts.emplace_back(fact::kNotTested,
-                               "the order of the changes: only reads observed it, and these are "
-                               "not claimed to be linearizable");
+                               "write order: only reads observed it, and linearizable reads are "
+                               "not claimed");
     return;
   }
   const bool claimed = read_claim(history.header()) == "linearizable";
-  verdict.reason = history.size() == 0 ? "there is no client operation to judge"
-                   : claimed           ? "no operation observed a value: any order will do"
-                             : "no operation observed a value that was written: any order will do";
+  verdict.reason = history.size() == 0 ? "the history has no client operations"
+                   : claimed           ? "no operation observed a value, so the history is "
+                                         "trivially linearizable"
+                             : "no operation observed a written value, so the history is trivially"
+                               " linearizable";
   verdict.safety = Safety::kVacuous;
   verdict.facts.emplace_back(
-      fact::kMissing, claimed ? "reads that were answered" : "reads of values that were written");
+      fact::kMissing, claimed ? "successful reads" : "reads of values that were written");
 }
 
 void add_sensitivity(const History& history, const Keys& keys, const Budget& budget,
@@ -236,8 +238,8 @@ void add_sensitivity(const History& history, const Keys& keys, const Budget& bud
 }
 
 std::string changes_sentence(const UnclaimedReads& reads, size_t keys) {
-  return "the changes" + (keys == 1 ? "" : " of each of " + std::to_string(keys) + " keys") +
-         " fit one order that respects real time" +
+  return "the writes" + (keys == 1 ? "" : " on each of " + std::to_string(keys) + " keys") +
+         " are linearizable" +
          (reads.judged > 0 ? ", and " + found_sentence(reads) : "");
 }
 
@@ -256,7 +258,7 @@ Result<Model> model_of(const History& history) {
     return input_error("the model register has no cas: use the model cas-register");
   }
   if (name == "register" || name.empty()) return Model::kRegister;
-  return input_error("the model " + name + " is not known: there are " + model_names());
+  return input_error("unknown model " + name + ": expected one of " + model_names());
 }
 
 SearchResult LinearizableOptions::search_any(const Problem& problem, const SearchOptions& options) {
@@ -323,8 +325,8 @@ class Linearizable : public Checker {
  public:
   std::string_view name() const override { return "linearizable"; }
   std::string_view summary() const override {
-    return "one order of each key's operations explains all values and respects real time, by the "
-           "model of what is stored";
+    return "each key's operations have a linearization: an order that satisfies the model and "
+           "respects real time";
   }
   Result<void> accepts(const History& history) const override {
     const auto general = general_model_of(history);
@@ -376,11 +378,11 @@ class Linearizable : public Checker {
     verdict.facts.emplace_back(fact::kConvention,
                                "a list reads each key under its prefix, a txn writes each of its keys");
     verdict.facts.emplace_back(fact::kNotTested,
-                               "that a list or a txn is of one instant: keys are judged one by one");
+                               "atomicity of list and txn: each key is checked separately");
     if (told.lists_without_absence > 0)
       verdict.facts.emplace_back(fact::kNotTested,
-                                 "what " + counted(told.lists_without_absence, "list", "lists") +
-                                     " lacked: too many keys to judge each");
+                                 "keys absent from " + counted(told.lists_without_absence, "list", "lists") +
+                                     ": too many keys to check");
     return verdict;
   }
 };

@@ -66,7 +66,7 @@ TEST(Linearizable, AValidHistoryIsCountedAndNamed) {
   EXPECT_EQ(count_of(verdict, "largest key"), 3);
   EXPECT_THAT(verdict.children, SizeIs(0)) << "valid keys are not shown one by one";
   EXPECT_THAT(verdict.facts, Contains(Pair(std::string(fact::kConvention),
-                                           "each key is a cas-register (guessed)")));
+                                           "each key is a cas-register (inferred)")));
 }
 
 TEST(Linearizable, AnInvalidKeyIsAChildWithAWitness) {
@@ -92,7 +92,7 @@ TEST(Linearizable, TheModelIsGuessedUnlessTheHeaderNamesIt) {
       history_of("0 invoke cas k [1,2]\n0 fail cas k [1,2]\n", R"({"model":"register"})");
   EXPECT_THAT(model_of(named).error().message, HasSubstr("the model register has no cas"));
   const History other = history_of("0 invoke read k\n", R"({"model":"queue"})");
-  EXPECT_THAT(model_of(other).error().message, HasSubstr("the model queue is not known"));
+  EXPECT_THAT(model_of(other).error().message, HasSubstr("unknown model queue"));
   EXPECT_EQ(model_of(other).error().fault, Fault::kInput);
 }
 
@@ -130,7 +130,7 @@ TEST(Linearizable, AFailedCasObservesUnlessToldOtherwise) {
     0 fail cas k [1,2]
   )";
   EXPECT_EQ(judge(kScript).safety, Safety::kInvalid);
-  EXPECT_EQ(judge(kScript).reason, "CAS failed although its value was there on k");
+  EXPECT_EQ(judge(kScript).reason, "spurious CAS failure on k");
   EXPECT_NE(judge(kScript, R"({"failed_cas":"ignore"})").safety, Safety::kInvalid);
 }
 
@@ -253,7 +253,7 @@ TEST(Linearizable, KeysAreJudgedApartAndTheSimplestWitnessComesFirst) {
   EXPECT_EQ(verdict.safety, Safety::kInvalid);
   ASSERT_THAT(verdict.children, SizeIs(1));
   EXPECT_EQ(verdict.children[0].name, "b");
-  EXPECT_EQ(verdict.reason, "read of a value nobody wrote on b");
+  EXPECT_EQ(verdict.reason, "read of an unwritten value on b");
 }
 
 TEST(Linearizable, ManyInvalidKeysAreShownInPart) {
@@ -302,8 +302,8 @@ TEST(Linearizable, AnExhaustedBudgetIsUnknownWithTheEventReached) {
   const Verdict verdict = check_linearizable(history, budget);
   EXPECT_EQ(verdict.safety, Safety::kUnknown);
   ASSERT_THAT(verdict.children, SizeIs(1));
-  EXPECT_THAT(verdict.reason, HasSubstr("not decided within its budget: "));
-  EXPECT_THAT(verdict.reason, HasSubstr(" of 12000 events of k explained, up to index "));
+  EXPECT_THAT(verdict.reason, HasSubstr("not decided within the time budget: "));
+  EXPECT_THAT(verdict.reason, HasSubstr(" of 12000 events of k linearized, up to index "));
   EXPECT_GT(count_of(verdict.children[0], "event reached"), 1000);
   EXPECT_THAT(verdict.children[0].facts,
               Contains(Pair(std::string(fact::kRemedy), HasSubstr("`--budget"))));
@@ -351,8 +351,8 @@ TEST(Linearizable, AVerdictSaysIfItRestsOnADefiniteFailure) {
   ASSERT_EQ(rests.safety, Safety::kInvalid);
   EXPECT_THAT(rests.children[0].facts,
               Contains(Pair(std::string(fact::kRestsOn),
-                            HasSubstr("rests on operation 2 being a definite failure "
-                                      "(error: refused): if it may have happened"))));
+                            HasSubstr("assumes that operation 2 definitely failed (error: "
+                                      "refused): if it may have taken effect"))));
   EXPECT_THAT(rests.children[0].witness->lines[0], HasSubstr("is recorded as failed"));
 
   const Verdict independent = judge(R"(
@@ -365,8 +365,8 @@ TEST(Linearizable, AVerdictSaysIfItRestsOnADefiniteFailure) {
   )");
   EXPECT_THAT(independent.children[0].facts,
               Contains(Pair(std::string(fact::kRestsOn),
-                            HasSubstr("independent of your error mapping: still impossible when "
-                                      "each of 1 failed operation"))));
+                            HasSubstr("independent of your error mapping: the violation remains "
+                                      "with 1 failed operation"))));
 }
 
 std::string rests_on(const char* history) {
@@ -387,7 +387,7 @@ TEST(Linearizable, AFailureThatIsAnsweredAfterTheWitnessIsOneToo) {
     2 ok read k 7
     1 fail write k 7 error=timeout
   )"),
-              HasSubstr("rests on operation 2 being a definite failure (error: timeout)"));
+              HasSubstr("assumes that operation 2 definitely failed (error: timeout)"));
 }
 
 TEST(Linearizable, AFailedCasThatWouldFitHadItComparedNothingIsToldSo) {
@@ -399,7 +399,7 @@ TEST(Linearizable, AFailedCasThatWouldFitHadItComparedNothingIsToldSo) {
     0 invoke read k
     0 ok read k 1
   )"),
-              HasSubstr("rests on operation 2 having found another value"));
+              HasSubstr("assumes that operation 2 found a different value"));
 }
 
 TEST(Linearizable, WhatRestsOnNoFailureIsToldFirst) {
@@ -463,15 +463,15 @@ INSTANTIATE_TEST_SUITE_P(
                 "3 invoke read k @n2 time=2300ms\n3 ok read k 4 @n2\n"
                 "2 invoke read k @n1\n2 ok read k 5 @n1\n",
                 "stale read",
-                "p3 read 4 from n2, 290 ms after 5 was acknowledged to p7 by n1; n2 had been cut "
-                "off since 1.9 s"},
+                "p3 read 4 from n2, 290 ms after 5 was acknowledged to p7 by n1; n2 had been "
+                "isolated since 1.9 s"},
         Anomaly{"lost_write",
                 "0 invoke write k 4 time=1s\n0 ok write k 4\n"
                 "7 invoke write k 5 time=2s\n7 ok write k 5 time=2010ms\n"
                 "3 invoke read k time=2300ms\n3 ok read k 4\n"
                 "3 invoke read k\n3 ok read k 4\n",
                 "lost write",
-                "p3 read 4, 290 ms after 5 was acknowledged to p7, which nobody ever saw"},
+                "p3 read 4, 290 ms after 5 was acknowledged to p7, which was never read"},
         Anomaly{"write_lost_after_it_was_seen",
                 "0 invoke write k 4 time=1s\n0 ok write k 4\n"
                 "7 invoke write k 5 time=2s\n7 ok write k 5 time=2010ms\n"
@@ -479,38 +479,38 @@ INSTANTIATE_TEST_SUITE_P(
                 "3 invoke read k @n2 time=2300ms\n3 ok read k 4 @n2\n"
                 "3 invoke read k @n3\n3 ok read k 4 @n3\n",
                 "lost write",
-                "p3 read 4 from n2, 290 ms after 5 was acknowledged to p7, which nobody saw again"},
+                "p3 read 4 from n2, 290 ms after 5 was acknowledged to p7, which was never read again"},
         Anomaly{"value_nobody_wrote",
                 "0 invoke write k 4 time=1s\n0 ok write k 4\n"
                 "3 invoke read k @n2 time=2300ms\n3 ok read k 9 @n2\n",
-                "read of a value nobody wrote", "p3 read 9 from n2, but nobody had written 9"},
+                "read of an unwritten value", "p3 read 9 from n2, but no client had written 9"},
         Anomaly{"value_written_only_later",
                 "3 invoke read k @n2 time=2300ms\n3 ok read k 9 @n2 time=2301ms\n"
                 "0 invoke write k 9 time=2400ms\n0 ok write k 9\n",
-                "read of a value nobody wrote",
-                "p3 read 9 from n2, but nobody had written 9: p0 began to write it only 99 ms "
-                "after that"},
+                "read of an unwritten value",
+                "p3 read 9 from n2, but no client had written 9: p0 began to write it only 99 ms"
+                " after that"},
         Anomaly{"double_cas",
                 "0 invoke write k 1 time=1s\n0 ok write k 1\n"
                 "1 invoke cas k [1,2] @n1 time=2s\n2 invoke cas k [1,3] @n2 time=2001ms\n"
                 "1 ok cas k [1,2] @n1\n2 ok cas k [1,3] @n2\n",
-                "CAS succeeded twice from one value",
-                "p2 changed 1 to 3 through n2 while p1 changed 1 to 2 through n1: nothing made it "
-                "1 again in between"},
+                "lost update (two CAS from one value)",
+                "p2 changed 1 to 3 through n2 while p1 changed 1 to 2 through n1: no operation "
+                "wrote 1 again in between"},
         Anomaly{"cas_from_an_old_value",
                 "0 invoke write k 1 time=1s\n0 ok write k 1\n"
                 "0 invoke write k 2 time=2s\n0 ok write k 2\n"
                 "1 invoke read k\n1 ok read k 2\n"
                 "1 invoke cas k [1,3] @n3 time=3s\n1 ok cas k [1,3] @n3\n",
-                "CAS from an old value",
+                "CAS from a stale value",
                 "p1 changed 1 to 3 through n3, 999 ms after 2 was acknowledged to p0"},
         Anomaly{"failed_cas",
                 "0 invoke write k 1 time=1s\n0 ok write k 1\n"
                 "1 invoke cas k [1,3] @n3 time=3s\n1 fail cas k [1,3] @n3 error=mismatch\n"
                 "1 invoke read k\n1 ok read k 1\n",
-                "CAS failed although its value was there",
-                "p1's CAS of 1 to 3 through n3 failed, although the value was 1 all the time that "
-                "it took"},
+                "spurious CAS failure",
+                "p1's CAS of 1 to 3 through n3 failed, although the value was 1 throughout the "
+                "operation"},
         Anomaly{"contradicting_reads",
                 "0 invoke write k 1 time=1s\n0 ok write k 1\n"
                 "0 invoke write k 2 time=2s\n0 ok write k 2\n"
@@ -544,8 +544,8 @@ TEST(Told, WithRolesProducersUnknownOperationsAndWhatDoesNotMatter) {
   EXPECT_THAT(lines,
               Contains("n2 was leader of term 3 at 2.1 s; n1 was leader of term 4 at 2.2 s"));
   EXPECT_THAT(lines,
-              Contains(HasSubstr("1 operation of unknown outcome would make it 4 (p9 wrote 4 "
-                                 "through n3, outcome unknown (from 0.500 s on))")));
+              Contains(HasSubstr("1 operation of unknown outcome could have written 4 (p9 wrote "
+                                 "4 through n3, outcome unknown (from 0.500 s on))")));
   EXPECT_THAT(lines, Contains("p3 read 4 from n2 (2.300 s to 2.301 s)"));
 }
 

@@ -40,7 +40,7 @@ std::string whose_word(const History& history, const KeyHistory& key, const KeyO
     if (op.call > read.ret) break;
     return rests_on_failure(history[op.id]);
   }
-  return "independent of your error mapping: no failed operation would have made the value";
+  return "independent of your error mapping: no failed operation tried to write the value";
 }
 
 }  // namespace
@@ -88,30 +88,30 @@ void add_claims(std::string_view claim, const UnclaimedReads& reads, Verdict& ve
   verdict.facts.emplace_back(
       fact::kNotClaimed,
       "linearizable reads are not claimed: " +
-          (reads.judged == 0 ? "none was answered"
+          (reads.judged == 0 ? "no read succeeded"
                              : number + (reads.judged == 1 ? " read is" : " reads are") +
-                                   " judged only for values that nobody wrote"));
+                                   " checked only for unwritten values"));
   if (claim == "sequential") {
     verdict.facts.emplace_back(
         fact::kNotTested,
-        "sequential reads: whether each process sees the changes in one order is not checked");
+        "sequential reads: whether all processes observe writes in the same order is not checked");
   }
   verdict.facts.emplace_back(fact::kConvention,
                              "reads are " + std::string(claim) +
-                                 ", as the target claims: only the changes must fit one order");
+                                 ", as the target claims: only writes must be linearizable");
   if (reads.telling > 0) {
     verdict.facts.emplace_back(
         fact::kCouldHaveBeenCaught,
-        "reads of values that nobody wrote: " + grouped(static_cast<int64_t>(reads.telling)) +
-            " found a value other than the initial one, and were judged for that");
+        "reads of unwritten values: " + grouped(static_cast<int64_t>(reads.telling)) +
+            " returned a non-initial value and were checked");
   }
   verdict.counts.emplace_back("reads not claimed", static_cast<int64_t>(reads.judged));
 }
 
 std::string found_sentence(const UnclaimedReads& reads) {
-  if (reads.judged == 1) return "the read found the initial value or one that had been written";
+  if (reads.judged == 1) return "the read returned the initial value or a written value";
   return "each of " + grouped(static_cast<int64_t>(reads.judged)) +
-         " reads found the initial value or one that had been written";
+         " reads returned the initial value or a written value";
 }
 
 }  // namespace assay::linearizable

@@ -67,11 +67,10 @@ TEST(UnclaimedReads, StaleOnesAreAcceptedAndSaidNotToBeClaimed) {
   const Verdict verdict = judged(kStale);
   ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
   EXPECT_EQ(verdict.reason,
-            "the changes fit one order that respects real time, and each of 3 reads found the "
-            "initial value or one that had been written");
+            "the writes are linearizable, and each of 3 reads returned the initial value or a "
+            "written value");
   EXPECT_EQ(fact_of(verdict, fact::kNotClaimed),
-            "linearizable reads are not claimed: 3 reads are judged only for values that nobody "
-            "wrote");
+            "linearizable reads are not claimed: 3 reads are checked only for unwritten values");
   EXPECT_EQ(number_of(verdict, "reads not claimed"), 3);
   EXPECT_EQ(fact_of(verdict, fact::kNotTested), "");
   EXPECT_THAT(verdict.facts, Contains(Pair(std::string(fact::kConvention),
@@ -81,7 +80,7 @@ TEST(UnclaimedReads, StaleOnesAreAcceptedAndSaidNotToBeClaimed) {
 TEST(UnclaimedReads, TheOrderThatSequentialClaimsIsSaidNotToBeTested) {
   const Verdict verdict = judged(kStale, claiming("sequential"));
   ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
-  EXPECT_THAT(fact_of(verdict, fact::kNotTested), HasSubstr("each process"));
+  EXPECT_THAT(fact_of(verdict, fact::kNotTested), HasSubstr("all processes"));
 }
 
 TEST(UnclaimedReads, AHistoryWithoutClaimsIsJudgedAsLinearizable) {
@@ -105,7 +104,7 @@ TEST_P(OriginOfAValue, DecidesWhetherItIsOutOfThinAir) {
     const Verdict verdict = judged(GetParam().script, claiming(claim));
     ASSERT_EQ(verdict.safety, GetParam().safety) << verdict.reason;
     if (verdict.safety != Safety::kInvalid) continue;
-    EXPECT_EQ(verdict.reason, "read of a value nobody wrote on k");
+    EXPECT_EQ(verdict.reason, "read of an unwritten value on k");
     const Verdict* key = verdict.find("k");
     ASSERT_TRUE(key && key->witness);
     EXPECT_LE(key->witness->operations.size(), 2u);
@@ -118,9 +117,9 @@ INSTANTIATE_TEST_SUITE_P(
     Of, OriginOfAValue,
     testing::Values(
         Origin{"Nobody", "0 invoke write k 1\n0 ok write k 1\n1 invoke read k @n2\n1 ok read k 7\n",
-               Safety::kInvalid, "p1 read 7 from n2, but nobody had written 7", "independent"},
+               Safety::kInvalid, "p1 read 7 from n2, but no client had written 7", "independent"},
         Origin{"AnotherKey", "0 invoke write j 7\n0 ok write j 7\n1 invoke read k\n1 ok read k 7\n",
-               Safety::kInvalid, "nobody had written 7", "independent"},
+               Safety::kInvalid, "no client had written 7", "independent"},
         Origin{"ALaterWrite",
                "1 invoke read k\n1 ok read k 7\n0 invoke write k 7\n0 ok write k 7\n",
                Safety::kInvalid, "p0 began to write it only 1 ms after that", "independent"},
@@ -128,12 +127,12 @@ INSTANTIATE_TEST_SUITE_P(
             "ADefiniteFailure",
             "0 invoke write k 7\n0 fail write k 7 error=refused\n1 invoke read k\n1 ok read k 7\n",
             Safety::kInvalid, "an attempt by p0 is recorded as failed",
-            "rests on operation 0 being a definite failure"},
+            "assumes that operation 0 definitely failed"},
         Origin{"AFailedCas",
                "0 invoke cas k [1,7]\n0 fail cas k [1,7] error=mismatch\n1 invoke read k\n"
                "1 ok read k 7\n",
                Safety::kInvalid, "an attempt by p0 is recorded as failed",
-               "rests on operation 0 being a definite failure"},
+               "assumes that operation 0 definitely failed"},
         Origin{"AWriteUnderWay",
                "1 invoke read k\n0 invoke write k 7\n1 ok read k 7\n0 ok write k 7\n",
                Safety::kValid},
@@ -181,7 +180,7 @@ TEST(UnclaimedReads, ALostUpdateIsFoundAllTheSame) {
     1 ok cas k [1,3]
   )");
   ASSERT_EQ(verdict.safety, Safety::kInvalid);
-  EXPECT_EQ(verdict.reason, "CAS succeeded twice from one value on k");
+  EXPECT_EQ(verdict.reason, "lost update (two CAS from one value) on k");
   // The reads are no part of the proof.
   const Verdict* key = verdict.find("k");
   ASSERT_TRUE(key && key->witness);
@@ -222,10 +221,10 @@ TEST(UnclaimedReads, AreAnObservationOnlyWhereTheyFoundWhatWasWritten) {
     1 ok read k 1
   )");
   EXPECT_EQ(valid.safety, Safety::kValid);
-  EXPECT_THAT(valid.reason, StartsWith("the read found"));
-  EXPECT_THAT(fact_of(valid, fact::kNotTested), StartsWith("the order of the changes"));
+  EXPECT_THAT(valid.reason, StartsWith("the read returned"));
+  EXPECT_THAT(fact_of(valid, fact::kNotTested), StartsWith("write order"));
   EXPECT_THAT(fact_of(valid, fact::kCouldHaveBeenCaught),
-              StartsWith("reads of values that nobody wrote: 1 "));
+              StartsWith("reads of unwritten values: 1 "));
   EXPECT_EQ(number_of(valid, "illegal edits"), -1) << "there is nothing to edit";
 
   const Verdict vacuous = judged(R"(
@@ -238,7 +237,7 @@ TEST(UnclaimedReads, AreAnObservationOnlyWhereTheyFoundWhatWasWritten) {
   EXPECT_THAT(fact_of(vacuous, fact::kMissing), HasSubstr("values that were written"));
   EXPECT_EQ(judged("0 invoke write k 1\n0 ok write k 1\n").safety, Safety::kVacuous);
   EXPECT_EQ(fact_of(judged("0 invoke write k 1\n0 ok write k 1\n"), fact::kNotClaimed),
-            "linearizable reads are not claimed: none was answered");
+            "linearizable reads are not claimed: no read succeeded");
 }
 
 // One client; every second read finds what was there before.
@@ -268,7 +267,7 @@ TEST(UnclaimedReads, TheSensitivityTestEditsOnlyWhatIsJudged) {
   EXPECT_EQ(number_of(verdict, "illegal edits"), number_of(verdict, "illegal edits caught"));
   const std::string caught(fact::kCouldHaveBeenCaught);
   EXPECT_THAT(verdict.facts,
-              Contains(Pair(caught, HasSubstr("illegal edits of the changes were caught: "))));
+              Contains(Pair(caught, HasSubstr("injected anomalies in the writes were detected: "))));
   EXPECT_THAT(verdict.facts, Not(Contains(Pair(caught, HasSubstr("stale reads")))));
   EXPECT_THAT(verdict.facts, Not(Contains(Pair(caught, HasSubstr("lost writes")))));
 }
@@ -280,7 +279,7 @@ TEST(UnclaimedReads, WhereNothingCouldBeEditedTheVerdictSaysSo) {
   )");
   ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
   EXPECT_THAT(verdict.facts, Contains(Pair(std::string(fact::kCouldHaveBeenCaught),
-                                           HasSubstr("no illegal edit of the changes"))));
+                                           HasSubstr("no anomaly could be injected into the writes"))));
 }
 
 // A register whose reads find any value that it has ever had; three clients that overlap, outcomes

@@ -19,21 +19,21 @@ std::string_view kv_text(std::string_view state) {
 class KvModel : public ModelOf<KvState> {
  public:
   std::string_view name() const override { return "kv"; }
-  std::string_view summary() const override { return "one value a key, to which text is appended"; }
+  std::string_view summary() const override { return "one string per key, with append"; }
   std::vector<ModelCall> calls() const override {
-    return {{"get", "answers the value", CallEffect::kObserves},
+    return {{"get", "returns the value", CallEffect::kObserves},
             {"put", "a value", CallEffect::kResets},
-            {"append", "a text"},
-            {"delete", "makes it null", CallEffect::kResets}};
+            {"append", "a string"},
+            {"delete", "sets the value to null", CallEffect::kResets}};
   }
   std::string wrong(const Operation& operation) const override {
     if (operation.f() != f::append || operation.argument().is_string()) return "";
-    return "needs a text, found " + operation.argument().to_json();
+    return "needs a string, found " + operation.argument().to_json();
   }
   // Text can be appended to it.
   std::string wrong_initial(const Value& initial) const override {
     if (initial.is_scalar()) return "";
-    return "begins with a text, a number, true, false or null, found " + initial.to_json();
+    return "requires a string, a number, true, false or null, found " + initial.to_json();
   }
   CallRole role(const HistoryHeader& header, const Operation& operation,
             ModelOp& op) const override {
@@ -65,7 +65,7 @@ class KvModel : public ModelOf<KvState> {
     return (f == "append" ? "appended " : "put ") + operation.argument().to_json();
   }
   std::string anomaly(const Operation& last) const override {
-    return last.f().text() == "get" ? "get of a value that no order explains"
+    return last.f().text() == "get" ? "non-linearizable get"
                                     : Model::anomaly(last);
   }
 

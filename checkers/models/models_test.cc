@@ -191,19 +191,20 @@ TEST(Models, EachAcceptsWhatItShouldAndRejectsWhatItMust) {
       {"kv",
        "0 invoke put k \"a\"\n0 ok put k \"a\"\n0 invoke append k \"b\"\n0 ok append k \"b\"\n"
        "1 invoke get k\n1 ok get k \"a\"\n",
-       "get of a value that no order explains on k",
-       "p1 got \"a\", 1 ms after p0 appended \"b\", and nothing changed it from \"ab\""},
+       "non-linearizable get on k",
+       "p1 got \"a\", 1 ms after p0 appended \"b\", but no operation changed the state from \"ab\""},
       {"mutex",
        "0 invoke acquire\n0 ok acquire\n0 invoke release\n1 invoke acquire\n1 ok acquire\n"
        "0 info release\n",
        "", ""},
       {"mutex", "0 invoke acquire\n0 ok acquire\n1 invoke acquire\n1 ok acquire\n",
        "lock acquired while it was held",
-       "p1 acquired the lock, 1 ms after p0 acquired the lock, and nothing changed it from held"},
+       "p1 acquired the lock, 1 ms after p0 acquired the lock, but no operation changed the "
+       "state from held"},
       {"set", "0 invoke add 1\n0 ok add 1\n1 invoke add 2\n0 invoke read\n0 ok read [2,1]\n", "", ""},
       {"set", "0 invoke add 1\n0 ok add 1\n0 invoke read\n0 ok read []\n",
-       "read of elements that no order explains",
-       "p0 read [], 1 ms after p0 added 1, and nothing changed it from [1]"},
+       "non-linearizable set read",
+       "p0 read [], 1 ms after p0 added 1, but no operation changed the state from [1]"},
       {"multi-register",
        "0 invoke txn [[\"write\",\"x\",1],[\"write\",\"y\",1]]\n"
        "1 invoke txn [[\"read\",\"y\",null],[\"read\",\"x\",null]]\n"
@@ -215,13 +216,13 @@ TEST(Models, EachAcceptsWhatItShouldAndRejectsWhatItMust) {
        "1 invoke txn [[\"read\",\"y\",null],[\"read\",\"x\",null]]\n"
        "0 ok txn [[\"write\",\"x\",1],[\"write\",\"y\",1]]\n"
        "1 ok txn [[\"read\",\"y\",1],[\"read\",\"x\",null]]\n",
-       "values of registers that no order explains on x+y", ""},
+       "non-linearizable register values on x+y", ""},
   };
   for (const Case& c : cases) {
     SCOPED_TRACE(c.script);
     const Verdict verdict = judged(c.script);
     EXPECT_THAT(verdict.facts, Contains(Pair(std::string(fact::kConvention),
-                                             "the model is " + std::string(c.model) + " (guessed)")));
+                                             "the model is " + std::string(c.model) + " (inferred)")));
     const bool valid = c.reason[0] == 0;
     EXPECT_EQ(verdict.word(), valid ? Word::kValid : Word::kInvalid) << verdict.reason;
     if (valid) continue;
@@ -237,7 +238,7 @@ TEST(Models, AWitnessSaysOnWhoseWordItRests) {
       "0 invoke acquire\n0 ok acquire\n0 invoke release\n0 fail release error=timeout\n"
       "1 invoke acquire\n1 ok acquire\n");
   EXPECT_THAT(rests.children.at(0).facts,
-              Contains(Pair(std::string(fact::kRestsOn), HasSubstr("rests on operation 2"))));
+              Contains(Pair(std::string(fact::kRestsOn), HasSubstr("assumes that operation 2"))));
 }
 
 TEST(Models, WhatAModelDoesNotHaveIsAnInputError) {
@@ -248,9 +249,9 @@ TEST(Models, WhatAModelDoesNotHaveIsAnInputError) {
     return accepted ? "" : accepted.error().message;
   };
   EXPECT_EQ(refused("0 invoke read k\n", R"({"model":"kv"})"),
-            "operation 0: the model kv judges get, put, append and delete, not read");
+            "operation 0: the model kv supports get, put, append and delete, not read");
   EXPECT_THAT(refused("0 invoke append k 5\n", R"({"model":"kv"})"),
-              HasSubstr("operation 0: append needs a text, found 5"));
+              HasSubstr("operation 0: append needs a string, found 5"));
   EXPECT_THAT(refused("0 invoke txn [[\"append\",\"x\",1]]\n", R"({"model":"multi-register"})"),
               HasSubstr("needs [[\"read\" or \"write\", register, value], ...]"));
   EXPECT_THAT(refused("0 invoke read k\n", R"({"model":"queue"})"),
@@ -261,7 +262,7 @@ TEST(Models, WhatAModelDoesNotHaveIsAnInputError) {
                              "[[\"write\",\"x\",1],[\"read\",\"z\",null]]",
                              "[[\"read\",\"x\",1],[\"read\",\"y\",null]]"}) {
     EXPECT_THAT(refused(asked + answer + "\n", R"({"model":"multi-register"})"),
-                HasSubstr("operation 0: txn needs an answer to the steps that were asked for"));
+                HasSubstr("operation 0: txn needs a result that matches the invoked steps"));
   }
   EXPECT_TRUE(checker.accepts(history_of(
       asked + "[[\"write\",\"x\",1],[\"read\",\"y\",5]]\n", R"({"model":"multi-register"})")));
@@ -300,14 +301,14 @@ TEST(Models, AnInitialValueThatAModelDoesNotHaveIsAnInputError) {
       {"set", "null", ""},
       {"set", "[1]", ""},
       {"set", R"({"s":[1]})", ""},
-      {"set", "5", "initial: the model set begins with an array of elements, or null, found 5"},
+      {"set", "5", "initial: the model set requires an array of elements, or null, found 5"},
       {"set", R"({"s":5})", "found 5"},
       {"mutex", "\"free\"", ""},
       {"mutex", "true", ""},
-      {"mutex", "0", "initial: the model mutex begins with \"free\" (or null, false) or"},
+      {"mutex", "0", "initial: the model mutex requires \"free\" (or null, false) or"},
       {"mutex", "\"busy\"", "found \"busy\""},
       {"kv", "\"\"", ""},
-      {"kv", "[1]", "initial: the model kv begins with a text, a number, true, false or null"},
+      {"kv", "[1]", "initial: the model kv requires a string, a number, true, false or null"},
       {"register", "[1]", ""},
   };
   for (const Given& c : cases) {
@@ -347,14 +348,14 @@ TEST(Models, OperationsWithAKeyAndOnesWithoutAreNotOfOneHistory) {
   };
   const Mixed cases[] = {
       {"0 invoke write k 1\n0 ok write k 1\n0 invoke read\n0 ok read 1\n",
-       "operation 2: expected a key as operation 0 has one, \"k\", found none"},
+       "operation 2: expected a key because operation 0 has one, \"k\", found none"},
       {"0 invoke put 1\n0 ok put 1\n1 invoke get k\n",
-       "operation 0: expected a key as operation 2"},
+       "operation 0: expected a key because operation 2"},
       {"0 invoke write k 1\n0 ok write\n0 invoke read\n0 ok read k 1\n", ""},
       {"0 invoke write 1\n0 ok write 1\n0 invoke read\n0 ok read 1\n", ""},
       {"0 invoke txn [[\"write\",\"x\",1]]\n1 invoke read x\n", ""},
       {"0 invoke txn [[\"write\",\"x\",1]]\n1 invoke read\n",
-       "operation 1: expected a key as operation 0 has one, found none"},
+       "operation 1: expected a key because operation 0 has one, found none"},
   };
   for (const Mixed& c : cases) {
     const auto accepted = linearizable_checker().accepts(history_of(c.script));
@@ -388,7 +389,7 @@ TEST(Models, AnExhaustedBudgetIsUnknownWithTheEventReached) {
   budget.exhausted = [] { return true; };
   const Verdict verdict = check_model(history_of(script), kv_model(), budget);
   EXPECT_EQ(verdict.safety, Safety::kUnknown);
-  EXPECT_THAT(verdict.reason, HasSubstr("not decided within its budget: 0 of 26 events"));
+  EXPECT_THAT(verdict.reason, HasSubstr("not decided within the time budget: 0 of 26 events"));
   EXPECT_EQ(check_model(history_of(script), kv_model(), Budget{}).safety, Safety::kInvalid);
 }
 

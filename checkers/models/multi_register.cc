@@ -52,11 +52,11 @@ class MultiRegisterModel : public ModelOf<Registers> {
  public:
   std::string_view name() const override { return "multi-register"; }
   std::string_view summary() const override {
-    return "registers that transactions read and write at one instant";
+    return "registers that transactions read and write atomically";
   }
   std::vector<ModelCall> calls() const override {
     return {{"txn", "[[\"read\", register, value], [\"write\", register, value], ...]"},
-            {"read", "answers the value", CallEffect::kObserves},
+            {"read", "returns the value", CallEffect::kObserves},
             {"write", "a value"}};
   }
   std::string wrong(const Operation& operation) const override {
@@ -67,7 +67,7 @@ class MultiRegisterModel : public ModelOf<Registers> {
     if (operation.f() != f::txn || operation.type() != OpType::kOk || result.is_null()) return "";
     if (std::string wrong = wrong_steps(result); !wrong.empty()) return wrong;
     if (answers(operation.argument(), result)) return "";
-    return "needs an answer to the steps that were asked for, " + operation.argument().to_json() +
+    return "needs a result that matches the invoked steps, " + operation.argument().to_json() +
            ", found " + operation.result().to_json();
   }
   std::vector<Symbol> touches(const Operation& operation) const override {
@@ -131,7 +131,7 @@ class MultiRegisterModel : public ModelOf<Registers> {
     return text.empty() ? "did nothing" : text;
   }
   std::string anomaly(const Operation&) const override {
-    return "values of registers that no order explains";
+    return "non-linearizable register values";
   }
 
   Registers initial(const ModelPart& part) const override {

@@ -8,7 +8,7 @@ namespace {
 class MutexModel : public ModelOf<bool> {
  public:
   std::string_view name() const override { return "mutex"; }
-  std::string_view summary() const override { return "a lock that one may hold at a time"; }
+  std::string_view summary() const override { return "a lock with at most one holder"; }
   std::vector<ModelCall> calls() const override {
     return {{"acquire", "succeeds when it is free"}, {"release", "succeeds when it is held"}};
   }
@@ -16,7 +16,7 @@ class MutexModel : public ModelOf<bool> {
     for (const Value& known : {Value(), Value(false), Value("free"), Value(true), Value("held")}) {
       if (initial == known) return "";
     }
-    return "begins with \"free\" (or null, false) or \"held\" (or true), found " +
+    return "requires \"free\" (or null, false) or \"held\" (or true), found " +
            initial.to_json();
   }
   CallRole role(const HistoryHeader& header, const Operation& operation,

@@ -10,12 +10,12 @@ class RegisterModel : public ModelOf<Value> {
 
   std::string_view name() const override { return cas_ ? "cas-register" : "register"; }
   std::string_view summary() const override {
-    return cas_ ? "one value a key, with compare-and-set" : "one value a key";
+    return cas_ ? "one value per key, with compare-and-set" : "one value per key";
   }
   std::vector<ModelCall> calls() const override {
-    std::vector<ModelCall> calls = {{"read", "answers the value", CallEffect::kObserves},
+    std::vector<ModelCall> calls = {{"read", "returns the value", CallEffect::kObserves},
                                     {"write", "a value", CallEffect::kResets},
-                                    {"delete", "makes it null", CallEffect::kResets}};
+                                    {"delete", "sets the value to null", CallEffect::kResets}};
     if (cas_) calls.push_back({"cas", "[from, to]", CallEffect::kResets});
     return calls;
   }

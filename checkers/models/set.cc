@@ -25,21 +25,21 @@ Value elements(const Value& value) {
 class SetModel : public ModelOf<SetState> {
  public:
   std::string_view name() const override { return "set"; }
-  std::string_view summary() const override { return "elements that are added, removed and read"; }
+  std::string_view summary() const override { return "a set with add, remove and read"; }
   std::vector<ModelCall> calls() const override {
     return {{"add", "an element"},
             {"remove", "an element", CallEffect::kResets},
-            {"read", "answers [element, ...]", CallEffect::kObserves}};
+            {"read", "returns [element, ...]", CallEffect::kObserves}};
   }
   std::string wrong_answer(const Operation& operation) const override {
     if (operation.f() != f::read || operation.type() != OpType::kOk) return "";
     const Value result = operation.result();
     if (result.is_array() || result.is_null()) return "";
-    return "needs an array of elements as its answer, found " + result.to_json();
+    return "needs an array of elements as its result, found " + result.to_json();
   }
   std::string wrong_initial(const Value& initial) const override {
     if (initial.is_array() || initial.is_null()) return "";
-    return "begins with an array of elements, or null, found " + initial.to_json();
+    return "requires an array of elements, or null, found " + initial.to_json();
   }
   CallRole role(const HistoryHeader& header, const Operation& operation,
             ModelOp& op) const override {
@@ -62,7 +62,7 @@ class SetModel : public ModelOf<SetState> {
     return (operation.f() == f::add ? "added " : "removed ") + operation.argument().to_json();
   }
   std::string anomaly(const Operation& last) const override {
-    return last.f() == f::read ? "read of elements that no order explains" : Model::anomaly(last);
+    return last.f() == f::read ? "non-linearizable set read" : Model::anomaly(last);
   }
 
   SetState initial(const ModelPart& part) const override {

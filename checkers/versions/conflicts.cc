@@ -79,7 +79,7 @@ class Key {
       accepted_ += event.ok() && event.guarded();
     }
     if (auto found = update_chain::accepted_on_an_old_token(history_, track_, scope_)) {
-      if (found->anomaly == "lost update") found->anomaly = "accepted with an old token";
+      if (found->anomaly == "lost update") found->anomaly = "stale version token accepted";
       return found;
     }
     for (const KeyEvent& event : track_.events) {
@@ -260,9 +260,9 @@ class Key {
   std::optional<Finding> refusal(const KeyEvent& conflict) const {
     const std::string author = author_text(history_[conflict.id]);
     if (!conflict.revision.none() && conflict.revision == conflict.expected)
-      return Finding{"refused without cause",
-                     author + " was refused although what its answer names as current, " +
-                         token_text(conflict.revision) + ", is what it compared",
+      return Finding{"spurious conflict",
+                     author + " got a conflict although the current revision in the response, " +
+                         token_text(conflict.revision) + ", is the one it expected",
                      {conflict},
                      {}};
     if (auto found = current_of_nobody(conflict)) return found;
@@ -275,9 +275,9 @@ class Key {
                              ? differs_in_order(conflict)
                              : differs_in_time(conflict, seen);
     if (differs) return std::nullopt;
-    Finding finding{"refused without cause",
-                    author + " was refused although revision " + token_text(conflict.expected) +
-                        ", which it compared, was current throughout",
+    Finding finding{"spurious conflict",
+                    author + " got a conflict although revision " + token_text(conflict.expected) +
+                        ", which it expected, was current throughout",
                     {*seen.first, conflict},
                     {}};
     if (seen.last_call > conflict.ret && seen.last != seen.first)
@@ -313,8 +313,8 @@ class Key {
           std::any_of(writes_.begin(), writes_.end(),
                       [](const KeyEvent* write) { return write->deletes(); });
       if (!there || ever_deleted) return std::nullopt;
-      return Finding{"refused for an absence that was none",
-                     author + " was told that the key was absent, which nobody had deleted",
+      return Finding{"spurious conflict (key reported absent)",
+                     author + " got a conflict reporting the key as absent, but no client had deleted it",
                      {*there, conflict},
                      {}};
     }
@@ -330,9 +330,9 @@ class Key {
     if (at != seen_.end() && !writes_.empty() && at->second.first_ret < writes_[0]->call)
       return std::nullopt;
     if (writes_.empty()) return std::nullopt;
-    return Finding{"refused for a state that nobody made",
-                   author + " was told that revision " + token_text(conflict.revision) +
-                       " was current, which no write had made",
+    return Finding{"conflict with an unwritten revision",
+                   author + " got a conflict reporting that revision " + token_text(conflict.revision) +
+                       " was current, but no write produced that revision",
                    {conflict},
                    {}};
   }
@@ -359,9 +359,9 @@ class Key {
           (writes_.empty() || event.ret < writes_[0]->call))
         return std::nullopt;  // it was there before this history
     if (writes_.empty()) return std::nullopt;
-    Finding finding{"refused without cause",
+    Finding finding{"spurious conflict",
                     author_text(history_[conflict.id]) +
-                        " was refused to create the key although it was absent throughout",
+                        " failed to create the key although it was absent throughout",
                     {conflict},
                     {}};
     if (deleted) finding.events.push_back(*deleted);
@@ -381,11 +381,11 @@ class Key {
     if (next == states_.end() || next->order() > made) return std::nullopt;
     // Its own state; or the key was seen to be gone, at that revision, before it was asked.
     if (next->order() == made && !(next->absent && next->rets < event.call)) return std::nullopt;
-    Finding finding{"accepted with an old token",
-                    author_text(history_[event.id]) + " had its guard accepted on revision " +
-                        token_text(event.expected) + ", though the key was " +
-                        (next->absent ? "gone at revision " : "at revision ") +
-                        std::to_string(next->revision) + " before",
+    Finding finding{"stale version token accepted",
+                    author_text(history_[event.id]) + " passed a version check for revision " +
+                        token_text(event.expected) + ", although the key was already " +
+                        (next->absent ? "deleted at revision " : "at revision ") +
+                        std::to_string(next->revision),
                     {event},
                     {}};
     for (const KeyEvent& other : track_.events) {
@@ -406,10 +406,10 @@ class Key {
     const auto at = seen_.find(event.expected);
     const KeyEvent* newer = newest_before(event.call);
     if (at == seen_.end() || !newer || newer->call < at->second.first_ret) return std::nullopt;
-    return Finding{"accepted with an old token",
-                   author_text(history_[event.id]) + " had its guard accepted on revision " +
+    return Finding{"stale version token accepted",
+                   author_text(history_[event.id]) + " passed a version check for revision " +
                        token_text(event.expected) + ", which " +
-                       author_text(history_[newer->id]) + " had replaced before",
+                       author_text(history_[newer->id]) + " had already replaced",
                    {*at->second.first, *newer, event},
                    {}};
   }
@@ -437,8 +437,8 @@ class Conflicts : public Checker {
  public:
   std::string_view name() const override { return "conflicts"; }
   std::string_view summary() const override {
-    return "a guarded write is refused only where its token may have differed, and accepted only "
-           "where it was current";
+    return "a conditional write is rejected only if its version token may be stale, and accepted "
+           "only if it is current";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id) {
@@ -465,17 +465,17 @@ class Conflicts : public Checker {
     verdict.counts = {{"conflicts", conflicts}, {"judged", judged}, {"guards accepted", accepted}};
     if (judged < conflicts)
       verdict.facts.emplace_back(fact::kNotTested,
-                                 counted(static_cast<size_t>(conflicts - judged), "refusal",
-                                         "refusals") +
-                                     " of several guards at once: any of them may be the cause");
+                                 counted(static_cast<size_t>(conflicts - judged), "rejection", "rejections") +
+                                     " of transactions with several conditions: any of them may be"
+                                     " the cause");
     if (judged + accepted == 0)
-      nothing_judged("no guarded write was accepted or refused: there is no guard to judge",
-                     "answers to guarded writes", "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no conditional write was accepted or rejected",
+                     "completed conditional writes", "a longer run: `--time-limit 60s`", verdict);
     if (verdict.reason.empty())
-      verdict.reason = counted(static_cast<size_t>(judged), "conflict has", "conflicts have") +
-                       " a moment at which the token may have differed, and " +
-                       counted(static_cast<size_t>(accepted), "guard", "guards") +
-                       " one at which it held";
+      verdict.reason = counted(static_cast<size_t>(judged), "conflict", "conflicts") +
+                       " and " +
+                       counted(static_cast<size_t>(accepted), "accepted condition", "accepted conditions") +
+                       " are consistent with the version history";
     return verdict;
   }
 };

@@ -33,10 +33,10 @@ TEST(Conflicts, OfATokenThatWasCurrentThroughoutIsWithoutCause) {
   for (const char* tokens : kTokens) {
     const Verdict verdict =
         judge(kTwo + "1 invoke write k 9 expected=3 @n1\n1 fail write k error=conflict\n", tokens);
-    EXPECT_EQ(verdict.reason, "refused without cause of k");
-    EXPECT_THAT(headline_of(verdict), HasSubstr("p1 was refused although revision 3"));
+    EXPECT_EQ(verdict.reason, "spurious conflict on k");
+    EXPECT_THAT(headline_of(verdict), HasSubstr("p1 got a conflict although revision 3"));
     EXPECT_THAT(verdict.children[0].facts,
-                testing::Contains(testing::Pair("rests on", HasSubstr("definite failure"))));
+                testing::Contains(testing::Pair("rests on", HasSubstr("definitely failed"))));
   }
 }
 
@@ -72,10 +72,10 @@ TEST(Conflicts, OfTokensOfKeyVersionsAreJudgedByEquality) {
                  opaque);
   };
   EXPECT_EQ(refused("2.1", "4.1").safety, Safety::kValid);
-  EXPECT_EQ(refused("4.1", "4.1").reason, "refused without cause of k");
-  EXPECT_EQ(refused("2.1", "8.1").reason, "refused for a state that nobody made of k");
+  EXPECT_EQ(refused("4.1", "4.1").reason, "spurious conflict on k");
+  EXPECT_EQ(refused("2.1", "8.1").reason, "conflict with an unwritten revision on k");
   EXPECT_EQ(judge(made_anew + "1 invoke write k 9 expected=\"2.1\"\n1 ok write k 9 revision=\"4.2\"\n", opaque).reason,
-            "accepted with an old token of k");
+            "stale version token accepted on k");
 }
 
 TEST(Conflicts, AReadThatNeedNotBeOfTheLatestStateProvesNothing) {
@@ -97,25 +97,25 @@ TEST(Conflicts, AReadOfThePastConvictsNoRefusal) {
 TEST(Conflicts, AnAnswerThatNamesTheTokenComparedRefutesItself) {
   EXPECT_THAT(headline_of(judge("1 invoke write k 9 expected=3\n2 invoke write k 4\n"
                                 "1 fail write k error=conflict current=3\n")),
-              HasSubstr("although what its answer names as current"));
+              HasSubstr("although the current revision in the response"));
 }
 
 TEST(Conflicts, TheCurrentTokenMustBeThatOfSomeWrite) {
   const std::string conflict = "1 invoke write k 9 expected=2\n1 fail write k error=conflict current=8\n";
-  EXPECT_EQ(judge(kTwo + conflict).reason, "refused for a state that nobody made of k");
+  EXPECT_EQ(judge(kTwo + conflict).reason, "conflict with an unwritten revision on k");
   EXPECT_EQ(judge(kTwo + "5 invoke write k 7\n5 info write k error=timeout\n" + conflict).safety,
             Safety::kValid);
   EXPECT_EQ(judge(kTwo + "1 invoke write k 9 expected=2\n"
                          "1 fail write k error=conflict current=0 at=3\n")
                 .reason,
-            "refused for an absence that was none of k");
+            "spurious conflict (key reported absent) on k");
 }
 
 TEST(Conflicts, ACreationIsRefusedOnlyWhereTheKeyMayHaveBeenThere) {
   const std::string create = "1 invoke write k 9 expected=0\n1 fail write k error=conflict\n";
   const std::string gone = "0 invoke delete k\n0 ok delete k revision=0 at=4\n";
   EXPECT_EQ(judge(kTwo + create).safety, Safety::kValid);
-  EXPECT_EQ(judge(kTwo + gone + create).reason, "refused without cause of k");
+  EXPECT_EQ(judge(kTwo + gone + create).reason, "spurious conflict on k");
   EXPECT_EQ(judge("5 invoke write k 7\n" + kTwo + gone + create).safety, Safety::kValid);
 }
 
@@ -123,20 +123,20 @@ TEST(Conflicts, AGuardIsNotAcceptedOnATokenThatHadBeenReplaced) {
   const std::string late = "1 invoke write k 9 expected=2\n1 ok write k 9 revision=4 at=4\n";
   for (const char* tokens : kTokens) {
     const Verdict verdict = judge(kTwo + late, tokens);
-    EXPECT_EQ(verdict.reason, "accepted with an old token of k");
+    EXPECT_EQ(verdict.reason, "stale version token accepted on k");
   }
   const std::string guards = R"( guards=[["k",2]])";
   const std::string txn = "1 invoke txn [[\"w\",\"other\",1]]" + guards +
                           "\n1 ok txn [[\"w\",\"other\",1]] revision=5 at=5\n";
-  EXPECT_EQ(judge(kTwo + txn).reason, "accepted with an old token of k");
+  EXPECT_EQ(judge(kTwo + txn).reason, "stale version token accepted on k");
 }
 
 TEST(Conflicts, AGuardedDeleteOfAKeyThatHadChangedOrWasGoneIsWrong) {
   const std::string over_another = "0 invoke delete k expected=2\n0 ok delete k revision=0 at=3\n";
-  EXPECT_EQ(judge(kTwo + over_another).reason, "accepted with an old token of k");
+  EXPECT_EQ(judge(kTwo + over_another).reason, "stale version token accepted on k");
   const std::string gone = "1 invoke delete k\n1 ok delete k revision=0 at=4\n";
   const std::string again = "0 invoke delete k expected=3\n0 ok delete k revision=0 at=4\n";
-  EXPECT_EQ(judge(kTwo + gone + again).reason, "accepted with an old token of k");
+  EXPECT_EQ(judge(kTwo + gone + again).reason, "stale version token accepted on k");
   EXPECT_EQ(judge(kTwo + again + gone).safety, Safety::kValid);
 }
 
@@ -154,7 +154,7 @@ TEST(Conflicts, ARefusalOfSeveralGuardsIsNotJudgedAndNoGuardAtAllIsVacuous) {
       judge(kTwo + "1 invoke txn [[\"w\",\"a\",1]] guards=[[\"k\",3],[\"a\",0]]\n"
                    "1 fail txn [[\"w\",\"a\",1]] error=conflict\n");
   EXPECT_EQ(several.safety, Safety::kValid) << headline_of(several);
-  EXPECT_THAT(several.facts, testing::Contains(testing::Pair("not tested", HasSubstr("at once"))));
+  EXPECT_THAT(several.facts, testing::Contains(testing::Pair("not tested", HasSubstr("with several conditions"))));
   EXPECT_EQ(judge("1 invoke write k 9 expected=3\n1 info write k error=timeout\n").safety,
             Safety::kVacuous);
   EXPECT_EQ(testing_verdicts::without_time(conflicts_checker(), kTwo).safety, Safety::kUnknown);

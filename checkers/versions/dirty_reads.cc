@@ -60,19 +60,19 @@ class Key {
     if (known && origin->second.happened && origin->second.happened->call < read.ret)
       return std::nullopt;
     if (value == initial_) return std::nullopt;
-    const std::string reader = who(history_[read.id]) + " found " + value.to_json();
+    const std::string reader = who(history_[read.id]) + " read " + value.to_json();
     if (known && origin->second.happened)
-      return Finding{"read of a value before it was written",
-                     reader + " before anybody tried to write it",
+      return Finding{"future read",
+                     reader + " before any client tried to write it",
                      {read, *origin->second.happened},
                      {}};
     if (known)
-      return Finding{"read of an aborted write",
+      return Finding{"aborted read",
                      reader + ", which " + author_text(history_[origin->second.failed->id]) +
-                         " had been refused to write",
+                         " had failed to write",
                      {*origin->second.failed, read},
                      {}};
-    return Finding{"read of a value that nobody wrote", reader + ", which nobody tried to write",
+    return Finding{"read of an unwritten value", reader + ", which no client tried to write",
                    {read}, {}};
   }
 
@@ -90,10 +90,10 @@ class Key {
       if (!event.accepted() || !event.guarded()) continue;
       const auto at = refused.find(event.expected);
       if (at == refused.end()) continue;
-      return Finding{"guard on an aborted write",
-                     author_text(history_[event.id]) + " had a write accepted on condition that " +
+      return Finding{"write conditional on an aborted write",
+                     author_text(history_[event.id]) + " had a write accepted conditional on " +
                          "revision " + token_text(event.expected) +
-                         " was current, which was that of a write that failed",
+                         ", which belongs to a failed write",
                      {*at->second, event},
                      {}};
     }
@@ -131,7 +131,7 @@ class DirtyReads : public Checker {
  public:
   std::string_view name() const override { return "dirty-reads"; }
   std::string_view summary() const override {
-    return "nobody sees a value whose write failed, or that nobody wrote";
+    return "no read returns a value from a failed write, or a value that was never written";
   }
   bool applies(const History& history) const override {
     if (changes_in_other_words(history)) return false;
@@ -178,13 +178,13 @@ class DirtyReads : public Checker {
     findings.conclude();
     verdict.counts = {{"values seen", seen}, {"failed writes", failed}};
     if (seen == 0)
-      nothing_judged("nobody saw a value: there is no read to judge", "reads of values",
-                     "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no read returned a value", "reads of values",
+                     "a longer run: `--time-limit 60s`", verdict);
     if (failed == 0)
-      verdict.facts.emplace_back(fact::kNotTested, "reads of aborted writes: no write failed");
+      verdict.facts.emplace_back(fact::kNotTested, "aborted reads: no write failed");
     if (verdict.reason.empty())
       verdict.reason = "each of " + counted(static_cast<size_t>(seen), "value", "values") +
-                       " seen is of a write that may have happened";
+                       " read comes from a successful or indeterminate write";
     return verdict;
   }
 };

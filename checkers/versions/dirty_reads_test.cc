@@ -29,8 +29,8 @@ TEST(DirtyReads, SeesWhatWasAcknowledgedOrMayHaveHappened) {
 
 TEST(DirtyReads, NeverWhatWasRefused) {
   const Verdict verdict = judge(kWrites + read("2"));
-  EXPECT_EQ(verdict.reason, "read of an aborted write of k");
-  EXPECT_EQ(headline_of(verdict), "p3 from n2 found 2, which p1 had been refused to write");
+  EXPECT_EQ(verdict.reason, "aborted read on k");
+  EXPECT_EQ(headline_of(verdict), "p3 from n2 read 2, which p1 had failed to write");
   EXPECT_EQ(judge(kWrites + "3 invoke list k\n3 ok list k [[\"k\",2,2]]\n").safety,
             Safety::kInvalid);
   EXPECT_EQ(judge(kWrites + "3 invoke watch k {\"prefix\":\"k\"}\n"
@@ -40,10 +40,10 @@ TEST(DirtyReads, NeverWhatWasRefused) {
 }
 
 TEST(DirtyReads, NorWhatNobodyWroteOrNotYet) {
-  EXPECT_EQ(judge(kWrites + read("9")).reason, "read of a value that nobody wrote of k");
+  EXPECT_EQ(judge(kWrites + read("9")).reason, "read of an unwritten value on k");
   EXPECT_EQ(judge(kWrites + read("9"), R"({"initial":9})").safety, Safety::kValid);
   EXPECT_EQ(judge(kWrites + read("9") + "0 invoke write k 9\n0 ok write k 9\n").reason,
-            "read of a value before it was written of k");
+            "future read on k");
 }
 
 TEST(DirtyReads, NoGuardStandsOnAWriteThatFailed) {
@@ -51,7 +51,7 @@ TEST(DirtyReads, NoGuardStandsOnAWriteThatFailed) {
                   "1 invoke write k 2 expected=7\n1 ok write k 2 revision=8\n" +
                   std::string("3 invoke read k\n3 ok read k 2 revision=8\n"))
                 .reason,
-            "guard on an aborted write of k");
+            "write conditional on an aborted write on k");
 }
 
 TEST(DirtyReads, WithoutAValueSeenIsVacuousAndOtherWordsAreNotItsMatter) {

@@ -48,18 +48,18 @@ std::optional<Finding> repeated_token(const History& history, const KeyTrack& tr
             return between.accepted() && between.deletes() && between.call > other.call &&
                    between.call < event.ret;
           });
-      return Finding{event.value == other.value ? "a state that came back has its old token"
-                                                : "one token for two states",
-                     "revision " + token_text(event.revision) + " was given to two accepted writes" +
-                         (deleted ? ", the key having been deleted between them" : "") + ", of " +
+      return Finding{event.value == other.value ? "reused version token (ABA)"
+                                                : "duplicate version token",
+                     "revision " + token_text(event.revision) + " was assigned to two accepted writes" +
+                         (deleted ? ", with a delete between them" : "") + ", by " +
                          author_text(history[other.id]) + " and " + author_text(history[event.id]),
                      {other, event},
                      {}};
     }
     if (event.value != other.value)
-      return Finding{"one token with two values",
+      return Finding{"version token with two values",
                      "revision " + token_text(event.revision) + " is " + other.value.to_json() +
-                         " to one, and " + event.value.to_json() + " to another",
+                         " in one operation and " + event.value.to_json() + " in another",
                      {other, event},
                      {}};
     if (event.accepted()) at->second = &event;
@@ -78,10 +78,10 @@ std::optional<Finding> falling_token(const History& history, const KeyTrack& tra
   const KeyEvent* last = nullptr;  // of lower tokens, the one invoked last
   for (const KeyEvent* write : writes) {
     if (last && write->ret < last->call)
-      return Finding{"a later state has a lower token",
-                     author_text(history[last->id]) + " was given revision " +
+      return Finding{"non-monotonic version token",
+                     author_text(history[last->id]) + " received revision " +
                          token_text(last->revision) + " after " + author_text(history[write->id]) +
-                         " had been given " + token_text(write->revision),
+                         " had received " + token_text(write->revision),
                      {*write, *last},
                      {}};
     if (!last || write->call > last->call) last = write;
@@ -109,9 +109,9 @@ std::optional<std::pair<Symbol, Finding>> shared_by_keys(const History& history,
   for (size_t i = 1; i < changes.size(); ++i) {
     const Change &a = changes[i - 1], &b = changes[i];
     if (a.revision != b.revision || a.event->id == b.event->id) continue;
-    return std::pair(b.key, Finding{"one revision for two changes",
-                                    "revision " + std::to_string(a.revision) +
-                                        " of the store was given to two accepted changes, of " +
+    return std::pair(b.key, Finding{"duplicate store revision",
+                                    "store revision " + std::to_string(a.revision) +
+                                        " was assigned to two accepted writes, of " +
                                         std::string(a.key.text()) + " by " +
                                         author_text(history[a.event->id]) + " and of " +
                                         std::string(b.key.text()) + " by " +
@@ -138,21 +138,21 @@ Verdict judge_absence(const History& history, int64_t accepted) {
   const bool claims = history.header().raw["claims"].bool_or("guarded-write", false);
   if (claims && accepted > 0 && clients_need_tokens(history)) {
     verdict.safety = Safety::kInvalid;
-    verdict.reason = "no version token: accepted states cannot be told apart";
+    verdict.reason = "no version token: the versions of a key cannot be distinguished";
     verdict.witness = Witness{
         .operations = {},
-        .lines = {"no version token: accepted states cannot be told apart",
+        .lines = {"no version token: the versions of a key cannot be distinguished",
                   counted(static_cast<size_t>(accepted), "write was", "writes were") +
-                      " acknowledged, and no answer carried a revision"}};
+                      " acknowledged, but no response included a revision"}};
     verdict.facts.emplace_back(fact::kRestsOn,
-                               "independent of your error mapping: no answer has a revision");
+                               "independent of your error mapping: no response includes a revision");
     return verdict;
   }
-  nothing_judged("no answer has a revision: there are no tokens to judge",
-                 "answers with the revision of the key's state", "longer: `--time-limit 60s`",
+  nothing_judged("no response includes a revision, so there are no version tokens to check",
+                 "responses that include the key's revision", "a longer run: `--time-limit 60s`",
                  verdict);
   if (!claims)
-    verdict.facts.emplace_back(fact::kNotClaimed, "guarded writes, and so tokens to compare");
+    verdict.facts.emplace_back(fact::kNotClaimed, "conditional writes and version tokens");
   return verdict;
 }
 
@@ -182,10 +182,10 @@ Verdict judge_tokens(const History& history, const Budget& budget) {
   if (without > 0)
     verdict.facts.emplace_back(fact::kNotTested,
                                counted(static_cast<size_t>(without), "accepted write", "accepted writes") +
-                                   " came without a token");
+                                   " returned no version token");
   if (verdict.reason.empty())
     verdict.reason = "each of " + counted(static_cast<size_t>(states), "token", "tokens") +
-                     " seen stands for one state";
+                     " observed identifies one state";
   return verdict;
 }
 
@@ -242,8 +242,8 @@ std::optional<std::pair<Answer, Answer>> going_back(std::vector<Answer> answers)
 }
 
 std::string answered(const Operation& op) {
-  return who(op) + " was answered to " + std::string(op.f().text()) + " " +
-         std::string(op.key().text()) + " at revision " + token_text(op.at()) + " of the store (" +
+  return who(op) + " completed " + std::string(op.f().text()) + " " +
+         std::string(op.key().text()) + " at store revision " + token_text(op.at()) + " (" +
          when(op) + ")";
 }
 
@@ -280,19 +280,18 @@ std::optional<Verdict> judge_header(const History& history) {
   if (found) {
     const Operation before = history[found->first.id], after = history[found->second.id];
     verdict.safety = Safety::kInvalid;
-    verdict.reason = "the store's revision goes back from " + token_text(before.at()) + " to " +
+    verdict.reason = "non-monotonic revision: the store revision decreased from " + token_text(before.at()) + " to " +
                      token_text(after.at());
     verdict.witness =
         Witness{.operations = {found->first.id, found->second.id},
                 .lines = {answered(after) + ", after revision " + token_text(before.at()) +
-                              " had been answered to " + author_text(before),
+                              " had been returned to " + author_text(before),
                           answered(before), answered(after)}};
     verdict.facts.emplace_back(fact::kRestsOn,
-                               "independent of your error mapping: it rests on the revisions in "
-                               "answers");
+                               "independent of your error mapping: based on the revisions in responses");
   } else {
-    verdict.reason = "the store's revision never goes back over " + grouped(static_cast<int64_t>(judged)) +
-                     " answers";
+    verdict.reason = "the store revision never decreased across " + grouped(static_cast<int64_t>(judged)) +
+                     " responses";
   }
   return verdict;
 }
@@ -301,8 +300,8 @@ class Revisions : public Checker {
  public:
   std::string_view name() const override { return "revisions"; }
   std::string_view summary() const override {
-    return "one token is one accepted state, never used again, and the store's revision never goes "
-           "back";
+    return "each version token identifies one state and is never reused, and the store revision "
+           "never decreases";
   }
   // Where no token is claimed and none is given, none is missing.
   bool applies(const History& history) const override {
@@ -321,7 +320,8 @@ class Revisions : public Checker {
       if (auto header = judge_header(history)) {
         verdict.add(std::move(*header));
       } else {
-        verdict.facts.emplace_back(fact::kNotTested, "no two answers carry the store's revision");
+        verdict.facts.emplace_back(fact::kNotTested, "monotonic store revision: fewer than two responses"
+                                                     " include it");
       }
     }
     if (verdict.reason.empty()) verdict.reason = verdict.children[0].reason;

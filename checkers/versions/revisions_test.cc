@@ -34,11 +34,11 @@ TEST(Revisions, AcceptsANewTokenForEachStateAlsoOfTheSameValueAndAfterADelete) {
 TEST(Revisions, ATokenIsNeverUsedAgain) {
   for (const char* tokens : {R"({"token":"orderable"})", R"({"token":"opaque"})"}) {
     EXPECT_EQ(judge(write(1, 2) + write(2, 3) + write(1, 2, 1), tokens).find("tokens")->reason,
-              "a state that came back has its old token of k");
+              "reused version token (ABA) on k");
     EXPECT_EQ(judge(write(1, 2) + write(3, 2, 1), tokens).find("tokens")->reason,
-              "one token for two states of k");
+              "duplicate version token on k");
     EXPECT_THAT(headline_of(judge(write(1, 2) + kDelete + write(3, 2, 1), tokens)),
-                HasSubstr("the key having been deleted between them"));
+                HasSubstr("with a delete between them"));
   }
 }
 
@@ -52,17 +52,17 @@ TEST(Revisions, OfKeyVersionsTheCreationTellsAKeyMadeAnewFromTheOldOne) {
   EXPECT_EQ(sound.safety, Safety::kValid) << headline_of(sound);
   EXPECT_EQ(sound.find("header-revision"), nullptr) << "there is none to judge";
   const Verdict again = judge(made("1") + gone + made("1"), opaque);
-  EXPECT_EQ(again.find("tokens")->reason, "a state that came back has its old token of k");
+  EXPECT_EQ(again.find("tokens")->reason, "reused version token (ABA) on k");
 }
 
 TEST(Revisions, OneTokenIsOneValue) {
   EXPECT_THAT(headline_of(judge(write(1, 2) + "1 invoke read k\n1 ok read k 7 revision=2 at=2\n")),
-              HasSubstr("revision 2 is 1 to one, and 7 to another"));
+              HasSubstr("revision 2 is 1 in one operation and 7 in another"));
 }
 
 TEST(Revisions, ALaterStateHasAHigherTokenWhereTheyAreOrdered) {
   const std::string fell = write(1, 5) + write(2, 4, 1);
-  EXPECT_EQ(judge(fell).find("tokens")->reason, "a later state has a lower token of k");
+  EXPECT_EQ(judge(fell).find("tokens")->reason, "non-monotonic version token on k");
   EXPECT_EQ(judge(fell, R"({"token":"opaque"})").safety, Safety::kValid);
   EXPECT_EQ(judge("1 invoke write k 2\n" + write(1, 5) + "1 ok write k 2 revision=4 at=5\n")
                 .find("tokens")
@@ -75,7 +75,7 @@ TEST(Revisions, OneRevisionOfTheStoreIsOneChange) {
   EXPECT_EQ(judge(write(1, 2) + "1 invoke write b 2\n1 ok write b 2 revision=2 at=2\n")
                 .find("tokens")
                 ->reason,
-            "one revision for two changes of b");
+            "duplicate store revision on b");
   EXPECT_EQ(judge(write(1, 2) + "1 invoke write b 2\n1 ok write b 2 revision=1 at=3\n"
                                 "1 invoke write c 2\n1 ok write c 2 revision=1 at=4\n")
                 .safety,
@@ -91,7 +91,7 @@ TEST(Revisions, TheStoresRevisionNeverGoesBackOverClientsNodesAndRestarts) {
   const Verdict verdict = judge(back);
   EXPECT_EQ(verdict.find("header-revision")->safety, Safety::kInvalid);
   EXPECT_EQ(verdict.find("tokens")->safety, Safety::kValid);
-  EXPECT_THAT(headline_of(verdict), HasSubstr("p1 from n2 was answered to read j at revision 3"));
+  EXPECT_THAT(headline_of(verdict), HasSubstr("p1 from n2 completed read j at store revision 3"));
 }
 
 TEST(Revisions, ReadsThatNeedNotBeOfTheLatestStateGoBackOnOtherNodesAndInAnotherLife) {
@@ -114,7 +114,8 @@ TEST(Revisions, TheStoresRevisionIsNoPartWhereNoTwoAnswersCarryIt) {
   EXPECT_EQ(verdict.find("header-revision"), nullptr) << "it would speak for H4";
   EXPECT_THAT(verdict.facts,
               testing::Contains(testing::Pair("not tested",
-                                              "no two answers carry the store's revision")));
+                                              "monotonic store revision: fewer than two responses"
+                                              " include it")));
 }
 
 TEST(Revisions, WithoutTokensStatesCannotBeToldApartWhereThatIsClaimedAndNeeded) {
@@ -122,7 +123,7 @@ TEST(Revisions, WithoutTokensStatesCannotBeToldApartWhereThatIsClaimedAndNeeded)
       "0 invoke read k intent=a\n0 ok read k 1\n0 invoke write k 2 intent=a\n0 ok write k 2\n";
   const Verdict none = judge(loop, R"({"token":"none","claims":{"guarded-write":true}})");
   EXPECT_EQ(none.safety, Safety::kInvalid);
-  EXPECT_EQ(none.reason, "no version token: accepted states cannot be told apart");
+  EXPECT_EQ(none.reason, "no version token: the versions of a key cannot be distinguished");
   EXPECT_FALSE(revisions_checker().applies(history_of(loop)));
   EXPECT_EQ(revisions_checker().check(history_of(loop), Budget{}).safety, Safety::kVacuous);
   EXPECT_EQ(testing_verdicts::without_time(revisions_checker(), write(1, 2)).safety,

@@ -88,9 +88,9 @@ class Key {
     ++judged_;
     const std::string reader = who(history_[read.id]);
     if (!absent && *found > *own)
-      return Finding{"a read newer than its own revision",
-                     reader + " found revision " + std::to_string(*found) +
-                         " in an answer that is of revision " + std::to_string(*own),
+      return Finding{"read newer than its snapshot",
+                     reader + " read revision " + std::to_string(*found) +
+                         " in a snapshot at revision " + std::to_string(*own),
                      {read},
                      {}};
     const State* should = at(*own);
@@ -98,7 +98,7 @@ class Key {
       if (absent || may_be_of(false, read) || !history_.header().initial_of(track_.key).is_null() ||
           (states_.empty() && unplaced_.empty()))
         return std::nullopt;
-      return Finding{"a state that was not yet", reader + " found " + read.value.to_json() +
+      return Finding{"future read", reader + " read " + read.value.to_json() +
                                                     " at revision " + std::to_string(*own) +
                                                     ", before any write of the key",
                      {read}, {}};
@@ -107,19 +107,19 @@ class Key {
     // A delete may have found the key gone already; not one that compared a token.
     const bool may_be_older = absent && gone && number_of(should->event->expected).value_or(0) == 0;
     if (should->event->call > read.ret && !may_be_older)
-      return Finding{"a state that was not yet",
-                     reader + " was answered at revision " + std::to_string(*own) + " before " +
-                         author_text(history_[should->event->id]) + " tried to make it",
+      return Finding{"future read",
+                     reader + " got a response at revision " + std::to_string(*own) + " before " +
+                         author_text(history_[should->event->id]) + " invoked the write of that state",
                      {read, *should->event},
                      {}};
     if (absent ? gone : !gone && *found == should->revision && read.value == should->event->value)
       return std::nullopt;
     const bool newer = !absent && *found > should->revision;
     if ((absent || newer) && may_be_of(absent, read)) return std::nullopt;
-    return Finding{"a read of no state of its revision",
-                   reader + " found " + (absent ? "nothing" : read.value.to_json()) +
-                       " at revision " + std::to_string(*own) + " of the store, where the key " +
-                       (gone ? "is gone" : "has " + should->event->value.to_json()) +
+    return Finding{"inconsistent snapshot read",
+                   reader + " read " + (absent ? "nothing" : read.value.to_json()) +
+                       " at store revision " + std::to_string(*own) + ", but the key " +
+                       (gone ? "has been deleted" : "has had the value " + should->event->value.to_json()) +
                        " since revision " + std::to_string(should->revision),
                    {*should->event, read},
                    {}};
@@ -136,8 +136,8 @@ class Key {
     if (fresh) return std::nullopt;
     const KeyEvent& before = *last->second;
     if (before.ret < read.call && *number_of(before.revision) > *found)
-      return Finding{"a session that goes back",
-                     who(op) + " found revision " + std::to_string(*found) + " after revision " +
+      return Finding{"non-monotonic read",
+                     who(op) + " read revision " + std::to_string(*found) + " after revision " +
                          token_text(before.revision),
                      {before, read},
                      {}};
@@ -184,8 +184,8 @@ class SnapshotReads : public Checker {
  public:
   std::string_view name() const override { return "snapshot-reads"; }
   std::string_view summary() const override {
-    return "a read that may be old is of one state, that of its own revision, and never goes back in "
-           "a session";
+    return "a read that may be stale returns the snapshot at its revision, and reads are monotonic"
+           " within a session";
   }
   bool applies(const History& history) const override {
     if (!history.header().token_orderable) return false;
@@ -219,15 +219,15 @@ class SnapshotReads : public Checker {
                               : "reads compared with those before in their session",
                        judged}};
     if (judged == 0)
-      nothing_judged(comparable ? "no read that may be old carries its revision"
-                                : "the revisions of keys cannot be compared with the store's",
-                     "reads that carry the revisions of the key and of the store",
-                     "longer: `--time-limit 60s`", verdict);
+      nothing_judged(comparable ? "no read that may be stale includes its revision"
+                                : "key revisions are not comparable with the store revision",
+                     "reads that include both the key revision and the store revision",
+                     "a longer run: `--time-limit 60s`", verdict);
     if (verdict.reason.empty())
       verdict.reason = (shared ? "each of " : "none of ") +
                        counted(static_cast<size_t>(judged), "read", "reads") +
-                       (shared ? " that may be old is of the state of its revision"
-                               : " that may be old goes back behind one before in its session");
+                       (shared ? " that may be stale matches the snapshot at its revision"
+                               : " that may be stale is older than an earlier read in its session");
     return verdict;
   }
 
@@ -236,11 +236,11 @@ class SnapshotReads : public Checker {
                    Verdict& verdict) {
     const Operation before = history[back.first], after = history[back.second];
     Verdict child{.name = "session", .safety = Safety::kInvalid};
-    child.reason = "a session that goes back";
+    child.reason = "non-monotonic read";
     child.witness =
         Witness{.operations = {back.first, back.second},
-                .lines = {who(after) + " was answered at revision " + token_text(after.at()) +
-                              " of the store, after revision " + token_text(before.at()),
+                .lines = {who(after) + " got a response at store revision " + token_text(after.at()) +
+                              ", after revision " + token_text(before.at()),
                           who(before) + ": revision " + token_text(before.at()) + " (" + when(before) + ")",
                           who(after) + ": revision " + token_text(after.at()) + " (" + when(after) + ")"}};
     verdict.add(std::move(child));

@@ -71,8 +71,8 @@ class Chain {
       const Operation a = history_[at->second->id], b = history_[event.id];
       found = Finding{"lost update",
                       author_text(a) + " and " + author_text(b) +
-                          " both had a write accepted on condition that revision " +
-                          token_text(event.expected) + " was current: neither saw the other's",
+                          " both had a write accepted conditional on revision " +
+                          token_text(event.expected) + ": neither saw the other's write",
                       {*at->second, event},
                       {}};
     }
@@ -110,10 +110,10 @@ class Chain {
       if (event.deletes()) own = scope_.one_scale ? number_of(event.at) : std::nullopt;
       if (!expected || !own) continue;
       if (event.deletes() ? *expected > *own : *expected >= *own)
-        return Finding{"guard on a later state",
+        return Finding{"write conditional on a future revision",
                        author_text(history_[event.id]) +
-                           " had a write accepted on condition that a revision was current that is "
-                           "not older than its own",
+                           " had a write accepted whose expected revision is not older than its "
+                           "own revision",
                        {event},
                        {}};
       auto next = std::upper_bound(known.begin(), known.end(), *expected,
@@ -123,9 +123,9 @@ class Chain {
       while (next != known.end() && next->by == &event) ++next;
       if (next == known.end() || next->revision >= *own) continue;
       return Finding{"lost update",
-                     author_text(history_[event.id]) + " had a write accepted on condition that " +
-                         "revision " + token_text(event.expected) + " was current, over revision " +
-                         std::to_string(next->revision) + " of " +
+                     author_text(history_[event.id]) + " had a write accepted conditional on " +
+                         "revision " + token_text(event.expected) + ", overwriting revision " +
+                         std::to_string(next->revision) + " by " +
                          author_text(history_[next->by->id]),
                      {*next->by, event},
                      {}};
@@ -233,10 +233,10 @@ class Chain {
     return std::nullopt;
   }
   Finding nobodys(const Orphan& orphan) const {
-    Finding finding{"guard on a state that nobody made",
-                    author_text(history_[orphan.by->id]) + " had a write accepted on condition that " +
+    Finding finding{"write conditional on an unwritten revision",
+                    author_text(history_[orphan.by->id]) + " had a write accepted conditional on " +
                         "revision " + token_text(orphan.token) +
-                        " was current, which no write had made",
+                        ", which no write produced",
                     {*orphan.by},
                     {}};
     for (const KeyEvent& event : track_.events) {
@@ -317,9 +317,9 @@ class Chain {
       if (++lost_by_basis_ > 1) continue;
       found = Finding{"lost update",
                       author_text(history_[one.write->id]) + " wrote " +
-                          one.write->value.to_json() + " over what " +
-                          author_text(history_[replaced->id]) +
-                          " had written since it read: stale basis accepted",
+                          one.write->value.to_json() + " based on a stale read, overwriting a newer write "
+                                                       "by " +
+                          author_text(history_[replaced->id]),
                       {one.basis, *replaced, *one.write},
                       {}};
     }
@@ -338,7 +338,7 @@ class UpdateChain : public Checker {
  public:
   std::string_view name() const override { return "update-chain"; }
   std::string_view summary() const override {
-    return "accepted guarded writes of a key form one path: no update is lost";
+    return "no lost updates: the accepted conditional writes of each key form a single chain";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id) {
@@ -379,15 +379,15 @@ class UpdateChain : public Checker {
     findings.conclude();
     verdict.counts = {{"guarded writes accepted", guarded}, {"judged by what they read", by_basis}, {"updates lost", lost}};
     if (guarded + by_basis == 0)
-      nothing_judged("no guarded write was accepted: there is no chain to judge",
-                     "guarded writes that were accepted", "longer: `--time-limit 60s`", verdict);
+      nothing_judged("no conditional write was accepted",
+                     "accepted conditional writes", "a longer run: `--time-limit 60s`", verdict);
     if (!scope.orderable && guarded > 0)
       verdict.facts.emplace_back(fact::kConvention, "tokens are compared for equality only");
     if (verdict.reason.empty())
       verdict.reason = "each of " +
                        counted(static_cast<size_t>(guarded + by_basis), "accepted write",
                                "accepted writes") +
-                       " saw the state that it replaced";
+                       " was based on the version that it replaced";
     return verdict;
   }
 };

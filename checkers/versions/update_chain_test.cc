@@ -57,9 +57,9 @@ TEST(UpdateChain, TwoWritesAcceptedOverOneStateAreALostUpdateWhateverTheTokensAr
                   "1 ok write k 2 revision=3 at=3\n2 ok write k 3 revision=4 at=4\n",
               std::string(R"({"token":")") + token + R"("})");
     EXPECT_EQ(verdict.safety, Safety::kInvalid);
-    EXPECT_EQ(verdict.reason, "lost update of k");
-    EXPECT_THAT(headline_of(verdict), HasSubstr("p1 (intent a) and p2 both had a write accepted on "
-                                             "condition that revision 2 was current"));
+    EXPECT_EQ(verdict.reason, "lost update on k");
+    EXPECT_THAT(headline_of(verdict), HasSubstr("p1 (intent a) and p2 both had a write accepted "
+                                                "conditional on revision 2"));
     EXPECT_THAT(verdict.children[0].witness->operations, SizeIs(2));
   }
 }
@@ -75,9 +75,9 @@ TEST(UpdateChain, OpaqueTokensOfAKeyMadeAnewArePartOfOnePath) {
       "1 invoke write k 2 expected=\"4.1\"\n1 ok write k 2 revision=\"4.2\"\n";
   EXPECT_EQ(judge(script, kOpaque).safety, Safety::kValid) << headline_of(judge(script, kOpaque));
   const Verdict twice = judge(script + "2 invoke write k 3 expected=\"4.1\"\n2 ok write k 3 revision=\"4.3\"\n", kOpaque);
-  EXPECT_EQ(twice.reason, "lost update of k");
+  EXPECT_EQ(twice.reason, "lost update on k");
   const Verdict nobodys = judge(script + "2 invoke write k 3 expected=\"9.1\"\n2 ok write k 3 revision=\"9.2\"\n", kOpaque);
-  EXPECT_EQ(nobodys.reason, "guard on a state that nobody made of k");
+  EXPECT_EQ(nobodys.reason, "write conditional on an unwritten revision on k");
 }
 
 TEST(UpdateChain, AStateMayBeOfAnAcceptedWriteThatCameWithoutAToken) {
@@ -100,7 +100,7 @@ TEST(UpdateChain, ATxnWhoseKeysHaveTokensOfTheirOwnMakesTheirStates) {
   EXPECT_EQ(judge(script, kOpaque).safety, Safety::kValid) << headline_of(judge(script, kOpaque));
   EXPECT_EQ(judge(script + R"(2 invoke txn [["w","a",3]] guards=[["a","2.1"]])" "\n"
                            R"(2 ok txn [["w","a",3]] revisions=[["a","2.3"]])" "\n", kOpaque).reason,
-            "lost update of a");
+            "lost update on a");
 }
 
 TEST(UpdateChain, AGuardOnAStateThatHadBeenReplacedIsALostUpdate) {
@@ -108,8 +108,8 @@ TEST(UpdateChain, AGuardOnAStateThatHadBeenReplacedIsALostUpdate) {
                              "1 invoke write k 2\n1 ok write k 2 revision=3 at=3\n"
                              "2 invoke write k 3 expected=2\n2 ok write k 3 revision=4 at=4\n";
   const Verdict verdict = judge(script);
-  EXPECT_EQ(verdict.reason, "lost update of k");
-  EXPECT_THAT(headline_of(verdict), HasSubstr("over revision 3 of p1"));
+  EXPECT_EQ(verdict.reason, "lost update on k");
+  EXPECT_THAT(headline_of(verdict), HasSubstr("overwriting revision 3 by p1"));
   EXPECT_EQ(judge(script, R"({"token":"opaque"})").safety, Safety::kValid) << "equality alone";
 }
 
@@ -118,21 +118,21 @@ TEST(UpdateChain, AStateThatWasOnlyReadOrADeleteLiesBetweenToo) {
                              "1 invoke write k 2 expected=2\n1 info write k error=timeout\n"
                              "3 invoke read k\n3 ok read k 2 revision=3 at=3\n"
                              "2 invoke write k 3 expected=2\n2 ok write k 3 revision=4 at=4\n")),
-              HasSubstr("over revision 3"));
+              HasSubstr("overwriting revision 3"));
   EXPECT_THAT(headline_of(judge(std::string(kFirst) +
                              "1 invoke delete k\n1 ok delete k revision=0 at=3\n"
                              "2 invoke write k 3 expected=2\n2 ok write k 3 revision=4 at=4\n")),
-              HasSubstr("over revision 3"));
+              HasSubstr("overwriting revision 3"));
 }
 
 TEST(UpdateChain, ATokenMustHaveBeenGivenByAWriteOrMayBeOfOneUnknownWrite) {
   const std::string use = "2 invoke write k 3 expected=7\n2 ok write k 3 revision=8\n";
   const Verdict nobodys = judge(std::string(kFirst) + use);
-  EXPECT_EQ(nobodys.reason, "guard on a state that nobody made of k");
+  EXPECT_EQ(nobodys.reason, "write conditional on an unwritten revision on k");
   EXPECT_THAT(judge(std::string(kFirst) + "1 invoke write k 2\n1 fail write k error=refused\n" + use)
                   .children[0]
                   .facts,
-              testing::Contains(testing::Pair("rests on", HasSubstr("definite failure"))));
+              testing::Contains(testing::Pair("rests on", HasSubstr("definitely failed"))));
   const std::string unknown = "1 invoke write k 2\n1 info write k error=timeout\n";
   EXPECT_EQ(judge(std::string(kFirst) + unknown + use).safety, Safety::kValid);
   EXPECT_EQ(judge(std::string(kFirst) + use + unknown).safety, Safety::kInvalid) << "not yet";
@@ -152,8 +152,9 @@ TEST(UpdateChain, WithoutTokensAnUpdateIsLostOverAWriteThatItsAuthorCannotHaveSe
   const std::string other = "2 invoke write k 2 intent=b\n2 ok write k 2\n";
   const std::string write = "1 invoke write k 3 intent=a\n1 ok write k 3\n";
   const Verdict lost = judge(read + other + write, "{}");
-  EXPECT_EQ(lost.reason, "lost update of k");
-  EXPECT_THAT(headline_of(lost), HasSubstr("p1 (intent a) wrote 3 over what p2 (intent b) had written"));
+  EXPECT_EQ(lost.reason, "lost update on k");
+  EXPECT_THAT(headline_of(lost), HasSubstr("p1 (intent a) wrote 3 based on a stale read, "
+                                           "overwriting a newer write by p2 (intent b)"));
   EXPECT_THAT(lost.children[0].witness->operations, SizeIs(3));
   EXPECT_EQ(judge(read + write + other, "{}").safety, Safety::kValid);
   EXPECT_EQ(judge(other + read + write, "{}").safety, Safety::kValid);

@@ -130,15 +130,15 @@ class Key {
         continue;
       }
       if (makes(p) && makes(*first))
-        return Finding{"one revision for two writes",
-                     "revision " + std::to_string(p.revision) + " was given to two accepted writes",
+        return Finding{"duplicate revision",
+                     "revision " + std::to_string(p.revision) + " was assigned to two accepted writes",
                      {*first->event, *p.event},
                      {}};
       if (p.event->value != first->event->value)
-        return Finding{"one revision with two values",
+        return Finding{"revision with two values",
                      "revision " + std::to_string(p.revision) + " is " +
-                         first->event->value.to_json() + " to one, and " +
-                         p.event->value.to_json() + " to another",
+                         first->event->value.to_json() + " in one operation and " +
+                         p.event->value.to_json() + " in another",
                      {*first->event, *p.event},
                      {}};
       if (makes(p)) first = &p;
@@ -165,7 +165,7 @@ class Key {
         if (makes(placed[end])) write = &placed[end];
       for (; i < end; ++i) {
         if (write && placed[i].ret() < write->call())
-          return Finding{"read from the future",
+          return Finding{"future read",
                        sentence(placed[i]) +
                            ", before the write of that revision was invoked",
                        {*placed[i].event, *write->event},
@@ -180,7 +180,7 @@ class Key {
         reader.invoke_time().count < 0
             ? ""
             : ", " + format_duration(reader.invoke_time() - before.return_time());
-    return {old.event->did == Did::kRead ? "stale state" : "revisions against real time",
+    return {old.event->did == Did::kRead ? "stale read" : "real-time order violation",
             sentence(old) + gap + " after revision " + std::to_string(newer.revision) +
                 (accepted(newer) ? " was acknowledged to " : " had been seen by ") + who(before),
             {*newer.event, *old.event},
@@ -207,7 +207,7 @@ class Key {
   }
   Finding lost(const Placed& absence, const Placed& live) const {
     return {"lost write",
-            sentence(absence) + ", though " + sentence(live) + " and nobody had deleted it",
+            sentence(absence) + ", though " + sentence(live) + " and no client had deleted it",
             {*live.event, *absence.event},
             {}};
   }
@@ -261,7 +261,7 @@ class VersionOrder : public Checker {
  public:
   std::string_view name() const override { return "version-order"; }
   std::string_view summary() const override {
-    return "the order of the store's own revisions explains each key and respects real time";
+    return "the store's revision order explains each key's values and respects real time";
   }
   bool applies(const History& history) const override {
     if (!history.header().token_orderable) return false;
@@ -278,7 +278,7 @@ class VersionOrder : public Checker {
       const Symbol f = history[id].f();
       if (has_key_events(f) || leaves_keys_alone(f)) continue;
       return history.error_at(history[id],
-                              "revisions are judged of read, write, cas, delete, list and txn, not of " +
+                              "revision checks support read, write, cas, delete, list and txn, not " +
                                   std::string(f.text()));
     }
     return key_events_fit(history);
@@ -313,10 +313,10 @@ class VersionOrder : public Checker {
     verdict.counts = {{"operations with a revision", placed}, {"states", states}};
     if (read_claim(history.header()) != "linearizable")
       verdict.facts.emplace_back(fact::kNotClaimed,
-                                 "reads of the latest state: the revisions of reads are not judged");
+                                 "linearizable reads: the revisions of reads are not checked");
     if (const size_t lists = events.lists_without_absence())
-      verdict.facts.emplace_back(fact::kNotTested, "what " + counted(lists, "list", "lists") +
-                                                       " lacked: too many keys to judge each");
+      verdict.facts.emplace_back(fact::kNotTested, "keys absent from " + counted(lists, "list", "lists") +
+                                                       ": too many keys to check");
     conclude(states, verdict);
     return verdict;
   }
@@ -326,13 +326,13 @@ class VersionOrder : public Checker {
     if (verdict.safety != Safety::kValid) return;
     if (states == 0) {
       verdict.safety = Safety::kVacuous;
-      verdict.reason = "no answer has a revision: there is no order to judge";
-      verdict.facts.emplace_back(fact::kMissing, "answers with the revision of the key's state");
+      verdict.reason = "no response includes a revision, so there is no order to check";
+      verdict.facts.emplace_back(fact::kMissing, "responses that include the key's revision");
       verdict.facts.emplace_back(fact::kRemedy, "a longer run: `--time-limit 60s`");
       return;
     }
     verdict.reason = "the order of " + counted(static_cast<size_t>(states), "state", "states") +
-                     " by revision explains every answer and respects real time";
+                     " by revision explains every response and respects real time";
   }
 };
 
@@ -340,7 +340,7 @@ class OneHistory : public Checker {
  public:
   std::string_view name() const override { return "one-history"; }
   std::string_view summary() const override {
-    return "the accepted writes of each key form one history, whoever reads which copy of it";
+    return "the accepted writes of each key form a single history across all replicas";
   }
   bool applies(const History& history) const override {
     return find_checker("version-order")->applies(history);
@@ -364,11 +364,11 @@ class OneHistory : public Checker {
     if (verdict.safety != Safety::kValid) return verdict;
     if (states == 0) {
       verdict.safety = Safety::kVacuous;
-      verdict.reason = "no answer has a revision: there is no order to judge";
+      verdict.reason = "no response includes a revision, so there is no order to check";
       return verdict;
     }
     verdict.reason = counted(static_cast<size_t>(states), "accepted state has", "accepted states have") +
-                     " one order";
+                     " a single consistent order";
     return verdict;
   }
 };

@@ -41,7 +41,7 @@ TEST(VersionOrder, FindsAStaleReadOfAValueThatWasWrittenTwice) {
                                          "1 invoke read k @n2\n1 ok read k 1 @n2 revision=2 at=2\n");
   EXPECT_EQ(verdict.safety, Safety::kInvalid);
   ASSERT_THAT(verdict.children, SizeIs(1));
-  EXPECT_EQ(verdict.reason, "stale state of k");
+  EXPECT_EQ(verdict.reason, "stale read on k");
   EXPECT_THAT(headline(verdict), HasSubstr("p1 from n2 read 1 at revision 2"));
   EXPECT_THAT(headline(verdict), HasSubstr("after revision 3 was acknowledged to p0"));
   EXPECT_THAT(verdict.children[0].witness->operations, SizeIs(2));
@@ -60,10 +60,10 @@ TEST(VersionOrder, AConflictObservesTheCurrentRevision) {
 TEST(VersionOrder, OneRevisionIsOneState) {
   EXPECT_THAT(headline(judge_versions("0 invoke write k 1\n0 ok write k 1 revision=2\n"
                                       "0 invoke write k 2\n0 ok write k 2 revision=2\n")),
-              HasSubstr("revision 2 was given to two accepted writes"));
+              HasSubstr("revision 2 was assigned to two accepted writes"));
   EXPECT_THAT(headline(judge_versions("0 invoke write k 1\n0 ok write k 1 revision=2\n"
                                       "0 invoke read k\n0 ok read k 7 revision=2\n")),
-              HasSubstr("revision 2 is 1 to one, and 7 to another"));
+              HasSubstr("revision 2 is 1 in one operation and 7 in another"));
 }
 
 TEST(VersionOrder, AReadDoesNotSeeTheFuture) {
@@ -92,15 +92,15 @@ TEST(VersionOrder, AListReadsEachKeyUnderItsPrefixAndAlsoThatOneIsNotThere) {
   EXPECT_EQ(judge_versions(two + "1 invoke list s/\n"
                                  "1 ok list s/ [[\"s/a\",1,5],[\"s/b\",2,5]] at=6\n")
                 .reason,
-            "stale state of s/a");
+            "stale read on s/a");
   EXPECT_EQ(judge_versions(two + "1 invoke list s/\n1 ok list s/ [[\"s/a\",3,6]] at=6\n").reason,
-            "lost write of s/b");
+            "lost write on s/b");
 }
 
 TEST(VersionOrder, AWriteThatIsGoneIsLostUnlessSomebodyMayHaveDeletedIt) {
   const std::string gone = "1 invoke read k\n1 ok read k null revision=0 at=3\n";
   const Verdict lost = judge_versions(std::string(kTwoWrites) + gone);
-  EXPECT_EQ(lost.reason, "lost write of k");
+  EXPECT_EQ(lost.reason, "lost write on k");
   EXPECT_EQ(judge_versions("3 invoke delete k\n" + std::string(kTwoWrites) + gone).safety,
             Safety::kValid);
   EXPECT_EQ(judge_versions(std::string(kTwoWrites) +
@@ -112,7 +112,7 @@ TEST(VersionOrder, AWriteThatIsGoneIsLostUnlessSomebodyMayHaveDeletedIt) {
                            "0 invoke delete k\n0 ok delete k revision=0 at=4\n"
                            "1 invoke read k\n1 ok read k 1 revision=3 at=4\n")
                 .reason,
-            "stale state of k");
+            "stale read on k");
 }
 
 TEST(VersionOrder, WhereTheKeysRevisionsAreNotTheStoresAbsenceSaysNothing) {
@@ -291,7 +291,7 @@ TEST(VersionOrder, BlamesTheCasThatSucceededOnAnotherValue) {
       check_history(history_of(cas_after_overwrite(959), R"({"token":"orderable"})"), {}, Budget{});
   ASSERT_TRUE(run.ok());
   EXPECT_EQ(run->find("linearizable")->safety, Safety::kInvalid);
-  EXPECT_EQ(run->reason, "compare-and-set on the wrong value of k");
+  EXPECT_EQ(run->reason, "compare-and-set on the wrong value on k");
   EXPECT_EQ(run->worst()->witness->lines[0],
             "cas 2 -> 3 by p1 succeeded at revision 959, but the value was 0 (revision 958)");
 }

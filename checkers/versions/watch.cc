@@ -52,13 +52,13 @@ std::string said(int64_t revision, Symbol key, bool deleted, const Value& value)
 }
 std::string said(const WatchedEvent& e) { return said(e.revision, e.key, e.deleted, e.value); }
 
-// "p7, which watched w/ from revision 10 through n2 (13.9 s to 15.4 s)".
+// "p7's watch on w/ from revision 10 through n2 (13.9 s to 15.4 s)".
 std::string watcher(const Operation& op, const Leg& leg) {
   std::string text =
-      "p" + std::to_string(op.process().id) + ", which watched " +
-      (leg.wish.prefix.empty() ? "everything" : std::string(leg.wish.prefix.text())) +
+      "p" + std::to_string(op.process().id) + "'s watch on " +
+      (leg.wish.prefix.empty() ? "all keys" : std::string(leg.wish.prefix.text())) +
       (leg.wish.from > 0 ? " from revision " + std::to_string(leg.wish.from)
-                         : std::string(" from now"));
+                         : std::string(" from the current revision"));
   if (!op.node().empty()) text += " through " + std::string(op.node().text());
   if (op.invoke_time().count < 0) return text;
   return text + " (" + format_point(op.invoke_time()) + " to " + format_point(op.return_time()) +
@@ -68,7 +68,8 @@ std::string watcher(const Operation& op, const Leg& leg) {
 // One of the rules: how often it was broken, and the first case of it.
 struct Rule {
   const char* name;
-  const char* kept;  // what it means that it was
+  const char* anomaly;  // the name of a violation
+  const char* kept;     // what it means that it was
   int64_t broken = 0;
   Witness witness;
 
@@ -112,7 +113,7 @@ class Audit {
       const size_t change = evidence_.change_of(event);
       judge_place(leg, event, last);
       if (std::exchange(told_[change], stream.number) == stream.number)
-        unique_.breaks([&] { return tell(leg, "was told twice: " + said(event)); });
+        unique_.breaks([&] { return tell(leg, "received an event twice: " + said(event)); });
       judge_origin(leg, event, evidence_.changes[change]);
       judge_predecessor(leg, event, evidence_.changes[change]);
       last = std::max(last, event.revision);
@@ -127,19 +128,19 @@ class Audit {
   std::string said(const WatchedEvent& event) const { return watching::said(event); }
   Operation op_of(const Leg& leg) const { return history_[leg.id]; }
   Witness tell(const Leg& leg, const std::string& what) const {
-    return {.operations = {leg.id}, .lines = {watcher(op_of(leg), leg) + ", " + what}, .order = {}};
+    return {.operations = {leg.id}, .lines = {watcher(op_of(leg), leg) + " " + what}, .order = {}};
   }
 
   // --- One stream by itself
 
   void judge_place(const Leg& leg, const WatchedEvent& event, int64_t last) {
     if (!wanted_by(leg, event.key))
-      filter_.breaks([&] { return tell(leg, "was told of another key: " + said(event)); });
+      filter_.breaks([&] { return tell(leg, "received an event outside its prefix: " + said(event)); });
     if (event.revision < leg.begin)
-      resumable_.breaks([&] { return tell(leg, "was told of something older: " + said(event)); });
+      resumable_.breaks([&] { return tell(leg, "received an event from before its start revision: " + said(event)); });
     if (event.revision < last) {
       ordered_.breaks([&] {
-        return tell(leg, "was told after revision " + std::to_string(last) + ": " + said(event));
+        return tell(leg, "received an older event after revision " + std::to_string(last) + ": " + said(event));
       });
     }
   }
@@ -157,8 +158,8 @@ class Audit {
         mark = std::max(mark, seen.progress[at].revision);
       if (event.revision > mark) continue;
       bookmarkable_.breaks([&] {
-        return tell(stream.leg, "was told that it knew all up to revision " + std::to_string(mark) +
-                                    ", and after that: " + said(event));
+        return tell(stream.leg, "received a progress notification for revision " + std::to_string(mark) +
+                                    ", followed by " + said(event));
       });
     }
   }
@@ -166,7 +167,7 @@ class Audit {
   void judge_split(const Stream& stream) {
     if (stream.seen.split.empty()) return;
     atomic_.breaks([&] {
-      return tell(stream.leg, "was told of revision " + std::to_string(stream.seen.split.front()) +
+      return tell(stream.leg, "received revision " + std::to_string(stream.seen.split.front()) +
                                   " in several messages");
     });
   }
@@ -190,9 +191,9 @@ class Audit {
   }
 
   Witness tell_missing(const Leg& leg, const std::vector<const Change*>& missing) const {
-    Witness witness = tell(leg, "vouches for everything up to revision " +
-                                    std::to_string(leg.end - 1) + ", and was not told of " +
-                                    counted(missing.size(), "change", "changes") + " there");
+    Witness witness = tell(leg, "reached revision " +
+                                    std::to_string(leg.end - 1) + " but skipped " +
+                                    counted(missing.size(), "event", "events"));
     for (size_t i = 0; i < std::min(kShown, missing.size()); ++i) {
       const Change& change = *missing[i];
       const Operation by = history_[change.by];
@@ -225,16 +226,17 @@ class Audit {
         if (key == event.key && value == event.value) closest = id;
       });
     }
-    if (!closest) return tell(leg, "was told of " + said(event) + ", which nobody has written");
+    if (!closest) return tell(leg, "received " + said(event) + ", which no client wrote");
     const Operation write = history_[*closest];
     const bool failed = write.type() == OpType::kFail;
     Witness witness =
-        tell(leg, "was told of " + said(event) + (failed ? ", a write that was refused"
-                                                         : ", a write that was answered with another"));
+        tell(leg, "received " + said(event) + (failed ? ", from a rejected write"
+                                                         : ", from a write acknowledged at a different "
+                                                           "revision"));
     witness.operations.push_back(*closest);
     std::sort(witness.operations.begin(), witness.operations.end());
     witness.lines.push_back(
-        who(write) + (failed ? " was refused it: " + std::string(write.error_class().text())
+        who(write) + (failed ? " had that write rejected: " + std::string(write.error_class().text())
                              : " wrote it at revision " +
                                    std::to_string(happened_at(write, event.value))));
     return witness;
@@ -246,22 +248,22 @@ class Audit {
     const Change* last = known.before > 0 ? &evidence_.changes[known.before - 1] : nullptr;
     const auto broken = [&](const std::string& what) {
       predecessor_.breaks([&] {
-        Witness witness = tell(leg, "was told of " + said(event) + ", and that " + what);
+        Witness witness = tell(leg, "received " + said(event) + ", reporting that " + what);
         if (last == nullptr) return witness;
         witness.operations.push_back(last->by);
         std::sort(witness.operations.begin(), witness.operations.end());
-        witness.lines.push_back("the change before it is " + said(*last) +
+        witness.lines.push_back("the previous event is " + said(*last) +
                                 (last->written ? " by " : ", seen by ") + who(history_[last->by]));
         return witness;
       });
     };
     const bool creation = before.revision == 0;
-    const std::string claim = creation ? "nothing was there before"
-                                       : "revision " + std::to_string(before.revision) +
-                                             " was there before, " + shown(before.value);
+    const std::string claim = creation ? "the key did not exist before"
+                                       : "the previous revision was " + std::to_string(before.revision) +
+                                             " with value " + shown(before.value);
     if (before.revision >= event.revision) return broken(claim);
     if (event.created > 0 && (event.created == event.revision) != creation)
-      return broken(claim + ", but that it descends from a creation at revision " +
+      return broken(claim + ", but that the key was created at revision " +
                     std::to_string(event.created));
     if (last == nullptr) return;
     // What the same watch vouches for it would have been told.
@@ -271,7 +273,7 @@ class Audit {
     if (before.revision == last->revision && (last->deleted || evidence_.value_of(*last) != before.value))
       return broken(claim);
     if (before.revision > last->revision && before.revision >= leg.begin && leg.begin > 0)
-      return broken(claim + ", which it was not told of");
+      return broken(claim + ", which the watch never received");
   }
 
   void judge_compacted(const Stream& stream) {
@@ -280,8 +282,8 @@ class Audit {
     const int64_t compact = stream.seen.compact_revision;
     if (compact <= leg.end && leg.begin > 0) {
       compacted_.breaks([&] {
-        return tell(leg, "was told that revisions before " + std::to_string(compact) +
-                             " are forgotten, and needed none of them: it stood at revision " +
+        return tell(leg, "got an error that revisions before " + std::to_string(compact) +
+                             " were compacted, but it was already at revision " +
                              std::to_string(leg.end));
       });
     }
@@ -291,10 +293,10 @@ class Audit {
     const int64_t asked = evidence_.compaction_asked(op_of(leg).return_position());
     if (compact <= asked) return;
     compacted_.breaks([&] {
-      return tell(leg, "was told that revisions before " + std::to_string(compact) +
-                           " are forgotten; nobody had asked to forget " +
+      return tell(leg, "got an error that revisions before " + std::to_string(compact) +
+                           " were compacted, but no client had asked to compact " +
                            (asked == 0 ? std::string("any")
-                                       : "more than those before " + std::to_string(asked)));
+                                       : "beyond revision " + std::to_string(asked)));
     });
   }
 
@@ -308,8 +310,8 @@ class Audit {
         return Witness{
             .operations = {wrong.before, wrong.id},
             .lines = {who(op) + " resumed a watch " +
-                      (from == 0 ? "from now" : "from revision " + std::to_string(from)) +
-                      ", which had come to revision " + std::to_string(wrong.due)},
+                      (from == 0 ? "from the current revision" : "from revision " + std::to_string(from)) +
+                      ", but its next revision was " + std::to_string(wrong.due)},
             .order = {}};
       });
     }
@@ -321,7 +323,7 @@ class Audit {
       agreement_.breaks([&] {
         Witness witness;
         witness.operations = {std::min(one.by, other.by), std::max(one.by, other.by)};
-        witness.lines = {"two say different things about " + std::string(one.key.text()) +
+        witness.lines = {"two operations disagree about " + std::string(one.key.text()) +
                          " at revision " + std::to_string(one.revision)};
         for (const Change* change : {&one, &other})
           witness.lines.push_back(who(history_[change->by]) + ": " + said(*change));
@@ -360,14 +362,14 @@ class Audit {
       verdict.add(child_of(*rule));
     }
     if (verdict.safety != Safety::kValid) return verdict;
-    verdict.reason = counted(evidence_.legs.size(), "watch was", "watches were") + " told of " +
-                     grouped(events_) + " changes: each that they vouch for, once and in order";
+    verdict.reason = counted(evidence_.legs.size(), "watch", "watches") + " received " +
+                     grouped(events_) + " events, in order and without gaps or duplicates";
     if (events_ > 0) return verdict;
     verdict.safety = Safety::kVacuous;
     verdict.reason =
-        evidence_.legs.empty() ? "no watch was answered" : "no watch was told of any change";
+        evidence_.legs.empty() ? "no watch succeeded" : "no watch received an event";
     verdict.facts.emplace_back(fact::kMissing, verdict.reason);
-    verdict.facts.emplace_back(fact::kRemedy, "longer or faster: `--time-limit 60s`");
+    verdict.facts.emplace_back(fact::kRemedy, "a longer run: `--time-limit 60s`");
     return verdict;
   }
 
@@ -375,6 +377,7 @@ class Audit {
     Verdict child{.name = rule.name, .reason = rule.kept};
     if (rule.broken == 0) return child;
     child.safety = Safety::kInvalid;
+    rule.witness.lines.front().insert(0, std::string(rule.anomaly) + ": ");
     child.reason = rule.witness.lines.front();
     child.counts = {{"cases", rule.broken}};
     child.witness = std::move(rule.witness);
@@ -382,7 +385,7 @@ class Audit {
   }
 
   Verdict undecided() const {
-    return {.name = "watch", .safety = Safety::kUnknown, .reason = "the budget is used up"};
+    return {.name = "watch", .safety = Safety::kUnknown, .reason = "not decided within the time budget"};
   }
 
   const History& history_;
@@ -390,24 +393,35 @@ class Audit {
   std::vector<uint32_t> told_;  // of each change, the last stream that was told of it
   int64_t events_ = 0, marks_ = 0, cut_ = 0, compactions_ = 0, resumed_ = 0, elsewhere_ = 0;
   int64_t missing_ = 0;
-  Rule filter_{"filter", "only keys with the prefix asked for"};
-  Rule ordered_{"ordered", "revisions never go down"};
-  Rule unique_{"unique", "no change was told twice"};
-  Rule atomic_{"atomic", "no revision was split"};
-  Rule resumable_{"resumable", "each went on where it had been left off"};
-  Rule bookmarkable_{"bookmarkable", "nothing came that progress had said was told"};
-  Rule reliable_{"reliable", "nothing that happened was left out"};
-  Rule predecessor_{"predecessor", "what was there before is what the change before left"};
-  Rule compacted_{"compacted", "forgotten was only what somebody asked to forget"};
-  Rule agreement_{"agreement", "all say the same about one key at one revision"};
-  Rule origin_{"origin", "each change was attempted before it was told, and not refused"};
+  Rule filter_{"filter", "watch event for the wrong key",
+               "all events match the watched prefix"};
+  Rule ordered_{"ordered", "out-of-order watch event",
+                "event revisions never decrease"};
+  Rule unique_{"unique", "duplicate watch event",
+               "no event was delivered twice"};
+  Rule atomic_{"atomic", "non-atomic watch delivery",
+               "no revision was split across messages"};
+  Rule resumable_{"resumable", "wrong watch start revision",
+                  "each watch resumed where it had stopped"};
+  Rule bookmarkable_{"bookmarkable", "premature progress notification",
+                     "no event arrived after a progress notification that covered it"};
+  Rule reliable_{"reliable", "lost watch event",
+                 "no event was lost"};
+  Rule predecessor_{"predecessor", "wrong previous value",
+                    "each event's previous value matches the preceding event"};
+  Rule compacted_{"compacted", "spurious compaction error",
+                  "only requested compactions were reported"};
+  Rule agreement_{"agreement", "conflicting events",
+                  "all clients agree on each key's value at each revision"};
+  Rule origin_{"origin", "phantom watch event",
+               "each event comes from an earlier write that was not rejected"};
 };
 
 class Watch : public Checker {
  public:
   std::string_view name() const override { return "watch"; }
   std::string_view summary() const override {
-    return "every watcher was told of all changes, once and in order, over cuts and compactions";
+    return "every watch receives all events once and in order, across disconnections and compactions";
   }
   bool applies(const History& history) const override {
     for (size_t id = 0; id < history.size(); ++id) {

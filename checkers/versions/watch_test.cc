@@ -78,7 +78,7 @@ TEST(WatchChecker, ToldEverythingOnceAndInOrderIsValid) {
                    R"("progress":[],"next":6,"end":"done")",
                    "session=a"));
   EXPECT_EQ(verdict.word(), Word::kValid) << verdict.reason;
-  EXPECT_THAT(verdict.reason, HasSubstr("2 watches were told of 4 changes"));
+  EXPECT_THAT(verdict.reason, HasSubstr("2 watches received 4 events"));
   EXPECT_THAT(verdict.counts, testing::IsSupersetOf({std::pair<std::string, int64_t>("cut", 1),
                                                      {"resumed", 1},
                                                      {"changes known", 4},
@@ -102,7 +102,8 @@ TEST(WatchChecker, WhatIsMissingIsListedWithItsWriter) {
   EXPECT_THAT(broken_rules(verdict), ElementsAre("reliable"));
   const Verdict* reliable = verdict.find("reliable");
   ASSERT_TRUE(reliable->witness);
-  EXPECT_THAT(reliable->witness->lines, ElementsAre(HasSubstr("was not told of 2 changes there"),
+  EXPECT_THAT(verdict.reason, testing::StartsWith("lost watch event: p"));
+  EXPECT_THAT(reliable->witness->lines, ElementsAre(HasSubstr("but skipped 2 events"),
                                                     "missing: revision 3 put w/1 = 2 by p1",
                                                     "missing: revision 4 delete w/1 by p1"));
   EXPECT_THAT(reliable->witness->operations, ElementsAre(1, 2, 4));
@@ -134,31 +135,31 @@ const Broken kBroken[] = {
     {"filter",
      kWrites + std::string("1 invoke write x 9\n1 ok write x 9 revision=6 at=6\n") +
          watch("2", "\"events\":[" + kAll + R"(,[6,"x","put",9]],"next":7,"end":"done")"),
-     "told of another key: revision 6 put x = 9"},
+     "outside its prefix: revision 6 put x = 9"},
     {"ordered",
      kWrites + watch("2",
                      R"("events":[[3,"w/1","put",2],[2,"w/1","put",1],[4,"w/1","delete",null],)"
                      R"([5,"w/2","put",3]],"next":6,"end":"done")"),
-     "told after revision 3: revision 2 put w/1 = 1"},
+     "older event after revision 3: revision 2 put w/1 = 1"},
     {"unique",
      kWrites + watch("2", "\"events\":[" + kAll + R"(,[5,"w/2","put",3]],"next":6,"end":"done")"),
-     "told twice: revision 5"},
+     "an event twice: revision 5"},
     {"atomic",
      kWrites + watch("2", "\"events\":[" + kAll + R"(],"split":[5],"next":6,"end":"done")"),
      "revision 5 in several messages"},
     {"resumable", kWrites + watch("3", "\"events\":[" + kAll + R"(],"next":6,"end":"done")"),
-     "told of something older: revision 2 put w/1 = 1"},
+     "before its start revision: revision 2 put w/1 = 1"},
     {"resumable",
      kWrites + watch("2", R"("events":[[2,"w/1","put",1]],"next":3,"end":"cut")", "session=a") +
          watch("0", R"("events":[],"start":6,"next":6,"end":"done")", "session=a"),
-     "resumed a watch from now, which had come to revision 3"},
+     "resumed a watch from the current revision, but its next revision was 3"},
     {"resumable",
      kWrites + watch("2", R"("events":[[2,"w/1","put",1]],"next":3,"end":"cut")", "session=a") +
          watch("5", R"("events":[[5,"w/2","put",3]],"next":6,"end":"done")", "session=a"),
-     "resumed a watch from revision 5, which had come to revision 3"},
+     "resumed a watch from revision 5, but its next revision was 3"},
     {"bookmarkable",
      kWrites + watch("2", "\"events\":[" + kAll + R"(],"progress":[[4,2]],"next":6,"end":"done")"),
-     "knew all up to revision 4, and after that: revision 4 delete w/1"},
+     "notification for revision 4, followed by revision 4 delete w/1"},
     {"reliable",
      kWrites +
          watch("2", R"("events":[[2,"w/1","put",1]],"progress":[[5,1]],"next":6,"end":"done")"),
@@ -183,49 +184,49 @@ const Broken kBroken[] = {
     {"predecessor",
      kWrites + watch("2", R"("events":[[2,"w/1","put",1],[3,"w/1","put",2,[2,7]],)"
                           R"([4,"w/1","delete",null],[5,"w/2","put",3]],"next":6,"end":"done")"),
-     "revision 2 was there before, 7"},
+     "the previous revision was 2 with value 7"},
     {"predecessor",
      kWrites + watch("2", R"("events":[[2,"w/1","put",1],[3,"w/1","put",2,null,3],)"
                           R"([4,"w/1","delete",null],[5,"w/2","put",3]],"next":6,"end":"done")"),
-     "nothing was there before"},
+     "the key did not exist before"},
     {"predecessor",
      kWrites + watch("4", R"("events":[[4,"w/1","delete",null,[2,1]],[5,"w/2","put",3]],"next":6,)"
                           R"("end":"done")"),
-     "the change before it is revision 3 put w/1 = 2 by p1"},
+     "the previous event is revision 3 put w/1 = 2 by p1"},
     {"predecessor",
      kWrites + watch("2", R"("events":[[2,"w/1","put",1,null,2],[3,"w/1","put",2,[2,1],3],)"
                           R"([4,"w/1","delete",null],[5,"w/2","put",3]],"next":6,"end":"done")"),
-     "descends from a creation at revision 3"},
+     "the key was created at revision 3"},
     {"compacted",
      kWrites + watch("2", R"("events":[],"next":2,"end":"compacted","compact_revision":4)") +
          watch("2", "\"events\":[" + kAll + R"(],"next":6,"end":"done")"),
-     "nobody had asked to forget any"},
+     "no client had asked to compact any"},
     {"compacted",
      kWrites + kCompact +
          watch("2", R"("events":[],"next":2,"end":"compacted","compact_revision":5)") +
          watch("2", "\"events\":[" + kAll + R"(],"next":6,"end":"done")"),
-     "nobody had asked to forget more than those before 4"},
+     "no client had asked to compact beyond revision 4"},
     {"compacted",
      kWrites + kCompact +
          watch("4", R"("events":[],"next":4,"end":"compacted","compact_revision":4)") +
          watch("2", "\"events\":[" + kAll + R"(],"next":6,"end":"done")"),
-     "needed none of them"},
+     "but it was already at revision"},
     {"agreement",
      kWrites + watch("2", "\"events\":[" + kAll + R"(],"next":6,"end":"done")") +
          "4 invoke write w/2 4\n4 info write w/2 4\n" +
          watch("5", R"("events":[[5,"w/2","put",4]],"next":6,"end":"done")"),
-     "two say different things about w/2 at revision 5"},
+     "two operations disagree about w/2 at revision 5"},
     {"origin",
      kWrites + watch("2", "\"events\":[" + kAll + R"(,[6,"w/2","put",8]],"next":7,"end":"done")"),
-     "revision 6 put w/2 = 8, which nobody has written"},
+     "revision 6 put w/2 = 8, which no client wrote"},
     {"origin",
      kWrites + std::string("4 invoke write w/2 8\n4 fail write w/2 8 error=refused\n") +
          watch("2", "\"events\":[" + kAll + R"(,[6,"w/2","put",8]],"next":7,"end":"done")"),
-     "a write that was refused"},
+     "from a rejected write"},
     {"origin",  // told before it was asked
      kWrites + watch("2", "\"events\":[" + kAll + R"(,[6,"w/2","put",8]],"next":7,"end":"done")") +
          "1 invoke write w/2 8\n1 info write w/2 8\n",
-     "which nobody has written"},
+     "which no client wrote"},
     {"origin",
      std::string("1 invoke write w/1 1\n1 ok write w/1 1 revision=9 at=9\n") +
          watch("2", R"("events":[[2,"w/1","put",1]],"next":3,"end":"done")"),

@@ -35,10 +35,10 @@ class PackedInput {
     return *n > 0;
   }
   Error damage(const std::string& found) const {
-    return input_error("expected whole " + std::string(kind_) + " data, found " + found +
+    return input_error("expected valid " + std::string(kind_) + " data, found " + found +
                        " at byte " + std::to_string(used_) + " of the compressed file");
   }
-  Error cut_off() const { return damage("its end"); }
+  Error cut_off() const { return damage("the end of the data"); }
 
  private:
   std::unique_ptr<ByteSource> source_;

@@ -144,7 +144,7 @@ std::optional<EdnError> read_edn_op(EdnParser& parser, Op& op) {
   if (!form.is_object()) {
     std::string found = form.to_json();
     if (found.size() > 60) found = found.substr(0, 60) + "…";
-    return EdnError{parser.place(), "an operation, which is a map", found};
+    return EdnError{parser.place(), "an operation map", found};
   }
   if (read_usual(form.as_object(), op)) return std::nullopt;
   // The columns are ordinals of the parser's members.

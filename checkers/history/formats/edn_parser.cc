@@ -38,7 +38,7 @@ EdnParser::Got EdnParser::next() {
       if (c == TextInput::kEnd) {
         if (input_.failure()) return Got::kError;
         if (outer_close_ == 0 || outer_closed_) return Got::kEnd;
-        fail_at_end(shown_byte(outer_close_) + " to close what begins at " +
+        fail_at_end(shown_byte(outer_close_) + " to close the form opened at " +
                     at_place(outer_place_));
         return Got::kError;
       }
@@ -46,7 +46,7 @@ EdnParser::Got EdnParser::next() {
       form_start_ = input_.offset();
       members_.clear();
       if (outer_closed_) {
-        fail(place_, "the end of the file after what holds everything", shown_byte(c));
+        fail(place_, "the end of the file after the top-level collection", shown_byte(c));
         return Got::kError;
       }
       if (c == outer_close_) {
@@ -86,7 +86,7 @@ bool EdnParser::form() {
     const Frame& top = stack_.back();
     if (!top.is_collection()) return fail_at_end("a form after #" + top.name);
     const char closer = closer_of(top.kind == Frame::Kind::kList, top.kind == Frame::Kind::kVector);
-    return fail_at_end(shown_byte(closer) + " to close what begins at " + at_place(top.place));
+    return fail_at_end(shown_byte(closer) + " to close the form opened at " + at_place(top.place));
   }
   if (stack_.size() == first_ + 1 && collections_ == 1 && stack_[first_].has_key &&
       (members_.empty() || members_.back().name != stack_[first_].key))
@@ -158,7 +158,7 @@ bool EdnParser::dispatch(Place place) {
   if (!is_edn_word(c) || c == '<' || c == '\'' || c == '=' || is_edn_digit(c))
     return fail(
         place, "EDN",
-        std::string("#") + (c > 0x20 && c < 0x7f ? char(c) : '?') + ", which no reader takes");
+        std::string("#") + (c > 0x20 && c < 0x7f ? char(c) : '?') + ", which is not supported");
   return token(place, "a tag") && open(Frame::Kind::kTag, place, text_);
 }
 
@@ -212,7 +212,7 @@ bool EdnParser::close(int c, Place place) {
   if (!top.is_collection()) return fail(place, "a form after #" + top.name, shown_byte(c));
   const char closer = closer_of(top.kind == Frame::Kind::kList, top.kind == Frame::Kind::kVector);
   if (c != closer)
-    return fail(place, shown_byte(closer) + " to close what begins at " + at_place(top.place),
+    return fail(place, shown_byte(closer) + " to close the form opened at " + at_place(top.place),
                 shown_byte(c));
   if (top.has_key)
     return fail(place, "a value for the key " + edn_quoted(top.key.text()), shown_byte(c));
@@ -274,7 +274,7 @@ bool EdnParser::put_in_map(Frame& frame, Value value, bool is_keyword) {
     is_new = frame.seen.insert(frame.key).second;
   }
   if (!is_new)
-    return fail(input_.place(), "one member of each name",
+    return fail(input_.place(), "unique keys",
                 "a second " + edn_quoted(frame.key.text()));
   frame.members.emplace_back(frame.key, Value());
   return true;

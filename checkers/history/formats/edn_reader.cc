@@ -92,7 +92,7 @@ Result<void> EdnReader::operations() {
       if (!torn)
         return why.ok() ? collector_.error(parser_.error().place, parser_.error().message())
                         : why.error();
-      collector_.warn_torn(input_.place().line, "is cut off: " + parser_.error().message());
+      collector_.warn_torn(input_.place().line, "is truncated: " + parser_.error().message());
       break;
     }
     if (got == EdnParser::Got::kEnd) break;
@@ -121,9 +121,9 @@ std::optional<std::string> EdnReader::not_of_kv(const Op& op) const {
   const std::string_view f = op.f.text();
   if (f != "get" && f != "put" && f != "append")
     return "expected :get, :put or :append as :f, found :" + std::string(f);
-  if (op.key.empty()) return std::string("expected a text as :key, found none");
+  if (op.key.empty()) return std::string("expected a string as :key, found none");
   if (op.value.is_string() || op.value.is_null()) return std::nullopt;
-  return "expected a text or nil as :value, found " + op.value.to_json();
+  return "expected a string or nil as :value, found " + op.value.to_json();
 }
 
 }  // namespace

@@ -111,30 +111,30 @@ TEST(Edn, EveryKindOfFormHasItsJson) {
 TEST(Edn, DamageIsToldWithItsPlace) {
   const std::pair<const char*, const char*> cases[] = {
       {"]", "error 1:1: expected a form, found ']'"},
-      {"\n  (1 2]", "error 2:7: expected ')' to close what begins at 2:3, found ']'"},
+      {"\n  (1 2]", "error 2:7: expected ')' to close the form opened at 2:3, found ']'"},
       {"{:a}", "error 1:4: expected a value for the key \"a\", found '}'"},
-      {"{:a 1 \"a\" 2}", "error 1:10: expected one member of each name, found a second \"a\""},
+      {"{:a 1 \"a\" 2}", "error 1:10: expected unique keys, found a second \"a\""},
       {"12abc", "error 1:1: expected a number, found \"12abc\""},
       {"08", "error 1:1: expected a number, found \"08\""},
       {"1/", "error 1:1: expected a number, found \"1/\""},
       {"1.2.3", "error 1:1: expected a number, found \"1.2.3\""},
       {"@x", "error 1:1: expected EDN, found '@'"},
       {"[\x01]", "error 1:2: expected EDN, found the byte 0x01"},
-      {"#<Object>", "error 1:1: expected EDN, found #<, which no reader takes"},
+      {"#<Object>", "error 1:1: expected EDN, found #<, which is not supported"},
       {"\"\\q\"", "error 1:3: expected an escape, found \\ and 'q'"},
       {"\"\\ud800x\"", "error 1:3: expected two halves of a surrogate pair, found one"},
       {"\"\\u00g0\"", "error 1:6: expected a hexadecimal digit, found 'g'"},
       {"\\wrong", "error 1:1: expected a character, found \"\\\\wrong\""},
-      {"\"\xff\"", "error 1:1: expected UTF-8, found the byte 0xff in a text"},
-      {"k\xc3(", "error 1:1: expected UTF-8, found the byte 0xc3 in a text"},
+      {"\"\xff\"", "error 1:1: expected UTF-8, found the byte 0xff in a string"},
+      {"k\xc3(", "error 1:1: expected UTF-8, found the byte 0xc3 in a string"},
       {"##Infinity", "error 1:1: expected ##Inf, ##-Inf or ##NaN, found \"##Infinity\""},
-      {": x", "error 1:2: expected a word after ':', found the byte 0x20"},
+      {": x", "error 1:2: expected a name after ':', found the byte 0x20"},
       {"[#tag]", "error 1:6: expected a form after #tag, found ']'"},
-      {"[1", "end 1:3: expected ']' to close what begins at 1:1, found the end of the file"},
-      {"{:a \"x", "end 1:7: expected '\"' to close what begins at 1:5, found the end of the file"},
+      {"[1", "end 1:3: expected ']' to close the form opened at 1:1, found the end of the file"},
+      {"{:a \"x", "end 1:7: expected '\"' to close the string opened at 1:5, found the end of the file"},
       {"#tag", "end 1:5: expected a form after #tag, found the end of the file"},
       {"\"over\nlines",
-       "error 1:1: expected a text that ends, found none up to the end of the file"},
+       "error 1:1: expected a closing quote, found the end of the file"},
   };
   for (const auto& [text, error] : cases) EXPECT_THAT(forms(text), ElementsAre(error)) << text;
 }
@@ -147,11 +147,11 @@ TEST(Edn, OneVectorOrListMayHoldEverything) {
   EXPECT_THAT(forms("1 [2]", true), ElementsAre("1", "[2]"));
   EXPECT_THAT(forms("[1] 2", true),
               ElementsAre("1",
-                          "error 1:5: expected the end of the file after what holds everything, "
-                          "found '2'"));
+                          "error 1:5: expected the end of the file after the top-level "
+                          "collection, found '2'"));
   EXPECT_THAT(forms("[1)", true), ElementsAre("1", "error 1:3: expected a form, found ')'"));
   EXPECT_THAT(forms("[1", true), ElementsAre("1",
-                                             "end 1:3: expected ']' to close what begins at "
+                                             "end 1:3: expected ']' to close the form opened at "
                                              "1:1, found the end of the file"));
 }
 
@@ -282,18 +282,19 @@ TEST(EdnOp, ErrorsNameFileLineAndColumn) {
       {"", "h:1:1: expected an operation, found nothing"},
       {"[]", "h:1:3: expected an operation, found nothing"},
       {"; nothing\n", "h:2:1: expected an operation, found nothing"},
-      {"5", "h:1:1: expected an operation, which is a map, found 5"},
-      {"[[:a 1]]", "h:1:2: expected an operation, which is a map, found [\"a\",1]"},
+      {"5", "h:1:1: expected an operation map, found 5"},
+      {"[[:a 1]]", "h:1:2: expected an operation map, found [\"a\",1]"},
       {"{:type :invoke,\n :f :read}",
-       "h:1:1: expected an integer from 0, \"nemesis\" or \"observer\" as \"process\", found none"},
+       "h:1:1: expected a non-negative integer, \"nemesis\" or \"observer\" as \"process\", found none"},
       {"{:process 0, :type :invoked, :f :read}",
        "h:1:20: expected \"invoke\", \"ok\", \"fail\" or \"info\" as \"type\", found \"invoked\""},
-      {"[{:process 0\n  :type :invoke\n  :f nil}]", "h:3:6: expected a word as \"f\", found none"},
+      {"[{:process 0\n  :type :invoke\n  :f nil}]", "h:3:6: expected an operation name as \"f\", found "
+                                                    "none"},
       {"{:process :client, :type :ok, :f :read}",
-       "h:1:11: expected an integer from 0, \"nemesis\" or \"observer\" as \"process\", found "
-       "\"client\""},
+       "h:1:11: expected a non-negative integer, \"nemesis\" or \"observer\" as \"process\", "
+       "found \"client\""},
       {"{:process 0, :type :ok, :f :read, :time \"now\"}",
-       "h:1:41: expected an integer from 0 as \"time\", found \"now\""},
+       "h:1:41: expected a non-negative integer as \"time\", found \"now\""},
       {"{:process 0, :type :ok, :f :read}",
        "h:1:1: expected an invocation of process 0 before its completion, found ok of \"read\" "
        "alone"},
@@ -302,7 +303,7 @@ TEST(EdnOp, ErrorsNameFileLineAndColumn) {
       {"{:process 0, :type :invoke, :f :read, :value nil\n#op{:process 1, :type :invoke, :f :read}",
        "h:2:1: expected a keyword or '}', found #op"},
       {"{:process 0, :type :invoke, :f :read} {:process 1, :f \"read}\n{:process 2}",
-       "h:1:55: expected a text that ends, found none up to the end of the file"},
+       "h:1:55: expected a closing quote, found the end of the file"},
   };
   for (const auto& [text, message] : cases) EXPECT_EQ(edn_refusal(text), message) << text;
 }
@@ -316,13 +317,13 @@ TEST(EdnOp, ATornTailIsDroppedWithAWarning) {
       ASSERT_TRUE(history.ok()) << history.error().message;
       EXPECT_EQ(history->events(), 1u);
       EXPECT_THAT(history->warnings(),
-                  ElementsAre(HasSubstr("torn_tail: the last line, 2, is cut")));
+                  ElementsAre(HasSubstr("torn_tail: the last line, 2, is truncated")));
     }
   }
   const Result<History> open_vector = edn_history("[" + whole);
   ASSERT_TRUE(open_vector.ok());
   EXPECT_THAT(open_vector->warnings(),
-              ElementsAre(HasSubstr("expected ']' to close what begins at")));
+              ElementsAre(HasSubstr("expected ']' to close the form opened at")));
 }
 
 // --- Independent keys --------------------------------------------------------------------------
@@ -378,7 +379,7 @@ TEST(IndependentKeys, OfAFileThatShowsNothingAreAQuestion) {
   const std::string text = op_with("invoke", "cas", "[1 2]") + op_with("ok", "cas", "[1 2]");
   EXPECT_EQ(keyed(text).keys, "=[1,2] ");
   EXPECT_THAT(keyed(text).warnings,
-              ElementsAre(HasSubstr("--independent yes takes it as [key value]")));
+              ElementsAre(HasSubstr("--independent yes to read it as [key value]")));
   EXPECT_EQ(keyed(text, true).keys, "1=2 ");
   EXPECT_EQ(keyed(text, false).keys, "=[1,2] ");
   EXPECT_EQ(keyed(op_with("invoke", "read", "[7 nil]"), false).keys, "=[7,null] ");
@@ -389,8 +390,8 @@ TEST(IndependentKeys, WhichOneOperationLacksAreAnError) {
                            "{:process :nemesis, :type :info, :f :start, :value :any}\n" +
                            op_with("info", "read", "nil") + op_with("invoke", "write", "5", 1);
   EXPECT_EQ(keyed(text).error,
-            "h:4:1: expected [key value] as the value of each operation (line 1; --independent no "
-            "takes it as it is), found 5");
+            "h:4:1: expected [key value] as the value of each operation (line 1; use "
+            "--independent no to read values unchanged), found 5");
 }
 
 }  // namespace

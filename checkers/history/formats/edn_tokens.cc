@@ -58,7 +58,7 @@ bool EdnParser::check_utf8(Place place) {
     }
     const size_t size = utf8_sequence(std::string_view(text_).substr(i));
     if (size == 0)
-      return fail(place, "UTF-8", shown_byte(static_cast<unsigned char>(text_[i])) + " in a text");
+      return fail(place, "UTF-8", shown_byte(static_cast<unsigned char>(text_[i])) + " in a string");
     i += size;
   }
   return true;
@@ -66,7 +66,7 @@ bool EdnParser::check_utf8(Place place) {
 
 bool EdnParser::keyword(Place place) {
   while (input_.peek() == ':') input_.skip();
-  return token(place, "a word after ':'") && put(Symbol(text_), true);
+  return token(place, "a name after ':'") && put(Symbol(text_), true);
 }
 
 bool EdnParser::word(Place place) {
@@ -91,8 +91,8 @@ bool EdnParser::string(Place place) {
     if (c == '"') return true;
     if (c == TextInput::kEnd) {
       // A text over several lines that never ends is a missing quote, not a cut-off line.
-      if (!has_newline) return fail_at_end("'\"' to close what begins at " + at_place(place));
-      return fail(place, "a text that ends", "none up to the end of the file");
+      if (!has_newline) return fail_at_end("'\"' to close the string opened at " + at_place(place));
+      return fail(place, "a closing quote", "the end of the file");
     }
     if (form_bytes_max_ != 0 && text_.size() > form_bytes_max_) {
       is_too_long_ = true;

@@ -138,13 +138,13 @@ TEST(PorcupineEtcd, LinesAreOperations) {
                          "0\t:fail\t:read\tnil\t:timed-out\n",
                          &warnings),
             wanted);
-  EXPECT_THAT(warnings, ElementsAre("3 lines of the log are no operations, first line 1"));
+  EXPECT_THAT(warnings, ElementsAre("3 log lines are not operations; the first is line 1"));
 }
 
 TEST(PorcupineEtcd, ErrorsNameLineAndColumn) {
   const std::pair<const char*, const char*> cases[] = {
       {"INFO  jepsen.util - 2 :invoke :cas [3 4\n",
-       "h:1:40: expected ']' to close what begins at 1:36, found the end of the file"},
+       "h:1:40: expected ']' to close the form opened at 1:36, found the end of the file"},
       {"INFO  jepsen.util - 2 :invok :cas [3 4]\n",
        "h:1:23: expected \"invoke\", \"ok\", \"fail\" or \"info\" as \"type\", found \"invok\""},
       {"INFO  jepsen.util - 2 :invoke :read\n",
@@ -154,14 +154,11 @@ TEST(PorcupineEtcd, ErrorsNameLineAndColumn) {
       {"INFO  jepsen.util - 2 :ok :read 4\n",
        "h:1:21: expected an invocation of process 2 before its completion, found ok of \"read\" "
        "alone"},
-      {"", "h:1:1: expected an operation of jepsen.util, found nothing"},
+      {"", "h:1:1: expected a jepsen.util operation, found nothing"},
       {"\nINFO  jepsen.util - no\n{}\n",
-       "h:2:1: expected an operation of jepsen.util, as no line is one, found \"INFO  jepsen.util "
-       "- "
-       "no\""},
+       "h:2:1: expected at least one jepsen.util operation, found \"INFO  jepsen.util - no\""},
       {"{\"process\":0}\nx\n",
-       "h:1:1: expected an operation of jepsen.util, as no line is one, found "
-       "\"{\\\"process\\\":0}\""},
+       "h:1:1: expected at least one jepsen.util operation, found \"{\\\"process\\\":0}\""},
   };
   for (const auto& [text, message] : cases)
     EXPECT_EQ(refused(text, {.format = HistoryFormat::kPorcupineEtcd}), message) << text;
@@ -174,13 +171,13 @@ TEST(PorcupineEtcd, ATornTailIsDroppedWithAWarning) {
   for (const std::string tail :
        {"INFO  jepsen.util - 3 :inv", "INFO  jepsen.util - 3 :invoke :cas [3"}) {
     EXPECT_EQ(lines_of_log(line + tail, &warnings), wanted);
-    EXPECT_THAT(warnings, ElementsAre("torn_tail: the last line, 2, is cut off and was dropped"));
+    EXPECT_THAT(warnings, ElementsAre("torn_tail: the last line, 2, is truncated and was dropped"));
   }
   lines_of_log(line + "INFO  jepsen.util - 3 :invoke :cas [3 4]", &warnings);
   EXPECT_THAT(warnings, IsEmpty());
   lines_of_log(line + "INFO  jepsen.util - 3 :invoke :write 1\nINFO  jepsen.util - 3 :ok :write 1",
                &warnings);
-  EXPECT_THAT(warnings, ElementsAre("the last line has no newline: its value may be cut off"));
+  EXPECT_THAT(warnings, ElementsAre("the last line has no newline: its value may be truncated"));
 }
 
 TEST(PorcupineKv, HasKeysAndBeginsWithNothing) {
@@ -197,10 +194,10 @@ TEST(PorcupineKv, HasKeysAndBeginsWithNothing) {
             "h:1:1: expected :get, :put or :append as :f, found :del");
   EXPECT_EQ(refused("{:process 0, :type :invoke, :f :get, :value nil}",
                     {.format = HistoryFormat::kPorcupineKv}),
-            "h:1:1: expected a text as :key, found none");
+            "h:1:1: expected a string as :key, found none");
   EXPECT_EQ(refused("{:process 0, :type :invoke, :f :put, :key \"0\", :value 1}",
                     {.format = HistoryFormat::kPorcupineKv}),
-            "h:1:1: expected a text or nil as :value, found 1");
+            "h:1:1: expected a string or nil as :value, found 1");
   for (const char* nothing : {"", "\n", "{:process 0, :ty"}) {
     EXPECT_THAT(refused(nothing, {.format = HistoryFormat::kPorcupineKv}), HasSubstr(": expected "))
         << nothing;
@@ -374,8 +371,8 @@ TEST_F(FormatFiles, DamagedCompressionIsToldWithTheLineReached) {
     const std::string whole = packed_text(packing, text);
     for (const size_t size : {size_t{5}, size_t{12}, whole.size() / 2, whole.size() - 1}) {
       const std::string message = refused(whole.substr(0, size));
-      EXPECT_THAT(message, HasSubstr(":1: expected whole " + kind +
-                                     " data, found its end at byte " + std::to_string(size)))
+      EXPECT_THAT(message, HasSubstr(":1: expected valid " + kind +
+                                     " data, found the end of the data at byte " + std::to_string(size)))
           << size;
     }
     for (size_t at = 4; at < whole.size(); at += whole.size() / 50) {
@@ -386,9 +383,9 @@ TEST_F(FormatFiles, DamagedCompressionIsToldWithTheLineReached) {
         EXPECT_EQ(history.error().fault, Fault::kInput) << at;
       }
     }
-    EXPECT_THAT(refused(whole + "rubbish"), HasSubstr("expected whole " + kind + " data, found "));
+    EXPECT_THAT(refused(whole + "rubbish"), HasSubstr("expected valid " + kind + " data, found "));
     EXPECT_EQ(refused(packed_text(packing, whole)),
-              "h:1:1: expected a history, found compressed data in compressed data");
+              "h:1:1: expected a history, found doubly compressed data");
     EXPECT_EQ(refused(packed_text(packing, "")),
               "h:1:1: expected a header or an operation, found nothing");
   }
@@ -407,7 +404,7 @@ TEST_F(FormatFiles, ABombIsStoppedByTheLimit) {
           << start;
       EXPECT_THAT(
           refused(bytes, {.memory_bytes_max = 64 << 20}),
-          HasSubstr("of at most 1048576 bytes, as the limit of 67108864 bytes of memory asks"));
+          HasSubstr("of at most 1048576 bytes (the memory limit is 67108864 bytes)"));
     }
   }
 }

@@ -22,14 +22,14 @@ Result<void> HistoryCollector::check_memory(Place place, uint64_t more_bytes) {
   if (needed <= options_.memory_bytes_max) return {};
   return error(place, "expected a history that fits in " +
                           std::to_string(options_.memory_bytes_max) +
-                          " bytes of memory, found that it needs more");
+                          " bytes of memory, found a larger one");
 }
 
 Error HistoryCollector::too_long(Place place, const char* what) const {
   return error(place, "expected " + std::string(what) + " of at most " +
-                          std::to_string(text_bytes_max()) + " bytes, as the limit of " +
+                          std::to_string(text_bytes_max()) + " bytes (the memory limit is " +
                           std::to_string(options_.memory_bytes_max) +
-                          " bytes of memory asks, found a longer one");
+                          " bytes), found a longer one");
 }
 
 void HistoryCollector::warn_torn(size_t line, const std::string& what) {

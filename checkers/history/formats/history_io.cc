@@ -40,7 +40,7 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
     return input_error(name + ":1:1: expected a history, found Jepsen's binary test.jepsen: " +
                        std::string(kHowToExportJepsen));
   if (head->starts_with("\x1f\x8b") || head->starts_with("\x28\xb5\x2f\xfd"))
-    return input_error(name + ":1:1: expected a history, found compressed data in compressed data");
+    return input_error(name + ":1:1: expected a history, found doubly compressed data");
   const HistoryFormat format =
       options.format == HistoryFormat::kGuess ? format_that_fits(*head) : options.format;
   const std::unique_ptr<ByteSource> whole = put_back(std::move(*head), std::move(*source));

@@ -75,7 +75,7 @@ class Fields {
     if (value.is_int() && value.as_int() >= 0) {
       out = value.as_int();
     } else if (!value.is_null()) {
-      wrong(field, "an integer from 0");
+      wrong(field, "a non-negative integer");
     }
   }
 
@@ -125,7 +125,7 @@ void read_process(Fields& fields, Process& process) {
   } else if (value == Value("observer")) {
     process = kObserver;
   } else {
-    fields.wrong("process", "an integer from 0, \"nemesis\" or \"observer\"");
+    fields.wrong("process", "a non-negative integer, \"nemesis\" or \"observer\"");
   }
 }
 
@@ -144,7 +144,7 @@ void read_f(Fields& fields, Symbol& f) {
   if (value.is_string() && !value.as_symbol().empty()) {
     f = value.as_symbol();
   } else {
-    fields.wrong("f", "a word");
+    fields.wrong("f", "an operation name");
   }
 }
 
@@ -196,7 +196,7 @@ bool is_header(const Value& line) {
 
 std::optional<JsonError> read_op(const Value& line, const JsonColumns& columns, Op& op) {
   op = Op();
-  if (!line.is_object()) return JsonError{1, "an object, one a line", shown(line), false};
+  if (!line.is_object()) return JsonError{1, "one object per line", shown(line), false};
   Fields fields(line, columns);
   fields.not_negative("index", op.index);
   fields.not_negative("time", op.time.count);

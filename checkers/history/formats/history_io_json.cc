@@ -86,7 +86,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   bool key(string_t& name) override {
     const Symbol symbol(name);
     Frame& frame = stack_.back();
-    if (!frame.add_name(symbol)) return fail("one member of each name", "a second " + quoted(name));
+    if (!frame.add_name(symbol)) return fail("unique keys", "a second " + quoted(name));
     frame.members.emplace_back(symbol, Value());
     mark();
     if (columns_ != nullptr && stack_.size() <= 2) {
@@ -188,7 +188,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   }
 
   bool too_large(const std::string& digits) {
-    return fail("an integer of at most 64 bits, with sign", digits);
+    return fail("a signed 64-bit integer", digits);
   }
 
   bool fail(std::string expected, std::string found) {

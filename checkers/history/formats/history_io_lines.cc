@@ -70,7 +70,7 @@ Result<void> LineReader::parse(std::string_view text) {
   if (const auto wrong = parse_json(text, value, &columns)) {
     if (feed_.is_whole() || !wrong->at_end || !collector_.has_content())
       return error(wrong->column, wrong->message());
-    collector_.warn_torn(feed_.number(), "is cut off after " + std::to_string(text.size()) +
+    collector_.warn_torn(feed_.number(), "is truncated after " + std::to_string(text.size()) +
                                              " bytes and was dropped");
     return {};
   }

@@ -175,8 +175,8 @@ TEST(HistoryIo, ProcessesAreNumbersNemesisOrObserver) {
   EXPECT_EQ(process("\"observer\""), kObserver);
   for (const char* word : {"-1", "1.0", "\"1\"", "\"client\"", "null", "true", "[1]"}) {
     EXPECT_EQ(refusal(std::string("{\"process\":") + word + ",\"type\":\"info\",\"f\":\"read\"}\n"),
-              std::string("h:1:12: expected an integer from 0, \"nemesis\" or \"observer\" as "
-                          "\"process\", found ") +
+              std::string("h:1:12: expected a non-negative integer, \"nemesis\" or \"observer\" "
+                          "as \"process\", found ") +
                   (std::string(word) == "null" ? "none" : word));
   }
 }
@@ -326,18 +326,18 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
   const Wrong cases[] = {
       {R"({"process":0,"type":"okay","f":"read"})",
        R"(21: expected "invoke", "ok", "fail" or "info" as "type", found "okay")"},
-      {R"({"process":0,"type":"ok"})", R"(1: expected a word as "f", found none)"},
-      {R"({"process":0,"type":"ok","f":""})", R"(30: expected a word as "f", found "")"},
-      {R"({"process":0, "f":null,"type":"ok"})", R"(19: expected a word as "f", found none)"},
-      {R"({"process":0,"type":"ok","f":7})", R"(30: expected a word as "f", found 7)"},
+      {R"({"process":0,"type":"ok"})", R"(1: expected an operation name as "f", found none)"},
+      {R"({"process":0,"type":"ok","f":""})", R"(30: expected an operation name as "f", found "")"},
+      {R"({"process":0, "f":null,"type":"ok"})", R"(19: expected an operation name as "f", found none)"},
+      {R"({"process":0,"type":"ok","f":7})", R"(30: expected an operation name as "f", found 7)"},
       {R"({"type":"ok","f":"read"})",
-       R"(1: expected an integer from 0, "nemesis" or "observer" as "process", found none)"},
+       R"(1: expected a non-negative integer, "nemesis" or "observer" as "process", found none)"},
       {R"({"index":1.0,"process":0,"type":"ok","f":"read"})",
-       R"(10: expected an integer from 0 as "index", found 1.0)"},
+       R"(10: expected a non-negative integer as "index", found 1.0)"},
       {R"({"time":-1,"process":0,"type":"ok","f":"read"})",
-       R"(9: expected an integer from 0 as "time", found -1)"},
+       R"(9: expected a non-negative integer as "time", found -1)"},
       {R"({"time":"0","process":0,"type":"ok","f":"read"})",
-       R"(9: expected an integer from 0 as "time", found "0")"},
+       R"(9: expected a non-negative integer as "time", found "0")"},
       {R"({"process":0,"type":"ok","f":"read","key":["k"]})",
        R"(43: expected a string as "key", found ["k"])"},
       {R"({"process":0,"type":"ok","f":"read","node":1})",
@@ -345,7 +345,7 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
       {R"({"process":0,"type":"ok","f":"read","revision":1.5})",
        R"(48: expected an integer or a string as "revision", found 1.5)"},
       {R"({"process":0,"type":"ok","f":"read","scheduled":true})",
-       R"(49: expected an integer from 0 as "scheduled", found true)"},
+       R"(49: expected a non-negative integer as "scheduled", found true)"},
       {R"({"process":0,"type":"ok","f":"read","error":[1]})",
        R"(45: expected an object or a string as "error", found [1])"},
       {R"({"process":0,"type":"ok","f":"read","error":{"class": 1}})",
@@ -353,21 +353,21 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
       {R"({"process":0,"type":"ok","f":"read","error":{"class":"c","current":{}}})",
        R"(68: expected an integer or a string as "error.current", found {})"},
       {R"({"process":0,"type":"ok","f":"read","f":"read"})",
-       R"(37: expected one member of each name, found a second "f")"},
+       R"(37: expected unique keys, found a second "f")"},
       {R"({"process":0,"type":"ok","f":"read","value":{"a":1 , "a":1}})",
-       R"(54: expected one member of each name, found a second "a")"},
+       R"(54: expected unique keys, found a second "a")"},
       {R"({"process":0,"x":1,"type":"ok","f":"read","x":1})",
-       R"(43: expected one member of each name, found a second "x")"},
+       R"(43: expected unique keys, found a second "x")"},
       {R"({"process":0,"type":"ok","f":"read","value":9223372036854775808})",
-       R"(45: expected an integer of at most 64 bits, with sign, found 9223372036854775808)"},
+       R"(45: expected a signed 64-bit integer, found 9223372036854775808)"},
       {R"({"process":0,"type":"ok","f":"read","value":[1,-9223372036854775809]})",
-       R"(48: expected an integer of at most 64 bits, with sign, found -9223372036854775809)"},
+       R"(48: expected a signed 64-bit integer, found -9223372036854775809)"},
       {R"({"process":0,"type":"ok","f":"read","value":100000000000000000000000000})",
-       R"(45: expected an integer of at most 64 bits, with sign, found 100000000000000000000000000)"},
+       R"(45: expected a signed 64-bit integer, found 100000000000000000000000000)"},
       {R"({"process":0,"type":"ok","f":"read","value":1e400})",
        R"(45: expected a number that a double can hold, found '1e400')"},
-      {R"(17)", R"(1: expected an object, one a line, found 17)"},
-      {R"([])", R"(1: expected an object, one a line, found [])"},
+      {R"(17)", R"(1: expected one object per line, found 17)"},
+      {R"([])", R"(1: expected one object per line, found [])"},
       {R"({"process":0,})", R"(14: expected string literal, found '}')"},
       {R"({"process" 0})", R"(12: expected ':', found number literal)"},
       {R"({"process":0,"type":"ok","f":"read","value""x":1})",
@@ -387,7 +387,7 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
        "\\u0009 or \\t in \"\\\"a\\t\""},
       {"\xef\xbb\xbf\xef\xbb\xbf{}", "1: expected JSON, found a byte order mark"},
       {"\x1f\x8b\x08",
-       "1: expected whole gzip data, found its end at byte 4 of the compressed file"},
+       "1: expected valid gzip data, found the end of the data at byte 4 of the compressed file"},
   };
   for (const Wrong& wrong : cases)
     EXPECT_EQ(refusal(std::string(wrong.line) + "\n"), std::string("h:1:") + wrong.message)
@@ -399,8 +399,8 @@ TEST(HistoryIo, ErrorsCountLinesFromOneWithTheHeaderAndBlankOnes) {
                            "\n";
   EXPECT_THAT(refusal(kHeader + "\n" + good + "  \r\n" + "{}\n"), StartsWith("h:5:1: "));
   EXPECT_EQ(refusal(kHeader + good + good),
-            "h:3:1: expected the completion of what process 0 invoked at index 0, found another "
-            "invocation by it");
+            "h:3:1: expected the completion of the operation that process 0 invoked at index 0, "
+            "found another invocation by it");
 }
 
 TEST(HistoryIo, ALongValueIsShortenedInTheError) {
@@ -492,7 +492,7 @@ TEST(HistoryIo, ALastLineThatIsCutOffIsDroppedWithAWarning) {
     ASSERT_EQ(history.events(), 1u) << size;
     EXPECT_EQ(history[0].type(), OpType::kInfo);
     EXPECT_EQ(history[0].return_position(), kOpen);
-    EXPECT_THAT(history.warnings(), ElementsAre("torn_tail: the last line, 2, is cut off after " +
+    EXPECT_THAT(history.warnings(), ElementsAre("torn_tail: the last line, 2, is truncated after " +
                                                 std::to_string(size) + " bytes and was dropped"));
   }
   EXPECT_THAT(refusal(first + last), HasSubstr("h:2:")) << "whole, and its key is another";
@@ -554,7 +554,7 @@ TEST(HistoryIo, AHeaderThatIsNotOursIsRefused) {
       {R"({"format":"assay-history","version":1,"failed_cas":"maybe"})",
        R"(h:1:52: expected "observe" or "ignore" as "failed_cas", found "maybe")"},
       {R"({"format":"assay-history","version":1,"seed":-1})",
-       R"(h:1:46: expected an integer from 0 as "seed", found -1)"},
+       R"(h:1:46: expected a non-negative integer as "seed", found -1)"},
   };
   for (const auto& [line, message] : cases) EXPECT_EQ(refusal(std::string(line) + "\n"), message);
 }
@@ -792,7 +792,7 @@ TEST(ParseValue, SaysWhatIsWrongAndWhere) {
   EXPECT_EQ(parse_value("1 2").error().message,
             "column 3: expected end of input, found number literal");
   EXPECT_EQ(parse_value("[1, {\"a\":1, \"a\":2}]").error().message,
-            "column 13: expected one member of each name, found a second \"a\"");
+            "column 13: expected unique keys, found a second \"a\"");
 }
 
 }  // namespace

@@ -117,7 +117,7 @@ std::string header_line(const Value& extra) {
   std::string out = R"({"format":"assay-history","version":1,"time_unit":"ns")";
   if (!extra.is_null()) {
     for (const char* name : {"format", "version", "time_unit"})
-      ASSAY_CHECK(extra[name].is_null(), "\"%s\" of the header is not the caller's", name);
+      ASSAY_CHECK(extra[name].is_null(), "header field \"%s\" is reserved", name);
     append_members(out, extra);
   }
   out += "}\n";

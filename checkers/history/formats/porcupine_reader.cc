@@ -55,7 +55,7 @@ class LogReader {
   Error no_operation() const {
     return collector_.error(
         {first_foreign_, 1},
-        "expected an operation of jepsen.util, as no line is one, found " + foreign_text_);
+        "expected at least one jepsen.util operation, found " + foreign_text_);
   }
   Place place(size_t column) const { return {feed_.number(), column}; }
 
@@ -84,14 +84,14 @@ Result<History> LogReader::read() {
     if (taken) continue;
     const bool is_torn = !feed_.is_whole() && operations_ > 0 && !is_parsed_;
     if (!is_torn) return taken.error();
-    collector_.warn_torn(feed_.number(), "is cut off and was dropped");
+    collector_.warn_torn(feed_.number(), "is truncated and was dropped");
   }
   if (foreign_ > 0 && operations_ == 0) return no_operation();
   if (foreign_ > 0)
-    collector_.warn(std::to_string(foreign_) + " lines of the log are no operations, first line " +
+    collector_.warn(std::to_string(foreign_) + " log lines are not operations; the first is line " +
                     std::to_string(first_foreign_));
   if (auto passed = keys_.finish(); !passed) return passed.error();
-  return collector_.finish({feed_.number() + 1, 1}, "an operation of jepsen.util");
+  return collector_.finish({feed_.number() + 1, 1}, "a jepsen.util operation");
 }
 
 Result<void> LogReader::line(std::string_view text) {
@@ -151,7 +151,7 @@ Result<void> LogReader::operation(const std::vector<Value>& columns,
     op.value = argument ? argument.mapped() : Value();
   }
   if (!feed_.is_whole() && op.value.is_int())
-    collector_.warn("the last line has no newline: its value may be cut off");
+    collector_.warn("the last line has no newline: its value may be truncated");
   return keys_.add(std::move(op), places[0]);
 }
 

@@ -39,11 +39,11 @@ class WhoseWord {
     if (failures_.empty()) return independent + ": no operation near the witness failed";
     switch (without(failures_)) {
       case Outcome::kInvalid:
-        return independent + ": still impossible when each of " +
+        return independent + ": the violation remains with " +
                counted(failures_.size(), "failed operation", "failed operations") +
-               " near the witness may have happened";
+               " near the witness treated as indeterminate";
       case Outcome::kUnknown:
-        return "whether it rests on your error mapping was not decided within its budget";
+        return "dependence on your error mapping was not decided within the time budget";
       case Outcome::kValid:
         break;
     }
@@ -55,7 +55,8 @@ class WhoseWord {
       return compared_nothing(*i) == Outcome::kValid ? rests_on_comparison(operation)
                                                      : rests_on_failure(operation);
     }
-    return "rests on definite failures, though on none of those near the witness alone";
+    return "assumes that failed operations had no effect, but depends on no single failure near "
+           "the witness";
   }
 
  private:

@@ -280,10 +280,8 @@ Sensitivity measure_sensitivity(const History& history, const std::vector<KeyGro
 std::string Sensitivity::sentence(const SensitivityOptions& options) const {
   if (made() == 0) {
     return reads
-               ? "no illegal edit of this history could be made, so nothing is known of what "
-                 "would have been caught"
-               : "no illegal edit of the changes could be made, so nothing is known of what would "
-                 "have been caught among them";
+               ? "sensitivity is unknown: no anomaly could be injected into this history"
+               : "sensitivity is unknown: no anomaly could be injected into the writes";
   }
   static constexpr const char* kNames[kEditKinds] = {"stale reads", "lost writes", "swapped CAS"};
   std::string parts;
@@ -298,10 +296,10 @@ std::string Sensitivity::sentence(const SensitivityOptions& options) const {
     }
   }
   std::string text = std::to_string(caught()) + " of " + std::to_string(made()) +
-                     " illegal edits " + (reads ? "" : "of the changes ") + "were caught: " + parts;
+                     " injected anomalies " + (reads ? "" : "in the writes ") + "were detected: " + parts;
   if (made() < options.edits_min) {
-    text += cut_short ? "; the budget ended before there were more"
-                      : "; no more could be made in this history";
+    text += cut_short ? "; the time budget ran out before more were injected"
+                      : "; no more could be injected into this history";
   }
   return text;
 }

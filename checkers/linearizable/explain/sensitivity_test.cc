@@ -79,7 +79,7 @@ TEST(Sensitivity, ThirtyEditsInEqualPartsAreCaught) {
   EXPECT_EQ(count_of(verdict, "illegal edits caught"), 30);
   bool told = false;
   for (const auto& [name, text] : verdict.facts) {
-    if (text.find("30 of 30 illegal edits were caught") == std::string::npos) continue;
+    if (text.find("30 of 30 injected anomalies were detected") == std::string::npos) continue;
     told = true;
     EXPECT_THAT(text, HasSubstr("10 of 10 stale reads (by "));
     EXPECT_THAT(text, HasSubstr("10 of 10 lost writes"));
@@ -134,13 +134,13 @@ TEST(Sensitivity, FewerThanTenPossibleEditsAreAdmitted) {
   const History silent = history_of("0 invoke read k\n0 ok read k null\n");
   const Sensitivity none = measure_sensitivity(silent, group_by_key(silent), Rng(1), options);
   EXPECT_EQ(none.made(), 0);
-  EXPECT_THAT(none.sentence(options), HasSubstr("no illegal edit of this history could be made"));
+  EXPECT_THAT(none.sentence(options), HasSubstr("no anomaly could be injected into this history"));
 
   Sensitivity four;
   four.kinds[1] = {4, 3};
   EXPECT_EQ(four.sentence(options),
-            "3 of 4 illegal edits were caught: 3 of 4 lost writes; no more could be made in this "
-            "history");
+            "3 of 4 injected anomalies were detected: 3 of 4 lost writes; no more could be "
+            "injected into this history");
 }
 
 TEST(Sensitivity, TheSeedDrawsTheEdits) {

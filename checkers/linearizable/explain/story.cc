@@ -76,7 +76,7 @@ class Actor {
     } else if (op.f != Call::kRead && op.type == OpType::kOk) {
       text += ", acknowledged";
     } else if (op.type == OpType::kFail && op.f == Call::kCas) {
-      text += ": what it compared was not there";
+      text += ": the value did not match";
     }
     if (timed()) {
       const std::string from = exact_point(operation.invoke_time());
@@ -111,11 +111,11 @@ class Teller {
     const bool told = subject_ && (tell_unproduced() || tell_double_cas() || tell_overwritten() ||
                                    tell_outdated() || tell_failed_cas() || tell_disagreement());
     if (!told) {
-      anomaly_ = "no order explains the operations";
+      anomaly_ = "non-linearizable history";
       headline_ = actors_.size() == 1
-                      ? actors_[0].did() + ", and no order of what else may have happened allows it"
-                      : "no order of " + count(actors_.size(), "operation") +
-                            " explains their values: they contradict each other";
+                      ? actors_[0].did() + ", which no linearization of the other operations allows"
+                      : "no linearization of " + count(actors_.size(), "operation") +
+                            " explains their results";
     }
     add_fault(headline_);
     Story story{.anomaly = anomaly_, .witness = {}};
@@ -130,7 +130,7 @@ class Teller {
     size_t skipped = shown.size() > kLinesMax ? shown.size() - kLinesMax : 0;
     if (skipped + untold_ > 0) {
       lines.push_back(count(skipped + untold_, "operation") + " before these " +
-                      (core_.minimal ? "cannot be left out either" : "may be needed too"));
+                      (core_.minimal ? "must also be included in the witness" : "may be needed too"));
     }
     for (uint32_t i : shown) {
       story.witness.operations.push_back(key_.ops[i].id);
@@ -187,9 +187,9 @@ class Teller {
       }
       if (produced) continue;
       subject_ = reader;
-      anomaly_ = reader.op.f == Call::kRead ? "read of a value nobody wrote"
-                                            : "CAS from a value nobody wrote";
-      headline_ = reader.did() + ", but nobody had written " + reader.value();
+      anomaly_ = reader.op.f == Call::kRead ? "read of an unwritten value"
+                                            : "CAS from an unwritten value";
+      headline_ = reader.did() + ", but no client had written " + reader.value();
       if (later) {
         const Actor writer = actor(*later);
         headline_ += ": " + writer.process() + " began to write it only ";
@@ -216,7 +216,7 @@ class Teller {
         continue;
       }
       if (makers(subject_->op.value, other.op.call, subject_->op.ret) > 0) continue;
-      anomaly_ = "CAS succeeded twice from one value";
+      anomaly_ = "lost update (two CAS from one value)";
       headline_ = subject_->did();
       if (other.returned_before(*subject_)) {
         headline_ += after(other) + other.process() + " had changed " + other.value() + " to " +
@@ -224,7 +224,7 @@ class Teller {
       } else {
         headline_ += " while " + other.did();
       }
-      headline_ += ": nothing made it " + subject_->value() + " again in between";
+      headline_ += ": no operation wrote " + subject_->value() + " again in between";
       add_maker(subject_->op.value, other.op.call);
       return true;
     }
@@ -288,15 +288,15 @@ class Teller {
   void tell_outdated_by(const Actor& newer) {
     headline_ = subject_->did() + after(newer) + newer.had_done();
     if (subject_->op.f == Call::kCas) {
-      anomaly_ = "CAS from an old value";
+      anomaly_ = "CAS from a stale value";
     } else {
       const std::string lost = newer.mutates() ? how_lost(newer) : "";
       anomaly_ = lost.empty() ? "stale read" : "lost write";
       headline_ += lost;
     }
     if (makers(subject_->op.value, newer.op.call, subject_->op.ret) == 0) {
-      remarks_.push_back("nothing that makes it " + subject_->value() +
-                         ", and did not fail, was under way from index " +
+      remarks_.push_back("no successful or indeterminate write of " + subject_->value() +
+                         " was in progress from index " +
                          std::to_string(newer.operation.invoke_index()) + " to " +
                          std::to_string(subject_->operation.return_index()));
     }
@@ -323,12 +323,12 @@ class Teller {
       const bool failed = other.op.type == OpType::kFail;
       if (makers(subject_->op.value, from, to) > 0) continue;
       if (!failed && makers(other.op.value, from, to) > 0) continue;
-      anomaly_ = "contradicting reads";
+      anomaly_ = "inconsistent reads";
       headline_ = subject_->did() + " while " +
                   (failed ? other.process() + "'s CAS from " + other.value() +
                                 other.at_node("through") + " found another value"
                           : other.did()) +
-                  ", and nothing that would change the one into the other was under way";
+                  ", and no concurrent write explains the difference";
       add_maker(subject_->op.value, from);
       if (!failed) add_maker(other.op.value, from);
       return true;
@@ -338,9 +338,9 @@ class Teller {
 
   bool tell_failed_cas() {
     if (subject_->op.type != OpType::kFail) return false;
-    anomaly_ = "CAS failed although its value was there";
+    anomaly_ = "spurious CAS failure";
     headline_ = subject_->did() + ", although the value was " + subject_->value() +
-                " all the time that it took";
+                " throughout the operation";
     add_maker(subject_->op.value, subject_->op.call);
     return true;
   }
@@ -386,7 +386,7 @@ class Teller {
       }
     }
     if (missed < 2 || (nodes.size() < 2 && !nodes.contains(""))) return "";
-    return ever_seen ? ", which nobody saw again" : ", which nobody ever saw";
+    return ever_seen ? ", which was never read again" : ", which was never read";
   }
 
   // "; n2 had been cut off since 13.9 s"
@@ -420,7 +420,7 @@ class Teller {
   std::string state_of(const FaultInterval& fault, Symbol node) const {
     if (fault.kind == "pause") return "paused";
     if (fault.kind == "kill") return "down";
-    if (!fault.of_links()) return "under " + fault.kind;
+    if (!fault.of_links()) return "affected by " + fault.kind;
     const bool cut = !fault.cut.empty();
     std::set<std::string_view> others;
     for (const auto& [from, to] : cut                    ? fault.cut
@@ -430,8 +430,8 @@ class Teller {
       if (to == node) others.insert(from.text());
     }
     const size_t all = history_.header().nodes.size();
-    if (cut && others.size() + 1 >= all && all > 0) return "cut off";
-    std::string text = cut                    ? "cut off from"
+    if (cut && others.size() + 1 >= all && all > 0) return "isolated";
+    std::string text = cut                    ? "partitioned from"
                        : fault.faulty.empty() ? "on slow links with"
                                               : "on faulty links (" + fault.kind + ") with";
     for (std::string_view other : others) {
@@ -466,7 +466,7 @@ class Teller {
     lines.push_back(line);
   }
   static std::string role_text(const StatusSample& sample) {
-    if (!sample.reachable()) return "not answering";
+    if (!sample.reachable()) return "unreachable";
     std::string text(sample.role);
     if (sample.term >= 0) text += " of term " + std::to_string(sample.term);
     return text;
@@ -474,11 +474,11 @@ class Teller {
 
   void add_what_counts(std::vector<std::string>& lines) const {
     if (proof_) {
-      lines.push_back("whatever the value was before " +
+      lines.push_back("the value before " +
                       (proof_->timed()
                            ? exact_point(proof_->operation.invoke_time())
                            : "index " + std::to_string(proof_->operation.invoke_index())) +
-                      " makes no difference");
+                      " does not affect the result");
     } else if (core_.start > 0) {
       const uint32_t event = problem_.events[core_.start];
       const Actor first = actor(problem_.ops[event / 2].source);
@@ -489,7 +489,7 @@ class Teller {
         when =
             exact_point(is_return ? first.operation.return_time() : first.operation.invoke_time());
       }
-      lines.push_back("whatever the value was before " + when + " makes no difference");
+      lines.push_back("the value before " + when + " does not affect the result");
     }
     size_t unknown = 0;
     std::string which;
@@ -501,11 +501,11 @@ class Teller {
       if (++unknown == 1) which = actor(i).line();
     }
     if (unknown > 0) {
-      lines.push_back(count(unknown, "operation") + " of unknown outcome would make it " +
+      lines.push_back(count(unknown, "operation") + " of unknown outcome could have written " +
                       subject_->value() + " (" + (unknown == 1 ? "" : "the first: ") + which +
-                      "): taken as happening at any time after its start, or never");
+                      "): such a write may take effect at any time after its invocation, or never");
     }
-    if (!core_.minimal) lines.push_back("the budget ended before the smallest set was found");
+    if (!core_.minimal) lines.push_back("the time budget ran out before the witness was minimized");
   }
 
   const History& history_;
@@ -538,17 +538,17 @@ std::string exact_point(Nanos t) {
 }
 
 std::string rests_on_comparison(const Operation& operation) {
-  return "rests on operation " + std::to_string(operation.invoke_index()) +
-         " having found another value: a CAS that failed without comparing says so by its "
-         "\"error\", or --failed-cas ignore by the history";
+  return "assumes that operation " + std::to_string(operation.invoke_index()) +
+         " found a different value: if a CAS can fail without comparing, set its \"error\" field "
+         "or use --failed-cas ignore";
 }
 
 std::string rests_on_failure(const Operation& operation) {
   std::string error(operation.error_class().text());
   if (!operation.error_text().empty()) error += ": " + std::string(operation.error_text());
-  return "rests on operation " + std::to_string(operation.invoke_index()) +
-         " being a definite failure" + (error.empty() ? "" : " (error: " + error + ")") +
-         ": if it may have happened, all is explained; look there first";
+  return "assumes that operation " + std::to_string(operation.invoke_index()) +
+         " definitely failed" + (error.empty() ? "" : " (error: " + error + ")") +
+         ": if it may have taken effect, this violation disappears, so check that first";
 }
 
 }  // namespace assay::linearizable

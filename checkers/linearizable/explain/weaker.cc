@@ -76,14 +76,14 @@ std::string session_sentence(const History& history, const std::string& promise,
                              size_t undecided) {
   if (found.by) {
     const Operation first = history[found.by->first], then = history[found.by->second];
-    return promise + " broken: " + process_of(first) + " " + seen(first) + ", and then " +
+    return promise + " violated: " + process_of(first) + " " + seen(first) + ", and then " +
            seen(then) + ", which was older";
   }
   if (found.kept == Kept::kNo) {
-    return promise + " broken: processes saw the values in orders that contradict each other";
+    return promise + " violated: processes observed the values in contradictory orders";
   }
   if (found.kept == Kept::kUnknown || undecided > 0) return undecided_sentence(promise, undecided);
-  return promise + " kept: " + broken_by_none;
+  return promise + " satisfied: " + broken_by_none;
 }
 
 std::string age_sentence(const AllAges& found, size_t undecided) {
@@ -92,12 +92,12 @@ std::string age_sentence(const AllAges& found, size_t undecided) {
   const std::string more = "some read is more than " +
                            duration_text(found.more_than, false) + " stale";
   if (found.bounded == Kept::kNo) {
-    return promise + " broken: however old what the reads found may be, no order explains all";
+    return promise + " violated: no staleness bound explains the reads";
   }
   if (found.bounded == Kept::kUnknown) return promise + (some ? " no bound found; " + more : " not decided");
   const std::string most = "reads are at most " +
                            duration_text(found.at_most, true) + " stale";
-  return promise + " kept: " + most + (undecided > 0 ? " on the keys that were decided" : "") +
+  return promise + " satisfied: " + most + (undecided > 0 ? " on the keys that were decided" : "") +
          (some ? ", and " + more : "");
 }
 

@@ -278,15 +278,15 @@ TEST(WeakerPromises, StandInTheVerdictOfWhatIsNotLinearizable) {
     return facts;
   };
   EXPECT_THAT(facts_of(kReadTooLate),
-              ElementsAre("monotonic reads: kept: no process read an older value after a newer one",
-                          "read your writes: kept: no process read a value older than one that it "
-                          "had written",
-                          "bounded staleness: kept: reads are at most 213 ms stale, and some read "
-                          "is more than 211 ms stale"));
+              ElementsAre("monotonic reads: satisfied: no process read an older value after a newer one",
+                          "read your writes: satisfied: no process read a value older than one "
+                          "that it had written",
+                          "bounded staleness: satisfied: reads are at most 213 ms stale, and "
+                          "some read is more than 211 ms stale"));
   EXPECT_THAT(facts_of(kSessions[0].script),
-              ElementsAre(HasSubstr("broken: p1 read 2 (index 4), and then read 1 (index 6), which "
+              ElementsAre(HasSubstr("violated: p1 read 2 (index 4), and then read 1 (index 6), which "
                                     "was older"),
-                          HasSubstr("kept"), HasSubstr("stale")));
+                          HasSubstr("satisfied"), HasSubstr("stale")));
   EXPECT_THAT(facts_of("0 invoke read k\n0 ok read k null\n"), ElementsAre());
 }
 

@@ -78,7 +78,7 @@ class Parts {
     if (found.outcome != Outcome::kValid) return;
     std::vector<uint32_t> order = linear_order(problem, found.placements);
     const std::string wrong = replay(history_, model_, groups[i], order);
-    ASSAY_CHECK(wrong.empty(), "the order found is not one: %s", wrong.c_str());
+    ASSAY_CHECK(wrong.empty(), "the linearization is invalid: %s", wrong.c_str());
     if (proof_) proof_->parts[i].order = std::move(order);
   }
 
@@ -124,9 +124,9 @@ Verdict unknown_part(const History& history, const assay::Model& model, const Pa
   const GeneralProblem problem = prepare(history, model, group);
   const size_t events = problem.events.size();
   const size_t event = std::min<size_t>(result.found.event, events > 0 ? events - 1 : 0);
-  verdict.reason = "not decided within its " + std::string(result.found.out_of_memory ? "memory" : "budget") +
+  verdict.reason = "not decided within the " + std::string(result.found.out_of_memory ? "memory limit" : "time budget") +
                    ": " + std::to_string(event) + " of " +
-                   std::to_string(events) + " events" + on_part(group.part) + " explained";
+                   std::to_string(events) + " events" + on_part(group.part) + " linearized";
   if (events > 0) {
     const uint32_t what = problem.events[event];
     const Operation at = history[problem.ops[what / 2].id];
@@ -149,13 +149,13 @@ void say_conventions(const History& history, const assay::Model& model, Verdict&
   auto assume = [&](std::string text) {
     verdict.facts.emplace_back(fact::kConvention, std::move(text));
   };
-  assume("the model is " + std::string(model.name()) + (header.model.empty() ? " (guessed)" : ""));
+  assume("the model is " + std::string(model.name()) + (header.model.empty() ? " (inferred)" : ""));
   assume("the initial value is " + header.initial.to_json());
-  assume(header.null_read_is_value ? "an ok read of null is a value"
-                                   : "an ok read of null says nothing");
+  assume(header.null_read_is_value ? "a successful read of null is treated as a value"
+                                   : "a successful read of null is ignored");
   if (const std::string claim(read_claim(header)); claim != "linearizable") {
     verdict.facts.emplace_back(fact::kNotClaimed, "linearizable reads are not claimed (" + claim +
-                                                      "): operations that only read are not judged");
+                                                      "): read-only operations are not checked");
   }
 }
 
@@ -203,7 +203,7 @@ void add_invalid_parts(const History& history, const assay::Model& model, const 
   for (size_t i = kPartsTold; i < std::min(invalid.size(), kPartsShown); ++i) {
     const ModelPart& part = parts.groups[invalid[i]].part;
     Verdict child{.name = named_part(model, part), .safety = Safety::kInvalid};
-    child.reason = "no order explains the operations" + on_part(part);
+    child.reason = "non-linearizable history" + on_part(part);
     verdict.add(std::move(child));
   }
   if (invalid.size() > 1) {
@@ -219,10 +219,11 @@ void conclude_valid(const History& history, const Parts& parts, Verdict& verdict
     verdict.reason = one_order_sentence(history.size(), parts.groups.size());
     return;
   }
-  verdict.reason = history.size() == 0 ? "there is no client operation to judge"
-                                       : "no operation observed a value: any order will do";
+  verdict.reason = history.size() == 0 ? "the history has no client operations"
+                                       : "no operation observed a value, so the history is "
+                                         "trivially linearizable";
   verdict.safety = Safety::kVacuous;
-  verdict.facts.emplace_back(fact::kMissing, "reads that were answered");
+  verdict.facts.emplace_back(fact::kMissing, "successful reads");
 }
 
 }  // namespace

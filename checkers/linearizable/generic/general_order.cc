@@ -101,20 +101,21 @@ std::string replay(const History& history, const assay::Model& model, const Part
   size_t required = 0;
   for (uint32_t id : order) {
     const auto found = ops.find(id);
-    if (found == ops.end()) return at_index(history[id]) + " is in it twice, or has no place in it";
+    if (found == ops.end()) return at_index(history[id]) + " is duplicated or does not belong in the "
+                                                           "linearization";
     const GeneralOp& op = *found->second;
     if (op.ret < latest_call) {
-      return at_index(history[id]) + " comes after one that was invoked when it had returned";
+      return at_index(history[id]) + " is ordered after an operation invoked after it returned";
     }
     latest_call = std::max(latest_call, op.call);
     state = states->step(state, problem.classes[op.cls].op);
-    if (state == kNoState) return at_index(history[id]) + " does not fit";
+    if (state == kNoState) return at_index(history[id]) + " is rejected by the model";
     required += !op.optional;
     ops.erase(found);
   }
   const auto all = static_cast<size_t>(std::count_if(
       problem.ops.begin(), problem.ops.end(), [](const GeneralOp& op) { return !op.optional; }));
-  return required == all ? "" : std::to_string(all - required) + " operations are not in it";
+  return required == all ? "" : std::to_string(all - required) + " operations are missing";
 }
 
 }  // namespace assay::linearizable

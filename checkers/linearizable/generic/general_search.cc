@@ -98,7 +98,7 @@ class GeneralSweep
     const GeneralOp& op = problem_.ops[slots_[slot]];
     const StateId next = step(state(c), op.cls);
     ASSAY_CHECK(next == state(c) || next == kNoState,
-                "the model %s says that %s observes, but it changes the state",
+                "the model %s declares %s read-only, but it changes the state",
                 std::string(problem_.model->name()).c_str(),
                 std::string(problem_.classes[op.cls].op.f.text()).c_str());
     if (next == state(c)) set(placed(c), slot);

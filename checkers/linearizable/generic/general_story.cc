@@ -35,7 +35,7 @@ class GeneralTeller {
     const size_t first = all > kOperationsTold ? all - kOperationsTold : 0;
     if (first > 0) {
       lines.push_back(counted(first, "operation", "operations") +
-                      " before these cannot be left out either");
+                      " before these must also be included in the witness");
     }
     if (context_) {
       story.witness.operations.push_back(*context_);
@@ -49,9 +49,9 @@ class GeneralTeller {
     if (core_.open > 0) {
       lines.push_back((core_.open == 1 ? std::string("1 other operation") : "each of " +
                        std::to_string(core_.open) + " other operations") +
-                      " may happen at any time after its start, or never: that does not help");
+                      " may take effect at any time after its invocation, or never; the violation remains");
     }
-    if (!core_.minimal) lines.push_back("the budget ended before the smallest set was found");
+    if (!core_.minimal) lines.push_back("the time budget ran out before the witness was minimized");
     return story;
   }
 
@@ -106,16 +106,16 @@ class GeneralTeller {
       if (other.return_position() > last.invoke_position()) continue;
       if (!newest || other.return_position() > newest->return_position()) newest = &other;
     }
-    if (newest) return text + after(*newest, last) + did(*newest) + ": no order explains that";
-    return text + " while " + did(others.back()) + ": no order explains that";
+    if (newest) return text + after(*newest, last) + did(*newest) + ": no linearization explains this";
+    return text + " while " + did(others.back()) + ": no linearization explains this";
   }
   // Of several that only together are impossible.
   std::string together() const {
     std::vector<std::string> all;
     for (uint32_t id : core_.ops) all.push_back(did(history_[id]));
     const bool known = core_.states.size() == 1 && !core_.states[0].empty();
-    return (known ? "it was " + shortened(core_.states[0]) + ", and " : std::string()) +
-           "no order explains these together: " + listed(all);
+    return (known ? "the state was " + shortened(core_.states[0]) + ", and " : std::string()) +
+           "no linearization explains these operations: " + listed(all);
   }
   std::string alone(const Operation& last) const {
     std::string text = did(last);
@@ -123,15 +123,15 @@ class GeneralTeller {
       text += after(history_[*context_], last) + did(history_[*context_]);
     }
     if (core_.open > 0) {
-      return text + ": neither what came before nor " +
-             (core_.open == 1 ? "what" : "any of the " + std::to_string(core_.open) +
+      return text + ": neither the earlier operations nor " +
+             (core_.open == 1 ? "the operation that" : "any of the " + std::to_string(core_.open) +
                                              " operations that") +
-             " may have happened since explains that";
+             " may have taken effect since can explain this";
     }
     if (core_.states.size() != 1 || core_.states[0].empty()) {
-      return text + ": nothing before it explains that";
+      return text + ": no earlier operation explains this";
     }
-    return text + ", and nothing changed it from " + shortened(core_.states[0]);
+    return text + ", but no operation changed the state from " + shortened(core_.states[0]);
   }
   std::string after(const Operation& earlier, const Operation& later) const {
     if (!is_timed(later)) return ", after ";
@@ -161,11 +161,11 @@ class GeneralTeller {
       if (!state.empty()) states.push_back(shortened(state));
     }
     if (states.empty() || states.size() != core_.states.size() || states.size() > 3) {
-      return "of what happened " + when + " only where it may have led was needed";
+      return "the operations " + when + " matter only through the states that they can produce";
     }
     std::string text = states[0];
     for (size_t i = 1; i < states.size(); ++i) text += " or " + states[i];
-    return "whatever the order of the operations " + when + ", they left it " + text;
+    return "in every linearization of the operations " + when + ", the resulting state is " + text;
   }
 
   const History& history_;
@@ -195,19 +195,20 @@ class GeneralWord {
     if (failures_.empty()) return independent + ": no operation near the witness failed";
     const Outcome all = without(failures_, limits_.work_max);
     if (all == Outcome::kInvalid) {
-      return independent + ": still impossible when each of " +
+      return independent + ": the violation remains with " +
              counted(failures_.size(), "failed operation", "failed operations") +
-             " near the witness may have happened";
+             " near the witness treated as indeterminate";
     }
     if (all == Outcome::kUnknown) {
-      return "whether it rests on your error mapping was not decided within its budget";
+      return "dependence on your error mapping was not decided within the time budget";
     }
     size_t tried = 0;
     for (auto id = failures_.rbegin(); id != failures_.rend() && tried < kTriedAlone; ++id) {
       ++tried;
       if (without({*id}, kWorkForOne) == Outcome::kValid) return rests_on_failure(history_[*id]);
     }
-    return "rests on definite failures, though on none of those near the witness alone";
+    return "assumes that failed operations had no effect, but depends on no single failure near "
+           "the witness";
   }
 
  private:

@@ -121,7 +121,7 @@ Result<void> can_judge(const History& history) {
     if (f == f::read || f == f::write || f == f::delete_) continue;
     return history.error_at(
         operation,
-        "the model of a register judges read, write, cas and delete, not " + std::string(f.text()));
+        "the register model supports read, write, cas and delete, not " + std::string(f.text()));
   }
   return {};
 }

@@ -506,9 +506,9 @@ std::string_view to_string(Stage stage) {
     case Stage::kUniqueOrder:
       return "unique values, an order for failed CAS";
     case Stage::kUniqueRepair:
-      return "unique values, an order mended for failed CAS";
+      return "unique values, an order repaired for failed CAS";
     case Stage::kContradiction:
-      return "a value that cannot have been there";
+      return "an impossible value";
     case Stage::kBeam:
       return "beam";
     case Stage::kLadder:

@@ -141,7 +141,7 @@ TEST(Search, AgreesWithBruteForceOnSmallHistories) {
                          c.unwanted, c.beam_cuts, c.lean_retries, c.restarts}) {
     EXPECT_GT(count, 100u);
   }
-  for (const char* stage : {"a value that cannot have been there invalid", "beam valid", "beam invalid",
+  for (const char* stage : {"an impossible value invalid", "beam valid", "beam invalid",
                             "ladder valid", "ladder invalid", "over-approximation invalid",
                             "full search valid", "full search invalid"}) {
     EXPECT_GT(record.stages[stage], 100u) << stage;
