@@ -47,7 +47,7 @@ std::vector<Clause> make_clauses() {
        {{"durable", kAcknowledged}, {"minority-silence/changes", {}}, {"one-history", {}},
         {"member-agreement", {}}},
        {"partition", "kill"},
-       {"loss of what was not synced to disk"}},
+       {"loss of unsynced writes"}},
       {"V1", "Acknowledged writes are already committed",
        "The store reports success only after the cluster has committed the write at a fixed "
        "position in its log.",
