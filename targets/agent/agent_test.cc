@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "targets/agent/agent_under_test.h"
-#include "targets/agent/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -299,7 +299,7 @@ TEST(Agent, FetchReadsAFilePieceByPiece) {
   for (bool eof = false; !eof;) {
     const json reply = agent.ask(
         {{"do", "fetch"}, {"path", folder.path("file")}, {"offset", got.size()}, {"max", 30'000}});
-    got += *base64_decode(reply["data"].get<std::string>());
+    got += *decode_base64_strict(reply["data"].get<std::string>());
     EXPECT_EQ(reply["size"], text.size());
     eof = reply["eof"];
   }

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "targets/agent/agent.h"
-#include "targets/agent/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/agent/files.h"
 #include "targets/agent/net/own_net.h"
 #include "targets/agent/protocol.h"
@@ -358,7 +358,7 @@ void Agent::do_fetch(Request request, const Responder& responder) {
   const auto chunk = read_chunk(request.at("path"), request.value("offset", int64_t{0}),
                                 bytes_of(request, "max", kFetchChunkBytes));
   if (!chunk) return responder.fail(chunk.error().message);
-  responder.ok({{"data", base64_encode(chunk->data)}, {"size", chunk->size}, {"eof", chunk->eof}});
+  responder.ok({{"data", encode_base64(chunk->data)}, {"size", chunk->size}, {"eof", chunk->eof}});
 }
 
 void Agent::do_list(Request request, const Responder& responder) {

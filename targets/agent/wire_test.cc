@@ -6,7 +6,6 @@
 
 #include <vector>
 
-#include "targets/agent/base64.h"
 
 namespace assay::agent {
 namespace {
@@ -61,28 +60,6 @@ TEST(OutQueue, KeepsWhatThePipeDoesNotTakeAndWritesItLater) {
   out.flush();
   EXPECT_TRUE(out.broken());
   close(fds[1]);
-}
-
-TEST(Base64, EncodesAsRfc4648AndDecodesAgain) {
-  const std::pair<const char*, const char*> rows[] = {{"", ""},
-                                                      {"f", "Zg=="},
-                                                      {"fo", "Zm8="},
-                                                      {"foo", "Zm9v"},
-                                                      {"foob", "Zm9vYg=="},
-                                                      {"fooba", "Zm9vYmE="},
-                                                      {"foobar", "Zm9vYmFy"}};
-  for (const auto& [plain, coded] : rows) {
-    EXPECT_EQ(base64_encode(plain), coded);
-    EXPECT_EQ(*base64_decode(coded), plain);
-  }
-  std::string bytes;
-  for (int i = 0; i < 1'000; ++i) bytes += static_cast<char>(i * 37);
-  EXPECT_EQ(*base64_decode(base64_encode(bytes)), bytes);
-}
-
-TEST(Base64, RefusesWhatIsNone) {
-  for (const char* text : {"Z", "Zg=", "Z===", "Zg==Zg==", "Zm9!", "Zm9\n"})
-    EXPECT_FALSE(base64_decode(text).ok()) << text;
 }
 
 }  // namespace

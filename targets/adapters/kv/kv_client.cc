@@ -9,7 +9,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/asio/asio_loop.h"
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/json_node.h"
 #include "targets/adapters/kv/kv_watch.h"

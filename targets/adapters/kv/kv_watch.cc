@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checkers/history/history_io.h"
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/json_node.h"
 
 namespace assay {

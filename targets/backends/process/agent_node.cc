@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "targets/agent/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/agent/protocol.h"
 #include "targets/backends/process/agent_link.h"
 
@@ -104,8 +104,8 @@ struct Fetching : std::enable_shared_from_this<Fetching> {
     });
   }
   void take(const Json& reply) {
-    const auto chunk = agent::base64_decode(reply.value("data", ""));
-    if (!chunk) return done(chunk.error());
+    const auto chunk = decode_base64_strict(reply.value("data", ""));
+    if (!chunk) return done(environment_error("the agent sent invalid base64"));
     content.bytes += *chunk;
     const bool eof = reply.value("eof", true);
     const bool full = static_cast<int64_t>(content.bytes.size()) >= max_bytes;

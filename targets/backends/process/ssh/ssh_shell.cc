@@ -22,7 +22,7 @@
 #include <sstream>
 #include <utility>
 
-#include "targets/agent/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/backends/process/ssh/key_agent.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/backends/process/ssh/shell_words.h"
@@ -64,7 +64,7 @@ bool is_rsa(const std::string& path) {
     if (line.find("BEGIN RSA") != std::string::npos) return true;
     if (line.find("-----") == std::string::npos) text += line;
   }
-  const auto bytes = agent::base64_decode(text.substr(0, text.size() / 4 * 4));
+  const auto bytes = decode_base64_strict(text.substr(0, text.size() / 4 * 4));
   return bytes && bytes->find("ssh-rsa") != std::string::npos;
 }
 
@@ -304,7 +304,7 @@ class Session : public std::enable_shared_from_this<Session> {
     if (found == LIBSSH2_KNOWNHOST_CHECK_MATCH) return "";
     const std::string name = known ? known->name : "unknown kind";
     const char* hash = libssh2_hostkey_hash(ssh_, LIBSSH2_HOSTKEY_HASH_SHA256);
-    std::string print = hash ? agent::base64_encode({hash, 32}) : "";
+    std::string print = hash ? encode_base64({hash, 32}) : "";
     while (!print.empty() && print.back() == '=') print.pop_back();
     const std::string shown = name + " SHA256:" + print;
     const std::string& file = host_.known_hosts.front();

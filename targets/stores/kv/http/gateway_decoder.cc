@@ -4,7 +4,7 @@
 #include <charconv>
 #include <optional>
 
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 
 namespace assay::kv {

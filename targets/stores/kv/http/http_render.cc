@@ -3,7 +3,7 @@
 #include <charconv>
 
 #include "checkers/history/value.h"
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/http_front.h"
 

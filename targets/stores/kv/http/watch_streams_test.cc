@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "targets/asio/testing_loop.h"
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/http_client.h"
 #include "targets/stores/kv/http/json_node.h"
 #include "targets/stores/kv/service/service.h"

@@ -1,15 +1,9 @@
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 
 #include <gtest/gtest.h>
 
 namespace assay {
 namespace {
-
-std::string encoded(std::string_view bytes) {
-  std::string out;
-  append_base64(out, bytes);
-  return out;
-}
 
 TEST(Base64, EncodesTheVectorsOfRfc4648) {
   const std::pair<const char*, const char*> cases[] = {{"", ""},
@@ -20,7 +14,7 @@ TEST(Base64, EncodesTheVectorsOfRfc4648) {
                                                        {"fooba", "Zm9vYmE="},
                                                        {"foobar", "Zm9vYmFy"}};
   for (const auto& [bytes, text] : cases) {
-    EXPECT_EQ(encoded(bytes), text);
+    EXPECT_EQ(encode_base64(bytes), text);
     EXPECT_EQ(std::get<std::string>(decode_base64(text)), bytes);
   }
 }
@@ -28,7 +22,7 @@ TEST(Base64, EncodesTheVectorsOfRfc4648) {
 TEST(Base64, EveryStringOfBytesComesBack) {
   std::string bytes;
   for (int i = 0; i < 300; ++i) {
-    EXPECT_EQ(std::get<std::string>(decode_base64(encoded(bytes))), bytes);
+    EXPECT_EQ(std::get<std::string>(decode_base64(encode_base64(bytes))), bytes);
     bytes.push_back(static_cast<char>(i * 37));
   }
 }
@@ -43,6 +37,13 @@ TEST(Base64, ErrorsNameTheByteThatGoNames) {
     ASSERT_TRUE(std::holds_alternative<BadBase64>(decoded)) << text;
     EXPECT_EQ(std::get<BadBase64>(decoded).at, at) << text;
   }
+}
+
+TEST(Base64, StrictDecodingRejectsLineBreaksAndMalformedText) {
+  EXPECT_EQ(decode_base64_strict(""), "");
+  EXPECT_EQ(decode_base64_strict("Zm9vYg=="), "foob");
+  for (const char* text : {"Z", "Zg=", "Z===", "Zg==Zg==", "Zm9!", "Zm9\n", "Zm9v\n", "Zm\r9v"})
+    EXPECT_FALSE(decode_base64_strict(text).has_value()) << text;
 }
 
 TEST(Base64, LineBreaksAreSkipped) {

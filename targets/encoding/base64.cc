@@ -1,5 +1,6 @@
-#include "targets/stores/kv/http/base64.h"
+#include "targets/encoding/base64.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 
@@ -103,6 +104,20 @@ void append_base64(std::string& out, std::string_view bytes) {
 
 std::variant<std::string, BadBase64> decode_base64(std::string_view text) {
   return Decoder(text).run();
+}
+
+std::string encode_base64(std::string_view bytes) {
+  std::string text;
+  text.reserve((bytes.size() + 2) / 3 * 4);
+  append_base64(text, bytes);
+  return text;
+}
+
+std::optional<std::string> decode_base64_strict(std::string_view text) {
+  if (std::any_of(text.begin(), text.end(), line_break)) return std::nullopt;
+  auto decoded = decode_base64(text);
+  if (auto* bytes = std::get_if<std::string>(&decoded)) return std::move(*bytes);
+  return std::nullopt;
 }
 
 }  // namespace assay
