@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "targets/adapters/kv/kv_client.h"
-#include "targets/adapters/raft_target.h"
+#include "targets/adapters/bundled_target.h"
 
 namespace assay {
 namespace {
@@ -40,10 +39,13 @@ std::vector<TargetOption> options_of(const NaiveDesign& design) {
   return options;
 }
 
-class NaiveTarget : public Target {
+class NaiveTarget : public BundledTarget {
  public:
   NaiveTarget(std::string name, std::vector<std::string> flags, Nanos election_timeout)
-      : name_(std::move(name)), flags_(std::move(flags)), election_timeout_(election_timeout) {}
+      : BundledTarget(kNaiveServer),
+        name_(std::move(name)),
+        flags_(std::move(flags)),
+        election_timeout_(election_timeout) {}
 
   std::string_view name() const override { return name_; }
   Claims claims() const override {
@@ -52,40 +54,10 @@ class NaiveTarget : public Target {
             .election_timeout_min = election_timeout_,
             .clock = "hook"};
   }
-  std::vector<Symbol> ops() const override { return kv_client_ops(KvTokens::kRevision); }
-  bool has_daemons() const override { return true; }
-  std::string no_routes() const override { return ""; }
-  std::vector<std::string> binaries(const Layout& layout) const override {
-    return {layout.bin_dir + "/" + kNaiveServer};
-  }
-
-  Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override {
-    DaemonSpec spec;
-    spec.name = "assay-naive";
-    spec.cwd = node.folder;
-    spec.log_path = node.folder + "/assay-naive.log";
-    spec.argv = {program_on(layout, node, kNaiveServer)};
-    for (std::string& argument : member_arguments(layout, node))
-      spec.argv.push_back(std::move(argument));
-    spec.argv.insert(spec.argv.end(), flags_.begin(), flags_.end());
-    return spec;
-  }
-
-  void open_client(Loop& loop, const NodeInfo& node,
-                   Callback<std::unique_ptr<Client>> done) override {
-    open_kv_client(loop, node, {}, std::move(done));
-  }
-  void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
-    fetch_kv_status(loop, node, std::move(done));
-  }
-  void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) override {
-    fetch_kv_chain(loop, node, count, std::move(done));
-  }
-  std::string_view log_finding(std::string_view line) const override {
-    return finding_in_server_log(line);
-  }
 
  private:
+  std::vector<std::string> server_flags(const NodeInfo&) const override { return flags_; }
+
   const std::string name_;
   const std::vector<std::string> flags_;
   const Nanos election_timeout_;

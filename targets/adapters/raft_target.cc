@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "checkers/history/rng.h"
+#include "targets/adapters/bundled_target.h"
 #include "targets/stores/kv/service/validate.h"
 
 namespace assay {
@@ -43,24 +44,10 @@ constexpr Canary kCanaries[] = {
      "every watch begins with the next change, whatever its start revision"},
 };
 
-// What stands in a log of a store that is broken, and the word for it.
-constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
-    {"broken promise", "panic"},
-    {"terminate called", "panic"},
-    {"Assertion", "panic"},
-    {"Segmentation fault", "panic"},
-    {"AddressSanitizer", "sanitizer"},
-    {"ThreadSanitizer", "sanitizer"},
-    {"LeakSanitizer", "sanitizer"},
-    {"runtime error:", "sanitizer"},
-    {"corrupt", "corruption"},
-    {"fatal", "fatal"},
-};
-
-class RaftTarget : public Target {
+class RaftTarget : public BundledTarget {
  public:
   RaftTarget(const RaftPolicy& policy, Settings settings, uint64_t seed)
-      : policy_(policy), settings_(std::move(settings)), seed_(seed) {
+      : BundledTarget(kRaftServer), policy_(policy), settings_(std::move(settings)), seed_(seed) {
     if (const auto chosen = find_sound_kv_tokens(settings_.token_kind)) {
       policy_.client.tokens = *chosen;
       policy_.orderable = *chosen == KvTokens::kRevision;
@@ -77,51 +64,24 @@ class RaftTarget : public Target {
             .clock = "hook",
             .value_bytes_max = kValueBytesMax};
   }
-  std::vector<Symbol> ops() const override { return kv_client_ops(policy_.client.tokens); }
-  bool has_daemons() const override { return true; }
-  std::string no_routes() const override { return ""; }
-  std::vector<std::string> binaries(const Layout& layout) const override {
-    return {layout.bin_dir + "/" + kRaftServer};
-  }
-
-  Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override {
-    DaemonSpec spec;
-    spec.name = "assay-raft";
-    spec.cwd = node.folder;
-    spec.log_path = node.folder + "/assay-raft.log";
-    spec.argv = {program_on(layout, node, kRaftServer)};
-    for (std::string& argument : member_arguments(layout, node))
-      spec.argv.push_back(std::move(argument));
-    spec.argv.insert(
-        spec.argv.end(),
-        {"--heartbeat-ms=" + std::to_string(settings_.heartbeat_ms),
-         "--election-timeout-ms=" + election_timeout(node),
-         "--snapshot-entries=" + std::to_string(settings_.snapshot_entries),
-         "--snapshot-keep=" + std::to_string(settings_.snapshot_keep),
-         "--segment-bytes=" + std::to_string(settings_.segment_bytes),
-         "--seed=" + std::to_string(seed_ * 64 + static_cast<uint64_t>(node.index) + 1)});
-    if (settings_.clock_offset_ms_max > 0)
-      spec.argv.push_back("--clock-offset-ms=" + std::to_string(clock_offset_ms(node)));
-    spec.argv.insert(spec.argv.end(), settings_.flags.begin(), settings_.flags.end());
-    return spec;
-  }
-
-  void open_client(Loop& loop, const NodeInfo& node,
-                   Callback<std::unique_ptr<Client>> done) override {
-    open_kv_client(loop, node, policy_.client, std::move(done));
-  }
-  void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
-    fetch_kv_status(loop, node, std::move(done));
-  }
-  void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) override {
-    fetch_kv_chain(loop, node, count, std::move(done));
-  }
-
-  std::string_view log_finding(std::string_view line) const override {
-    return finding_in_server_log(line);
-  }
 
  private:
+  KvClientOptions client_options() const override { return policy_.client; }
+
+  std::vector<std::string> server_flags(const NodeInfo& node) const override {
+    std::vector<std::string> flags{
+        "--heartbeat-ms=" + std::to_string(settings_.heartbeat_ms),
+        "--election-timeout-ms=" + election_timeout(node),
+        "--snapshot-entries=" + std::to_string(settings_.snapshot_entries),
+        "--snapshot-keep=" + std::to_string(settings_.snapshot_keep),
+        "--segment-bytes=" + std::to_string(settings_.segment_bytes),
+        "--seed=" + std::to_string(seed_ * 64 + static_cast<uint64_t>(node.index) + 1)};
+    if (settings_.clock_offset_ms_max > 0)
+      flags.push_back("--clock-offset-ms=" + std::to_string(clock_offset_ms(node)));
+    flags.insert(flags.end(), settings_.flags.begin(), settings_.flags.end());
+    return flags;
+  }
+
   // Where one is to lead first, all others wait longer than it does.
   std::string election_timeout(const NodeInfo& node) const {
     const bool waits = !settings_.first_leader.empty() && settings_.first_leader != node.name;
@@ -280,25 +240,6 @@ TargetInfo raft_target() {
   for (const Canary& canary : kCanaries)
     info.options.push_back({canary.option, "false", canary.summary, true});
   return info;
-}
-
-std::vector<std::string> member_arguments(const Layout& layout, const NodeInfo& node) {
-  std::string cluster;
-  for (const NodeInfo& member : layout.nodes) {
-    const Route route = route_between(layout, node, member);
-    cluster += (cluster.empty() ? "" : ",") + member.name + "=" +
-               endpoint(route.address, route.peer_port);
-  }
-  return {"--name=" + node.name, "--data=" + node.folder + "/data",
-          "--client=" + endpoint(node.address, node.client_port),
-          "--peer=" + endpoint(node.address, node.peer_port), "--cluster=" + cluster};
-}
-
-std::string_view finding_in_server_log(std::string_view line) {
-  for (const auto& [words, finding] : kFindings) {
-    if (line.find(words) != std::string_view::npos) return finding;
-  }
-  return "";
 }
 
 }  // namespace assay

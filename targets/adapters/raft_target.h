@@ -22,9 +22,4 @@ struct RaftPolicy {
 TargetInfo raft_target();
 TargetInfo raft_target_as(RaftPolicy policy);
 
-// What a server of ours is told of its place: --name, --data, --client, --peer, --cluster.
-std::vector<std::string> member_arguments(const Layout& layout, const NodeInfo& node);
-// Target::log_finding for the servers of ours.
-std::string_view finding_in_server_log(std::string_view line);
-
 }  // namespace assay

@@ -1,0 +1,34 @@
+// The part of a Target that assay-raft and assay-naive share: both take the same membership flags,
+// serve the same HTTP API and write the same kind of log.
+#pragma once
+
+#include "targets/adapters/kv/kv_client.h"
+#include "targets/api/target.h"
+
+namespace assay {
+
+class BundledTarget : public Target {
+ public:
+  std::vector<Symbol> ops() const override;
+  bool has_daemons() const override { return true; }
+  std::string no_routes() const override { return ""; }
+  std::vector<std::string> binaries(const Layout& layout) const override;
+  Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override;
+  void open_client(Loop& loop, const NodeInfo& node,
+                   Callback<std::unique_ptr<Client>> done) override;
+  void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override;
+  void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) override;
+  std::string_view log_finding(std::string_view line) const override;
+
+ protected:
+  explicit BundledTarget(std::string program) : program_(std::move(program)) {}
+
+ private:
+  // The arguments that follow --name, --data, --client, --peer and --cluster.
+  virtual std::vector<std::string> server_flags(const NodeInfo& node) const = 0;
+  virtual KvClientOptions client_options() const { return {}; }
+
+  std::string program_;
+};
+
+}  // namespace assay
