@@ -1,7 +1,6 @@
 #include "targets/stores/naive/server/options.h"
 
 #include <charconv>
-#include <optional>
 
 namespace assay::naive {
 namespace {
@@ -30,13 +29,6 @@ constexpr std::pair<std::string_view, Merge> kMerges[] = {
     {"newest-clock", Merge::kNewestClock},
     {"union", Merge::kUnion},
 };
-
-// What follows the name; nothing when the argument is another one.
-std::optional<std::string_view> value_of(std::string_view argument, std::string_view name) {
-  if (!argument.starts_with(name)) return std::nullopt;
-  argument.remove_prefix(name.size());
-  return argument;
-}
 
 const auto* find_named(const auto& list, std::string_view name, auto name_of) {
   for (const auto& item : list) {
@@ -70,34 +62,22 @@ std::string set_failover(std::string_view text, ServerOptions& options) {
              : "milliseconds from 1 to 3600000";
 }
 
-constexpr std::pair<std::string_view, std::string (*)(std::string_view, ServerOptions&)> kFlags[] =
-    {{"--design=", set_design},
-     {"--merge=", set_merge},
-     {"--guards=", set_guards},
-     {"--failover-ms=", set_failover}};
+std::vector<raft::ValueFlag> design_flags(ServerOptions& o) {
+  return {
+      {"--design", true, [&](auto v) { return set_design(v, o); }},
+      {"--merge", false, [&](auto v) { return set_merge(v, o); }},
+      {"--guards", false, [&](auto v) { return set_guards(v, o); }},
+      {"--failover-ms", false, [&](auto v) { return set_failover(v, o); }},
+  };
+}
 
 }  // namespace
 
 Parsed parse_options(const std::vector<std::string>& arguments) {
   ServerOptions options;
-  std::vector<std::string> common;
-  for (const std::string& argument : arguments) {
-    if (argument == "--help" || argument == "-h") return raft::HelpWanted{std::string(kHelp)};
-    if (argument == "--version") return raft::HelpWanted{"assay-naive " ASSAY_VERSION "\n"};
-    bool ours = false;
-    for (const auto& [name, set] : kFlags) {
-      const auto value = value_of(argument, name);
-      if (!value) continue;
-      ours = true;
-      if (const std::string expected = set(*value, options); !expected.empty()) {
-        return raft::BadOption{std::string(name.substr(0, name.size() - 1)) + ": expected " +
-                               expected + ", found \"" + std::string(*value) + "\""};
-      }
-    }
-    if (!ours) common.push_back(argument);
-  }
-  if (options.design.make == nullptr) return raft::BadOption{"--design is missing; see --help"};
-  auto parsed = raft::parse_options(common);
+  auto parsed = raft::parse_options(
+      arguments, {.program = "assay-naive", .help = kHelp, .flags = design_flags(options)});
+  if (auto* help = std::get_if<raft::HelpWanted>(&parsed)) return std::move(*help);
   if (auto* bad = std::get_if<raft::BadOption>(&parsed)) return std::move(*bad);
   options.common = std::get<raft::ServerOptions>(std::move(parsed));
   return options;

@@ -20,7 +20,7 @@ struct ServerOptions {
 };
 
 using Parsed = std::variant<ServerOptions, raft::HelpWanted, raft::BadOption>;
-// The arguments without the program's name, as "--name=value".
+// The arguments without the program's name, as "--name value" or "--name=value".
 Parsed parse_options(const std::vector<std::string>& arguments);
 
 }  // namespace assay::naive

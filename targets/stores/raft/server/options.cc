@@ -79,15 +79,6 @@ std::optional<Endpoint> endpoint_of(std::string_view text) {
   return Endpoint{std::string(address), static_cast<int>(*port)};
 }
 
-// Reads one flag's value into the options; says what was expected when it does not fit.
-using Setter = std::function<std::string(std::string_view value)>;
-
-struct Flag {
-  std::string_view name;
-  bool required;
-  Setter set;
-};
-
 std::string set_number(std::string_view text, uint64_t least, uint64_t most,
                        const std::function<void(uint64_t)>& set) {
   const auto number = number_in(text, least, most);
@@ -139,7 +130,7 @@ std::string set_cluster(std::string_view text, std::vector<MemberAddress>& clust
 }
 
 std::string set_text(std::string_view text, std::string& out) {
-  if (text.empty()) return "something";
+  if (text.empty()) return "a non-empty value";
   out = text;
   return "";
 }
@@ -165,7 +156,7 @@ std::string set_offset(std::string_view text, int64_t& offset_ms) {
   return wrong.empty() ? "" : "milliseconds from -86400000 to 86400000";
 }
 
-std::vector<Flag> flags_for(ServerOptions& o) {
+std::vector<ValueFlag> flags_for(ServerOptions& o) {
   return {
       {"--name", true, [&](auto v) { return set_text(v, o.name); }},
       {"--data", true, [&](auto v) { return set_text(v, o.data); }},
@@ -219,27 +210,18 @@ std::vector<Flag> flags_for(ServerOptions& o) {
   };
 }
 
-struct Switch {
-  std::string_view name;
-  bool& (*field)(Canary&);
-};
-constexpr Switch kSwitches[] = {
-    {"--unsafe-canary-local-reads",
-     [](Canary& c) -> bool& { return c.wrong_local_reads_from_any_node; }},
-    {"--unsafe-canary-early-ack",
-     [](Canary& c) -> bool& { return c.wrong_acknowledge_before_commit; }},
-    {"--unsafe-canary-buffered-ack",
-     [](Canary& c) -> bool& { return c.wrong_acknowledge_from_process_buffer; }},
-    {"--unsafe-canary-forgotten-vote",
-     [](Canary& c) -> bool& { return c.wrong_forget_term_and_vote; }},
-    {"--unsafe-canary-unchecked-leader-reads",
-     [](Canary& c) -> bool& { return c.wrong_read_without_quorum; }},
-    {"--unsafe-canary-unsynced-ack",
-     [](Canary& c) -> bool& { return c.wrong_acknowledge_without_sync; }},
-    {"--unsafe-canary-watch-from-now", [](Canary& c) -> bool& { return c.wrong_watch_from_now; }},
-    {"--unsafe-canary-ignored-guards",
-     [](Canary& c) -> bool& { return c.service.wrong_ignore_guards; }},
-};
+std::vector<SwitchFlag> switches_for(Canary& c) {
+  return {
+      {"--unsafe-canary-local-reads", &c.wrong_local_reads_from_any_node},
+      {"--unsafe-canary-early-ack", &c.wrong_acknowledge_before_commit},
+      {"--unsafe-canary-buffered-ack", &c.wrong_acknowledge_from_process_buffer},
+      {"--unsafe-canary-forgotten-vote", &c.wrong_forget_term_and_vote},
+      {"--unsafe-canary-unchecked-leader-reads", &c.wrong_read_without_quorum},
+      {"--unsafe-canary-unsynced-ack", &c.wrong_acknowledge_without_sync},
+      {"--unsafe-canary-watch-from-now", &c.wrong_watch_from_now},
+      {"--unsafe-canary-ignored-guards", &c.service.wrong_ignore_guards},
+  };
+}
 
 std::string contradiction_in(const ServerOptions& options) {
   if (options.election_ms_min < 2 * options.heartbeat_ms) {
@@ -271,38 +253,17 @@ uint64_t ServerOptions::cluster_id() const {
 
 std::variant<ServerOptions, HelpWanted, BadOption> parse_options(
     const std::vector<std::string>& arguments) {
+  return parse_options(arguments, {.program = "assay-raft", .help = kHelp});
+}
+
+std::variant<ServerOptions, HelpWanted, BadOption> parse_options(
+    const std::vector<std::string>& arguments, CommandLine command) {
   ServerOptions options;
-  std::vector<Flag> flags = flags_for(options);
-  std::vector<std::string_view> seen;
-  for (size_t i = 0; i < arguments.size(); ++i) {
-    const std::string& argument = arguments[i];
-    if (argument == "--help" || argument == "-h") return HelpWanted{std::string(kHelp)};
-    if (argument == "--version") return HelpWanted{"assay-raft " ASSAY_VERSION "\n"};
-    const auto* canary = std::find_if(std::begin(kSwitches), std::end(kSwitches),
-                                      [&](const Switch& s) { return s.name == argument; });
-    if (canary != std::end(kSwitches)) {
-      canary->field(options.canary) = true;
-      continue;
-    }
-    const size_t equals = argument.find('=');
-    const std::string name = argument.substr(0, equals);
-    const auto flag =
-        std::find_if(flags.begin(), flags.end(), [&](const Flag& f) { return f.name == name; });
-    if (flag == flags.end()) return BadOption{"unknown option " + name + "; see --help"};
-    if (equals == std::string::npos && i + 1 == arguments.size()) {
-      return BadOption{name + ": a value is missing"};
-    }
-    const std::string value =
-        equals == std::string::npos ? arguments[++i] : argument.substr(equals + 1);
-    if (const std::string expected = flag->set(value); !expected.empty()) {
-      return BadOption{name + ": expected " + expected + ", found \"" + value + "\""};
-    }
-    seen.push_back(flag->name);
-  }
-  for (const Flag& flag : flags) {
-    if (flag.required && std::find(seen.begin(), seen.end(), flag.name) == seen.end()) {
-      return BadOption{std::string(flag.name) + " is missing; see --help"};
-    }
+  for (ValueFlag& flag : flags_for(options)) command.flags.push_back(std::move(flag));
+  for (const SwitchFlag& flag : switches_for(options.canary)) command.switches.push_back(flag);
+  if (const auto early = parse_command_line(command, arguments)) {
+    if (const auto* help = std::get_if<HelpWanted>(&*early)) return *help;
+    return std::get<BadOption>(*early);
   }
   if (std::string wrong = contradiction_in(options); !wrong.empty()) return BadOption{wrong};
   return options;

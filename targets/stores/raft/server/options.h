@@ -9,6 +9,7 @@
 
 #include "targets/stores/raft/core/types.h"
 #include "targets/stores/raft/replica/replica.h"
+#include "targets/stores/raft/server/command_line.h"
 
 namespace assay::raft {
 
@@ -51,14 +52,11 @@ struct ServerOptions {
   uint64_t cluster_id() const;
 };
 
-struct HelpWanted {
-  std::string text;  // what --help or --version prints
-};
-struct BadOption {
-  std::string message;  // one line
-};
 // The arguments without the program's name. They are "--name value" or "--name=value".
 std::variant<ServerOptions, HelpWanted, BadOption> parse_options(
     const std::vector<std::string>& arguments);
+// For a server that takes the flags of `command` in addition to those of assay-raft.
+std::variant<ServerOptions, HelpWanted, BadOption> parse_options(
+    const std::vector<std::string>& arguments, CommandLine command);
 
 }  // namespace assay::raft

@@ -92,12 +92,28 @@ TEST(ServerOptions, EveryFlagIsTaken) {
   EXPECT_EQ(options.clock_offset_ms, -30);
 }
 
+TEST(ServerOptions, ValuesAreTakenLiterallyAndTheLastOneWins) {
+  for (const std::string value : {"--help", "--name=", "-x", "[a,b]", "a=b"}) {
+    EXPECT_EQ(parsed(kGood + (" --data " + value)).data, value);
+    EXPECT_EQ(parsed(kGood + (" --data=" + value)).data, value);
+  }
+}
+
+TEST(ServerOptions, HelpAndVersionNeedNoOtherFlags) {
+  for (const char* text : {"-h", "--help", "--version", "--help --seed", "--help --nonsense"})
+    EXPECT_TRUE(std::holds_alternative<HelpWanted>(parse_options(words(text)))) << text;
+}
+
 TEST(ServerOptions, WhatMakesNoSenseIsSaidInOneLine) {
   const std::string good = kGood;
   const std::pair<std::string, std::string> cases[] = {
       {"", "--name is missing; see --help"},
       {good + " extra", "unknown option extra; see --help"},
       {good + " --seed", "--seed: a value is missing"},
+      {good + " --data= --seed=1", "--data: expected a non-empty value, found \"\""},
+      {good + " --unsafe-canary-early-ack=false",
+       "--unsafe-canary-early-ack: expected no value, found \"false\""},
+      {good + " --peer x --peer 127.0.0.1:2", "--peer: expected ADDRESS:PORT, found \"x\""},
       {good + " --seed 1x",
        "--seed: expected a whole number from 1 to 18446744073709551615, found \"1x\""},
       {good + " --heartbeat-ms 0",
