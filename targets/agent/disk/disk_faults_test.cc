@@ -12,6 +12,7 @@
 #include "targets/agent/disk/disk_mount.h"
 #include "targets/agent/disk/disk_program.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {
@@ -19,9 +20,7 @@ namespace {
 class DiskFaults : public testing::Test {
  protected:
   void SetUp() override {
-    bool leftover = false;
-    const auto possible = DiskMount("assay-disk-probe").probe(&leftover);
-    if (!possible) GTEST_SKIP() << possible.error().message;
+    ASSAY_SKIP_IF(prerequisites::missing_fuse());
     std::filesystem::create_directory(data());
   }
   std::string data() const { return scratch_.path("data"); }

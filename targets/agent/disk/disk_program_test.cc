@@ -19,6 +19,7 @@
 #include <sstream>
 
 #include "targets/agent/test_support.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {
@@ -35,10 +36,7 @@ struct Script {
 class DiskProgram : public testing::Test {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "not root";
-    const int fuse = ::open("/dev/fuse", O_RDWR);
-    if (fuse < 0) GTEST_SKIP() << "/dev/fuse: " << strerror(errno);
-    ::close(fuse);
+    ASSAY_SKIP_IF(prerequisites::missing_fuse());
     fs::create_directory(data());
     start();
   }

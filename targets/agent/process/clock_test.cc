@@ -8,6 +8,7 @@
 #include "targets/agent/agent_under_test.h"
 #include "targets/agent/protocol.h"
 #include "targets/api/skewed_clock.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {
@@ -55,9 +56,10 @@ class Clocks : public testing::Test {
 };
 
 TEST_F(Clocks, AProgramUnderLibfaketimeSeesTheJumpAndTheReturn) {
+  ASSAY_SKIP_IF(prerequisites::missing_libfaketime());
   AgentUnderTest agent(options());
   const json env = prepare(agent, "libfaketime");
-  if (env.empty()) GTEST_SKIP() << "no libfaketime";
+  ASSERT_FALSE(env.empty());
   start_teller(agent, "d", env);
   start_teller(agent, "other", json::object());
   ASSERT_TRUE(comes_to("d", 0));
@@ -78,8 +80,9 @@ TEST_F(Clocks, AProgramUnderLibfaketimeSeesTheJumpAndTheReturn) {
 
 // As one that is linked statically, or that Go has built.
 TEST_F(Clocks, ADaemonWithoutTheLibraryIsNotSaidToBeOff) {
+  ASSAY_SKIP_IF(prerequisites::missing_libfaketime());
   AgentUnderTest agent(options());
-  if (prepare(agent, "libfaketime").empty()) GTEST_SKIP() << "no libfaketime";
+  ASSERT_FALSE(prepare(agent, "libfaketime").empty());
   agent.start_shell("d", "exec sleep 1000");
   agent.send({{"do", "fault"},
               {"kind", "clock"},
@@ -128,9 +131,10 @@ TEST_F(Clocks, AHookIsToldAndSeenThroughItsFile) {
 }
 
 TEST_F(Clocks, WhatIsSaidToBeInstalledAndIsNotDoesNotBite) {
+  ASSAY_SKIP_IF(prerequisites::missing_libfaketime());
   AgentUnderTest agent(options("no-clock"));
   const json env = prepare(agent, "libfaketime");
-  if (env.empty()) GTEST_SKIP() << "no libfaketime";
+  ASSERT_FALSE(env.empty());
   start_teller(agent, "d", env);
   const json reply = begin(agent, {{"jump_ms", "100000"}});
   EXPECT_EQ(reply["bit"], false) << reply;

@@ -5,19 +5,13 @@
 #include "targets/agent/process/control_group.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/protocol.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::agent {
 namespace {
 
 class GroupFaults : public testing::TestWithParam<const char*> {
  protected:
-  // Skips where there is no such group for this user.
-  static bool possible(const AgentUnderTest& agent, const std::string& kind) {
-    return !agent.hello()["absent"].contains(kind);
-  }
-  static std::string reason(const AgentUnderTest& agent, const std::string& kind) {
-    return agent.hello()["absent"][kind].get<std::string>();
-  }
   static json begin(AgentUnderTest& agent, const std::string& kind,
                     json settings = json::object()) {
     return agent.ask(
@@ -58,7 +52,7 @@ class GroupFaults : public testing::TestWithParam<const char*> {
 
 TEST_F(GroupFaults, FreezeStopsABusyTreeUntilItsEnd) {
   AgentUnderTest agent({.args = {"--no-beat"}});
-  if (!possible(agent, "freeze")) GTEST_SKIP() << reason(agent, "freeze");
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("freeze"));
   const pid_t daemon = start_busy(agent);
   ASSERT_TRUE(runs_on(daemon) && runs_on(far()));
   json reply = begin(agent, "freeze");
@@ -84,7 +78,7 @@ TEST_F(GroupFaults, FreezeStopsABusyTreeUntilItsEnd) {
 
 TEST_F(GroupFaults, FreezeThatOthersHaveLiftedDidNotHold) {
   AgentUnderTest agent({.args = {"--no-beat"}});
-  if (!possible(agent, "freeze")) GTEST_SKIP() << reason(agent, "freeze");
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("freeze"));
   const pid_t daemon = start_busy(agent);
   ASSERT_EQ(begin(agent, "freeze")["bit"], true);
   ControlGroup::thaw(agent.run_id(), "n1");
@@ -96,7 +90,7 @@ TEST_F(GroupFaults, FreezeThatOthersHaveLiftedDidNotHold) {
 
 TEST_F(GroupFaults, StarveLeavesABusyTreeItsShareAndNoMore) {
   AgentUnderTest agent({.args = {"--no-beat"}});
-  if (!possible(agent, "starve")) GTEST_SKIP() << reason(agent, "starve");
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("starve"));
   const pid_t daemon = start_busy(agent);
   json reply = begin(agent, "starve", {{"quota_us", "20000"}});
   ASSERT_EQ(reply["bit"], true) << reply;
@@ -115,7 +109,7 @@ TEST_F(GroupFaults, StarveLeavesABusyTreeItsShareAndNoMore) {
 
 TEST_F(GroupFaults, AnIdleDaemonIsNotSaidToStarve) {
   AgentUnderTest agent({.args = {"--no-beat"}});
-  if (!possible(agent, "starve")) GTEST_SKIP() << reason(agent, "starve");
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("starve"));
   agent.start_shell("d", "exec sleep 1000");
   const json reply = begin(agent, "starve");
   EXPECT_EQ(reply["installed"], true) << reply;
@@ -124,7 +118,7 @@ TEST_F(GroupFaults, AnIdleDaemonIsNotSaidToStarve) {
 
 TEST_F(GroupFaults, MemoryKillsWhoNeedsMore) {
   AgentUnderTest agent({.args = {"--no-beat"}});
-  if (!possible(agent, "memory-limit")) GTEST_SKIP() << reason(agent, "memory-limit");
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("memory-limit"));
   const std::string greedy =
       "while [ ! -e " + folder.path("go") +
       " ]; do sleep 0.01; done; x=0123456789abcdef; while :; do x=$x$x; done";
@@ -146,7 +140,7 @@ TEST_F(GroupFaults, MemoryKillsWhoNeedsMore) {
 
 TEST_F(GroupFaults, MemoryThatADaemonTakesBetweenTwoLimitsIsItsOwn) {
   AgentUnderTest agent({.args = {"--no-beat"}});
-  if (!possible(agent, "memory-limit")) GTEST_SKIP() << reason(agent, "memory-limit");
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("memory-limit"));
   const std::string write = "head -c 8000000 /dev/zero >" + folder.path("file");
   const pid_t daemon =
       agent.start_shell("d", "until [ -e " + folder.path("grow") + " ]; do " + write +
@@ -167,7 +161,7 @@ TEST_F(GroupFaults, MemoryThatADaemonTakesBetweenTwoLimitsIsItsOwn) {
 TEST_P(GroupFaults, WhatIsSaidToBeInstalledAndIsNotDoesNotBite) {
   const std::string kind = GetParam();
   AgentUnderTest agent({.args = {"--no-beat"}, .env = {{kSkipVariable, "no-" + kind}}});
-  if (!possible(agent, kind)) GTEST_SKIP() << reason(agent, kind);
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for(kind));
   const pid_t daemon = start_busy(agent);
   const json reply = begin(agent, kind);
   EXPECT_EQ(reply["installed"], true) << reply;
@@ -179,7 +173,7 @@ TEST_P(GroupFaults, WhatIsSaidToBeInstalledAndIsNotDoesNotBite) {
 TEST_P(GroupFaults, IsEndedWithTheAgentAndLeavesNoGroup) {
   const std::string kind = GetParam();
   AgentUnderTest agent;
-  if (!possible(agent, kind)) GTEST_SKIP() << reason(agent, kind);
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for(kind));
   EXPECT_FALSE(any_group(agent));
   const pid_t daemon = start_busy(agent);
   ASSERT_EQ(begin(agent, kind)["installed"], true);
@@ -195,7 +189,7 @@ TEST_P(GroupFaults, IsEndedWithTheAgentAndLeavesNoGroup) {
 TEST_P(GroupFaults, WhatAKilledAgentHasLeftIsRemovedByTheNext) {
   const std::string kind = GetParam();
   AgentUnderTest earlier;
-  if (!possible(earlier, kind)) GTEST_SKIP() << reason(earlier, kind);
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for(kind));
   start_busy(earlier);
   ASSERT_EQ(begin(earlier, kind)["installed"], true);
   const pid_t distant = far();

@@ -13,6 +13,7 @@
 #include "targets/agent/test_support.h"
 #include "targets/backends/process/ssh/hosts.h"
 #include "targets/backends/process/lab/net_namespace.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay {
 namespace {
@@ -22,8 +23,7 @@ namespace fs = std::filesystem;
 class LabTest : public testing::Test {
  protected:
   void SetUp() override {
-    if (const auto means = lab_means(); !means) GTEST_SKIP() << means.error().message;
-    if (!agent::namespaces_work()) GTEST_SKIP() << "no namespaces here";
+    ASSAY_SKIP_IF(prerequisites::missing_lab());
   }
   void TearDown() override {
     for (const std::string& name : names_) (void)lab_down(name);
@@ -162,10 +162,12 @@ TEST_F(LabTest, DownRemovesWhatIsLeftOfADamagedLab) {
 
 // Of the first kind of cgroups: there a frozen process does not even die.
 TEST_F(LabTest, DownKillsWhatIsFrozen) {
+  if (access("/sys/fs/cgroup/freezer/tasks", W_OK) != 0)
+    GTEST_SKIP() << "requires a writable cgroup v1 freezer";
   const Lab lab = up(1);
+  ASSERT_EQ(lab.nodes.size(), 1u);
   const std::string group = "/sys/fs/cgroup/freezer/assay-" + lab.name;
-  if (!fs::exists("/sys/fs/cgroup/freezer/tasks") || !fs::create_directory(group))
-    GTEST_SKIP() << "no freezer here";
+  ASSERT_TRUE(fs::create_directory(group));
   const pid_t daemon = start_daemon(lab, 0);
   std::ofstream(group + "/cgroup.procs") << daemon;
   std::ofstream(group + "/freezer.state") << "FROZEN";
@@ -185,8 +187,7 @@ TEST_F(LabTest, WhatIsMountedInItsFolderIsLetGoNotRemoved) {
   precious.write("file", "kept");
   const std::string point = lab.nodes[0].folder + "/cache/mounted here";
   fs::create_directory(point);
-  if (mount(precious.path().c_str(), point.c_str(), nullptr, MS_BIND, nullptr) != 0)
-    GTEST_SKIP() << "no mounts here";
+  ASSERT_EQ(mount(precious.path().c_str(), point.c_str(), nullptr, MS_BIND, nullptr), 0);
   ASSERT_TRUE(lab_down(lab.name).ok());
   EXPECT_EQ(precious.read("file"), "kept");
   EXPECT_EQ(traces_of(lab.name), kNothing);

@@ -19,6 +19,7 @@
 #include "targets/agent/process/child.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/backends/process/ssh/test_sshd.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay {
 namespace {
@@ -41,7 +42,7 @@ class RemoteNodes : public testing::Test {
     ::close(home_network_);
   }
   void SetUp() override {
-    if (const std::string why = TestSshd::missing(); !why.empty()) GTEST_SKIP() << why;
+    ASSAY_SKIP_IF(prerequisites::missing_sshd());
     if (::unshare(CLONE_NEWNET) == 0) {
       ASSERT_TRUE(agent::run_tool({"ip", "link", "set", "lo", "up"}).ok());
     }
@@ -431,8 +432,8 @@ TEST_F(RemoteNodes, MissingSudoIsSaid) {
 
 TEST_F(RemoteNodes, AFullDiskLeavesNoHalfProgram) {
   ::mkdir(host_.cache.c_str(), 0755);
-  if (::mount("none", host_.cache.c_str(), "tmpfs", 0, "size=256k") != 0)
-    GTEST_SKIP() << "cannot mount a small disk here";
+  ASSAY_SKIP_IF(prerequisites::missing_mounts());
+  ASSERT_EQ(::mount("none", host_.cache.c_str(), "tmpfs", 0, "size=256k"), 0);
   EXPECT_THAT(error_of(host_), AllOf(HasSubstr("cannot upload assay-agent"), HasSubstr("No space left")));
   for (const auto& entry : fs::recursive_directory_iterator(host_.cache))
     EXPECT_TRUE(entry.is_directory() || entry.file_size() == 0) << entry.path();

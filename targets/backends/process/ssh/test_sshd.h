@@ -39,14 +39,6 @@ inline int free_port() {
 
 class TestSshd {
  public:
-  // Empty, or why there can be none here.
-  static std::string missing() {
-    if (::geteuid() != 0) return "not root";
-    for (const char* program : {"/usr/sbin/sshd", "/usr/bin/ssh-keygen"})
-      if (::access(program, X_OK) != 0) return std::string(program) + " is missing (package openssh-server)";
-    return "";
-  }
-
   // `host_keys`: types for ssh-keygen. `config`: lines that count before its own.
   explicit TestSshd(const std::string& host_keys = "ed25519", const std::string& config = "") {
     ::chmod(folder.path("").c_str(), 0755);
