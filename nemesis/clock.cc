@@ -21,7 +21,7 @@ Result<Settings> read_clock(const Settings& settings) {
   if (!gain)
     return wrong_option("clock", "drift", "a whole number from -500 to 1000", settings.at("drift"));
   if (*span < seconds(1) && *gain == 0)
-    return wrong_option("clock", "jump", "at least 1s, or a drift beside it", jump);
+    return wrong_option("clock", "jump", "at least 1s, or a nonzero drift", jump);
   return Settings{{"jump_ms", (back ? "-" : "") + std::to_string(to_ms(*span))},
                   {"gain_permille", std::to_string(*gain)}};
 }
@@ -31,11 +31,11 @@ class ClockNemesis : public NodeFaultNemesis {
   ClockNemesis()
       : NodeFaultNemesis({
             .kind = "clock",
-            .summary = "the clock that the store sees jumps and drifts, then is right again",
-            .needs = "a target with a clock hook or that heeds libfaketime",
+            .summary = "makes the store's clock jump and drift, then resets it",
+            .needs = "a target that has a clock hook or works with libfaketime",
             .deck = {"one", "minority", "majority", "leader"},
-            .options = {{"jump", "30s", "so far ahead, or behind (-30s), at once"},
-                        {"drift", "0", "ms gained in each second, lost where negative"}},
+            .options = {{"jump", "30s", "size of the clock jump; negative (-30s) jumps back"},
+                        {"drift", "0", "milliseconds gained per second; negative loses time"}},
             .read = read_clock,
         }) {}
   std::vector<NodeFault> prepared(const Settings&, const Claims& target) const override {

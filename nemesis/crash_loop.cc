@@ -90,7 +90,7 @@ class CrashLoop : public Nemesis {
  public:
   std::string_view kind() const override { return "crash-loop"; }
   std::string_view summary() const override {
-    return "SIGKILL again and again, as soon as the store answers; then it stays up";
+    return "kills the store (SIGKILL) each time it responds, then leaves it running";
   }
   std::vector<std::string_view> shapes() const override { return process_victims(); }
   std::vector<std::string_view> deck() const override { return {"one", "minority", "leader"}; }

@@ -63,7 +63,7 @@ class Delay : public Nemesis {
  public:
   std::string_view kind() const override { return "delay"; }
   std::string_view summary() const override {
-    return "packets between nodes come late, then in time again";
+    return "delays packets between nodes";
   }
   std::vector<std::string_view> shapes() const override { return partition_nemesis().shapes(); }
   std::vector<NemesisOption> options() const override { return delay_options(); }
@@ -87,10 +87,10 @@ class Delay : public Nemesis {
 }  // namespace
 
 std::vector<NemesisOption> delay_options() {
-  return {{"by", "100ms", "every packet is held so long"},
-          {"jitter", "100ms", "and up to so much longer, drawn per packet"},
-          {"reorder", "false", "packets may overtake each other"},
-          {"duplicate", "0", "of 100 packets so many come twice"}};
+  return {{"by", "100ms", "delay added to every packet"},
+          {"jitter", "100ms", "maximum extra random delay per packet"},
+          {"reorder", "false", "allow packet reordering"},
+          {"duplicate", "0", "percentage of packets duplicated"}};
 }
 
 Result<LinkDelay> read_delay(const std::map<std::string, std::string>& settings) {

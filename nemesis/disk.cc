@@ -30,12 +30,12 @@ NodeFaultKind disk_trouble() {
 NodeFaultKind power_loss() {
   NodeFaultKind kind = disk_kind();
   kind.kind = "power-loss";
-  kind.summary = "SIGKILL, and writes that were not synced are gone; then restart";
+  kind.summary = "kills the store (SIGKILL), discards unsynced writes, then restarts it";
   kind.deck = {"one", "minority", "majority", "leader", "all"};
-  kind.options = {{"seed", "1", "what decides which sectors remain that were not synced"},
+  kind.options = {{"seed", "1", "random seed that selects which unsynced sectors survive"},
                   {"names", "journal",
-                   "when names of files are durable: journal (with any later sync: ext4, XFS) or posix (once "
-                   "their folder was synced)"},
+                   "when directory entries become durable: journal (on any later sync, as in "
+                   "ext4 and XFS) or posix (when the directory is synced)"},
                   {"hang_ms", "50", "syncs hang for this long before the power fails"}};
   kind.read = [](const Settings& settings) -> Result<Settings> {
     if (!whole_number(settings.at("seed"), 0, INT64_MAX))
@@ -52,16 +52,17 @@ NodeFaultKind power_loss() {
 NodeFaultKind disk_error() {
   NodeFaultKind kind = disk_trouble();
   kind.kind = "disk-error";
-  kind.summary = "a call on the data folder fails with EIO; then restart where the store stopped";
+  kind.summary = "fails a system call on the data directory with EIO, then restarts the store if "
+                 "it exited";
   kind.deck = {"one", "minority", "leader"};
-  kind.options = {{"call", "fsync", "which: fsync, write or read"},
-                  {"nth", "1", "the first of them from then on, the second, …"}};
+  kind.options = {{"call", "fsync", "system call to fail: fsync, write or read"},
+                  {"nth", "1", "fail the Nth such call after the fault starts"}};
   kind.read = [](const Settings& settings) -> Result<Settings> {
     const std::string& call = settings.at("call");
     if (call != "fsync" && call != "write" && call != "read")
       return wrong_option("disk-error", "call", "fsync, write or read", call);
     if (!whole_number(settings.at("nth"), 1, INT64_MAX))
-      return wrong_option("disk-error", "nth", "a number from 1 on", settings.at("nth"));
+      return wrong_option("disk-error", "nth", "a number of at least 1", settings.at("nth"));
     return settings;
   };
   return kind;
@@ -70,12 +71,13 @@ NodeFaultKind disk_error() {
 NodeFaultKind disk_full() {
   NodeFaultKind kind = disk_trouble();
   kind.kind = "disk-full";
-  kind.summary = "no room is left for the data folder; then there is, and restart where the store stopped";
+  kind.summary = "fills the data directory's disk, then frees it and restarts the store if it "
+                 "exited";
   kind.deck = {"one", "minority", "leader"};
   kind.options = {{"room", "0", "bytes that can still be written"}};
   kind.read = [](const Settings& settings) -> Result<Settings> {
     if (whole_number(settings.at("room"), 0, INT64_MAX)) return settings;
-    return wrong_option("disk-full", "room", "bytes from 0 on", settings.at("room"));
+    return wrong_option("disk-full", "room", "0 or more bytes", settings.at("room"));
   };
   return kind;
 }

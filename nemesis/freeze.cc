@@ -8,7 +8,7 @@ namespace assay {
 const Nemesis& freeze_nemesis() {
   static const NodeFaultNemesis nemesis({
       .kind = "freeze",
-      .summary = "the store's processes are frozen by their control group, then thawed",
+      .summary = "freezes the store's processes with the cgroup freezer, then thaws them",
       .needs = "control groups (root)",
       .deck = {"one", "minority", "majority", "leader"},
       .stops_daemon = true,

@@ -11,7 +11,7 @@ class Kill : public Nemesis {
  public:
   std::string_view kind() const override { return "kill"; }
   std::string_view summary() const override {
-    return "SIGKILL of the store's processes, then restart";
+    return "kills the store's processes (SIGKILL), then restarts them";
   }
   std::vector<std::string_view> shapes() const override { return process_victims(); }
   std::vector<std::string_view> deck() const override {
@@ -19,8 +19,9 @@ class Kill : public Nemesis {
   }
   bool takes_nodes() const override { return true; }
   std::vector<NemesisOption> options() const override {
-    return {{"tree", "false", "also what the store started in sessions of its own"},
-            {"restart_after", "", "down so long, where not as long as the other faults last"}};
+    return {{"tree", "false", "also kill descendants that run in their own sessions"},
+            {"restart_after", "", "downtime before the restart (default: the duration of other "
+                                  "faults)"}};
   }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
     for (const auto& [name, value] : settings) {

@@ -62,7 +62,7 @@ Result<int64_t> read_number(const std::string& text, int64_t least, int64_t most
 Result<int64_t> read_span_ms(const std::string& text) {
   const auto span = parse_duration(text);
   if (!span || *span < Nanos{} || *span > seconds(60) || (*span > Nanos{} && to_ms(*span) == 0))
-    return input_error("a duration from 1ms to 60s, or 0s: once");
+    return input_error("a duration from 1ms to 60s, or 0s for once");
   return to_ms(*span);
 }
 
@@ -126,8 +126,8 @@ class LinkFaultNemesis : public Nemesis {
 const Nemesis& loss_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"loss",
-       "some of the packets between nodes are lost, then none",
-       {"percent", "30", "of 100 packets so many are lost, by chance"},
+       "drops random packets between nodes",
+       {"percent", "30", "percentage of packets dropped"},
        "percent",
        [](const std::string& text) { return read_number(text, 1, 100); },
        "nftables (root, or user namespaces)"});
@@ -137,8 +137,8 @@ const Nemesis& loss_nemesis() {
 const Nemesis& rate_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"rate",
-       "links between nodes carry only so much, and lose what is above it",
-       {"kbytes", "8", "so many kilobytes a second pass on each link"},
+       "limits bandwidth between nodes and drops the excess",
+       {"kbytes", "8", "kilobytes per second on each link"},
        "kbytes",
        [](const std::string& text) { return read_number(text, 1, 10'000); },
        "nftables (root, or user namespaces)"});
@@ -148,7 +148,7 @@ const Nemesis& rate_nemesis() {
 const Nemesis& reset_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"reset",
-       "TCP packets between nodes are answered by a reset, then pass again",
+       "rejects TCP packets between nodes with a reset",
        {},
        "",
        {},
@@ -159,7 +159,7 @@ const Nemesis& reset_nemesis() {
 const Nemesis& stall_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"stall",
-       "connections between nodes stay open, and what is sent on them comes when it is over",
+       "keeps connections between nodes open but holds their data until the fault ends",
        {},
        "",
        {},
@@ -170,8 +170,8 @@ const Nemesis& stall_nemesis() {
 const Nemesis& disconnect_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"disconnect",
-       "TCP connections between nodes are destroyed, again and again",
-       {"every", "1s", "after so long again; 0s: only once"},
+       "repeatedly destroys TCP connections between nodes",
+       {"every", "1s", "interval between disconnects; 0s disconnects once"},
        "every_ms",
        read_span_ms,
        "ss -K (root, or user namespaces), or --net loopback"});

@@ -26,10 +26,11 @@ Result<Settings> read_memory(const Settings& settings) {
 const Nemesis& memory_limit_nemesis() {
   static const NodeFaultNemesis nemesis({
       .kind = "memory-limit",
-      .summary = "what the store's processes take of memory is limited; killed ones start again",
+      .summary = "limits the store's memory and restarts it if it is OOM-killed",
       .needs = "control groups with memory (root)",
       .deck = {"one", "minority", "leader"},
-      .options = {{"limit", "64KiB", "of what they take from then on, pages of files included"}},
+      .options = {{"limit", "64KiB", "limit on memory allocated after the fault starts, "
+                                     "including page cache"}},
       .ends_daemon = true,
       .read = read_memory,
   });

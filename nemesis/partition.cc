@@ -86,7 +86,7 @@ class Partition : public Nemesis {
  public:
   std::string_view kind() const override { return "partition"; }
   std::string_view summary() const override {
-    return "packets between nodes are dropped, then let through again";
+    return "partitions the network by dropping packets between nodes";
   }
   std::vector<std::string_view> shapes() const override {
     return {"one", "halves", "majorities-ring", "bridge", "leader", "one-way"};

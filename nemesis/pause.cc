@@ -10,7 +10,7 @@ class Pause : public Nemesis {
  public:
   std::string_view kind() const override { return "pause"; }
   std::string_view summary() const override {
-    return "SIGSTOP of the store's processes, then SIGCONT";
+    return "pauses the store's processes (SIGSTOP), then resumes them (SIGCONT)";
   }
   std::vector<std::string_view> shapes() const override { return process_victims(); }
   std::vector<std::string_view> deck() const override {

@@ -52,7 +52,7 @@ class ProcessFaultRun : public NemesisRun {
     if (fault_.strikes != Strikes::kAny) {
       std::vector<int> running = those_that_run(victims);
       if (running.empty() && fault_.strikes == Strikes::kRunningOnly)
-        return done(fault_started(op, cluster_, {}, {}, Effect{false, false, "no node runs"}));
+        return done(fault_started(op, cluster_, {}, {}, Effect{false, false, "no node is running"}));
       if (!running.empty()) victims = std::move(running);
     }
     on_each(victims, fault_.strike, Bite::kEverywhere,

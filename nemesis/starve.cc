@@ -21,10 +21,10 @@ Result<Settings> read_starve(const Settings& settings) {
 const Nemesis& starve_nemesis() {
   static const NodeFaultNemesis nemesis({
       .kind = "starve",
-      .summary = "the store's processes get little processor time, then all again",
+      .summary = "throttles the CPU time of the store's processes",
       .needs = "control groups with cpu (root)",
       .deck = {"one", "minority", "leader", "all"},
-      .options = {{"percent", "1", "of one processor"}},
+      .options = {{"percent", "1", "CPU quota as a percentage of one core"}},
       .read = read_starve,
   });
   return nemesis;

@@ -48,7 +48,7 @@ Result<TargetInfo> load_target(const std::string& name) {
   std::string known;
   for (const TargetInfo& target : all_targets()) known += target.name + ", ";
   return input_error("unknown target \"" + name + "\": expected one of " + known +
-                     "or the description of one such as ./mystore.json");
+                     "or a target description such as ./mystore.json");
 }
 
 }  // namespace assay

@@ -52,7 +52,7 @@ class Aba final : public IntentWorkload {
  public:
   std::string_view name() const override { return "aba"; }
   std::string_view summary() const override {
-    return "values that go and return, delete and create; writers that hold on to an old token";
+    return "ABA: values are restored and keys recreated while writers hold stale version tokens";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::delete_}; }
   std::vector<std::string> checkers() const override {

@@ -32,7 +32,7 @@ class Append final : public IntentWorkload {
  public:
   std::string_view name() const override { return "append"; }
   std::string_view summary() const override {
-    return "read a list, write it back with one element more, guarded";
+    return "read a list and append one element with a conditional write";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write}; }
   std::vector<std::string> checkers() const override {

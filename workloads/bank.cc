@@ -64,7 +64,7 @@ class Bank final : public IntentWorkload {
  public:
   std::string_view name() const override { return "bank"; }
   std::string_view summary() const override {
-    return "transfers between accounts in guarded transactions; the sum stays";
+    return "transfers between accounts in conditional transactions; the total must not change";
   }
   std::vector<Symbol> ops() const override { return {f::list, f::txn}; }
   std::vector<std::string> checkers() const override {

@@ -84,7 +84,7 @@ class CasVersioned final : public Workload {
  public:
   std::string_view name() const override { return "cas-versioned"; }
   std::string_view summary() const override {
-    return "read, then write guarded by the revision that was read; unique values, many keys";
+    return "read, then write conditionally on the revision read; unique values, many keys";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::cas}; }
   bool guarded() const override { return true; }

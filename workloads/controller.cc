@@ -92,7 +92,7 @@ class Controller final : public Workload {
  public:
   std::string_view name() const override { return "controller"; }
   std::string_view summary() const override {
-    return "controllers read how many objects there should be, list them, create the difference";
+    return "controllers read a desired object count, list the objects and create the missing ones";
   }
   std::vector<Symbol> ops() const override { return {f::list, f::read, f::write, f::txn}; }
   bool guarded() const override { return true; }
@@ -106,7 +106,8 @@ class Controller final : public Workload {
   }
   std::vector<WorkloadOption> options() const override {
     auto options = intent_options();
-    options.push_back({"creation", "guarded", "of objects: guarded by what was looked at, or plain"});
+    options.push_back({"creation", "guarded", "how objects are written: guarded (conditional on "
+                                              "what was read) or plain"});
     return options;
   }
 

@@ -23,7 +23,7 @@ class Counter final : public IntentWorkload {
  public:
   std::string_view name() const override { return "counter"; }
   std::string_view summary() const override {
-    return "read a number, write one more, guarded; after a conflict read again";
+    return "increment a counter with conditional writes; re-read after a conflict";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write}; }
   std::vector<std::string> checkers() const override {

@@ -51,7 +51,7 @@ class FieldOwnership final : public IntentWorkload {
  public:
   std::string_view name() const override { return "field-ownership"; }
   std::string_view summary() const override {
-    return "writers that own a field each read the object and write it back whole, guarded";
+    return "each writer updates its own field of a shared object with a conditional write";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write}; }
   std::vector<std::string> checkers() const override {

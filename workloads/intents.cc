@@ -118,10 +118,10 @@ class Reader final : public Actor {
 
 std::vector<WorkloadOption> intent_options() {
   return {{"retry", "default",
-           "after a conflict: default (5 attempts, 10 ms apart), backoff (4 attempts, 10 ms and 5 "
-           "times more each), forever, never"},
-          {"think", "0ms", "between observing and writing: up to so long"},
-          {"rest", "0ms", "between one intent of a writer and its next: up to so long"}};
+           "retry policy after a conflict: default (5 attempts, 10 ms apart), backoff (4 "
+           "attempts, from 10 ms, factor 5), forever, never"},
+          {"think", "0ms", "maximum delay between a read and its write"},
+          {"rest", "0ms", "maximum delay between a writer's updates"}};
 }
 
 IntentOptions read_intent_options(SettingsReader& settings) {

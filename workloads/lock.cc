@@ -218,16 +218,17 @@ struct Kind {
   bool renews = false;
 };
 constexpr Kind kWithoutTimeout{"lock-without-timeout",
-                               "a lock that only its holder releases; some holders die", "0ms",
+                               "a lock that only its holder releases; some holders crash", "0ms",
                                "plain", "0", "20"};
 constexpr Kind kWithTimeout{"lock-with-timeout",
-                            "a lock that others take after a time-out; some holders are slow",
+                            "a lock that others take over after a timeout; some holders are slow",
                             "200ms", "plain", "10", "5"};
 constexpr Kind kWithFencing{"lock-with-fencing",
-                            "the same, and the object refuses who does not hold the lock any more",
+                            "a lock with a timeout and fencing: the object rejects writes from "
+                            "former holders",
                             "200ms", "fenced", "10", "5"};
 constexpr Kind kElection{"leader-election",
-                         "a lease that its holder renews; its effects are guarded by themselves",
+                         "a lease that its holder renews; the holder's writes are conditional",
                          "200ms", "guarded", "10", "5", true};
 
 class Lock final : public Workload {
@@ -251,12 +252,13 @@ class Lock final : public Workload {
         {{Symbol("thresholds"), Value::object({{Symbol("lock_ms_max"), Value(2000)}})}});
   }
   std::vector<WorkloadOption> options() const override {
-    return {{"ttl", kind_.ttl, "a lock seen unchanged for so long is taken from its holder; 0: never"},
-            {"work", "20ms", "between the steps of a holder: up to so long"},
-            {"slow", kind_.slow, "of 100 holders so many pause"},
-            {"pause", "1s", "of a slow holder: up to so long"},
-            {"dies", kind_.dies, "of 100 holders so many forget the lock"},
-            {"effects", kind_.effects, "what guards the object: plain, fenced, guarded"}};
+    return {{"ttl", kind_.ttl, "take over a lock that is unchanged for this long; 0: never"},
+            {"work", "20ms", "maximum delay between a holder's steps"},
+            {"slow", kind_.slow, "percentage of holders that pause"},
+            {"pause", "1s", "maximum pause of a slow holder"},
+            {"dies", kind_.dies, "percentage of holders that never release the lock"},
+            {"effects", kind_.effects, "how writes to the object are protected: plain, fenced, "
+                                       "guarded (conditional)"}};
   }
 
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {

@@ -29,7 +29,7 @@ class RefUpdate final : public IntentWorkload {
  public:
   std::string_view name() const override { return "ref-update"; }
   std::string_view summary() const override {
-    return "pushes: read a ref's tip, move it to a child of that tip, guarded";
+    return "Git-style pushes: read a ref, then move it to a child commit with a conditional write";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write}; }
   std::vector<std::string> checkers() const override {

@@ -42,7 +42,7 @@ class ScriptGenerator final : public Generator {
       std::string why;
       std::optional<Op> op = script_.resolve(current_, answers_, why);
       if (!op) {
-        remarks_.push_back("script step " + std::to_string(current_ + 1) + " was left out: " + why);
+        remarks_.push_back("script step " + std::to_string(current_ + 1) + " was skipped: " + why);
         continue;
       }
       const Worker worker = worker_for(context, step);
@@ -190,7 +190,7 @@ class ScriptWorkload final : public Workload {
  public:
   std::string_view name() const override { return "script"; }
   std::string_view summary() const override {
-    return "the steps of the spec's \"script\", one after another: operations, faults and waits";
+    return "runs the steps of the spec's \"script\" in order: operations, faults and waits";
   }
   std::vector<Symbol> ops() const override { return {}; }
   std::vector<std::string> checkers() const override { return register_checkers(); }
@@ -214,7 +214,7 @@ class ScriptWorkload final : public Workload {
       const ScriptStep& step = script->steps()[i];
       if (step.kind == ScriptStep::Kind::kClient && !reaches(options, step.node, nodes)) {
         return input_error("script step " + std::to_string(i + 1) + ": no worker is on the node " +
-                           options.nodes[step.node] + ": more concurrency is needed");
+                           options.nodes[step.node] + ": increase the concurrency");
       }
     }
     return std::unique_ptr<WorkloadRun>(std::make_unique<ScriptRun>(std::move(*script), options));

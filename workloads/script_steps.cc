@@ -152,7 +152,7 @@ class ScriptParser {
       return {};
     }
     const Value& key = (*item_)["key"];
-    if (!key.is_string() || key.as_symbol().empty()) return wrong("key", "a text");
+    if (!key.is_string() || key.as_symbol().empty()) return wrong("key", "a string");
     step_.op.key = key.as_symbol();
     return {};
   }
@@ -169,7 +169,7 @@ class ScriptParser {
       case Argument::kPair:
         if (!has("value")) return missing("value");
         if (!value.is_array() || value.as_array().size() != 2) {
-          return wrong("value", "[the value before, the value after]");
+          return wrong("value", "[old value, new value]");
         }
         break;
       case Argument::kList:
@@ -196,7 +196,7 @@ class ScriptParser {
       return {};
     }
     if (!expected.is_string() || expected.as_symbol().empty()) {
-      return wrong("expected", R"(a token: an integer, a text or "$name.revision")");
+      return wrong("expected", R"(a token: an integer, a string or "$name.revision")");
     }
     const std::string_view text = expected.as_text();
     if (!refers(text)) {
@@ -219,7 +219,7 @@ class ScriptParser {
     if (!plain) return wrong("as", "a name without \"$\" and \".\"");
     for (size_t i = 0; i < script_.steps_.size(); ++i) {
       if (script_.steps_[i].name == name.as_symbol()) {
-        return input_error("the name " + quoted(name.as_text()) + " is that of step " +
+        return input_error("the name " + quoted(name.as_text()) + " is already used by step " +
                            std::to_string(i + 1));
       }
     }
@@ -251,7 +251,8 @@ class ScriptParser {
     if (splits) return read_sides();
     if (auto kept = keep_nodes(nodes); !kept) return kept;
     if (has("from") && (*item_)["from"] == (*item_)["to"]) {
-      return input_error("a " + std::string(word->word) + " is between two nodes, and both are " +
+      return input_error("a " + std::string(word->word) + " needs two different nodes, but both "
+                                                          "are " +
                          (*item_)["to"].to_json());
     }
     return delays ? read_delay() : Result<void>();
@@ -264,7 +265,7 @@ class ScriptParser {
       const Value& given = (*item_)[name];
       const auto span = given.is_string() ? parse_duration(given.as_text()) : input_error("");
       if (!span || *span < Nanos{} || *span > kDelayMax)
-        return wrong(name, "a span of time such as \"300ms\", at most " + format_duration(kDelayMax));
+        return wrong(name, "a duration such as \"300ms\", at most " + format_duration(kDelayMax));
     }
     if (has("reorder") && !(*item_)["reorder"].is_bool()) return wrong("reorder", "true or false");
     const Value& percent = (*item_)["duplicate"];
@@ -318,7 +319,7 @@ class ScriptParser {
 
   Result<Nanos> read_span(std::string_view member, const Value& otherwise) const {
     const Value& span = has(member) ? (*item_)[member] : otherwise;
-    if (!span.is_string()) return wrong(member, "a span of time such as \"5s\"");
+    if (!span.is_string()) return wrong(member, "a duration such as \"5s\"");
     auto parsed = parse_duration(span.as_text());
     if (!parsed) return input_error(quoted(member) + ": " + parsed.error().message);
     return *parsed;
@@ -372,14 +373,14 @@ class ScriptParser {
     const auto [name, field] = split(text);
     if (name.empty() || !find_field(field)) {
       return input_error(
-          quoted(text) + " is no reference: expected " +
+          quoted(text) + " is not a reference: expected " +
           listed(kFields, [](const FieldWord& f) { return "$name." + std::string(f.word); }) +
-          " (a text that begins with \"$\" itself is written with \"$$\")");
+          " (write \"$$\" for a literal leading \"$\")");
     }
     const auto ref = script_.find_ref(text);
     if (!ref) {
       return input_error("unknown name in " + quoted(text) +
-                         ": no earlier step says \"as\": " + quoted(name));
+                         ": no earlier step has \"as\": " + quoted(name));
     }
     step_.needs.push_back(ref->step);
     return {};

@@ -223,8 +223,8 @@ TEST_F(ScriptWorkload, WhatRefersToAnAnswerThatDidNotComeIsLeftOutWithARemark) {
           });
   EXPECT_THAT(invocations(), ElementsAre("n1 read k", "n2 write k 3"));
   EXPECT_THAT(run_->remarks(),
-              ElementsAre("script step 2 was left out: there is no $a.value: step 1 ended as info",
-                          "script step 3 was left out: there is no $b.revision: step 2 was not "
+              ElementsAre("script step 2 was skipped: there is no $a.value: step 1 ended as info",
+                          "script step 3 was skipped: there is no $b.revision: step 2 was not "
                           "performed"));
 }
 
@@ -233,7 +233,7 @@ TEST_F(ScriptWorkload, AGuardIsNeverDroppedWhereAStoreGivesNoToken) {
               {"on":"n1","f":"write","key":"k","value":2,"expected":"$a.revision"}])",
           [](const Op& op, Worker) { return complete(op, OpType::kOk); });
   EXPECT_THAT(invocations(), ElementsAre("n1 write k 1"));
-  EXPECT_THAT(run_->remarks(), ElementsAre("script step 2 was left out: there is no $a.revision: "
+  EXPECT_THAT(run_->remarks(), ElementsAre("script step 2 was skipped: there is no $a.revision: "
                                            "step 1 ended as ok"));
 }
 
@@ -359,13 +359,13 @@ INSTANTIATE_TEST_SUITE_P(
                   R"(script step 1: unknown node 1 in "on": expected one of n1, n2, n3)"},
         BadScript{R"([{"on":"n1","f":"read"}])", R"(script step 1: missing "key")"},
         BadScript{R"([{"on":"n1","f":"read","key":5}])",
-                  R"(script step 1: "key": expected a text, found 5)"},
+                  R"(script step 1: "key": expected a string, found 5)"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","value":1}])",
                   R"(script step 1: a read takes no "value")"},
         BadScript{R"([{"on":"n1","f":"write","key":"k"}])", R"(script step 1: missing "value")"},
         BadScript{R"([{"on":"n1","f":"cas","key":"k"}])", R"(script step 1: missing "value")"},
         BadScript{R"([{"on":"n1","f":"cas","key":"k","value":[1]}])",
-                  R"(script step 1: "value": expected [the value before, the value after], )"
+                  R"(script step 1: "value": expected [old value, new value], )"
                   "found [1]"},
         BadScript{R"([{"on":"n1","f":"txn","value":1}])",
                   R"(script step 1: "value": expected a list, found 1)"},
@@ -374,20 +374,20 @@ INSTANTIATE_TEST_SUITE_P(
         BadScript{R"([{"on":"n1","f":"read","key":"k","expected":1}])",
                   R"(script step 1: a read takes no "expected")"},
         BadScript{R"([{"on":"n1","f":"delete","key":"k","expected":1.5}])",
-                  R"(script step 1: "expected": expected a token: an integer, a text or )"
+                  R"(script step 1: "expected": expected a token: an integer, a string or )"
                   R"("$name.revision", found 1.5)"},
         BadScript{"[" READ R"({"on":"n1","f":"write","key":"k","value":1,"expected":"$a.value"}])",
                   R"(script step 2: "expected" takes a token, and "$a.value" is a value)"},
         BadScript{"[" READ R"({"on":"n1","f":"write","key":"k","value":"$b.value"}])",
-                  R"(script step 2: unknown name in "$b.value": no earlier step says "as": "b")"},
+                  R"(script step 2: unknown name in "$b.value": no earlier step has "as": "b")"},
         BadScript{R"([{"on":"n1","f":"write","key":"k","value":"$a.value","as":"a"}])",
-                  R"(script step 1: unknown name in "$a.value": no earlier step says "as": "a")"},
+                  R"(script step 1: unknown name in "$a.value": no earlier step has "as": "a")"},
         BadScript{"[" READ R"({"on":"n1","f":"write","key":"k","value":[{"x":"$a.token"}]}])",
-                  R"(script step 2: "$a.token" is no reference: expected $name.value, )"
-                  R"($name.revision, $name.at, $name.current (a text that begins with "$" itself )"
-                  R"(is written with "$$"))"},
+                  R"(script step 2: "$a.token" is not a reference: expected $name.value, )"
+                  R"($name.revision, $name.at, $name.current (write "$$" for a literal )"
+                  R"(leading "$"))"},
         BadScript{"[" READ READ R"({"wait":"leader"}])",
-                  R"(script step 2: the name "a" is that of step 1)"},
+                  R"(script step 2: the name "a" is already used by step 1)"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","as":"a.b"}])",
                   R"(script step 1: "as": expected a name without "$" and ".", found "a.b")"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","async":"yes"}])",
@@ -406,20 +406,20 @@ INSTANTIATE_TEST_SUITE_P(
         BadScript{R"([{"wait":"answers","for":"1s"}])",
                   R"(script step 1: unknown member "for": expected one of wait)"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","until_ok":5}])",
-                  R"(script step 1: "until_ok": expected a span of time such as "5s", found 5)"},
+                  R"(script step 1: "until_ok": expected a duration such as "5s", found 5)"},
         BadScript{R"([{"nemesis":"delay","from":"n1","to":"n2"}])",
                   R"(script step 1: missing "by")"},
         BadScript{R"([{"nemesis":"delay","from":"n1","to":"n2","by":"90s"}])",
-                  R"(script step 1: "by": expected a span of time such as "300ms", at most )"
+                  R"(script step 1: "by": expected a duration such as "300ms", at most )"
                   R"(1 min, found "90s")"},
         BadScript{
             R"([{"nemesis":"delay","from":"n1","to":"n2","by":"1s","duplicate":101}])",
             R"(script step 1: "duplicate": expected a whole number from 0 to 100, found 101)"},
         BadScript{R"([{"nemesis":"delay","from":"n1","to":"n1","by":"1s"}])",
-                  R"(script step 1: a delay is between two nodes, and both are "n1")"},
+                  R"(script step 1: a delay needs two different nodes, but both are "n1")"},
         BadScript{R"([{"nemesis":"cut","from":"n1"}])", R"(script step 1: missing "to")"},
         BadScript{R"([{"nemesis":"cut","from":"n1","to":"n1"}])",
-                  R"(script step 1: a cut is between two nodes, and both are "n1")"},
+                  R"(script step 1: a cut needs two different nodes, but both are "n1")"},
         BadScript{R"([{"nemesis":"kill"}])", R"(script step 1: missing "node")"},
         BadScript{R"([{"nemesis":"kill","node":"n4"}])",
                   R"(script step 1: unknown node "n4" in "node": expected one of n1, n2, n3)"},
@@ -429,7 +429,7 @@ INSTANTIATE_TEST_SUITE_P(
                   R"(script step 1: unknown wait "peace": expected one of converged, leader, )"
                   "blocked, answers"},
         BadScript{R"([{"wait":"leader","for":5}])",
-                  R"(script step 1: "for": expected a span of time such as "5s", found 5)"},
+                  R"(script step 1: "for": expected a duration such as "5s", found 5)"},
         BadScript{R"([{"wait":"leader","for":"5"}])",
                   R"(script step 1: "for": expected a span of time such as 30s, 500ms, 10m or )"
                   R"(2h, found "5")"}));
@@ -442,7 +442,7 @@ TEST(ScriptWithFewWorkers, IsRefusedWhereANodeHasNone) {
   const auto run = find_workload("script")->start(options);
   ASSERT_FALSE(run.ok());
   EXPECT_EQ(run.error().message,
-            "script step 1: no worker is on the node n3: more concurrency is needed");
+            "script step 1: no worker is on the node n3: increase the concurrency");
 }
 
 }  // namespace

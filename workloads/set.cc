@@ -33,7 +33,7 @@ class Set final : public Workload {
  public:
   std::string_view name() const override { return "set"; }
   std::string_view summary() const override {
-    return "add elements, each a key of its own; list them";
+    return "add elements, one key each, and list them";
   }
   std::vector<Symbol> ops() const override { return {f::list, f::write}; }
   bool guarded() const override { return true; }

@@ -51,7 +51,7 @@ class UniqueNames final : public IntentWorkload {
  public:
   std::string_view name() const override { return "unique-names"; }
   std::string_view summary() const override {
-    return "claim a name by creating its key, free it by a guarded delete";
+    return "claim a name by creating its key, release it with a conditional delete";
   }
   std::vector<Symbol> ops() const override { return {f::list, f::read, f::write, f::delete_}; }
   std::vector<std::string> checkers() const override {

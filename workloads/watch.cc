@@ -327,7 +327,7 @@ class WatchWorkload final : public Workload {
  public:
   std::string_view name() const override { return "watch"; }
   std::string_view summary() const override {
-    return "list, watch, resume: readers follow the changes of a prefix over cuts and compactions";
+    return "list, watch, resume: clients follow a prefix across disconnects and compactions";
   }
   std::vector<Symbol> ops() const override {
     return {f::write, f::delete_, f::txn, f::list, f::watch, f::compact};
@@ -337,13 +337,12 @@ class WatchWorkload final : public Workload {
   }
   Value header() const override { return Value::object({}); }
   std::vector<WorkloadOption> options() const override {
-    return {{"compact", "true", "compact the store now and then (false on a shared cluster)"}};
+    return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (options.concurrency < 2) {
       return input_error(
-          "concurrency: expected at least 2, one who writes and one who watches, "
-          "found " +
+          "concurrency: expected at least 2 (one writer and one watcher), found " +
           std::to_string(options.concurrency));
     }
     if (options.keys < 0)

@@ -65,7 +65,7 @@ class MemoryClient : public Client {
                [store = store_, op] { store->apply(op); });
     }
     loop_.at(answer, [done = std::move(done), op] {
-      done(complete(op, OpType::kInfo, {Symbol("unknown"), "the answer was lost", {}}));
+      done(complete(op, OpType::kInfo, {Symbol("unknown"), "the response was lost", {}}));
     });
   }
 
@@ -150,13 +150,14 @@ TargetInfo memory_target() {
           .summary = "a linearizable map inside the driver: the harness's self-test",
           .options =
               {
-                  {"latency-us", "1000", "an operation takes up to twice this, in microseconds"},
-                  {"unknown-percent", "0", "so many operations in 100 lose their answer"},
-                  {"stale-reads", "0", "one read in N answers the value before the last", true},
-                  {"lost-writes", "0", "one accepted change in N is forgotten", true},
-                  {"blind-cas", "0", "one failing cas in N is applied all the same", true},
+                  {"latency-us", "1000", "mean operation latency in microseconds (the maximum is "
+                                         "twice this)"},
+                  {"unknown-percent", "0", "percentage of operations whose response is lost"},
+                  {"stale-reads", "0", "one read in N returns the previous value", true},
+                  {"lost-writes", "0", "one acknowledged write in N is lost", true},
+                  {"blind-cas", "0", "one failing cas in N is applied anyway", true},
                   {"watch-from-now", "0",
-                   "one watch in N begins with the next change, whatever its start", true},
+                   "one watch in N ignores its start revision", true},
               },
           .make = make};
 }

@@ -31,7 +31,7 @@ Op MemoryStore::conflict(const Op& op, const char* cls, Token current) const {
   const bool guard = std::string_view(cls) == "conflict";
   Op done =
       complete(op, OpType::kFail,
-               {Symbol(cls), guard ? "the key has changed" : "the value is another", current});
+               {Symbol(cls), guard ? "the key has changed" : "the value does not match", current});
   done.at = Token(revision_);
   return done;
 }

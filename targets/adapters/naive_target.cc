@@ -20,22 +20,22 @@ struct NaiveDesign {
 const std::vector<NaiveDesign>& designs() {
   static const std::vector<NaiveDesign> all = {
       {"broadcast-copies",
-       "every node accepts, and sends a copy of each change to the others once",
+       "every node accepts writes and broadcasts each one once",
        {}},
       {"both-sides-accept",
-       "every node accepts, and what was missed is merged when a link is back",
+       "every node accepts writes; histories are merged when a partition heals",
        {{"merge", "longest", "which history survives: longest, newest-clock or union"}}},
       {"timeout-failover",
-       "a primary; when it is silent the next node takes over, asking nobody",
-       {{"failover-ms", "500", "so long the primary may be silent"}}},
-      {"reachable-group", "whoever can be reached decides, however few they are", {}},
+       "primary and backups; the next node takes over after a timeout, without an election",
+       {{"failover-ms", "500", "primary silence that triggers a failover"}}},
+      {"reachable-group", "the reachable nodes decide, even without a majority", {}},
   };
   return all;
 }
 
 std::vector<TargetOption> options_of(const NaiveDesign& design) {
   std::vector<TargetOption> options = design.options;
-  options.push_back({"guards", "true", "false: whatever guards a write, it happens"});
+  options.push_back({"guards", "true", "false: conditional writes ignore their conditions"});
   return options;
 }
 

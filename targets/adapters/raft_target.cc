@@ -34,14 +34,14 @@ struct Canary {
   const char* summary;
 };
 constexpr Canary kCanaries[] = {
-    {"local-reads", "--unsafe-canary-local-reads", "any node answers reads from what it has"},
+    {"local-reads", "--unsafe-canary-local-reads", "any node serves reads from its local state"},
     {"early-ack", "--unsafe-canary-early-ack", "writes are acknowledged before they are committed"},
     {"buffered-ack", "--unsafe-canary-buffered-ack",
-     "records count as durable while they are in the process's own buffer"},
+     "records count as durable while still in a process buffer"},
     {"unsynced-ack", "--unsafe-canary-unsynced-ack",
      "records count as durable once they are written, before they are synced"},
     {"watch-from-now", "--unsafe-canary-watch-from-now",
-     "every watch begins with the next change, whatever its start revision"},
+     "every watch ignores its start revision"},
 };
 
 class RaftTarget : public BundledTarget {
@@ -175,7 +175,7 @@ Result<void> set(Settings& settings, const std::string& target, const std::strin
   const auto high =
       dash == std::string::npos ? low : number(std::string_view(text).substr(dash + 1));
   if (!low || !high || *low < 1 || *low > *high || *high > 600'000) {
-    return expected(option, "milliseconds as 300-600", text);
+    return expected(option, "a range of milliseconds such as 300-600", text);
   }
   settings.election_ms_min = *low;
   settings.election_ms_max = *high;
@@ -202,16 +202,16 @@ TargetInfo raft_target_as(RaftPolicy policy) {
   TargetInfo info{
       .name = policy.name,
       .summary = policy.summary,
-      .options = {{"heartbeat-ms", "50", "between a leader's heartbeats", false, {"30", "50", "75"}},
-                  {"election-timeout-ms", "300-600", "drawn from, by each node", false,
+      .options = {{"heartbeat-ms", "50", "leader heartbeat interval", false, {"30", "50", "75"}},
+                  {"election-timeout-ms", "300-600", "range of each node's random election timeout", false,
                    {"150-300", "300-600", "300-320", "600-1200"}},
-                  {"first-leader", "", "the node that is to lead at the start: n1"},
+                  {"first-leader", "", "initial leader, such as n1"},
                   {"snapshot-entries", "10000",
-                   "applied entries between two snapshots; 0: none are taken", false,
+                   "applied entries between snapshots; 0 disables snapshots", false,
                    {"0", "5", "50", "500", "10000"}, {"25", "80", "200"}},
-                  {"snapshot-keep", "5000", "entries that stay in the log behind a snapshot", false,
+                  {"snapshot-keep", "5000", "log entries retained after a snapshot", false,
                    {"0", "5", "50", "5000"}, {"5", "100", "400", "1000"}},
-                  {"segment-bytes", "16777216", "after which the log begins a new file", false,
+                  {"segment-bytes", "16777216", "size at which the log starts a new segment", false,
                    {"4096", "65536", "16777216"}, {"4096", "16384"}},
                   {"snapshot-chunk-bytes", "262144", "size of a snapshot chunk", false, {},
                    {"1024", "4096", "65536"}},
@@ -222,7 +222,7 @@ TargetInfo raft_target_as(RaftPolicy policy) {
       .workload = policy.workload};
   if (policy.clock_offset_ms_max >= 0) {
     info.options.push_back({"clock-offset-ms", std::to_string(policy.clock_offset_ms_max),
-                            "each node's clock is off by at most so much, drawn"});
+                            "maximum random offset of each node's clock"});
   }
   if (policy.client.tokens == KvTokens::kRevision) {
     info.token_kinds = sound_kv_tokens();

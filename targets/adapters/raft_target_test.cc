@@ -176,9 +176,9 @@ TEST(RaftTarget, LinesOfABrokenServerAreFindings) {
       {"terminate called after throwing an instance of 'std::bad_alloc'", "panic"},
       {"==12==ERROR: AddressSanitizer: heap-use-after-free on address", "sanitizer"},
       {"12:00:00.000 n1 leads term 5", ""},
-      {"12:00:00.000 n1 peer n2 is lost: Connection reset by peer", ""},
-      {"12:00:00.000 n1 the last write before the end was incomplete, and was cut off", ""},
-      {"12:00:00.000 n1 ended by SIGTERM", ""},
+      {"12:00:00.000 n1 peer n2 was lost: Connection reset by peer", ""},
+      {"12:00:00.000 n1 truncated an incomplete write at the end of the log", ""},
+      {"12:00:00.000 n1 stopped by SIGTERM", ""},
   };
   for (const auto& [line, finding] : cases)
     EXPECT_EQ((*target)->log_finding(line), finding) << line;

@@ -59,7 +59,7 @@ Agent::Agent(AgentOptions options)
                           },
                       .on_lost =
                           [this](const std::string& why) {
-                            emit({{"event", "undelayed"}, {"why", "its queue program: " + why}});
+                            emit({{"event", "undelayed"}, {"why", "packet queue helper: " + why}});
                           }}),
       disconnects_(loop_, options_.skip.contains("rule")),
       commands_(loop_),
@@ -101,9 +101,9 @@ int Agent::run() {
     if (out_.bytes() == 0) loop_.unwatch(STDOUT_FILENO);
     if (ended_) break;
     if (out_.broken())
-      end(3, "nobody reads its output any more");
+      end(3, "its output was closed");
     else if (out_.bytes() > kDriverDoesNotRead)
-      end(3, "its driver does not read");
+      end(3, "the driver stopped reading its output");
   }
   out_.flush_for(1'000);
   return exit_code_;
@@ -163,7 +163,7 @@ Result<void> Agent::set_up() {
 }
 
 Result<void> Agent::probe_links() {
-  if (!options_.links) return environment_error("the network is the host's");
+  if (!options_.links) return environment_error("the nodes share the host network");
   bool leftover = false;
   const auto probed = firewall_.probe(&leftover);
   hello_["leftovers"]["rules"] = leftover;
@@ -171,7 +171,7 @@ Result<void> Agent::probe_links() {
 }
 
 Result<void> Agent::probe_delays() {
-  if (!options_.links) return environment_error("the network is the host's");
+  if (!options_.links) return environment_error("the nodes share the host network");
   bool leftover = false;
   const auto probed = delays_.probe(&leftover);
   hello_["leftovers"]["rules"] = hello_["leftovers"]["rules"].get<bool>() || leftover;
@@ -183,7 +183,7 @@ void Agent::probe_faults() {
   for (const auto& fault : faults_) {
     bool leftover = false;
     Result<void> probed = fault->probe(&leftover);
-    if (options_.skip.contains(fault->kind())) probed = environment_error("left out for a test");
+    if (options_.skip.contains(fault->kind())) probed = environment_error("disabled for a test");
     if (leftover) hello_["leftovers"]["faults"].push_back(fault->kind());
     if (probed)
       hello_["powers"].push_back(fault->kind());
@@ -218,7 +218,7 @@ void Agent::read_signals() {
   signalfd_siginfo info;
   while (read(signals_, &info, sizeof info) == sizeof info) {
     if (info.ssi_signo != SIGCHLD) {
-      return end(3, std::string("it got signal ") + std::to_string(info.ssi_signo));
+      return end(3, std::string("it received signal ") + std::to_string(info.ssi_signo));
     }
   }
   reap();
@@ -365,7 +365,7 @@ json Agent::run_remedies(Nanos patience) {
       const ExitStatus exit = exit_status(status);
       const bool killed = late && exit.signal == SIGKILL;
       if (!killed || !ends.contains(name))
-        ends[name] = killed ? "did not end in time" : exit == ExitStatus{} ? "" : describe(exit);
+        ends[name] = killed ? "timed out" : exit == ExitStatus{} ? "" : describe(exit);
       if (ends[name] != "" && !late) again.push_back(name);
       return true;
     });

@@ -121,7 +121,7 @@ TEST(Agent, WhatCannotBeRunIsAnErrorThatNamesIt) {
       {{{"do", "start"}}, "malformed"},
       {{{"do", "kill"}, {"name", 5}}, "malformed"},
       {{{"do", 7}}, "malformed"},
-      {{{"do", "net"}, {"link", "x"}, {"name", "y"}, {"address", "z"}}, "network of its host"},
+      {{{"do", "net"}, {"link", "x"}, {"name", "y"}, {"address", "z"}}, "host network"},
       {{{"do", "fetch"}, {"path", "/nowhere/file"}}, "/nowhere/file"},
       {{{"do", "fetch"}, {"path", "/dev/zero"}}, "not a regular file"},
       {{{"do", "fsync"}, {"path", "/nowhere"}}, "/nowhere"},
@@ -184,7 +184,7 @@ TEST(Agent, ADaemonIsStartedOnceAndMayBeStartedAgain) {
   AgentUnderTest agent;
   agent.start_shell("d", "sleep 1000");
   const json again = agent.ask({{"do", "start"}, {"name", "d"}, {"argv", json::array({"true"})}});
-  EXPECT_NE(again["error"].get<std::string>().find("running already"), std::string::npos);
+  EXPECT_NE(again["error"].get<std::string>().find("already running"), std::string::npos);
   agent.ask({{"do", "kill"}, {"name", "d"}});
   EXPECT_TRUE(process_runs(agent.start_shell("d", "sleep 1000")));
 }

@@ -83,9 +83,9 @@ TEST(Extinction, IsNotReachedByOneLookThatMissesAProcess) {
 
 TEST(NodeFault, UnknownAndAbsentOnesAreRefusedWithTheReason) {
   AgentUnderTest agent({.env = {{kSkipVariable, "kill-tree"}}});
-  EXPECT_EQ(agent.hello()["absent"]["kill-tree"], "left out for a test");
+  EXPECT_EQ(agent.hello()["absent"]["kill-tree"], "disabled for a test");
   json request = {{"do", "fault"}, {"kind", "kill-tree"}, {"daemon", "d"}};
-  EXPECT_EQ(agent.ask(request)["error"], "kill-tree is not possible here: left out for a test");
+  EXPECT_EQ(agent.ask(request)["error"], "kill-tree is not possible here: disabled for a test");
   request["kind"] = "gremlins";
   EXPECT_EQ(agent.ask(request)["error"], "unknown fault \"gremlins\"");
 }
@@ -192,9 +192,9 @@ TEST(Pause, TwiceIsOncePauseAndAPausedDaemonCanBeKilledOrStopped) {
 TEST(Verification, SignalsThatAreSecretlyNotSentAreNoticed) {
   AgentUnderTest agent({.args = {"--no-beat"}, .env = {{kSkipVariable, "signal"}}});
   agent.start_shell("d", "sleep 1000");
-  EXPECT_NE(agent.ask(on("pause"))["error"].get<std::string>().find("not seen to stop"),
+  EXPECT_NE(agent.ask(on("pause"))["error"].get<std::string>().find("did not stop"),
             std::string::npos);
-  EXPECT_NE(agent.ask(on("kill"))["error"].get<std::string>().find("not seen to exit"),
+  EXPECT_NE(agent.ask(on("kill"))["error"].get<std::string>().find("did not exit"),
             std::string::npos);
 }
 
@@ -283,7 +283,7 @@ TEST_F(Cut, LeavesTheRulesOfTheHostAlone) {
 TEST_F(Cut, RulesThatAreSecretlyNotInstalledAreNoticed) {
   AgentUnderTest agent(in_own_network("rule"));
   bring_up(agent);
-  EXPECT_NE(agent.ask(cut("127.0.0.1"))["error"].get<std::string>().find("not there"),
+  EXPECT_NE(agent.ask(cut("127.0.0.1"))["error"].get<std::string>().find("is missing"),
             std::string::npos);
 }
 
@@ -352,10 +352,10 @@ TEST_F(Delay, LeavesTheRulesOfTheHostAlone) {
 
 TEST(DelayPower, WhereItIsAbsentTheRefusalNamesTheCause) {
   AgentUnderTest agent;  // --no-links
-  EXPECT_EQ(agent.hello()["absent"]["delay"], "the network is the host's");
+  EXPECT_EQ(agent.hello()["absent"]["delay"], "the nodes share the host network");
   const json refused =
       agent.ask({{"do", "delay"}, {"links", {{{"from", "10.1.1.1"}, {"delay_ms", 5}}}}});
-  EXPECT_EQ(refused["error"], "links cannot be slow here: the network is the host's");
+  EXPECT_EQ(refused["error"], "links cannot be delayed here: the nodes share the host network");
   EXPECT_EQ(agent.ask({{"do", "undelay"}})["held"], json::object());
 }
 
@@ -366,7 +366,7 @@ TEST_F(Delay, AKilledQueueProgramIsToldAndItsEndTakesNothingElseAlong) {
   const auto programs = children_of(agent.pid());
   ASSERT_EQ(programs.size(), 1u);
   kill(programs[0], SIGKILL);
-  EXPECT_EQ(agent.event("undelayed")["why"], "its queue program: killed by signal 9 (Killed)");
+  EXPECT_EQ(agent.event("undelayed")["why"], "packet queue helper: killed by signal 9 (Killed)");
   EXPECT_EQ(agent.ask({{"do", "undelay"}})["held"], json::object());
   EXPECT_EQ(iptables(agent).find("assay"), std::string::npos);
 }
@@ -466,7 +466,7 @@ TEST_F(Broken, RulesThatAreSecretlyNotInstalledAreNoticed) {
   bring_up(agent);
   for (const auto& [kind, settings, probe] : kRuleFaults) {
     const json refused = agent.ask(breaking(kind, "127.0.0.1", settings));
-    EXPECT_NE(refused["error"].get<std::string>().find("not there"), std::string::npos) << kind;
+    EXPECT_NE(refused["error"].get<std::string>().find("is missing"), std::string::npos) << kind;
     EXPECT_EQ(agent.ask(mending(kind))["struck"], json({{"127.0.0.1", 0}})) << kind;
   }
 }
@@ -516,9 +516,9 @@ TEST_F(Broken, WhatAToolDidThatFailedIsUndoneWithTheRestAndAtTheEnd) {
 TEST(LinkFaultPower, WhereItIsAbsentTheRefusalNamesTheCause) {
   AgentUnderTest agent;  // --no-links
   for (const std::string kind : kPacketFaults) {
-    EXPECT_EQ(agent.hello()["absent"][kind], "the network is the host's");
+    EXPECT_EQ(agent.hello()["absent"][kind], "the nodes share the host network");
     EXPECT_EQ(agent.ask(breaking(kind, "10.1.1.1", {{"percent", 5}}))["error"],
-              kind + " is not possible here: the network is the host's");
+              kind + " is not possible here: the nodes share the host network");
     EXPECT_EQ(agent.ask(mending(kind))["struck"], json::object());
   }
 }

@@ -39,7 +39,7 @@ Result<std::string> canonical(const std::string& path) {
     if (slash == std::string::npos || there.size() == 1)
       return file_error(path, "not an absolute path");
     const std::string name = there.substr(slash + 1);
-    if (name == "..") return file_error(path, "\"..\" below a folder that is not there");
+    if (name == "..") return file_error(path, "\"..\" below a folder that does not exist");
     if (name != ".") rest = "/" + name + rest;
     there.erase(std::max<size_t>(slash, 1));
   }

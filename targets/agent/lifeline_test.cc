@@ -157,7 +157,7 @@ TEST(Lifeline, WhatWasPromisedToBeUndoneIsUndoneBeforeTheDaemonsEnd) {
                                     {"replaced", ""},
                                     {"failing", "exited with 3"},
                                     {"third", ""},
-                                    {"hanging", "did not end in time"}}));
+                                    {"hanging", "timed out"}}));
   EXPECT_EQ(agent.wait(), 3);
   EXPECT_FALSE(process_runs(daemon));
   for (const char* file : {"kept", "after"})

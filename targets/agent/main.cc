@@ -10,16 +10,16 @@
 namespace {
 
 constexpr char kUsage[] =
-    "assay-agent: starts, breaks and watches the servers of one node for a driver of Assay.\n"
-    "Drivers start it; by hand: ASSAY_RUN=try ASSAY_NODE=n1 assay-agent --no-beat\n"
+    "assay-agent: starts and monitors the servers of one node and injects faults for the Assay driver.\n"
+    "The driver starts it. To run it manually: ASSAY_RUN=try ASSAY_NODE=n1 assay-agent --no-beat\n"
     "It reads JSON lines on standard input and writes JSON lines on standard output; the first\n"
     "line to send is {\"hello\":\"assay-agent\",\"protocol\":1}.\n"
-    "  --data DIR   where it may make and remove folders\n"
-    "  --log FILE   why it ended is also written there\n"
-    "  --own-net    in a network namespace of its own\n"
-    "  --no-links   cuts no links, makes none slow, touches no rules: the network is the host's\n"
-    "  --alone      end at once where another that was told so runs in this network\n"
-    "  --no-beat    do not end after 5 s without input (debuggers)\n"
+    "  --data DIR   directory in which it may create and remove folders\n"
+    "  --log FILE   also write the reason for exiting to FILE\n"
+    "  --own-net    run in a new network namespace\n"
+    "  --no-links   disable network faults and leave the host's firewall rules alone\n"
+    "  --alone      exit if another agent with --alone runs in this network namespace\n"
+    "  --no-beat    do not exit after 5 s without a heartbeat (for debuggers)\n"
     "  --version, --help\n";
 
 std::string variable(const char* name) {
@@ -60,7 +60,7 @@ int main(int argc, char** argv) {
     else if (flag == "--log" && i + 1 < argc)
       options.log_path = argv[++i];
     else
-      return usage_error("what is " + flag + "?");
+      return usage_error("unknown option or missing value: " + flag);
   }
   if (options.run.empty() || options.node.empty()) {
     return usage_error(std::string(kRunVariable) + " and " + kNodeVariable + " must be set");

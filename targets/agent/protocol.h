@@ -108,7 +108,7 @@ inline constexpr char kDaemonVariable[] = "ASSAY_DAEMON";  // the name of a daem
 // The name (held_name.h) that the agent of a run has while it uses another machine, and what is said
 // to others then: two runs would break each other's links.
 inline constexpr char kHostName[] = "assay-host";
-inline constexpr char kHostIsUsed[] = "another run uses this host: wait for its end";
+inline constexpr char kHostIsUsed[] = "another run uses this host: wait for it to finish";
 
 // A switch for self-tests of the verification, in the agent's environment: a comma-separated list
 // of what the agent secretly leaves out. "rule": cuts and delays install nothing. "signal": kill,

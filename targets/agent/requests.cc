@@ -237,7 +237,7 @@ void Agent::do_delay(Request request, const Responder& responder) {
   }
   const auto absent = hello_["absent"].find("delay");
   if (absent != hello_["absent"].end() && !links.empty())
-    return responder.fail("links cannot be slow here: " + absent->get<std::string>());
+    return responder.fail("links cannot be delayed here: " + absent->get<std::string>());
   answer(delays_.set(links), responder);
 }
 
@@ -294,7 +294,7 @@ void Agent::do_break(Request request, const Responder& responder) {
   const Strings from = request.at("from");
   if (std::find(std::begin(kPacketFaults), std::end(kPacketFaults), fault.kind) ==
       std::end(kPacketFaults))
-    return responder.fail("no link fault: \"" + fault.kind + "\"");
+    return responder.fail("unknown link fault \"" + fault.kind + "\"");
   const auto absent = hello_["absent"].find(fault.kind);
   if (absent != hello_["absent"].end() && !from.empty())
     return responder.fail(fault.kind + " is not possible here: " + absent->get<std::string>());
@@ -397,7 +397,7 @@ void Agent::do_fsync(Request request, const Responder& responder) {
   }};
   const auto started =
       commands_.run(spec, {seconds(60), 4'096, 4'096}, [responder](const CommandResult& result) {
-        if (result.timed_out) return responder.fail("fsync did not end within 60 s");
+        if (result.timed_out) return responder.fail("fsync did not finish within 60 s");
         if (result.exit != ExitStatus{})
           return responder.fail(result.err.empty() ? "fsync " + describe(result.exit) : result.err);
         responder.ok({{"ns", atoll(result.out.c_str())}});
@@ -406,7 +406,7 @@ void Agent::do_fsync(Request request, const Responder& responder) {
 }
 
 void Agent::do_net(Request request, const Responder& responder) {
-  if (!options_.own_network) return responder.fail("this agent lives in the network of its host");
+  if (!options_.own_network) return responder.fail("this agent runs in the host network");
   answer(configure_network(request.at("link"), request.at("name"), request.at("address")),
          responder);
 }

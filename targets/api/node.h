@@ -47,7 +47,7 @@ struct NodePowers {
   // Why a kind is not possible here; empty where it is.
   std::string no_fault(const std::string& kind) const {
     const auto it = faults.find(kind);
-    return it == faults.end() ? "its agent does not know it" : it->second;
+    return it == faults.end() ? "the node's agent does not support it" : it->second;
   }
 };
 

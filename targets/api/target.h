@@ -53,8 +53,8 @@ struct Claims {
   std::string durable = "sync";       // sync: survives power loss; process: survives SIGKILL; none
   Nanos election_timeout_min{};       // 0: no elections
   // How its daemons' clocks can be skewed: "hook" (they read ASSAY_CLOCK_FILE, skewed_clock.h),
-  // "libfaketime" (preloaded), or not, and why: "no: Go reads the clock past libfaketime".
-  std::string clock = "no: it is not known to heed libfaketime";
+  // "libfaketime" (preloaded), or not, and why: "no: Go programs bypass libfaketime".
+  std::string clock = "no: it is not known to work with libfaketime";
   int64_t value_bytes_max = 0;  // the longest text value that it stores; 0: not stated
   bool shared = false;  // holds data of others: nothing may act outside the run's own keys
 };
@@ -163,7 +163,7 @@ class Target {
   // Each of its nodes can be told another address of every peer (Layout::routes). A sentence says
   // why not; empty: it can.
   virtual std::string no_routes() const {
-    return "all of its nodes are given the same addresses of their peers";
+    return "its peer addresses cannot be set per node";
   }
   // The program to start on a node; called again for every restart.
   virtual Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const = 0;

@@ -62,7 +62,7 @@ class EtcdTarget : public Target {
             .watch = revisions,
             .compacts = settings_.compaction != kCompactionOff,
             .election_timeout_min = milliseconds(ticks * settings_.heartbeat_ms),
-            .clock = "no: Go reads the clock past libfaketime",
+            .clock = "no: Go programs bypass libfaketime",
             .value_bytes_max = kValueBytesMax};
   }
   std::vector<Symbol> ops() const override { return kv_client_ops(settings_.tokens); }
@@ -266,7 +266,7 @@ class Maker {
     }
     const auto value = number(text(option));
     if (value && *value >= 1 && *value <= max) return *value;
-    return expected(option, "drawn, or a whole number from 1 to " + std::to_string(max),
+    return expected(option, "drawn (random), or a whole number from 1 to " + std::to_string(max),
                     text(option));
   }
 
@@ -281,7 +281,8 @@ class Maker {
       return {};
     }
     if (is_compaction(settings_.compaction)) return {};
-    return expected("compaction", "drawn, off, or such as periodic:10s or revision:1000",
+    return expected("compaction", "drawn (random), off, or a policy such as periodic:10s or "
+                                  "revision:1000",
                     settings_.compaction);
   }
 
@@ -303,15 +304,16 @@ TargetInfo etcd_target() {
       .summary = "etcd (package etcd-server)",
       .options =
           {
-              {"program", "etcd", "looked up in PATH, or a path"},
-              {"snapshot-count", kDrawn, "entries between two snapshots: 100 to 10000", false, {},
+              {"program", "etcd", "program name in PATH, or a path"},
+              {"snapshot-count", kDrawn, "entries between snapshots (drawn: random, 100 to 10000)", false, {},
                {"20", "100"}},
-              {"heartbeat-ms", kDrawn, "between a leader's heartbeats: 50 to 100"},
-              {"election-timeout-ms", kDrawn, "500 to 1000"},
-              {"compaction", kDrawn, "off, periodic:TIME or revision:N", false, {},
+              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)"},
+              {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)"},
+              {"compaction", kDrawn, "auto-compaction: off, periodic:TIME or revision:N (drawn: "
+                                     "random)", false, {},
                {"periodic:1s", "periodic:2s"}},
               kv_token_option(),
-              {"serializable-reads", "false", "any member answers reads from what it has", true},
+              {"serializable-reads", "false", "any member serves reads from its local state", true},
           },
       .token_kinds = sound_kv_tokens(),
       .make = make};

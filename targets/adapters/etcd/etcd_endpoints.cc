@@ -158,12 +158,12 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
 TargetInfo etcd_endpoints_target() {
   return {
       .name = "etcd-endpoints",
-      .summary = "a cluster that runs already and speaks etcd's API",
+      .summary = "an existing cluster that serves the etcd API",
       .options =
           {
-              {"endpoints", "", fmt::format("where its members serve clients: {}", kExample)},
+              {"endpoints", "", fmt::format("client addresses of its members: {}", kExample)},
               kv_token_option(),
-              {"serializable-reads", "false", "any member answers reads from what it has", true},
+              {"serializable-reads", "false", "any member serves reads from its local state", true},
               {"allow-compaction", "false",
                "let workloads compact, which discards old revisions of ALL keys in the cluster"},
           },

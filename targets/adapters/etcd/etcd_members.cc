@@ -110,9 +110,9 @@ EtcdMembers::EtcdMembers(EtcdMembersOptions options)
 
 Result<Value> EtcdMembers::status_of(const std::string& node, const Answers& answers) {
   const auto said = maintenance_view_of(answers.status);
-  if (!said) return environment_error("the answer makes no sense");
+  if (!said) return environment_error("malformed response");
   const auto [own, is_new] = names_->nodes.try_emplace(said->member, node);
-  if (own->second != node) return environment_error("the same member as " + own->second);
+  if (own->second != node) return environment_error("same member ID as " + own->second);
   const auto raft = raft_view_of(answers.vars);
 
   Value::Object members;

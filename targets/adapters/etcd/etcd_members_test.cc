@@ -69,7 +69,7 @@ TEST(EtcdMembers, OneMemberBehindTwoAddressesIsNotTwo) {
   EXPECT_TRUE(members.status_of("n1", {recorded("status"), ""}).ok());
   const auto twice = members.status_of("n2", {recorded("status"), ""});
   ASSERT_FALSE(twice.ok());
-  EXPECT_EQ(twice.error().message, "the same member as n1");
+  EXPECT_EQ(twice.error().message, "same member ID as n1");
 }
 
 TEST(EtcdMembers, ALeaderThatIsNoNodeIsNamedByItsIdOnceAllNodesAreKnown) {

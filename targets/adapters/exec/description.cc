@@ -35,7 +35,7 @@ class Reader {
     d.folder = fs::absolute(file_).lexically_normal().parent_path();
     d.name = json["name"].as_text();
     word(d.name, {"name"}, false);
-    d.summary = json.text_or("summary", "the store that " + file_ + " describes");
+    d.summary = json.text_or("summary", "the store described in " + file_);
     options(json["options"], d);
     d.start = command(json, {"start"});
     for (const auto& [name, value] : members(json["env"])) {
@@ -49,7 +49,7 @@ class Reader {
     d.ready.command = command(json, {"ready", "command"});
     d.ready.within = duration(json, {"ready", "within"}, d.ready.within);
     if (!d.ready.tcp && d.ready.command.empty())
-      wrong({"ready"}, "expected a \"command\" where \"tcp\" is false, found none");
+      wrong({"ready"}, "expected a \"command\" when \"tcp\" is false, found none");
     d.logs = command(json, {"logs"});
     d.binaries = command(json, {"binaries"});
     for (const auto& [text, meaning] : members(json["findings"]))
@@ -123,7 +123,7 @@ class Reader {
     if (!value->is_string()) return fallback;
     const auto parsed = parse_duration(std::string(value->as_text()));
     if (parsed && *parsed > Nanos{}) return *parsed;
-    wrong(path, "expected a time such as 10s or 500ms, found " + value->to_json());
+    wrong(path, "expected a duration such as 10s or 500ms, found " + value->to_json());
     return fallback;
   }
 
@@ -155,7 +155,7 @@ class Reader {
     const bool has_status = d.client_status || !d.status.empty();
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {
       wrong({"claims", "election_timeout_min"},
-            "expected a \"status\" that names the leader beside it, found none");
+            "expected a \"status\" that reports the leader, found none");
     }
   }
 
@@ -165,10 +165,10 @@ class Reader {
       word(kind, {"faults", kind}, true);
       if (kind == "none" || kind == "partition" || kind == "pause" || kind == "kill" ||
           kind == "delay")
-        wrong({"faults", kind}, "expected a name that no fault of Assay's has", true);
+        wrong({"faults", kind}, "expected a name that no built-in fault uses", true);
       DescribedFault& own = d.faults.emplace_back();
       own.kind = kind;
-      own.summary = fault.text_or("summary", "a fault of the store's own");
+      own.summary = fault.text_or("summary", "a custom fault");
       own.begin = command(json, {"faults", kind, "begin"});
       own.end = command(json, {"faults", kind, "end"});
       own.verify = command(json, {"faults", kind, "verify"});
@@ -199,7 +199,7 @@ Result<Description> read_description(const std::string& file) {
   std::ostringstream text;
   std::error_code ignored;
   if (!stream || fs::is_directory(file, ignored) || !(text << stream.rdbuf()))
-    return input_error(file + ": expected the description of a target, found no readable file");
+    return input_error(file + ": expected a target description, found no readable file");
   return parse_description(text.str(), file);
 }
 

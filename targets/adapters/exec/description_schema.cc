@@ -5,7 +5,7 @@ namespace assay::exec {
 std::string_view description_schema() {
   return R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "the description of a store: how to run it on nodes, and what it claims",
+  "title": "target description: how to run a store on nodes, and the guarantees it claims",
   "type": "object",
   "properties": {
     "format": {"const": "assay-target"},
@@ -50,12 +50,12 @@ std::string_view description_schema() {
       "required": ["read"],
       "properties": {
         "read": {"enum": ["linearizable", "sequential", "stale"]},
-        "quorum_reads": {"description": "each read asks a majority: a node that is cut off from every one answers none, not even for a moment, as a leader with a lease may", "type": "boolean"},
+        "quorum_reads": {"description": "every read contacts a majority: a node that cannot reach one serves no reads, not even briefly under a leader lease", "type": "boolean"},
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
         "watch": {"type": "boolean"},
         "durable": {"enum": ["sync", "process", "none"]},
-        "clock": {"description": "how its daemon's clock can be skewed: a program that asks the C library for the time heeds libfaketime (Go's do not)", "enum": ["libfaketime", "none"]},
+        "clock": {"description": "how to skew the daemon's clock: libfaketime works for programs that read the time through the C library (Go programs do not)", "enum": ["libfaketime", "none"]},
         "value_bytes_max": {"description": "the largest value that it stores, in bytes of JSON text; --vary-values writes values up to this size", "type": "integer", "minimum": 16},
         "election_timeout_min": {"$ref": "#/$defs/duration"}
       },

@@ -44,14 +44,14 @@ class ExecClient : public Client {
     const auto answer = parse_answer(line);
     if (!answer) return lied(answer.error().message);
     const std::string of = " to request " + std::to_string(answer->id);
-    if (answer->id != id_) return lied("answered" + of + ", which is not under way");
+    if (answer->id != id_) return lied("answered" + of + ", which is not pending");
     if (!pending_) {
-      return lied(id_ == 0 ? "answered" + of + " before it was asked"
+      return lied(id_ == 0 ? "answered" + of + " before receiving a request"
                            : "answered" + of + " a second time");
     }
     if (answer->event) {
       if (is_stream(pending_->op.f)) return;  // no workload asks for events yet
-      return lied("sent an event" + of + ", which is no stream");
+      return lied("sent an event" + of + ", which is not a stream");
     }
     auto done = completion_of(pending_->op, *answer, *options_.errors);
     if (!done) return lied(done.error().message);
@@ -87,7 +87,7 @@ Result<std::unique_ptr<Client>> start_exec_client(Loop& loop, ExecClientOptions 
   boost::asio::io_context* io = context_of(loop);
   if (io == nullptr) {
     return environment_error(
-        "this target needs a loop with sockets: it cannot run in virtual time");
+        "this target uses sockets and cannot run in virtual time");
   }
   auto client = std::make_unique<ExecClient>(loop, std::move(options));
   if (auto started = client->start(*io); !started) return started.error();

@@ -85,10 +85,10 @@ TEST_F(ExecClientTest, WhoeverBreaksTheProtocolLeavesAnUnknownOperation) {
     const char* text;
   } rows[] = {
       {"garbage", "client-lied", "wrote a line that is not JSON: \"Traceback"},
-      {"other-id", "client-lied", "answered to request 999, which is not under way"},
-      {"unknown-type", "client-lied", "\"type\" is no ok, fail or info: \"\\\"maybe\\\"\""},
-      {"no-value", "client-lied", "gave an ok read without a value"},
-      {"event", "client-lied", "sent an event to request 1, which is no stream"},
+      {"other-id", "client-lied", "answered to request 999, which is not pending"},
+      {"unknown-type", "client-lied", "\"type\" is not a valid type (ok, fail or info): \"\\\"maybe\\\"\""},
+      {"no-value", "client-lied", "returned an ok read without a value"},
+      {"event", "client-lied", "sent an event to request 1, which is not a stream"},
       {"exit", "client-ended", "exited with 3: exec-rehearsal: out of luck"},
       {"exit-at-once", "client-ended", "exited with 3: exec-rehearsal: no such library"},
       {"close-stdout", "client-ended", "closed its standard output"},

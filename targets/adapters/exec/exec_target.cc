@@ -324,13 +324,13 @@ class ExecTarget : public Target {
   // a leader nothing else that is said about Raft has a meaning.
   Result<Value> looked_at(Value status) const {
     if (!status.is_object())
-      return environment_error("the status: expected an object, found " + status.to_json());
+      return environment_error("status: expected an object, found " + status.to_json());
     const Value& leader = status["leader"];
     if (leader.is_null()) return Value::object({{Symbol("role"), status["role"]}});
     bool known = leader == Value("");
     for (const NodeInfo& node : layout_.nodes) known |= leader == Value(node.name);
     if (known) return status;
-    return environment_error("the status: expected the name of a node as \"leader\", found " +
+    return environment_error("status: expected a node name as \"leader\", found " +
                              leader.to_json());
   }
 

@@ -245,7 +245,7 @@ Result<std::unique_ptr<Program>> Program::start(asio::io_context& io, Loop& loop
   reap();
   Ends in, out, err;
   if (!in.open() || !out.open() || !err.open())
-    return environment_error(std::string("cannot make a pipe: ") + strerror(errno));
+    return environment_error(std::string("cannot create a pipe: ") + strerror(errno));
   spec.child.in = in.read;
   spec.child.out = out.write;
   spec.child.err = err.write;

@@ -90,7 +90,7 @@ class AnswerReader {
     Answer answer;
     const Json* id = find(json_, "id");
     if (id == nullptr || !id->is_number_integer())
-      return lie("wrote an answer without a number as \"id\": " + shown(json_));
+      return lie("wrote a response without a numeric \"id\": " + shown(json_));
     answer.id = id->get<int64_t>();
     answer.event = value("event");
     answer.value = value("value");
@@ -99,12 +99,12 @@ class AnswerReader {
     answer.at = token(json_, "at");
     if (const Json* error = find(json_, "error")) answer.error = error_of(*error);
     if (wrong_.empty()) return answer;
-    return lie("wrote an answer in which " + wrong_);
+    return lie("wrote a response in which " + wrong_);
   }
 
  private:
   void expected(const std::string& name, const std::string& what, const Json& found) {
-    if (wrong_.empty()) wrong_ = "\"" + name + "\" is no " + what + ": " + shown(found);
+    if (wrong_.empty()) wrong_ = "\"" + name + "\" is not a valid " + what + ": " + shown(found);
   }
 
   std::optional<Value> value(const char* name) {
@@ -119,7 +119,7 @@ class AnswerReader {
     for (OpType type : {OpType::kOk, OpType::kFail, OpType::kInfo}) {
       if (json.is_string() && json.get_ref<const std::string&>() == to_string(type)) return type;
     }
-    expected("type", "ok, fail or info", json);
+    expected("type", "type (ok, fail or info)", json);
     return std::nullopt;
   }
 
@@ -191,7 +191,7 @@ std::string cancel_line(int64_t id) { return "{\"cancel\":" + std::to_string(id)
 Result<Answer> parse_answer(std::string_view line) {
   const Json json = Json::parse(line, nullptr, false);
   if (json.is_discarded()) return lie("wrote a line that is not JSON: " + shown(line));
-  if (!json.is_object()) return lie("wrote a line that is no JSON object: " + shown(line));
+  if (!json.is_object()) return lie("wrote a line that is not a JSON object: " + shown(line));
   return AnswerReader(json).read();
 }
 
@@ -209,16 +209,16 @@ static bool is_change(Symbol f) { return f == f::write || f == f::cas || f == f:
 Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& errors) {
   static const Symbol unknown("unknown");
   const bool has_code = answer.error && !answer.error->code.empty();
-  if (!answer.type && !has_code) return lie("gave an answer with neither a type nor an error code");
+  if (!answer.type && !has_code) return lie("wrote a response with neither a type nor an error code");
   if (answer.value && answer.type != OpType::kFail && forgets(op, *answer.value)) {
     return lie("answered the " + std::string(op.f.text()) + " of " +
                op.value.to_json().substr(0, kShownMax) + " with the value " +
                answer.value->to_json().substr(0, kShownMax) +
-               ": expected the argument again, or none");
+               ": expected the request's value, or none");
   }
   if (answer.type == OpType::kOk) {
-    if (answer.error) return lie("gave an answer that is ok and has an error");
-    if (op.f == f::read && !answer.value) return lie("gave an ok read without a value");
+    if (answer.error) return lie("wrote an ok response with an error");
+    if (op.f == f::read && !answer.value) return lie("returned an ok read without a value");
     Op done = complete(op, OpType::kOk);
     if (answer.value && !is_change(op.f)) done.value = *answer.value;
     done.revision = answer.revision;

@@ -130,7 +130,7 @@ TEST(ExecProtocol, AnAnswerToAWriteRepeatsItsArgumentOrNothing) {
   const auto forgotten = completed(write, R"({"id":7,"type":"info","value":null,"error":{}})");
   ASSERT_FALSE(forgotten.ok());
   EXPECT_EQ(forgotten.error().message,
-            "answered the write of 5 with the value null: expected the argument again, or none");
+            "answered the write of 5 with the value null: expected the request's value, or none");
   EXPECT_TRUE(completed(cas, R"({"id":7,"type":"ok","value":2})").ok());
   EXPECT_FALSE(completed(cas, R"({"id":7,"type":"ok","value":null})").ok());
 }
@@ -146,20 +146,20 @@ TEST(ExecProtocol, LiesAreNamed) {
       {"", "wrote a line that is not JSON"},
       {"{\"id\":7,\"type\":\"ok\",\"value\":1} x", "wrote a line that is not JSON"},
       {"\xff\xfe", "wrote a line that is not JSON"},
-      {"[1]", "wrote a line that is no JSON object"},
-      {R"({"type":"ok"})", "without a number as \"id\""},
-      {R"({"id":"7","type":"ok"})", "without a number as \"id\""},
-      {R"({"id":7,"type":"maybe"})", "\"type\" is no ok, fail or info"},
-      {R"({"id":7,"type":1})", "\"type\" is no ok, fail or info"},
+      {"[1]", "wrote a line that is not a JSON object"},
+      {R"({"type":"ok"})", "without a numeric \"id\""},
+      {R"({"id":"7","type":"ok"})", "without a numeric \"id\""},
+      {R"({"id":7,"type":"maybe"})", "\"type\" is not a valid type (ok, fail or info)"},
+      {R"({"id":7,"type":1})", "\"type\" is not a valid type (ok, fail or info)"},
       {R"({"id":7})", "neither a type nor an error code"},
       {R"({"id":7,"error":{"class":"timeout"}})", "neither a type nor an error code"},
       {R"({"id":7,"type":"ok"})", "an ok read without a value"},
-      {R"({"id":7,"type":"ok","value":1,"error":{}})", "ok and has an error"},
-      {R"({"id":7,"type":"ok","value":18446744073709551615})", "\"value\" is no value of"},
-      {R"({"id":7,"type":"ok","value":1,"revision":1.5})", "\"revision\" is no whole number"},
-      {R"({"id":7,"type":"fail","error":"text"})", "\"error\" is no object"},
-      {R"({"id":7,"type":"fail","error":{"class":3}})", "\"class\" is no string"},
-      {deep, "\"value\" is no value of"},
+      {R"({"id":7,"type":"ok","value":1,"error":{}})", "ok response with an error"},
+      {R"({"id":7,"type":"ok","value":18446744073709551615})", "\"value\" is not a valid value of"},
+      {R"({"id":7,"type":"ok","value":1,"revision":1.5})", "\"revision\" is not a valid whole number"},
+      {R"({"id":7,"type":"fail","error":"text"})", "\"error\" is not a valid object"},
+      {R"({"id":7,"type":"fail","error":{"class":3}})", "\"class\" is not a valid string"},
+      {deep, "\"value\" is not a valid value of"},
   };
   for (const auto& row : rows) {
     const auto done = completed(invocation(f::read), row.line);

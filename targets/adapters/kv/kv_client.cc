@@ -230,7 +230,7 @@ Op unknown(const Op& op, std::string_view cls, std::string text) {
 Op failed(const Op& op, std::string_view cls, std::string text) {
   return complete(op, OpType::kFail, {Symbol(cls), std::move(text), {}, {}});
 }
-Op malformed(const Op& op) { return unknown(op, "malformed", "the answer makes no sense"); }
+Op malformed(const Op& op) { return unknown(op, "malformed", "malformed response"); }
 
 // A 64-bit number as the gateway writes it; absent is 0.
 std::optional<int64_t> number_in(const JsonNode& object, std::string_view name) {
@@ -382,7 +382,7 @@ Op guarded_completion(const Op& op, const JsonNode& answer, const KvClientOption
   const auto found = found_by(answer, 0, options);
   if (!at || !found) return malformed(op);
   Op done = guarded(op) ? failed(op, "conflict", "the key has changed")
-                        : failed(op, "mismatch", "the value is another");
+                        : failed(op, "mismatch", "the value does not match");
   done.error->current = found->token;
   done.at = Token(*at);
   return done;
@@ -540,7 +540,7 @@ class KvClient : public Client {
 };
 
 Error no_sockets() {
-  return environment_error("this target needs a loop with sockets: it cannot run in virtual time");
+  return environment_error("this target uses sockets and cannot run in virtual time");
 }
 
 // --- Questions -----------------------------------------------------------------------------------
@@ -588,8 +588,8 @@ std::optional<KvTokens> find_sound_kv_tokens(std::string_view wanted) {
 
 TargetOption kv_token_option() {
   return {"token", sound_kv_tokens().front(),
-          "what tells states of a key apart: revision (the store's, in order) or key-version (the "
-          "key's own with the revision of its creation, compared for equality only)"};
+          "version token: revision (store-wide, ordered) or key-version (creation revision and "
+          "per-key version, compared for equality only)"};
 }
 
 bool kv_client_watches(KvTokens tokens) {
@@ -616,8 +616,8 @@ std::optional<Op> kv_refusal_of(const Op& op, const KvClientOptions& options) {
   if (!guarded(op) || is_guard_token(op.expected, options)) return std::nullopt;
   const bool text = options.tokens == KvTokens::kKeyVersion;
   return failed(op, "invalid",
-                std::string("a guard of this store is ") +
-                    (text ? "such as \"17.3\", or 0" : "a number") + ", and this is " +
+                std::string("expected a version token that is ") +
+                    (text ? "a string such as \"17.3\", or 0" : "a number") + ", found " +
                     op.expected.to_value().to_json());
 }
 

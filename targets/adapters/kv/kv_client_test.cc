@@ -663,7 +663,7 @@ TEST_F(KvClientTest, VirtualTimeHasNoSockets) {
   });
   fetch_kv_status(loop, node_, [&](Result<Value> value) { EXPECT_FALSE(value.ok()); });
   loop.run();
-  EXPECT_EQ(error, "this target needs a loop with sockets: it cannot run in virtual time");
+  EXPECT_EQ(error, "this target uses sockets and cannot run in virtual time");
 }
 
 TEST_F(KvClientTest, StatusIsAValue) {

@@ -150,7 +150,7 @@ void WatchCollector::take(std::string_view line) {
       seen_.end = WatchEnd::kCompacted;
       seen_.compact_revision = *compacted;
     } else {
-      refusal_ = reason == nullptr || reason->text.empty() ? "the store ended it" : reason->text;
+      refusal_ = reason == nullptr || reason->text.empty() ? "the store closed the watch" : reason->text;
     }
     return;
   }
@@ -244,11 +244,11 @@ class Watching : public std::enable_shared_from_this<Watching> {
   Op completion(WatchEnd otherwise) const {
     if (collector_.malformed())
       return complete(op_, OpType::kInfo,
-                      {Symbol("malformed"), "the stream makes no sense", {}, {}});
+                      {Symbol("malformed"), "malformed watch stream", {}, {}});
     if (!collector_.refusal().empty())
       return complete(op_, OpType::kFail, {Symbol("invalid"), collector_.refusal(), {}, {}});
     if (otherwise == WatchEnd::kDone && !collector_.created())
-      return complete(op_, OpType::kInfo, {Symbol("timeout"), "the watch never began", {}, {}});
+      return complete(op_, OpType::kInfo, {Symbol("timeout"), "the watch never started", {}, {}});
     Op done = complete(op_, OpType::kOk);
     done.value = to_value(collector_.seen(otherwise));
     return done;

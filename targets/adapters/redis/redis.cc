@@ -58,7 +58,7 @@ class RedisTarget : public Target {
         .guarded_write = false,
         .orderable = false,
         .election_timeout_min = {},
-        .clock = "no: its allocator (jemalloc) asks for the time before libfaketime can answer",
+        .clock = "no: its allocator (jemalloc) reads the clock before libfaketime is initialized",
         .value_bytes_max = 512 << 20};
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
@@ -196,7 +196,7 @@ class Maker {
     return min;
   }
   int64_t drawn_number(const std::string& option, int64_t low, int64_t high) {
-    if (text(option) != kDrawn) return whole_number(option, 1, kMsMax, "drawn, or ");
+    if (text(option) != kDrawn) return whole_number(option, 1, kMsMax, "drawn (random), or ");
     const int64_t value = rng_.stream(option).between(low, high);
     drawn_.emplace_back(option, std::to_string(value));
     return value;
@@ -216,12 +216,13 @@ TargetInfo redis_target() {
       .summary = "Redis with Sentinel (packages redis-server, redis-sentinel)",
       .options =
           {
-              {"program", "redis-server", "looked up in PATH, or a path"},
-              {"sentinel", "redis-sentinel", "the same"},
+              {"program", "redis-server", "program name in PATH, or a path"},
+              {"sentinel", "redis-sentinel", "Sentinel program name in PATH, or a path"},
               {"wait", "0", "replicas that must have a change before it is acknowledged (WAIT)"},
               {"down-after-ms", kDrawn,
-               "silence after which a Sentinel gives a node up: 500 to 1000"},
-              {"failover-timeout-ms", kDrawn, "2000 to 4000"},
+               "silence after which a Sentinel marks a node down (drawn: random, 500 to 1000)"},
+              {"failover-timeout-ms", kDrawn, "Sentinel failover timeout (drawn: random, 2000 to "
+                                              "4000)"},
               {.name = "aof-rewrite-bytes",
                .fallback = std::to_string(RedisLogSizes().rewrite_bytes),
                .summary = "minimum size at which the append-only file is rewritten",
@@ -230,7 +231,7 @@ TargetInfo redis_target() {
                .fallback = std::to_string(RedisLogSizes().backlog_bytes),
                .summary = "a replica that is further behind needs a full resynchronization",
                .stress = {"16384"}},
-              {"reads", "primary", "primary, or any: replicas answer from what they have", true},
+              {"reads", "primary", "primary, or any: replicas serve reads from their local state", true},
           },
       .make = [](const TargetInfo::Settings& given, uint64_t seed) {
         return Maker(given, seed).make();

@@ -59,7 +59,7 @@ Op unknown(const Op& op, std::string_view cls, std::string text) {
 Op failed(const Op& op, std::string_view cls, std::string text) {
   return complete(op, OpType::kFail, {Symbol(cls), std::move(text), {}, {}});
 }
-Op malformed(const Op& op) { return unknown(op, "malformed", "the answer makes no sense"); }
+Op malformed(const Op& op) { return unknown(op, "malformed", "malformed response"); }
 
 Op read_completion(const Op& op, const RedisReply& reply) {
   if (reply.kind != Kind::kNull && reply.kind != Kind::kString) return malformed(op);
@@ -74,7 +74,7 @@ Op read_completion(const Op& op, const RedisReply& reply) {
 
 Op cas_completion(const Op& op, const RedisReply& reply) {
   if (reply.kind != Kind::kInteger) return malformed(op);
-  if (reply.integer == 0) return failed(op, "mismatch", "the value is another");
+  if (reply.integer == 0) return failed(op, "mismatch", "the value does not match");
   return reply.integer == 1 ? complete(op, OpType::kOk) : malformed(op);
 }
 
@@ -171,7 +171,7 @@ Op redis_wait_completion_of(const Op& op, const RedisClientOptions& options,
   if (reply.integer >= options.wait) return complete(op, OpType::kOk);
   return unknown(
       op, "not-replicated",
-      std::to_string(reply.integer) + " of " + std::to_string(options.wait) + " replicas have it");
+      std::to_string(reply.integer) + " of " + std::to_string(options.wait) + " replicas acknowledged the write");
 }
 
 void open_redis_client(Loop& loop, const NodeInfo& node, const RedisClientOptions& options,
@@ -180,7 +180,7 @@ void open_redis_client(Loop& loop, const NodeInfo& node, const RedisClientOption
     boost::asio::io_context* context = context_of(loop);
     if (context == nullptr)
       return done(environment_error(
-          "this target needs a loop with sockets: it cannot run in virtual time"));
+          "this target uses sockets and cannot run in virtual time"));
     done(std::unique_ptr<Client>(std::make_unique<RedisClient>(loop, *context, node, options)));
   });
 }

@@ -396,7 +396,7 @@ TEST_F(RedisClientTest, VirtualTimeHasNoSockets) {
   ask_redis(loop, node_, {"INFO"},
             [](const Result<RedisReply>& reply) { EXPECT_FALSE(reply.ok()); });
   loop.run();
-  EXPECT_EQ(error, "this target needs a loop with sockets: it cannot run in virtual time");
+  EXPECT_EQ(error, "this target uses sockets and cannot run in virtual time");
 }
 
 }  // namespace

@@ -16,12 +16,12 @@ constexpr const char* kScript = R"(
 rm -f lifeline && mkfifo lifeline || exit 1
 (
   "$2" sentinel.conf
-  echo "assay: redis-sentinel ended with code $?: so does the node"
+  echo "assay: redis-sentinel exited with code $?: stopping the node"
   kill -s KILL 0
 ) &
 (
   read -r nothing <lifeline
-  echo "assay: redis-server ended: so does the node"
+  echo "assay: redis-server exited: stopping the node"
   kill -s KILL 0
 ) &
 exec 9>lifeline

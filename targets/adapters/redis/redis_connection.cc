@@ -265,7 +265,7 @@ void ask_redis(Loop& loop, const NodeInfo& node, const RedisCommand& command,
   if (context == nullptr) {
     return loop.post([done = std::move(done)] {
       done(environment_error(
-          "this target needs a loop with sockets: it cannot run in virtual time"));
+          "this target uses sockets and cannot run in virtual time"));
     });
   }
   auto question = std::make_shared<Question>(*context, node, std::move(done));

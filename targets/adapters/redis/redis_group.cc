@@ -24,10 +24,10 @@ std::string out_of_place(const Layout& layout, const NodeInfo& node,
 std::string out_of_reach(const NodeInfo& node, int expected, const Result<RedisReply>& said) {
   const std::string sentinel = "the Sentinel of " + node.name;
   if (!said) return sentinel + " does not answer: " + said.error().message;
-  if (said->kind == RedisReply::Kind::kError) return sentinel + " says " + said->text;
+  if (said->kind == RedisReply::Kind::kError) return sentinel + " reports " + said->text;
   const SentinelView view = sentinel_view_of(said->items);
-  if (!view.unreached.empty()) return sentinel + " does not reach " + view.unreached;
-  return view.reached == expected ? "" : sentinel + " does not know all others";
+  if (!view.unreached.empty()) return sentinel + " cannot reach " + view.unreached;
+  return view.reached == expected ? "" : sentinel + " has not discovered all other nodes";
 }
 
 class Forming : public std::enable_shared_from_this<Forming> {
@@ -52,7 +52,7 @@ class Forming : public std::enable_shared_from_this<Forming> {
     steps_.push_back({sentinel_down_after_command(times), true,
                       [](const NodeInfo& node, const Result<RedisReply>& reply) {
                         if (reply && reply->kind == RedisReply::Kind::kStatus) return std::string();
-                        return "the Sentinel of " + node.name + " does not take its settings: " +
+                        return "the Sentinel of " + node.name + " rejected its settings: " +
                                (reply ? reply->text : reply.error().message);
                       }});
   }
@@ -87,7 +87,7 @@ class Forming : public std::enable_shared_from_this<Forming> {
       return go_on();
     }
     if (loop_.now() >= limit_)
-      return done_(environment_error("the group did not form: " + problem_));
+      return done_(environment_error("the replication group did not form: " + problem_));
     loop_.at(loop_.now() + kPause, [self = shared_from_this()] { self->go_on(); });
   }
 

@@ -48,7 +48,7 @@ class DiskFault : public NodeFault {
   pid_t program() const override { return prepared_ ? disk_->program() : -1; }
   void program_ended(const ExitStatus& exit) override {
     disk_->ended();
-    context_.lost(kind(), "its disk program: " + describe(exit));
+    context_.lost(kind(), "FUSE helper: " + describe(exit));
   }
   Result<void> heal() override { return {}; }
   Result<void> remove() override {
@@ -105,7 +105,7 @@ class PowerLoss : public DiskFault {
     uint64_t seed = strtoull(setting(settings, "seed", "1").c_str(), nullptr, 10) * 1000 + ++losses_;
     for (const char c : context_.node) seed = seed * 31 + static_cast<unsigned char>(c);
     context_.loop.until(dead, kDies, [this, leader, seed = std::to_string(seed), done](bool all) {
-      if (!all) return done(FaultSeen{.evidence = "its processes do not die"});
+      if (!all) return done(FaultSeen{.evidence = "its processes could not be killed"});
       if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was dropped"});
       const auto lost = disk_->ask("lose " + seed);
       if (!lost) return done(lost.error());
@@ -115,7 +115,7 @@ class PowerLoss : public DiskFault {
                      .evidence = "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
                                  std::to_string(number_in(*lost, "files")) + " files and " +
                                  std::to_string(number_in(*lost, "entries")) +
-                                 " entries were not synced and are gone"});
+                                 " directory entries were unsynced and discarded"});
     });
   }
   void end(Done<FaultSeen> done) override {
@@ -139,7 +139,7 @@ class DiskTrouble : public DiskFault {
   std::string kind() const override { return kind_; }
 
   void begin(const Settings& settings, const std::string&, Done<FaultSeen> done) override {
-    if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was made to fail"});
+    if (skipped()) return done(FaultSeen{.installed = true, .evidence = "no error was injected"});
     const std::string command = word_ == "full"
                                     ? "full " + setting(settings, "room", "0")
                                     : "fail " + setting(settings, "call", "fsync") + " " + setting(settings, "nth", "1");
@@ -183,7 +183,7 @@ std::unique_ptr<NodeFault> make_disk_error(const FaultContext& context) {
   return std::make_unique<DiskTrouble>(context, "disk-error", "fail", "failed", "failed with EIO");
 }
 std::unique_ptr<NodeFault> make_disk_full(const FaultContext& context) {
-  return std::make_unique<DiskTrouble>(context, "disk-full", "full", "refused", "met a full disk (ENOSPC)");
+  return std::make_unique<DiskTrouble>(context, "disk-full", "full", "refused", "failed with ENOSPC (disk full)");
 }
 
 }  // namespace assay::agent

@@ -92,7 +92,7 @@ TEST_F(DiskFaults, TheEndOfTheirProgramIsToldAsALossOfWhatWasPrepared) {
   ::kill(prepare(agent, "disk-full"), SIGKILL);
   const json lost = agent.event("fault-lost");
   EXPECT_EQ(lost["kind"], "disk-full");
-  EXPECT_EQ(lost["why"], "its disk program: killed by signal 9 (Killed)");
+  EXPECT_EQ(lost["why"], "FUSE helper: killed by signal 9 (Killed)");
   EXPECT_FALSE(is_mounted(agent));
 }
 

@@ -37,9 +37,9 @@ Result<void> DiskMount::probe(bool* leftover) const {
   const int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
   if (fd < 0)
     return environment_error(std::string("/dev/fuse: ") + strerror(errno) +
-                             " (FUSE, and root, are needed)");
+                             " (requires FUSE and root)");
   close(fd);
-  if (geteuid() != 0) return environment_error("not root: nothing can be mounted");
+  if (geteuid() != 0) return environment_error("mounting requires root");
   return {};
 }
 
@@ -47,7 +47,7 @@ Result<void> DiskMount::mount(const std::string& folder) {
   if (pid_ > 0) return {};
   int to[2], from[2];
   if (pipe2(to, O_CLOEXEC) != 0 || pipe2(from, O_CLOEXEC) != 0)
-    return environment_error(std::string("cannot make a pipe: ") + strerror(errno));
+    return environment_error(std::string("cannot create a pipe: ") + strerror(errno));
   ChildSpec spec{.in = to[0], .out = from[1]};
   spec.body = [folder, name = name_] {
     return run_disk_program(folder, name, STDIN_FILENO, STDOUT_FILENO);
@@ -73,10 +73,10 @@ Result<void> DiskMount::mount(const std::string& folder) {
 
 Result<std::string> DiskMount::ask(const std::string& command) {
   if (pid_ <= 0)
-    return environment_error("the data folder was not prepared for faults of the disk");
+    return environment_error("the data folder was not prepared for disk faults");
   const std::string line = command + "\n";
   if (write(to_, line.data(), line.size()) != static_cast<ssize_t>(line.size()))
-    return environment_error("the disk program has ended");
+    return environment_error("the FUSE helper has exited");
   ++unanswered_;
   return hear();
 }
@@ -116,9 +116,9 @@ Result<std::string> DiskMount::hear() {
     pollfd ready{from_, POLLIN, 0};
     char block[512];
     if (poll(&ready, 1, patience_ms_) <= 0)
-      return environment_error("the disk program does not answer");
+      return environment_error("the FUSE helper is not responding");
     const ssize_t n = read(from_, block, sizeof block);
-    if (n <= 0) return environment_error("the disk program has ended");
+    if (n <= 0) return environment_error("the FUSE helper has exited");
     heard_.append(block, static_cast<size_t>(n));
   }
 }

@@ -134,9 +134,9 @@ Result<void> Delays::verify() const {
     });
   }
   if (!missing.empty())
-    return environment_error("the rule for " + missing.begin()->first + " is not there");
+    return environment_error("the rule for " + missing.begin()->first + " is missing");
   if (!jump || ours != links_.size())
-    return environment_error("the rules are not as they should be");
+    return environment_error("the installed rules differ from those requested");
   return {};
 }
 
@@ -151,7 +151,7 @@ Result<void> Delays::remove_rules() {
   const auto left = rules();
   if (!left) return left.error();
   for (const std::string& rule : *left) {
-    if (rule.find(chain_) != std::string::npos) return environment_error("still there: " + rule);
+    if (rule.find(chain_) != std::string::npos) return environment_error("rule still installed: " + rule);
   }
   hooked_ = false;
   remove_empty_table();
@@ -165,7 +165,7 @@ Result<Delays::Program> Delays::start_program(const std::map<std::string, LinkDe
   if (pipe2(report, O_CLOEXEC) != 0) {
     const int error = errno;
     queue->close();
-    return environment_error(std::string("cannot make a pipe: ") + strerror(error));
+    return environment_error(std::string("cannot create a pipe: ") + strerror(error));
   }
   const uint16_t number = queue->number();
   const auto hold = [&links, number] {

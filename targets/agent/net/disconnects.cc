@@ -32,7 +32,7 @@ Result<void> Disconnects::probe() {
   }
   if (!killed) return killed.error();
   if (listens != 0)
-    return environment_error("ss -K destroys nothing (CONFIG_INET_DIAG_DESTROY, or not root)");
+    return environment_error("ss -K has no effect (requires CONFIG_INET_DIAG_DESTROY and root)");
   return {};
 }
 

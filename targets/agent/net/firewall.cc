@@ -168,18 +168,18 @@ Result<void> Firewall::probe(bool* found_leftover) {
 
 Result<void> Firewall::verify() const {
   const auto text = nft("list table " + table_, true);
-  if (!text) return environment_error("the rule is not there: " + text.error().message);
+  if (!text) return environment_error("the rule is missing: " + text.error().message);
   try {
     const json listing = json::parse(*text);
     std::map<std::string, uint64_t> elements;
     read_elements(listing, elements);
     for (const std::string& address : cut_) {
       if (elements.erase(address) == 0)
-        return environment_error("the rule for " + address + " is not there");
+        return environment_error("the rule for " + address + " is missing");
     }
-    if (!has_drops(listing)) return environment_error("the rule is not there");
+    if (!has_drops(listing)) return environment_error("the rule is missing");
     if (!elements.empty())
-      return environment_error("the rule for " + elements.begin()->first + " is still there");
+      return environment_error("the rule for " + elements.begin()->first + " is still installed");
   } catch (const json::exception& e) {
     return environment_error(std::string("nft -j: ") + e.what());
   }
@@ -283,7 +283,7 @@ std::string Firewall::chain_commands(const LinkFault& fault,
 
 Result<std::map<std::string, uint64_t>> Firewall::rules(const std::string& kind) const {
   const auto text = nft("list chain " + table_ + " " + chain_of(kind), true);
-  if (!text) return environment_error("the rule is not there: " + text.error().message);
+  if (!text) return environment_error("the rule is missing: " + text.error().message);
   try {
     return read_rules(json::parse(*text), kind);
   } catch (const json::exception& e) {
@@ -314,9 +314,9 @@ Result<void> Firewall::break_links(const LinkFault& fault, const std::vector<std
   if (!seen) return seen.error();
   for (const std::string& address : wanted) {
     if (!seen->contains(address))
-      return environment_error("the rule for " + address + " is not there");
+      return environment_error("the rule for " + address + " is missing");
   }
-  if (seen->size() != wanted.size()) return environment_error("an earlier rule is still there");
+  if (seen->size() != wanted.size()) return environment_error("an earlier rule is still installed");
   return {};
 }
 

@@ -10,7 +10,7 @@ namespace assay::agent {
 
 Result<void> leave_network() {
   if (unshare(CLONE_NEWNET) == 0) return {};
-  return environment_error(std::string("cannot make a network namespace: ") + strerror(errno));
+  return environment_error(std::string("cannot create a network namespace: ") + strerror(errno));
 }
 
 Result<void> configure_network(const std::string& link, const std::string& name,

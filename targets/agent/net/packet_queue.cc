@@ -111,7 +111,7 @@ Result<PacketQueue> PacketQueue::open() {
   if (fd < 0 || bind(fd, reinterpret_cast<const sockaddr*>(&self), sizeof self) != 0) {
     const int error = errno;
     if (fd >= 0) ::close(fd);
-    return environment_error(std::string("no socket to netfilter: ") + strerror(error));
+    return environment_error(std::string("cannot open a netfilter socket: ") + strerror(error));
   }
   const int on = 1;
   setsockopt(fd, SOL_NETLINK, NETLINK_NO_ENOBUFS, &on, sizeof on);
@@ -127,7 +127,7 @@ Result<PacketQueue> PacketQueue::open() {
     if (error != EPERM && error != EEXIST && error != EBUSY) break;
   }
   ::close(fd);
-  return environment_error(std::string("no NFQUEUE: ") + strerror(error));
+  return environment_error(std::string("NFQUEUE is unavailable: ") + strerror(error));
 }
 
 void PacketQueue::close() {

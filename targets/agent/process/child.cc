@@ -130,7 +130,7 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   Prepared child{spec};
   std::vector<std::string> env = merged_environment(spec.env);
   if (!spec.body) {
-    if (spec.argv.empty() || spec.argv[0].empty()) return environment_error("no program named");
+    if (spec.argv.empty() || spec.argv[0].empty()) return environment_error("no program specified");
     const bool is_path = spec.argv[0].find('/') != std::string::npos;
     child.program = is_path ? spec.argv[0] : find_tool(spec.argv[0]);
     if (child.program.empty())
@@ -140,7 +140,7 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   child.env = pointers(env);
   child.parent = getpid();
   Pipe report;
-  if (!report.open()) return system_error("cannot make a pipe");
+  if (!report.open()) return system_error("cannot create a pipe");
   child.report = report.write_end;
   child.nothing = open_nothing();
   const pid_t pid = fork();
@@ -206,9 +206,9 @@ Result<ToolOutput> run_tool(const std::vector<std::string>& argv, const std::str
   using Clock = std::chrono::steady_clock;
   const auto deadline = Clock::now() + std::chrono::milliseconds(patience_ms);
   Pipe out, err;
-  if (!out.open() || !err.open()) return system_error("cannot make a pipe");
+  if (!out.open() || !err.open()) return system_error("cannot create a pipe");
   ChildSpec spec{.argv = argv, .out = out.write_end, .err = err.write_end};
-  if (!input.empty() && (spec.in = text_file(input)) < 0) return system_error("cannot make a file");
+  if (!input.empty() && (spec.in = text_file(input)) < 0) return system_error("cannot create a file");
   const Result<pid_t> pid = spawn(spec);
   if (spec.in >= 0) close(spec.in);
   out.close_write();
@@ -236,7 +236,7 @@ Result<ToolOutput> run_tool(const std::vector<std::string>& argv, const std::str
   while (waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
   }
   if (late)
-    return environment_error(argv[0] + " did not end within " + std::to_string(patience_ms) +
+    return environment_error(argv[0] + " did not exit within " + std::to_string(patience_ms) +
                              " ms");
   output.exit = exit_status(status);
   if (output.exit == ExitStatus{}) return output;

@@ -72,7 +72,7 @@ class ClockFault : public NodeFault {
 
   Result<void> probe(bool* leftover) override {
     if (context_.data_folder.empty())
-      return environment_error("the agent has no folder of its own");
+      return environment_error("the agent has no data folder");
     *leftover |= unlink(path_.c_str()) == 0;
     return {};
   }
@@ -88,7 +88,7 @@ class ClockFault : public NodeFault {
   }
 
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
-    if (!prepared_) return done(environment_error("the daemon was not prepared for it"));
+    if (!prepared_) return done(environment_error("the daemon was not prepared for clock faults"));
     if (context_.daemons.leader(daemon) == 0)
       return done(FaultSeen{.evidence = "it was not running"});
     daemon_ = daemon;
@@ -123,7 +123,7 @@ class ClockFault : public NodeFault {
     context_.loop.until(right, kClockPatience, [bit, evidence, done](bool healed) {
       done(FaultSeen{.installed = healed,
                      .bit = bit,
-                     .evidence = evidence + (healed ? ", and is right again" : ", and still is")});
+                     .evidence = evidence + (healed ? ", and was reset" : ", and could not be reset")});
     });
   }
 
@@ -154,7 +154,7 @@ class ClockFault : public NodeFault {
 
   Result<void> make_file() {
     const int fd = ::open(path_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-    if (fd < 0) return environment_error("cannot make " + path_ + ": " + strerror(errno));
+    if (fd < 0) return environment_error("cannot create " + path_ + ": " + strerror(errno));
     const bool sized = faketime_ || ftruncate(fd, sizeof(ClockFile)) == 0;
     ::close(fd);
     unmap();
@@ -249,7 +249,7 @@ class ClockFault : public NodeFault {
             .bit = bit,
             .evidence = offset      ? "its clock is off by " + seconds_text(*offset)
                         : faketime_ ? "libfaketime is not loaded in its processes"
-                                    : "its clock is not seen",
+                                    : "its clock could not be observed",
             .figure = offset ? offset->count : 0};
   }
 

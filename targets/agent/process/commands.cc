@@ -20,7 +20,7 @@ Result<void> Commands::run(ChildSpec spec, const CommandLimits& limits,
     for (int fd : {out[0], out[1]}) {
       if (fd >= 0) close(fd);
     }
-    return environment_error(std::string("cannot make a pipe: ") + strerror(error));
+    return environment_error(std::string("cannot create a pipe: ") + strerror(error));
   }
   spec.out = out[1];
   spec.err = err[1];

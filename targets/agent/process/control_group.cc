@@ -126,7 +126,7 @@ Result<ControlGroup> ControlGroup::open(const std::string& controller, const std
       group.folder_ = parent + "/" + group_name(run, node);
       const bool made = ::mkdir(group.folder_.c_str(), 0755) == 0;
       if (!made && errno != EEXIST) {
-        why = "cannot make a control group in " + parent + ": " + strerror(errno);
+        why = "cannot create a control group in " + parent + ": " + strerror(errno);
         continue;
       }
       const std::string file = group.folder_ + "/" + control_file(controller, hierarchy.v2);

@@ -87,13 +87,13 @@ void Daemons::start(const std::string& name, const ChildSpec& spec, const std::s
                     Responder responder) {
   const DaemonPtr old = find(name);
   if (!old) return launch(name, spec, log_path, responder);
-  if (old->leader_runs) return responder.fail(name + " is running already");
+  if (old->leader_runs) return responder.fail(name + " is already running");
   // Its leader is dead, some of its children are not: they would hold its ports and files.
   ::kill(-old->group, SIGKILL);
   loop_.until([this, old] { return gone(*old); }, kPatience,
               [=, this](bool is_gone) {
                 if (!is_gone)
-                  return responder.fail("what is left of the earlier " + name + " does not die");
+                  return responder.fail("leftover processes of " + name + " could not be killed");
                 launch(name, spec, log_path, responder);
               });
 }
@@ -141,7 +141,7 @@ void Daemons::end_with_kill(const DaemonPtr& daemon, bool was_running, bool forc
   loop_.until([this, daemon] { return gone(*daemon); }, kPatience,
               [=](bool is_gone) {
                 if (!is_gone)
-                  return responder.fail(daemon->name + " was not seen to exit after SIGKILL");
+                  return responder.fail(daemon->name + " did not exit after SIGKILL");
                 json reply = to_json(daemon->exit);
                 reply.update({{"running", was_running}, {"forced", forced}});
                 responder.ok(std::move(reply));
@@ -177,7 +177,7 @@ void Daemons::pause(const std::string& name, Responder responder) {
   const auto stopped = [stopping, daemon]() mutable { return daemon->group_gone || stopping(); };
   loop_.until(stopped, kPausePatience, [=, this](bool was_seen) {
     if (gone(*daemon)) return responder.ok({{"running", false}});
-    if (!was_seen) return responder.fail(name + " was not seen to stop after SIGSTOP");
+    if (!was_seen) return responder.fail(name + " did not stop after SIGSTOP");
     daemon->frozen = threads_of(members_of_group(daemon->group));
     daemon->broken.clear();
     daemon->paused = true;
@@ -194,7 +194,7 @@ void Daemons::check_pause(Daemon& daemon) const {
   if (!all_stopped(now))
     daemon.broken = "a thread was seen running during the pause";
   else if (now != daemon.frozen)
-    daemon.broken = "a thread ran or ended during the pause";
+    daemon.broken = "a thread ran or exited during the pause";
 }
 
 void Daemons::watch_pause(const DaemonPtr& daemon, int pause) {
@@ -219,7 +219,7 @@ void Daemons::resume(const std::string& name, Responder responder) {
     return daemon->group_gone || std::none_of(threads.begin(), threads.end(), stands);
   };
   loop_.until(goes_on, kPausePatience, [=](bool was_seen) {
-    if (!was_seen) return responder.fail(name + " was not seen to go on after SIGCONT");
+    if (!was_seen) return responder.fail(name + " did not resume after SIGCONT");
     responder.ok({{"running", true}, {"held", why.empty()}, {"why", why}});
   });
 }

@@ -60,7 +60,7 @@ class Freeze : public GroupFault {
     cpu_ms_ = -1;
     if (const auto thawed = freeze(false); !thawed) return thawed;
     for (int looks = 0; looks < 1'000 && (frozen() || !running()); ++looks) usleep(1'000);
-    return frozen() ? Result<void>(environment_error("the group was not seen to thaw"))
+    return frozen() ? Result<void>(environment_error("the control group did not thaw"))
                     : Result<void>();
   }
 
@@ -85,7 +85,7 @@ class Freeze : public GroupFault {
   void look() {
     if (!broken_.empty() || cpu_ms_ < 0 || processes().size() != count_) return;  // killed: no harm
     if (!frozen())
-      broken_ = "it was thawed by others";
+      broken_ = "another process thawed it";
     else if (used_cpu_ms() != cpu_ms_)
       broken_ = "a process ran while it was frozen";
   }

@@ -85,7 +85,7 @@ TEST_F(GroupFaults, FreezeThatOthersHaveLiftedDidNotHold) {
   ASSERT_TRUE(runs_on(daemon));
   const json reply = end(agent, "freeze");
   EXPECT_EQ(reply["bit"], false) << reply;
-  EXPECT_EQ(reply["evidence"], "it was thawed by others");
+  EXPECT_EQ(reply["evidence"], "another process thawed it");
 }
 
 TEST_F(GroupFaults, StarveLeavesABusyTreeItsShareAndNoMore) {

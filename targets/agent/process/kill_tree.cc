@@ -27,7 +27,7 @@ class KillTree : public NodeFault {
     context_.loop.until(none_left, kTreePatience, [leader, extinction, done](bool all) {
       FaultSeen seen{.installed = all, .bit = all && leader != 0};
       seen.evidence = std::to_string(extinction->killed()) + " processes " +
-                      (all ? "killed, those in sessions of their own included" : "do not die");
+                      (all ? "killed, including those in their own sessions" : "could not be killed");
       if (leader == 0) seen.evidence = "it was not running";
       done(seen);
     });

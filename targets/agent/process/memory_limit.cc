@@ -27,8 +27,8 @@ class MemoryLimit : public GroupFault {
   }
   bool bites() override { return hits() > before_ || kills() > kills_before_; }
   std::string evidence() override {
-    return "ran into the limit " + std::to_string(hits() - before_) + " times, killed " +
-           std::to_string(kills() - kills_before_) + " times for it";
+    return "hit the limit " + std::to_string(hits() - before_) + " times, OOM-killed " +
+           std::to_string(kills() - kills_before_) + " times";
   }
   Nanos patience() const override { return kLimitPatience; }
   Result<void> lift() override {

@@ -24,7 +24,7 @@ class Starve : public GroupFault {
   }
   bool bites() override { return throttled() > before_; }
   std::string evidence() override {
-    return "held back " + std::to_string(throttled() - before_) + " times";
+    return "throttled " + std::to_string(throttled() - before_) + " times";
   }
   Nanos patience() const override { return kThrottlePatience; }
   Result<void> lift() override {

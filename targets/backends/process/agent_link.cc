@@ -42,7 +42,7 @@ void AgentLink::connect(std::unique_ptr<AgentCarrier> carrier,
   if (!options_.control_address.empty()) hello["control"] = options_.control_address;
   send(hello);
   after(kGreetingTime, [](AgentLink& link) {
-    if (link.state_ == State::kGreeting) link.lose("said no hello within 12 s");
+    if (link.state_ == State::kGreeting) link.lose("sent no handshake within 12 s");
   });
 }
 
@@ -70,23 +70,23 @@ void AgentLink::received(std::string_view bytes) {
   const auto self = shared_from_this();  // a callback may destroy the node
   splitter_.feed(
       bytes, [this](std::string_view line) { on_line(line); },
-      [this] { lose("sent an endless line"); });
+      [this] { lose("sent a line that is too long"); });
 }
 
 void AgentLink::on_line(std::string_view line) {
   if (state_ == State::kGone) return;
   const Json json = Json::parse(line, nullptr, false);
-  if (!json.is_object()) return lose("sent a line that is no JSON object");
+  if (!json.is_object()) return lose("sent a line that is not a JSON object");
   if (state_ == State::kGreeting) return on_hello(json);
   if (json.contains("id")) return on_reply(json);
   on_event(json);
 }
 
 void AgentLink::on_hello(const Json& hello) {
-  if (hello.contains("error")) return lose("cannot begin: " + text_of(hello, "error"));
+  if (hello.contains("error")) return lose("cannot start: " + text_of(hello, "error"));
   const auto protocol = hello.find("protocol");
   if (text_of(hello, "hello") != agent::kHello || protocol == hello.end()) {
-    return lose("is no assay-agent");
+    return lose("is not assay-agent");
   }
   if (*protocol != agent::kProtocol) {
     return lose("speaks protocol " + protocol->dump() + ", this driver " +
@@ -110,7 +110,7 @@ void AgentLink::on_hello(const Json& hello) {
   }
   if (powers_.delay && options_.address.find(':') != std::string::npos) {
     powers_.delay = false;
-    powers_.no_delay = powers_.faults["delay"] = "packets of IPv6 cannot be slowed";
+    powers_.no_delay = powers_.faults["delay"] = "IPv6 packets cannot be delayed";
   }
   const auto pid = hello.find("pid");
   if (pid != hello.end() && pid->is_number_integer()) pid_ = pid->get<int>();
@@ -135,7 +135,7 @@ void AgentLink::beat() {
 void AgentLink::on_reply(const Json& reply) {
   const auto it =
       reply["id"].is_number_integer() ? pending_.find(reply["id"].get<int64_t>()) : pending_.end();
-  if (it == pending_.end()) return lose("answered what nobody asked");
+  if (it == pending_.end()) return lose("sent a response to an unknown request");
   const Answer answer = std::move(it->second);
   pending_.erase(it);
   if (reply.contains("error")) return answer(environment_error(text_of(reply, "error")));
@@ -146,10 +146,10 @@ void AgentLink::on_event(const Json& event) {
   const std::string kind = text_of(event, "event");
   if (kind == "self-heal") {
     const std::string left = text_of(event, "heal_error");
-    return lose("healed by itself: " + text_of(event, "why") +
+    return lose("healed its faults and exited: " + text_of(event, "why") +
                 (left.empty() ? "" : "; it could not undo " + left));
   }
-  if (kind == "bad-line") return lose("did not understand: " + text_of(event, "why"));
+  if (kind == "bad-line") return lose("rejected a request: " + text_of(event, "why"));
   std::function<void()> tell;  // apart from the reading, so that only the agent's faults are caught
   try {
     if (kind == "log") tell = log_line(event);
@@ -171,7 +171,7 @@ void AgentLink::on_event(const Json& event) {
               why = event.at("why").get<std::string>()] { on_unpaused(daemon, why); };
     }
   } catch (const Json::exception& e) {
-    return lose(std::string("sent nonsense: ") + e.what());
+    return lose(std::string("sent a malformed message: ") + e.what());
   }
   if (tell) tell();
 }
@@ -221,7 +221,7 @@ void AgentLink::close(std::function<void(Result<void>)> done) {
   after(kCloseTime, [](AgentLink& link) {
     if (link.state_ != State::kClosing) return;
     link.carrier_->kill();
-    link.lose("did not end within 10 s");
+    link.lose("did not exit within 10 s");
   });
 }
 

@@ -110,9 +110,9 @@ void AgentLinks::heal_delays(Callback<Effect> done) {
       },
       [](const HeldPackets& held) {
         return Effect{true, held.packets > 0,
-                      std::to_string(held.packets) + " packets came late, " +
-                          std::to_string(held.duplicates) + " of them twice, " +
-                          std::to_string(held.overtaken) + " after a later one"};
+                      std::to_string(held.packets) + " packets were delayed, " +
+                          std::to_string(held.duplicates) + " duplicated, " +
+                          std::to_string(held.overtaken) + " reordered"};
       },
       std::move(done));
 }
@@ -125,8 +125,8 @@ void AgentLinks::break_links(const LinkFault& fault, const std::vector<Cut>& lin
 }
 
 void AgentLinks::mend_links(const std::string& kind, Callback<Effect> done) {
-  const std::string did = kind == "reset"        ? " packets were answered by a reset"
-                          : kind == "disconnect" ? " ends of connections were destroyed"
+  const std::string did = kind == "reset"        ? " packets were rejected with a reset"
+                          : kind == "disconnect" ? " sockets were destroyed"
                                                  : " packets were dropped";
   Packets::of(
       nodes_, [kind](Node& node, auto mended) { node.mend_links(kind, std::move(mended)); },

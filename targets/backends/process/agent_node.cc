@@ -21,7 +21,7 @@ AgentLink::Answer reading(Node::Done<T> done, T (*read)(const Json&)) {
     try {
       value = reply ? Result<T>(read(*reply)) : Result<T>(reply.error());
     } catch (const Json::exception& e) {
-      value = environment_error(std::string("an agent answered nonsense: ") + e.what());
+      value = environment_error(std::string("malformed response from an agent: ") + e.what());
     }
     done(std::move(value));
   };

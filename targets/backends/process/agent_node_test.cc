@@ -45,7 +45,7 @@ struct Wire {
       if (!fields.contains("error")) fields["ok"] = true;
       return say(fields);
     }
-    ADD_FAILURE() << "nobody asked for " << word;
+    ADD_FAILURE() << "unknown request for " << word;
   }
   int count(const std::string& word) const {
     return static_cast<int>(std::count_if(
@@ -139,7 +139,7 @@ TEST_F(AgentNodeTest, LinksOfAnIpv6NodeAreSaidNotToBeSlowed) {
 
 TEST_F(AgentNodeTest, AWrongHelloIsRefusedWithTheReason) {
   const std::pair<json, const char*> rows[] = {{{{"protocol", 2}}, "protocol 2"},
-                                               {{{"hello", "other"}}, "no assay-agent"},
+                                               {{{"hello", "other"}}, "not assay-agent"},
                                                {{{"run", "other"}}, "other"},
                                                {{{"node", "n2"}}, "n2"},
                                                {{{"error", "cannot unshare"}}, "cannot unshare"}};
@@ -152,7 +152,7 @@ TEST_F(AgentNodeTest, AWrongHelloIsRefusedWithTheReason) {
   }
   connect();
   wire->say_text("bash: assay-agent: not found\n");
-  EXPECT_THAT(greeted.at(0), HasSubstr("no JSON object"));
+  EXPECT_THAT(greeted.at(0), HasSubstr("not a JSON object"));
   EXPECT_TRUE(lost.empty()) << "who starts a node learns it from the greeting alone";
 }
 
@@ -160,7 +160,7 @@ TEST_F(AgentNodeTest, ASilentAgentIsGivenUpAfterTwelveSeconds) {
   run_for(milliseconds(11'900));
   EXPECT_TRUE(greeted.empty());
   run_for(milliseconds(200));
-  EXPECT_THAT(greeted.at(0), HasSubstr("no hello"));
+  EXPECT_THAT(greeted.at(0), HasSubstr("no handshake"));
 }
 
 TEST_F(AgentNodeTest, AnAgentThatEndsBeforeItsHelloIsAnError) {
@@ -201,21 +201,21 @@ TEST_F(AgentNodeTest, TheLossOfTheAgentIsToldOnceAndEndsEveryRequestOnce) {
       {[](Wire& w) {
          w.say({{"event", "self-heal"}, {"why", "no input for 5 s"}});
        },
-       "healed by itself: no input"},
+       "healed its faults and exited: no input"},
       {[](Wire& w) {
          w.say({{"event", "bad-line"}, {"why", "x"}});
        },
-       "did not understand"},
-      {[](Wire& w) { w.say_text("segmentation fault\n"); }, "no JSON object"},
+       "rejected a request"},
+      {[](Wire& w) { w.say_text("segmentation fault\n"); }, "not a JSON object"},
       {[](Wire& w) {
          w.say({{"id", 999}, {"ok", true}});
        },
-       "nobody asked"},
+       "unknown request"},
       {[](Wire& w) {
          w.say({{"event", "exit"}, {"pid", "x"}});
        },
-       "nonsense"},
-      {[](Wire& w) { w.say_text(std::string(40 << 20, 'x')); }, "endless line"},
+       "malformed"},
+      {[](Wire& w) { w.say_text(std::string(40 << 20, 'x')); }, "too long"},
   };
   for (const auto& row : rows) {
     SCOPED_TRACE(row.why);
@@ -242,7 +242,7 @@ TEST_F(AgentNodeTest, AMalformedReplyIsAnErrorOfThatRequest) {
   wire->hello();
   node->kill("d", note<KillReport>("kill"));
   wire->answer("kill", {{"running", "perhaps"}});
-  EXPECT_THAT(results.at(0), HasSubstr("nonsense"));
+  EXPECT_THAT(results.at(0), HasSubstr("malformed"));
   EXPECT_TRUE(lost.empty());
 }
 
@@ -302,7 +302,7 @@ TEST_F(AgentNodeTest, ACloseThatFailsSaysSo) {
     run_for(seconds(1));
   }
   EXPECT_TRUE(wire->killed);
-  EXPECT_THAT(results.at(2), HasSubstr("did not end within 10 s"));
+  EXPECT_THAT(results.at(2), HasSubstr("did not exit within 10 s"));
   EXPECT_TRUE(lost.empty());
 }
 
@@ -411,10 +411,10 @@ TEST_F(LinksTest, ALinkThatStaysSilentIsNamed) {
 
 TEST_F(LinksTest, ARuleThatIsNotThereIsAFailure) {
   cut({{0, 1}});
-  wire->answer("cut", {{"error", "the rule is not there"}});
+  wire->answer("cut", {{"error", "the rule is missing"}});
   EXPECT_TRUE(failure.empty());
   first_wire->answer("cut");
-  EXPECT_EQ(failure, "n2: the rule is not there");
+  EXPECT_EQ(failure, "n2: the rule is missing");
 }
 
 }  // namespace

@@ -174,7 +174,7 @@ void delay_links(Loop& loop, const std::vector<Node*>& nodes,
       .verb = "held a packet",
       .amount =
           [held](const DirectedLink& link) {
-            return held(link) < Nanos{} ? "for no time" : "for " + format_duration(held(link));
+            return held(link) < Nanos{} ? "for 0s" : "for " + format_duration(held(link));
           }};
   std::make_shared<LinkFaulting>(loop, nodes, std::move(all), std::move(fault),
                                  loop.now() + slowest + patience, std::move(done))

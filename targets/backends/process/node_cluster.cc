@@ -133,21 +133,21 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
       const auto state = weak.lock();
       if (state && !state->closing)
         state->options.hooks.lost(
-            environment_error(kind + " on " + state->name(node) + " did not hold: " + why));
+            environment_error(kind + " on " + state->name(node) + " did not stay in effect: " + why));
     };
     events.on_lost = [weak, node](const Error& why) {
       const auto state = weak.lock();
       if (!state || state->closing) return;
-      std::string text = "the agent of " + state->name(node) + " is lost: " + why.message;
+      std::string text = "the agent of " + state->name(node) + " was lost: " + why.message;
       for (const std::string& kind : state->members[node].own_faults)
-        text += "; " + kind + " may still be in force there: its end was not run";
+        text += "; " + kind + " may still be in effect there: its end command was not run";
       state->options.hooks.lost(environment_error(text));
     };
     events.on_undelayed = [weak, node](const std::string& why) {
       const auto state = weak.lock();
       if (state && !state->closing)
         state->options.hooks.lost(
-            environment_error("a delay at " + state->name(node) + " did not hold: " + why));
+            environment_error("a delay at " + state->name(node) + " did not stay in effect: " + why));
     };
     members[node].hand->set_events(std::move(events));
   }
@@ -166,7 +166,7 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
     if (member.running) return answer(std::move(done), Effect{true, true, ""});
     if (member.has(&NodeFault::ends_daemon))
       return answer(std::move(done),
-                    Effect{true, true, name(node) + " starts when a fault of its node has ended"});
+                    Effect{true, true, name(node) + " will start when the fault on its node ends"});
     member.others.push_back(std::move(done));
     if (std::exchange(member.starting, true)) return;
     launch(node, [self = shared_from_this(), node](const Result<Effect>& started) {
@@ -251,18 +251,18 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
     target.status(
         loop, layout.nodes[node],
         [self = shared_from_this(), node, limit, done](Result<Value> status) {
-          if (status) return done(Effect{true, true, self->name(node) + " answers"});
+          if (status) return done(Effect{true, true, self->name(node) + " is responding"});
           if (!self->members[node].running) {
             if (self->members[node].asked)
               return done(Effect{true, false, self->name(node) + " was killed again"});
             return done(environment_error(self->name(node) +
-                                          " ended before it answered: see its log in " +
+                                          " exited before it responded: see its log in " +
                                           self->layout.nodes[node].folder));
           }
           if (self->loop.now() >= limit) {
             return done(Effect{
                 true, false,
-                self->name(node) + " was started but does not answer: " + status.error().message});
+                self->name(node) + " was started but is not responding: " + status.error().message});
           }
           self->loop.at(self->loop.now() + kPoll,
                         [self, node, limit, done] { self->await_answer(node, limit, done); });
@@ -279,13 +279,13 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
       self->members[node].running = self->members[node].paused = false;
       if (!report->was_running)
         return done(Effect{true, false, self->name(node) + " was not running"});
-      self->confirm_down(node, self->name(node) + " ended by " + describe(report->end), done);
+      self->confirm_down(node, self->name(node) + " exited with " + describe(report->end), done);
     });
   }
 
   void confirm_down(int node, const std::string& how, Callback<Effect> done) {
     target.status(loop, layout.nodes[node], [how, done](Result<Value> status) {
-      if (status) return done(Effect{true, false, how + ", and yet it answers"});
+      if (status) return done(Effect{true, false, how + ", but it still responds"});
       done(Effect{true, true, how + ", its port: " + status.error().message});
     });
   }
@@ -315,8 +315,8 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
       self->members[node].paused = false;
       if (!ours || !report->was_running) return done(Effect{true, false, ""});
       done(Effect{true, report->held,
-                  self->name(node) + (report->held ? " stood still until now"
-                                                   : " did not stand still: " + report->why)});
+                  self->name(node) + (report->held ? " stayed paused"
+                                                   : " did not stay paused: " + report->why)});
     });
   }
 
@@ -401,7 +401,7 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
     if (!member.running || member.stands_still()) {
       return answer(std::move(done),
                     Effect{false, false,
-                           name(node) + (member.running ? " stands still" : " is not running")});
+                           name(node) + (member.running ? " is paused" : " is not running")});
     }
     const FaultCommands commands = target.fault_commands(kind, layout, layout.nodes[node]);
     member.own_faults.insert(kind);
@@ -472,8 +472,8 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
   }
 
   Error left_behind(int node, const Error& why) const {
-    return environment_error("what was done to " + name(node) + " (" + layout.nodes[node].address +
-                             ") may be in force there still: " + why.message);
+    return environment_error("faults injected on " + name(node) + " (" + layout.nodes[node].address +
+                             ") may still be in effect: " + why.message);
   }
 
   void diagnose(int node, std::function<void()> done) {

@@ -85,7 +85,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
     run(commands_.verify, [](Attempt& self, const CommandOutput& ran, const std::string& why) {
       if (!why.empty() && !self.is_late()) return self.later(&Attempt::verify_begun);
       self.effect_.bit = why.empty();
-      const std::string verified = why.empty() ? last_words(ran) : "not in force: " + why;
+      const std::string verified = why.empty() ? last_words(ran) : "not in effect: " + why;
       const bool two = !self.words_.empty() && !verified.empty();
       self.conclude(self.words_ + (two ? "; " : "") + verified);
     });
@@ -102,7 +102,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
     run(commands_.verify, [](Attempt& self, const CommandOutput& ran, const std::string& why) {
       const bool ended = !ran.timed_out && ran.end.signal == 0 && ran.end.code == kNotInForce;
       if (!ended && !self.is_late()) return self.later(&Attempt::run_end);
-      if (!ended) return self.conclude(why.empty() ? "still in force" : "who knows? " + why);
+      if (!ended) return self.conclude(why.empty() ? "still in effect" : "state unknown: " + why);
       self.effect_.installed = true;
       self.hand_.forget(self.kind_, [self = self.shared_from_this()](const Result<void>& forgot) {
         forgot ? self->done_(self->effect_) : self->fail(forgot.error());

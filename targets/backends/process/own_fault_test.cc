@@ -149,7 +149,7 @@ TEST_F(OwnFaultCommands, OneThatIsNeverInForceDidNotBite) {
   const auto effect = begin();
   EXPECT_TRUE(effect->installed);
   EXPECT_FALSE(effect->bit);
-  EXPECT_THAT(effect->evidence, HasSubstr("not in force: verify exited with 1"));
+  EXPECT_THAT(effect->evidence, HasSubstr("not in effect: verify exited with 1"));
   EXPECT_GE(loop.now(), seconds(5));
 }
 
@@ -170,7 +170,7 @@ TEST_F(OwnFaultCommands, OneThatStaysIsNotHealedAndStaysPromised) {
   node.exits["verify"] = {0};
   const auto effect = end();
   EXPECT_FALSE(effect->installed);
-  EXPECT_EQ(effect->evidence, "n1: still in force");
+  EXPECT_EQ(effect->evidence, "n1: still in effect");
   EXPECT_THAT(node.log, testing::Not(testing::Contains("forget compact")));
 }
 
@@ -178,7 +178,7 @@ TEST_F(OwnFaultCommands, OneOfWhichNobodyKnowsIsNotHealed) {
   node.exits["verify"] = {7};
   const auto effect = end();
   EXPECT_FALSE(effect->installed);
-  EXPECT_EQ(effect->evidence, "n1: who knows? verify exited with 7: verify says");
+  EXPECT_EQ(effect->evidence, "n1: state unknown: verify exited with 7: verify says");
 }
 
 TEST_F(OwnFaultCommands, OneThatWasGoneBeforeItsEndDidNotLast) {

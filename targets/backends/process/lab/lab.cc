@@ -69,7 +69,7 @@ Result<void> check_name(const std::string& name) {
   if (!name.empty() && name.size() <= 12 && name[0] != '-' &&
       name.find_first_not_of(kLetters) == std::string::npos)
     return {};
-  return input_error("a lab's name is at most 12 letters of lower case, digits and -, found \"" +
+  return input_error("expected a lab name of at most 12 lowercase letters, digits and -, found \"" +
                      name + "\"");
 }
 
@@ -97,7 +97,7 @@ class LabLock {
       std::error_code error;
       fs::create_directories(kLabs, error);
       const int fd = open(kLabs, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-      if (fd < 0 && errno != ENOENT) return failed(std::string("cannot make ") + kLabs, errno);
+      if (fd < 0 && errno != ENOENT) return failed(std::string("cannot create ") + kLabs, errno);
       struct stat locked {
       }, there{};
       if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0 && fstat(fd, &locked) == 0 &&
@@ -105,7 +105,7 @@ class LabLock {
         return LabLock(fd);
       if (fd >= 0) close(fd);
       if (Clock::now() > deadline)
-        return environment_error("another `assay lab` has been at work for a minute");
+        return environment_error("timed out after a minute waiting for another `assay lab` command");
     }
   }
   LabLock(LabLock&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
@@ -176,8 +176,8 @@ Result<std::string> free_network() {
         return candidate;
     }
   }
-  return environment_error("no private network is free: this machine has routes to all that were "
-                           "tried (10.207, 172.29 and 192.168)");
+  return environment_error("no free private subnet: this machine has routes to all candidates "
+                           "(10.207, 172.29 and 192.168)");
 }
 
 Lab make_lab(const std::string& name, const std::string& network, int nodes) {
@@ -339,7 +339,7 @@ Result<void> wait_for_sshd(const Lab& lab, size_t node) {
   const std::string log = text_of(lab.nodes[node].folder + "/sshd.log");
   const size_t end = log.find_last_not_of("\r\n");
   const size_t start = end == std::string::npos ? end : log.rfind('\n', end);
-  return environment_error("no SSH to " + lab.nodes[node].name + ": " + why +
+  return environment_error("cannot connect over SSH to " + lab.nodes[node].name + ": " + why +
                            (end == std::string::npos
                                 ? ""
                                 : " (its log: " + log.substr(start + 1, end - start) + ")"));
@@ -348,7 +348,7 @@ Result<void> wait_for_sshd(const Lab& lab, size_t node) {
 Result<void> make_server_folder() {
   if (mkdir(kServerFolder, 0755) == 0) return write_file(kMadeServerFolder, "");
   if (errno == EEXIST) return {};
-  return failed(std::string("cannot make ") + kServerFolder, errno);
+  return failed(std::string("cannot create ") + kServerFolder, errno);
 }
 
 // All that `up` does, between the making of the lab's folder and the last file.
@@ -438,7 +438,7 @@ Result<Lab> build_lab(const LabOptions& options) {
   const Lab lab = make_lab(options.name, *network, options.nodes);
   std::error_code error;
   fs::create_directories(lab.folder, error);
-  if (error) return environment_error("cannot make " + lab.folder + ": " + error.message());
+  if (error) return environment_error("cannot create " + lab.folder + ": " + error.message());
   fs::permissions(lab.folder, fs::perms::owner_all);
   const Json state = {{"name", lab.name}, {"network", lab.network}, {"nodes", options.nodes}};
   if (auto written = write_file(state_file(lab.name), state.dump() + "\n"); !written)
@@ -451,12 +451,12 @@ Result<Lab> build_lab(const LabOptions& options) {
 
 Result<void> lab_means() {
   if (geteuid() != 0)
-    return environment_error("a lab needs root: network namespaces, and an sshd in each");
+    return environment_error("a lab needs root to create network namespaces and run an sshd in each");
   if (!namespace_facts().has_sys_admin)
     return environment_error("a lab needs CAP_SYS_ADMIN: make the container privileged");
   if (namespace_facts().in_chroot)
-    return environment_error("a lab needs a root folder that is a mount of its own, which that of this "
-                             "chroot is not: before chroot DIR, `mount --rbind DIR DIR`");
+    return environment_error("a lab needs / to be a mount point, and in this chroot it is not: "
+                             "run `mount --rbind DIR DIR` before chroot DIR");
   const struct {
     const char* tool;
     const char* package;
@@ -479,14 +479,14 @@ Result<Lab> lab_up(const LabOptions& options) {
   if (!lock) return lock.error();
   if (is_up(options.name))
     return environment_error("the lab " + options.name +
-                             " is up already: `assay lab down --name " + options.name +
-                             "` first, or take another --name");
+                             " is already up: run `assay lab down --name " + options.name +
+                             "` first, or choose another --name");
   if (auto cleaned = remove_lab(options.name); !cleaned) return cleaned.error();
   auto lab = build_lab(options);
   if (lab) return lab;
   std::string why = lab.error().message;
   if (auto cleaned = remove_lab(options.name); !cleaned)
-    why += "; what was made of it is still there: " + cleaned.error().message;
+    why += "; cleanup also failed: " + cleaned.error().message;
   return environment_error("cannot bring the lab up: " + why);
 }
 
@@ -504,7 +504,7 @@ std::vector<std::string> lab_names() {
 Result<Lab> find_lab(const std::string& name) {
   if (auto named = check_name(name); !named) return named.error();
   if (access(kLabs, F_OK) == 0 && access(state_file(name).c_str(), F_OK) != 0 && errno == EACCES)
-    return environment_error("the lab " + name + " is root's");
+    return environment_error("the lab " + name + " belongs to root");
   const Json state = Json::parse(text_of(state_file(name)), nullptr, false);
   if (state.is_object() && state.contains("network") && state["network"].is_string() &&
       parse_network(state["network"].get<std::string>() + ".0") && state.contains("nodes") &&
@@ -515,7 +515,7 @@ Result<Lab> find_lab(const std::string& name) {
 
 Result<std::string> lab_down(const std::string& name) {
   if (auto named = check_name(name); !named) return named.error();
-  if (geteuid() != 0) return environment_error("a lab needs root, to be removed too");
+  if (geteuid() != 0) return environment_error("removing a lab needs root");
   const auto lock = LabLock::take();
   if (!lock) return lock.error();
   return remove_lab(name);

@@ -207,7 +207,7 @@ TEST_F(LabTest, ItIsBroughtUpOnce) {
   const Lab lab = up(1);
   const auto second = lab_up({.name = lab.name});
   ASSERT_FALSE(second.ok());
-  EXPECT_NE(second.error().message.find("is up already"), std::string::npos) << second.error().message;
+  EXPECT_NE(second.error().message.find("is already up"), std::string::npos) << second.error().message;
   EXPECT_TRUE(lab_status(lab)[0].up());
 }
 

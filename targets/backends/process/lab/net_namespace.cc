@@ -112,7 +112,7 @@ std::vector<pid_t> processes_in(const NetNamespace& where) {
 
 Result<int> kill_processes_in(const NetNamespace& where) {
   if (net_namespace_of(getpid()) == where)
-    return environment_error("this process is in the network namespace that is to end");
+    return environment_error("cannot remove the network namespace that this process runs in");
   std::set<pid_t> killed;
   const auto start = Clock::now();
   for (;;) {
@@ -120,7 +120,7 @@ Result<int> kill_processes_in(const NetNamespace& where) {
     if (left.empty()) return static_cast<int>(killed.size());
     const auto waited = Clock::now() - start;
     if (waited > kPatience)
-      return environment_error("process " + std::to_string(left[0]) + " does not die");
+      return environment_error("process " + std::to_string(left[0]) + " could not be killed");
     for (pid_t process : left) {
       kill_in(where, process);
       if (waited > kThawAfter) thaw(process);

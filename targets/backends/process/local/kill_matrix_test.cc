@@ -183,10 +183,10 @@ TEST_P(KillMatrix, AtMomentsOfTheEndNothingIsLeft) {
 
 constexpr Victim kVictims[] = {
     {"private", "launcher", 1'000 + SIGKILL, ""},
-    {"private", "init", 255, "the init of the run was killed by signal 9"},
+    {"private", "init", 255, "the sandbox's init process was killed by signal 9"},
     {"private", "driver", 255, "the driver was killed by signal 9"},
     {"private", "agent", 255, "is lost: killed by signal 9"},
-    {"private", "delay", 255, "a delay did not hold: its queue program: killed by signal 9"},
+    {"private", "delay", 255, "a delay did not hold: packet queue helper: killed by signal 9"},
     {"host", "driver", 1'000 + SIGKILL, ""},
     {"host", "agent", 255, "is lost: killed by signal 9"},
 };

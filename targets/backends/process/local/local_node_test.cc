@@ -246,7 +246,7 @@ TEST(LocalNode, BeatsKeepAnAgentAliveAndADriverThatStandsStillLosesIt) {
   EXPECT_TRUE(stage.lost.empty());
   std::this_thread::sleep_for(std::chrono::milliseconds(6'000));
   ASSERT_TRUE(stage.loop.run_until([&] { return !stage.lost.empty(); }));
-  EXPECT_EQ(stage.lost, std::vector<std::string>{"n1: healed by itself: no input for 5 s"});
+  EXPECT_EQ(stage.lost, std::vector<std::string>{"n1: healed its faults and exited: no input for 5 s"});
   EXPECT_FALSE(process_runs(daemon));
 }
 
@@ -451,7 +451,7 @@ TEST_F(PrivateNodes, ARuleThatIsSecretlyNotInstalledIsNoticed) {
       cut_links(stage.loop, {&first, &second}, {{0, 1}}, seconds(1), done);
     });
     ASSERT_FALSE(report.ok());
-    EXPECT_NE(report.error().message.find("n2: the rule is not there"), std::string::npos)
+    EXPECT_NE(report.error().message.find("n2: the rule is missing"), std::string::npos)
         << report.error().message;
   });
 }
@@ -605,7 +605,7 @@ TEST_F(PrivateNodes, ADelayThatIsSecretlyNotInstalledIsNoticed) {
       delay_links(stage.loop, {&first, &second}, {{{0, 1}, {.delay = kDelay}}}, seconds(1), done);
     });
     ASSERT_FALSE(report.ok());
-    EXPECT_NE(report.error().message.find("n2: the rule for 10.77.0.11 is not there"),
+    EXPECT_NE(report.error().message.find("n2: the rule for 10.77.0.11 is missing"),
               std::string::npos)
         << report.error().message;
   });
@@ -803,7 +803,7 @@ TEST_F(PrivateNodes, FaultsOfLinksThatAreSecretlyNotMadeAreNoticed) {
     for (const char* kind : {"loss", "rate", "reset"}) {
       const auto report = tried({kind, {{"percent", 30}, {"kbytes", 4}}});
       ASSERT_FALSE(report.ok()) << kind;
-      EXPECT_NE(report.error().message.find("n2: the rule is not there"), std::string::npos)
+      EXPECT_NE(report.error().message.find("n2: the rule is missing"), std::string::npos)
           << report.error().message;
     }
     const NodeConnection connection(first, second);

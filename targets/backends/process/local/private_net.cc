@@ -96,7 +96,7 @@ Result<void> make_bridge() {
   batch += "link set avtry master " + bridge + "\n";
   batch += "link del avtry\n";
   if (auto made = run_ip(batch); !made) {
-    return refused("cannot make a bridge and veth pairs", made.error());
+    return refused("cannot create a bridge and veth pairs", made.error());
   }
   return {};
 }
@@ -105,7 +105,7 @@ Result<void> try_rules(const std::string& run_id) {
   bool leftover = false;
   agent::Firewall firewall({run_id, "try"});
   const auto tried = firewall.probe(&leftover);
-  if (!tried) return refused("cannot make an nftables rule", tried.error());
+  if (!tried) return refused("cannot create an nftables rule", tried.error());
   return {};
 }
 
@@ -189,7 +189,7 @@ Result<void> enter_private_world(const std::string& run_id) {
   const gid_t gid = getgid();
   const bool is_root = geteuid() == 0;
   const int kinds = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | (is_root ? 0 : CLONE_NEWUSER);
-  if (unshare(kinds) != 0) return refused("namespaces are refused", errno);
+  if (unshare(kinds) != 0) return refused("cannot create namespaces", errno);
   if (!is_root) {
     if (auto mapped = map_ids(uid, gid); !mapped) return mapped;
   }
@@ -198,7 +198,7 @@ Result<void> enter_private_world(const std::string& run_id) {
   sigprocmask(SIG_BLOCK, &signals, &mask);
   int line[2];
   if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, line) != 0)
-    return refused("no socket", errno);
+    return refused("cannot create a socket", errno);
   const pid_t init = fork();
   if (init < 0) return refused("cannot fork", errno);
   if (init > 0) {

@@ -50,7 +50,7 @@ bool root_is_no_mount() {
 }
 
 Refusal setting(const std::string& name, const std::string& value, const std::string& wanted) {
-  return {name + " is " + value, "set it to " + wanted + ", or be root"};
+  return {name + " is " + value, "set it to " + wanted + ", or run as root"};
 }
 
 }  // namespace
@@ -75,15 +75,15 @@ NamespaceFacts namespace_facts() {
 Refusal namespace_refusal(const NamespaceFacts& facts, int error) {
   if (error == ENOSPC || error == EUSERS) {
     if (!facts.is_root && facts.max_user == "0") {
-      return setting("user.max_user_namespaces", "0", "some thousands");
+      return setting("user.max_user_namespaces", "0", "several thousand");
     }
     if (facts.max_net == "0") return {"user.max_net_namespaces is 0", "raise it"};
-    return {"the limit of namespaces is reached (user.max_user_namespaces " + facts.max_user +
+    return {"the namespace limit is reached (user.max_user_namespaces " + facts.max_user +
                 ", user.max_net_namespaces " + facts.max_net + ")",
             "raise it"};
   }
   if (error == EINVAL && facts.has_threads) {
-    return {"this process has threads already (ThreadSanitizer starts one)", "be root"};
+    return {"this process already has threads (ThreadSanitizer starts one)", "run as root"};
   }
   if (error == EINVAL || error == ENOSYS) return {"the kernel was built without namespaces", ""};
   if (facts.is_root && !facts.has_sys_admin) {
@@ -93,15 +93,15 @@ Refusal namespace_refusal(const NamespaceFacts& facts, int error) {
     return {"a seccomp filter, as in a container", "make the container privileged"};
   }
   if (facts.is_root) return {"the system forbids it", ""};
-  if (facts.in_chroot) return {"this is a chroot, where only root may have it", "be root"};
+  if (facts.in_chroot) return {"only root can create namespaces in a chroot", "run as root"};
   if (facts.userns_clone == "0") return setting("kernel.unprivileged_userns_clone", "0", "1");
   if (facts.max_user == "0") {
-    return setting("user.max_user_namespaces", "0", "some thousands");
+    return setting("user.max_user_namespaces", "0", "several thousand");
   }
   if (!facts.apparmor_restrict.empty() && facts.apparmor_restrict != "0") {
     return setting("kernel.apparmor_restrict_unprivileged_userns", facts.apparmor_restrict, "0");
   }
-  return {"the system forbids it", "be root"};
+  return {"the system forbids it", "run as root"};
 }
 
 std::string private_net_error(const std::string& what, const Refusal& refusal) {

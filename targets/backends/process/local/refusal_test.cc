@@ -14,7 +14,7 @@ TEST(Refusal, NamesTheCauseAndTheRemedy) {
     const char* cause;
     const char* remedy;
   } rows[] = {
-      {{.in_chroot = true}, EPERM, "chroot", "be root"},
+      {{.in_chroot = true}, EPERM, "chroot", "run as root"},
       {{.has_seccomp = true}, EPERM, "seccomp", "privileged"},
       {{.is_root = true}, EPERM, "CAP_SYS_ADMIN", "privileged"},
       {{.is_root = true, .has_sys_admin = true, .has_seccomp = true},
@@ -26,7 +26,7 @@ TEST(Refusal, NamesTheCauseAndTheRemedy) {
        EPERM,
        "kernel.apparmor_restrict_unprivileged_userns is 1",
        "set it to 0"},
-      {{.apparmor_restrict = "0"}, EPERM, "forbids", "be root"},
+      {{.apparmor_restrict = "0"}, EPERM, "forbids", "run as root"},
       {{.userns_clone = "0"}, EPERM, "kernel.unprivileged_userns_clone is 0", "set it to 1"},
       {{.max_user = "0"}, ENOSPC, "user.max_user_namespaces is 0", "set it to"},
       {{.is_root = true, .has_sys_admin = true, .max_user = "0", .max_net = "0"},
@@ -34,7 +34,7 @@ TEST(Refusal, NamesTheCauseAndTheRemedy) {
        "user.max_net_namespaces is 0",
        "raise"},
       {{.max_user = "9", .max_net = "8"}, ENOSPC, "user.max_user_namespaces 9", "raise"},
-      {{.has_threads = true}, EINVAL, "threads", "be root"},
+      {{.has_threads = true}, EINVAL, "threads", "run as root"},
       {{}, EINVAL, "kernel was built without", ""},
   };
   for (const auto& row : rows) {
@@ -47,7 +47,7 @@ TEST(Refusal, NamesTheCauseAndTheRemedy) {
 
 TEST(Refusal, IsOneLineThatNamesTheWayOut) {
   EXPECT_EQ(private_net_error("namespaces are refused (Operation not permitted)",
-                              {"it is so", "be root"}),
+                              {"it is so", "run as root"}),
             "no private network: namespaces are refused (Operation not permitted): it is so; use "
             "--net loopback (a proxy on each link) or --net host (kills and pauses only), or be "
             "root");

@@ -49,14 +49,14 @@ std::string how_it_ended(int wait_status) {
 [[noreturn]] void leave_as_driver(int line, int init_status) {
   int status = 0;
   if (recv(line, &status, sizeof status, MSG_DONTWAIT) != sizeof status) {
-    say("the init of the run " + how_it_ended(init_status) +
-        "; all processes of the run are gone, it says nothing about the store");
+    say("the sandbox's init process " + how_it_ended(init_status) +
+        "; all processes of the run have exited; this says nothing about the store");
     _exit(kHarnessFailed);
   }
   if (WIFEXITED(status)) _exit(WEXITSTATUS(status));
   if (WTERMSIG(status) == SIGINT || WTERMSIG(status) == SIGTERM) _exit(kInterrupted);
   say("the driver " + how_it_ended(status) +
-      "; all processes of the run are gone, it says nothing about the store");
+      "; all processes of the run have exited; this says nothing about the store");
   _exit(kHarnessFailed);
 }
 

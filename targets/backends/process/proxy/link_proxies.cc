@@ -39,7 +39,7 @@ const Kind kKinds[] = {
      " connections were reset"},
     {"disconnect", &ProxiedLink::disconnects, &Struck::destroyed, "destroyed", "connection",
      " connections were destroyed", true},
-    {"stall", &ProxiedLink::stalls, &Struck::kept, "has yet to get", "byte", " bytes were kept"}};
+    {"stall", &ProxiedLink::stalls, &Struck::kept, "is waiting for", "byte", " bytes were held"}};
 
 const Kind* find_kind(const std::string& name) {
   const auto found = std::find_if(std::begin(kKinds), std::end(kKinds),
@@ -92,7 +92,7 @@ struct LinkProxies::State : std::enable_shared_from_this<LinkProxies::State> {
         if (!bad) door->acceptor.listen(tcp::acceptor::max_listen_connections, bad);
         if (!bad) door->port = door->acceptor.local_endpoint(bad).port();
         if (bad)
-          return environment_error("no proxy of the link from " + from.name + " to " + to.name +
+          return environment_error("cannot start a proxy for the link from " + from.name + " to " + to.name +
                                    " on 127.0.0.1: " + bad.message());
         doors[{from.index, to.index}] = std::move(door);
       }
@@ -332,7 +332,7 @@ void LinkProxies::delay(const std::vector<SlowLink>& slow, Callback<Effect> done
   for (const SlowLink& link : slow) {
     if (link.how.reorder || link.how.duplicate_percent > 0)
       return state_->answer(std::move(done),
-                            {false, false, "a proxy carries bytes: none overtakes or comes twice"});
+                            {false, false, "a TCP proxy cannot reorder or duplicate packets"});
     links.push_back({link.from, link.to});
     how[{link.from, link.to}] = link.how;
     slowest = std::max(slowest, link.how.delay + link.how.jitter);
@@ -349,10 +349,10 @@ void LinkProxies::delay(const std::vector<SlowLink>& slow, Callback<Effect> done
                         [how](const ProxiedLink& link) {
                           return link.held() >= how.at({link.from, link.to}).delay;
                         },
-                    .verb = "held a piece",
+                    .verb = "held a chunk",
                     .amount =
                         [](const ProxiedLink& link) {
-                          return link.held() < Nanos{} ? "for no time"
+                          return link.held() < Nanos{} ? "for 0s"
                                                        : "for " + format_duration(link.held());
                         }};
   state_->loop.post([state = state_, links, proof,
@@ -368,7 +368,7 @@ void LinkProxies::heal_delays(Callback<Effect> done) {
     link.probes.late = 0;
   });
   state_->forget_use();
-  state_->answer(std::move(done), {true, late > 0, std::to_string(late) + " pieces came late"});
+  state_->answer(std::move(done), {true, late > 0, std::to_string(late) + " chunks were delayed"});
 }
 
 void LinkProxies::break_links(const LinkFault& fault, const std::vector<Cut>& links,
@@ -376,7 +376,7 @@ void LinkProxies::break_links(const LinkFault& fault, const std::vector<Cut>& li
   const Kind* kind = find_kind(fault.kind);
   if (!kind)
     return state_->answer(std::move(done),
-                          {false, false, "no proxy knows the fault \"" + fault.kind + "\""});
+                          {false, false, "the proxies do not support the fault \"" + fault.kind + "\""});
   state_->begin(*kind, links, std::move(done));
   const auto every = fault.settings.find("every_ms");
   if (fault.kind == "disconnect")

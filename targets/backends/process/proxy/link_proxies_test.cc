@@ -209,13 +209,13 @@ TEST_F(LinkProxiesTest, AStalledLinkKeepsWhatIsSentUntilItIsOver) {
   const auto [opener, server] = open(0, 1);
   const Effect seen = break_links({"stall", {}}, {{0, 1}});
   EXPECT_TRUE(seen.bit);
-  EXPECT_EQ(seen.evidence, "n2 has yet to get 1 byte from n1");
+  EXPECT_EQ(seen.evidence, "n2 is waiting for 1 byte from n1");
   opener->send("kept");
   ASSERT_TRUE(loop_.run_until([&] { return opener->sent == 4; }));
   EXPECT_TRUE(round_trip(0, 2));
   EXPECT_EQ(server->got, "");
   const Effect mended = mend("stall");
-  EXPECT_EQ(mended.evidence, "4 bytes were kept");
+  EXPECT_EQ(mended.evidence, "4 bytes were held");
   EXPECT_TRUE(loop_.run_until([&] { return server->got == "kept"; }));
   EXPECT_FALSE(opener->ended);
 }
@@ -225,7 +225,7 @@ TEST_F(LinkProxiesTest, OnASlowLinkEveryPieceIsHeldAndStaysInOrder) {
   const LinkDelay how{.delay = milliseconds(60), .jitter = milliseconds(30), .seed = 7};
   const Effect seen = effect([&](auto done) { proxies_->delay({{0, 1, how}}, done); });
   EXPECT_TRUE(seen.bit) << seen.evidence;
-  EXPECT_EQ(seen.evidence.substr(0, 20), "n2 held a piece for ");
+  EXPECT_EQ(seen.evidence.substr(0, 20), "n2 held a chunk for ");
 
   const Nanos sent = loop_.now();
   std::string all;

@@ -78,7 +78,7 @@ Result<std::multimap<std::string, std::string>> ask_openssh(const std::string& a
   const int status = ::pclose(pipe);
   if (status != 0) {
     text = text.substr(0, text.find('\n'));
-    return environment_error("the OpenSSH configuration of \"" + alias + "\" cannot be asked for (" +
+    return environment_error("the OpenSSH configuration of \"" + alias + "\" cannot be read (" +
                              (text.empty() ? "ssh -G failed" : text) + "; package openssh-client)");
   }
   std::multimap<std::string, std::string> said;
@@ -127,7 +127,7 @@ class Reader {
   Result<void> check_cache(const Value& said, const Place& place) const {
     const std::string cache(said.is_object() ? said.text_or("cache", "/") : "/");
     if (cache.starts_with("/") || cache.starts_with("~/")) return {};
-    return wrong(place, "expected a folder of the host, \"/…\" or \"~/…\", found \"" + cache + "\"");
+    return wrong(place, "expected a folder on the host, \"/…\" or \"~/…\", found \"" + cache + "\"");
   }
 
   std::string path(std::string text) const {
@@ -177,7 +177,7 @@ class Reader {
     for (const char* way : {"proxyjump", "proxycommand"}) {
       const auto found = said->find(way);
       if (found != said->end() && found->second != "none")
-        return environment_error("the way to \"" + alias + "\" leads over another (" + way + " " +
+        return environment_error("the connection to \"" + alias + "\" goes through a proxy (" + way + " " +
                                  found->second + "): expected {\"address\":…,\"via\":[\"ssh\",\"" + alias +
                                  "\"]} for it in " + file_);
     }

@@ -5,7 +5,7 @@ namespace assay {
 std::string_view hosts_schema() {
   return R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "the machines of a run (--hosts), and the way to each",
+  "title": "the machines of a run (--hosts), and how to connect to each",
   "type": "object",
   "required": ["hosts"],
   "properties": {

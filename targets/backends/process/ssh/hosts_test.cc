@@ -65,7 +65,7 @@ TEST_F(HostsFile, AnAliasOfOpenSshIsAsked) {
   EXPECT_TRUE(hosts->at(1).sudo);
   const auto far = read(R"({"defaults": {"ssh_config": "config"}, "hosts": ["far"]})");
   ASSERT_FALSE(far.ok());
-  EXPECT_THAT(far.error().message, HasSubstr("leads over another"));
+  EXPECT_THAT(far.error().message, HasSubstr("goes through a proxy"));
   EXPECT_EQ(far.error().fault, Fault::kEnvironment);
 }
 
@@ -79,8 +79,8 @@ TEST_F(HostsFile, WhatIsWrongIsSaidWithItsPlace) {
       {R"({"hosts": [{"address": "127.0.0.1"}, {"address": "127.0.0.2", "name": "n1"}]})", "each name once"},
       {R"({"hosts": [{"ssh": "a", "via": ["b"]}]})", "one of \"ssh\" and \"via\""},
       {R"({"hosts": [{"address": "127.0.0.1", "via": []}]})", "via: expected at least 1 items"},
-      {R"({"hosts": [{"address": "127.0.0.1", "cache": "x/y"}]})", ":1:46: expected a folder of the host"},
-      {R"({"defaults": {"cache": ""}, "hosts": [{"address": "127.0.0.1"}]})", ":1:24: expected a folder of the host"},
+      {R"({"hosts": [{"address": "127.0.0.1", "cache": "x/y"}]})", ":1:46: expected a folder on the host"},
+      {R"({"defaults": {"cache": ""}, "hosts": [{"address": "127.0.0.1"}]})", ":1:24: expected a folder on the host"},
       {"{\"hosts\": [\n  1]}", ":2:3: "},
       {"{", "expected"},
   };

@@ -187,22 +187,22 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
   void judge(const RemoteShell::Output& ran) {
     const Said said(ran.text);
     if (said.empty())
-      return fail("no POSIX shell answers there" + (ran.text.empty() ? "" : ": " + last_line(ran.text)));
+      return fail("the host did not start a POSIX shell" + (ran.text.empty() ? "" : ": " + last_line(ran.text)));
     const std::string machine = said.one("machine"), ours = "Linux " + machine_of(*programs_.front().bytes);
     for (const Program& program : programs_) {
       const std::string built = machine_of(*program.bytes);
       if (!built.empty() && machine != "Linux " + built)
         return fail("the host is " + machine + ", and " + program.name + " is built for Linux " + built +
-                    ": build Assay for it, and say where by --bin-dir");
+                    ": build Assay for the host and pass --bin-dir");
     }
     node_.bin_dir = said.one("bin");
     node_.folder = said.one("cache") + agent::kRunsFolder + "/" + options_.run_id + "." + host().name;
     node_.driver = said.one("driver");
     if (const std::string why = said.one("unwritable"); !why.empty())
-      return fail("its cache folder cannot be written (" + why + "): \"cache\" in the hosts file names another");
+      return fail("its cache folder cannot be written (" + why + "): set \"cache\" in the hosts file to another folder");
     if (const std::string why = said.one("nosudo"); !why.empty())
-      return fail("sudo is not to be had without a password (" + why + "): let " + host().user +
-                  " use it so (NOPASSWD), or log in as root, or leave \"sudo\" out");
+      return fail("passwordless sudo is unavailable (" + why + "): grant " + host().user +
+                  " NOPASSWD, log in as root, or remove \"sudo\"");
     for (const Program& program : programs_)
       if (!said.has("have", program.name)) missing_.push_back(program);
     upload();
@@ -222,7 +222,7 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
                   if (!ran) return self->fail("cannot upload " + program.name + ": " + ran.error().message);
                   if (ran->end.code != 0 || ran->end.signal != 0)
                     return self->fail("cannot upload " + program.name + " to " + self->node_.bin_dir + ": " +
-                                      (ran->text.empty() ? "it did not arrive whole" : last_line(ran->text)));
+                                      (ran->text.empty() ? "the upload was incomplete" : last_line(ran->text)));
                   self->upload();
                 });
   }
@@ -305,7 +305,7 @@ void clean_host(asio::io_context& io, Loop& loop, const Host& host, Node::Done<s
                  if (const std::string cache = said.one("removed"); !cache.empty())
                    return done("removed " + cache + kPrograms + " and " + cache + agent::kRunsFolder);
                  if (!said.one("used").empty()) return done(environment_error(agent::kHostIsUsed));
-                 if (!said.one("none").empty()) return done("there is nothing of ours in " + said.one("none"));
+                 if (!said.one("none").empty()) return done("no Assay files in " + said.one("none"));
                  done(environment_error("cannot empty its cache folder: " + last_line(ran->text)));
                });
   });

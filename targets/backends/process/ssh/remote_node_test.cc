@@ -200,7 +200,7 @@ TEST_F(RemoteNodes, CleaningRemovesAllOfOursAndNothingElse) {
   EXPECT_EQ(error_of(host_), "");
   EXPECT_THAT(*clean(host_), HasSubstr("removed " + host_.cache));
   EXPECT_FALSE(fs::exists(host_.cache));
-  EXPECT_THAT(*clean(host_), HasSubstr("there is nothing of ours"));
+  EXPECT_THAT(*clean(host_), HasSubstr("no Assay files"));
   ::mkdir(host_.cache.c_str(), 0755);
   ::mkdir((host_.cache + "/bin").c_str(), 0755);  // of others
   EXPECT_EQ(error_of(host_), "");
@@ -290,7 +290,7 @@ TEST_F(RemoteNodes, WhatABrokenRunHasLeftIsGoneBeforeTheNextBegins) {
 TEST_F(RemoteNodes, WithoutAnyKeyNothingIsSent) {
   host_.keys = {sshd_->folder.path("absent")};
   host_.port = free_port();
-  EXPECT_THAT(error_of(host_), HasSubstr("there is no key to log in with"));
+  EXPECT_THAT(error_of(host_), HasSubstr("no SSH key for"));
 }
 
 TEST_F(RemoteNodes, AHostIsNotCleanedWhileARunUsesIt) {
@@ -307,7 +307,7 @@ TEST_F(RemoteNodes, AHostIsNotCleanedWhileARunUsesIt) {
 TEST_F(RemoteNodes, AForeignHostKeyIsRefused) {
   const std::string other = sshd_->key("other", "ed25519");
   host_.known_hosts = {sshd_->known("wrong", agent::read_whole(other + ".pub"))};
-  EXPECT_THAT(error_of(host_), AllOf(HasSubstr("is not the one in " + host_.known_hosts[0]), HasSubstr("ssh-keygen")));
+  EXPECT_THAT(error_of(host_), AllOf(HasSubstr("does not match the one in " + host_.known_hosts[0]), HasSubstr("ssh-keygen")));
 }
 
 TEST_F(RemoteNodes, AnUnknownHostIsRefused) {
@@ -332,7 +332,7 @@ TEST_F(RemoteNodes, AHostIsKnownByItsNameItsAliasOrItsAddress) {
   sshd_->folder.write("more", "[db2]:" + port + " " + key);
   EXPECT_EQ(error_of(host_), "");
   sshd_->folder.write("more", "[db2]:" + port + " " + other + "[127.0.0.1]:" + port + " " + key);
-  EXPECT_THAT(error_of(host_), AllOf(HasSubstr("is not the one in"), HasSubstr("-R '[db2]:" + port)));
+  EXPECT_THAT(error_of(host_), AllOf(HasSubstr("does not match the one in"), HasSubstr("-R '[db2]:" + port)));
   host_.host_key_alias = "gate";
   sshd_->folder.write("more", "gate " + key + "[db2]:" + port + " " + other);
   EXPECT_EQ(error_of(host_), "");
@@ -347,7 +347,7 @@ TEST_F(RemoteNodes, TheKeyOfPort22WillDoForAnotherPortAndAnotherKeyThereSaysNoth
   EXPECT_THAT(error_of(host_), HasSubstr("is not in " + host_.known_hosts[0]));
   sshd_->known("known", other);
   std::ofstream(host_.known_hosts[0], std::ios::app) << "127.0.0.1 " << key;
-  EXPECT_THAT(error_of(host_), HasSubstr("is not the one in")) << "this port's own entry counts";
+  EXPECT_THAT(error_of(host_), HasSubstr("does not match the one in")) << "this port's own entry counts";
 }
 
 TEST_F(RemoteNodes, AHashedHostIsKnown) {
@@ -380,7 +380,7 @@ TEST_F(RemoteNodes, AKeyOfTheSshAgentIsTaken) {
   const std::string with = error_of(host_);
   ::unsetenv("SSH_AUTH_SOCK");
   ::kill(pid, SIGTERM);
-  EXPECT_THAT(without, HasSubstr("lets root not in"));
+  EXPECT_THAT(without, HasSubstr("denied access to root"));
   EXPECT_EQ(with, "");
 }
 
@@ -406,7 +406,7 @@ TEST_F(RemoteNodes, AnSshAgentThatHangsHoldsUpNobodyElse) {
 
 TEST_F(RemoteNodes, RefusedKeysAreNamed) {
   host_.keys = {sshd_->key("stranger", "ed25519"), sshd_->folder.path("absent")};
-  EXPECT_THAT(error_of(host_), AllOf(HasSubstr("lets root not in"), HasSubstr("stranger"),
+  EXPECT_THAT(error_of(host_), AllOf(HasSubstr("denied access to root"), HasSubstr("stranger"),
                                      HasSubstr("absent: No such file")));
 }
 
@@ -542,7 +542,7 @@ TEST_F(RemoteNodes, AHostThatHangsAfterConnectingIsGivenUp) {
   for (const char* greeting : {"", "SSH-2.0-Mute\r\n"}) {
     Mute mute(greeting);
     host_.port = mute.port;
-    EXPECT_THAT(error_of(host_), HasSubstr("then said nothing")) << greeting;
+    EXPECT_THAT(error_of(host_), HasSubstr("but sent nothing")) << greeting;
   }
 }
 

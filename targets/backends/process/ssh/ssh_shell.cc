@@ -126,7 +126,7 @@ class Session : public std::enable_shared_from_this<Session> {
   std::string last_error() const {
     char* text = nullptr;
     libssh2_session_last_error(ssh_, &text, nullptr, 0);
-    return text && *text ? text : "no reason is given";
+    return text && *text ? text : "unknown error";
   }
 
   void connect(std::function<void()> then) {
@@ -135,20 +135,20 @@ class Session : public std::enable_shared_from_this<Session> {
     const auto address = asio::ip::make_address(host_.ssh_address, bad);
     if (bad) return fail("expected a numeric address, found " + host_.ssh_address);
     if (const std::string missing = missing_key(); !missing.empty())
-      return fail("there is no key to log in with at " + where() + ": " + missing +
-                  ": No such file (of a lab: is it up?)");
+      return fail("no SSH key for " + where() + ": " + missing +
+                  ": No such file (if this is a lab, is it up?)");
     const int64_t step = ++step_;
     began_ = moved_ = loop_.now();
     watch(step, kConnects,
           "cannot connect to " + where() + " within " + format_duration(kConnects) +
-              ": is it up, does a firewall drop packets?");
+              ": check that the host is up and that no firewall drops packets");
     socket_.async_connect(
         tcp::endpoint(address, static_cast<uint16_t>(host_.port)),
         [self = shared_from_this(), step, then = std::move(then)](const error_code& error) {
           if (step != self->step_) return;
           if (error)
             return self->fail("cannot connect to " + self->where() + ": " + error.message() +
-                              (error == asio::error::connection_refused ? " (does sshd run there?)" : ""));
+                              (error == asio::error::connection_refused ? " (is sshd running?)" : ""));
           const int fd = self->socket_.native_handle(), on = 1;
           ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
           ::setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &kUserTimeoutMs, sizeof kUserTimeoutMs);
@@ -162,8 +162,8 @@ class Session : public std::enable_shared_from_this<Session> {
     read_known_hosts();
     attempt(
         kGreets,
-        where() + " took the connection and then said nothing for " + format_duration(kGreets) +
-            ": is that sshd, does it hang?",
+        where() + " accepted the connection but sent nothing for " + format_duration(kGreets) +
+            ": check that sshd serves this port and is responsive",
         [this] { return libssh2_session_handshake(ssh_, socket_.native_handle()); },
         [this, then = std::move(then)](int rc) {
           const bool ended = rc == LIBSSH2_ERROR_SOCKET_DISCONNECT || rc == LIBSSH2_ERROR_SOCKET_RECV ||
@@ -180,7 +180,7 @@ class Session : public std::enable_shared_from_this<Session> {
     if (at >= host_.keys.size()) return ask_key_agent(std::move(then));
     const std::string& key = host_.keys[at];
     attempt(
-        kLogsIn, where() + " does not answer to the key " + key + " within " + format_duration(kLogsIn),
+        kLogsIn, where() + " did not respond to the key " + key + " within " + format_duration(kLogsIn),
         [this, &key] {
           return libssh2_userauth_publickey_fromfile_ex(
               ssh_, host_.user.c_str(), static_cast<unsigned>(host_.user.size()), nullptr, key.c_str(),
@@ -188,8 +188,9 @@ class Session : public std::enable_shared_from_this<Session> {
         },
         [this, &key, at, then](int rc) {
           if (rc == 0) return then();
-          const std::string why = is_rsa(key) ? "is an RSA key, whose signature libssh2 cannot make for "
-                                                "this sshd: expected ed25519 or ecdsa, or \"via\":[\"ssh\",…]"
+          const std::string why = is_rsa(key) ? "is an RSA key, which libssh2 cannot use with "
+                                                "this sshd: expected ed25519 or ecdsa, or "
+                                                "\"via\":[\"ssh\",…]"
                                   : ::access(key.c_str(), R_OK) != 0 ? strerror(errno)
                                                                      : last_error();
           tried_ += (tried_.empty() ? "" : "; ") + key + ": " + why;
@@ -284,12 +285,13 @@ class Session : public std::enable_shared_from_this<Session> {
 
   std::string handshake_error(int rc) const {
     if (rc == LIBSSH2_ERROR_KEX_FAILURE || rc == LIBSSH2_ERROR_METHOD_NONE || only_rsa_)
-      return "no common way with the sshd of " + where() + " (" + last_error() + ")" +
-             (only_rsa_ ? ": of its host keys only the RSA one is in " + known_files_ : "") +
-             ": expected a host key of kind ed25519 or ecdsa";
+      return "no algorithm in common with the sshd of " + where() + " (" + last_error() + ")" +
+             (only_rsa_ ? ": only its RSA host key is in " + known_files_ : "") +
+             ": expected a host key of type ed25519 or ecdsa";
     if (is_turned_away_)
-      return where() + " ends connections at once: is that sshd, does it have too many (MaxStartups)?";
-    return where() + " is no SSH server as expected: " + last_error();
+      return where() + " closes connections immediately: check that sshd serves this port, and "
+                       "its MaxStartups";
+    return where() + " failed the SSH handshake: " + last_error();
   }
 
   std::string host_key_error() {
@@ -309,11 +311,11 @@ class Session : public std::enable_shared_from_this<Session> {
     const std::string shown = name + " SHA256:" + print;
     const std::string& file = host_.known_hosts.front();
     if (found == LIBSSH2_KNOWNHOST_CHECK_MISMATCH)
-      return "the host key of " + where() + " (" + shown + ") is not the one in " + known_files_ +
-             ": if the host was set up anew, `ssh-keygen -f " + file + " -R '" + looked_up_ +
-             "'`; else somebody else answers there";
+      return "the host key of " + where() + " (" + shown + ") does not match the one in " + known_files_ +
+             ": if the host was reinstalled, run `ssh-keygen -f " + file + " -R '" + looked_up_ +
+             "'`; otherwise another machine is answering at that address";
     return "the host key of " + where() + " (" + shown + ") is not in " + known_files_ +
-           ": compare it with the host's own, then `ssh-keyscan -p " + std::to_string(host_.port) + " " +
+           ": verify the fingerprint, then run `ssh-keyscan -p " + std::to_string(host_.port) + " " +
            host_.ssh_name +
            (host_.host_key_alias.empty() ? "" : " | sed 's/^[^ ]*/" + host_.host_key_alias + "/'") + " >> " + file + "`";
   }
@@ -323,7 +325,7 @@ class Session : public std::enable_shared_from_this<Session> {
     if (!path) return refused();
     const int64_t step = ++step_;
     moved_ = loop_.now();
-    watch(step, kLogsIn, "the SSH agent (SSH_AUTH_SOCK) does not say its keys within " + format_duration(kLogsIn));
+    watch(step, kLogsIn, "the SSH agent (SSH_AUTH_SOCK) did not list its keys within " + format_duration(kLogsIn));
     key_agent_->list(path, [weak = weak_from_this(), step, then](std::vector<KeyAgent::Key> keys) {
       const auto self = weak.lock();
       if (!self || step != self->step_) return;
@@ -339,7 +341,7 @@ class Session : public std::enable_shared_from_this<Session> {
     signature_.reset();
     is_signing_ = false;
     attempt(
-        kLogsIn, where() + " or the SSH agent does not answer to its key " + key_.comment + " within " + format_duration(kLogsIn),
+        kLogsIn, where() + " or the SSH agent did not respond to the agent's key " + key_.comment + " within " + format_duration(kLogsIn),
         [this] {
           void* self = this;
           return libssh2_userauth_publickey(ssh_, host_.user.c_str(), reinterpret_cast<const unsigned char*>(key_.blob.data()),
@@ -376,7 +378,7 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   void refused() {
-    fail(where() + " lets " + host_.user + " not in: " +
+    fail(where() + " denied access to " + host_.user + ": " +
          (tried_.empty() ? "there is no key (\"key\" in the hosts file, ~/.ssh/id_ed25519, an SSH agent)"
                          : tried_));
   }
@@ -437,7 +439,7 @@ class Command : public std::enable_shared_from_this<Command> {
   }
 
   void open(Nanos patience, std::function<void()> then) {
-    const std::string late = session_->where() + " does not begin a command within " + format_duration(patience);
+    const std::string late = session_->where() + " did not start a command within " + format_duration(patience);
     const Nanos asked = session_->loop().now();
     session_->attempt(
         patience, late,
@@ -447,13 +449,13 @@ class Command : public std::enable_shared_from_this<Command> {
           return self->channel_ ? 0 : libssh2_session_last_errno(ssh);
         },
         [self = shared_from_this(), patience, late, asked, then = std::move(then)](int rc) {
-          if (rc != 0) return self->session_->fail(self->session_->where() + " opens no channel: " + self->session_->last_error());
+          if (rc != 0) return self->session_->fail(self->session_->where() + " failed to open a channel: " + self->session_->last_error());
           self->output_.round_trip = self->session_->loop().now() - asked;
           self->session_->attempt(
               patience, late, [self] { return libssh2_channel_exec(self->channel_, self->script_.c_str()); },
               [self, then](int rc) {
                 if (rc == 0) return then();
-                self->session_->fail(self->session_->where() + " runs no command: " + self->session_->last_error());
+                self->session_->fail(self->session_->where() + " failed to run a command: " + self->session_->last_error());
               });
         });
   }
@@ -461,7 +463,7 @@ class Command : public std::enable_shared_from_this<Command> {
   void transfer(std::shared_ptr<const std::string> input, Nanos patience, std::function<void(RemoteShell::Output)> then) {
     input_ = std::move(input);
     session_->attempt(
-        patience, "a command on " + session_->where() + " does nothing for " + format_duration(patience),
+        patience, "a command on " + session_->where() + " made no progress for " + format_duration(patience),
         [self = shared_from_this()] { return self->move(); },
         [self = shared_from_this(), then = std::move(then)](int rc) {
           if (rc != 0)

@@ -47,7 +47,7 @@ class ViaCommand : public std::enable_shared_from_this<ViaCommand> {
       if (!self || !self->carrier_) return;
       if (self->loop_.now() - self->moved_ < self->patience_) return self->watch();
       self->carrier_->kill();
-      self->finish_later(environment_error("`" + self->what_ + "` does nothing for " +
+      self->finish_later(environment_error("`" + self->what_ + "` made no progress for " +
                                            format_duration(self->patience_)));
     });
   }

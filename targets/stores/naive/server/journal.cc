@@ -48,7 +48,7 @@ std::unique_ptr<Journal> Journal::open(const std::string& path, std::vector<std:
   const uint64_t whole = bytes.size() - rest.size();
   if (!rest.empty()) {
     raft::log_line("the last " + std::to_string(rest.size()) +
-                   " bytes of the journal are no record, and were cut off");
+                   " bytes of the journal were not a complete record and were truncated");
     if (::ftruncate(fd, static_cast<off_t>(whole)) != 0) fail("cut");
   }
   return std::unique_ptr<Journal>(new Journal(fd, whole));

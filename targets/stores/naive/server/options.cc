@@ -6,22 +6,22 @@ namespace assay::naive {
 namespace {
 
 constexpr std::string_view kHelp =
-    R"(assay-naive: one node of a replicated key-value store that does without agreement
+    R"(assay-naive: one node of a replicated key-value store without consensus
 
-Each design works until something goes wrong. They exist to be convicted: never use one for data.
+Each design is a negative control that breaks under faults. Never use one with real data.
 
 usage: assay-naive --design=NAME --name=n1 --data=DIR --client=ADDR:PORT --peer=ADDR:PORT
                    --cluster=n1=ADDR:PORT,...
 
-  --design=broadcast-copies   every node accepts, and sends each change to the others once
-  --design=both-sides-accept  the same, and what was missed is merged when a link is back
-  --design=timeout-failover   a primary; when it is silent, the next node takes over by itself
-  --design=reachable-group    whoever can be reached decides, however few they are
-  --merge=longest|newest-clock|union  of both-sides-accept (longest)
-  --guards=true|false         false: whatever guards a write, it happens (true)
-  --failover-ms=N             of timeout-failover: so long a primary may be silent (500)
+  --design=broadcast-copies   every node accepts writes and broadcasts each one once
+  --design=both-sides-accept  the same, and histories are merged when a partition heals
+  --design=timeout-failover   the next node replaces a silent primary without an election
+  --design=reachable-group    the reachable nodes decide, even without a majority
+  --merge=longest|newest-clock|union  merge policy of both-sides-accept (longest)
+  --guards=true|false         false: conditional writes ignore their conditions (true)
+  --failover-ms=N             primary timeout of timeout-failover (500)
 
-The rest, the API, the log and the exit codes are as assay-raft's; see assay-raft --help.
+Other flags, the API, the log and the exit codes match assay-raft; see assay-raft --help.
 )";
 
 constexpr std::pair<std::string_view, Merge> kMerges[] = {

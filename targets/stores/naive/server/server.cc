@@ -120,7 +120,7 @@ class Server {
     tick();
     signals_.async_wait([this](const boost::system::error_code& error, int number) {
       if (error) return;
-      log_line(std::string("ended by ") + (number == SIGINT ? "SIGINT" : "SIGTERM"));
+      log_line(std::string("stopped by ") + (number == SIGINT ? "SIGINT" : "SIGTERM"));
       context_.stop();
     });
     context_.run();

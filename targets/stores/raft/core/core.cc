@@ -95,7 +95,7 @@ Core::Core(Config config, Restored restored)
   RAFT_CHECK(config_.heartbeat_ticks > 0 && config_.heartbeat_ticks < config_.election_ticks_min &&
                  config_.election_ticks_min <= config_.election_ticks_max,
              "heartbeat < election minimum <= election maximum, in ticks");
-  RAFT_CHECK(config_.appends_in_flight_max > 0, "a window of nothing");
+  RAFT_CHECK(config_.appends_in_flight_max > 0, "an empty append window");
   RAFT_CHECK(applied_ <= log_.last_index(), "a state of entry " + std::to_string(applied_.value) +
                                                 " with a log that ends at " +
                                                 std::to_string(log_.last_index().value));

@@ -403,7 +403,8 @@ void Replica::apply_command(const Entry& entry) {
   auto command = decode_command(entry.bytes());
   // It was checked before it was appended, by whichever leader did that.
   RAFT_CHECK(command.has_value(),
-             "entry " + std::to_string(entry.index.value) + " is no command of this version");
+             "entry " + std::to_string(entry.index.value) + " is not a command that this version "
+                                                            "knows");
   const RequestName& name = command->name;
   const bool own = name.node == core_.id() && name.incarnation == options_.incarnation;
   // The chain reaches back only to a restored snapshot.

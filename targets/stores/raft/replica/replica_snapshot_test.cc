@@ -454,7 +454,7 @@ TEST_F(ReplicaSnapshots, WithoutTheOneThatTheLogRestsOnANodeRefusesToStart) {
     options.raft.id = NodeId{1};
     options.raft.voters = {NodeId{1}, NodeId{2}, NodeId{3}};
     EXPECT_EQ(Replica::open(options, host(1), error), nullptr);
-    EXPECT_NE(error.find("behind which the log goes on, is missing or damaged"), std::string::npos)
+    EXPECT_NE(error.find("which the log continues from, is missing or damaged"), std::string::npos)
         << error;
   }
 }

@@ -34,7 +34,7 @@ bool make_folders(const std::string& path) {
 std::unique_ptr<DataFolder> DataFolder::open(const std::string& path, const std::string& node,
                                              uint64_t cluster, std::string& error) {
   if (!make_folders(path)) {
-    error = failed("make the folder", path);
+    error = failed("create the folder", path);
     return nullptr;
   }
   const std::string file = path + kFile;

@@ -168,7 +168,7 @@ struct FileDisk::Writer {
         forget(op.file);
         return "";
     }
-    return "an operation that is not known";
+    return "unknown operation";
   }
 
   // Opens a file for appending unless it is the one that is open.

@@ -15,43 +15,43 @@ constexpr std::string_view kHelp =
 
 usage: assay-raft --name n1 --data DIR --client ADDR:PORT --peer ADDR:PORT --cluster n1=ADDR:PORT,...
 
-  --name NAME                 this node's name; one of --cluster's
-  --data DIR                  folder for its log; made if it is not there
-  --client ADDR:PORT          where clients are served (HTTP)
-  --peer ADDR:PORT            where the other nodes connect to
+  --name NAME                 this node's name; must be listed in --cluster
+  --data DIR                  data directory; created if missing
+  --client ADDR:PORT          listen address for clients (HTTP)
+  --peer ADDR:PORT            listen address for peers
   --cluster NAME=ADDR:PORT,...  all nodes with their --peer addresses, the same list on each
-  --heartbeat-ms N            a leader's heartbeat (50)
-  --election-timeout-ms MIN-MAX  drawn from this range; MIN at least twice the heartbeat (300-600)
-  --seed N                    of the election time-outs (drawn)
-  --segment-bytes N           a file of the log is left when it is larger (16777216)
-  --snapshot-entries N        applied entries from one snapshot to the next; the log before it goes;
-                              0: none (10000)
-  --snapshot-keep N           of those in the snapshot, how many stay in the log, for nodes that
-                              lag a little; others are sent the whole state (5000)
+  --heartbeat-ms N            leader heartbeat interval (50)
+  --election-timeout-ms MIN-MAX  random in this range; MIN at least twice the heartbeat (300-600)
+  --seed N                    random seed for election timeouts (random)
+  --segment-bytes N           size at which the log starts a new segment (16777216)
+  --snapshot-entries N        applied entries between snapshots, which compact the log;
+                              0 disables snapshots (10000)
+  --snapshot-keep N           log entries retained after a snapshot; a node that lags further
+                              is sent the snapshot (5000)
   --snapshot-chunk-bytes N    snapshots are written and sent in chunks of about this size (262144)
   --append-entries N          maximum entries in one append message (4096)
   --append-bytes N            maximum payload of one append; a single entry may exceed it (1048576)
-  --pending-requests-max N    further requests are refused (10000)
-  --watch-progress-ms N       between progress notifications, for watches that ask for them (500)
+  --pending-requests-max N    maximum pending requests; more are rejected (10000)
+  --watch-progress-ms N       interval of progress notifications, if a watch asks for them (500)
   --help, --version
 
 Addresses are numeric: 127.0.0.1:2379, [::1]:2379. It runs in the foreground and logs to standard
-error; SIGTERM or SIGINT ends it.
+error; SIGTERM or SIGINT stops it.
 
-Wrong on purpose, to prove that a test notices; never use them for data:
-  --unsafe-canary-local-reads     any node answers reads from what it has, asking nobody
-  --unsafe-canary-early-ack       the leader answers a write before a majority has it
-  --unsafe-canary-unsynced-ack    a write is answered before it is synced to the disk
-  --unsafe-canary-buffered-ack    a write is answered while it is in this process's memory only
+Negative controls (deliberate bugs that a test must detect); never use them with real data:
+  --unsafe-canary-local-reads     any node serves reads from its local state
+  --unsafe-canary-early-ack       the leader acknowledges a write before a majority has it
+  --unsafe-canary-unsynced-ack    a write is acknowledged before it is synced to the disk
+  --unsafe-canary-buffered-ack    a write is acknowledged while still in a process buffer
   --unsafe-canary-forgotten-vote  term and vote are not written to the disk
-  --unsafe-canary-unchecked-leader-reads  the leader answers reads without asking whether it leads
-  --unsafe-canary-watch-from-now  every watch begins with the next change, whatever it asked for
+  --unsafe-canary-unchecked-leader-reads  the leader serves reads without confirming its leadership
+  --unsafe-canary-watch-from-now  every watch ignores its start revision
   --unsafe-canary-ignored-guards  a transaction's comparisons with mod_revision always hold
-  --unsafe-canary-token content-hash|key-counter|wall-clock  what mod_revision is instead
-  --clock-offset-ms N             of this node's clock, for wall-clock (0)
+  --unsafe-canary-token content-hash|key-counter|wall-clock  replaces mod_revision
+  --clock-offset-ms N             offset of this node's clock, for wall-clock (0)
 
-exit codes: 0 ended by a signal, 1 could not start (port, folder), 2 bad arguments,
-            3 the log is damaged or another node's, 4 the disk failed while running
+exit codes: 0 stopped by a signal, 1 could not start (port, folder), 2 bad arguments,
+            3 the log is damaged or belongs to another node, 4 the disk failed while running
 
   curl http://127.0.0.1:2379/v3/kv/put -d '{"key":"Zm9v","value":"YmFy"}'
   curl http://127.0.0.1:2379/v3/kv/range -d '{"key":"Zm9v"}'
@@ -225,9 +225,9 @@ std::vector<SwitchFlag> switches_for(Canary& c) {
 
 std::string contradiction_in(const ServerOptions& options) {
   if (options.election_ms_min < 2 * options.heartbeat_ms) {
-    return "--election-timeout-ms: its least must be at least twice --heartbeat-ms";
+    return "--election-timeout-ms: the minimum must be at least twice --heartbeat-ms";
   }
-  if (!options.id()) return "--name: " + options.name + " is not one of --cluster's";
+  if (!options.id()) return "--name: " + options.name + " is not listed in --cluster";
   return "";
 }
 

@@ -123,7 +123,7 @@ TEST(ServerOptions, WhatMakesNoSenseIsSaidInOneLine) {
       {good + " --election-timeout-ms 300-200",
        "--election-timeout-ms: expected MIN-MAX in milliseconds, found \"300-200\""},
       {good + " --election-timeout-ms 60-90",
-       "--election-timeout-ms: its least must be at least twice --heartbeat-ms"},
+       "--election-timeout-ms: the minimum must be at least twice --heartbeat-ms"},
       {good + " --client 127.0.0.1", "--client: expected ADDRESS:PORT, found \"127.0.0.1\""},
       {good + " --client 127.0.0.1:70000",
        "--client: expected ADDRESS:PORT, found \"127.0.0.1:70000\""},
@@ -131,7 +131,7 @@ TEST(ServerOptions, WhatMakesNoSenseIsSaidInOneLine) {
        "--cluster: expected NAME=ADDRESS:PORT,..., found \"n1=127.0.0.1:1,\""},
       {good + " --cluster n1=127.0.0.1:1,n1=127.0.0.1:2",
        "--cluster: expected each name once, found \"n1=127.0.0.1:1,n1=127.0.0.1:2\""},
-      {good + " --name n9", "--name: n9 is not one of --cluster's"},
+      {good + " --name n9", "--name: n9 is not listed in --cluster"},
   };
   for (const auto& [text, message] : cases) EXPECT_EQ(refused(text), message) << text;
 }

@@ -162,7 +162,7 @@ class PeerNet::Link : public std::enable_shared_from_this<Link> {
 
   void watch() {
     if (up_ && is_stale(*socket_)) return lost("no acknowledgements");
-    if (up_ && is_stuck()) lost("nothing gets through");
+    if (up_ && is_stuck()) lost("the connection stalled");
   }
 
   void close() {
@@ -250,7 +250,7 @@ class PeerNet::Link : public std::enable_shared_from_this<Link> {
 
   void lost(const std::string& why) {
     if (!up_) return retry_later();  // it closed without a welcome: it says why in its own log
-    log_line("peer " + peer_.name + " is lost: " + why);
+    log_line("peer " + peer_.name + " was lost: " + why);
     retry(kBackoffMin);
   }
 
@@ -322,7 +322,7 @@ class PeerNet::Inbound : public std::enable_shared_from_this<Inbound> {
   void take_frames() {
     while (socket_) {
       const Frame frame = first_frame(input_.unread(), net_.options.message_bytes_max);
-      if (frame.state == Frame::State::kBad) return refuse("a frame does not check");
+      if (frame.state == Frame::State::kBad) return refuse("invalid frame");
       if (frame.state == Frame::State::kIncomplete) {
         return read(frame.bytes - input_.unread().size());
       }
@@ -339,14 +339,14 @@ class PeerNet::Inbound : public std::enable_shared_from_this<Inbound> {
     const auto hello = decode_hello(payload);
     std::string why;
     if (!hello) {
-      why = "it is no peer";
+      why = "it is not a peer";
     } else if (hello->protocol != kPeerProtocol) {
       why = "it speaks protocol " + std::to_string(hello->protocol) + ", this node " +
             std::to_string(kPeerProtocol);
     } else if (hello->cluster != net_.options.cluster) {
-      why = "it is of another cluster (--cluster must name the same nodes everywhere)";
+      why = "it belongs to another cluster (--cluster must name the same nodes everywhere)";
     } else if (hello->to != net_.options.self || !net_.links.contains(hello->from)) {
-      why = "it looks for another node";
+      why = "it expected a different node";
     }
     if (!why.empty()) {
       refuse(why);

@@ -145,24 +145,25 @@ class Server {
 
   void warn_of_canaries() const {
     const std::pair<bool, const char*> canaries[] = {
-        {options_.canary.wrong_local_reads_from_any_node, "answers reads without asking anybody"},
+        {options_.canary.wrong_local_reads_from_any_node, "serves reads from its local state"},
         {options_.canary.wrong_acknowledge_before_commit,
-         "answers writes before a majority has them"},
+         "acknowledges writes before a majority has them"},
         {options_.canary.wrong_acknowledge_from_process_buffer,
-         "answers writes before they are on disk"},
+         "acknowledges writes before they are on disk"},
         {options_.canary.wrong_acknowledge_without_sync,
-         "answers writes that it has not synced"},
-        {options_.canary.wrong_forget_term_and_vote, "forgets its term and its vote when it ends"},
+         "acknowledges writes before they are synced"},
+        {options_.canary.wrong_forget_term_and_vote, "forgets its term and vote when it exits"},
         {options_.canary.wrong_read_without_quorum,
-         "answers reads without asking whether it leads"},
+         "serves reads without confirming its leadership"},
         {options_.canary.wrong_watch_from_now,
-         "begins every watch with the next change, whatever its start revision"},
-        {options_.canary.service.wrong_ignore_guards, "does not look at guards"},
+         "ignores the start revision of every watch"},
+        {options_.canary.service.wrong_ignore_guards, "ignores the conditions of conditional writes"},
         {options_.canary.service.token != kv::TokenKind::kRevision,
-         "gives tokens that are no revisions"},
+         "returns version tokens that are not revisions"},
     };
     for (const auto& [on, what] : canaries) {
-      if (on) log_line(std::string("UNSAFE CANARY: this node is wrong on purpose: it ") + what);
+      if (on) log_line(std::string("UNSAFE: this node is a deliberately broken negative control: "
+                                   "it ") + what);
     }
   }
 
@@ -195,14 +196,14 @@ class Server {
   void serve() {
     const ReplicaStatus status = replica_->status();
     log_line("started: version " ASSAY_VERSION ", " + std::to_string(status.last_index.value) +
-             " entries, of them " + std::to_string(status.snapshot.value) +
+             " entries, " + std::to_string(status.snapshot.value) +
              " in a snapshot, term " + std::to_string(status.term.value) + ", clients on " +
              options_.client.to_string());
     if (replica_->marks().count(ReplicaMark::kTornTailCut) > 0) {
-      log_line("the last write before the end was incomplete, and was cut off");
+      log_line("truncated an incomplete write at the end of the log");
     }
     if (replica_->marks().count(ReplicaMark::kSnapshotDamaged) > 0) {
-      log_line("a damaged snapshot was passed over; an older one and the log were used");
+      log_line("skipped a damaged snapshot; recovered from an older one and the log");
     }
     env_->set_pump([this] {
       replica_->pump();
@@ -213,7 +214,7 @@ class Server {
     tick_later();
     signals_.async_wait([this](const boost::system::error_code& error, int number) {
       if (error) return;
-      log_line(std::string("ended by ") + (number == SIGINT ? "SIGINT" : "SIGTERM"));
+      log_line(std::string("stopped by ") + (number == SIGINT ? "SIGINT" : "SIGTERM"));
       context_.stop();
     });
     context_.run();
@@ -237,7 +238,7 @@ class Server {
     const Core& core = replica_->core();
     const uint64_t streams = replica_->marks().count(ReplicaMark::kSnapshotStreamed);
     if (std::exchange(seen_streams_, streams) != streams) {
-      log_line("sends a snapshot to a node that lags");
+      log_line("sending a snapshot to a lagging node");
     }
     if (core.leader() == seen_leader_ && (core.term() == seen_term_ || !core.leader())) return;
     const std::string term = " term " + std::to_string(core.term().value);
@@ -249,7 +250,7 @@ class Server {
     } else if (seen_leader_) {
       log_line("follows " + api_->name_of(seen_leader_) + " in" + term);
     } else {
-      log_line((led ? "leads no more," : "has no leader,") + term);
+      log_line((led ? "stepped down," : "has no leader,") + term);
     }
   }
 

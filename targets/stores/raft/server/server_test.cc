@@ -200,7 +200,7 @@ TEST_F(ServerTest, TheCanaryBeginsEveryWatchWithTheNextChange) {
   leader();
   run(0, op_of(f::write, "w/1", 0));
   EXPECT_EQ(revisions_in(run(0, watch_of(2, milliseconds(100)))), std::vector<int64_t>{});
-  EXPECT_THAT(servers_->log(0), HasSubstr("UNSAFE CANARY"));
+  EXPECT_THAT(servers_->log(0), HasSubstr("UNSAFE: this node"));
 }
 
 TEST_F(ServerTest, ANodeThatWasKilledComesBackWithEverything) {
@@ -359,7 +359,7 @@ TEST_F(ServerTest, TheCanariesAreRightWhileNothingGoesWrong) {
     SCOPED_TRACE(canary);
     start(3, {canary});
     const int first = leader();
-    EXPECT_THAT(servers_->log(first), HasSubstr("UNSAFE CANARY"));
+    EXPECT_THAT(servers_->log(first), HasSubstr("UNSAFE: this node"));
     auto client = make_kv_client(loop_, servers_->node(first), {});
     const auto invoke = [&](const Op& op) {
       std::optional<Op> done;
@@ -438,7 +438,7 @@ TEST_F(SnapshotServerTest, ANodeThatMissedWhatIsGoneCatchesUpByASnapshot) {
   servers_->start(victim);
   EXPECT_TRUE(loop_.run_until([&] { return converged(); }, std::chrono::seconds(30)));
   EXPECT_THAT(servers_->log(victim), HasSubstr("installed a snapshot that ends with entry"));
-  EXPECT_THAT(servers_->log(first), HasSubstr("sends a snapshot to a node that lags"));
+  EXPECT_THAT(servers_->log(first), HasSubstr("sending a snapshot to a lagging node"));
   const Value status = asker_.status(servers_->node(victim));
   EXPECT_GT(status.int_or("snapshot", 0), 300);
   EXPECT_GT(status.int_or("first", 0), 300);
@@ -532,7 +532,7 @@ TEST_F(ServerTest, DISABLED_InANetworkOfItsOwn) {
       ASSERT_EQ(shell("nft add rule ip cut in ip saddr " + from + " ip daddr " + to + " drop"), 0);
     }
   }
-  const std::string lost = "peer " + servers_->node(victim).name + " is lost: no acknowledgements";
+  const std::string lost = "peer " + servers_->node(victim).name + " was lost: no acknowledgements";
   EXPECT_TRUE(
       loop_.run_until([&] { return servers_->log(first).find(lost) != std::string::npos; }));
   EXPECT_EQ(run(first, op_of(f::write, "k", 1)).type, OpType::kOk);
@@ -599,7 +599,7 @@ TEST_F(ProgramTest, SigtermEndsIt) {
     servers_->child(first).signal(signal);
     const int status = servers_->child(first).wait();
     EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
-    EXPECT_THAT(servers_->log(first), HasSubstr("ended by SIG"));
+    EXPECT_THAT(servers_->log(first), HasSubstr("stopped by SIG"));
   }
 }
 
@@ -636,7 +636,7 @@ TEST_F(ProgramTest, AFolderThatCannotBeIsOneLine) {
     return changed;
   };
   EXPECT_EQ(exit_code(with_data("/proc/nowhere/data")), 1);
-  EXPECT_THAT(output_, HasSubstr("cannot make the folder /proc/nowhere/data"));
+  EXPECT_THAT(output_, HasSubstr("cannot create the folder /proc/nowhere/data"));
   EXPECT_EQ(lines(), 1);
   EXPECT_EQ(exit_code(command), 1);
   EXPECT_THAT(output_, HasSubstr("is in use by another process"));
@@ -687,7 +687,7 @@ TEST_F(ProgramTest, AnotherClusterIsNotTalkedTo) {
        "n2=" + peer + ",n1=127.0.0.1:" + std::to_string(node.peer_port)},
       log_path());
   EXPECT_TRUE(loop_.run_until(
-      [&] { return servers_->log(0).find("it is of another cluster") != std::string::npos; }));
+      [&] { return servers_->log(0).find("it belongs to another cluster") != std::string::npos; }));
   // It comes back again and again, and is logged once.
   loop_.run_for(std::chrono::milliseconds(500));
   const std::string log = servers_->log(0);

@@ -39,7 +39,7 @@ class Recoverer {
     for (const std::string& file : names) {
       if (!file.starts_with("wal-")) continue;
       const auto name = SegmentName::parse(file);
-      if (!name) return file + " is not a name of a log segment";
+      if (!name) return file + " is not a valid log segment name";
       all.push_back(*name);
     }
     std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) {
@@ -48,7 +48,7 @@ class Recoverer {
     for (const SegmentName& name : all) {
       const bool follows = segments_.empty() || name.sequence + 1 == segments_.back().sequence;
       if (!segments_.empty() && name.sequence == segments_.back().sequence) {
-        return "log segment " + std::to_string(name.sequence) + " is there twice";
+        return "log segment " + std::to_string(name.sequence) + " exists twice";
       }
       (follows && obsolete_.empty()) ? segments_.push_back(name)
                                      : obsolete_.push_back(name.to_string());
@@ -167,7 +167,7 @@ class Recoverer {
     if (begin_ && begin_known_) needed = std::max(needed, begin_->index);
     if (needed > snapshot.index) {
       return "the snapshot of entry " + std::to_string(needed.value) +
-             ", behind which the log goes on, is missing or damaged";
+             ", which the log continues from, is missing or damaged";
     }
     std::vector<Entry>& entries = recovery_.entries;
     if (!entries.empty() && entries.front().index > snapshot.index + 1) {
@@ -291,7 +291,7 @@ void Wal::reset(const LogPosition& snapshot) {
 
 void Wal::note_snapshot(const LogPosition& snapshot, LogIndex drop_through,
                         std::vector<std::string> older) {
-  RAFT_CHECK(drop_through <= snapshot.index, "entries are dropped that no snapshot holds");
+  RAFT_CHECK(drop_through <= snapshot.index, "dropping entries that no snapshot covers");
   mark_.snapshot = snapshot;
   const bool too_far = planted(Bug::kLogDroppedTooFar);
   while (!closed_.empty() && (closed_.front().last <= drop_through || too_far)) {
@@ -312,7 +312,7 @@ void Wal::remove_obsolete() {
   for (std::string& file : obsolete_) ops.push_back({DiskOp::Kind::kRemove, std::move(file), ""});
   obsolete_.clear();
   env_.disk().submit(std::move(ops), [this](const std::string& error) {
-    if (!error.empty()) env_.fatal("cannot remove what a snapshot replaced: " + error);
+    if (!error.empty()) env_.fatal("cannot remove files replaced by a snapshot: " + error);
   });
 }
 

@@ -94,7 +94,7 @@ std::string hand_out(const RecordView& record, uint64_t salt, const RecordHandle
       HardState state;
       state.term.value = reader.u64();
       state.vote.value = reader.u64();
-      if (!reader.done()) return "a state record of a wrong size";
+      if (!reader.done()) return "a state record of the wrong size";
       handler.state(state);
       return "";
     }
@@ -103,7 +103,7 @@ std::string hand_out(const RecordView& record, uint64_t salt, const RecordHandle
       entry.term.value = reader.u64();
       entry.index.value = reader.u64();
       entry.kind = static_cast<EntryKind>(reader.upto(kEntryKindLast));
-      if (!reader.ok()) return "an entry record of a wrong form";
+      if (!reader.ok()) return "a malformed entry record";
       if (!reader.rest().empty())
         entry.payload = std::make_shared<const std::string>(reader.rest());
       return handler.entry(std::move(entry));
@@ -113,7 +113,7 @@ std::string hand_out(const RecordView& record, uint64_t salt, const RecordHandle
       mark.snapshot.index.value = reader.u64();
       mark.snapshot.term.value = reader.u64();
       mark.first_segment = reader.u64();
-      if (!reader.done()) return "a snapshot's mark of a wrong size";
+      if (!reader.done()) return "a snapshot marker of the wrong size";
       if (handler.mark) handler.mark(mark);
       return "";
     }
@@ -121,7 +121,7 @@ std::string hand_out(const RecordView& record, uint64_t salt, const RecordHandle
       LogPosition position;
       position.index.value = reader.u64();
       position.term.value = reader.u64();
-      if (!reader.done()) return "a reset record of a wrong size";
+      if (!reader.done()) return "a reset record of the wrong size";
       if (handler.reset) handler.reset(position);
       return "";
     }

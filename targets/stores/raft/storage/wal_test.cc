@@ -218,7 +218,7 @@ TEST_F(WalTest, AMissingOrForeignOrRenamedSegmentIsRefused) {
 
   disk_.files() = whole;
   disk_.files()["wal-garbage"] = {};
-  EXPECT_NE(recovery_error().find("not a name of a log segment"), std::string::npos);
+  EXPECT_NE(recovery_error().find("not a valid log segment name"), std::string::npos);
 
   disk_.files() = whole;
   disk_.files()["LOCK"] = {};  // not the log's
