@@ -42,7 +42,7 @@ Prerequisite machine(const Facts& facts) {
                           in_gb(memory) + " of memory"};
   if (memory < kMemoryWantedKb || cores < 2) {
     found.outcome = Outcome::kNote;
-    found.remedy = "expect time-outs that are the machine's: fewer --nodes, a lower --rate";
+    found.remedy = "this machine may cause timeouts: use fewer --nodes or a lower --rate";
   }
   return found;
 }
@@ -54,8 +54,8 @@ Prerequisite disk(const Facts& facts, const std::optional<Nanos>& fsync) {
                   .needed = true};
   if (facts.number("writable") == 0) {
     found.outcome = Outcome::kFails;
-    found.text = facts.one("folder") + " cannot be written";
-    found.remedy = "go to another folder, or name one by --out";
+    found.text = facts.one("folder") + " is not writable";
+    found.remedy = "change to a writable directory, or pass one with --out";
     return found;
   }
   if (fsync) found.text += ", an fsync takes " + in_ms(*fsync);
@@ -64,11 +64,11 @@ Prerequisite disk(const Facts& facts, const std::optional<Nanos>& fsync) {
     found.remedy = "free some space: a run's logs and data take hundreds of megabytes";
   } else if (facts.one("file_system") == "tmpfs") {
     found.outcome = Outcome::kNote;
-    found.text += " (it is memory)";
-    found.remedy = "figures of durable writes mean something on a disk only";
+    found.text += " (in-memory file system)";
+    found.remedy = "use a real disk to measure durable writes";
   } else if (fsync && *fsync > kSlowFsync) {
     found.outcome = Outcome::kNote;
-    found.remedy = "expect elections that are the disk's: a lower --rate, or a faster disk";
+    found.remedy = "slow fsyncs may cause elections: use a lower --rate or a faster disk";
   }
   return found;
 }
@@ -81,16 +81,16 @@ bool may_mount(const Facts& facts) {
 Prerequisite fuse(const Facts& facts) {
   const char* what = "disk faults";
   if (facts.number("fuse_opens") == 1 && may_mount(facts))
-    return {.what = what, .text = "FUSE: /dev/fuse opens"};
+    return {.what = what, .text = "FUSE: /dev/fuse is accessible"};
   Prerequisite found{.what = what, .outcome = Outcome::kFails};
   if (facts.number("fuse") == 0) {
     found.text = "FUSE: there is no /dev/fuse";
-    found.remedy = "modprobe fuse, or give the container the device";
+    found.remedy = "run `modprobe fuse`, or pass the device to the container";
   } else {
     found.text = facts.number("uid") != 0 ? "FUSE: not root"
-                 : may_mount(facts)       ? "FUSE: /dev/fuse does not open here"
+                 : may_mount(facts)       ? "FUSE: cannot open /dev/fuse"
                                           : "FUSE: root without CAP_SYS_ADMIN, as in a container";
-    found.remedy = "be root, outside of a container or in a privileged one";
+    found.remedy = "run as root, outside a container or in a privileged one";
   }
   return found;
 }
@@ -98,7 +98,7 @@ Prerequisite fuse(const Facts& facts) {
 Prerequisite clocks(const Facts& facts) {
   const std::string library = facts.one("faketime");
   return power("clock faults", !library.empty(), "libfaketime: " + library,
-               "libfaketime is not there", "install the package libfaketime", false);
+               "libfaketime is not installed", "install the package libfaketime", false);
 }
 
 // "1 w /sys/fs/cgroup/freezer rw,freezer": version, writable, where, controllers.
@@ -126,8 +126,8 @@ Prerequisite cgroups(const Facts& facts) {
   if (missing.empty()) return {.what = "cgroups", .text = have};
   return {.what = "cgroups",
           .outcome = have.empty() ? Outcome::kFails : Outcome::kNote,
-          .text = "none that this user may write for " + missing + (have.empty() ? "" : "; there is " + have),
-          .remedy = "be root, where cgroups are mounted: starving a process of CPU or memory needs them"};
+          .text = "no writable cgroup for " + missing + (have.empty() ? "" : "; available: " + have),
+          .remedy = "run as root with cgroups mounted: CPU and memory faults require them"};
 }
 
 Prerequisite tools(const Facts& facts) {
@@ -151,7 +151,7 @@ Prerequisite tools(const Facts& facts) {
 Prerequisite targets(const Facts& facts) {
   constexpr std::pair<const char*, const char*> kPrograms[] = {{"etcd", "etcd-server"},
                                                                {"redis-server", "redis-server"}};
-  std::string have = "raft (brought along)", missing, packages;
+  std::string have = "raft (bundled)", missing, packages;
   for (const auto& [program, package] : kPrograms) {
     const bool there = facts.has("have", program);
     (there ? have : missing) += (there || !missing.empty() ? ", " : "") + std::string(program);
@@ -160,7 +160,7 @@ Prerequisite targets(const Facts& facts) {
   if (missing.empty()) return {.what = "targets", .text = have};
   return {.what = "targets",
           .outcome = Outcome::kNote,
-          .text = have + "; not there: " + missing,
+          .text = have + "; not installed: " + missing,
           .remedy = "to test these, apt-get install" + packages};
 }
 
@@ -168,12 +168,13 @@ Prerequisite clock_difference(const HostClock& clock) {
   const Nanos size{std::abs(clock.offset.count)};
   Prerequisite found{.what = "clock",
                   .text = size < clock.error || size == clock.error
-                              ? "as here, to within " + in_ms(clock.error)
+                              ? "matches this machine's, to within " + in_ms(clock.error)
                               : in_ms(size) + (clock.offset.count > 0 ? " ahead of" : " behind") +
                                     " this machine's, to within " + in_ms(clock.error)};
   if (size > kFarOff) {
     found.outcome = Outcome::kNote;
-    found.remedy = "synchronise it (chrony, systemd-timesyncd): a run measures by its driver's clock, the store may not";
+    found.remedy = "synchronise the clock (chrony, systemd-timesyncd): Assay uses only the driver's clock, "
+                   "but the store may depend on this one";
   }
   return found;
 }
@@ -261,12 +262,12 @@ std::vector<Prerequisite> prerequisites_of(const Examined& examined) {
   const Facts& facts = examined.facts;
   const NodePowers& powers = examined.powers;
   std::vector<Prerequisite> prerequisites{
-      machine(facts), {.what = "processes", .text = "the agent starts, kills and pauses them", .needed = true}};
+      machine(facts), {.what = "processes", .text = "the agent can start, kill and pause processes", .needed = true}};
   if (examined.own_links) {
     prerequisites.push_back(power("partitions", powers.cut, "nftables", powers.no_cut,
-                             "see that the user is root there, or sudo asks for no password", true));
+                             "log in as root, or enable passwordless sudo", true));
     prerequisites.push_back(power("slow links", powers.delay, "iptables and NFQUEUE", powers.no_delay,
-                             "leave the nemesis delay out", false));
+                             "omit delay from --nemesis", false));
   }
   prerequisites.insert(prerequisites.end(), {fuse(facts), clocks(facts), cgroups(facts), tools(facts),
                                    targets(facts), disk(facts, examined.fsync)});
@@ -280,8 +281,8 @@ Prerequisite shell_start(Nanos took, Nanos round_trip) {
   if (start_up > kSlowShell) {
     found.outcome = Outcome::kNote;
     found.remedy =
-        "it is the user's ~/.bashrc, most likely, which bash reads for SSH commands: return early there "
-        "where the shell is not interactive, or take a user whose shell is /bin/sh";
+        "the likely cause is ~/.bashrc, which bash reads for SSH commands: make it return early in "
+        "non-interactive shells, or use an account whose shell is /bin/sh";
   }
   return found;
 }
@@ -290,7 +291,8 @@ std::string diagnosis_text(const Diagnosis& diagnosis, size_t what_width) {
   constexpr const char* kWords[] = {"works", "note", "no"};
   std::string text = diagnosis.machine + "\n";
   for (const Prerequisite& found : diagnosis.prerequisites) {
-    std::string word = kWords[static_cast<int>(found.outcome)], what = found.what;
+    std::string word = kWords[static_cast<int>(found.outcome)];
+    std::string what = found.what == "way in" ? "access" : found.what;  // JSON keeps the released name
     word.resize(7, ' ');
     what.resize(std::max(what_width, what.size()) + 2, ' ');
     text += "  " + word + what + found.text + (found.remedy.empty() ? "" : ": " + found.remedy) + "\n";

@@ -35,7 +35,7 @@ ExitCode expected_exit_code(const Verdict& verdict,
     const std::string_view seen = part ? to_string(part->word()) : "absent";
     if (seen == word) continue;
     *mismatch =
-        "expected " + word + (path.empty() ? "" : " of " + path) + ", seen " + std::string(seen);
+        "expected " + word + (path.empty() ? "" : " of " + path) + ", got " + std::string(seen);
     return kExitUnexpected;
   }
   return kExitValid;

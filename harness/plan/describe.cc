@@ -41,8 +41,8 @@ Machine this_machine() {
 
 std::string network_of(const Plan& plan) {
   if (plan.in_process) return "in the driver's process";
-  if (!plan.starts_nodes) return "nodes that run already";
-  if (!plan.hosts.empty()) return std::to_string(plan.hosts.size()) + " hosts of " + plan.spec.hosts;
+  if (!plan.starts_nodes) return "existing cluster";
+  if (!plan.hosts.empty()) return std::to_string(plan.hosts.size()) + " hosts from " + plan.spec.hosts;
   if (plan.spec.net == NetMode::kLoopback) return "127.0.0.1, a proxy on each link";
   return plan.spec.net == NetMode::kHost ? "host network (127.0.0.1)" : "private network";
 }

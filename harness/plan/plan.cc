@@ -37,8 +37,8 @@ Result<void> choose_workload(Plan& plan, const TargetInfo& info) {
   const std::string& only = info.workload;
   if (workload.empty()) workload = only.empty() ? kWorkload : only;
   if (only.empty() || workload == only) return {};
-  return input_error("the target \"" + info.name + "\" is run with the workload \"" + only +
-                     "\" alone, found \"" + workload + "\"");
+  return input_error("the target \"" + info.name + "\" supports only the workload \"" + only +
+                     "\", found \"" + workload + "\"");
 }
 
 Result<const Workload*> look_up_workload(const TestSpec& spec) {
@@ -84,7 +84,7 @@ Result<std::map<std::string, std::string>> workload_settings_of(const TestSpec& 
     const std::string name = path.substr(prefix.size());
     if (std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
       return unknown("setting", path,
-                     known.empty() ? "those of the target: the workload has none"
+                     known.empty() ? "the target's options (the workload has none)"
                                    : names_of(known, [&](const WorkloadOption& o) {
                                        return prefix + o.name;
                                      }));
@@ -105,7 +105,7 @@ Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spe
     if (std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
       return unknown(
           "setting", path,
-          known.empty() ? "those of the target: the nemesis has none"
+          known.empty() ? "the target's options (the nemesis has none)"
                         : names_of(known, [&](const NemesisOption& o) { return prefix + o.name; }));
     settings[name] = value;
   }
@@ -125,7 +125,7 @@ Powers powers_of(const Plan& plan) {
   if (!links) return powers;
   for (const char* kind : kProxyFaults) powers.absent[kind] = "it needs --net loopback";
   for (const char* kind : kPacketFaults)
-    powers.absent[kind] = "the proxies of --net loopback carry bytes, not packets";
+    powers.absent[kind] = "the proxies of --net loopback forward byte streams, not packets";
   if (plan.has_proxies()) {
     powers.links = {std::begin(kProxyFaults), std::end(kProxyFaults)};
   } else {
@@ -150,7 +150,7 @@ Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
   for (const std::string& shape : fault.shapes) {
     if (nemesis->takes_nodes() && listed_nodes(shape, plan.layout.nodes)) continue;
     if (std::find(shapes.begin(), shapes.end(), shape) == shapes.end()) {
-      return unknown("shape or victim of " + fault.kind, shape,
+      return unknown("mode or node selector for " + fault.kind, shape,
                      names_of(shapes, [](std::string_view s) { return std::string(s); }));
     }
   }
@@ -166,7 +166,7 @@ Result<void> of_bytes(const PlannedFault& fault) {
     const auto set = fault.settings.find(name);
     if (set == fault.settings.end() || set->second == off) continue;
     return input_error("delay." + std::string(name) + ": expected " + off +
-                       " with --net loopback, whose proxies carry bytes in order, found \"" +
+                       " with --net loopback, whose proxies forward ordered byte streams, found \"" +
                        set->second + "\"");
   }
   return {};
@@ -188,7 +188,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     }
     if (!chosen && asked.kind == "kill" && !survives_kills) {
       plan.not_tested.push_back("kill: the target " + plan.spec.target +
-                                " does not claim to keep its data (with --nemesis it is tested)");
+                                " does not claim to keep its data (use --nemesis kill to test it anyway)");
       continue;
     }
     if (fault->nemesis->available(powers)) {
@@ -203,7 +203,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
                             : plan.in_process ? "the target " + plan.spec.target + " has no nodes"
                             : !plan.starts_nodes ? plan.spec.target + " starts no nodes"
                             : plan.layout.nodes.size() == 1
-                                ? "one node has no other to be cut off from"
+                                ? "a single node has no links to other nodes"
                                 : "there is no network between the nodes with --net host";
     if (chosen) return input_error("the nemesis \"" + asked.kind + "\" is not possible: " + why);
     plan.not_tested.push_back(asked.kind + ": " + why);
@@ -213,12 +213,12 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     const std::string kind = path.substr(0, path.find('.'));
     if (find_nemesis(kind) &&
         std::none_of(used.begin(), used.end(), [&](const auto& f) { return f.kind == kind; }))
-      return input_error("the setting " + path + " is of no use: --nemesis does not name " + kind);
+      return input_error("the setting " + path + " has no effect: --nemesis does not include " + kind);
   }
   for (const auto& own : plan.own_faults) {
     const std::string kind(own->kind());
     if (std::none_of(used.begin(), used.end(), [&](const auto& f) { return f.kind == kind; }))
-      plan.not_tested.push_back(kind + ", a fault of the store's own: --nemesis does not name it");
+      plan.not_tested.push_back(kind + " (custom fault): not selected with --nemesis");
   }
   return {};
 }
@@ -250,13 +250,13 @@ Result<void> check_vocabulary(const Plan& plan) {
     }
     return input_error("the workload \"" + plan.spec.workload + "\" needs the operation \"" +
                        std::string(op.text()) + "\", which the target \"" + plan.spec.target +
-                       "\" does not serve");
+                       "\" does not support");
   }
   // What is claimed of reads is the checkers' affair. A guarded write could not even be sent.
   if (plan.load->guarded() && !plan.target->claims().guarded_write) {
     return input_error("the workload \"" + plan.spec.workload +
-                       "\" guards its writes by a token, and the target \"" + plan.spec.target +
-                       "\" does not claim guarded writes: none of them could be sent");
+                       "\" requires conditional writes, but the target \"" + plan.spec.target +
+                       "\" does not claim them (claims.guarded_write)");
   }
   return {};
 }
@@ -271,8 +271,8 @@ Result<void> plan_workload(Plan& plan) {
   if (spec.ops_per_key) options.ops_per_key_min = options.ops_per_key_max = *spec.ops_per_key;
   options.processes_per_key = std::max(options.processes_per_key, plan.group_size);
   if (!spec.script.is_null() && spec.workload != "script") {
-    return input_error("the spec has a script, and the workload \"" + spec.workload +
-                       "\" plays none: expected --workload script");
+    return input_error("the spec has a script, but the workload \"" + spec.workload +
+                       "\" does not run scripts: use --workload script");
   }
   options.script = spec.script;
   auto settings = workload_settings_of(spec, *plan.workload);
@@ -307,9 +307,9 @@ Result<void> widen_groups(Plan& plan, const TestSpec& asked) {
   const int wanted = plan.workload->group_min(*settings);
   if (wanted <= plan.group_size) return {};
   if (asked.concurrency && *asked.concurrency < wanted)
-    return input_error("the workload \"" + plan.spec.workload + "\" is to have " +
-                       std::to_string(wanted) + " writers on a key, and there are " +
-                       std::to_string(*asked.concurrency) + " workers: more concurrency is needed");
+    return input_error("the workload \"" + plan.spec.workload + "\" requires " +
+                       std::to_string(wanted) + " writers per key, but there are only " +
+                       std::to_string(*asked.concurrency) + " clients: increase --concurrency");
   plan.group_size = wanted;
   plan.concurrency = (std::max(plan.concurrency, wanted) + wanted - 1) / wanted * wanted;
   plan.spec.concurrency = plan.concurrency;
@@ -333,7 +333,7 @@ void plan_times(Plan& plan) {
 Result<void> plan_hosts(Plan& plan) {
   if (plan.spec.net != NetMode::kPrivate)
     return input_error("--net " + std::string(name_of(plan.spec.net)) +
-                       " and --hosts: expected one of the two");
+                       " and --hosts cannot be used together");
   if (!plan.target->has_daemons())
     return input_error("--hosts: " + plan.spec.target + " starts no nodes");
   auto hosts = read_hosts(plan.spec.hosts);
@@ -341,7 +341,7 @@ Result<void> plan_hosts(Plan& plan) {
   const int known = static_cast<int>(hosts->size());
   const int wanted = plan.spec.nodes.value_or(known);
   if (wanted > known)
-    return input_error("--nodes: " + plan.spec.hosts + " names " + std::to_string(known) +
+    return input_error("--nodes: " + plan.spec.hosts + " lists only " + std::to_string(known) +
                        " hosts, found " + std::to_string(wanted));
   hosts->resize(wanted);
   plan.hosts = std::move(*hosts);
@@ -361,8 +361,8 @@ Result<void> plan_nodes(Plan& plan) {
   if (!plan.spec.hosts.empty()) return plan_hosts(plan);
   if (const int running = static_cast<int>(plan.layout.nodes.size()); running > 0) {
     if (plan.spec.nodes.value_or(running) != running) {
-      return input_error("--nodes: expected " + std::to_string(running) + ", as many as " +
-                         plan.spec.target + " is given, found " + std::to_string(*plan.spec.nodes));
+      return input_error("--nodes: expected " + std::to_string(running) + ", the number of nodes configured for " +
+                         plan.spec.target + ", found " + std::to_string(*plan.spec.nodes));
     }
     plan.spec.nodes = running;
     plan.spec.net = NetMode::kHost;  // they are not in a network of ours
@@ -388,18 +388,18 @@ void note_what_is_not_claimed(Plan& plan) {
   const Claims claims = plan.target->claims();
   if (!claims.guarded_write)
     plan.not_claimed.push_back(
-        "guarded writes are not claimed: workloads that need them are not run");
+        "conditional writes are not claimed: workloads that require them are skipped");
   if (!claims.orderable && !claims.token_kind.empty())
     plan.not_claimed.push_back(
-        "an order of tokens (" + claims.token_kind +
-        "): they are compared for equality only, and no watch begins at one");
+        "ordered version tokens (" + claims.token_kind +
+        "): tokens are only compared for equality, and a watch cannot start from one");
   if (plan.starts_nodes && claims.durable != "sync")
     plan.not_claimed.push_back("acknowledged writes are not claimed to survive power loss");
   if (plan.spec.weak_contract && asks(*plan.load, f::watch))
     plan.not_claimed.emplace_back(
         "complete and ordered watches: the weak contract checks only that their values were written");
   if (claims.watch && !asks(*plan.load, f::watch))
-    plan.not_tested.push_back("watches: the workload \"watch\" asks for them");
+    plan.not_tested.push_back("watches: use --workload watch");
 }
 
 void note_what_is_not_tested(Plan& plan) {
@@ -415,11 +415,10 @@ void note_what_is_not_tested(Plan& plan) {
   };
   if (!names("power-loss"))
     plan.not_tested.push_back(
-        "power loss: SIGKILL keeps what the kernel has, so a missing fsync is not seen "
-        "(--nemesis power-loss)");
+        "power loss: SIGKILL preserves the page cache, so a missing fsync goes undetected (--nemesis power-loss)");
   if (plan.spec.script.is_null() &&
       std::none_of(used.begin(), used.end(), [](const auto& f) { return f.kind == "delay"; }))
-    plan.not_tested.push_back("slow links: --nemesis does not name delay");
+    plan.not_tested.push_back("slow links: --nemesis does not include delay");
   if (!names("clock")) plan.not_tested.push_back("clocks: the nodes share one clock");
   if (!names("disk-full") && !names("disk-error"))
     plan.not_tested.push_back("disks: no full or failing disk (--nemesis disk-full,disk-error)");
@@ -441,7 +440,7 @@ void note_what_nobody_asks_for(Plan& plan) {
     };
     if (op == f::delete_ || std::any_of(all_workloads().begin(), all_workloads().end(), asks))
       continue;
-    plan.not_tested.push_back(std::string(op.text()) + ": no workload asks for it");
+    plan.not_tested.push_back(std::string(op.text()) + ": no workload uses this operation");
   }
 }
 
@@ -518,7 +517,7 @@ Result<Plan> make_trial_plan(const TestSpec& spec) {
   if (!plan) return plan;
   for (const auto& [path, value] : spec.set)
     if (path.starts_with(plan->spec.workload + "."))
-      return unknown("setting", path, "those of the target: no workload is run");
+      return unknown("setting", path, "the target's options (no workload is run)");
   plan->spec.nemesis = std::vector<FaultSpec>{};
   return plan;
 }

@@ -50,9 +50,9 @@ TEST(Plan, RefusesWhatIsNotThereAndSaysWhatIs) {
       {{{"target", "rift"}}, "unknown target \"rift\"", "memory"},
       {{{"workload", "registry"}}, "unknown workload \"registry\"", "register"},
       {{{"nemesis", "earthquake"}}, "unknown nemesis \"earthquake\"", "partition"},
-      {{{"nemesis", "kill:king"}}, "unknown shape or victim of kill \"king\"", "leader"},
+      {{{"nemesis", "kill:king"}}, "unknown mode or node selector for kill \"king\"", "leader"},
       {{{"nemesis", "partition:thirds"}},
-       "unknown shape or victim of partition \"thirds\"",
+       "unknown mode or node selector for partition \"thirds\"",
        "halves"},
       {{{"target", "memory"}, {"set", "memory.stale=1"}},
        "unknown setting \"memory.stale\"",
@@ -68,7 +68,7 @@ TEST(Plan, RefusesWhatIsNotThereAndSaysWhatIs) {
        "--net host"},
       {{{"nodes", "1"}, {"nemesis", "partition"}},
        "the nemesis \"partition\" is not possible",
-       "one node"},
+       "a single node"},
       {{{"nemesis", "delay"}, {"set", "delay.by=soon"}},
        "delay.by: expected a duration such as 300ms",
        "soon"},
@@ -76,21 +76,21 @@ TEST(Plan, RefusesWhatIsNotThereAndSaysWhatIs) {
        "unknown setting \"delay.speed\"",
        "delay.by, delay.jitter"},
       {{{"nemesis", "kill"}, {"set", "delay.by=1s"}},
-       "the setting delay.by is of no use",
-       "--nemesis does not name delay"},
+       "the setting delay.by has no effect",
+       "--nemesis does not include delay"},
       {{{"net", "host"}, {"nemesis", "delay"}},
        "the nemesis \"delay\" is not possible",
        "--net host"},
       {{{"net", "loopback"}, {"nemesis", "loss"}},
        "the nemesis \"loss\" is not possible",
-       "carry bytes, not packets"},
+       "forward byte streams, not packets"},
       {{{"nemesis", "stall"}}, "the nemesis \"stall\" is not possible", "it needs --net loopback"},
       {{{"net", "loopback"}, {"nemesis", "delay"}, {"set", "delay.reorder=true"}},
        "delay.reorder: expected false with --net loopback",
        "found \"true\""},
       {{{"net", "loopback"}, {"target", "etcd"}},
        "--net loopback is not possible with etcd",
-       "the same addresses"},
+       "cannot be set per node"},
       {{{"target", "etcd-endpoints"}},
        "etcd-endpoints.endpoints: expected 1 to 64 addresses",
        "10.0.0.1:2379"},
@@ -98,10 +98,10 @@ TEST(Plan, RefusesWhatIsNotThereAndSaysWhatIs) {
        "the nemesis \"kill\" is not possible",
        "etcd-endpoints starts no nodes"},
       {{{"target", "etcd-endpoints"}, {"set", kEndpoints}, {"nodes", "5"}},
-       "--nodes: expected 2, as many as etcd-endpoints is given",
+       "--nodes: expected 2, the number of nodes configured for etcd-endpoints",
        "found 5"},
       {{{"target", "naive-lock-with-timeout"}, {"workload", "register"}},
-       "\"naive-lock-with-timeout\" is run with the workload \"lock-with-timeout\" alone",
+       "\"naive-lock-with-timeout\" supports only the workload \"lock-with-timeout\"",
        "found \"register\""},
   };
   for (const auto& row : rows) {
@@ -131,9 +131,9 @@ TEST(Plan, ADescriptionIsATargetAndWhatItDoesNotClaimIsNotJudged) {
   ASSERT_TRUE(stale.ok()) << stale.error().message;
   EXPECT_EQ(stale->header()["claims"].text_or("read", ""), "stale");
   EXPECT_THAT(stale->not_claimed,
-              testing::Contains(testing::HasSubstr("guarded writes are not claimed")));
+              testing::Contains(testing::HasSubstr("conditional writes are not claimed")));
   EXPECT_NE(refusal({{"target", file}, {"workload", "cas-versioned"}})
-                .find("does not claim guarded writes: none of them could be sent"),
+                .find("does not claim them (claims.guarded_write)"),
             std::string::npos);
   std::filesystem::remove(file);
 }
@@ -146,10 +146,10 @@ TEST(Plan, WhatATargetServesAndNoWorkloadAsksForIsSaidNotToBeTested) {
   const TestSpec spec = spec_of({{"target", file}});
   const auto trial = make_trial_plan(spec);
   ASSERT_TRUE(trial.ok()) << trial.error().message;
-  EXPECT_THAT(trial->not_tested, testing::ElementsAre("add: no workload asks for it"));
+  EXPECT_THAT(trial->not_tested, testing::ElementsAre("add: no workload uses this operation"));
   const auto plan = make_plan(spec);
   ASSERT_TRUE(plan.ok()) << plan.error().message;
-  EXPECT_THAT(plan->not_tested, testing::Contains("add: no workload asks for it"));
+  EXPECT_THAT(plan->not_tested, testing::Contains("add: no workload uses this operation"));
   std::filesystem::remove(file);
 }
 
@@ -257,8 +257,8 @@ TEST(Plan, AKeyHasAsManyWritersAsItIsAskedToHave) {
   auto plan = make_plan(spec);
   ASSERT_FALSE(plan.ok());
   EXPECT_EQ(plan.error().message,
-            "the workload \"counter\" is to have 40 writers on a key, and there are 20 workers: more "
-            "concurrency is needed");
+            "the workload \"counter\" requires 40 writers per key, but there are only 20 clients: "
+            "increase --concurrency");
 }
 
 TEST(Plan, NoConflictIsAskedOfASingleWriter) {

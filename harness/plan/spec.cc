@@ -42,7 +42,7 @@ Result<int64_t> integer(const std::string& name, const std::string& text, int64_
 Result<Nanos> duration(const std::string& name, const std::string& text, Nanos min) {
   auto parsed = parse_duration(text);
   if (parsed && *parsed >= min) return *parsed;
-  return expected(name, "a time of at least " + format_duration(min) + " such as 30s, 500ms or 10m",
+  return expected(name, "a duration of at least " + format_duration(min) + " such as 30s, 500ms or 10m",
                   text);
 }
 
@@ -101,7 +101,7 @@ Result<void> set_concurrency(TestSpec& spec, const std::string& text) {
   auto number =
       integer("concurrency", per_node ? text.substr(0, text.size() - 1) : text, 1, 10'000);
   if (!number)
-    return expected("concurrency", "a number of workers such as 20, or per node such as 4n", text);
+    return expected("concurrency", "a number of clients such as 20, or per node such as 4n", text);
   spec.concurrency = per_node ? std::nullopt : std::optional(static_cast<int>(*number));
   spec.concurrency_per_node = per_node ? static_cast<int>(*number) : 0;
   return {};
@@ -311,7 +311,7 @@ class Reader {
       auto done =
           known ? member(name, value)
                 : Result<void>(input_error(
-                      "expected the long name of an option with _ for -, found \"" + name + "\""));
+                      "expected a long option name with underscores instead of hyphens, found \"" + name + "\""));
       if (!done)
         return input_error(file + ":" + locate_json(text, {name}, !known) + ": " +
                            done.error().message);
@@ -369,7 +369,7 @@ class Reader {
       return input_error("unknown threshold \"" + name + "\": expected one of " + known);
     }
     if (!value.is_int() || value.as_int() < 0)
-      return input_error(name + ": expected a whole number from 0 on, found " + value.to_json());
+      return input_error(name + ": expected a non-negative integer, found " + value.to_json());
     spec_.thresholds[name] = value.as_int();
     return {};
   }

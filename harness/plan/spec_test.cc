@@ -99,7 +99,7 @@ TEST(Spec, BadFilesAreNamedWithLineAndColumn) {
   } rows[] = {
       {"{\n  \"nodes\": 0\n}", "s.json:2:", "expected a whole number from 1 to 64"},
       {"{\n  \"colour\": 1\n}", "s.json:2:3:", "\"colour\""},
-      {"{\n  \"time-limit\": \"3s\"\n}", "s.json:2:3:", "with _ for -"},
+      {"{\n  \"time-limit\": \"3s\"\n}", "s.json:2:3:", "underscores instead of hyphens"},
       {"{\n\n  \"time_limit\": \"soon\"}", "s.json:3:", "expected a time"},
       {"{\n  \"nodes\": [3]}", "s.json:2:", "expected a string, a number"},
       {"{\n  \"nodes\": 3,\n  \"nodes\": 4}", "s.json:3:", "nodes"},
@@ -134,7 +134,7 @@ TEST(Spec, AMissingFileIsTheUsersMistake) {
 TEST(Spec, AThresholdThatNobodyAsksForIsRefused) {
   EXPECT_NE(error_of(R"({"thresholds":{"fault_bitten":3}})").message.find("faults_bitten"),
             std::string::npos);
-  EXPECT_NE(error_of(R"({"thresholds":{"faults_bitten":-3}})").message.find("from 0 on"),
+  EXPECT_NE(error_of(R"({"thresholds":{"faults_bitten":-3}})").message.find("non-negative"),
             std::string::npos);
 }
 

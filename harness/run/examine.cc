@@ -135,8 +135,8 @@ class HostExam : public std::enable_shared_from_this<HostExam> {
         [self = shared_from_this()](Result<std::shared_ptr<RemoteShell>> shell) {
           if (!shell) return self->give_up("way in", shell.error());
           self->add({.what = "way in",
-                     .text = self->host_.via.empty() ? "SSH as " + self->host_.user + ": the key is taken"
-                                                     : "by " + self->host_.via.front(),
+                     .text = self->host_.via.empty() ? "SSH as " + self->host_.user + ": key accepted"
+                                                     : "via " + self->host_.via.front(),
                      .needed = true});
           self->shell_ = std::move(*shell);
           // A command that leads there takes its own time, and nothing tells how much.
@@ -183,7 +183,7 @@ class HostExam : public std::enable_shared_from_this<HostExam> {
 
   void ask() {
     add({.what = "agent",
-         .text = std::string("runs") + (host_.sudo ? " by sudo" : "") + " from " + node_.bin_dir,
+         .text = std::string("runs") + (host_.sudo ? " via sudo" : "") + " from " + node_.bin_dir,
          .needed = true});
     const std::string cache = fs::path(node_.bin_dir).parent_path().parent_path();
     std::make_shared<NodeExam>(*node_.node, cache, Examined{}, [self = shared_from_this()](Examined seen) {
@@ -268,7 +268,7 @@ Result<Diagnosis> examine_in_private_world(const ExamineOptions& options) {
     if (const auto why = value->text_or("error", ""); !why.empty())
       return environment_error(std::string(why));
   }
-  return environment_error("no private network: it ended unexpectedly");
+  return environment_error("no private network: the probe exited unexpectedly");
 }
 
 std::vector<Diagnosis> examine_hosts(const ExamineOptions& options, const std::vector<Host>& hosts) {
@@ -286,7 +286,7 @@ std::vector<Diagnosis> examine_hosts(const ExamineOptions& options, const std::v
   for (size_t i = 0; i < hosts.size(); ++i) {
     if (!made[i])
       made[i] = Diagnosis{.machine = hosts[i].name,
-                          .prerequisites = {obstacle("way in", environment_error("it does not answer"))}};
+                          .prerequisites = {obstacle("way in", environment_error("the host does not respond"))}};
     diagnoses.push_back(std::move(*made[i]));
   }
   return diagnoses;

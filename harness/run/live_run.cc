@@ -57,7 +57,7 @@ class LiveRun::Impl {
     std::thread worker([&] {
       work();
       loop_.post([this] {
-        console_.note("the cluster is left running: Ctrl-C ends it");
+        console_.note("the cluster is left running: press Ctrl-C to stop it");
         if (released_) tear_down();
         work_done_ = true;
       });
@@ -163,7 +163,7 @@ class LiveRun::Impl {
 
   void follow() {
     auto header = parse_header(*parse_value(header_line(plan_.header())));
-    ASSAY_CHECK(header.ok(), "our own header: %s", header.error().message.c_str());
+    ASSAY_CHECK(header.ok(), "invalid history header: %s", header.error().message.c_str());
     fail_fast_ = std::make_unique<FailFast>(std::move(*header), loop_,
                                             [this](const ProvenAnomaly& proof) { proven(proof); });
     recorder_.follow([this](const Op& line) { fail_fast_->take(line); });
@@ -175,9 +175,9 @@ class LiveRun::Impl {
     recorded_.proof = proof;
     observer_->note_proof(proof);
     const std::string key(proof.key.text());
-    console_.note("fail-fast: the anomaly" + (key.empty() ? "" : " on " + key) + " at " +
+    console_.note("fail-fast: the violation" + (key.empty() ? "" : " on " + key) + " at " +
                   format_point(proof.time) + " is proven (" + proof.checker +
-                  "): the load ends at " + format_point(loop_.now()));
+                  "): stopping the workload at " + format_point(loop_.now()));
     runner_->ask_again();
   }
 
@@ -209,7 +209,7 @@ class LiveRun::Impl {
     recorder_.follow({});
     fail_fast_->end();
     if (const size_t keys = fail_fast_->left_out(); keys > 0)
-      console_.detail("fail-fast: keys left out, as idle or too much: " + std::to_string(keys));
+      console_.detail("fail-fast: idle or oversized keys left to the final check: " + std::to_string(keys));
   }
 
   void wind_up() {
@@ -257,7 +257,7 @@ class LiveRun::Impl {
     observer_->note_phase("end",
                           recorded_.failure ? "the harness failed: " + recorded_.failure->message
                           : recorded_.interrupted   ? "the run was interrupted"
-                          : recorded_.past_deadline ? "the run was cut off at its deadline of " +
+                          : recorded_.past_deadline ? "the run exceeded its deadline of " +
                                                           format_duration(plan_.spec.deadline)
                                                     : "");
   }
@@ -278,7 +278,7 @@ class LiveRun::Impl {
     }
     first_signal_ = now;
     recorded_.interrupted = *hurry_ = true;
-    console_.note("interrupted: healing, saving");
+    console_.note("interrupted: healing faults and saving the history");
     end_early();
   }
 
@@ -286,7 +286,7 @@ class LiveRun::Impl {
     *hurry_ |= torn_down_;
     if (ending_ || wound_up_) return;
     recorded_.past_deadline = true;
-    console_.note("past the deadline of the run: healing, saving");
+    console_.note("deadline exceeded: healing faults and saving the history");
     end_early();
   }
 

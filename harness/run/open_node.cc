@@ -86,9 +86,9 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
       const FileEntry& entry = entries_[at_];
       if (!entry.is_file || entry.path.starts_with('.')) continue;  // those are the disk program's
       if (is_wanted(entry) && fits(entry)) return fetch(entry);
-      complain(entry.path + ": left out, " +
-               (is_wanted(entry) ? std::to_string(entry.bytes) + " bytes are too many"
-                                 : "the end was waited for"));
+      complain(entry.path + ": not collected, " +
+               (is_wanted(entry) ? std::to_string(entry.bytes) + " bytes exceed the size limit"
+                                 : "the run had to stop quickly"));
     }
     remove();
   }
@@ -130,7 +130,7 @@ class Fetching : public std::enable_shared_from_this<Fetching> {
     }
     if (got && got->cut && !got->bytes.empty() && file_) {
       if (is_wanted(entry) && fits(entry)) return fetch_piece();
-      complain(entry.path + ": only its first " + std::to_string(at_byte_) + " bytes");
+      complain(entry.path + ": truncated to " + std::to_string(at_byte_) + " bytes");
     }
     file_.close();
     ++at_;

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "targets/agent/base64.h"
+#include "targets/encoding/base64.h"
 #include "targets/agent/test_support.h"
 #include "targets/backends/process/scripted_agent.h"
 #include "targets/api/virtual_loop.h"
@@ -18,7 +18,7 @@ TEST(FetchFolder, EndsSoonOnceSomebodyWaitsForTheEnd) {
   node.connect(std::make_unique<ScriptedAgent>(loop, "n1", there), [](const auto&) {});
   there->answers["list"] = {
       {"entries", {{{"path", "data/log"}, {"type", "file"}, {"bytes", 200 << 20}}}}};
-  there->answers["fetch"] = {{"data", agent::base64_encode(std::string(256 << 10, 'x'))},
+  there->answers["fetch"] = {{"data", encode_base64(std::string(256 << 10, 'x'))},
                              {"eof", false}};
   const agent::ScratchFolder into;
   const auto hurry = std::make_shared<bool>(false);
@@ -34,7 +34,7 @@ TEST(FetchFolder, EndsSoonOnceSomebodyWaitsForTheEnd) {
   EXPECT_EQ(there->times_of("fetch").size(), asked);
   EXPECT_EQ(there->times_of("rm").size(), 1u) << "nothing stays on the host";
   EXPECT_EQ(into.read("data/log").size(), asked * (256 << 10));
-  EXPECT_THAT(into.read("fetch.log"), testing::StartsWith("data/log: only its first "));
+  EXPECT_THAT(into.read("fetch.log"), testing::StartsWith("data/log: truncated to "));
 }
 
 }  // namespace

@@ -204,7 +204,7 @@ void Runner::watch_deadlines() {
     if (!slot.busy) continue;
     if (slot.deadline <= now) {
       Op timed_out = complete(slot.op, OpType::kInfo,
-                              {Symbol("timeout"), "no answer within the operation's time-out", {}});
+                              {Symbol("timeout"), "no response within the operation timeout", {}});
       finish_op(w, std::move(timed_out));
       pump_soon();
     } else {

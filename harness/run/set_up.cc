@@ -92,7 +92,7 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
     std::error_code error;
     node.folder = fs::absolute(*made, error);
     fs::create_directory(fs::path(node.folder) / "data", error);
-    if (error) return environment_error("cannot make " + node.folder + "/data: " + error.message());
+    if (error) return environment_error("cannot create " + node.folder + "/data: " + error.message());
   }
   return {};
 }
@@ -139,8 +139,8 @@ std::string driver_among(const Plan& plan, const std::set<std::string>& driver) 
   for (const Host& host : plan.hosts)
     if (driver.contains(host.address))
       return "the nemesis \"" + fault + "\" is not possible on " + host.name + " (" + host.address +
-             "): this run is driven from there; drive it from a machine that is no node, or take "
-             "--nemesis pause,kill";
+             "): Assay itself runs on that host; run it from a machine outside the cluster, or use --nemesis "
+             "pause,kill";
   return "";
 }
 
@@ -162,7 +162,7 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
       powers.cut = have.cut;
       if (!fault.nemesis->available(powers))
         return "the nemesis \"" + kind + "\"" + where +
-               (slow ? have.no_cut : have.no_delay) + " (without it: --nemesis pause,kill)";
+               (slow ? have.no_cut : have.no_delay) + " (to run without it, use --nemesis pause,kill)";
       powers.cut = true;
     }
     if (plan.has_packets() && !have.delay && has_step(plan.spec.script, "delay"))

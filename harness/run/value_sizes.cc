@@ -165,8 +165,7 @@ std::optional<std::string> untested_value_sizes(const Plan& plan) {
   if (!plan.spec.vary_values) return std::nullopt;
   const int64_t limit = plan.target->claims().value_bytes_max;
   if (limit == 0) return "value sizes: the target states no limit (claims.value_bytes_max)";
-  if (plan.spec.workload == "script")
-    return "value sizes: a script writes the values that it names";
+  if (plan.spec.workload == "script") return "value sizes: a script specifies its own values";
   if (plan.spec.workload != kChurnName && limit > kOrdinaryBytesMax)
     return fmt::format("values over {} KiB: only the churn workload writes them",
                        kOrdinaryBytesMax >> 10);

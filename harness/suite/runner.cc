@@ -123,7 +123,11 @@ class SuiteRunner {
       const int64_t left = time_left() / seconds(1) + 1;
       line += fmt::format(", {}:{:02} left", left / 60, left % 60);
     }
-    line += fmt::format("] {}: {} in {}", test_case.id, attempt.word(), format_point(attempt.took));
+    const bool detected = test_case.negative_control && is_violation(attempt.outcome()) &&
+                          !stopping() && !options_.lacks_evidence(attempt);
+    line += fmt::format("] {}: {} in {}", test_case.id,
+                        detected ? "detected, as expected," : attempt.word(),
+                        format_point(attempt.took));
     if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);
     if (attempt.outcome() != RunOutcome::kValid) line += ": " + attempt.witness();
     return report::printable(line);

@@ -9,8 +9,8 @@ const Symbol kRefused{"refused"};
 
 // The request reaches the server, the answer gets lost.
 void Steps::answer_lost() {
-  const std::string name = "the connection breaks before the answer";
-  if (!plan_.starts_nodes) return add(name, Grade::kNotTried, "no nodes of ours");
+  const std::string name = "the connection breaks before the response";
+  if (!plan_.starts_nodes) return add(name, Grade::kNotTried, "Assay does not control the server");
   for (const Symbol what : {f::write, f::cas}) {
     if (!serves(what) || !serves(f::write)) continue;
     const std::string step = name + ": " + std::string(what.text());
@@ -41,31 +41,32 @@ void Steps::answer_lost() {
 
 void Steps::judge_lost(const std::string& step, const std::string& key, const Op& done) {
   if (!relay_->lost_one())
-    return add(step, Grade::kNotTried, "no answer of the server passed: " + words(done));
+    return add(step, Grade::kNotTried, "the proxy saw no response from the server: " + words(done));
   if (relay_->askers() > 1) {
     const bool lie = done.type == OpType::kFail && shows(client_, key, 2, kEcho);
     return add(step, Grade::kWrong,
-               "it was sent " + std::to_string(relay_->askers()) +
-                   " times, and the last answer was " + words(done) +
-                   (lie ? "; but a read finds the value: the first one was made" : ""),
-               "a hidden retry: switch it off in the client library, also that of its connection "
-               "pool. A second attempt turns an unknown outcome into a wrong one");
+               "the request was sent " + std::to_string(relay_->askers()) +
+                   " times, and the last result was " + words(done) +
+                   (lie ? "; but a read finds the value, so the first attempt took effect" : ""),
+               "hidden retry: disable retries in the client library and its connection pool. A retry can "
+               "turn an indeterminate outcome into a wrong one");
   }
   if (done.type == OpType::kFail) {
     const bool lie = shows(client_, key, 2, kEcho);
     return add(
-        step, Grade::kWrong, words(done) + (lie ? "; but a read finds the value: it was made" : ""),
-        "a connection that breaks after the request was sent leaves the outcome unknown: info");
+        step, Grade::kWrong, words(done) + (lie ? "; but a read finds the value, so the write took effect" : ""),
+        "if the connection breaks after the request was sent, the outcome is indeterminate: return info");
   }
   if (done.type == OpType::kOk)
-    return add(step, Grade::kWrong, "ok, and the server's answer never came",
-               "only the server's word makes an operation ok");
+    return add(step, Grade::kWrong, "ok, although the server's response never arrived",
+               "return ok only after the server has acknowledged the operation");
   add(step, Grade::kFine, words(done));
 }
 
 void Steps::stands_still() {
-  const std::string name = "the server stands still until the time is up";
-  if (!cluster_ || !serves(f::write)) return add(name, Grade::kNotTried, "no power over it");
+  const std::string name = "the server is paused until the request times out";
+  if (!cluster_ || !serves(f::write))
+    return add(name, Grade::kNotTried, "requires writes and a server that Assay controls");
   ask_until_ok(client_, op_of(f::write, "try-still", 1));
   if (!client_) client_ = client_to(node());
   if (!client_ || !use(&NodeCluster::pause)) return;
@@ -77,19 +78,20 @@ void Steps::stands_still() {
   if (done.type == OpType::kFail) {
     const bool lie = shows(client_, "try-still", 2, kEcho);
     return add(name, Grade::kWrong,
-               words(done) + (lie ? "; but a later read finds the value: it was made"
-                                  : "; nobody can know that: it may be made later"),
-               "a time-out is not a failure: answer info");
+               words(done) + (lie ? "; but a later read finds the value, so the write took effect"
+                                  : "; but the write may still take effect"),
+               "a timeout is not a definite failure: return info");
   }
   if (done.type == OpType::kOk)
-    return add(name, Grade::kWrong, "ok, from a server that was stopped",
-               "only the server's word makes an operation ok");
-  add(name, Grade::kFine, words(done) + (waiting.ours ? ": Assay's own deadline" : ""));
+    return add(name, Grade::kWrong, "ok, although the server was paused",
+               "return ok only after the server has acknowledged the operation");
+  add(name, Grade::kFine, words(done) + (waiting.ours ? ": timed out by Assay" : ""));
 }
 
 void Steps::killed_in_the_middle() {
   const std::string name = "the server is killed in the middle of a write";
-  if (!cluster_ || !serves(f::write)) return add(name, Grade::kNotTried, "no power over it");
+  if (!cluster_ || !serves(f::write))
+    return add(name, Grade::kNotTried, "requires writes and a server that Assay controls");
   ask_until_ok(client_, op_of(f::write, "try-killed", 1));
   if (!client_) client_ = client_to(node());
   if (!client_ || !use(&NodeCluster::pause)) return;
@@ -102,16 +104,16 @@ void Steps::killed_in_the_middle() {
   if (lied(name, asked(done, 2))) return;
   if (done.type == OpType::kFail)
     return add(name, Grade::kWrong, words(done),
-               "the request was sent, and it may have been made before the end: answer info");
+               "the request was sent and may have taken effect before the crash: return info");
   if (done.type == OpType::kOk)
     return add(name, Grade::kWrong, "ok, from a server that was killed before it could answer",
-               "only the server's word makes an operation ok");
+               "return ok only after the server has acknowledged the operation");
   add(name, Grade::kFine, words(done));
 }
 
 void Steps::connection_refused() {
-  const std::string name = "the server is not there: connection refused";
-  if (!cluster_) return add(name, Grade::kNotTried, "no power over it");
+  const std::string name = "the server is down: connection refused";
+  if (!cluster_) return add(name, Grade::kNotTried, "Assay does not control the server");
   if (!use(&NodeCluster::kill)) return;
   down_ = true;
   for (const Symbol what : {f::write, f::read}) {
@@ -132,15 +134,14 @@ void Steps::connection_refused() {
     note_error(step, done, waiting.ours);
     if (lied(step, asked(done, argument))) continue;
     if (done.type == OpType::kOk) {
-      add(step, Grade::kWrong, "ok, and its server is down",
-          "a client speaks to the node of its request alone");
+      add(step, Grade::kWrong, "ok, although the server is down",
+          "send each request only to the node that it names");
     } else if (done.type == OpType::kInfo) {
       add(step, Grade::kWeak, words(done) + ": nothing was sent",
-          "answer fail with the class refused: it certainly never happened. As unknown it costs "
-          "a "
-          "process, and a run under kills has thousands of them");
+          "return fail with the class refused, because nothing was sent. Each info result retires a process, "
+          "and a run with kills has thousands of refused connections");
     } else if (!done.error || done.error->cls != kRefused) {
-      add(step, Grade::kWeak, words(done), "give it the class refused");
+      add(step, Grade::kWeak, words(done), "use the error class refused");
     } else {
       add(step, Grade::kFine, words(done));
     }
@@ -149,28 +150,28 @@ void Steps::connection_refused() {
 }
 
 void Steps::started_again() {
-  const std::string name = "the server is started again";
-  if (!cluster_) return add(name, Grade::kNotTried, "no power over it");
+  const std::string name = "the server is restarted";
+  if (!cluster_) return add(name, Grade::kNotTried, "Assay does not control the server");
   down_ = false;
   if (!use(&NodeCluster::start)) return;
   const Op write = ask_until_ok(client_, op_of(f::write, "try-again", 1));
   if (write.type != OpType::kOk)
     return add(name, Grade::kWrong,
-               "no write was ok within " + format_duration(kPatience) + ": " + words(write),
+               "no write succeeded within " + format_duration(kPatience) + ": " + words(write),
                "see node.log of n1 in " + folder_.path());
   if (plan_.target->claims().durable == "none")
-    return add(name, Grade::kFine, "ok; that it keeps its data is not claimed");
+    return add(name, Grade::kFine, "ok (durability is not claimed)");
   if (shows(client_, "try-kept", 1, kPatience))
-    return add(name, Grade::kFine, "ok, and what was written before is there");
+    return add(name, Grade::kFine, "ok, and the earlier write survived");
   add(name, Grade::kWrong,
-      "what was acknowledged before the kill reads as " +
+      "a write acknowledged before the kill now reads as " +
           words(ask(client_, op_of(f::read, "try-kept"))),
-      "is its data folder kept? Or claim durable: none");
+      "keep the data directory across restarts, or claim durable: none");
 }
 
 void Steps::own_faults() {
   for (const OwnFault& fault : plan_.target->faults()) {
-    const std::string name = "the store's own fault " + fault.kind;
+    const std::string name = "custom fault " + fault.kind;
     const std::string by_hand = ": run its commands by hand in the folder of n1, " +
                                 folder_.node_path(node().name);
     const auto begun = effect_of(
@@ -183,10 +184,10 @@ void Steps::own_faults() {
       add(name, Grade::kWrong, begun->evidence, "\"begin\" must exit 0" + by_hand);
     } else if (!begun->bit) {
       add(name, Grade::kWrong, begun->evidence,
-          "\"verify\" must exit 0 while it is in force" + by_hand);
+          "\"verify\" must exit 0 while the fault is active" + by_hand);
     } else if (!ended->installed) {
       add(name, Grade::kWrong, ended->evidence,
-          "\"end\" must exit 0, and \"verify\" must not after it" + by_hand);
+          "\"end\" must exit 0, and \"verify\" must then fail" + by_hand);
     } else {
       add(name, Grade::kFine, begun->evidence);
     }

@@ -52,17 +52,17 @@ bool Rig::set_up() {
   set_up_cluster(
       loop_, plan_, folder_, hooks(),
       [cluster](Result<std::unique_ptr<NodeCluster>> made) { *cluster = std::move(made); });
-  const bool there = has_come(cluster, kBringUp, "the bring-up of the nodes");
+  const bool there = has_come(cluster, kBringUp, "setting up the nodes");
   if (*cluster && **cluster) cluster_ = std::move(***cluster);
   if (!there) return false;
   logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
   const auto ready = late<void>();
   cluster_->set_up([ready](Result<void> done) { *ready = std::move(done); });
-  if (!has_come(ready, kBringUp + plan_.target->ready_within(), "the start of the store"))
+  if (!has_come(ready, kBringUp + plan_.target->ready_within(), "starting the store"))
     return false;
   const auto tried = late<void>();
   plan_.target->try_clients(loop_, [tried](Result<void> done) { *tried = std::move(done); });
-  return has_come(tried, kBringUp, "the start of the clients");
+  return has_come(tried, kBringUp, "starting the clients");
 }
 
 void Rig::tear_down() {
@@ -81,7 +81,7 @@ NodeClusterOptions::Hooks Rig::hooks() {
               [this](int node, int, int, bool expected) {
                 if (!expected)
                   fail(environment_error(plan_.layout.nodes[node].name +
-                                         " ended by itself: see its log in " +
+                                         " exited unexpectedly: see its log in " +
                                          folder_.node_path(plan_.layout.nodes[node].name)));
               },
           .logged =
@@ -99,7 +99,7 @@ NodeClusterOptions::Hooks Rig::hooks() {
 std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>& power) {
   const auto effect = late<Effect>();
   power([effect](Result<Effect> seen) { *effect = std::move(seen); });
-  if (!has_come(effect, kBringUp + plan_.target->ready_within(), "a fault or its end"))
+  if (!has_come(effect, kBringUp + plan_.target->ready_within(), "injecting or healing a fault"))
     return std::nullopt;
   return ***effect;
 }
@@ -118,7 +118,7 @@ std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
   plan_.target->open_client(loop_, where, [client](Result<std::unique_ptr<Client>> opened) {
     *client = std::move(opened);
   });
-  if (!has_come(client, kBringUp, "the start of a client")) return nullptr;
+  if (!has_come(client, kBringUp, "starting a client")) return nullptr;
   return std::move(***client);
 }
 
@@ -137,7 +137,7 @@ Op Rig::finish(Asked& asked, std::unique_ptr<Client>& client, Nanos span) {
     client.reset();
     asked.ours = true;
     return complete(asked.op, OpType::kInfo,
-                    {Symbol("timeout"), "no answer within " + format_duration(span), {}, {}});
+                    {Symbol("timeout"), "no response within " + format_duration(span), {}, {}});
   }
   if (!client->usable()) client.reset();
   return **asked.done;

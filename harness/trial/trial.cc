@@ -47,14 +47,14 @@ bool Steps::lied(const std::string& name, const Op& op) {
   const bool changed = op.f != f::read && op.value != asked_value_;
   if (op.error && op.error->cls == kLied) {
     add(name, Grade::kWrong, op.error->text,
-        "mend the client program: see the protocol in the guide");
+        "make the client program follow the client protocol (see the manual)");
     return true;
   }
   if (!changed) return false;
   add(name, Grade::kWrong,
       "the " + std::string(op.f.text()) + " of " + asked_value_.to_json() +
-          " came back as one of " + op.value.to_json(),
-      "keep the argument: what is not known to have failed is checked by what it tried to write");
+          " completed with the argument " + op.value.to_json(),
+      "return the argument unchanged: the checker needs it for every write that may have taken effect");
   return true;
 }
 const Op& Steps::asked(const Op& completion, const Value& argument) {

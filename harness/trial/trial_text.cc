@@ -53,10 +53,10 @@ std::string trial_text(const TrialResult& result) {
   for (const TrialStep& step : result.steps) {
     text += padded(std::string(to_string(step.grade)), 11) + step.name + "\n";
     text += std::string(11, ' ') + step.seen + "\n";
-    if (!step.mend.empty()) text += std::string(11, ' ') + "mend: " + step.mend + "\n";
+    if (!step.mend.empty()) text += std::string(11, ' ') + "fix: " + step.mend + "\n";
   }
   if (!result.errors.empty()) {
-    text += "\nerrors as seen (?: nobody named this one, so its class is a guess)\n";
+    text += "\nobserved errors (?: unclassified error, so its class is a guess)\n";
     for (const ObservedError& row : result.errors) {
       const Op& op = row.completion;
       text += padded(row.guess ? "  ?" : "", 4) + padded(std::string(to_string(op.type)), 5) +

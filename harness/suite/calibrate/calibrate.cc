@@ -24,8 +24,10 @@ Result<std::vector<PlantedBug>> list_planted_bugs(const std::string& program) {
   if (!process) return process.error();
   const auto list = parse_json(process->finish().output, program);
   if (!list || !list->is_array())
-    return environment_error(
-        fmt::format("cannot run {} --list-bugs (`./assay calibrate` builds the program)", program));
+    return environment_error(fmt::format(
+        "cannot run {} --list-bugs (pass its directory with --bin-dir; in a source tree, "
+        "`./assay calibrate` builds it)",
+        program));
   std::vector<PlantedBug> bugs;
   for (const Value& item : list->as_array()) {
     bugs.push_back({std::string(item.text_or("name", "")), std::string(item.text_or("class", "")),

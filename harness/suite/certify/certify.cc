@@ -32,11 +32,11 @@ ExitCode code_of(const std::string& word) {
 // What there is for a clause that compares kinds of token.
 std::string kinds_text(const Clause& clause, const Suite& suite) {
   if (clause.same_verdicts.empty()) return "";
-  if (suite.token_kinds.size() < 2) return " (not claimed: there is one kind)";
+  if (suite.token_kinds.size() < 2) return " (not claimed: the target has only one token type)";
   size_t pairs = 0;
   for (const SuiteCell& cell : suite.cells) pairs += cell.token_kind == suite.token_kinds[1];
-  return " (" + listed(suite.token_kinds) + ": " + counted(pairs, "pair", "pairs") + " of runs; and " +
-         std::string(kUnsoundTokens) + " must be convicted)";
+  return " (" + listed(suite.token_kinds) + ": " + counted(pairs, "pair", "pairs") + " of runs; the negative control " +
+         std::string(kUnsoundTokens) + " must be detected)";
 }
 
 // Nothing is created for a suite that cannot run.
@@ -114,7 +114,7 @@ ExitCode print_suite(CertifyRequest request, Console& console) {
                         format_duration(cell.cell.spec.time_limit), run.faults,
                         run.canary_of.empty() ? "" : fmt::format(" ({} must violate {})", run.target, run.canary_of));
   }
-  text += "clauses, what each needs, and what there is:\n";
+  text += "clauses and the evidence they require:\n";
   for (const Clause& clause : all_clauses()) {
     std::vector<std::string> threats;
     for (std::string_view fault : required_faults(clause, *suite)) {
@@ -122,9 +122,9 @@ ExitCode print_suite(CertifyRequest request, Console& console) {
       const bool possible = std::find(excluded.begin(), excluded.end(), fault) == excluded.end();
       threats.push_back(std::string(fault) + (possible ? "" : " (not possible here)"));
     }
-    text += "  " + std::string(clause.id) + " " + std::string(clause.title) + ": " +
-            "by " + judged_by(clause) + kinds_text(clause, *suite) +
-            (threats.empty() ? "" : "; faults that must bite: " + listed(threats)) + "\n";
+    text += "  " + std::string(clause.id) + " " + std::string(clause_name(clause.id)) + ": " +
+            "checked by " + judged_by(clause) + kinds_text(clause, *suite) +
+            (threats.empty() ? "" : "; required faults: " + listed(threats)) + "\n";
   }
   for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
   for (const std::string& clause : suite->not_claimed) text += "not claimed: " + clause + "\n";
@@ -137,7 +137,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   std::optional<CertifyRequest> request;
   std::vector<CertificateCell> records;
   const std::string to = fs::absolute(out).lexically_normal().string();
-  if (fs::exists(to)) return failed(input_error(to + ": expected a new folder, found one that is there"), console);
+  if (fs::exists(to)) return failed(input_error(to + ": the output folder already exists"), console);
   Certificate versions;
   for (const std::string& folder : folders) {
     auto one = read_request(folder);
@@ -145,11 +145,11 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     one->shard = one->shards = 1;
     one->bin_dir.clear();
     if (request && shared_by_shards(*request) != shared_by_shards(*one))
-      return failed(input_error(folder + ": its request is another than that of " + folders.front()), console);
+      return failed(input_error(folder + ": its suite options differ from those of " + folders.front()), console);
     auto part = read_certificate(folder + "/certificate.json");
     if (!part) return failed(part.error(), console);
     if (request && (part->binaries != versions.binaries || part->assay_version != versions.assay_version))
-      return failed(input_error(folder + ": other programs or another Assay than those of " + folders.front()), console);
+      return failed(input_error(folder + ": its programs or Assay version differ from those of " + folders.front()), console);
     versions = *part;
     request = std::move(*one);
     const auto relocate = [&](CertificateCell& run) {
@@ -165,7 +165,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
       } else if (same->word == "not played") {
         *same = std::move(cell);
       } else if (cell.word != "not played") {
-        return failed(input_error(folder + ": the run " + cell.id + " is in another of the folders too"), console);
+        return failed(input_error(folder + ": the test case " + cell.id + " appears in more than one folder"), console);
       }
     }
   }

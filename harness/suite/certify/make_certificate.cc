@@ -25,6 +25,11 @@ bool contains(const std::vector<std::string>& list, const std::string& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
+std::vector<std::string> with_names(std::vector<std::string> clause_ids) {
+  for (std::string& id : clause_ids) id = fmt::format("{} ({})", id, clause_name(id));
+  return clause_ids;
+}
+
 class Maker {
  public:
   Maker(const CertifyRequest& request, const Suite& suite, std::vector<CertificateCell> cells,
@@ -62,12 +67,12 @@ class Maker {
     const bool compares = !clause.same_verdicts.empty();
     if (contains(suite_.not_claimed, out.id) || (compares && suite_.token_kinds.size() < 2)) {
       out.word = "not claimed";
-      out.reason = compares ? "one kind of token was used: nothing to compare" : "the target does not claim it";
+      out.reason = compares ? "only one token type was used, so there is nothing to compare" : "the target does not claim it";
       return out;
     }
     if (request_.contract == "weak" && !of_weak(clause)) {
       out.word = "not claimed";
-      out.reason = "the weak contract does not ask for it";
+      out.reason = "the weak contract does not require it";
       return out;
     }
     for (const std::string& fault : required_faults(clause, suite_)) out.threats.push_back({fault, 0, ""});
@@ -118,13 +123,13 @@ class Maker {
     for (CertificateThreat& threat : out.threats) {
       if (contains(suite_.excluded_faults, threat.fault)) threat.excluded = "not possible here";
       if (threat.fault == "power-loss" && threat.bit > 0)
-        std::erase(out.not_exercised, "loss of what was not synced to disk");
+        std::erase(out.not_exercised, "loss of unsynced writes");
       if (threat.bit == 0 && threat.excluded.empty()) missing.push_back(threat.fault);
     }
-    if (out.word == "vacuous" && out.reason.empty()) out.reason = "no run had anything to judge it by";
+    if (out.word == "vacuous" && out.reason.empty()) out.reason = "no run produced evidence for this clause";
     if (out.word != "valid" || missing.empty()) return;
     out.word = "vacuous";
-    out.reason = "never seen to bite in a run that speaks for it: " + listed(missing);
+    out.reason = "required faults did not take effect in any run that covers this clause: " + listed(missing);
   }
 
   void judge_canaries() {
@@ -133,9 +138,9 @@ class Maker {
       if (is_convicted(cell)) {
         ++canaries_;
       } else {
-        certificate_.not_exercised.push_back("the canary " + cell.target + " was not convicted for " +
+        certificate_.not_exercised.push_back("the negative control " + cell.target + " was not detected for " +
                                              cell.canary_of + " (" + cell.word +
-                                             "): the like could have been missed in the target");
+                                             "): a similar bug in the target could have been missed");
         missed_.push_back(cell.target);
         doubt(cell);
       }
@@ -146,7 +151,7 @@ class Maker {
     for (CertificateClause& clause : certificate_.clauses) {
       if (clause.id != canary.canary_of || clause.word != "valid") continue;
       clause.word = "vacuous";
-      clause.reason = "the canary " + canary.target + " was not convicted";
+      clause.reason = "the negative control " + canary.target + " was not detected";
     }
   }
 
@@ -186,23 +191,23 @@ class Maker {
       for (const std::string& what : clause.not_exercised)
         certificate_.not_exercised.push_back(clause.id + ": " + what);
     const bool by_case = certificate_.rules == CertificateRules::kWorstTestCase;
-    decide("invalid", "it breaks ", clauses_that_are("invalid"));
+    decide("invalid", "the store violates ", with_names(clauses_that_are("invalid")));
     decide("invalid", "a violation outside the clauses was found in ", cases_that_are("invalid"));
     if (by_case) decide("failed", "the harness failed in ", cases_that_are("failed"));
-    decide("blocked", "no safety violation, but the store made no progress under ", clauses_that_are("blocked"));
+    decide("blocked", "no safety violation, but the store made no progress in tests of ", clauses_that_are("blocked"));
     if (by_case) decide("blocked", "no safety violation, but the store was unavailable in ", cases_that_are("blocked"));
-    decide("unknown", "not decided: ", clauses_that_are("unknown"));
-    if (by_case) decide("unknown", "not decided: ", cases_that_are("unknown"));
+    decide("unknown", "undecided: ", clauses_that_are("unknown"));
+    if (by_case) decide("unknown", "undecided: ", cases_that_are("unknown"));
     decide("vacuous", "test cases were not run: ", cases_that_are("not played"));
     decide("vacuous", "negative controls were not detected: ", missed_);
     decide("vacuous", "not exercised: ", clauses_that_are("vacuous"));
-    decide("vacuous", "too little was exercised in ", cases_that_are(by_case ? "vacuous" : "failed"));
+    decide("vacuous", "insufficient coverage in ", cases_that_are(by_case ? "vacuous" : "failed"));
     if (certificate_.word.empty()) {
       certificate_.word = "valid";
-      certificate_.sentence = fmt::format("all {} clauses that it claims hold in {}", clauses_that_are("valid").size(),
+      certificate_.sentence = fmt::format("all {} claimed guarantees held in {}", clauses_that_are("valid").size(),
                                           counted(certificate_.runs(), "run", "runs"));
       if (canaries_ > 0)
-        certificate_.sentence += "; " + counted(canaries_, "negative control", "negative controls") + " detected";
+        certificate_.sentence += "; " + counted(canaries_, "negative control", "negative controls") + " detected, as expected";
     }
     add_caveats();
     certificate_.honest = honest_number();
@@ -227,14 +232,14 @@ class Maker {
     size_t bad = 0, runs = certificate_.runs();
     for (const CertificateCell& cell : certificate_.cells)
       bad += cell.canary_of.empty() && cell.word == "invalid";
-    if (runs == 0) return "no run was decided: nothing can be said";
+    if (runs == 0) return "no run reached a verdict, so there is no confidence bound";
     const std::string of = std::to_string(bad) + " of " + std::to_string(runs) + " runs were invalid";
     if (bad > 0) return of;
     const double share = 1 - std::pow(0.05, 1.0 / static_cast<double>(runs));
     char percent[16];
     std::snprintf(percent, sizeof percent, "%.1f", share * 100);
-    return of + ": a fault that shows in " + percent +
-           " % of such runs or more would have been seen with 95 % confidence";
+    return of + ": a bug that appears in at least " + percent +
+           "% of such runs would have been detected with 95% confidence";
   }
 
   const CertifyRequest& request_;
@@ -267,7 +272,7 @@ std::string design_table(const std::vector<Certificate>& certificates, int& wron
     }
     rows += "\n";
   }
-  return "expected / seen (check)\n" + head + "\n" + rule + "\n" + rows;
+  return "expected / actual (checker)\n" + head + "\n" + rule + "\n" + rows;
 }
 
 }  // namespace assay

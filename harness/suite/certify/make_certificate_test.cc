@@ -45,7 +45,7 @@ TEST(MakeCertificate, EveryClauseThatIsClaimedHoldsUnderEveryThreat) {
   EXPECT_EQ(clause_of(made, "V6").word, "not claimed");
   EXPECT_EQ(clause_of(made, "H1").operations, 200);
   EXPECT_EQ(clause_of(made, "H1").faults_bit, 12);
-  EXPECT_THAT(made.honest, HasSubstr("0 of 2 runs were invalid: a fault that shows in 77.6 %"));
+  EXPECT_THAT(made.honest, HasSubstr("0 of 2 runs were invalid: a bug that appears in at least 77.6%"));
 }
 
 TEST(MakeCertificate, OneInvalidRunBreaksItsClauseWhateverTheOthersSay) {
@@ -54,7 +54,7 @@ TEST(MakeCertificate, OneInvalidRunBreaksItsClauseWhateverTheOthersSay) {
   bad.clauses["V4"] = {"invalid", "update-chain", "p3 lost it"};
   const Certificate made = make_certificate(raft(), {}, {cell("a", "valid"), bad, cell("c", "valid")});
   EXPECT_EQ(made.word, "invalid");
-  EXPECT_EQ(made.sentence, "it breaks V4");
+  EXPECT_EQ(made.sentence, "the store violates V4 (no lost updates)");
   EXPECT_EQ(clause_of(made, "V4").reason, "p3 lost it");
   EXPECT_EQ(clause_of(made, "V4").cell, "bad");
   EXPECT_EQ(clause_of(made, "V3").word, "valid");
@@ -241,13 +241,13 @@ TEST(TokenKinds, WithTheSameVerdictsAndAnUnsoundOneConvictedAreValid) {
   const CertificateClause& clause = clause_of(made, "V6");
   EXPECT_EQ(clause.word, "valid") << clause.reason;
   EXPECT_EQ(clause.reason,
-            "2 kinds of token (revision and key-version), the same verdicts of V2, V3, V4 and V5 over 2 pairs of "
-            "runs; naive-content-hash was convicted");
+            "2 token types (revision and key-version) gave the same verdicts for V2, V3, V4 and V5 "
+            "in 2 pairs of runs; naive-content-hash was detected, as expected");
   EXPECT_EQ(clause.cells, 4);
   EXPECT_EQ(clause.operations, 400);
   EXPECT_EQ(clause_of(made, "V4").cells, 2) << "the second kind's runs are evidence for V6 alone";
   for (const std::string& page : {certificate_html(made), certificate_text(made), certificate_markdown(made)})
-    EXPECT_THAT(page, HasSubstr("over 2 pairs of runs"));
+    EXPECT_THAT(page, HasSubstr("in 2 pairs of runs"));
   EXPECT_THAT(certificate_junit(made), HasSubstr("V6"));
 }
 
@@ -260,10 +260,11 @@ TEST(TokenKinds, OfWhichOneIsConvictedAndTheOtherNotAreInvalid) {
     const CertificateClause& clause = clause_of(made, "V6");
     EXPECT_EQ(clause.word, "invalid");
     EXPECT_EQ(clause.cell, cells[which].id);
-    EXPECT_THAT(clause.reason, HasSubstr("V4 is broken with tokens of the kind " + cells[which].token_kind + " (" +
+    EXPECT_THAT(clause.reason, HasSubstr("V4 is violated with tokens of type " + cells[which].token_kind + " (" +
                                          cells[which].id + ")"));
     EXPECT_THAT(clause.reason, HasSubstr("p3 lost it"));
-    EXPECT_EQ(made.sentence, "it breaks V4 and V6") << "a lost update is one with either kind";
+    EXPECT_EQ(made.sentence, "the store violates V4 (no lost updates) and V6 (token independence)")
+        << "a lost update is one with either kind";
   }
 }
 
@@ -315,7 +316,7 @@ TEST(TokenKinds, APairInWhichOneRunSaidNothingIsNotCountedAndIsTold) {
   cells[1].word = "vacuous";
   cells[1].clauses.clear();
   const Certificate made = make_certificate(raft(), two_kinds(), cells);
-  EXPECT_THAT(clause_of(made, "V6").reason, HasSubstr("over 1 pair of runs"));
+  EXPECT_THAT(clause_of(made, "V6").reason, HasSubstr("in 1 pair of runs"));
   EXPECT_THAT(made.not_exercised, ::testing::Contains(HasSubstr("V6: w0 under ")));
 }
 
@@ -324,7 +325,7 @@ TEST(TokenKinds, AFaultThreatensThemOnlyWhereItBitInBothRunsOfAPair) {
   for (const size_t which : {1u, 2u}) cells[which].bit.erase("kill");
   const CertificateClause clause = clause_of(make_certificate(raft(), two_kinds(), cells), "V6");
   EXPECT_EQ(clause.word, "vacuous");
-  EXPECT_THAT(clause.reason, HasSubstr("never seen to bite in a run that speaks for it: kill"));
+  EXPECT_THAT(clause.reason, HasSubstr("required faults did not take effect in any run that covers this clause: kill"));
 }
 
 TEST(TokenKinds, OfWhichThereIsOneAreNotClaimed) {

@@ -176,7 +176,7 @@ Result<Records> read_records(const std::string& folder) {
     const auto valid = value ? validate_form(*value, "certificate-cell", line, "") : value.error();
     if (!valid) {  // ":1:column: what" of the line
       records.warnings.push_back(cells_path(folder) + ":" + std::to_string(number) +
-                                 valid.error().message.substr(2) + ": its run is played again");
+                                 valid.error().message.substr(2) + ": repeating its run");
       continue;
     }
     add_attempt(records.cells, cell_from_value(*value));

@@ -33,7 +33,7 @@ class Comparison {
   }
 
   void run(CertificateClause& out) {
-    out.check = "kinds of token";
+    out.check = "token types";
     out.checks = {out.check};
     out.word = "vacuous";
     count(out);
@@ -93,7 +93,7 @@ class Comparison {
       if (!counts(pair)) {
         out.not_exercised.push_back(std::get<0>(name) + " under " + std::get<1>(name) + ", seed " +
                                     std::to_string(std::get<2>(name)) +
-                                    ": no verdict with each kind of token");
+                                    ": not every token type has a verdict");
         continue;
       }
       ++told_;
@@ -136,11 +136,11 @@ class Comparison {
     if (broken == words.end() || whole == words.end()) return false;
     out.word = "invalid";
     out.cell = broken->cell->id;
-    out.reason = clause + " is broken with " + kind_at(broken - words.begin()) + " (" + out.cell + ") and " +
+    out.reason = clause + " is violated with " + kind_at(broken - words.begin()) + " (" + out.cell + ") and " +
                  whole->word + " with " + kind_at(whole - words.begin()) + ": " + broken->reason;
     return true;
   }
-  std::string kind_at(std::ptrdiff_t at) const { return "tokens of the kind " + kinds_[static_cast<size_t>(at)]; }
+  std::string kind_at(std::ptrdiff_t at) const { return "tokens of type " + kinds_[static_cast<size_t>(at)]; }
 
   void conclude(const std::vector<std::string>& broken, const std::vector<std::string>& undecided,
                 const std::vector<std::string>& unheard, CertificateClause& out) const {
@@ -149,22 +149,22 @@ class Comparison {
       for (size_t kind = 0; kind < kinds_.size(); ++kind)
         if (!was_played(pair[kind])) missing.push_back(std::get<0>(name) + " with " + kinds_[kind]);
     if (!broken.empty()) {
-      out.reason = "nothing sound to compare: " + listed(broken) + " broken with every kind of token";
+      out.reason = "no valid run to compare: " + listed(broken) + " violated with every token type";
     } else if (!undecided.empty()) {
-      out.reason = "not decided: " + listed(undecided);
+      out.reason = "undecided: " + listed(undecided);
     } else if (!missing.empty()) {
-      out.reason = "a run of a pair is missing: " + listed(missing);
+      out.reason = "one run of a pair is missing: " + listed(missing);
     } else if (!unheard.empty()) {
-      out.reason = "no pair of runs has a verdict of " + listed(unheard) + " with each kind of token";
+      out.reason = "no pair of runs has a verdict for " + listed(unheard) + " with every token type";
     } else if (!unsound_convicted_) {
-      out.reason = std::string(kUnsoundTokens) + " was not convicted: tokens that are not sound could pass";
+      out.reason = std::string(kUnsoundTokens) + " was not detected: incorrect tokens could go unnoticed";
     } else {
       out.word = "valid";
-      out.reason = counted(kinds_.size(), "kind", "kinds") + " of token (" + listed(kinds_) +
-                   "), the same verdicts of " +
-                   listed({clause_.same_verdicts.begin(), clause_.same_verdicts.end()}) + " over " +
+      out.reason = counted(kinds_.size(), "token type", "token types") + " (" + listed(kinds_) +
+                   ") gave the same verdicts for " +
+                   listed({clause_.same_verdicts.begin(), clause_.same_verdicts.end()}) + " in " +
                    counted(told_, "pair", "pairs") + " of runs; " + std::string(kUnsoundTokens) +
-                   " was convicted";
+                   " was detected, as expected";
     }
   }
 

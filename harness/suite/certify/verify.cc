@@ -45,7 +45,7 @@ class Verification {
     };
     for (CertificateCell cell : certificate_.cells) {
       if (std::any_of(seen_.begin(), seen_.end(), [&](const auto& other) { return other.id == cell.id; })) {
-        say(cell.id + ": it is there twice");
+        say(cell.id + ": duplicate test case");
         continue;
       }
       for (CertificateCell& attempt : cell.earlier_attempts) check(attempt);
@@ -58,10 +58,10 @@ class Verification {
       say(differs("profile", certificate_.profile, request->profile.name));
     const auto asked = request ? make_suite(*request, 0) : request.error();
     if (asked) look_for_missing_runs(*asked);
-    else console_.note("not known here, which runs belong to it: " + asked.error().message);
+    else console_.note("cannot determine which test cases the suite requires: " + asked.error().message);
     compare_clauses(asked ? &*asked : nullptr);
     console_.say(counted(same, "history", "histories") + " checked again with the same verdict" +
-                 (different > 0 ? ", " + std::to_string(different) + " not" : "") +
+                 (different > 0 ? ", " + std::to_string(different) + " with a mismatch" : "") +
                  (without > 0 ? ", " + std::to_string(without) + " without a history" : ""));
     return wrong_ ? kExitUnexpected : kExitValid;
   }
@@ -80,7 +80,7 @@ class Verification {
     auto hash = hash_file(history);
     if (!hash) return hash.error().message;
     if (*hash != cell.history_hash)
-      return "the history is another one: expected " + cell.history_hash + ", found " + *hash;
+      return "history hash mismatch: expected " + cell.history_hash + ", found " + *hash;
     if (!is_verdict(cell.word)) return "";
     CheckLimits limits;
     if (cell.rechecked) limits.time = kRecheckBudget;
@@ -89,7 +89,7 @@ class Verification {
     const HistoryHeader& header = checked->history.header();
     if (header.workload != cell.workload || header.seed != cell.seed ||
         header.raw["spec"].text_or("target", "") != asked_target(cell.target))
-      return differs("the history is of another run", cell.target + " " + cell.workload + " " + std::to_string(cell.seed),
+      return differs("the history belongs to a different run", cell.target + " " + cell.workload + " " + std::to_string(cell.seed),
                      std::string(header.raw["spec"].text_or("target", "")) + " " + header.workload + " " +
                          std::to_string(header.seed));
     const CertificateCell said = cell;
@@ -100,7 +100,7 @@ class Verification {
     cell.word = to_string(verdict.word());
     take_verdict(verdict, cell);
     if (cell.word != said.word) return differs("verdict", said.word, cell.word) + ": " + verdict.reason;
-    if (cell.bit != said.bit) return differs("faults that bit", numbers(said.bit), numbers(cell.bit));
+    if (cell.bit != said.bit) return differs("faults that took effect", numbers(said.bit), numbers(cell.bit));
     if (cell.healed != said.healed) return differs("faults healed", numbers(said.healed), numbers(cell.healed));
     for (const auto& [situation, count] : said.coverage)
       if (cell.coverage[situation] != count) return differs("coverage", numbers(said.coverage), numbers(cell.coverage));
@@ -153,7 +153,7 @@ class Verification {
                                             cell.token_kind == asked.token_kind);
       };
       if (std::none_of(certificate_.cells.begin(), certificate_.cells.end(), is_it))
-        say(asked.cell.id + ": a run of the suite, of which it says nothing");
+        say(asked.cell.id + ": test case is missing from the certificate");
     }
   }
 

@@ -150,7 +150,7 @@ Result<Experiment> parse_experiment(const std::string& text, const std::string& 
     }
   }
   if (experiment.runs.empty() == experiment.pending.empty())
-    return input_error(name + ": expected either runs or why it is pending");
+    return input_error(name + ": expected either \"runs\" or \"pending\"");
   const Value& sweep = (*json)["sweep"];
   experiment.x_label = text_of(sweep, "label");
   experiment.x_values = texts_of(sweep["values"]);
@@ -163,7 +163,7 @@ Result<Experiment> parse_experiment(const std::string& text, const std::string& 
   for (const FigureLine& line : experiment.figure) {
     const bool known = line.run.empty() || std::any_of(experiment.runs.begin(), experiment.runs.end(),
                                                        [&](const auto& run) { return run.name == line.run; });
-    if (!known) return input_error(name + ": a line of the figure is of no run: \"" + line.run + "\"");
+    if (!known) return input_error(name + ": the figure refers to an unknown run: \"" + line.run + "\"");
   }
   if (!(*json)["quorum"].is_null()) {
     auto patience = parse_duration(text_of((*json)["quorum"], "patience"));
@@ -215,12 +215,12 @@ std::string mismatch_of(const PlannedRun& planned, const Attempt& result) {
   const std::string word = result.word();
   const bool other = run.expect == "sound" ? word == "invalid" : run.expect != "any" && word != run.expect;
   if (other)
-    return "expected " + run.expect + ", seen " + word + ": " + result.witness();
+    return "expected " + run.expect + ", got " + word + ": " + result.witness();
   for (const ClauseVerdict& clause : judge_clauses(*result.verdict, planned.cell.spec.workload)) {
     const std::string seen = word_of_clause(clause);
     for (const auto& [id, expected] : run.clauses) {
       if (id != clause.clause->id || seen == expected) continue;
-      return id + ": expected " + expected + ", seen " + seen +
+      return id + ": expected " + expected + ", got " + seen +
              (clause.reason.empty() ? "" : ": " + clause.reason);
     }
   }
@@ -243,10 +243,10 @@ std::string answer_word(const Operation& operation) {
 
 std::string answers_mismatch(const ExperimentRun& run, const History& history) {
   for (const auto& [step, expected] : run.answers) {
-    std::string seen = "nothing: it was not performed";
+    std::string seen = "no result (the step did not run)";
     for (size_t id = 0; id < history.size(); ++id)
       if (history[id].invoke_extra().text_or("step", "") == step) seen = answer_word(history[id]);
-    if (seen != expected) return "step \"" + step + "\": expected " + expected + ", answered " + seen;
+    if (seen != expected) return "step \"" + step + "\": expected " + expected + ", got " + seen;
   }
   return "";
 }

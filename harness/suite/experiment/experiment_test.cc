@@ -115,7 +115,7 @@ TEST(Experiments, ARunThatComesOutOtherwiseIsNotAsExpected) {
   ASSERT_TRUE(planned.ok());
   EXPECT_EQ(mismatch_of((*planned)[0], result_with(Safety::kInvalid)), "");
   EXPECT_THAT(mismatch_of((*planned)[0], result_with(Safety::kValid)),
-              HasSubstr("expected invalid, seen valid"));
+              HasSubstr("expected invalid, got valid"));
   EXPECT_THAT(mismatch_of((*planned)[0], Attempt{}), HasSubstr("no verdict"));
 }
 
@@ -131,7 +131,7 @@ TEST(Experiments, OfTheBundledStoreInAFigureAnythingButInvalidIsExpected) {
   ASSERT_TRUE(planned.ok());
   EXPECT_EQ(mismatch_of((*planned)[0], result_with(Safety::kVacuous)), "");
   EXPECT_THAT(mismatch_of((*planned)[0], result_with(Safety::kInvalid)),
-              HasSubstr("expected sound, seen invalid"));
+              HasSubstr("expected sound, got invalid"));
 }
 
 TEST(Experiments, AHarnessThatFailedIsNeverAsExpected) {
@@ -160,7 +160,7 @@ TEST(Experiments, AnotherClauseThanTheExpectedOneIsNotAsExpected) {
   run.add({.name = "update-chain", .safety = Safety::kValid});
   result.verdict = run;
   result.code = kExitInvalid;
-  EXPECT_THAT(mismatch_of((*planned)[0], result), HasSubstr("V4: expected invalid, seen valid"));
+  EXPECT_THAT(mismatch_of((*planned)[0], result), HasSubstr("V4: expected invalid, got valid"));
 }
 
 TEST(Experiments, AFigureIsACountOverAnother) {
@@ -216,11 +216,11 @@ TEST(Experiments, EachClassOfAnswerIsTakenForItselfAndForNoOther) {
     for (const auto& [other, wrong] : right) {
       if (word == wrong) continue;
       run.answers = {{step, wrong}};
-      EXPECT_THAT(answers_mismatch(run, history), HasSubstr("answered " + word)) << step << wrong;
+      EXPECT_THAT(answers_mismatch(run, history), HasSubstr("got " + word)) << step << wrong;
     }
   }
   run.answers = {{"never", "ok"}};
-  EXPECT_THAT(answers_mismatch(run, history), HasSubstr("it was not performed"));
+  EXPECT_THAT(answers_mismatch(run, history), HasSubstr("the step did not run"));
 }
 
 TEST(Experiments, AFileThatIsNotOneIsRefusedByName) {

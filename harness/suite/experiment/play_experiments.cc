@@ -33,7 +33,7 @@ struct Played {
     return needs_remeasuring(quorum, expect != "any" && expect != "sound" && is_inconclusive(*result));
   }
   std::string mismatch() const {
-    if (!result) return "it was not played";
+    if (!result) return "not run";
     const std::string otherwise = mismatch_of(planned, *result);
     return otherwise.empty() ? beyond_verdict : otherwise;
   }
@@ -88,7 +88,7 @@ class Play {
         .jobs = options_.jobs};
     const auto end = run_suite(suite, *make_process_executor(folder_), console_);
     if (end && *end != SuiteEnd::kInterrupted) return conclude();
-    console_.error(end ? "interrupted: the runs that ended are in " + folder_ : end.error().message);
+    console_.error(end ? "interrupted: completed runs are in " + folder_ : end.error().message);
     return end ? kExitInterrupted : kExitHarness;
   }
 
@@ -115,7 +115,8 @@ class Play {
   }
 
   ExitCode conclude() {
-    std::string table = "| experiment | run | expected | seen | clauses | witness | time |\n|---|---|---|---|---|---|---|\n";
+    std::string table = "| experiment | run | expected | actual | clauses | witness | time |\n"
+                        "|---|---|---|---|---|---|---|\n";
     int wrong = 0, right = 0, failed = 0, pending = 0, not_run = 0;
     Value::Array rows;
     for (const Played& played : played_) {
@@ -131,7 +132,7 @@ class Play {
     }
     if (const int bad = draw_figures() + draw_matrices(); failed + not_run == 0) wrong += bad;  // without their runs they say nothing
     const std::string summary = std::to_string(right) + " as expected, " + std::to_string(wrong) +
-                                " not, " + (failed > 0 ? std::to_string(failed) + " failed, " : "") +
+                                " unexpected, " + (failed > 0 ? std::to_string(failed) + " failed, " : "") +
                                 (not_run > 0 ? fmt::format("{} not run, ", not_run) : "") + counted(static_cast<size_t>(pending), "experiment", "experiments") + " pending";
     console_.say(table + "\n" + summary);
     for (const std::string& problem : problems_) console_.say(problem);
@@ -175,7 +176,7 @@ class Play {
       if (c == '|' || c == '\n') c = '/';
     return "| " + planned.experiment->name + " | " + planned.run->name +
            (planned.x.empty() ? "" : " " + planned.x) + " | " + planned.run->expect + " | " +
-           (played.result ? played.result->word() : "not played") +
+           (played.result ? played.result->word() : "not run") +
            (mismatch.empty() || played.failed() ? "" : " **not as expected**") + " | " + clauses_of(*planned.run) +
            " | " + (mismatch.empty() ? witness : mismatch) + " | " +
            (played.result ? format_point(played.result->took) : "") + " |\n";

@@ -65,7 +65,7 @@ class QuorumRow {
     if (cell.sides.size() > 1) {
       const FaultInterval* cut = cut_of(cell);
       if (!cut) {
-        cell.not_measured = "no such cut was seen to be in force";
+        cell.not_measured = "the partition was not confirmed";
         return cell;
       }
       from = cut->begin;
@@ -75,7 +75,7 @@ class QuorumRow {
       for (const std::string& node : side.nodes) {
         const Seen seen = writes(cell_key(cut_off), Symbol(node), from, to);
         side.answered += seen.answered;
-        if (!seen.asked) cell.not_measured = "nobody asked " + node + " under the cut";
+        if (!seen.asked) cell.not_measured = "no request was sent to " + node + " during the partition";
       }
     }
     return cell;
@@ -165,11 +165,11 @@ std::string off_the_rule(const QuorumCell& cell) {
   if (!cell.not_measured.empty()) return "";
   for (const QuorumSide& side : cell.sides) {
     if ((side.answered > 0) == is_quorum(side.nodes.size(), cell.members)) continue;
-    return cell_name(cell) + ": the side of " + listed(side.nodes) + " is " +
-           (side.answered > 0 ? "no more than half, and a write was answered ok by " +
+    return cell_name(cell) + ": the side with " + listed(side.nodes) + " is " +
+           (side.answered > 0 ? "not a majority, but writes were acknowledged by " +
                                     std::to_string(side.answered) + " of " +
                                     std::to_string(side.nodes.size())
-                              : std::string("more than half, and no write was answered ok"));
+                              : std::string("a majority, but acknowledged no write"));
   }
   return "";
 }
@@ -189,8 +189,8 @@ std::string quorum_text(const QuorumCell& cell) {
   if (alone) {
     const auto answers = std::count_if(cell.sides.begin(), cell.sides.end(),
                                        [](const QuorumSide& side) { return side.answered > 0; });
-    return answers == 0 ? "all alone, silent"
-                        : "all alone, " + std::to_string(answers) + " answer";
+    return answers == 0 ? "all isolated, silent"
+                        : "all isolated, " + std::to_string(answers) + " answer";
   }
   std::string text;
   for (const QuorumSide& side : cell.sides)
@@ -212,7 +212,7 @@ std::vector<std::string> judge_quorum(const std::vector<QuorumCell>& cells,
       });
       const std::string name = cell_name({members, cut_off, {}, ""});
       if (cell == cells.end()) {
-        problems.push_back(name + ": it was not played");
+        problems.push_back(name + ": not run");
         continue;
       }
       if (!cell->not_measured.empty()) problems.push_back(name + ": " + cell->not_measured);
@@ -222,19 +222,19 @@ std::vector<std::string> judge_quorum(const std::vector<QuorumCell>& cells,
     }
   }
   if (expected == "otherwise" && !any_differs)
-    problems.push_back("every cell is as the rule of more than half has it, expected otherwise");
+    problems.push_back("every partition followed the majority rule, but a violation was expected");
   return problems;
 }
 
 Matrix quorum_matrix(const std::vector<QuorumCell>& cells, const std::vector<int>& sizes,
                      const std::string& title) {
   Matrix matrix{.title = title,
-                .columns_label = "how many are cut off from the others (all: each is alone)",
+                .columns_label = "nodes partitioned from the rest (all: every node is isolated)",
                 .rows_label = "members"};
   const int largest = sizes.empty() ? 0 : *std::max_element(sizes.begin(), sizes.end());
   for (int cut_off = 0; cut_off <= largest; ++cut_off)
     matrix.columns.push_back(std::to_string(cut_off));
-  std::string tolerate = "cut off, whichever, and the others still answered:";
+  std::string tolerate = "partitioned nodes tolerated:";
   for (int members : sizes) {
     std::vector<MatrixCell> row(static_cast<size_t>(largest) + 1);
     for (const QuorumCell& cell : cells) {
@@ -253,7 +253,7 @@ Matrix quorum_matrix(const std::vector<QuorumCell>& cells, const std::vector<int
     tolerate += " " + (most < 0 ? "?" : std::to_string(most)) + " of " + std::to_string(members) +
                 (members == sizes.back() ? "" : ",");
   }
-  matrix.notes = {tolerate, "orange: not as the rule has it, more than half of all members"};
+  matrix.notes = {tolerate, "orange: violates the rule that a side accepts writes exactly when it is a majority"};
   return matrix;
 }
 

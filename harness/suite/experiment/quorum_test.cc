@@ -55,7 +55,7 @@ TEST(Quorum, FourTolerateNoMoreThanThreeAndOfExactlyHalfNobodyAnswers) {
     EXPECT_EQ(cell_of(cells, members, members / 2).sides[1].answered, 0);
   }
   EXPECT_EQ(quorum_text(cell_of(cells, 5, 2)), "2 silent, 3 answer");
-  EXPECT_EQ(quorum_text(cell_of(cells, 4, 4)), "all alone, silent");
+  EXPECT_EQ(quorum_text(cell_of(cells, 4, 4)), "all isolated, silent");
   EXPECT_EQ(quorum_text(cell_of(cells, 1, 1)), "1 answers");
 }
 
@@ -81,16 +81,16 @@ TEST(Quorum, AMatrixWithOneWrongCellIsRejectedWithItsWitness) {
 TEST(Quorum, ACellThatIsMissingOrWasNotMeasuredIsNotAsExpected) {
   const std::vector<int> sizes{3};
   auto cells = by_the_rule(sizes);
-  cells[1].not_measured = "nobody asked n1 under the cut";
+  cells[1].not_measured = "no request was sent to n1 during the partition";
   EXPECT_THAT(judge_quorum(cells, sizes, "the rule"),
-              ElementsAre("3 members, 1 cut off: nobody asked n1 under the cut"));
+              ElementsAre("3 members, 1 cut off: no request was sent to n1 during the partition"));
   cells.erase(cells.begin() + 1);
   EXPECT_THAT(judge_quorum(cells, sizes, "the rule"),
-              ElementsAre("3 members, 1 cut off: it was not played"));
+              ElementsAre("3 members, 1 cut off: not run"));
 }
 
 TEST(Quorum, ADesignThatIsToDifferMustDiffer) {
-  EXPECT_THAT(judge_quorum(by_the_rule({3}), {3}, "otherwise"), ElementsAre(HasSubstr("every cell")));
+  EXPECT_THAT(judge_quorum(by_the_rule({3}), {3}, "otherwise"), ElementsAre(HasSubstr("every partition")));
 }
 
 TEST(Quorum, AScriptIsOneOfTheWorkloadAndCutsEachNumberOnce) {
@@ -138,8 +138,8 @@ TEST(Quorum, AnAnswerFromTheMinorityIsOffTheRule) {
   const auto cells = quorum_row(history_of(
       kCut + tried("0", "n1", "ok") + tried("1", "n2", "ok") + tried("2", "n3", "ok") + kHeal, kNodes));
   EXPECT_EQ(off_the_rule(cells[1]),
-            "3 members, 1 cut off: the side of n1 is no more than half, and a write was answered ok by "
-            "1 of 1");
+            "3 members, 1 cut off: the side with n1 is not a majority, "
+            "but writes were acknowledged by 1 of 1");
 }
 
 TEST(Quorum, ACutThatDidNotBiteOrIsAnotherMeasuresNothing) {
@@ -149,11 +149,11 @@ TEST(Quorum, ACutThatDidNotBiteOrIsAnotherMeasuresNothing) {
   for (const std::string& cut : {toothless, another}) {
     const auto cells = quorum_row(history_of(
         cut + tried("0", "n1", "info") + tried("1", "n2", "ok") + tried("2", "n3", "ok") + kHeal, kNodes));
-    EXPECT_EQ(cells[1].not_measured, "no such cut was seen to be in force");
+    EXPECT_EQ(cells[1].not_measured, "the partition was not confirmed");
   }
   const auto cells = quorum_row(
       history_of(kCut + tried("0", "n1", "info") + tried("1", "n2", "ok") + kHeal, kNodes));
-  EXPECT_EQ(cells[1].not_measured, "nobody asked n3 under the cut");
+  EXPECT_EQ(cells[1].not_measured, "no request was sent to n3 during the partition");
 }
 
 TEST(Quorum, TheMatrixIsDrawn) {
@@ -164,7 +164,7 @@ TEST(Quorum, TheMatrixIsDrawn) {
   EXPECT_THAT(svg, HasSubstr("class=\"yes\""));
   EXPECT_THAT(svg, HasSubstr("class=\"no\""));
   EXPECT_THAT(svg, HasSubstr("1 of 3, 1 of 4"));
-  EXPECT_THAT(svg, HasSubstr("all alone, silent"));
+  EXPECT_THAT(svg, HasSubstr("all isolated, silent"));
 }
 
 TEST(QuorumRow, IsNotMeasuredAgainOnceAMinorityHasAnswered) {
