@@ -51,7 +51,7 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   if (!args.hosts.empty()) {
     if (auto set = set_option(spec, "hosts", args.hosts); !set) return set.error();
     if (args.jobs > 1)
-      return input_error("--jobs: expected 1 with --hosts, whose links all runs share, found " +
+      return input_error("--hosts requires --jobs 1 because runs share the hosts' network, found " +
                          std::to_string(args.jobs));
     request.hosts = spec.hosts;
   }

@@ -110,9 +110,9 @@ Result<void> keep_verdict(const RunFolder& folder, const CheckArgs& args, const 
   const bool is_kept = folder.read_verdict().ok() && is_less;
   if (!args.is_partial() && !is_kept) return folder.write_verdict(checked.verdict, checked.history);
   if (args.voice.verbosity >= 0) {
-    std::fprintf(stderr, "assay: %s stays as it is: this was %s\n",
+    std::fprintf(stderr, "assay: %s was not updated: the check %s\n",
                  folder.file("verdict.json").c_str(),
-                 is_kept ? "not decided" : "a check of a part of the run, or with options of its own");
+                 is_kept ? "was undecided" : "covered only part of the run or used different options");
   }
   return {};
 }
@@ -127,7 +127,7 @@ int check_verb(const CheckArgs& args) {
   if (!limits) return fail(limits.error());
   const bool taken = args.out == "-" || args.proof == "-";  // standard output
   if (args.voice.json + (args.out == "-") + (args.proof == "-") > 1) {
-    return fail(input_error("standard output: expected one of --json, -o - and --proof -"));
+    return fail(input_error("only one of --json, -o - and --proof - can write to standard output"));
   }
   TestSpec expectations;
   if (args.expect) {

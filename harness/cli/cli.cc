@@ -2,8 +2,11 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
+#include <sstream>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
+#include "harness/cli/command_info.h"
 #include "harness/cli/verbs.h"
 
 namespace assay {
@@ -18,45 +21,45 @@ struct SpecFlag {
 };
 
 constexpr SpecFlag kSpecFlags[] = {
-    {"target", "NAME", "what to test (default raft; see `assay list targets`)"},
-    {"workload", "NAME", "what the clients do (default register; see `assay list workloads`)"},
+    {"target", "NAME", "store to test (default raft; see `assay list targets`)"},
+    {"workload", "NAME", "client workload (default register; see `assay list workloads`)"},
     {"nemesis", "FAULTS",
-     "faults such as kill:leader,partition:halves,pause, or none (default partition,pause,kill as "
-     "far as possible)"},
+     "faults to inject, such as kill:leader,partition:halves,pause, or none (default: partition,pause,kill "
+     "where supported)"},
     {"nodes", "N", "size of the cluster (default 5)"},
     {"time-limit,time", "TIME", "duration of the load (default 30s); pending faults may extend it"},
-    {"rate", "N", "operations per second over all workers, or max (default 1000)"},
+    {"rate", "N", "total operations per second, or max (default 1000)"},
     {"concurrency", "N",
-     "workers, in whole groups of 10, or per node as 4n (default 20, and at least one per node)"},
-    {"keys", "N", "how many keys in all (default: a new one whenever one is used up)"},
-    {"ops-per-key", "N", "operations on each key (default: 100 to 300, drawn)"},
+     "number of clients, in groups of 10; 4n means 4 per node (default 20, and at least one per node)"},
+    {"keys", "N", "total number of keys (default: a new key whenever one reaches --ops-per-key)"},
+    {"ops-per-key", "N", "operations per key (default: random, 100 to 300)"},
     {"nemesis-interval", "TIME",
      "fixed time between faults of one kind (default: the next begins when the store has recovered)"},
     {"fault-duration", "TIME", "fixed length of a fault (default: until its effect is observed)"},
-    {"op-timeout", "TIME", "after which an operation counts as unknown (default 1s)"},
-    {"out", "DIR", "where run folders go (default results/runs)"},
-    {"deadline", "TIME", "for the whole run: past it heal, save, unknown (default 10m)"},
-    {"set", "TARGET.OPTION=VALUE", "an option of the target, the workload or a nemesis (repeatable)"},
-    {"expect", "WORD[:CHECKER]", "exit 0 on this verdict: valid, invalid or blocked; 5 on another"},
+    {"op-timeout", "TIME", "operation timeout, after which the outcome is indeterminate (default 1s)"},
+    {"out", "DIR", "directory for run folders (default results/runs)"},
+    {"deadline", "TIME", "timeout for the whole run: heal faults, save the history and report unknown (default 10m)"},
+    {"set", "TARGET.OPTION=VALUE", "set a target, workload or nemesis option (repeatable)"},
+    {"expect", "VERDICT[:CHECKER]", "expected verdict (valid, invalid or blocked): exit 0 on a match, 5 on a mismatch"},
     {"net", "private|host|loopback",
-     "a network of the run's own (default); ports on 127.0.0.1, without partitions; or there with a proxy on each "
-     "link, which needs no power over a network"},
-    {"hosts", "FILE", "machines to run on, over SSH (see `assay explain hosts`): JSON"},
-    {"base-port", "PORT", "the first of two ports: per node with --net host or loopback (default: free ones), on every host with "
-     "--hosts (default 2379)"},
-    {"leave-running", "", "keep the cluster after the verdict, until Ctrl-C"},
-    {"keep-data", "", "keep the nodes' data folders whatever the verdict"},
+     "private: namespace sandbox (default); host: ports on 127.0.0.1, no partitions; loopback: 127.0.0.1 "
+     "with a proxy on each link, no privileges needed"},
+    {"hosts", "FILE", "run the nodes on the SSH hosts in this JSON file (see `assay explain hosts`)"},
+    {"base-port", "PORT", "first port to use; each node needs two (default: free ports with --net host or "
+                          "loopback, 2379 with --hosts)"},
+    {"leave-running", "", "keep the cluster running after the verdict, until Ctrl-C"},
+    {"keep-data", "", "keep the nodes' data directories regardless of the verdict"},
     {"contract", "strong|weak",
-     "what is asked of the store (default strong; weak: convergence, and reads that never go back)"},
+     "guarantees to check: strong (default), or weak for convergence and monotonic reads"},
     {"swarm", "",
-     "each seed draws which faults there are, how they come, and the store's settings (see --seeds)"},
+     "choose faults, their timing and store settings at random for each seed (see --seeds)"},
     {"stress", "", "use store settings that force rare paths, such as frequent snapshots"},
     {"vary-values", "", "vary value sizes from empty to the target's limit, and verify them on read"},
     {"sequences", "NAMES",
      "fault sequences to run, all (default) or none (see `assay list sequences`)"},
     {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
-    {"fail-fast", "", "end the load at the first anomaly that is proven"},
-    {"bin-dir", "DIR", "where assay-agent and assay-raft are (default: beside this program)"},
+    {"fail-fast", "", "stop the workload at the first proven violation"},
+    {"bin-dir", "DIR", "directory of assay-agent and assay-raft (default: that of this program)"},
 };
 
 struct GivenFlags {
@@ -110,23 +113,23 @@ Result<std::pair<uint64_t, uint64_t>> parse_seeds(const std::string& text) {
   const std::string to = dots == std::string::npos ? from : text.substr(dots + 2);
   if (!set_option(low, "seed", from) || !set_option(high, "seed", to) || *low.seed > *high.seed ||
       *high.seed - *low.seed >= kSeedsMax) {
-    return input_error("--seeds: expected A..B with A <= B, at most a million of them, found \"" +
+    return input_error("--seeds: expected A..B with A <= B and at most a million seeds, found \"" +
                        text + "\"");
   }
   return std::pair(*low.seed, *high.seed);
 }
 
 void add_voice(CLI::App& app, Voice& voice, bool& quiet, bool& verbose, bool& no_color) {
-  app.add_flag("--json", voice.json, "one JSON object on standard output, logs on standard error");
-  app.add_flag("-q,--quiet", quiet, "only the verdict");
-  app.add_flag("-v,--verbose", verbose, "what the driver does, as it does it");
-  app.add_flag("--no-color", no_color, "no colour on a terminal");
+  app.add_flag("--json", voice.json, "print one JSON object to standard output and logs to standard error");
+  app.add_flag("-q,--quiet", quiet, "print only the verdict");
+  app.add_flag("-v,--verbose", verbose, "log each step");
+  app.add_flag("--no-color", no_color, "disable colored output");
 }
 
 // A path that is needed: a variable that a script forgot to set is not a choice.
 CLI::Validator not_empty() {
   return CLI::Validator(
-      [](std::string& text) { return text.empty() ? "expected something, found \"\"" : std::string(); }, "");
+      [](std::string& text) { return text.empty() ? "expected a non-empty value, found \"\"" : std::string(); }, "");
 }
 
 // As it is typed, wherever the program lies.
@@ -138,30 +141,75 @@ std::string joined(int argc, char** argv) {
 
 void add_read(CLI::App& app, ReadArgs& read) {
   app.add_option("--from", read.from,
-                 "format: jsonl, edn, porcupine-etcd, porcupine-kv (default: by the content)")
+                 "input format: jsonl, edn, porcupine-etcd, porcupine-kv (default: detected from the content)")
       ->type_name("FORMAT")
       ->check(CLI::IsMember(history_format_names()));
   app.add_option("--independent", read.independent,
-                 "yes: values are [key value], Jepsen's independent keys; no: they are not (default: "
-                 "tagged tuples are; of EDN without tags, where an invocation shows it, as a read "
-                 "of [k nil] does)")
+                 "whether values are [key value] tuples, as in jepsen.independent (default: detected from "
+                 "tuple tags or from invocations such as a read of [k nil])")
       ->type_name("yes|no")
       ->check(CLI::IsMember({"yes", "no"}));
-  app.add_option("--memory", read.memory, "limit, such as 8G (default 80 % of RAM)")
+  app.add_option("--memory", read.memory, "memory limit, such as 8G (default 80% of RAM)")
       ->type_name("SIZE");
+}
+
+// CLI11 exposes an option's choices only in its type name: "TEXT:{a,b}", or our own "a|b".
+std::vector<std::string> choices_in(const std::string& type) {
+  const size_t open = type.find('{');
+  const bool is_set = open != std::string::npos;
+  if (!is_set && type.find('|') == std::string::npos) return {};
+  std::istringstream list(is_set ? type.substr(open + 1, type.find('}') - open - 1) : type);
+  std::vector<std::string> choices;
+  for (std::string choice; std::getline(list, choice, is_set ? ',' : '|');) choices.push_back(choice);
+  return choices;
+}
+
+OptionInfo describe_option(const CLI::Option& option) {
+  const std::string type = option.get_type_name();
+  OptionInfo info{.choices = choices_in(type), .help = option.get_description(), .required = option.get_required()};
+  for (const std::string& name : option.get_snames()) info.flags.push_back("-" + name);
+  for (const std::string& name : option.get_lnames()) info.flags.push_back("--" + name);
+  if (info.flags.empty()) {
+    info.value = option.get_name(true);
+    info.repeated = option.get_expected_max() > 1;
+  } else if (option.get_expected_min() > 0) {
+    // Validators follow a colon; the one in VERDICT[:CHECKER] belongs to the placeholder.
+    info.value = type.find("[:") == std::string::npos ? type.substr(0, type.find(':')) : type;
+  }
+  return info;
+}
+
+CommandInfo describe_command(const CLI::App& app) {
+  CommandInfo info{.name = app.get_name(), .help = app.get_description(), .exit_status = app.get_footer()};
+  for (const CLI::Option* option : app.get_options()) info.options.push_back(describe_option(*option));
+  for (const CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
+    if (!sub->get_name().empty()) {
+      info.commands.push_back(describe_command(*sub));
+      continue;
+    }
+    // An option group is a nameless subcommand with its own copy of --help.
+    for (const CLI::Option* option : sub->get_options())
+      if (option != sub->get_help_ptr()) info.options.push_back(describe_option(*option));
+  }
+  return info;
+}
+
+int print_document(const std::string& text) {
+  std::fputs(text.c_str(), stdout);
+  return kExitValid;
 }
 
 class Cli {
  public:
   Cli(int argc, char** argv) : argc_(argc), argv_(argv) {
     app_.require_subcommand(1);
-    app_.set_help_flag("-h,--help", "this help");
+    app_.set_help_flag("-h,--help", "print this help and exit");
+    app_.set_version_flag("--version", std::string(ASSAY_VERSION))->description("print the version and commit");
     app_.option_defaults()->always_capture_default(false);
     app_.get_formatter()->column_width(34);
     app_.footer(
         "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 blocked, 4 vacuous, 5 not as expected,\n"
-        "130 interrupted, 254 bad input, 255 the harness failed. `assay explain exit-codes` says "
-        "more.");
+        "130 interrupted, 254 bad input, 255 harness failure. See `assay explain exit-codes`.");
     define_run();
     define_try();
     define_certify();
@@ -175,6 +223,8 @@ class Cli {
     define_others();
   }
 
+  CommandInfo describe() const { return describe_command(app_); }
+
   int main() {
     try {
       app_.parse(argc_, argv_);
@@ -182,6 +232,8 @@ class Cli {
       return app_.exit(help) == 0 ? kExitValid : kExitHarness;
     } catch (const CLI::CallForAllHelp& help) {
       return app_.exit(help) == 0 ? kExitValid : kExitHarness;
+    } catch (const CLI::CallForVersion&) {
+      return version_verb();
     } catch (const CLI::ParseError& error) {
       return fail(input_error(one_line(error.what())));
     }
@@ -208,22 +260,22 @@ class Cli {
 
   CLI::App* define(const char* name, const char* help, std::function<int()> act) {
     CLI::App* sub = app_.add_subcommand(name, help);
-    sub->set_help_flag("-h,--help", "this help");
+    sub->set_help_flag("-h,--help", "print this help and exit");
     sub->callback([this, act = std::move(act)] { act_ = act; });
     return sub;
   }
 
   void define_run() {
     CLI::App* sub =
-        define("run", "bring a cluster up, load it, break things, judge what was recorded",
+        define("run", "start a cluster, run a workload under faults, and check the history",
                [this] { return run(); });
     sub->add_option("SPEC", spec_path_, "a spec file (JSON); options override it");
     add_spec_flags(*sub, flags_);
     sub->add_option("--seed", seed_,
-                    "what every draw follows from (default: drawn, printed first)");
-    sub->add_option("--seeds", seeds_, "repeat for every seed A..B")->type_name("A..B");
-    sub->add_option("--jobs", run_.jobs, "runs at once, with --seeds")->check(CLI::Range(1, 64));
-    sub->add_option("--stop-on", run_.stop_on, "with --seeds: stop at this verdict")
+                    "random seed (default: random, printed first)");
+    sub->add_option("--seeds", seeds_, "run once for each seed from A to B")->type_name("A..B");
+    sub->add_option("--jobs", run_.jobs, "number of parallel runs (requires --seeds)")->check(CLI::Range(1, 64));
+    sub->add_option("--stop-on", run_.stop_on, "stop at the first run with this verdict (requires --seeds)")
         ->check(CLI::IsMember({"valid", "invalid", "unknown", "blocked", "vacuous"}));
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
@@ -239,12 +291,12 @@ class Cli {
       if (auto set = set_option(run_.spec, "seed", seed_); !set) return fail(set.error());
     }
     if (!seeds_.empty()) {
-      if (!seed_.empty()) return fail(input_error("--seed and --seeds: expected one of the two"));
+      if (!seed_.empty()) return fail(input_error("--seed and --seeds cannot be used together"));
       auto seeds = parse_seeds(seeds_);
       if (!seeds) return fail(seeds.error());
       run_.seeds = *seeds;
     } else if (run_.stop_on || run_.jobs != 1) {
-      return fail(input_error("--jobs and --stop-on: expected --seeds beside them"));
+      return fail(input_error("--jobs and --stop-on require --seeds"));
     }
     run_.voice = voice_;
     run_.command_line = joined(argc_, argv_);
@@ -253,20 +305,20 @@ class Cli {
 
   void define_try() {
     CLI::App* sub =
-        define("try", "try a target's clients: what they make of time-outs, kills, lost answers",
+        define("try", "test how a target's client handles timeouts, crashes and lost responses",
                [this] { return try_target(); });
-    sub->add_option("TARGET", try_target_, "a target's name, or the description of a store")
+    sub->add_option("TARGET", try_target_, "target name, or path to a store description")
         ->required();
     sub->add_option("--nodes", try_nodes_, "size of the cluster (default 3)")
         ->check(CLI::Range(1, 64));
-    sub->add_option("--set", try_settings_, "an option of the target")
+    sub->add_option("--set", try_settings_, "set a target option (repeatable)")
         ->type_name("TARGET.OPTION=VALUE");
-    sub->add_option("--net", try_net_, "private or host (default private)")
+    sub->add_option("--net", try_net_, "network mode: private (default) or host")
         ->check(CLI::IsMember({"private", "host"}));
     sub->add_option("--op-timeout", try_timeout_,
-                    "after which an operation counts as unknown (default 1s)")
+                    "operation timeout, after which the outcome is indeterminate (default 1s)")
         ->type_name("TIME");
-    sub->add_option("--out", try_.spec.out, "where the logs go (default results/tries)")
+    sub->add_option("--out", try_.spec.out, "directory for logs (default results/tries)")
         ->type_name("DIR");
     try_.spec.out = "results/tries";
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
@@ -286,7 +338,7 @@ class Cli {
   }
 
   void define_certify() {
-    CLI::App* sub = define("certify", "the suite: workloads, faults and seeds, a verdict for every clause, one certificate",
+    CLI::App* sub = define("certify", "run a test suite and write a certificate with a verdict for each guarantee",
                            [this] { return certify(); });
     std::vector<CLI::Option*> of_the_suite;
     const auto suite_option = [&](CLI::Option* option) {
@@ -294,8 +346,8 @@ class Cli {
       return option;
     };
     suite_option(sub->add_option("--target", certify_.targets,
-                    "what to certify (default raft; several make a table of designs by clauses; naive: the nine "
-                    "naive designs)"))
+                    "stores to certify (default raft); several are compared in a table, and naive selects "
+                    "the nine flawed designs"))
         ->delimiter(',');
     suite_option(sub->add_option("--profile", certify_.profile,
                     "quick (default; a few minutes), release (30 minutes), nightly, or a JSON file"))
@@ -307,9 +359,9 @@ class Cli {
           ->type_name("TIME");
     sub->add_flag("--fail-fast", certify_.fail_fast, "stop at the first invalid or blocked test case");
     suite_option(sub->add_option("--contract", certify_.contract,
-                    "strong, or weak: convergence and reads that never go back (default strong)"))
+                    "guarantees to check: strong (default), or weak for convergence and monotonic reads"))
         ->check(CLI::IsMember({"strong", "weak"}));
-    suite_option(sub->add_option("--shard", certify_.shard, "this part of so many: i/n"))
+    suite_option(sub->add_option("--shard", certify_.shard, "run shard I of N"))
         ->type_name("I/N")
         ->check(not_empty());
     suite_option(sub->add_option("--time-limit", certify_.time_limit, "time budget of release or nightly (default: the profile's)"))
@@ -317,37 +369,39 @@ class Cli {
         ->check(not_empty());
     suite_option(sub->add_option("--nodes", certify_.nodes, "size of the cluster (default: the profile's)"))
         ->check(CLI::Range(1, 64));
-    suite_option(sub->add_option("--net", certify_.net, "private (default), host or loopback"))->type_name("NET");
-    suite_option(sub->add_option("--hosts", certify_.hosts, "machines to run on, over SSH: JSON"))
+    suite_option(sub->add_option("--net", certify_.net, "network mode: private (default), host or loopback"))->type_name("NET");
+    suite_option(sub->add_option("--hosts", certify_.hosts, "run the nodes on the SSH hosts in this JSON file "
+                                                            "(see `assay explain hosts`)"))
         ->type_name("FILE")
         ->check(not_empty());
-    suite_option(sub->add_option("--set", certify_.settings, "an option of the target (repeatable)"))
+    suite_option(sub->add_option("--set", certify_.settings, "set a target option (repeatable)"))
         ->type_name("TARGET.OPTION=VALUE");
-    suite_option(sub->add_option("--seed", seed_, "what every draw follows from (default: drawn, printed first)"));
-    sub->add_option("--jobs", certify_.jobs, "runs at once (default: set by the profile, per CPU)")->check(CLI::Range(1, 64));
-    suite_option(sub->add_option("--out", certify_.out, "where certificates go (default results/certificates)"))
+    suite_option(sub->add_option("--seed", seed_, "random seed (default: random, printed first)"));
+    sub->add_option("--jobs", certify_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
+        ->check(CLI::Range(1, 64));
+    suite_option(sub->add_option("--out", certify_.out, "directory for certificates (default results/certificates)"))
         ->type_name("DIR")
         ->check(not_empty());
     sub->add_option("--bin-dir", certify_.bin_dir,
-                    "where assay-agent and the targets' programs are (default: beside this program)")
+                    "directory of assay-agent and the bundled stores (default: that of this program)")
         ->type_name("DIR");
     suite_option(sub->add_flag("--plan", certify_.plan,
-                               "print the runs, and the evidence that each clause needs; run nothing"));
+                               "print the test cases and the evidence that each clause requires, then exit"));
     auto* resume = sub->add_option("--resume", certify_.resume,
-                                   "go on with the certificate of this folder, which says what its suite is")
+                                   "resume the suite in this folder with its original options")
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : of_the_suite) resume->excludes(option);
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
-    CLI::App* merge = define("merge", "join the certificates of shards", [this] { return merge_verb(merge_); });
-    merge->add_option("DIR", merge_.folders, "folders of `assay certify --shard`")
+    CLI::App* merge = define("merge", "merge the certificates of shards into one", [this] { return merge_verb(merge_); });
+    merge->add_option("DIR", merge_.folders, "folders written by `assay certify --shard`")
         ->required()
         ->check(not_empty());
-    merge->add_option("-o,--output", merge_.out, "a new folder")
+    merge->add_option("-o,--output", merge_.out, "output folder (must not exist)")
         ->required()
         ->type_name("DIR")
         ->check(not_empty());
-    CLI::App* verify = define("verify", "check every stored history of a certificate again",
+    CLI::App* verify = define("verify", "verify a certificate by rechecking its stored histories",
                               [this] { return verify_verb(topic_); });
     verify->add_option("CERT", topic_, "the certificate's folder, or its certificate.json")
         ->required()
@@ -383,32 +437,32 @@ class Cli {
         sub->add_option("--seed", seed_, "random seed (default: random, printed first)"),
         sub->add_option("--time-limit", calibrate_.time_limit, "time budget per bug, for release or nightly")
             ->type_name("TIME"),
-        sub->add_option("--out", calibrate_.out, "where results go (default results/calibrations)")->type_name("DIR")};
+        sub->add_option("--out", calibrate_.out, "directory for results (default results/calibrations)")->type_name("DIR")};
     auto* resume = sub->add_option("--resume", calibrate_.resume, "continue the calibration in this folder")
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
-    sub->add_option("--jobs", calibrate_.jobs, "runs at once (default: set by the profile, per CPU)")
+    sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
         ->check(CLI::Range(1, 64));
     sub->add_option("--bin-dir", calibrate_.bin_dir,
-                    "where assay-raft-planted and the other programs are (default: beside this program)")
+                    "directory of assay-raft-planted and the other programs (default: that of this program)")
         ->type_name("DIR");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
   void define_experiment() {
-    CLI::App* sub = define("experiment", "play experiments of the catalogue, each with what is expected of it",
+    CLI::App* sub = define("experiment", "run built-in experiments and compare their verdicts with the expected ones",
                            [this] { return experiment(); });
-    sub->add_option("NAME", experiment_.names, "see `assay list experiments`");
-    sub->add_flag("--all", experiment_.all, "every one that can be run");
-    sub->add_flag("--fail-fast", experiment_.fail_fast, "stop at the first run that is not as expected");
-    sub->add_option("--seed", seed_, "of every run (default: drawn, printed first)");
-    sub->add_option("--jobs", experiment_.jobs, "runs at once (default 1)")->check(CLI::Range(1, 64));
-    sub->add_option("--out", experiment_.out, "where the results go (default results/experiments)")
+    sub->add_option("NAME", experiment_.names, "experiments to run (see `assay list experiments`)");
+    sub->add_flag("--all", experiment_.all, "run all available experiments");
+    sub->add_flag("--fail-fast", experiment_.fail_fast, "stop at the first unexpected result");
+    sub->add_option("--seed", seed_, "random seed for all runs (default: random, printed first)");
+    sub->add_option("--jobs", experiment_.jobs, "number of parallel runs (default 1)")->check(CLI::Range(1, 64));
+    sub->add_option("--out", experiment_.out, "directory for results (default results/experiments)")
         ->type_name("DIR")
         ->check(not_empty());
     sub->add_option("--bin-dir", experiment_.bin_dir,
-                    "where assay-agent and the targets' programs are (default: beside this program)")
+                    "directory of assay-agent and the bundled stores (default: that of this program)")
         ->type_name("DIR");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
@@ -420,13 +474,13 @@ class Cli {
   }
 
   void define_rerun() {
-    CLI::App* sub = define("rerun", "the run again, from its folder", [this] {
+    CLI::App* sub = define("rerun", "repeat a stored run with the same options and seed", [this] {
       rerun_.voice = voice_;
       rerun_.command_line = joined(argc_, argv_);
       return rerun_verb(rerun_);
     });
     sub->add_option("RUN", rerun_.run, "a run folder, its name, or latest")->required();
-    sub->add_option("--times", rerun_.times, "how often")->check(CLI::Range(1, 100'000));
+    sub->add_option("--times", rerun_.times, "number of repetitions (default 1)")->check(CLI::Range(1, 100'000));
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -436,143 +490,153 @@ class Cli {
       return check_verb(check_);
     });
     sub->add_option("PATH", check_.path,
-                    "a history (JSON Lines, Jepsen's history.edn, Porcupine's logs; gzip, zstd), - for "
-                    "standard input, or a run folder of ours or of Jepsen")
+                    "history file (JSON Lines, Jepsen EDN or Porcupine log, optionally gzip or zstd), Assay "
+                    "or Jepsen run folder, or - for standard input")
         ->required();
     add_read(*sub, check_.read);
     sub->add_option("--model", check_.model,
-                    "sequential model (default: the header's, else guessed)");
+                    "sequential model (default: from the history header, otherwise inferred)");
     sub->add_option("--initial", check_.initial,
-                    "initial value of every key, or an object by key (default null)")
+                    "initial value of every key, or an object mapping keys to values (default null)")
         ->type_name("JSON");
     sub->add_option("--failed-cas", check_.failed_cas,
-                    "is a failed CAS an observation of the value (default observe)")
+                    "whether a failed CAS shows that the value differed (default observe)")
         ->check(CLI::IsMember({"observe", "ignore"}));
     sub->add_option("--null-read", check_.null_read,
-                    "is an ok read of null a value, or not known (default value)")
+                    "whether null in a successful read is a value or an unknown result (default value)")
         ->check(CLI::IsMember({"value", "unknown"}));
-    sub->add_option("--key", check_.key, "only this key");
+    sub->add_option("--key", check_.key, "check only this key");
     sub->add_option("--checker", check_.checkers,
-                    "only this checker (repeatable; default: the header's)");
-    sub->add_option("--expect", check_.expect, "exit 0 on this verdict, 5 on another")
-        ->type_name("WORD[:CHECKER]");
-    sub->add_option("--jobs", check_.jobs, "threads (default: CPUs)")->check(CLI::Range(1, 1024));
+                    "run only this checker (repeatable; default: from the history header)");
+    sub->add_option("--expect", check_.expect, "expected verdict: exit 0 on a match, 5 on a mismatch")
+        ->type_name("VERDICT[:CHECKER]");
+    sub->add_option("--jobs", check_.jobs, "number of threads (default: one per CPU)")->check(CLI::Range(1, 1024));
     sub->add_option("--budget", check_.budget,
-                    "time, after which the answer is unknown (default 60s)")
+                    "time limit for checking, after which the verdict is unknown (default 60s)")
         ->type_name("TIME");
-    auto* html = sub->add_flag("--html", check_.html, "also a page with the witness drawn, to -o");
-    auto* out = sub->add_option("-o,--output", check_.out, "where the page goes (- for standard output)")
+    auto* html = sub->add_flag("--html", check_.html, "also write an HTML report with a diagram of the "
+                                                      "witness (requires -o)");
+    auto* out = sub->add_option("-o,--output", check_.out, "file for the HTML report (- for standard output)")
                     ->type_name("OUT");
     html->needs(out);
     out->needs(html);
     sub->add_option("--proof", check_.proof,
-                    "also the order found of every valid key, which checkers/verify_proof.py verifies")
+                    "write the linearization of each valid key to this file, for verify_proof.py to verify")
         ->type_name("OUT");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
   void define_convert() {
-    CLI::App* sub = define("convert", "a history from one format to another",
+    CLI::App* sub = define("convert", "convert a history to another format",
                            [this] { return convert_verb(convert_); });
-    sub->add_option("IN", convert_.in, "what `assay check` reads")->required();
+    sub->add_option("IN", convert_.in, "input history, in any format that `assay check` reads")->required();
     sub->add_option("-o,--output", convert_.out,
-                    "where to: - for standard output; compressed if it ends in .gz or .zst")
+                    "output file (- for standard output); compressed if it ends in .gz or .zst")
         ->required()
         ->type_name("OUT");
-    sub->add_option("--to", convert_.to, "jsonl or edn (default: by the end of OUT)")
+    sub->add_option("--to", convert_.to, "output format (default: from the extension of OUT)")
         ->check(CLI::IsMember({"jsonl", "edn"}));
     add_read(*sub, convert_.read);
   }
 
   void define_report() {
     CLI::App* sub =
-        define("report", "render a run folder again", [this] { return report_verb(report_); });
+        define("report", "regenerate the report of a stored run", [this] { return report_verb(report_); });
     sub->add_option("RUN", report_.run, "a run folder, its name, or latest")->required();
-    auto* forms = sub->add_option_group("form", "one of these");
+    auto* forms = sub->add_option_group("form", "output format");
     forms->add_flag_callback(
-        "--html", [this] { report_.form = "html"; }, "report.html (default)");
+        "--html", [this] { report_.form = "html"; }, "write report.html (default)");
     forms->add_flag_callback(
-        "--junit", [this] { report_.form = "junit"; }, "junit.xml");
+        "--junit", [this] { report_.form = "junit"; }, "write junit.xml");
     forms->add_flag_callback(
-        "--markdown", [this] { report_.form = "markdown"; }, "summary.md");
+        "--markdown", [this] { report_.form = "markdown"; }, "write summary.md");
     forms->add_flag_callback(
-        "--json", [this] { report_.form = "json"; }, "what `assay run --json` prints");
+        "--json", [this] { report_.form = "json"; }, "write the result as `assay run --json` prints it");
     forms->require_option(0, 1);
     sub->add_option("-o,--output", report_.out,
-                    "where to (default: the run folder; - for standard output)")
+                    "output file (default: in the run folder; - for standard output)")
         ->type_name("FILE");
   }
 
   void define_list() {
-    CLI::App* sub = define("list", "what there is", [this] { return list_verb(list_); });
+    CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
     sub->add_option("WHAT", list_.what, "targets, workloads, nemeses, sequences, checkers, models, experiments, clauses or runs")
         ->required()
         ->check(CLI::IsMember({"targets", "workloads", "nemeses", "sequences", "checkers", "models", "experiments",
                                "clauses", "runs"}));
-    auto* json = sub->add_flag("--json", list_.json, "as JSON");
-    sub->add_flag("--markdown", list_.markdown, "as a table in Markdown")->excludes(json);
-    sub->add_option("--out", list_.runs, "of runs: where they are (default results/runs)")
+    auto* json = sub->add_flag("--json", list_.json, "print JSON");
+    sub->add_flag("--markdown", list_.markdown, "print a Markdown table")->excludes(json);
+    sub->add_option("--out", list_.runs, "directory of the runs to list (default results/runs)")
         ->type_name("DIR");
   }
 
   void define_lab() {
-    CLI::App* sub = define("lab", "SSH nodes on this machine: namespaces with an sshd each (root)",
+    CLI::App* sub = define("lab", "manage emulated SSH hosts on this machine (requires root)",
                            [this] { return lab_verb(lab_); });
-    sub->add_option("WHAT", lab_.what, "up, down (also what a crash has left), or status")
+    sub->add_option("WHAT", lab_.what, "up creates the lab, down removes it (even after a crash), status "
+                                       "shows its hosts")
         ->required()
         ->check(CLI::IsMember({"up", "down", "status"}));
-    sub->add_option("--nodes", lab_.nodes, "of up: how many (default 5)")->check(CLI::Range(1, 64));
-    sub->add_option("--name", lab_.name, "several labs may be up at once (default lab)")
+    sub->add_option("--nodes", lab_.nodes, "number of hosts that up creates (default 5)")->check(CLI::Range(1, 64));
+    sub->add_option("--name", lab_.name, "name of the lab; several can run at once (default lab)")
         ->type_name("LAB")
         ->check(not_empty());
     sub->add_option("-o,--output", lab_.out,
-                    "of up: where the hosts file for --hosts goes (default: standard output)")
+                    "hosts file that up writes, for use with --hosts (default: standard output)")
         ->type_name("HOSTS")
         ->check(not_empty());
   }
 
   void define_doctor() {
-    CLI::App* sub = define("doctor", "what works here and on hosts, and what to do about the rest", [this] {
+    CLI::App* sub = define("doctor", "check the prerequisites on this machine or on SSH hosts, and suggest fixes", [this] {
       doctor_.voice = voice_;
       return doctor_verb(doctor_);
     });
-    sub->add_option("--hosts", doctor_.hosts, "also the machines of this file: JSON")
+    sub->add_option("--hosts", doctor_.hosts, "also check the hosts in this JSON file")
         ->type_name("FILE")
         ->check(not_empty());
     sub->add_option("--bin-dir", doctor_.bin_dir,
-                    "where assay-agent and assay-raft are (default: beside this program)")
+                    "directory of assay-agent and assay-raft (default: that of this program)")
         ->type_name("DIR");
-    sub->add_flag("--json", voice_.json, "as JSON");
+    sub->add_flag("--json", voice_.json, "print JSON");
   }
 
   void define_others() {
-    CLI::App* shell = define("shell", "a shell inside a node of a run kept with --leave-running",
+    CLI::App* shell = define("shell", "open a shell on a node of a run started with --leave-running",
                              [this] { return shell_verb(shell_); });
     shell->add_option("RUN", shell_.run, "a run folder, its name, or latest")->required();
-    shell->add_option("NODE", shell_.node, "such as n1")->required();
-    shell->add_option("CMD", shell_.command, "instead of a shell, after --");
+    shell->add_option("NODE", shell_.node, "node name, such as n1")->required();
+    shell->add_option("CMD", shell_.command, "command to run instead of a shell, after --");
     define_lab();
     define_doctor();
-    CLI::App* clean = define("clean", "remove from hosts what Assay keeps there",
+    CLI::App* clean = define("clean", "remove Assay's files from SSH hosts",
                              [this] { return clean_verb(topic_); });
-    clean->add_option("--hosts", topic_, "the machines: JSON")
+    clean->add_option("--hosts", topic_, "JSON file that lists the hosts")
         ->required()
         ->type_name("FILE")
         ->check(not_empty());
-    CLI::App* explain = define("explain", "what a verdict, an exit code or an option means",
+    CLI::App* explain = define("explain", "explain a term, verdict, exit code, option or stored run",
                                [this] { return explain_topic(); });
-    explain->add_option("TOPIC", topic_,
-                        "a word, an option's name, or a run (default: the topics)");
-    CLI::App* schema = define("schema", "the JSON Schema of a file that Assay writes",
+    explain->add_option("TOPIC", topic_words_,
+                        "term, name, option or run folder (default: list the terms)");
+    CLI::App* schema = define("schema", "print the JSON Schema of a file format",
                               [this] { return schema_verb(topic_); });
     schema
         ->add_option("NAME", topic_, "spec, verdict, certificate, certificate-cell, certify, proof, result, index, history-header, history-line, target, hosts or profile")
         ->required();
-    define("version", "this program's version", [] { return version_verb(); });
+    define("version", "print the version and commit", [] { return version_verb(); });
+    define("man", "print the manual page in roff format",
+           [this] { return print_document(man_page(describe(), ASSAY_VERSION)); });
+    define("completion", "print a shell completion script",
+           [this] { return print_document(bash_completion(describe())); })
+        ->add_option("SHELL", topic_, "shell to generate the script for")
+        ->required()
+        ->check(CLI::IsMember({"bash"}));
   }
 
   // An option's meaning is what the help says of it.
   int explain_topic() {
+    topic_ = fmt::format("{}", fmt::join(topic_words_, " "));
     std::string said;
     for (const CLI::App* sub : app_.get_subcommands([](const CLI::App*) { return true; })) {
       const CLI::Option* option = sub->get_option_no_throw("--" + topic_);
@@ -585,13 +649,14 @@ class Cli {
   int argc_;
   char** argv_;
   CLI::App app_{
-      "Assay certifies stores: real clusters, real faults, every operation recorded, a verdict "
-      "with a witness.",
+      "Assay tests distributed stores: it injects faults into a real cluster, records every operation and "
+      "checks the history.",
       "assay"};
   std::function<int()> act_;
   Voice voice_;
   bool quiet_ = false, verbose_ = false, no_color_ = false;
   std::string spec_path_, seed_, seeds_, topic_;
+  std::vector<std::string> topic_words_;
   GivenFlags flags_;
   RunArgs run_;
   TryArgs try_;
@@ -619,6 +684,8 @@ int fail(const Error& error) {
   std::fprintf(stderr, "assay: %s\n", error.message.c_str());
   return exit_code(error);
 }
+
+CommandInfo describe_command_line() { return Cli(0, nullptr).describe(); }
 
 int command_line(int argc, char** argv) { return Cli(argc, argv).main(); }
 

@@ -21,7 +21,7 @@ Result<HistoryFormat> format_to_write(const ConvertArgs& args) {
     if (name.ends_with(end)) name.remove_suffix(end.size());
   if (name.ends_with(".edn")) return HistoryFormat::kEdn;
   if (name.ends_with(".jsonl")) return HistoryFormat::kJsonl;
-  return input_error("--to: expected jsonl or edn, as " + args.out + " does not end in either");
+  return input_error("--to jsonl or --to edn is required because " + args.out + " has neither extension");
 }
 
 Result<std::string> file_to_read(const std::string& path) {
@@ -79,10 +79,10 @@ Result<void> no_output_is_input(const std::string& named, const std::vector<std:
     if (outs[i].empty() || outs[i] == "-") continue;
     if (std::filesystem::is_regular_file(in, ignored) &&
         std::filesystem::equivalent(in, outs[i], ignored))
-      return input_error(outs[i] + ": expected another file than the history itself to write to");
+      return input_error(outs[i] + ": the output would overwrite the input history");
     for (size_t j = 0; j < i; ++j) {
       if (!outs[j].empty() && resolved(outs[i]) == resolved(outs[j]))
-        return input_error(outs[i] + ": expected a file for each of two outputs, found one for both");
+        return input_error(outs[i] + ": two outputs cannot use the same file");
     }
   }
   return {};

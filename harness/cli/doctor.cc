@@ -29,15 +29,15 @@ Prerequisite programs(const std::string& bin_dir) {
   if (missing.empty()) return {.what = "programs", .text = "assay-agent and assay-raft in " + bin_dir, .needed = true};
   return {.what = "programs",
           .outcome = Outcome::kFails,
-          .text = "not in " + bin_dir + ": " + missing,
-          .remedy = "`./assay build`, or name their folder by --bin-dir",
+          .text = "missing from " + bin_dir + ": " + missing,
+          .remedy = "reinstall or rebuild Assay, or pass their directory with --bin-dir",
           .needed = true};
 }
 
 Prerequisite lab() {
   if (const auto means = lab_means(); !means)
     return {.what = "lab", .outcome = Outcome::kFails, .text = means.error().message};
-  return {.what = "lab", .text = "`assay lab up` makes SSH nodes on this machine"};
+  return {.what = "lab", .text = "`assay lab up` can create emulated SSH hosts"};
 }
 
 // Types of the user's own keys. A hosts file may name others.
@@ -59,8 +59,8 @@ Prerequisite keys() {
   return {.what = "SSH keys",
           .outcome = Outcome::kNote,
           .text = rsa.empty() ? "no ed25519 or ecdsa key in ~/.ssh"
-                              : rsa + " in ~/.ssh is RSA, which libssh2 signs in a way that servers refuse",
-          .remedy = "for hosts over SSH, `ssh-keygen -t ed25519`, or name a key in the hosts file"};
+                              : rsa + " in ~/.ssh is RSA, and servers reject libssh2's RSA signatures",
+          .remedy = "to use SSH hosts, run `ssh-keygen -t ed25519` or set a key in the hosts file"};
 }
 
 // What a run on hosts needs of this machine is little.
@@ -69,7 +69,7 @@ constexpr std::string_view kNeededForHosts[] = {"programs", "disk"};
 Diagnosis diagnose_here(const ExamineOptions& options, bool for_hosts) {
   auto in_private = examine_in_private_world(options);
   Diagnosis here = in_private ? std::move(*in_private) : examine_here(options, false);
-  Prerequisite network{.what = "private network", .text = "a run has a network of its own", .needed = true};
+  Prerequisite network{.what = "private network", .text = "each run gets its own namespace sandbox", .needed = true};
   if (!in_private) {
     network.outcome = Outcome::kFails;
     constexpr std::string_view kPrefix = "no private network: ";

@@ -42,7 +42,7 @@ int print_hosts(const Lab& lab, const std::string& out) {
   copy << hosts;
   copy.close();
   if (copy) return kExitValid;
-  return fail(environment_error("cannot write " + out + "; the hosts file is also " +
+  return fail(environment_error("cannot write " + out + "; a copy of the hosts file is at " +
                                 lab.hosts_file()));
 }
 
@@ -53,14 +53,14 @@ int up(const LabArgs& args) {
                            .interrupted = [&] { return interruptions.came(); }});
   if (interruptions.came()) {
     if (lab) (void)lab_down(args.name);
-    std::fprintf(stderr, "assay: interrupted: nothing is left of the lab %s\n", args.name.c_str());
+    std::fprintf(stderr, "assay: interrupted: removed the lab %s\n", args.name.c_str());
     return kExitInterrupted;
   }
   if (!lab) return fail(lab.error());
   if (const int failed = print_hosts(*lab, args.out)) return failed;
   const bool has_file = !args.out.empty() && args.out != "-";
   std::fprintf(stderr,
-               "assay: the lab %s is up: %zu nodes, %s to %s, the driver is %s. Go on with\n"
+               "assay: the lab %s is up: %zu nodes, %s to %s, driver at %s. Next:\n"
                "  assay run --hosts %s\n"
                "  ssh -F none -i %s/id_ed25519 -o UserKnownHostsFile=%s/known_hosts root@%s\n"
                "  assay lab down%s\n",

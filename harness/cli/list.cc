@@ -36,7 +36,7 @@ Table targets() {
     table.push_back({std::string(target.name), std::string(target.summary), ""});
     for (const TargetOption& option : target.options) {
       table.push_back({"  " + std::string(target.name) + "." + option.name,
-                       (option.canary ? "CANARY, makes it wrong: " : "") + option.summary,
+                       (option.canary ? "negative control (adds a bug): " : "") + option.summary,
                        "default " + option.fallback});
     }
   }
@@ -97,14 +97,15 @@ Table experiments() {
   Table table{{"experiment", "what", "stands for"}};
   for (const Experiment& e : all_experiments())
     table.push_back({e.name, e.title + (e.pending.empty() ? "" : " (pending: " + e.pending + ")"),
-                     e.source + ": " + e.passage});
+                     e.passage});
   return table;
 }
 
 Table clauses() {
-  Table table{{"clause", "what", "checked by"}};
+  Table table{{"clause", "name", "what", "checked by"}};
   for (const Clause& clause : all_clauses()) {
-    table.push_back({std::string(clause.id), std::string(clause.title), judged_by(clause)});
+    table.push_back({std::string(clause.id), std::string(clause_name(clause.id)), std::string(clause.title),
+                     judged_by(clause)});
   }
   return table;
 }
@@ -118,6 +119,16 @@ Result<Table> runs(const std::string& folder) {
   for (const IndexLine& line : index->lines) {
     table.push_back({line.folder, line.verdict, std::to_string(line.ok), std::to_string(line.fail),
                      std::to_string(line.info), line.reason});
+  }
+  return table;
+}
+
+// The column names are JSON keys, so they are replaced only for display.
+Table with_headings(Table table) {
+  for (std::string& column : table[0]) {
+    if (column == "what") column = "description";
+    if (column == "shapes and victims") column = "modes and node selectors";
+    if (column == "stands for") column = "what it shows";
   }
   return table;
 }
@@ -181,9 +192,9 @@ int list_verb(const ListArgs& args) {
   if (args.json)
     print_json(table);
   else if (args.markdown)
-    print_markdown(table);
+    print_markdown(with_headings(table));
   else
-    print_plain(table);
+    print_plain(with_headings(table));
   return kExitValid;
 }
 

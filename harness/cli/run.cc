@@ -13,9 +13,9 @@ static ConsoleOptions options_of(const Voice& voice) {
 
 int run_verb(RunArgs args) {
   if (args.seeds && args.spec.leave_running)
-    return fail(input_error("--leave-running: expected one run, not --seeds"));
+    return fail(input_error("--leave-running cannot be used with --seeds"));
   if (args.jobs > 1 && !args.spec.hosts.empty())
-    return fail(input_error("--jobs: expected 1 with --hosts, whose links all runs share, found " +
+    return fail(input_error("--hosts requires --jobs 1 because runs share the hosts' network, found " +
                             std::to_string(args.jobs)));
   if (args.spec.bin_dir.empty()) args.spec.bin_dir = own_folder();
   args.spec.bin_dir = std::filesystem::absolute(args.spec.bin_dir).lexically_normal().string();
@@ -41,16 +41,16 @@ static void warn_of_changes(const RunInfo& then, const Plan& plan, const RunFold
                             Console& console) {
   const RunInfo now = describe(plan, folder, "", 0);
   if (now.assay_version != then.assay_version) {
-    console.note("warning: this is Assay " + now.assay_version + ", the run was made by " +
+    console.note("warning: this is Assay " + now.assay_version + ", but the original run used " +
                  then.assay_version);
   }
   if (now.host.to_json() != then.host.to_json()) {
-    console.note("warning: another host: " + now.host.to_json() + ", then " + then.host.to_json());
+    console.note("warning: the host has changed: now " + now.host.to_json() + ", originally " + then.host.to_json());
   }
   for (const Binary& before : then.binaries) {
     for (const Binary& binary : now.binaries) {
       if (binary.name == before.name && binary.hash != before.hash)
-        console.note("warning: another " + binary.name + " than then");
+        console.note("warning: " + binary.name + " has changed since the original run");
     }
   }
 }

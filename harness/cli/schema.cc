@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "harness/build_commit.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/profile.h"
 #include "targets/adapters/exec/description.h"
@@ -35,7 +36,7 @@ int schema_verb(const std::string& name) {
 }
 
 int version_verb() {
-  std::printf("assay %s\n", ASSAY_VERSION);
+  std::printf("assay %s\ncommit %s\n", ASSAY_VERSION, std::string(build_commit()).c_str());
   return kExitValid;
 }
 

@@ -48,8 +48,8 @@ Result<fs::path> find_agent(const std::string& run, const std::string& node) {
     if (command == "assay-agent") return process.path();
   }
   return environment_error(
-      "no agent of node " + node + " of run " + run +
-      " is alive: was the run started with --leave-running, is it still in the foreground?");
+      "node " + node + " of run " + run +
+      " has no running agent: the run must be started with --leave-running and still be running");
 }
 
 Result<void> enter(const fs::path& process, const char* kind) {

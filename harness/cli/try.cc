@@ -36,9 +36,9 @@ int try_verb(TryArgs args) {
   if (args.voice.json) std::printf("%s\n", trial_json(result).to_json().c_str());
   if (result.interrupted) return kExitInterrupted;
   console.say(result.conforms() ? std::string(plan->target->name()) +
-                                      " conforms: what its clients say can be relied on"
+                                      " conforms: its client reports outcomes correctly"
                                 : std::string(plan->target->name()) +
-                                      " does not conform yet: verdicts would rest on the above");
+                                      " does not conform: fix the problems above before relying on a verdict");
   return result.conforms() ? kExitValid : kExitInvalid;
 }
 

@@ -1,0 +1,90 @@
+#include "harness/cli/command_info.h"
+
+#include <gmock/gmock.h>
+
+#include <cstdio>
+
+#include "checkers/history/formatting.h"
+#include "harness/build_commit.h"
+#include "harness/cli/cli.h"
+
+namespace assay {
+namespace {
+
+using testing::HasSubstr;
+
+std::string output_of(std::vector<std::string> arguments) {
+  arguments.insert(arguments.begin(), "assay");
+  std::vector<char*> argv;
+  argv.reserve(arguments.size());
+  for (std::string& argument : arguments) argv.push_back(argument.data());
+  testing::internal::CaptureStdout();
+  const int code = command_line(static_cast<int>(argv.size()), argv.data());
+  std::string output = testing::internal::GetCapturedStdout();
+  EXPECT_EQ(code, 0);
+  return output;
+}
+
+// What bash offers for the last of `words`.
+std::string completions(std::string_view words) {
+  const std::string script = fmt::format(
+      "{}COMP_WORDS=(assay {})\n"
+      "COMP_CWORD=$((${{#COMP_WORDS[@]}} - 1))\n"
+      "_assay && printf %s \"${{COMPREPLY[*]}}\"\n",
+      output_of({"completion", "bash"}), words);
+  testing::internal::CaptureStdout();
+  int status = -1;
+  if (FILE* bash = popen("bash", "w")) {
+    std::fputs(script.c_str(), bash);
+    status = pclose(bash);
+  }
+  std::string output = testing::internal::GetCapturedStdout();
+  EXPECT_EQ(status, 0);
+  return output;
+}
+
+TEST(CommandLine, BothVersionFormsPrintVersionAndCommit) {
+  const std::string expected = fmt::format("assay {}\ncommit {}\n", ASSAY_VERSION, build_commit());
+  EXPECT_EQ(output_of({"version"}), expected);
+  EXPECT_EQ(output_of({"--version"}), expected);
+}
+
+TEST(CommandLine, ExplainTakesSeveralWordsAndOptionNames) {
+  EXPECT_THAT(output_of({"explain", "negative", "control"}), HasSubstr("deliberate bug"));
+  EXPECT_THAT(output_of({"explain", "rate"}),
+              testing::AllOf(HasSubstr("rate (nemesis)"), HasSubstr("assay run --rate")));
+}
+
+TEST(ManPage, DocumentsCommandsArgumentsAndGroupedOptions) {
+  const std::string page = output_of({"man"});
+  EXPECT_THAT(page, testing::StartsWith(".TH ASSAY 1 "));
+  for (const CommandInfo& command : describe_command_line().commands)
+    EXPECT_THAT(page, HasSubstr(".SS \"assay " + command.name));
+  EXPECT_THAT(page, HasSubstr("assay shell [OPTIONS] RUN NODE [CMD...]"));
+  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard\\fR \\fII/N\\fR\nrun shard I of N\n"));
+  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-junit\\fR\n"));
+}
+
+TEST(ManPage, HelpTextIsNotInterpretedAsRoff) {
+  EXPECT_THAT(man_page({.name = "assay", .help = ".gz\n'a' \\fB"}, "1"),
+              HasSubstr("\n\\&.gz \\(aqa\\(aq \\efB\n"));
+}
+
+TEST(BashCompletion, CompletesCommandsOptionsAndValues) {
+  EXPECT_EQ(completions("cer"), "certify");
+  EXPECT_EQ(completions("--v"), "--version");
+  EXPECT_EQ(completions("run --see"), "--seed --seeds");
+  EXPECT_EQ(completions("report --h"), "--help --html");
+  EXPECT_EQ(completions("list --json ne"), "nemeses");
+  EXPECT_EQ(completions("run --net ''"), "private host loopback");
+  EXPECT_EQ(completions("convert --to ="), "jsonl edn");
+  EXPECT_EQ(completions("convert --to = e"), "edn");
+}
+
+TEST(BashCompletion, LeavesPathsToTheShell) {
+  EXPECT_EQ(completions("check ''"), "");
+  EXPECT_EQ(completions("list --out ''"), "");
+}
+
+}  // namespace
+}  // namespace assay

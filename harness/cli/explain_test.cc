@@ -1,0 +1,77 @@
+#include "harness/cli/explain.h"
+
+#include <gmock/gmock.h>
+
+#include <sstream>
+
+#include "checkers/clauses.h"
+#include "nemesis/nemesis.h"
+#include "nemesis/sequences.h"
+
+namespace assay {
+namespace {
+
+void expect_explained(std::string_view topic, std::string_view text) {
+  EXPECT_THAT(explain_term(topic), testing::HasSubstr(std::string(text))) << topic;
+}
+
+TEST(Explain, KnowsTheTermsOfReportsAndCertificates) {
+  std::istringstream terms(
+      "valid, invalid, unknown, blocked, vacuous, failed, interrupted, not claimed, not run, not "
+      "tested, skipped, safety, progress, history, operation, process, index, ok, fail, info, "
+      "indeterminate, cas, conditional write, version token, revision, target, workload, node, "
+      "fault, nemesis, seed, spec, checker, rerun, harness, driver, host stall, namespace sandbox, "
+      "phase, quiet, faults, heal, recovery, final, installed, took effect, healed, required "
+      "fault, custom fault, exited unexpectedly, healthy majority, violation, witness, "
+      "linearization, linearizable, assumptions, weaker guarantees, conventions, remedies, "
+      "exposure, sensitivity, injected anomalies, leader, follower, candidate, term, certificate, "
+      "clause, contract, profile, shard, test case, attempt, negative control, detected, coverage, "
+      "confidence bound, budget, evidence, what to try, longest linearizable prefix, stale read, "
+      "future read, aborted read, non monotonic read, unwritten value, lost update, lost write, "
+      "lost watch event, phantom watch event, spurious conflict, split brain, log divergence, "
+      "replica divergence, fencing token, aba, chain hash, error mapping, intent");
+  for (std::string term; std::getline(terms >> std::ws, term, ',');)
+    EXPECT_NE(explain_term(term), "") << term;
+}
+
+TEST(Explain, KnowsEveryCheckerClauseNemesisAndSequence) {
+  for (const Checker* checker : all_checkers())
+    expect_explained(checker->name(), checker->summary());
+  for (const Nemesis* nemesis : all_nemeses())
+    expect_explained(nemesis->kind(), nemesis->summary());
+  for (const FaultSequence& sequence : all_sequences())
+    expect_explained(sequence.name, sequence.summary);
+  for (const Clause& clause : all_clauses()) {
+    expect_explained(clause.id, clause_name(clause.id));
+    expect_explained(clause_name(clause.id), clause.passage);
+    for (const ClauseCheck& check : clause.checks) expect_explained(check.checker, "(checker)");
+  }
+}
+
+TEST(Explain, OldTermsLeadToTheirReplacements) {
+  expect_explained("canary", "negative-control:");
+  expect_explained("faults that bit", "took-effect:");
+  expect_explained("cell", "test-case:");
+  expect_explained("not asked for", "skipped:");
+  expect_explained("guarded_write", "conditional-write:");
+}
+
+TEST(Explain, IgnoresCasePunctuationAndPlurals) {
+  expect_explained("Negative Controls", "negative-control:");
+  expect_explained("detected, as expected", "detected:");
+  expect_explained("v4", "V4: no lost updates");
+  expect_explained("254", "exit-codes:");
+}
+
+TEST(Explain, GivesEveryMeaningOfAName) {
+  expect_explained("power-loss", "(nemesis)");
+  expect_explained("power-loss", "(experiment)");
+}
+
+TEST(Explain, UnknownTopicsAndPathsHaveNoMeaning) {
+  for (const char* topic : {"", "-", "love", "latest", "./valid"})
+    EXPECT_EQ(explain_term(topic), "") << topic;
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,427 @@
+#include "harness/cli/glossary.h"
+
+namespace assay {
+
+const std::vector<GlossaryEntry>& glossary() {
+  static const std::vector<GlossaryEntry> entries = {
+      {"valid",
+       {},
+       "VALID (exit 0): the checkers found no violation, the run exercised what it was meant\n"
+       "to, and the store made progress when it had to. This is evidence about one run, not\n"
+       "a proof: see the report for its exposure and for what was not claimed or not tested.\n"
+       "Next: try more seeds (`assay run --seeds 1..20`), longer runs, or a negative\n"
+       "control.\n"},
+      {"invalid",
+       {"violation", "anomaly"},
+       "INVALID (exit 1): the history violates a guarantee, and the witness shows how. A\n"
+       "client that reports fail for an operation that took effect can also cause this, so\n"
+       "check the failed operations in the witness first.\n"
+       "Next: open report.html, or measure how often it recurs with\n"
+       "`assay rerun RUN --times 20`.\n"},
+      {"unknown",
+       {"undecided"},
+       "UNKNOWN (exit 2): the check ran out of time or memory, the run was cut short, or a\n"
+       "host stall made progress impossible to assess. This is not a pass.\n"
+       "Next: `assay check RUN --budget 10m --memory 16G`, a lower --ops-per-key, or a less\n"
+       "busy host.\n"},
+      {"blocked",
+       {},
+       "BLOCKED (exit 3): no safety violation was found, but the store made no progress\n"
+       "while a majority was healthy or after all faults were healed.\n"
+       "Next: find the outage in the verdict, and read the node logs around that time.\n"},
+      {"vacuous",
+       {"not exercised"},
+       "VACUOUS (exit 4): the run tested too little to support a verdict. For example, a\n"
+       "fault did not take effect, too few operations succeeded, or no operation observed a\n"
+       "value. This is not a pass. The reason states what was missing and which option to\n"
+       "change.\n"},
+      {"failed",
+       {"harness failure"},
+       "FAILED (exit 255): Assay or its environment failed. This says nothing about the\n"
+       "store.\n"
+       "Next: `assay doctor`.\n"},
+      {"interrupted",
+       {},
+       "INTERRUPTED (exit 130): a signal stopped the run. Assay healed the faults, saved the\n"
+       "history and wrote a partial report.\n"},
+      {"verdict",
+       {"word"},
+       "The result of a check: valid, invalid, unknown, blocked or vacuous. Only valid is a\n"
+       "pass.\n"},
+      {"exit-codes",
+       {},
+       "0    valid, or the verdict matched --expect\n"
+       "1    invalid: a violation was found\n"
+       "2    unknown: the check was undecided\n"
+       "3    blocked: no safety violation, but no progress\n"
+       "4    vacuous: the run tested too little\n"
+       "5    the verdict did not match --expect\n"
+       "130  interrupted: a partial report was written\n"
+       "254  bad arguments, spec or history\n"
+       "255  the harness or its environment failed; this says nothing about the store\n"
+       "Several runs exit with the worst code, in the order 1, 5, 255, 130, 3, 2, 4, 0.\n"},
+      {"safety",
+       {},
+       "The store never returns a result that its guarantees forbid. A safety violation\n"
+       "makes a run invalid.\n"},
+      {"progress",
+       {"liveness"},
+       "The store completes operations while a majority is healthy and after faults heal. A\n"
+       "lack of progress makes a run blocked.\n"},
+      {"claims",
+       {"not claimed"},
+       "The guarantees that a target declares. Any other guarantee is reported as not\n"
+       "claimed and does not affect the verdict. Reads declared stale or sequential are not\n"
+       "checked for linearizability, but must return values that were written; writes, CAS\n"
+       "and deletes must still be linearizable. Workloads that use conditional writes\n"
+       "require the claim guarded_write.\n"},
+      {"skipped",
+       {"not asked for", "excluded"},
+       "A fault or workload that was left out because the target or the machine does not\n"
+       "support it. The certificate lists each with its reason.\n"},
+      {"not-tested",
+       {},
+       "Behavior that the run's workload and faults did not exercise. The verdict does not\n"
+       "cover it.\n"},
+      {"not-run",
+       {"not played"},
+       "A planned test case that has no result, for example because the suite stopped early.\n"
+       "Next: `assay certify --resume DIR`.\n"},
+      {"history",
+       {"histories"},
+       "The ordered record of a run's operations, faults and node observations, stored in\n"
+       "history.jsonl. It is the only input of the checkers.\n"},
+      {"operation",
+       {"op", "invocation", "completion"},
+       "One client request, recorded as an invocation and a completion of type ok, fail or\n"
+       "info.\n"},
+      {"process",
+       {"processes", "client", "worker"},
+       "A logical client that runs one operation at a time, shown as p0, p1 and so on.\n"},
+      {"index",
+       {},
+       "The position of an event in the history. A witness refers to operations by index.\n"},
+      {"ok", {}, "The operation took effect and the store acknowledged it.\n"},
+      {"fail",
+       {},
+       "The operation did not take effect and never will. A timeout is info, not fail.\n"},
+      {"info",
+       {"indeterminate", "indeterminate operation"},
+       "The outcome is indeterminate: the operation may take effect at any later time, or\n"
+       "never. Its process is retired, and the client continues under a new process number.\n"},
+      {"timeout",
+       {"time-out", "patience"},
+       "An operation with no response within --op-timeout is recorded as info.\n"},
+      {"cas",
+       {"compare-and-set", "compare-and-swap"},
+       "Compare-and-set: cas [a, b] atomically writes b if the current value is a, and fails\n"
+       "otherwise.\n"},
+      {"conditional-write",
+       {"guarded write", "conflict"},
+       "A write that succeeds only if the key still has the version token that the client\n"
+       "supplies. Otherwise it fails with a conflict.\n"},
+      {"version-token",
+       {"token", "token type"},
+       "A value that identifies one version of a key, such as etcd's mod_revision. A read\n"
+       "returns it and a conditional write compares it.\n"},
+      {"revision",
+       {},
+       "A store-wide counter that increases with every committed change. It serves as a\n"
+       "version token and as the starting point of a watch.\n"},
+      {"watch",
+       {},
+       "A watch must deliver every change from its starting revision exactly once and in\n"
+       "order, with the events of one revision together. A watch resumed on any node must\n"
+       "miss nothing, or report that the revision was compacted.\n"
+       "Next: `assay run --workload watch`; add `--set raft.watch-from-now=true` to see a\n"
+       "violation.\n"},
+      {"run",
+       {"run folder"},
+       "One execution of a workload against a cluster. Its folder holds the spec, history,\n"
+       "verdict, logs and reports.\n"},
+      {"target",
+       {"store"},
+       "The store under test, with the code that starts it and talks to it.\n"
+       "Next: `assay list targets`.\n"},
+      {"workload",
+       {},
+       "The operations that clients issue, and the checkers that apply to them.\n"
+       "Next: `assay list workloads`.\n"},
+      {"node",
+       {"member", "replica"},
+       "One server of the cluster under test, named n1, n2 and so on.\n"},
+      {"seed",
+       {"random seed"},
+       "The number that determines a run's random choices. The same seed repeats the plan,\n"
+       "but not the timing of a real cluster.\n"},
+      {"spec",
+       {},
+       "The options of a run, stored in spec.json.\n"
+       "Next: `assay run spec.json`, `assay schema spec`.\n"},
+      {"checker",
+       {},
+       "A check of one property of a history. The worst result of all checkers is the run's\n"
+       "verdict.\n"
+       "Next: `assay list checkers`.\n"},
+      {"model",
+       {},
+       "The sequential specification that a linearization must satisfy, such as a register.\n"
+       "Next: `assay list models`.\n"},
+      {"rerun",
+       {},
+       "`assay rerun RUN` repeats a run with the same spec and seed. Timing varies, so a\n"
+       "violation may take several repetitions (--times) to recur.\n"},
+      {"harness",
+       {"driver"},
+       "Assay itself, as opposed to the store. Its main process, the driver, runs the\n"
+       "clients, schedules faults and timestamps the history.\n"},
+      {"agent",
+       {"heartbeat", "lifeline"},
+       "assay-agent starts the store and injects faults on each node. If the driver's\n"
+       "heartbeat stops, the agent heals its faults and stops the store.\n"},
+      {"host-stall",
+       {"stood still"},
+       "A period in which the machine running Assay stalled. An outage that a host stall can\n"
+       "explain is not attributed to the store.\n"},
+      {"namespace-sandbox",
+       {"private network", "private world"},
+       "The Linux network, mount and PID namespaces of a local run (--net private). Network\n"
+       "faults stay inside them, and the kernel removes them when the run ends.\n"},
+      {"phase",
+       {"quiet", "final"},
+       "A stage of a run: quiet (workload only), faults (workload under faults), heal\n"
+       "(remaining faults are removed), recovery (the store must resume service) and final\n"
+       "(reads of the final state).\n"},
+      {"nemesis",
+       {"nemeses", "fault"},
+       "The nemesis injects network, process, clock and disk faults while the clients run.\n"
+       "The history records the start and end of each fault, and only faults that took\n"
+       "effect count.\n"
+       "  --nemesis kill:n1+n3,partition:halves --set kill.restart_after=5s\n"
+       "Network faults act on packets, except with --net loopback, whose proxies support\n"
+       "partition, delay, reset, disconnect and stall. stall requires --net loopback.\n"
+       "power-loss sends SIGKILL and discards unsynced data, except for random sectors, and\n"
+       "directory entries newer than the last sync. With power-loss.names=posix it discards\n"
+       "every entry whose directory was not synced.\n"
+       "Next: `assay list nemeses`; `assay run --swarm --seeds 1..20` picks faults at\n"
+       "random.\n"},
+      {"fault-sequence",
+       {"sequence"},
+       "Several faults in a planned order, aimed at a situation that random faults rarely\n"
+       "produce.\n"
+       "Next: `assay list sequences`.\n"},
+      {"installed",
+       {"injected"},
+       "A fault is installed once it has been applied, for example as a firewall rule. It\n"
+       "counts as evidence only if it also took effect.\n"},
+      {"took-effect",
+       {"bit", "bite", "bitten", "faults that bit"},
+       "A fault took effect if Assay observed it working: for example, the firewall rule\n"
+       "dropped packets, or the process stopped or exited.\n"},
+      {"healed",
+       {"heal"},
+       "A fault is healed when it has been removed: the link is restored, or the process is\n"
+       "resumed or restarted.\n"},
+      {"recovery",
+       {"recoveries"},
+       "The return to service after a fault. The recoveries in a certificate count the\n"
+       "faults that were healed.\n"},
+      {"required-fault",
+       {"threat"},
+       "A fault that must take effect in a run that covers a clause. Without it the clause\n"
+       "is vacuous, unless the fault is listed as skipped.\n"},
+      {"custom-fault",
+       {"own fault"},
+       "A fault defined by the begin, verify and end commands in a store description.\n"
+       "Next: `assay schema target`.\n"},
+      {"exited-unexpectedly",
+       {"ended by itself"},
+       "A store process exited although Assay did not stop it. See that node's log.\n"},
+      {"healthy-majority",
+       {"connected live majority", "majority"},
+       "More than half of the nodes are running, not paused, and able to reach each other.\n"
+       "The store must make progress in this state.\n"},
+      {"leader",
+       {"follower", "candidate", "role"},
+       "The role that a node reports. The leader orders writes, a follower replicates them,\n"
+       "and a candidate is requesting votes.\n"},
+      {"term", {}, "Raft's election counter. Each term has at most one leader.\n"},
+      {"linearizable",
+       {"linearizability"},
+       "Every operation appears to take effect at one instant between its invocation and its\n"
+       "completion. Linearizability is compositional, so Assay checks each key separately.\n"
+       "Reads that the target does not claim to be linearizable are excluded\n"
+       "(`assay explain claims`).\n"},
+      {"linearization",
+       {"legal order"},
+       "A sequential order of operations that satisfies the model and respects real time.\n"
+       "Next: `assay check RUN --proof FILE` writes one for each valid key.\n"},
+      {"longest-linearizable-prefix",
+       {"last legal order"},
+       "The operations that the checker could put in a valid order before it reached the\n"
+       "violation.\n"},
+      {"witness",
+       {"witnesses"},
+       "The operations that demonstrate a violation. For linearizability, it is a minimized\n"
+       "set of operations that has no linearization.\n"},
+      {"stale-read", {}, "A read returned a value that was overwritten before the read began.\n"},
+      {"future-read",
+       {},
+       "A read returned a value whose write began only after the read completed.\n"},
+      {"aborted-read", {}, "A read returned the value of a write that was reported as failed.\n"},
+      {"non-monotonic-read", {}, "A read returned an older value than an earlier read did.\n"},
+      {"unwritten-value", {}, "A read returned a value that no client wrote.\n"},
+      {"lost-update",
+       {},
+       "A read-modify-write overwrote a change that was committed after its read.\n"},
+      {"lost-write", {}, "An acknowledged write is missing from a later state of the store.\n"},
+      {"lost-watch-event",
+       {},
+       "A watch advanced past a revision without delivering one of its events.\n"},
+      {"phantom-watch-event", {}, "A watch delivered an event that matches no committed write.\n"},
+      {"spurious-conflict",
+       {},
+       "The store rejected a conditional write although its version token was current.\n"},
+      {"split-brain", {}, "Two parts of a cluster accepted writes independently of each other.\n"},
+      {"log-divergence", {}, "Nodes committed different changes at the same log position.\n"},
+      {"replica-divergence",
+       {},
+       "Replicas hold different states when they should have converged.\n"},
+      {"fencing-token",
+       {},
+       "A token issued with a lock and checked on each write, so that the store can reject a\n"
+       "client whose lock has expired.\n"},
+      {"aba",
+       {},
+       "A value changes from A to B and back to A, so comparing values cannot reveal the\n"
+       "change.\n"},
+      {"chain-hash",
+       {},
+       "A running hash of all log entries that a node has applied. Nodes at the same index\n"
+       "must have the same hash.\n"},
+      {"error-mapping",
+       {"error class"},
+       "How a client classifies each error as fail or info. A wrong mapping can make a\n"
+       "correct store look invalid; `assay try` tests it.\n"},
+      {"intent",
+       {},
+       "One update that a client wants to make, including its retries after conflicts.\n"},
+      {"assumptions",
+       {"rests on"},
+       "What must be true for a violation to be the store's bug, for example that an\n"
+       "operation reported as failed did not take effect.\n"},
+      {"weaker-guarantees",
+       {"weaker", "weaker promises"},
+       "Whether a history that is not linearizable satisfies a weaker guarantee. This helps\n"
+       "to classify the bug and does not change the verdict.\n"},
+      {"conventions",
+       {},
+       "How the checker interprets a failed CAS (--failed-cas) and a read of null\n"
+       "(--null-read). Tools differ on both, so check them when you import a history.\n"},
+      {"remedies",
+       {"remedy", "what to try", "what changes it"},
+       "Suggested changes to the options or the workload that may resolve the reported\n"
+       "problem.\n"},
+      {"exposure",
+       {"could have been caught"},
+       "Counts of the situations in a run in which a bug would have been visible. A count of\n"
+       "zero means that the run says nothing about that kind of bug.\n"},
+      {"sensitivity",
+       {"injected anomalies", "illegal edits"},
+       "A self-test of a valid result: Assay injects anomalies into copies of the history\n"
+       "and counts how many the checker detects.\n"},
+      {"certificate",
+       {"evidence"},
+       "The result of `assay certify`: a verdict for each clause, with the runs that support\n"
+       "it.\n"
+       "Next: `assay verify DIR` rechecks the stored histories.\n"},
+      {"clause",
+       {"guarantee"},
+       "One guarantee that a certificate reports on, such as H4 (linearizable reads).\n"
+       "Next: `assay list clauses`.\n"},
+      {"contract",
+       {},
+       "The set of guarantees to check. strong includes all that the target claims; weak\n"
+       "requires convergence and monotonic reads.\n"},
+      {"profiles",
+       {},
+       "A profile is a JSON file that lists the test cases of `assay certify` and\n"
+       "`assay calibrate`. quick, release and nightly are built in; `--profile ./mine.json`\n"
+       "uses your own:\n"
+       "  {\"defaults\": {\"time_limit\": \"20s\"},\n"
+       "   \"cases\": [{\"name\": \"crashes\", \"workload\": \"register\", \"nodes\": 3, "
+       "\"nemesis\": \"kill\"}]}\n"
+       "Faults that the target or the machine does not allow are dropped, and listed as\n"
+       "skipped.\n"
+       "Next: `assay schema profile`, `assay certify --plan`.\n"},
+      {"shard",
+       {},
+       "One of N parts of a suite, run with `assay certify --shard I/N`. `assay merge`\n"
+       "combines the parts.\n"},
+      {"test-case", {"cell"}, "One combination of target, workload, faults and seed in a suite.\n"},
+      {"retries",
+       {"attempt"},
+       "An attempt is one run of a test case. A suite never retries an invalid or blocked\n"
+       "run, or a harness failure. It checks an undecided history again with a larger\n"
+       "budget. A vacuous test case gets up to three attempts, each longer than the last.\n"
+       "Every attempt is kept and listed, and a certificate is never better than its worst\n"
+       "test case.\n"},
+      {"negative-control",
+       {"canary", "canaries"},
+       "A store with a deliberate bug, run to confirm that the suite can detect that bug. If\n"
+       "it goes undetected, the corresponding clause cannot be valid.\n"},
+      {"detected",
+       {"detected as expected", "convicted", "convict"},
+       "A checker found a violation. For a negative control this is the expected result and\n"
+       "does not count against the target.\n"},
+      {"coverage", {}, "Counts of the situations that the runs reached, such as leader changes.\n"},
+      {"confidence-bound",
+       {"honest number"},
+       "If none of n independent runs is invalid, a bug that appears in a fraction of at\n"
+       "least 1 - 0.05^(1/n) of such runs would have been detected with 95% confidence.\n"
+       "Rarer bugs may remain.\n"},
+      {"budget",
+       {"time budget"},
+       "A limit on time. A check that exceeds its budget is unknown; a suite starts no test\n"
+       "case that would exceed its budget.\n"},
+      {"calibration",
+       {"planted bug", "false alarm"},
+       "`assay calibrate` runs a profile against the bundled store with one planted bug at a\n"
+       "time, and reports which bugs it found and how fast. It also runs the correct store,\n"
+       "to count false alarms.\n"
+       "Next: `assay calibrate --bug NAME`.\n"},
+      {"hosts",
+       {},
+       "--hosts FILE runs the nodes on Linux machines over SSH. Assay need not be installed\n"
+       "there.\n"
+       "  {\"format\":\"assay-hosts\",\"version\":1,\n"
+       "   "
+       "\"defaults\":{\"user\":\"root\",\"key\":\"id_ed25519\",\"known_hosts\":\"known_hosts\","
+       "\"sudo\":false},\n"
+       "   \"hosts\":[{\"name\":\"n1\",\"address\":\"10.0.0.1\"},\n"
+       "            {\"ssh\":\"db2\"},\n"
+       "            "
+       "{\"address\":\"10.0.0.3\",\"via\":[\"kubectl\",\"exec\",\"-i\",\"db-3\",\"--\"]}]}\n"
+       "\"ssh\" names a host in your OpenSSH configuration, and \"via\" is a command prefix that\n"
+       "runs commands on the host. Keys must be ed25519 or ecdsa, and host keys must be\n"
+       "known. Network and clock faults require root or passwordless sudo (\"sudo\":true).\n"
+       "Programs are uploaded once to $HOME/.cache/assay, which `assay clean --hosts FILE`\n"
+       "removes. Nothing else remains, even if the driver is killed.\n"
+       "Next: `assay doctor --hosts FILE`; `assay lab up` emulates hosts on this machine.\n"},
+      {"lab",
+       {},
+       "A set of emulated SSH hosts. `assay lab up` (as root) creates a network namespace\n"
+       "with an address and an sshd for each host, and prints a file for --hosts. Keys,\n"
+       "known_hosts and node directories are in /var/lib/assay-lab/LAB. This machine gets\n"
+       "one interface, al-LAB, on an unused private subnet. The bridge has its own\n"
+       "namespace, so this machine's firewall sees only the driver's traffic. The hosts\n"
+       "share this machine's files and processes.\n"
+       "`assay lab status` shows which hosts respond; `assay lab down` removes the lab, even\n"
+       "after a crash.\n"
+       "Next: `assay run --hosts lab.json`; inspect a host with\n"
+       "`ip netns exec assay.LAB.n1 ss -t`.\n"},
+  };
+  return entries;
+}
+
+}  // namespace assay
