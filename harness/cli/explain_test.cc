@@ -29,7 +29,8 @@ TEST(Explain, KnowsTheTermsOfReportsAndCertificates) {
       "confidence bound, budget, evidence, what to try, longest linearizable prefix, stale read, "
       "future read, aborted read, non monotonic read, unwritten value, lost update, lost write, "
       "lost watch event, phantom watch event, spurious conflict, split brain, log divergence, "
-      "replica divergence, fencing token, aba, chain hash, error mapping, intent");
+      "replica divergence, fencing token, aba, chain hash, error mapping, intent, logical update, "
+      "search states, threshold");
   for (std::string term; std::getline(terms >> std::ws, term, ',');)
     EXPECT_NE(explain_term(term), "") << term;
 }

@@ -304,7 +304,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "How a client classifies each error as fail or info. A wrong mapping can make a\n"
        "correct store look invalid; `assay try` tests it.\n"},
       {"intent",
-       {},
+       {"logical update"},
        "One update that a client wants to make, including its retries after conflicts.\n"},
       {"assumptions",
        {"rests on"},
@@ -380,6 +380,13 @@ const std::vector<GlossaryEntry>& glossary() {
        "If none of n independent runs is invalid, a bug that appears in a fraction of at\n"
        "least 1 - 0.05^(1/n) of such runs would have been detected with 95% confidence.\n"
        "Rarer bugs may remain.\n"},
+      {"search-states",
+       {},
+       "The number of states that the checker explored while looking for a linearization.\n"},
+      {"threshold",
+       {},
+       "A limit that a checker applies, such as the minimum number of faults that must take\n"
+       "effect. The \"thresholds\" object of a spec file overrides the defaults.\n"},
       {"budget",
        {"time budget"},
        "A limit on time. A check that exceeds its budget is unknown; a suite starts no test\n"
