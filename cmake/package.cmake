@@ -1,65 +1,47 @@
-# The installed package: histories, checkers and models, for programs of one's own:
-#   find_package(assay REQUIRED) and target_link_libraries(mine PRIVATE assay::checkers).
-include(GNUInstallDirs)
-include(CMakePackageConfigHelpers)
-set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/assay)
+# Installs the programs with their manual and examples, and describes the .deb (see package.sh).
+set(generated ${PROJECT_BINARY_DIR}/generated)
+file(MAKE_DIRECTORY ${generated})
+add_custom_command(OUTPUT ${generated}/assay.1 ${generated}/assay.bash DEPENDS assay VERBATIM
+                   COMMAND assay man > ${generated}/assay.1
+                   COMMAND assay completion bash > ${generated}/assay.bash)
+add_custom_target(manual ALL DEPENDS ${generated}/assay.1 ${generated}/assay.bash)
+add_dependencies(programs manual)
 
-foreach(target checkers checkers_history)
-  set_target_properties(${target} PROPERTIES OUTPUT_NAME assay_${target})
-  target_compile_features(${target} PUBLIC cxx_std_20)
-  target_include_directories(${target} INTERFACE $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/assay>)
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
+# assay looks for the other programs beside itself, and in the tarball for libraries in lib/assay.
+set_target_properties(assay PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/assay" INSTALL_RPATH_USE_LINK_PATH ON)
+install(TARGETS assay assay-agent assay-raft assay-naive)
+install(TARGETS assay-raft-planted OPTIONAL)
+install(FILES ${generated}/assay.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+install(FILES ${generated}/assay.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME assay)
+install(FILES README.md LICENSE TYPE DOC)
+install(DIRECTORY docs TYPE DOC)
+set(shared ${CMAKE_INSTALL_DATADIR}/assay)
+install(DIRECTORY targets/adapters/examples harness/suite/profiles DESTINATION ${shared}
+        USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY checkers/models/example/ DESTINATION ${shared}/examples/counter PATTERN test.sh EXCLUDE)
+install(PROGRAMS checkers/verify_proof.py DESTINATION ${shared})
+# Parts of these are linked into the programs or bundled with them.
+file(GLOB notices /usr/share/doc/lib*/copyright /usr/share/doc/nlohmann*/copyright /usr/share/doc/zlib*/copyright)
+foreach(notice ${notices})
+  if(notice MATCHES "/(lib(boost[0-9.]+|c6|cli11|fmt|fuse3|hiredis|ssh2-1|ssl|zstd)|nlohmann-json3|zlib1g)-dev/")
+    install(FILES ${notice} DESTINATION ${CMAKE_INSTALL_DOCDIR}/licenses RENAME ${CMAKE_MATCH_1})
+  endif()
 endforeach()
-install(TARGETS checkers checkers_history EXPORT assay
-        ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT checkers)
-install(DIRECTORY checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONENT checkers
-        FILES_MATCHING PATTERN "*.h"
-        PATTERN "testing_*" EXCLUDE PATTERN "*oracle*.h" EXCLUDE PATTERN "random_histories.h" EXCLUDE
-        PATTERN "formatting.h" EXCLUDE
-        PATTERN "reg_sim.h" EXCLUDE PATTERN "testdata" EXCLUDE PATTERN "example" EXCLUDE)
-# A released header that has moved keeps its include path through a forwarding header.
-set(forwarders ${PROJECT_BINARY_DIR}/forwarders)
-file(STRINGS cmake/released_headers.txt moves REGEX "^checkers/.* ")
-foreach(move ${moves})
-  separate_arguments(move)
-  list(POP_FRONT move from to)
-  file(CONFIGURE OUTPUT ${forwarders}/${from} CONTENT "#include \"${to}\"\n")
-endforeach()
-install(DIRECTORY ${forwarders}/checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONENT checkers)
-install(EXPORT assay NAMESPACE assay:: FILE assay-targets.cmake DESTINATION ${package_dir} COMPONENT checkers)
 
-# What the libraries link must be found again: X::y by the package X; an imported target of our own
-# making (of a library that brings no config) as it was found here.
-set(config "include(CMakeFindDependencyMacro)\n")
-set(found)
-foreach(target checkers_history checkers)
-  get_target_property(links ${target} LINK_LIBRARIES)
-  foreach(link ${links})
-    if(link MATCHES "^([A-Za-z0-9_]+)::" AND NOT CMAKE_MATCH_1 IN_LIST found)
-      list(APPEND found ${CMAKE_MATCH_1})
-      string(APPEND config "find_dependency(${CMAKE_MATCH_1})\n")
-    elseif(TARGET "${link}" AND NOT link MATCHES "::")
-      get_target_property(imported ${link} IMPORTED)
-      get_target_property(type ${link} TYPE)
-      set(location FALSE)
-      if(NOT type STREQUAL INTERFACE_LIBRARY)
-        get_target_property(location ${link} IMPORTED_LOCATION)
-      endif()
-      if(imported AND type STREQUAL INTERFACE_LIBRARY)
-        get_target_property(archives ${link} INTERFACE_LINK_LIBRARIES)
-        string(APPEND config "if(NOT TARGET ${link})\n  add_library(${link} INTERFACE IMPORTED)\n"
-               "  set_target_properties(${link} PROPERTIES INTERFACE_LINK_LIBRARIES \"${archives}\")\nendif()\n")
-      elseif(imported AND location)
-        string(APPEND config "if(NOT TARGET ${link})\n  add_library(${link} UNKNOWN IMPORTED)\n"
-               "  set_target_properties(${link} PROPERTIES IMPORTED_LOCATION \"${location}\")\nendif()\n")
-      endif()
-    endif()
-  endforeach()
-endforeach()
-string(APPEND config "include(\${CMAKE_CURRENT_LIST_DIR}/assay-targets.cmake)\n")
-file(WRITE ${PROJECT_BINARY_DIR}/assay-config.cmake "${config}")
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/assay-config-version.cmake COMPATIBILITY SameMinorVersion)
-install(FILES ${PROJECT_BINARY_DIR}/assay-config.cmake ${PROJECT_BINARY_DIR}/assay-config-version.cmake
-        DESTINATION ${package_dir} COMPONENT checkers)
+set(CPACK_GENERATOR DEB)
+set(CPACK_STRIP_FILES ON)
+set(CPACK_PACKAGE_CONTACT "The Assay maintainers")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Jepsen-style correctness harness for distributed stores")
+set(CPACK_PACKAGE_DESCRIPTION "Starts a cluster, runs concurrent clients while injecting faults, and checks\nthe recorded history.")
+set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
+set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "iproute2, nftables, iptables")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libfaketime")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3, openssh-server, etcd-server, redis-server, redis-sentinel")
+if(PROJECT_IS_TOP_LEVEL)
+  include(CPack)
+endif()
 
 set(flags)
 if(ASSAY_SANITIZE)
@@ -69,3 +51,9 @@ add_test(NAME AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage
          COMMAND ${PROJECT_SOURCE_DIR}/checkers/models/example/test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}
                  ${CMAKE_CXX_COMPILER} "${flags}")
 set_tests_properties(AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage PROPERTIES LABELS checkers TIMEOUT 300)
+if(NOT ASSAY_SANITIZE)
+  add_test(NAME ThePackagesWorkOutsideTheSourceTree COMMAND ${PROJECT_SOURCE_DIR}/cmake/package_test.sh ${PROJECT_BINARY_DIR})
+  add_test(NAME TheLibraryIsUsableThroughFetchContent COMMAND ${PROJECT_SOURCE_DIR}/cmake/fetch_content_test.sh)
+  set_tests_properties(ThePackagesWorkOutsideTheSourceTree TheLibraryIsUsableThroughFetchContent
+                       PROPERTIES LABELS package TIMEOUT 900)
+endif()

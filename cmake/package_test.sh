@@ -1,0 +1,29 @@
+#!/bin/sh
+# package_test.sh BUILD: both packages are complete, and the tarball runs from a path with a space.
+set -eux
+root=$(CDPATH='' cd -- "$(dirname -- "$0")/.." && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+"$root/cmake/package.sh" "$1" "$work"
+dpkg-deb --field assay_*.deb Depends | grep 'nftables.*libssh2'
+dpkg-deb --extract assay_*.deb deb
+mkdir 'my tools'
+tar -C 'my tools' --strip-components=1 -xzf assay-*.tar.gz
+
+for prefix in deb/usr 'my tools'; do
+  "$prefix/bin/assay" --version | grep '^assay [0-9]'
+  grep -q certify "$prefix/share/man/man1/assay.1"
+  bash -c '. "$0" && complete -p assay' "$prefix/share/bash-completion/completions/assay"
+  test -f "$prefix/share/assay/examples/copies/copies.json"
+  test -f "$prefix/lib/cmake/assay/assay-config.cmake"
+  if grep -rF -e "$root" -e /usr/lib "$prefix/lib/cmake"; then exit 1; fi
+done
+
+ldd 'my tools/bin/assay' | grep 'libssh2.*my tools'
+'my tools/bin/assay' run --nodes 3 --nemesis none --time-limit 2s --expect valid
+
+sed -n 's/^\(checkers[^ ]*\).*/#include "\1"/p' "$root/cmake/released_headers.txt" >headers.cc
+test -s headers.cc
+c++ -std=c++20 -fsyntax-only -I 'my tools/include/assay' headers.cc

@@ -1,0 +1,30 @@
+# What the programs and tests need beyond library_dependencies.cmake.
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS filesystem)
+set(boost_process Boost::filesystem)
+if(Boost_VERSION VERSION_GREATER_EQUAL 1.86)  # from here on Boost.Process is a compiled library
+  find_package(Boost ${Boost_VERSION} EXACT CONFIG REQUIRED COMPONENTS process)
+  list(PREPEND boost_process Boost::process)
+endif()
+find_package(fmt 9 REQUIRED)
+find_package(OpenSSL REQUIRED COMPONENTS Crypto)
+# It brings no CMake config. The archive, where there is one: programs need no library at run time.
+find_path(HIREDIS_INCLUDE hiredis/hiredis.h REQUIRED)
+find_library(HIREDIS_LIBRARY NAMES libhiredis.a hiredis REQUIRED)
+add_library(hiredis UNKNOWN IMPORTED)
+set_target_properties(hiredis PROPERTIES IMPORTED_LOCATION ${HIREDIS_LIBRARY}
+                      INTERFACE_INCLUDE_DIRECTORIES ${HIREDIS_INCLUDE})
+# Neither this one: nodes over SSH.
+find_path(SSH2_INCLUDE libssh2.h REQUIRED)
+find_library(SSH2_LIBRARY ssh2 REQUIRED)
+add_library(ssh2 UNKNOWN IMPORTED)
+set_target_properties(ssh2 PROPERTIES IMPORTED_LOCATION ${SSH2_LIBRARY}
+                      INTERFACE_INCLUDE_DIRECTORIES ${SSH2_INCLUDE})
+# The archive: the agent needs no library on its host.
+find_path(FUSE3_INCLUDE NAMES fuse_lowlevel.h PATH_SUFFIXES fuse3 REQUIRED)
+find_library(FUSE3_ARCHIVE NAMES libfuse3.a fuse3 REQUIRED)
+add_library(fuse3 UNKNOWN IMPORTED)
+set_target_properties(fuse3 PROPERTIES IMPORTED_LOCATION ${FUSE3_ARCHIVE}
+                      INTERFACE_INCLUDE_DIRECTORIES ${FUSE3_INCLUDE}
+                      INTERFACE_LINK_LIBRARIES "${CMAKE_DL_LIBS}")
+find_package(GTest)
+find_package(benchmark)

@@ -1,0 +1,45 @@
+# Unity builds and precompiled headers (ASSAY_QUICK).
+if(ASSAY_QUICK OR ASSAY_FUZZ)
+  set(CMAKE_UNITY_BUILD ON)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
+  # Files whose own names are those of a neighbour.
+  set_source_files_properties(
+    checkers/history/history_test.cc checkers/history/json_text.cc checkers/history/json_text_test.cc
+    checkers/history/json_schema.cc checkers/cluster/exposure_test.cc checkers/cluster/node_exits_test.cc checkers/cluster/stats_test.cc
+    checkers/linearizable/explain/sensitivity_test.cc results/node_log.cc results/report/markdown.cc
+    results/report/run_strip.cc targets/adapters/raft_target.cc targets/adapters/etcd/etcd.cc
+    targets/adapters/etcd/etcd_endpoints.cc targets/adapters/etcd/etcd_test.cc
+    targets/adapters/etcd/etcd_endpoints_test.cc
+    targets/adapters/redis/redis.cc targets/adapters/redis/redis_client.cc targets/adapters/redis/redis_connection.cc
+    targets/adapters/redis/redis_members.cc targets/adapters/redis/redis_group.cc targets/adapters/redis/redis_test.cc
+    targets/adapters/redis/redis_client_test.cc
+    PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endif()
+if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
+  # Tests are not optimized, but for those that search millions of states.
+  set_source_files_properties(
+    targets/stores/raft/sim/sim_cluster_test.cc targets/stores/raft/sim/sim_oracle_test.cc
+    checkers/linearizable/register/search_test.cc checkers/linearizable/register/unique_test.cc
+    checkers/linearizable/generic/general_search_test.cc
+    checkers/versions/versioned_brute_force_test.cc checkers/versions/watch_brute_force_test.cc
+    PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS -O2)
+  # Two precompiled headers for the whole house: the standard library's, and the tests' besides.
+  set(headers <algorithm> <chrono> <cstdint> <filesystem> <functional> <map> <memory> <optional> <set> <sstream>
+      <string> <string_view> <unordered_map> <utility> <variant> <vector>)
+  file(CONFIGURE OUTPUT ${PROJECT_BINARY_DIR}/precompiled.cc CONTENT "")
+  # A file in a unit is taken for a header, and more is inlined than g++ 12 can follow.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    add_compile_options(-Wno-subobject-linkage -Wno-maybe-uninitialized)
+    add_compile_options(-fpch-preprocess)  # for ccache
+  else()
+    add_compile_options("SHELL:-Xclang -fno-pch-timestamp")  # for ccache
+  endif()
+  add_library(precompiled OBJECT ${PROJECT_BINARY_DIR}/precompiled.cc)
+  target_precompile_headers(precompiled PRIVATE ${headers})
+  if(GTest_FOUND)
+    add_library(precompiled_test OBJECT ${PROJECT_BINARY_DIR}/precompiled.cc)
+    target_link_libraries(precompiled_test PRIVATE GTest::gmock)
+    target_compile_options(precompiled_test PRIVATE -O0)
+    target_precompile_headers(precompiled_test PRIVATE ${headers} <gtest/gtest.h> <gmock/gmock.h>)
+  endif()
+endif()
