@@ -39,7 +39,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
-      - run: ./assay build
+      - run: ./assay deps
       - run: harness/e2e/sanitized.sh ${{ matrix.preset }}
 
   nightly:
@@ -49,13 +49,19 @@ jobs:
       image: debian:12
       options: --privileged
     timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        group: [tests, series, hosts, certify, calibrate, fuzz]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
-      - run: ./assay build
-      - run: harness/e2e/nightly.sh
+      - run: harness/e2e/nightly.sh ${{ matrix.group }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: runs
-          path: results/runs
+          name: runs-${{ matrix.group }}
+          path: |
+            results/runs
+            results/certificates
+            results/calibrations

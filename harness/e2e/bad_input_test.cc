@@ -47,11 +47,11 @@ TEST_F(BadInput, AnOutputIsNeverTheHistory) {
       "{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":null}\n";
   const std::string history = file("h.jsonl", text);
   fs::create_symlink(history, scratch_.path() + "/link.jsonl");
-  const std::string words = "expected another file than the history itself";
+  const std::string words = "would overwrite the input history";
   expect_refused({"check", "h.jsonl", "--html", "-o", "h.jsonl"}, {words});
   expect_refused({"check", "h.jsonl", "--proof", "link.jsonl"}, {words});
   expect_refused({"convert", "h.jsonl", "-o", "./h.jsonl", "--to", "edn"}, {words});
-  expect_refused({"check", "h.jsonl", "--html", "-o", "p", "--proof", "p"}, {"each of two outputs"});
+  expect_refused({"check", "h.jsonl", "--html", "-o", "p", "--proof", "p"}, {"two outputs cannot use the same file"});
   std::ifstream in(history);
   EXPECT_EQ(std::string(std::istreambuf_iterator<char>(in), {}), text);
 }
@@ -136,16 +136,16 @@ TEST_F(BadInput, InAHistory) {
     expect_refused(arguments, {"there is no file or folder \"no/where\"\n"});
   }
   expect_refused({"check", file("map.edn", "{:process 0, :type :invoke, :f :read\n")},
-                 {"map.edn:2:1: expected '}' to close what begins at 1:1"});
+                 {"map.edn:2:1: expected '}' to close the form opened at 1:1"});
   expect_refused({"check", file("op.log", "INFO  jepsen.util - 2 :invok :cas [3 4]\n")},
                  {"op.log:1:23: expected", "invok"});
   expect_refused({"check", file("packed", "\x1f\x8b\x08")},
-                 {"packed:1:1: expected whole gzip data"});
+                 {"packed:1:1: expected valid gzip data"});
   expect_refused({"check", "--from", "edn", file("lines", head + invoke)}, {"lines:1:"});
   expect_refused({"check", "--from", "xml", "lines"}, {"--from", "xml"});
   expect_refused({"check", "--independent", "maybe", "lines"}, {"--independent", "maybe"});
   expect_refused({"convert", "lines"}, {"--output"});
-  expect_refused({"convert", "lines", "-o", "lines.txt"}, {"--to", "jsonl or edn", "lines.txt"});
+  expect_refused({"convert", "lines", "-o", "lines.txt"}, {"--to", "--to jsonl or --to edn", "lines.txt"});
   expect_refused({"convert", "missing", "-o", "lines.edn"}, {"missing"});
   expect_refused({"convert", file("broken", head + ok), "-o", "lines.edn"}, {"broken:2:1"});
   EXPECT_FALSE(fs::exists(scratch_.path() + "/lines.edn"));
@@ -163,27 +163,27 @@ TEST_F(BadInput, AnOperationThatDoesNotFitTheModelIsNamedByItsPlace) {
   };
   const std::string put = lines("put", "\"a\"", "\"a\"");
   expect_refused({"check", "--model", "kv", file("kv", head + put + lines("append", "5", "5"))},
-                 {"kv:5:1: append needs a text, found 5"});
-  expect_refused({"check", "--model", "set", file("f", put)}, {"f:1:1: the model set judges"});
+                 {"kv:5:1: append needs a string, found 5"});
+  expect_refused({"check", "--model", "set", file("f", put)}, {"f:1:1: the model set supports"});
   expect_refused({"check", "--model", "register", file("r", head + put)},
-                 {"r:3:1: the model of a register judges"});
+                 {"r:3:1: the register model supports"});
   expect_refused({"check", file("cas", lines("read", "null", "1") + lines("cas", "1", "1"))},
                  {"cas:3:1: a cas needs [expected, new]"});
   const std::string read = lines("read", "null", "1");
   expect_refused({"check", "--model", "set", file("answer", lines("add", "1", "1") + read)},
-                 {"answer:4:1: read needs an array of elements as its answer, found 1"});
+                 {"answer:4:1: read needs an array of elements as its result, found 1"});
   expect_refused({"check", "--key", "k", "--model", "kv", file("key", "\n" + read)}, {"key:2:1: "});
   expect_refused({"check", "--model", "mutex",
                   file("form.edn",
                        ";; none\n{:process 0, :type :invoke, :f :acquire}  "
                        "{:process 1, :type :invoke, :f :read}")},
-                 {"form.edn:2:43: the model mutex judges acquire and release, not read"});
+                 {"form.edn:2:43: the model mutex supports acquire and release, not read"});
   const std::string no_key =
       "{\"process\":1,\"type\":\"invoke\",\"f\":\"read\"}\n{\"process\":1,\"type\":\"ok\",\"f\":"
       "\"read\"}\n";
   expect_refused({"check", file("mixed", read + no_key)},
-                 {"mixed:3:1: expected a key as operation 0 has one, \"k\", found none"});
-  expect_refused({"check", "--model", "queue", "kv"}, {"kv: the model queue is not known"});
+                 {"mixed:3:1: expected a key because operation 0 has one, \"k\", found none"});
+  expect_refused({"check", "--model", "queue", "kv"}, {"kv: unknown model queue"});
 }
 
 TEST_F(BadInput, AnInitialValueIsOneOfTheModelAndOfAKeyThatOccurs) {
@@ -194,7 +194,7 @@ TEST_F(BadInput, AnInitialValueIsOneOfTheModelAndOfAKeyThatOccurs) {
   file("xz", text + "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"key\":\"z\"}\n");
   expect_refused({"check", "--model", "set", "--initial", "5",
                   file("s", "{\"process\":0,\"type\":\"invoke\",\"f\":\"add\",\"value\":1}\n")},
-                 {"s: initial: the model set begins with an array"});
+                 {"s: initial: the model set requires an array"});
   expect_refused({"check", "--initial", R"({"y":1})", "x"},
                  {"x: initial: an object gives the initial value by key", "the key \"y\""});
   const Ended some = assay_in_scratch({"check", "--initial", R"({"x":1,"y":2})", "x"});
@@ -238,7 +238,7 @@ TEST_F(BadInput, ATornTailIsNoDamage) {
 
 TEST_F(BadInput, EveryCommandHasHelp) {
   for (const char* verb : {"run", "rerun", "check", "convert", "report", "list", "shell", "explain",
-                           "schema", "version"}) {
+                           "schema", "version", "man", "completion"}) {
     const Ended ended = assay_in_scratch({verb, "--help"});
     EXPECT_EQ(ended.code, 0) << verb;
     EXPECT_NE(ended.out.find(verb), std::string::npos) << verb;
@@ -258,7 +258,7 @@ TEST_F(BadInput, AnOutputThatCannotBeWrittenIsNoticedBeforeTheWork) {
     expect_refused({"check", "h", "--proof", out}, {words});
     expect_refused({"convert", "h", "--to", "edn", "-o", out}, {words});
   }
-  expect_refused({"check", "h", "--proof", "./p", "--html", "-o", "p"}, {"each of two outputs"});
+  expect_refused({"check", "h", "--proof", "./p", "--html", "-o", "p"}, {"two outputs cannot use the same file"});
   expect_refused({"check", "h", "--proof", "p"}, {"h:1:2"});
   for (const auto& entry : fs::directory_iterator(scratch_.path()))
     EXPECT_EQ(entry.path().extension(), "") << entry.path();

@@ -10,6 +10,7 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
@@ -27,6 +28,22 @@ std::string certificate_in(const std::string& out) {
 size_t lines_of(const std::string& path) {
   const std::string text = text_of_file(path);
   return static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
+}
+
+// The README's command. Tests in the suite Alone have the machine to themselves.
+TEST(Alone, TheQuickProfileCertifiesRaft) {
+  const ScratchFolder scratch;
+  const Ended ended = run(
+      assay({"certify", "--target", "raft", "--seed", "1", "--json", "--out", scratch.path()}),
+      seconds(480));
+  const Value certificate = ended.json();
+  ASSERT_EQ(ended.code, 0) << certificate["sentence"].to_json() << "\n" << ended.err;
+  EXPECT_EQ(certificate.text_or("profile", ""), "quick");
+  EXPECT_EQ(certificate["clauses"].as_array().size(), 12u);
+  for (const Value& clause : certificate["clauses"].as_array())
+    EXPECT_EQ(clause.text_or("word", ""), "valid") << clause.to_json();
+  const Ended verified = run(assay({"verify", certificate_in(scratch.path())}));
+  EXPECT_EQ(verified.code, 0) << verified.out << verified.err;
 }
 
 class CertifyTest : public ::testing::Test {
@@ -84,7 +101,7 @@ TEST_F(CertifyTest, KilledInTheMiddleItGoesOnWithWhatIsMissing) {
   std::ofstream(runs, std::ios::app) << R"({"process":"observer","type":"info","f":"phase","value":{"phase":"end"}})" << "\n";
   const Ended changed = run(assay({"verify", folder}));
   EXPECT_EQ(changed.code, 5);
-  EXPECT_THAT(changed.out, HasSubstr("the history is another one"));
+  EXPECT_THAT(changed.out, HasSubstr("history hash mismatch"));
 }
 
 TEST_F(CertifyTest, OfAnotherProgramItIsNotContinued) {
@@ -143,13 +160,13 @@ TEST_F(CertifyTest, ShardsAreMergedAndMixedOnesAreNot) {
   EXPECT_EQ(run(assay({"verify", scratch_.path() + "/merged"})).code, 0);
   const Ended twice = run(assay({"merge", a, b, a, "-o", scratch_.path() + "/twice"}));
   EXPECT_EQ(twice.code, 254) << twice.err;
-  EXPECT_THAT(twice.err, HasSubstr("is in another of the folders too"));
+  EXPECT_THAT(twice.err, HasSubstr("appears in more than one folder"));
   const Ended mixed = run(assay({"merge", a, c, "-o", scratch_.path() + "/mixed"}));
   EXPECT_EQ(mixed.code, 254) << mixed.err;
-  EXPECT_THAT(mixed.err, HasSubstr("its request is another"));
+  EXPECT_THAT(mixed.err, HasSubstr("its suite options differ"));
   const Ended over = run(assay({"merge", a, "-o", b}));
   EXPECT_EQ(over.code, 254) << over.err;
-  EXPECT_THAT(over.err, HasSubstr("expected a new folder"));
+  EXPECT_THAT(over.err, HasSubstr("the output folder already exists"));
 }
 
 // A certificate of the target memory is vacuous: one workload does not cover every clause.
@@ -174,7 +191,7 @@ TEST_F(CertifyTest, WhatWasImprovedByHandIsNotVerified) {
   const size_t hash = text.find("sha256:", text.find("history_hash"));
   expect_refused(text.substr(hash, text.find('"', hash) - hash), "", "a verdict without a history");
   const size_t cells = text.find("\"cells\": [");
-  expect_refused(text.substr(cells), "\"cells\": []}", "of which it says nothing");
+  expect_refused(text.substr(cells), "\"cells\": []}", "is missing from the certificate");
   std::ofstream(path) << text.substr(0, text.size() / 2);
   const Ended torn = run(assay({"verify", folder}));
   EXPECT_EQ(torn.code, 254);
@@ -268,9 +285,10 @@ TEST_F(CertifyTest, OneAtATimeIsAtWorkInAFolder) {
     const std::string folder = certificate_in(scratch_.path());
     return !folder.empty() && fs::exists(folder + "/specs");
   }, seconds(60)));
+  program.signal(SIGSTOP);  // it must not finish first
   const Ended second = run(assay({"certify", "--resume", certificate_in(scratch_.path())}));
   EXPECT_EQ(second.code, 254);
-  EXPECT_THAT(second.err, HasSubstr("another assay is at work in it"));
+  EXPECT_THAT(second.err, HasSubstr("in use by another assay process"));
 }
 
 TEST_F(CertifyTest, WithoutWhatItNeedsItFailsAndJudgesNothing) {
@@ -284,7 +302,7 @@ TEST_F(CertifyTest, WithoutWhatItNeedsItFailsAndJudgesNothing) {
 
 // Where nothing fits any more: neither a spec, nor a record, nor a page.
 TEST_F(CertifyTest, OnAFullDiskItFailsAndIsNotInterrupted) {
-  if (::getuid() != 0) GTEST_SKIP() << "needs root, for a small file system";
+  ASSAY_SKIP_IF(prerequisites::missing_mounts());
   const std::string small = scratch_.path() + "/small";
   fs::create_directories(small);
   ASSERT_EQ(::mount("none", small.c_str(), "tmpfs", 0, "size=64k"), 0);

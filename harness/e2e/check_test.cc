@@ -44,7 +44,7 @@ TEST_F(Check, APageOfAHistoryDrawsTheWitnessAndTheLastLegalOrder) {
   EXPECT_THAT(ended.out, HasSubstr("INVALID: Stale read of k."));
   const std::string page = text_of_file(in("x.html"));
   EXPECT_THAT(page, StartsWith("<!doctype html>"));
-  EXPECT_THAT(page, HasSubstr("The last legal order"));
+  EXPECT_THAT(page, HasSubstr("Longest linearizable prefix"));
   EXPECT_THAT(page, HasSubstr("assay check " + in("invalid.jsonl")));
   EXPECT_THAT(page, Not(HasSubstr("<script")));
   const Ended to_output = check({in("invalid.jsonl"), "--html", "-o", "-"});
@@ -123,7 +123,7 @@ TEST_F(Check, ACheckOfAPartOfARunLeavesItsVerdict) {
   for (std::vector<std::string> part : parts) {
     SCOPED_TRACE(part[0]);
     part.insert(part.begin(), in("run"));
-    EXPECT_THAT(check(part).err, HasSubstr("verdict.json stays as it is"));
+    EXPECT_THAT(check(part).err, HasSubstr("verdict.json was not updated"));
     EXPECT_EQ(text_of_file(in("run/verdict.json")), verdict);
   }
   EXPECT_EQ(check({in("run"), "--proof", in("run/verdict.json")}).code, 254);
@@ -132,7 +132,7 @@ TEST_F(Check, ACheckOfAPartOfARunLeavesItsVerdict) {
 TEST_F(Check, StandardOutputIsForOneThing) {
   const Ended both = check({in("valid.jsonl"), "--json", "--proof", "-"});
   EXPECT_EQ(both.code, 254);
-  EXPECT_THAT(both.err, HasSubstr("standard output: expected one of --json, -o - and --proof -"));
+  EXPECT_THAT(both.err, HasSubstr("only one of --json, -o - and --proof - can write to standard output"));
   EXPECT_EQ(check({in("valid.jsonl"), "--html"}).code, 254);
 }
 

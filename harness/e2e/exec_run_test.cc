@@ -130,7 +130,7 @@ TEST_F(ExecRun, AFaultOfItsOwnThatDoesNotBiteIsVacuous) {
   const Ended ended = run({"--time-limit", "9s", "--nemesis", "nothing", "--nemesis-interval", "2s",
                            "--fault-duration", "500ms"});
   EXPECT_EQ(ended.code, 4) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, HasSubstr("nothing: observed to bite 0 of 1 needed"));
+  EXPECT_THAT(ended.out, HasSubstr("nothing: took effect 0 of 1 needed"));
 }
 
 // To fall is what the fault is for.
@@ -194,7 +194,7 @@ TEST_F(ExecRun, WhatIsNotClaimedIsNotJudged) {
   describe(speaking("client"));
   const Ended ended = run({"--workload", "cas-versioned"});
   EXPECT_EQ(ended.code, 254);
-  EXPECT_THAT(ended.err, HasSubstr("does not claim guarded writes"));
+  EXPECT_THAT(ended.err, HasSubstr("requires conditional writes"));
 }
 
 TEST_F(ExecRun, StaleReadsAreInvalidOnlyWhereTheyAreClaimedToBeLinearizable) {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the fuzzers with clang and runs each for some seconds: fuzz.sh ROOT SECONDS [FUZZER…].
+# Builds the fuzzers with clang and runs each for some seconds: fuzz.sh ROOT SECONDS|--build-only.
 # A crash leaves its input in the build folder and prints how to repeat it.
 set -u
 root=$1
@@ -10,6 +10,7 @@ command -v clang++ >/dev/null 2>&1 || { echo "fuzz.sh: clang++ is missing" >&2; 
 mkdir -p "$build"
 (cd "$root" && cmake --preset fuzz && cmake --build "$build" --target fuzzers) >"$build/build.log" 2>&1 ||
   { tail -n 20 "$build/build.log" >&2; exit 255; }
+[ "$seconds" != --build-only ] || exit 0
 status=0
 for fuzzer in "$build"/bin/*_fuzz; do
   name=$(basename "$fuzzer")

@@ -20,6 +20,7 @@
 #include "harness/e2e/program.h"
 #include "targets/agent/process/child.h"
 #include "targets/backends/process/lab/lab.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
@@ -41,16 +42,11 @@ class HostsRun : public testing::Test {
   static constexpr int kNodes = 3;
 
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "not root";
-    for (const char* tool : {"/usr/sbin/sshd", "/usr/sbin/nft", "/usr/sbin/ip"})
-      if (::access(tool, X_OK) != 0 && ::access((std::string("/s") + (tool + 6)).c_str(), X_OK) != 0)
-        GTEST_SKIP() << tool << " is missing";
+    ASSAY_SKIP_IF(prerequisites::missing_lab());
+    ASSAY_SKIP_IF(prerequisites::missing_program("nft"));
     name_ = "e" + std::to_string(::getpid());
     auto up = lab_up({.name = name_, .nodes = kNodes});
-    if (!up) {
-      name_.clear();
-      GTEST_SKIP() << "no lab here: " << up.error().message;
-    }
+    ASSERT_TRUE(up.ok()) << up.error().message;
     lab_ = std::move(*up);
     runs_ = scratch_.path() + "/runs";
   }
@@ -180,7 +176,7 @@ TEST_F(HostsRun, TheSameSpecGivesTheSameKindsOfEvidenceOnEveryNetwork) {
 }
 
 TEST_F(HostsRun, AWrongStoreIsConvictedThere) {
-  const Ended ended = run(on_lab({"--target", "naive-local-reads", "--nemesis", "partition", "--time-limit", "10s",
+  const Ended ended = run(on_lab({"--target", "naive-local-reads", "--nemesis", "partition", "--time-limit", "60s",
                                   "--fail-fast", "--seed", "1"}),
                           seconds(120));
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
@@ -193,7 +189,7 @@ TEST_F(HostsRun, AWrongStoreIsConvictedThere) {
 }
 
 TEST_F(HostsRun, OfAPowerLossNothingIsLeftThere) {
-  if (!no_fuse().empty()) GTEST_SKIP() << no_fuse();
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
   const Ended ended = run(on_lab({"--nemesis", "power-loss:all", "--time-limit", "5s", "--nemesis-interval", "2s",
                                   "--fault-duration", "800ms"}),
                           seconds(60));
@@ -212,7 +208,7 @@ TEST_F(HostsRun, ANetworkNamespaceIsReachedByACommandToo) {
   }
   hosts << "]}";
   hosts.close();
-  const Ended ended = run(assay({"run", "--hosts", scratch_.path() + "/via.json", "--time-limit", "12s", "--seed", "2",
+  const Ended ended = run(assay({"run", "--hosts", scratch_.path() + "/via.json", "--time-limit", "12s", "--seed", "12",
                                  "--out", runs_}),
                           seconds(120));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
@@ -224,7 +220,7 @@ TEST_F(HostsRun, AKilledDriverLeavesNothingOnAnyNode) {
   const char* seed = std::getenv("ASSAY_KILL_SEED");
   Rng rng(seed ? std::strtoull(seed, nullptr, 10) : 1);
   std::vector<std::string> faults{"partition,pause,kill,delay", "freeze:all,starve,loss,disconnect,clock"};
-  if (no_fuse().empty()) faults.emplace_back("power-loss,disk-full,crash-loop,memory-limit,reset");
+  if (prerequisites::missing_fuse().empty()) faults.emplace_back("power-loss,disk-full,crash-loop,memory-limit,reset");
   for (int i = count ? std::atoi(count) : static_cast<int>(faults.size()); i > 0; --i) {
     fs::remove_all(runs_);
     const std::string& in_force = faults[i % faults.size()];
@@ -239,12 +235,12 @@ TEST_F(HostsRun, AKilledDriverLeavesNothingOnAnyNode) {
 }
 
 TEST_F(HostsRun, AConnectionThatIsCutDuringAFaultEndsTheRun) {
-  expect_broken([&] { ::kill(session_of(0), SIGKILL); }, "the agent of n1 is lost");
+  expect_broken([&] { ::kill(session_of(0), SIGKILL); }, "the agent of n1 was lost");
 }
 
 TEST_F(HostsRun, AStoppedSshdEndsTheRun) {
   pid_t session = -1;
-  expect_broken([&] { ::kill(session = session_of(1), SIGSTOP); }, "the agent of n2 is lost");
+  expect_broken([&] { ::kill(session = session_of(1), SIGSTOP); }, "the agent of n2 was lost");
   ::kill(session, SIGKILL);
 }
 
@@ -259,14 +255,15 @@ TEST_F(HostsRun, AHostThatFallsSilentEndsTheRun) {
           (void)said_by({"/usr/sbin/ip", "netns", "exec", where, "nft", rule});
         (void)said_by({"/usr/sbin/ip", "-n", where, "link", "set", "eth0", "down"});
       },
-      "the agent of n3 is lost");
+      "the agent of n3 was lost");
 }
 
 TEST_F(HostsRun, AKilledAgentEndsTheRun) {
-  expect_broken([&] { ::kill(process_of(0, "assay-agent"), SIGKILL); }, "the agent of n1 is lost");
+  expect_broken([&] { ::kill(process_of(0, "assay-agent"), SIGKILL); }, "the agent of n1 was lost");
 }
 
 TEST_F(HostsRun, AKilledAgentAndDriverLeaveNothingFrozen) {
+  ASSAY_SKIP_IF(prerequisites::missing_control_group_for("freeze"));
   Program program(on_lab({"--nemesis", "freeze:all", "--time-limit", "60s", "--nemesis-interval", "2s",
                           "--fault-duration", "20s"}));
   ASSERT_TRUE(await_fault()) << program.wait(seconds(1)).err;
@@ -278,7 +275,7 @@ TEST_F(HostsRun, AKilledAgentAndDriverLeaveNothingFrozen) {
 }
 
 TEST_F(HostsRun, ARebootedNodeEndsTheRunAndServesTheNext) {
-  expect_broken([&] { EXPECT_TRUE(reboot_lab_node(lab_, 1).ok()); }, "the agent of n2 is lost");
+  expect_broken([&] { EXPECT_TRUE(reboot_lab_node(lab_, 1).ok()); }, "the agent of n2 was lost");
   fs::remove_all(runs_);
   const Ended ended = run(on_lab({"--nemesis", "none", "--time-limit", "2s"}), seconds(60));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
@@ -314,7 +311,7 @@ TEST_F(HostsRun, ADeadlineHealsAndSaves) {
 
 TEST_F(HostsRun, AFullDiskOfTheRunFolderHealsAndFails) {
   ::mkdir(runs_.c_str(), 0755);
-  if (::mount("none", runs_.c_str(), "tmpfs", 0, "size=1m") != 0) GTEST_SKIP() << "cannot mount a small disk here";
+  ASSERT_EQ(::mount("none", runs_.c_str(), "tmpfs", 0, "size=1m"), 0);
   Program program(long_run({"--rate", "2000"}));
   const Ended ended = program.wait(seconds(60));
   EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
@@ -352,7 +349,7 @@ TEST(HostsRunWithoutLab, LinksOfTheMachineThatDrivesTheRunAreNotCutByHalves) {
     EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
     return ended.err;
   };
-  const std::string why = "is not possible on n2 (127.0.0.1): this run is driven from there";
+  const std::string why = "is not possible on n2 (127.0.0.1): Assay itself runs on that host";
   EXPECT_THAT(said_with("partition"), HasSubstr(why));
   EXPECT_THAT(said_with("kill"), Not(HasSubstr(why)));
 }

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <set>
 #include <thread>
 
@@ -70,8 +71,9 @@ std::string network_of(pid_t process) {
   return fs::read_symlink("/proc/" + std::to_string(process) + "/ns/net", error);
 }
 
-// Those that a launcher and its descendants are in, but for this process's own.
-std::set<std::string> networks_below(pid_t launcher) {
+// Those that a launcher and its descendants are in, but for this process's own. Each is held open:
+// otherwise the kernel may give its number to a namespace of a concurrent test.
+std::map<std::string, std::ifstream> networks_below(pid_t launcher) {
   std::set<pid_t> below{launcher};
   const auto processes = all_processes();
   for (size_t known = 0; known != below.size();) {
@@ -79,8 +81,11 @@ std::set<std::string> networks_below(pid_t launcher) {
     for (const Proc& p : processes)
       if (below.contains(p.parent)) below.insert(p.pid);
   }
-  std::set<std::string> networks;
-  for (pid_t process : below) networks.insert(network_of(process));
+  std::map<std::string, std::ifstream> networks;
+  for (pid_t process : below) {
+    std::ifstream held("/proc/" + std::to_string(process) + "/ns/net");
+    networks.try_emplace(network_of(process), std::move(held));
+  }
   networks.erase(network_of(::getpid()));
   networks.erase("");
   return networks;

@@ -11,6 +11,7 @@
 
 #include "harness/e2e/program.h"
 #include "targets/backends/process/lab/lab.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
@@ -23,7 +24,7 @@ bool has(const std::string& text, const std::string& part) { return text.find(pa
 class LabCommand : public testing::Test {
  protected:
   void SetUp() override {
-    if (const auto means = lab_means(); !means) GTEST_SKIP() << means.error().message;
+    ASSAY_SKIP_IF(prerequisites::missing_lab());
   }
   void TearDown() override { (void)lab_down(name_); }
 
@@ -54,7 +55,7 @@ TEST_F(LabCommand, UpStatusDown) {
   EXPECT_TRUE(has(status.out, "2 of 2 nodes")) << status.out;
   const Ended again = run(command("up"));
   EXPECT_EQ(again.code, 255);
-  EXPECT_TRUE(has(again.err, "is up already")) << again.err;
+  EXPECT_TRUE(has(again.err, "is already up")) << again.err;
   EXPECT_EQ(std::count(again.err.begin(), again.err.end(), '\n'), 1);
   const auto lab = find_lab(name_);
   ASSERT_TRUE(lab.ok());
@@ -113,7 +114,7 @@ TEST_F(LabCommand, OfTwoAtOnceOneSaysWhyNot) {
   const Ended& failed = first.code == 0 ? second : first;
   EXPECT_EQ(std::min(first.code, second.code), 0) << first.err << second.err;
   EXPECT_EQ(failed.code, 255) << failed.err;
-  EXPECT_TRUE(has(failed.err, "is up already")) << failed.err;
+  EXPECT_TRUE(has(failed.err, "is already up")) << failed.err;
   EXPECT_EQ(run(command("status")).code, 0);
 }
 
@@ -151,9 +152,12 @@ TEST_F(LabCommand, DoctorTellsWhatHostsCanDoAndWhichCannotBeReached) {
 
 TEST(LabCommandForAnybody, WithoutRootItSaysSoInALine) {
   Launch launch = assay({"lab", "up"});
+  const ScratchFolder scratch;  // the build directory may be closed to other users
+  fs::copy_file(launch.argv[0], scratch.path() + "/assay");
+  launch.argv[0] = scratch.path() + "/assay";
+  fs::permissions(launch.argv[0], fs::perms(0755));
   if (::getuid() == 0) launch.user = kNobody;
   const Ended up = run(launch);
-  if (up.code == 1000 + SIGKILL || up.code == 122) GTEST_SKIP() << "this program is not another user's to run";
   EXPECT_EQ(up.code, 255);
   EXPECT_TRUE(has(up.err, "needs root")) << up.err;
   EXPECT_EQ(std::count(up.err.begin(), up.err.end(), '\n'), 1);
@@ -179,7 +183,8 @@ TEST(DoctorCommand, NamesTheProgramsThatAreMissing) {
   launch.folder = scratch.path();
   const Ended ended = run(launch);
   EXPECT_EQ(ended.code, 255);
-  EXPECT_TRUE(has(ended.out, "assay-agent, assay-raft: `./assay build`")) << ended.out;
+  EXPECT_TRUE(has(ended.out, "assay-agent, assay-raft")) << ended.out;
+  EXPECT_TRUE(has(ended.out, "reinstall")) << ended.out;
 }
 
 }  // namespace

@@ -84,14 +84,22 @@ struct Conviction {
   std::vector<std::string> options;
 };
 
+// For bugs that only a fault exposes: the faults go on until the first violation.
+std::vector<std::string> with_fail_fast(std::vector<std::string> options) {
+  options.insert(options.end(), {"--fail-fast", "--time-limit", "200s"});
+  return options;
+}
+
 class NaiveConvicted : public NaiveRun, public testing::WithParamInterface<Conviction> {};
 INSTANTIATE_TEST_SUITE_P(
     All, NaiveConvicted,
     testing::Values(
         Conviction{"broadcast-copies", {"--nemesis", "partition"}},
         Conviction{"both-sides-accept", {"--nemesis", "partition"}},
-        Conviction{"timeout-failover", {"--nemesis", "partition:leader", "--workload", "set"}},
-        Conviction{"reachable-group", {"--nemesis", "partition:halves", "--nodes", "5"}},
+        Conviction{"timeout-failover", with_fail_fast({"--nemesis", "partition:leader"})},
+        Conviction{"reachable-group",
+                   with_fail_fast({"--nemesis", "partition:halves", "--nodes", "5",
+                                   "--fault-duration", "1500ms", "--nemesis-interval", "2s"})},
         Conviction{"last-writer-wins",
                    {"--nemesis", "none", "--workload", "cas-versioned", "--time-limit", "3s"}},
         Conviction{"unversioned", {"--nemesis", "none", "--workload", "aba", "--time-limit", "4s"}},
@@ -102,32 +110,22 @@ INSTANTIATE_TEST_SUITE_P(
         Conviction{"wall-clock-token",
                    {"--nemesis", "none", "--workload", "aba", "--time-limit", "4s"}},
         Conviction{"resending-client",
-                   {"--nemesis", "pause", "--workload", "cas-versioned", "--fault-duration",
-                    "600ms", "--nemesis-interval", "1500ms"}},
+                   with_fail_fast({"--nemesis", "pause", "--workload", "cas-versioned"})},
         Conviction{"unchecked-leader-reads",
-                   {"--nemesis", "partition:leader", "--time-limit", "12s"}}),
+                   with_fail_fast({"--nemesis", "partition", "--sequences", "leader-isolated"})}),
     [](const auto& param) { return name_of(param.param.target); });
 
-constexpr std::pair<const char*, const char*> kUsual[] = {{"--nodes", "3"},
-                                                          {"--time-limit", "8s"},
-                                                          {"--fault-duration", "1500ms"},
-                                                          {"--nemesis-interval", "2s"}};
+constexpr std::pair<const char*, const char*> kUsual[] = {{"--nodes", "3"}, {"--time-limit", "6s"}};
 
 TEST_P(NaiveConvicted, UnderTheFaultThatItsTextTells) {
-  // Whether the moment comes is up to chance and the machine.
-  Ended ended;
-  for (const char* seed : {"1", "2", "3"}) {
-    std::vector<std::string> options{"--target", "naive-" + std::string(GetParam().target)};
-    const auto& given = GetParam().options;
-    for (const auto& [option, value] : kUsual) {
-      if (std::find(given.begin(), given.end(), option) == given.end())
-        options.insert(options.end(), {option, value});
-    }
-    options.insert(options.end(), given.begin(), given.end());
-    options.insert(options.end(), {"--seed", seed, "--expect", "invalid"});
-    ended = run_json(options);
-    if (ended.code == 0) break;
+  std::vector<std::string> options = GetParam().options;
+  for (const auto& [option, value] : kUsual) {
+    if (std::find(options.begin(), options.end(), option) == options.end())
+      options.insert(options.end(), {option, value});
   }
+  options.insert(options.end(), {"--target", "naive-" + std::string(GetParam().target), "--seed",
+                                 "1", "--expect", "invalid"});
+  const Ended ended = run_json(options);
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 

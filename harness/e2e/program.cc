@@ -140,14 +140,6 @@ Launch assay(std::vector<std::string> arguments) {
   return launch;
 }
 
-std::string no_fuse() {
-  if (::geteuid() != 0) return "faults of disks need root";
-  const int fd = ::open("/dev/fuse", O_RDWR | O_CLOEXEC);
-  if (fd < 0) return std::string("/dev/fuse: ") + strerror(errno);
-  ::close(fd);
-  return "";
-}
-
 bool ordinary_users_may_have_namespaces() {
   const pid_t child = ::fork();
   if (child == 0) {

@@ -61,9 +61,6 @@ std::string bin_dir();  // the folder of this very program
 
 constexpr uid_t kNobody = 65534;  // an ordinary user, on every machine
 
-// Why the agent cannot mount its file system here; empty: it can.
-std::string no_fuse();
-
 // False in a chroot, for one: there only root may have namespaces.
 bool ordinary_users_may_have_namespaces();
 

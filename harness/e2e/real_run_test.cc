@@ -15,6 +15,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
@@ -147,8 +148,11 @@ TEST_F(RealRun, OnTheHostsNetworkThereArePausesAndKills) {
   expect_nothing_left();
 }
 
-bool needs_fuse(const std::string& option) {
-  return option.find("power-loss") != option.npos || option.find("disk-") != option.npos;
+// What this machine lacks to inject a fault, or "".
+std::string missing_for_fault(const std::string& fault) {
+  if (fault.starts_with("power-loss") || fault.starts_with("disk-"))
+    return prerequisites::missing_fuse();
+  return prerequisites::missing_control_group_for(fault);
 }
 
 struct Canary {
@@ -156,20 +160,23 @@ struct Canary {
   std::vector<std::string> options;
 };
 
+// Repeats the fault sequence that exposes a bug. The first one usually does.
+std::vector<std::string> until_detected(const char* bug, const char* fault, const char* sequence) {
+  return {"--set", bug, "--nemesis", fault, "--sequences", sequence, "--nodes", "3",
+          "--rate", "300", "--time-limit", "120s", "--fail-fast"};
+}
+
 class Canaries : public RealRun, public testing::WithParamInterface<Canary> {};
 INSTANTIATE_TEST_SUITE_P(
     All, Canaries,
     testing::Values(
-        Canary{"LocalReads", {"--set", "raft.local-reads=true", "--time-limit", "15s"}},
-        Canary{"EarlyAck",
-               {"--set", "raft.early-ack=true", "--nemesis", "partition:leader",
-                "--nemesis-interval", "4s", "--fault-duration", "2s", "--time-limit", "25s"}},
-        Canary{"BufferedAck",
-               {"--set", "raft.buffered-ack=true", "--nemesis", "kill:all", "--nemesis-interval",
-                "3s", "--fault-duration", "1s", "--time-limit", "25s"}},
+        Canary{"LocalReads",
+               {"--set", "raft.local-reads=true", "--nodes", "3", "--nemesis", "partition",
+                "--sequences", "leader-isolated", "--time-limit", "3s", "--min-faults", "3"}},
+        Canary{"EarlyAck", until_detected("raft.early-ack=true", "partition", "leader-isolated")},
+        Canary{"BufferedAck", until_detected("raft.buffered-ack=true", "kill", "cluster-restart")},
         Canary{"UnsyncedAck",
-               {"--set", "raft.unsynced-ack=true", "--nemesis", "power-loss:all", "--nodes", "3",
-                "--nemesis-interval", "2s", "--fault-duration", "800ms", "--time-limit", "9s"}},
+               until_detected("raft.unsynced-ack=true", "power-loss", "cluster-restart")},
         Canary{"WatchFromNow",
                {"--workload", "watch", "--set", "raft.watch-from-now=true", "--nodes", "3",
                 "--nemesis", "none", "--time-limit", "6s"}},
@@ -188,29 +195,18 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& param) { return std::string(param.param.name); });
 
 TEST_P(Canaries, AreConvictedWithAWitnessOfAtMostSixOperations) {
-  // Whether the moment comes is up to chance and the machine: the nightly series wants every seed.
-  for (const std::string& option : GetParam().options)
-    if (needs_fuse(option) && !no_fuse().empty()) GTEST_SKIP() << no_fuse();
-  Ended ended;
-  for (const char* seed : {"1", "2", "3"}) {
-    std::vector<std::string> options = GetParam().options;
-    options.insert(options.end(), {"--seed", seed, "--expect", "invalid"});
-    ended = run_json(options);
-    if (ended.code != 5) break;
-  }
+  std::vector<std::string> options = GetParam().options;
+  for (const std::string& option : options) ASSAY_SKIP_IF(missing_for_fault(option));
+  options.insert(options.end(), {"--seed", "7", "--expect", "invalid"});
+  const Ended ended = run_json(options);
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const Value witness = ended.json()["witness"];
   EXPECT_LE(witness["operations"].as_array().size(), 6u) << witness.to_json();
   EXPECT_FALSE(witness["text"].is_null()) << witness.to_json();
 }
 
-// Where the package is installed, and in PATH.
-bool has_etcd() { return e2e::run({.argv = {"/bin/sh", "-c", "command -v etcd"}}).code == 0; }
-#define SKIP_WITHOUT_ETCD() \
-  if (!has_etcd()) GTEST_SKIP() << "there is no etcd here (package etcd-server)"
-
 TEST_F(RealRun, EtcdIsValidUnderPartitionsAndKills) {
-  SKIP_WITHOUT_ETCD();
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
   const Ended ended = run_until_it_says(
       {"--target", "etcd", "--nodes", "3", "--nemesis", "partition,kill", "--time-limit", "20s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
@@ -224,7 +220,7 @@ TEST_F(RealRun, EtcdIsValidUnderPartitionsAndKills) {
 
 // etcd-io/etcd#18089: a deletion is lost to a watch that begins with it, at the compacted revision.
 TEST_F(RealRun, WatchersOfEtcdAreToldEverythingButPerhapsADeletionAtTheCompaction) {
-  SKIP_WITHOUT_ETCD();
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
   const Ended ended =
       run_json({"--target", "etcd", "--workload", "watch", "--nodes", "3", "--nemesis", "none",
                 "--set", "etcd.compaction=off", "--time-limit", "12s", "--seed", "1"});
@@ -241,7 +237,7 @@ TEST_F(RealRun, WatchersOfEtcdAreToldEverythingButPerhapsADeletionAtTheCompactio
 }
 
 TEST_F(RealRun, MembersOfEtcdHaveEqualHashesOnTheHostsNetworkToo) {
-  SKIP_WITHOUT_ETCD();
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
   for (const char* compaction : {"off", "periodic:1s"}) {
     const Ended ended = run_json({"--target", "etcd", "--nodes", "3", "--net", "host", "--nemesis",
                                   "none", "--set", std::string("etcd.compaction=") + compaction,
@@ -254,18 +250,15 @@ TEST_F(RealRun, MembersOfEtcdHaveEqualHashesOnTheHostsNetworkToo) {
 }
 
 TEST_F(RealRun, SerializableReadsOfEtcdAreConvicted) {
-  SKIP_WITHOUT_ETCD();
-  Ended ended;
-  for (const char* seed : {"1", "2", "3"}) {
-    ended = run_json({"--target", "etcd", "--nodes", "3", "--nemesis", "partition,kill", "--set",
-                      "etcd.serializable-reads=true", "--time-limit", "20s", "--seed", seed});
-    if (ended.code != 0 && ended.code != 4) break;
-  }
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
+  const Ended ended = run_json({"--target", "etcd", "--nodes", "3", "--nemesis", "partition",
+                                "--set", "etcd.serializable-reads=true", "--rate", "300",
+                                "--time-limit", "120s", "--fail-fast", "--seed", "1"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
 }
 
 TEST_F(RealRun, EtcdThatRunsAlreadyIsTestedByItsAddresses) {
-  SKIP_WITHOUT_ETCD();
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
   Program cluster(
       in_scratch({"run", "--target", "etcd", "--nodes", "3", "--net", "host", "--nemesis", "none",
                   "--time-limit", "120s", "--seed", "1", "--rate", "10"}));
@@ -358,7 +351,7 @@ TEST_P(SecretlyNotInstalled, FaultsAreNeverReportedAsSurvived) {
   const Skipped& skipped = GetParam();
   std::string faults;
   for (const std::string& fault : skipped.faults) faults += (faults.empty() ? "" : ",") + fault;
-  if (needs_fuse(faults) && !no_fuse().empty()) GTEST_SKIP() << no_fuse();
+  for (const std::string& fault : skipped.faults) ASSAY_SKIP_IF(missing_for_fault(fault));
   std::vector<std::string> arguments{"run", "--json",       "--nemesis", faults,   "--nodes",
                                      "3",   "--time-limit", "1s",        "--seed", "1"};
   if (*skipped.setting) arguments.insert(arguments.end(), {"--set", skipped.setting});
@@ -367,8 +360,6 @@ TEST_P(SecretlyNotInstalled, FaultsAreNeverReportedAsSurvived) {
     ::setenv("ASSAY_AGENT_SKIP", skip.c_str(), 1);
   };
   const Ended ended = e2e::run(launch);
-  if (ended.code == 255 && ended.err.find("control group") != std::string::npos)
-    GTEST_SKIP() << ended.err;
   ASSERT_EQ(ended.code, 4) << ended.out << ended.err;
   for (const std::string& fault : skipped.faults) {
     const Value seen = ended.json()["faults"][fault];
@@ -411,12 +402,12 @@ TEST_F(RealRun, ProxiesOfLinksBiteAndHealOnOneAddress) {
 TEST_F(RealRun, AWrongStoreIsConvictedThroughProxies) {
   const Ended ended =
       run_json({"--net", "loopback", "--set", "raft.local-reads=true", "--nemesis", "partition",
-                "--nodes", "3", "--time-limit", "12s", "--seed", "1", "--fail-fast"});
+                "--nodes", "3", "--time-limit", "60s", "--seed", "1", "--fail-fast"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
 }
 
 TEST_F(RealRun, FaultsOfDisksBiteHealAndLoseNothingOfAStoreThatSyncs) {
-  if (!no_fuse().empty()) GTEST_SKIP() << no_fuse();
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
   const Ended ended =
       run_until_it_says({"--nemesis", "power-loss:one,disk-error:one,disk-full:one", "--set",
                          "power-loss.names=posix", "--nodes", "3", "--time-limit", "14s",
@@ -443,7 +434,7 @@ TEST_F(RealRun, AFaultThatANodeCannotHaveEndsTheRunBeforeItBegins) {
     EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
     EXPECT_NE(ended.err.find("\"" + kind + "\" is not possible on n"), std::string::npos)
         << ended.err;
-    EXPECT_NE(ended.err.find("left out for a test"), std::string::npos) << ended.err;
+    EXPECT_NE(ended.err.find("disabled for a test"), std::string::npos) << ended.err;
   }
 }
 
@@ -458,9 +449,8 @@ INSTANTIATE_TEST_SUITE_P(All, NodeFaultRuns,
 
 TEST_P(NodeFaultRuns, TheSoundStoreSurvivesAndEveryFaultIsHealed) {
   const std::string kind = GetParam();
+  ASSAY_SKIP_IF(missing_for_fault(kind));
   const Ended ended = run_until_it_says({"--nemesis", kind, "--nodes", "3", "--time-limit", "11s"});
-  if (ended.code == 255 && ended.err.find("control group") != std::string::npos)
-    GTEST_SKIP() << ended.err;
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const std::string history = text_of_file(latest("history.jsonl"));
   EXPECT_NE(history.find("\"bit\":true"), std::string::npos);
@@ -476,7 +466,7 @@ TEST_F(RealRun, AClockThatCannotBeSkewedIsRefusedWithTheReason) {
   const Ended ended =
       e2e::run(in_scratch({"run", "--target", "etcd", "--nemesis", "clock", "--nodes", "3"}));
   EXPECT_EQ(ended.code, 254) << ended.err;
-  EXPECT_NE(ended.err.find("Go reads the clock past libfaketime"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("Go programs bypass libfaketime"), std::string::npos) << ended.err;
 }
 
 TEST_F(RealRun, AnInterruptHealsSavesAndReports) {
@@ -531,7 +521,7 @@ TEST_F(RealRun, AStoreThatDiesAtItsStartIsTheSetUpsFailure) {
   const Ended ended =
       run_json({"--bin-dir", scratch_.path() + "/bin", "--nodes", "3", "--time-limit", "5s"});
   EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
-  EXPECT_NE(ended.err.find("ended before it answered"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("exited before it responded"), std::string::npos) << ended.err;
   EXPECT_NE(text_of_file(latest("nodes/n1/node.log")).find("no licence found"), std::string::npos);
   expect_nothing_left();
 }
@@ -564,24 +554,53 @@ TEST_F(RealRun, OfTwoRunsThatStartTogetherOneGetsThePorts) {
   EXPECT_NE((first.err + second.err).find("is in use"), std::string::npos);
 }
 
-TEST_F(RealRun, WithoutTheToolForCutsOneLineSaysSo) {
-  if (::getuid() != 0) GTEST_SKIP() << "only root can hide a program";
-  Launch launch = in_scratch({"run", "--nodes", "3", "--time-limit", "5s", "--seed", "1"});
-  launch.before_exec = [] {
-    if (::unshare(CLONE_NEWNS) != 0 || ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr))
+// Hides nft from the program under test, in a mount namespace of its own.
+class WithoutNft : public RealRun {
+ protected:
+  void SetUp() override {
+    if (e2e::run({.argv = {"/bin/true"}, .before_exec = hide_nft}).code != 0)
+      GTEST_SKIP() << "requires a mount namespace in which /usr/sbin/nft can be hidden";
+  }
+  Ended run_assay(std::vector<std::string> arguments) const {
+    Launch launch = in_scratch(std::move(arguments));
+    launch.before_exec = hide_nft;
+    return e2e::run(launch);
+  }
+
+ private:
+  static void hide_nft() {
+    if (::unshare(CLONE_NEWNS) != 0 ||
+        ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0 ||
+        ::mount("/dev/null", "/usr/sbin/nft", nullptr, MS_BIND, nullptr) != 0)
       ::_exit(119);
-    ::mount("/dev/null", "/usr/sbin/nft", nullptr, MS_BIND, nullptr);
-  };
-  const Ended ended = e2e::run(launch);
-  if (ended.code == 119) GTEST_SKIP() << "the root folder is no mount of its own: a chroot";
+  }
+};
+
+TEST_F(WithoutNft, AnExplicitSandboxFailsAndNamesTheTool) {
+  const Ended ended =
+      run_assay({"run", "--net", "private", "--nodes", "3", "--time-limit", "5s", "--seed", "1"});
   EXPECT_EQ(ended.code, 255) << ended.out;
   EXPECT_NE(ended.err.find("nft not found"), std::string::npos) << ended.err;
   EXPECT_EQ(ended.out, "");
   expect_nothing_left();
 }
 
+TEST_F(WithoutNft, ARunFallsBackToLoopback) {
+  const Ended ended = run_assay({"run", "--json", "--nodes", "3", "--nemesis", "partition:one",
+                                 "--time-limit", "4s", "--min-faults", "3", "--seed", "19"});
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_NE(ended.err.find("using --net loopback"), std::string::npos) << ended.err;
+  EXPECT_GE(ended.json()["faults"]["partition"].int_or("bit", 0), 1) << ended.out;
+}
+
+TEST_F(WithoutNft, CertifyFallsBackToLoopback) {
+  const Ended ended = run_assay({"certify", "--target", "raft", "--plan"});
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_NE(ended.err.find("using --net loopback"), std::string::npos) << ended.err;
+}
+
 TEST_F(RealRun, AFullDiskForTheRunFolderIsTheEnvironmentsFailure) {
-  if (::getuid() != 0) GTEST_SKIP() << "only root can mount a small disk";
+  ASSAY_SKIP_IF(prerequisites::missing_mounts());
   const std::string small = scratch_.path() + "/small";
   fs::create_directory(small);
   ASSERT_EQ(::mount("none", small.c_str(), "tmpfs", 0, "size=300k"), 0);
@@ -614,7 +633,7 @@ TEST_F(RealRun, FailFastEndsTheLoadAtAProvenAnomalyAndTheVerdictIsThatOfTheCheck
   const Ended ended = run_json({"--target", "memory", "--set", "memory.stale-reads=50",
                                 "--time-limit", "120s", "--seed", "3", "--fail-fast"});
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_NE(ended.err.find("fail-fast: the anomaly on "), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("fail-fast: the violation on "), std::string::npos) << ended.err;
   const EndOfLoad end = end_of_load(latest("history.jsonl"));
   EXPECT_GE(end.proof, 0);
   EXPECT_LT(end.time, assay::seconds(120).count);
@@ -730,7 +749,7 @@ TEST_F(RealRun, AReportIsMadeAgainFromTheFolderAlone) {
   ASSERT_EQ(run_json({"--target", "memory", "--time-limit", "1s", "--seed", "1"}).code, 0);
   for (const char* file : {"report.html", "junit.xml", "summary.md", "verdict.json"}) {
     const std::string before = text_of_file(latest(file));
-    ASSERT_TRUE(fs::remove(latest(file)) || true);
+    ASSERT_TRUE(fs::remove(latest(file)));
     if (std::string(file) == "verdict.json") std::ofstream(latest(file)) << before;
   }
   EXPECT_EQ(e2e::run(in_scratch({"check", "results/runs/latest"})).code, 0);

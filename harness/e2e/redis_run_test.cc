@@ -2,7 +2,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 #include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
@@ -13,11 +16,8 @@ using testing::HasSubstr;
 class RedisRun : public testing::Test {
  protected:
   void SetUp() override {
-    for (const char* program : {"redis-server", "redis-sentinel"}) {
-      const std::string look = std::string("command -v ") + program;
-      if (e2e::run({.argv = {"/bin/sh", "-c", look}}).code != 0)
-        GTEST_SKIP() << "there is no " << program << " here (package " << program << ")";
-    }
+    ASSAY_SKIP_IF(prerequisites::missing_program("redis-server"));
+    ASSAY_SKIP_IF(prerequisites::missing_program("redis-sentinel"));
   }
 
   Ended run(std::vector<std::string> options) const {
@@ -31,16 +31,11 @@ class RedisRun : public testing::Test {
     launch.folder = scratch_.path();
     return e2e::run(launch);
   }
-  // A short run may have no failover under load: then it is another seed's turn.
-  Ended run_until_invalid(const std::vector<std::string>& options) const {
-    Ended ended;
-    for (const char* seed : {"1", "2", "3", "4", "5"}) {
-      std::vector<std::string> with_seed = options;
-      with_seed.insert(with_seed.end(), {"--seed", seed});
-      ended = run(with_seed);
-      if (ended.code == 1 || ended.code >= 100) break;
-    }
-    return ended;
+  // The faults go on until the first violation. The first failover usually causes one.
+  Ended run_until_invalid(std::vector<std::string> options) const {
+    options.insert(options.end(),
+                   {"--rate", "300", "--time-limit", "180s", "--fail-fast", "--seed", "1"});
+    return run(std::move(options));
   }
   std::string latest(const std::string& file) const {
     return text_of_file(scratch_.path() + "/results/runs/latest/" + file);
@@ -50,8 +45,7 @@ class RedisRun : public testing::Test {
 };
 
 TEST_F(RedisRun, IsConvictedWhereItFailsOver) {
-  const Ended ended = run_until_invalid(
-      {"--nemesis", "partition:leader,kill:leader", "--time-limit", "20s", "--deadline", "3m"});
+  const Ended ended = run_until_invalid({"--nemesis", "partition:leader"});
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
   const Value witness = ended.json()["witness"];
   EXPECT_FALSE(witness["text"].is_null()) << ended.out;
@@ -61,13 +55,14 @@ TEST_F(RedisRun, IsConvictedWhereItFailsOver) {
 }
 
 TEST_F(RedisRun, LosesAnAcknowledgedWriteOfAPrimaryThatWasCutOff) {
-  const std::string spec = ASSAY_SOURCE_DIR "/targets/adapters/examples/redis/lost_write.json";
-  Ended ended;
-  // On a machine that is too busy to fail over in time nothing is lost.
-  for (const char* seed : {"1", "2", "3"}) {
-    ended = run_as({spec}, {"--seed", seed});
-    if (ended.code == 1 || ended.code >= 100) break;
-  }
+  std::string spec =
+      text_of_file(ASSAY_SOURCE_DIR "/targets/adapters/examples/redis/lost_write.json");
+  // A longer partition than the example's, so that a busy machine also fails over in time.
+  const std::string wait = R"("for": "5s")";
+  ASSERT_THAT(spec, HasSubstr(wait));
+  std::ofstream(scratch_.path() + "/spec.json")
+      << spec.replace(spec.find(wait), wait.size(), R"("for": "20s")");
+  const Ended ended = run_as({"spec.json"}, {"--seed", "1", "--time-limit", "90s"});
   ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
   // Long after the heal, when all members agree: it is gone for good.
   const Value witness = ended.json()["witness"];
@@ -96,12 +91,11 @@ TEST_F(RedisRun, WaitsForReplicasWhereAskedTo) {
   run({"--nemesis", "pause:one", "--time-limit", "9s", "--fault-duration", "2s",
        "--nemesis-interval", "500ms", "--seed", "1", "--set", "redis.wait=2", "--set",
        "redis.down-after-ms=30000"});
-  EXPECT_NE(latest("history.jsonl").find("1 of 2 replicas have it"), std::string::npos);
+  EXPECT_NE(latest("history.jsonl").find("1 of 2 replicas acknowledged the write"), std::string::npos);
 }
 
 TEST_F(RedisRun, ReadsOfReplicasAreConvicted) {
-  const Ended ended = run_until_invalid({"--nemesis", "partition", "--time-limit", "10s", "--set",
-                                         "redis.reads=any", "--deadline", "3m"});
+  const Ended ended = run_until_invalid({"--nemesis", "partition", "--set", "redis.reads=any"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
 }
 

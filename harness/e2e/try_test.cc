@@ -6,18 +6,13 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
 
 namespace fs = std::filesystem;
 using testing::HasSubstr;
-
-bool has(const std::string& program) {
-  return e2e::run({.argv = {"/bin/sh", "-c", "command -v " + program}}).code == 0;
-}
-#define SKIP_WITHOUT(program, package) \
-  if (!has(program)) GTEST_SKIP() << "there is no " program " here (package " package ")"
 
 class Try : public testing::Test {
  protected:
@@ -61,27 +56,27 @@ TEST_F(Try, TheBundledTargetsConform) {
 }
 
 TEST_F(Try, EtcdConforms) {
-  SKIP_WITHOUT("etcd", "etcd-server");
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
   const Ended ended = try_target("etcd");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
 TEST_F(Try, RedisConforms) {
-  SKIP_WITHOUT("redis-server", "redis-server");
-  SKIP_WITHOUT("redis-sentinel", "redis-sentinel");
+  ASSAY_SKIP_IF(prerequisites::missing_program("redis-server"));
+  ASSAY_SKIP_IF(prerequisites::missing_program("redis-sentinel"));
   const Ended ended = try_target("redis");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
 TEST_F(Try, AGoodClientProgramConforms) {
-  SKIP_WITHOUT("etcd", "etcd-server");
-  SKIP_WITHOUT("python3", "python3");
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
   copy_example("", "", "");
   const Ended ended = try_target(folder() + "/etcd.json");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_GE(ended.json()["steps"].as_array().size(), 12u) << ended.out;
   for (const char* fault : {"compact", "defragment", "no-space"})
-    EXPECT_NE(step_of(ended.json(), "fine", std::string("own fault ") + fault), "") << ended.out;
+    EXPECT_NE(step_of(ended.json(), "fine", std::string("custom fault ") + fault), "") << ended.out;
 }
 
 struct Mistake {
@@ -96,7 +91,7 @@ void PrintTo(const Mistake& mistake, std::ostream* out) { *out << mistake.name; 
 
 constexpr Mistake kMistakes[] = {
     {"ATimeOutThatIsCalledAFailure", "etcd.json", R"("timeout": {"definite": false)",
-     R"("timeout": {"definite": true)", "wrong", "a time-out is not a failure"},
+     R"("timeout": {"definite": true)", "wrong", "a timeout is not a definite failure"},
     {"AHiddenRetry", "etcd_client.py",
      "    connection.request(\"POST\", path, json.dumps(body))\n"
      "    answer = connection.getresponse()\n",
@@ -109,15 +104,15 @@ constexpr Mistake kMistakes[] = {
      "            if attempt: raise\n"
      "            connection.close()\n"
      "            connection.auto_open = 1\n",
-     "wrong", "a hidden retry"},
+     "wrong", "hidden retry"},
     {"ALostArgument", "etcd_client.py", "{\"id\": request[\"id\"], **answer}",
      "{\"id\": request[\"id\"], \"value\": None, **answer}", "wrong", "the value null"},
     {"ARefusalThatIsCalledUnknown", "etcd.json", R"("refused": {"definite": true)",
      R"("refused": {"definite": false)", "weak", "nothing was sent"},
     {"AMismatchThatIsCalledUnknown", "etcd_client.py", R"({"type": "fail", "at": at)",
-     R"({"type": "info", "at": at)", "weak", "a mismatch is not unknown"},
+     R"({"type": "info", "at": at)", "weak", "a mismatch is a definite failure"},
     {"AFaultOfItsOwnThatIsNeverSeenInForce", "etcd_fault.py", "sys.exit(0 if alarms() else",
-     "sys.exit(1 if alarms() else", "wrong", "\"verify\" must exit 0 while it is in force"},
+     "sys.exit(1 if alarms() else", "wrong", "\"verify\" must exit 0 while the fault is active"},
 };
 
 class Mistakes : public Try, public testing::WithParamInterface<Mistake> {};
@@ -125,8 +120,8 @@ INSTANTIATE_TEST_SUITE_P(Of, Mistakes, testing::ValuesIn(kMistakes),
                          [](const auto& info) { return std::string(info.param.name); });
 
 TEST_P(Mistakes, AreNamed) {
-  SKIP_WITHOUT("etcd", "etcd-server");
-  SKIP_WITHOUT("python3", "python3");
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
   const Mistake& mistake = GetParam();
   copy_example(mistake.file, mistake.from, mistake.to);
   const Ended ended = try_target(folder() + "/etcd.json");
