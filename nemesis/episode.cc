@@ -201,6 +201,17 @@ bool Episode::all_serve() const {
   });
 }
 
+// The clients of an isolated node often hang before the cut is confirmed. Only a request sent after
+// that tests whether the node refuses.
+bool Episode::minority_was_asked() const {
+  if (in_force_.empty() || in_force_.front().cut.empty()) return true;
+  NodeSet minority;
+  for (const NodeInfo& node : shared_.cluster.nodes())
+    if (std::ranges::count(majority_, node.index) == 0) minority.push_back(node.index);
+  const Tally tally = shared_.traffic.tally(minority);
+  return tally.invoked || !tally.asked;
+}
+
 bool Episode::holds(const step::Await& await, const Context& context) const {
   const Tally served = shared_.traffic.tally(majority_);
   const bool busy = served.ok >= kServed && served.writes_ok > 0;
@@ -217,7 +228,8 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
     case Condition::kLeader:
       return std::ranges::count(await.nodes, leader) > 0;
     case Condition::kExercised:
-      return context.now - current_.began >= shared_.tick * 5 / 2 && (busy || majority_.empty());
+      return context.now - current_.began >= shared_.tick * 5 / 2 && (busy || majority_.empty()) &&
+             minority_was_asked();
     case Condition::kHealed:
       return std::ranges::all_of(
           shared_.lanes, [&](const auto& lane) { return context.workers->is_free(lane.second); });

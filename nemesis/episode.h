@@ -71,6 +71,7 @@ class Episode final : public Generator {
   void time_out(const step::Await& await);
   void observe(Nanos now);
   bool all_serve() const;
+  bool minority_was_asked() const;
   void find_majority();
   void begin_healing(Nanos now);
 

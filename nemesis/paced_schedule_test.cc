@@ -44,19 +44,18 @@ class PacedRun {
 
   SimulatedRun run(uint64_t seed = 1) {
     const Gen schedule = paced_schedule(cluster, options, Rng(seed), std::move(load));
-    SimulatedRun run = simulate(
-        *schedule, {.clients = 2 * size(),
-                    .lanes = static_cast<int>(runs_.size()),
-                    .latency =
-                        [this](const Op& op, Worker) {
-                          return Latency{milliseconds(1),
-                                         op.f == stop_of("kill") ? restart_confirmed : Nanos{}};
-                        },
-                    .effect =
-                        [this](const Op& op, Worker worker) {
-                          return op.process.is_client() ? serve(op, worker % size())
-                                                        : inject(op, worker);
-                        }});
+    SimulatedRun run =
+        simulate(*schedule, {.clients = 2 * size(),
+                             .lanes = static_cast<int>(runs_.size()),
+                             .latency =
+                                 [this](const Op& op, Worker worker) {
+                                   return Latency{milliseconds(1), answer_time(op, worker)};
+                                 },
+                             .effect =
+                                 [this](const Op& op, Worker worker) {
+                                   return op.process.is_client() ? serve(op, worker % size())
+                                                                 : inject(op, worker);
+                                 }});
     EXPECT_TRUE(run.done);
     return run;
   }
@@ -72,7 +71,7 @@ class PacedRun {
   Nanos writes_fail_from = kNever;
   Nanos failover = milliseconds(400);
   Nanos restart = milliseconds(50);
-  Nanos restart_confirmed;
+  std::function<Nanos(const Op&, Worker)> answer_time = [](const Op&, Worker) { return Nanos{}; };
   std::vector<Reported> reported;
   int starts_before_recovery = 0;
 
@@ -167,12 +166,28 @@ TEST(PacedSchedule, TurnsToAFollowerIfNothingIsServedWithoutTheLeader) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     PacedRun primary(3, {"kill"});
     primary.failover = seconds(3600);
-    primary.restart_confirmed = seconds(1);  // what is served meanwhile was not served without it
+    // What is served before the restart is confirmed was not served under the fault.
+    primary.answer_time = [](const Op& op, Worker) {
+      return op.f == stop_of("kill") ? seconds(1) : Nanos{};
+    };
     primary.options.time_limit = milliseconds(100);
     primary.run(seed);
     ASSERT_EQ(primary.reported.size(), 2u);
     EXPECT_THAT(primary.reported[1].result.exercised, testing::ElementsAre("kill"));
   }
+}
+
+TEST(PacedSchedule, HoldsACutUntilTheIsolatedNodeGetsANewRequest) {
+  PacedRun paced(3, {"partition"});
+  paced.options.lead_in = paced.options.time_limit = milliseconds(100);
+  paced.answer_time = [](const Op& op, Worker worker) {
+    return worker == 0 && op.time < seconds(1) ? seconds(2) : Nanos{};
+  };
+  const SimulatedRun run = paced.run();
+  const auto heal = std::ranges::find_if(
+      run.events, [](const SimulatedEvent& event) { return event.op.f == stop_of("partition"); });
+  ASSERT_NE(heal, run.events.end());
+  EXPECT_NEAR(to_seconds(heal->op.time), 2, 0.1);
 }
 
 TEST(PacedSchedule, GoesOnAfterAVerySlowRecovery) {

@@ -81,6 +81,7 @@ void Traffic::taken(const Context& context, const Next& next) {
   slots_[next.worker] = {.open = telling, .tallied = telling, .invoked = context.now};
   Tally& tally = tallies_[options_.node_of_worker[next.worker]];
   tally.asked |= telling;
+  tally.invoked |= telling;
   tally.write_asked |= is_write(next.op.f);
   if (next.worker < options_.workers) {
     paced_->taken(context.within(0, options_.workers), next);
@@ -124,6 +125,7 @@ Tally Traffic::tally(const NodeSet& nodes) const {
   Tally sum;
   for (const int node : nodes) {
     sum.asked |= tallies_[node].asked;
+    sum.invoked |= tallies_[node].invoked;
     sum.answered |= tallies_[node].answered;
     sum.write_asked |= tallies_[node].write_asked;
     sum.write_answered |= tallies_[node].write_answered;

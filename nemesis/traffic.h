@@ -27,6 +27,7 @@ struct TrafficOptions {
 // What became of the operations that were sent to one node since Traffic::restart_tally.
 struct Tally {
   bool asked = false;     // includes operations that were already open
+  bool invoked = false;   // excludes them
   bool answered = false;  // ok, or a refusal that only a working node gives
   bool write_asked = false;
   bool write_answered = false;
