@@ -31,6 +31,10 @@ TEST(JsonText, PrettyTextReadsBackAsTheSame) {
   EXPECT_EQ(text.back(), '\n');
 }
 
+TEST(JsonText, AByteOrderMarkIsSkipped) {
+  EXPECT_EQ(parsed("\xef\xbb\xbf[1]\r\n").to_json(), "[1]");
+}
+
 struct Bad {
   const char* text;
   const char* message;
@@ -45,7 +49,7 @@ TEST(JsonText, AnErrorSaysWhereAndWhat) {
        "x.json:2:2: expected a signed 64-bit integer, found 18446744073709551615"},
       {"[123456789012345678901234567890]",
        "x.json:1:2: expected a signed 64-bit integer, found 123456789012345678901234567890"},
-      {"{\"a\": 1,\n \"a\": 2}", "x.json:2:2: expected each member once, found \"a\" twice"},
+      {"{\"a\": 1,\n \"a\": 2}", "x.json:2:2: expected unique keys, found a second \"a\""},
       {"{\"a\": 1e999}", "x.json:1:"},
       {"\"\xff\"", "x.json:1:"},
   };

@@ -57,8 +57,8 @@ size_t token_size(std::string_view token, const std::string& last_token) {
 
 class Handler : public nlohmann::json_sax<nlohmann::json> {
  public:
-  Handler(std::string_view text, Value& result, JsonColumns* columns)
-      : text_(text), result_(result), columns_(columns) {}
+  Handler(std::string_view text, Value& result, JsonColumns* columns, size_t depth_max)
+      : text_(text), result_(result), columns_(columns), depth_max_(depth_max) {}
 
   size_t* read() { return &read_; }
   JsonError take_error() { return std::move(error_); }
@@ -115,6 +115,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
     const std::string_view detail = after(exception.what(), " - ");
     const std::string_view unexpected =
         detail.starts_with("unexpected ") ? after(detail, "unexpected ") : std::string_view();
+    error_.syntax = true;
     error_.at_end = position > text_.size();
     if (unexpected.empty()) return not_a_token(position, exception.what(), detail);
     const size_t split = unexpected.find("; expected ");
@@ -180,8 +181,8 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   }
 
   bool open(bool is_array) {
-    if (stack_.size() == kDepthMax)
-      return fail("at most " + std::to_string(kDepthMax) + " levels of nesting", "more");
+    if (stack_.size() == depth_max_)
+      return fail("at most " + std::to_string(depth_max_) + " levels of nesting", "more");
     mark();
     stack_.push_back({.is_array = is_array});
     return true;
@@ -209,6 +210,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   std::string_view text_;
   Value& result_;
   JsonColumns* columns_;
+  size_t depth_max_;
   size_t read_ = 0;
   size_t last_end_ = 0;
   std::vector<Frame> stack_;
@@ -223,9 +225,10 @@ size_t JsonColumns::of(std::string_view parent, std::string_view name) const {
   return 1;
 }
 
-std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns) {
+std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns,
+                                    size_t depth_max) {
   if (text.starts_with("\xef\xbb\xbf")) return JsonError{1, "JSON", "a byte order mark", false};
-  Handler handler(text, value, columns);
+  Handler handler(text, value, columns, depth_max);
   const CountingIterator begin(text.data(), handler.read());
   const CountingIterator end(text.data() + text.size(), handler.read());
   // The library takes a NUL for the end of the text.

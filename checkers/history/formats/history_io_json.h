@@ -1,6 +1,6 @@
 // One line of JSON to a Value with the JSON library, strictly: what the library lets pass (two
 // members of one name, numbers that lose digits, any depth, NUL as an end) is an error too, and
-// every error knows its column. Private to history_io*.cc.
+// every error knows its column. Private to checkers/history.
 #pragma once
 
 #include <cstddef>
@@ -20,6 +20,7 @@ struct JsonError {
   std::string expected;
   std::string found;
   bool at_end = false;  // the text ended where more was expected: it may be cut off
+  bool syntax = false;  // the text is not JSON, as opposed to JSON that is refused
 
   std::string message() const { return "expected " + expected + ", found " + found; }
 };
@@ -37,6 +38,7 @@ struct JsonColumns {
 };
 
 // Parses the whole text into value. columns may be null.
-std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns);
+std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns,
+                                    size_t depth_max = kDepthMax);
 
 }  // namespace assay
