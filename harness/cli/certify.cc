@@ -86,6 +86,12 @@ int certify_verb(const CertifyArgs& args) {
   std::vector<Certificate> made;
   for (const std::string& target : targets) {
     options.request.target = target;
+    if (args.net.empty() && args.hosts.empty() && args.resume.empty()) {
+      TestSpec spec;
+      spec.target = target;
+      spec.bin_dir = request->bin_dir;
+      options.request.net = loopback_fallback(spec, console) ? "loopback" : "";
+    }
     if (args.plan) {
       worst = worse(worst, print_suite(options.request, console));
       continue;

@@ -298,6 +298,8 @@ class Cli {
     } else if (run_.stop_on || run_.jobs != 1) {
       return fail(input_error("--jobs and --stop-on require --seeds"));
     }
+    const auto is_net = [](const std::string& flag) { return flag.starts_with("--net="); };
+    run_.net_chosen = !spec_path_.empty() || std::ranges::any_of(run_.forwarded, is_net);
     run_.voice = voice_;
     run_.command_line = joined(argc_, argv_);
     return run_verb(std::move(run_));

@@ -4,11 +4,22 @@
 #include "harness/plan/describe.h"
 #include "harness/pipeline.h"
 #include "harness/suite/series.h"
+#include "targets/backends/process/local/private_net.h"
 
 namespace assay {
 
 static ConsoleOptions options_of(const Voice& voice) {
   return {.json = voice.json, .verbosity = voice.verbosity, .color = voice.color};
+}
+
+std::optional<Plan> loopback_fallback(TestSpec spec, Console& console) {
+  spec.net = NetMode::kLoopback;
+  auto plan = make_plan(spec);
+  if (!plan || !plan->starts_nodes) return std::nullopt;
+  const std::string obstacle = sandbox_obstacle();
+  if (obstacle.empty()) return std::nullopt;
+  console.note("no namespace sandbox (" + obstacle + "): using --net loopback");
+  return std::move(*plan);
 }
 
 int run_verb(RunArgs args) {
@@ -22,6 +33,12 @@ int run_verb(RunArgs args) {
   auto plan = make_plan(args.spec);
   if (!plan) return fail(plan.error());
   Console console(options_of(args.voice));
+  if (!args.net_chosen && plan->in_private_net()) {
+    if (auto fallback = loopback_fallback(args.spec, console)) {
+      *plan = std::move(*fallback);
+      args.forwarded.emplace_back("--net=loopback");
+    }
+  }
   if (!args.seeds) return run_pipeline(*plan, args.command_line, console);
 
   SeriesOptions series{.size = args.seeds->second - args.seeds->first + 1,

@@ -9,7 +9,8 @@
 #include <vector>
 
 #include "harness/exit_code.h"
-#include "harness/plan/spec.h"
+#include "harness/console.h"
+#include "harness/plan/plan.h"
 
 namespace assay {
 
@@ -20,7 +21,12 @@ struct Voice {
   bool color = true;  // only ever on a terminal
 };
 
+// The plan with --net loopback, if the default network is impossible here and that one serves the
+// spec. Tells the user so.
+std::optional<Plan> loopback_fallback(TestSpec spec, Console& console);
+
 struct RunArgs {
+  bool net_chosen = false;  // by a flag or a spec file
   TestSpec spec;
   std::optional<std::pair<uint64_t, uint64_t>> seeds;  // A..B, both included
   int jobs = 1;

@@ -10,6 +10,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <fstream>
@@ -180,6 +181,23 @@ Result<void> join_node(int index, int agent_pid) {
   return run_ip("link add " + link + " type veth peer name " + kNodeLink + " netns " +
                 std::to_string(agent_pid) + "\n" + "link set " + link + " master " + kBridge +
                 " up\n");
+}
+
+std::string sandbox_obstacle() {
+  if (!find_tools()) return "ip or nft is not installed";
+  const uid_t uid = getuid();
+  const gid_t gid = getgid();
+  const bool is_root = geteuid() == 0;
+  const pid_t child = fork();
+  if (child == 0) {
+    if (unshare(CLONE_NEWNET | (is_root ? 0 : CLONE_NEWUSER)) != 0) _exit(errno == EPERM);
+    _exit(!is_root && !map_ids(uid, gid));
+  }
+  int status = 0;
+  while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (!WIFEXITED(status) || WEXITSTATUS(status) == 0) return "";
+  return namespace_refusal(namespace_facts(), EPERM).cause;
 }
 
 Result<void> enter_private_world(const std::string& run_id) {

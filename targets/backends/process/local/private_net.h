@@ -31,6 +31,10 @@ namespace assay {
 // it says that all is well: some systems grant the namespaces and deny the powers.
 Result<void> enter_private_world(const std::string& run_id);
 
+// Why this user can never enter one on this machine; empty if nothing lasting is known to prevent
+// it. Call it before any thread starts.
+std::string sandbox_obstacle();
+
 // Writes ASSAY_RUN=<run id> into the environment of this process, for its children and, where the
 // kernel allows it, for those who read /proc/<pid>/environ. enter_private_world does it.
 void mark_process(const std::string& run_id);
