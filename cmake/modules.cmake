@@ -4,6 +4,7 @@
 # DEPS are modules or imported targets; they are the arrows of docs/architecture.md.
 # TEST_DEPS are for the tests alone. SERIAL tests (real clusters) run one at a time, except that
 # those which match the GoogleTest filter SECOND_LANE queue separately: they mostly wait.
+# In a module with two lanes, the suite Alone has the machine to itself.
 function(assay_module dir)
   cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL" "SECOND_LANE" "DIRS;DEPS;TEST_DEPS;TEST_NEEDS")
   string(REPLACE "/" "_" name ${dir})
@@ -59,7 +60,9 @@ function(assay_module dir)
     set(properties TIMEOUT 600 LABELS "${dir}")
     set(filter "*")
     if(M_SECOND_LANE)
-      set(filter "-${M_SECOND_LANE}")
+      set(filter "-Alone.*:${M_SECOND_LANE}")
+      gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
+                           TEST_FILTER Alone.* PROPERTIES ${properties} RUN_SERIAL ON)
       gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
                            TEST_FILTER ${M_SECOND_LANE} PROPERTIES ${properties} RESOURCE_LOCK second_cluster COST 100)
     endif()

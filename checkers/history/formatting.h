@@ -1,8 +1,8 @@
-// The one way to include fmt. It is header-only here so that the static programs and the installed
-// libraries need no libfmt at link time. Include it from .cc files only.
+// The one way to include fmt. It is header-only, which compiles slowly, except in modules that link
+// fmt::fmt: the static programs and the installed libraries do not. Include it from .cc files only.
 #pragma once
 
-#ifndef FMT_HEADER_ONLY
+#if !defined(FMT_HEADER_ONLY) && !defined(FMT_SHARED)
 #define FMT_HEADER_ONLY 1
 #endif
 
