@@ -57,7 +57,7 @@ class Walker {
       std::string name = std::to_string(i);
       if (object) {
         skip_string();
-        name = parse_json(text_.substr(start, at_ - start), "")->as_symbol().text();
+        name = parse_json(text_.substr(start, at_ - start), "")->as_text();
         space();
         ++at_;  // the colon
         space();
