@@ -134,7 +134,7 @@ add_dependencies(harness build_commit)
 assay_module(harness/cli DEPS harness)
 assay_program(assay harness/cli DEPS harness_cli)
 # The lanes use different targets or faults, so that two runs never get the same id.
-assay_module(harness/e2e SERIAL SECOND_LANE "RedisRun.*:ExecRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*"
+assay_module(harness/e2e SERIAL SECOND_LANE "RedisRun.*:ExecRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*:*/Designs.*:*/Policies.*"
              DEPS harness_cli TEST_NEEDS programs exec-rehearsal)
 
 # Most of a build is the optimizer's time. Checking and the Raft store's own code keep -O2; code that

@@ -41,8 +41,7 @@ class HttpParser : public boost::beast::http::basic_parser<is_request> {
   }
   void on_response_impl(int code, Text, int, Error&) override { status = code; }
   // Trailers are ignored. No `override`: only recent versions of Beast have this function.
-  void on_trailer_field_impl(boost::beast::http::field, boost::beast::string_view,
-                             boost::beast::string_view, boost::beast::error_code&) {}
+  void on_trailer_field_impl(Field, Text, Text, Error&) {}
   void on_field_impl(Field name, Text, Text value, Error&) override {
     if (name != Field::expect) return;
     expects_continue = boost::beast::iequals(value, "100-continue");
