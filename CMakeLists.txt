@@ -144,6 +144,7 @@ assay_optimize(-O1 workloads workloads_gen results targets_asio targets_agent ta
 assay_optimize(-Og harness harness_cli nemesis targets targets_adapters_exec targets_asio_process
                targets_backends_process targets_stores_naive targets_stores_naive_server)
 set_source_files_properties(harness/run/runner.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
+set_source_files_properties(targets/stores/raft/server/command_line.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
 
 if(NOT ASSAY_FUZZ)
   include(cmake/package.cmake)

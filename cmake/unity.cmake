@@ -12,7 +12,7 @@ if(ASSAY_QUICK OR ASSAY_FUZZ)
     targets/adapters/etcd/etcd_endpoints_test.cc
     targets/adapters/redis/redis.cc targets/adapters/redis/redis_client.cc targets/adapters/redis/redis_connection.cc
     targets/adapters/redis/redis_members.cc targets/adapters/redis/redis_group.cc targets/adapters/redis/redis_test.cc
-    targets/adapters/redis/redis_client_test.cc
+    targets/adapters/redis/redis_client_test.cc targets/adapters/raft_target_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endif()
 if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
