@@ -295,7 +295,7 @@ class ScriptParser {
       }
     }
     for (size_t i = 0; i < nodes_.size(); ++i)
-      if (!named[i]) return input_error("the node " + quoted(nodes_[i]) + " is on none of the \"sides\"");
+      if (!named[i]) return input_error("the node " + quoted(std::string_view(nodes_[i])) + " is on none of the \"sides\"");
     step_.op.value = Value::object({{Symbol("sides"), sides}});
     return {};
   }
