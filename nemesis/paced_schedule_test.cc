@@ -179,15 +179,16 @@ TEST(PacedSchedule, TurnsToAFollowerIfNothingIsServedWithoutTheLeader) {
 
 TEST(PacedSchedule, HoldsACutUntilTheIsolatedNodeGetsANewRequest) {
   PacedRun paced(3, {"partition"});
-  paced.options.lead_in = paced.options.time_limit = milliseconds(100);
-  paced.answer_time = [](const Op& op, Worker worker) {
-    return worker == 0 && op.time < seconds(1) ? seconds(2) : Nanos{};
+  paced.options.time_limit = milliseconds(100);
+  Nanos cut, healed;
+  paced.answer_time = [&](const Op& op, Worker worker) {
+    if (op.f == start_of("partition")) cut = op.time;
+    if (op.f == stop_of("partition")) healed = op.time;
+    if (!op.process.is_client()) return milliseconds(100);
+    return worker == 0 && !paced.cluster.cuts.empty() ? seconds(2) : Nanos{};
   };
-  const SimulatedRun run = paced.run();
-  const auto heal = std::ranges::find_if(
-      run.events, [](const SimulatedEvent& event) { return event.op.f == stop_of("partition"); });
-  ASSERT_NE(heal, run.events.end());
-  EXPECT_NEAR(to_seconds(heal->op.time), 2, 0.1);
+  paced.run();
+  EXPECT_NEAR(to_seconds(healed - cut), 2, 0.1);
 }
 
 TEST(PacedSchedule, GoesOnAfterAVerySlowRecovery) {

@@ -100,7 +100,7 @@ TEST(Spec, BadFilesAreNamedWithLineAndColumn) {
       {"{\n  \"nodes\": 0\n}", "s.json:2:", "expected a whole number from 1 to 64"},
       {"{\n  \"colour\": 1\n}", "s.json:2:3:", "\"colour\""},
       {"{\n  \"time-limit\": \"3s\"\n}", "s.json:2:3:", "underscores instead of hyphens"},
-      {"{\n\n  \"time_limit\": \"soon\"}", "s.json:3:", "expected a time"},
+      {"{\n\n  \"time_limit\": \"soon\"}", "s.json:3:", "expected a duration"},
       {"{\n  \"nodes\": [3]}", "s.json:2:", "expected a string, a number"},
       {"{\n  \"nodes\": 3,\n  \"nodes\": 4}", "s.json:3:", "nodes"},
       {"{\n  \"format\": \"assay-history\"}", "s.json:2:", "expected \"assay-spec\""},

@@ -661,7 +661,7 @@ TEST_F(HistoryFile, TooLargeForMemoryIsAnError) {
   put(kHeader + R"({"process":0,"type":"invoke","f":"write","value":")" +
       std::string(8 << 20, 'x') + "\"}\n");
   EXPECT_THAT(read_history(path(), {.memory_bytes_max = 1 << 20}).error().message,
-              HasSubstr("bytes of memory"))
+              HasSubstr("memory limit is 1048576 bytes"))
       << "a single line";
 }
 

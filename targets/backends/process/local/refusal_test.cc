@@ -49,7 +49,7 @@ TEST(Refusal, IsOneLineThatNamesTheWayOut) {
   EXPECT_EQ(private_net_error("namespaces are refused (Operation not permitted)",
                               {"it is so", "run as root"}),
             "no private network: namespaces are refused (Operation not permitted): it is so; use "
-            "--net loopback (a proxy on each link) or --net host (kills and pauses only), or be "
+            "--net loopback (a proxy on each link) or --net host (kills and pauses only), or run as "
             "root");
   EXPECT_EQ(private_net_error("no", {}),
             "no private network: no; use --net loopback (a proxy on each link) or --net host "
