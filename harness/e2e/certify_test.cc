@@ -233,6 +233,13 @@ TEST_F(CertifyTest, TheProbeKeepsFaultsThatNeedNoPrivileges) {
   EXPECT_THAT(plan.out, HasSubstr("faults clock,kill")) << plan.err;
 }
 
+TEST_F(CertifyTest, ThePlanMarksASequenceThatCannotRun) {
+  const Ended plan = run(assay({"certify", "--plan", "--profile", profile(
+      R"("cases": [{"name": "a", "nemesis": "pause", "sequences": "load-burst,cluster-restart"}])")}));
+  EXPECT_THAT(plan.out, HasSubstr("sequence load-burst\n")) << plan.err;
+  EXPECT_THAT(plan.out, HasSubstr("sequence cluster-restart (skipped: "));
+}
+
 TEST_F(CertifyTest, FailFastStopsTheOtherRuns) {
   const std::string endless = profile(R"("defaults": {"time_limit": "9m"},
       "cases": [{"name": "a"}, {"name": "b", "set": {"memory.stale-reads": 20}}, {"name": "c"}])");

@@ -11,6 +11,7 @@
 #include "harness/suite/certify/records.h"
 #include "harness/suite/certify/rounds.h"
 #include "harness/plan/describe.h"
+#include "harness/plan/plan.h"
 #include "results/files.h"
 #include "results/store.h"
 #include "results/text_map.h"
@@ -101,6 +102,21 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   return worse(code_of(certificate.word), written ? kExitValid : failed(written.error(), console));
 }
 
+// A line for each sequence that a test case names, so that one which cannot run is noticed.
+static std::string sequences_text(const TestSpec& spec) {
+  const auto plan = make_plan(spec);
+  if (!plan || !spec.sequences) return "";
+  std::string text;
+  for (const std::string& name : *spec.sequences) {
+    const FaultSequence* sequence = find_sequence(name);
+    text += "      sequence " + name;
+    if (!plan->pacing || std::ranges::count(plan->pacing->sequences, sequence) == 0)
+      text += " (skipped: needs paced faults without fixed victims; " + sequence->needs_text() + ")";
+    text += "\n";
+  }
+  return text;
+}
+
 ExitCode print_suite(CertifyRequest request, Console& console) {
   if (auto suite = make_suite(request, 0); !suite) return failed(suite.error(), console);
   if (request.hosts.empty())  // a plan contacts no host
@@ -113,6 +129,7 @@ ExitCode print_suite(CertifyRequest request, Console& console) {
     text += fmt::format("  {:<32} {}, {} nodes, {}, faults {}{}\n", run.id, run.workload, run.nodes,
                         format_duration(cell.cell.spec.time_limit), run.faults,
                         run.canary_of.empty() ? "" : fmt::format(" ({} must violate {})", run.target, run.canary_of));
+    text += sequences_text(cell.cell.spec);
   }
   text += "clauses and the evidence they require:\n";
   for (const Clause& clause : all_clauses()) {
@@ -120,7 +137,7 @@ ExitCode print_suite(CertifyRequest request, Console& console) {
     for (std::string_view fault : required_faults(clause, *suite)) {
       const auto& excluded = suite->excluded_faults;
       const bool possible = std::find(excluded.begin(), excluded.end(), fault) == excluded.end();
-      threats.push_back(std::string(fault) + (possible ? "" : " (not possible here)"));
+      threats.push_back(std::string(fault) + (possible ? "" : " (skipped)"));
     }
     text += "  " + std::string(clause.id) + " " + std::string(clause_name(clause.id)) + ": " +
             "checked by " + judged_by(clause) + kinds_text(clause, *suite) +
