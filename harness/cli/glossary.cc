@@ -374,7 +374,9 @@ const std::vector<GlossaryEntry>& glossary() {
        {"detected as expected", "convicted", "convict"},
        "A checker found a violation. For a negative control this is the expected result and\n"
        "does not count against the target.\n"},
-      {"coverage", {"reached"}, "Counts of the situations that the runs reached, such as leader changes.\n"},
+      {"coverage",
+       {"reached"},
+       "Counts of the situations that the runs reached, such as leader changes.\n"},
       {"confidence-bound",
        {"honest number"},
        "If none of n independent runs is invalid, a bug that appears in a fraction of at\n"
