@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
@@ -56,6 +57,19 @@ TEST_F(ExecRun, AStoreIsValidUnderFaults) {
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_EQ(result.text_or("target", ""), "mystore");
   EXPECT_GT(result["operations"].int_or("ok", 0), 500);
+}
+
+TEST_F(ExecRun, PowerLossProvesNothingOfAStoreThatKeepsItsDataElsewhere) {
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
+  describe(speaking("client"));
+  const std::string file = scratch_.path() + "/mystore.json";
+  std::string text = text_of_file(file);
+  text.erase(text.find("/data/state"), 5);
+  text.replace(text.find(R"("process")"), 9, R"("sync")");  // untrue: it never syncs
+  std::ofstream(file) << text;
+  const Ended ended = run({"--time-limit", "2s", "--nemesis", "power-loss:all"});
+  EXPECT_EQ(ended.code, 4) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("the store has no file in {folder}/data"));
 }
 
 TEST_F(ExecRun, TheCommandsOfADescriptionAreRunInTheirPlaces) {

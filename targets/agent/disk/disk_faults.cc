@@ -3,6 +3,7 @@
 // first start on; `prepare` mounts it.
 #include <stdlib.h>
 
+#include <filesystem>
 #include <utility>
 
 #include "targets/agent/disk/disk_mount.h"
@@ -32,6 +33,14 @@ uint64_t number_in(const std::string& answer, const std::string& name) {
 std::string setting(const NodeFault::Settings& settings, const char* name, const char* fallback) {
   const auto found = settings.find(name);
   return found == settings.end() || found->second.empty() ? fallback : found->second;
+}
+
+bool holds_a_file(const std::string& folder) {
+  std::error_code error, ignored;
+  for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end;
+       at.increment(error))
+    if (is_regular_file(at->symlink_status(ignored))) return true;
+  return false;
 }
 
 class DiskFault : public NodeFault {
@@ -71,6 +80,7 @@ class PowerLoss : public DiskFault {
   std::string kind() const override { return "power-loss"; }
 
   void prepare(const Settings& settings, Done<Environment> done) override {
+    folder_ = setting(settings, "folder", context_.data_folder.c_str());
     DiskFault::prepare(settings, [this, names = setting(settings, "names", "journal"),
                                   done = std::move(done)](Result<Environment> mounted) {
       if (!mounted) return done(std::move(mounted));
@@ -82,6 +92,7 @@ class PowerLoss : public DiskFault {
   // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
   // torn writes show, and on a fast disk it would rarely happen by chance.
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
+    folder_used_ = folder_used_ || holds_a_file(folder_);
     const Nanos hang = milliseconds(strtoll(setting(settings, "hang_ms", "0").c_str(), nullptr, 10));
     if (hang == Nanos{} || skipped()) return cut_power(settings, daemon, Extinction(), done);
     if (const auto told = disk_->ask("hang"); !told) return done(told.error());
@@ -109,6 +120,11 @@ class PowerLoss : public DiskFault {
       if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was dropped"});
       const auto lost = disk_->ask("lose " + seed);
       if (!lost) return done(lost.error());
+      // A store that keeps its files elsewhere was merely killed, which proves nothing about its syncs.
+      if (!folder_used_)
+        return done(FaultSeen{.installed = true,
+                              .evidence = "the store has no file in {folder}/data, the only directory "
+                                          "that loses power"});
       lost_ = leader != 0;
       done(FaultSeen{.installed = true,
                      .bit = lost_,
@@ -123,6 +139,8 @@ class PowerLoss : public DiskFault {
   }
 
  private:
+  std::string folder_;
+  bool folder_used_ = false;
   uint64_t losses_ = 0;
   bool lost_ = false;
 };
