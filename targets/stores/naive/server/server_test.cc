@@ -105,6 +105,8 @@ class NaiveServers : public testing::TestWithParam<DesignName> {
         for (size_t at = log.rfind("started:"); at != log.npos; ++peers)
           at = log.find("is connected", at + 1);
         if (peers < 3) return false;  // two, and the end
+        // A node that started later may not know the leader yet.
+        if (post(i, "/v3/kv/range", R"({"key":"Yg=="})").status != 200) return false;
       }
       return true;
     }));
