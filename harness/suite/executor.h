@@ -23,6 +23,8 @@ class Executor {
   virtual std::optional<Attempt> wait() = 0;
   // Asks all running attempts to stop. wait() still returns each of them.
   virtual void cancel() = 0;
+  // Cancels the test cases that still wait for a machine. wait() returns them as interrupted.
+  virtual void cancel_queued() {}
   virtual bool interrupted() const = 0;  // by the user
   virtual Nanos now() const = 0;         // since construction
 };

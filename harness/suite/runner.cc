@@ -29,6 +29,7 @@ class SuiteRunner {
         begin(next_++);
       if (running_.empty()) break;
       if (executor_.interrupted()) executor_.cancel();
+      if (executor_.now() > options_.deadline) executor_.cancel_queued();
       if (const auto attempt = executor_.wait()) finish(*attempt);
     }
     if (error_) return *error_;
@@ -98,7 +99,10 @@ class SuiteRunner {
     const SuiteControl control = options_.on_attempt(attempt);
     if (control != SuiteControl::kContinue) end_ = SuiteEnd::kStopped;
     if (control == SuiteControl::kAbort) executor_.cancel();
-    if (attempt.outcome() == RunOutcome::kInterrupted) return;
+    if (attempt.outcome() == RunOutcome::kInterrupted) {
+      if (!stopping() && executor_.now() > options_.deadline) end_ = SuiteEnd::kOutOfTime;
+      return;
+    }
 
     ++attempts_;
     time_spent_ += attempt.took;
