@@ -111,6 +111,10 @@ Value cell_to_value(const CertificateCell& cell) {
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
   put(members, "rechecked", Value(cell.rechecked));
+  if (!cell.fingerprints.empty()) {
+    put(members, "fingerprints", texts(cell.fingerprints));
+    put(members, "fully_checked", Value(cell.fully_checked));
+  }
   Value::Array earlier;
   for (const CertificateCell& attempt : cell.earlier_attempts) earlier.push_back(cell_to_value(attempt));
   if (!earlier.empty()) put(members, "earlier_attempts", Value::array(std::move(earlier)));
@@ -137,6 +141,8 @@ CertificateCell cell_from_value(const Value& value) {
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
   cell.rechecked = value.bool_or("rechecked", false);
+  cell.fingerprints = texts_in(value["fingerprints"]);
+  cell.fully_checked = value.bool_or("fully_checked", true);
   if (value["earlier_attempts"].is_array())
     for (const Value& attempt : value["earlier_attempts"].as_array())
       cell.earlier_attempts.push_back(cell_from_value(attempt));
@@ -199,6 +205,7 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "untested_claims", texts(certificate.untested_claims));
   put(members, "coverage", numbers(total_coverage(certificate.cells)));
   put(members, "rules", Value(static_cast<int>(certificate.rules)));
+  put(members, "failures", failures_to_value(certificate.failures));
   Value::Array clauses, cells;
   for (const CertificateClause& clause : certificate.clauses) clauses.push_back(clause_value(clause));
   for (const CertificateCell& cell : certificate.cells) cells.push_back(cell_to_value(cell));

@@ -7,12 +7,14 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "checkers/history/error.h"
 #include "checkers/history/value.h"
+#include "results/failure_summary.h"
 
 namespace assay {
 
@@ -47,6 +49,8 @@ struct CertificateCell {
   int64_t elapsed_ms = 0;                   // from the start of the suite to the end of this run
   bool rechecked = false;                   // with a larger budget
   std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
+  std::vector<std::string> fingerprints;          // of a violation (results/fingerprint.h)
+  bool fully_checked = true;                      // stored only with fingerprints
 
   std::vector<const CertificateCell*> attempts() const;  // the earlier ones, then this one
 };
@@ -105,7 +109,12 @@ struct Certificate {
   std::string honest;                      // what the number of runs can say
   std::vector<CertificateClause> clauses;
   std::vector<CertificateCell> cells;
+  // These two depend on --known-failures, and are not read back from the file.
+  FailureSummary failures;
+  std::shared_ptr<const Certificate> without_known;  // as if they had passed; null: none occurred
 
+  // What the exit code and junit.xml follow. It has the same clauses and test cases, in order.
+  const Certificate& for_ci() const { return without_known ? *without_known : *this; }
   size_t runs() const;  // cells of the target itself that were decided
 };
 

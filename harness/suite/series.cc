@@ -5,6 +5,8 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/suite/runner.h"
+#include "results/failure_summary.h"
+#include "results/fingerprint.h"
 
 namespace assay {
 namespace {
@@ -28,6 +30,7 @@ std::string series_line(const std::string& id, const Attempt& attempt) {
 SeriesResult run_series(const SeriesOptions& options, Console& console) {
   SeriesResult result;
   Value::Array runs;
+  std::vector<FailedRun> failed_runs;
   SuiteOptions suite{.size = options.size,
                      .test_case = options.test_case,
                      .jobs = options.jobs,
@@ -38,7 +41,16 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
     result.worst = worse(result.worst, attempt.code);
     console.say(series_line(options.test_case(attempt.test_case).id, attempt));
     if (console.json()) runs.push_back(attempt.printed);
-    const bool stop = attempt.outcome() == options.stop_on || attempt.code == kExitBadInput;
+    bool known = false;
+    if (is_violation(attempt.outcome()) && attempt.verdict) {
+      const Verdict& verdict = *attempt.verdict;
+      // A run that needed a recheck had exited as unknown, before it could be excused.
+      failed_runs.push_back({attempt.run_folder, fingerprints(verdict),
+                             is_fully_checked(verdict) && !attempt.rechecked});
+      known = failed_runs.back().is_excused(options.known_failures);
+    }
+    const bool stop =
+        (attempt.outcome() == options.stop_on && !known) || attempt.code == kExitBadInput;
     return stop ? SuiteControl::kDrain : SuiteControl::kContinue;
   };
   const auto end = run_suite(suite, *make_process_executor(""), console);
@@ -55,10 +67,12 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
     summary += fmt::format(" {} {}", count, verdict);
     verdicts.emplace_back(Symbol(verdict), Value(count));
   }
-  console.say(summary);
+  const FailureSummary failures = summarize_failures(failed_runs, options.known_failures);
+  console.say(failures_text(failures) + summary);
   if (console.json()) {
     const Value all = Value::object({{Symbol("exit_code"), Value(static_cast<int>(result.worst))},
                                      {Symbol("verdicts"), Value::object(std::move(verdicts))},
+                                     {Symbol("failures"), failures_to_value(failures)},
                                      {Symbol("runs"), Value::array(std::move(runs))}});
     std::fputs(pretty_json(all).c_str(), stdout);
   }

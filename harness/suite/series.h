@@ -7,6 +7,7 @@
 
 #include "harness/console.h"
 #include "harness/suite/attempt.h"
+#include "results/known_failures.h"
 
 namespace assay {
 
@@ -15,6 +16,8 @@ struct SeriesOptions {
   std::function<TestCase(size_t index)> test_case;
   int jobs = 1;
   std::optional<RunOutcome> stop_on;
+  // For the summary and stop_on. Each run applies them to its own exit code.
+  KnownFailures known_failures;
 };
 
 struct SeriesResult {

@@ -213,12 +213,43 @@ std::string lines_html(const std::vector<std::string>& lines) {
   return items.empty() ? "" : "<ul>" + items + "</ul>";
 }
 
+// CI systems track a case by its name, so these stay as released when a clause's title changes.
+std::string junit_clause_name(const CertificateClause& clause) {
+  static const std::map<std::string, std::string> released = {
+      {"H1", "History must become singular"},
+      {"H2", "Every participant eventually builds on the same history"},
+      {"H3", "History must never permanently fork"},
+      {"H4", "Future decisions use shared history"},
+      {"H5", "Agreement is more fundamental than replication"},
+      {"V1", "Construct one accepted history"},
+      {"V2", "Distinguish every accepted history"},
+      {"V3", "Detect stale understanding"},
+      {"V4", "Protect newer history"},
+      {"V5", "Require reconciliation after rejection"},
+      {"V6", "Separate architecture from implementation"},
+      {"watch", "A position marker to resume a broken stream"},
+  };
+  const auto title = released.find(clause.id);
+  return clause.id + " " + (title == released.end() ? clause.title : title->second);
+}
+
+// Explains an exit code that differs from the verdict.
+std::string known_failures_note(const Certificate& certificate) {
+  if (!certificate.without_known) return "";
+  const Certificate& rest = certificate.for_ci();
+  if (rest.word == "valid") return "All failures are known.\n";
+  return fmt::format("Apart from the known failures, {}: {}\n", upper(rest.word), rest.sentence);
+}
+
 }  // namespace
 
 std::string certificate_html(const Certificate& certificate) {
   std::string body = "<h1>" + badge(certificate.word) + "<span class=\"sentence\">" +
                      text_html(certificate.sentence) + "</span></h1>\n";
   body += scope_html(certificate);
+  if (!certificate.failures.empty())
+    body += section("Failures", "<pre style=\"white-space:pre-wrap;overflow-wrap:anywhere\">" +
+                                    escape(failures_text(certificate.failures) + known_failures_note(certificate)) + "</pre>");
   body += section("Skipped", lines_html(certificate.exclusions));
   body += section("Clauses", clauses_html(certificate));
   body += section("Evidence", lines_html(evidence_lines(certificate)));
@@ -238,43 +269,57 @@ std::string certificate_html(const Certificate& certificate) {
 
 // The whole is a case as well: runs that failed, and canaries that were missed, are no clause's.
 std::string certificate_junit(const Certificate& certificate) {
-  int tests = 0, failures = 0, errors = 0;
+  const Certificate& counted = certificate.for_ci();
+  const std::string classname = certificate.target + (certificate.shard.empty() ? "" : ".shard " + certificate.shard);
+  int tests = 0;
+  std::map<std::string, int> elements;
   std::string cases;
-  const auto add = [&](const std::string& title, const std::string& word, const std::string& reason,
+  // `word` is the verdict apart from known failures. GitLab shows an element's body, not its message.
+  const auto add = [&](const std::string& title, const std::string& word, bool changed, const std::string& reason,
                        const std::string& output = "") {
     ++tests;
-    cases += "  <testcase classname=\"" + escape(certificate.target) + "\" name=\"" + escape(title) + "\">";
-    const bool failure = word == "invalid" || word == "blocked";
-    if (word == "not played") {
-      cases += "<skipped/>";
+    cases += fmt::format(R"(  <testcase classname="{}" name="{}">)", escape(classname), escape(title));
+    if (word == "not played" || (word == "valid" && changed)) {
+      ++elements["skipped"];
+      cases += fmt::format(R"(<skipped message="{0}">{0}</skipped>)", changed ? "known failure" : "not run");
     } else if (word != "valid") {
-      (failure ? failures : errors) += 1;
-      const char* name = failure ? "failure" : "error";
-      cases += "\n    <" + std::string(name) + " type=\"" + escape(word) + "\" message=\"" + escape(reason) + "\"/>\n  ";
+      const char* name = word == "invalid" || word == "blocked" ? "failure" : "error";
+      ++elements[name];
+      cases += fmt::format("\n    <{0} type=\"{1}\" message=\"{2}\">{2}\n{3}</{0}>\n  ", name, escape(word), escape(reason),
+                           escape(output));
     }
     if (!output.empty()) cases += "<system-out>" + escape(output) + "</system-out>";
     cases += "</testcase>\n";
   };
-  for (const CertificateClause& clause : certificate.clauses)
-    if (clause.word != "not claimed") add(clause_heading(clause), clause.word, clause.reason);
-  for (const CertificateCell& cell : certificate.cells) {
-    std::string attempts;
-    for (const AttemptRow& row : attempt_rows({&cell, 1})) attempts += attempt_line(row);
-    add("test case " + cell.id, attempt_passed(cell) ? "valid" : is_missed_control(cell) ? "vacuous" : cell.word,
-        attempt_note(cell), attempts);
+  for (size_t i = 0; i < counted.clauses.size(); ++i) {
+    const CertificateClause& clause = counted.clauses[i];
+    if (clause.word != "not claimed")
+      add(junit_clause_name(clause), clause.word, clause.word != certificate.clauses[i].word, clause.reason);
   }
-  add("certificate", certificate.word, certificate.sentence,
-      fmt::format("{}: {}\n{}", upper(certificate.word), certificate.sentence,
+  for (size_t i = 0; i < counted.cells.size(); ++i) {
+    const CertificateCell& cell = certificate.cells[i];
+    const std::string& word = counted.cells[i].word;
+    std::string output;
+    for (const AttemptRow& row : attempt_rows({&cell, 1})) output += attempt_line(row);
+    for (const std::string& name : cell.fingerprints) output += "fingerprint: " + name + "\n";
+    add(fmt::format("test case {} seed {}", cell.id, cell.seed),
+        attempt_passed(cell) ? "valid" : is_missed_control(cell) ? "vacuous" : word, word != cell.word, attempt_note(cell),
+        output + cell.rerun);
+  }
+  add("certificate", counted.word, counted.word != certificate.word, counted.sentence,
+      fmt::format("{}: {}\n{}{}", upper(certificate.word), certificate.sentence, failures_text(certificate.failures),
                   fmt::join(coverage_lines(certificate), "\n")));
-  return "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"assay certificate\" tests=\"" +
-         std::to_string(tests) + "\" failures=\"" + std::to_string(failures) +
-         "\" errors=\"" + std::to_string(errors) + "\">\n" + cases + "</testsuite>\n";
+  return fmt::format("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"assay certificate\" tests=\"{}\" "
+                     "failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n{}</testsuite>\n",
+                     tests, elements["failure"], elements["error"], elements["skipped"], cases);
 }
 
 std::string certificate_markdown(const Certificate& certificate) {
   const auto safe = [](const std::string& said) { return report::markdown_text(said); };
   std::string text = "## " + upper(certificate.word) + ": " + safe(certificate.target) + "\n\n" +
                      safe(certificate.sentence) + "\n\n";
+  text += failures_markdown(certificate.failures);
+  if (certificate.without_known) text += safe(known_failures_note(certificate)) + "\n\n";
   if (!certificate.settings.empty()) text += "- settings: " + safe(settings_text(certificate)) + "\n";
   for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
   text += "\n| clause | verdict | checker | required faults that took effect | note |\n|---|---|---|---|---|\n";
@@ -318,6 +363,7 @@ std::string certificate_text(const Certificate& certificate) {
   for (const AttemptRow& row : attempt_rows(certificate.cells))
     if (row.cell.word != "not played" && (!attempt_passed(row.cell) || !row.cell.earlier_attempts.empty()))
       text += attempt_line(row);
+  text += failures_text(certificate.failures) + known_failures_note(certificate);
   return text + certificate.honest + "\n" + upper(certificate.word) + ": " + certificate.sentence + "\n";
 }
 

@@ -23,6 +23,16 @@ TEST(CertificateReport, NamesClausesAndPrintsEqualCountsOnce) {
   }
 }
 
+TEST(CertificateReport, JunitKeepsReleasedNamesAndHasTheReasonInTheBody) {
+  Certificate certificate = sample::certificate();
+  const std::string xml = certificate_junit(certificate);
+  EXPECT_THAT(xml, HasSubstr(R"(classname="raft" name="V4 Protect newer history")"));
+  EXPECT_THAT(xml, HasSubstr(R"(name="test case counter seed 0")"));
+  EXPECT_THAT(xml, HasSubstr(R"(message="violates V4">violates V4)"));
+  certificate.shard = "2/4";
+  EXPECT_THAT(certificate_junit(certificate), HasSubstr(R"(classname="raft.shard 2/4")"));
+}
+
 TEST(CertificateReport, ANegativeControlIsDetectedOnlyIfItViolatesItsOwnClause) {
   for (const auto render :
        {certificate_html, certificate_junit, certificate_markdown, certificate_text}) {

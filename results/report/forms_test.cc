@@ -176,6 +176,16 @@ TEST(JsonReport, HoldsWhatCiScriptsAskFor) {
   EXPECT_TRUE(json_of(sample::foreign())["run_folder"].is_null());
 }
 
+TEST(JunitReport, CasesAreDistinctPerSeedAndKnownFailuresAreSkipped) {
+  auto run = sample::invalid({});
+  run.info.seed = 41;
+  run.info.known_failures.entries.push_back({"non-linearizable", "ticket 7"});
+  EXPECT_THAT(junit_of(run), HasSubstr(" seed 41\" name=\"linearizable\""));
+  EXPECT_THAT(junit_of(run), HasSubstr("failures=\"0\" errors=\"0\" skipped=\"1\""));
+  run.info.failure = "an agent died";
+  EXPECT_THAT(junit_of(run), HasSubstr("failures=\"1\" errors=\"1\" skipped=\"0\""));
+}
+
 TEST(JunitReport, ACasePerCheckerAndTheWorstAreFailures) {
   const std::string valid = junit_of(sample::valid());
   EXPECT_THAT(valid, HasSubstr("tests=\"4\" failures=\"0\" errors=\"0\" skipped=\"0\""));

@@ -1,6 +1,7 @@
 #include "results/report/json.h"
 
 #include "checkers/history/json_text.h"
+#include "results/report/run_failures.h"
 
 namespace assay {
 namespace {
@@ -106,6 +107,10 @@ std::string json_report(const Report& report) {
     out.put("expected", info.expected).put("as_expected", info.as_expected);
   }
   out.put("witness", witness_value(report));
+  const std::vector<std::string> found = fingerprints(report.verdict);
+  if (!found.empty()) out.put("fingerprints", Value::array({found.begin(), found.end()}));
+  const FailureSummary failures = run_failures(report.verdict, info);
+  if (!failures.empty()) out.put("failures", failures_to_value(failures));
   const auto& weaker = report.evidence.weaker;
   if (!weaker.empty()) out.put("weaker", Value::array({weaker.begin(), weaker.end()}));
   out.put("operations", operations_value(report.digest));

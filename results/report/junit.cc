@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "results/report/markup.h"
+#include "results/report/run_failures.h"
 #include "results/report/words.h"
 
 namespace assay {
@@ -16,7 +17,7 @@ constexpr size_t kTextMax = 2000;
 
 struct Case {
   std::string name;
-  std::string_view element;  // "failure", "error"; empty: passed
+  std::string_view element;  // "failure", "error", "skipped"; empty: passed
   std::string type;          // "invalid"
   std::string message;
   std::string text;
@@ -77,6 +78,14 @@ std::vector<Case> cases_of(const Report& report) {
     run.name = "run";
     cases.push_back(run);
   }
+  const bool known = is_known_failure(report.verdict, info);
+  for (Case& c : cases) {
+    if (c.element == "failure") c.text += "fingerprint: " + fingerprint(report.verdict) + "\n";
+    if (!known || c.element.empty()) continue;
+    c.element = "skipped";
+    c.message = "known failure: " + c.message;
+    c.text += failures_text(run_failures(report.verdict, info));
+  }
   if (!info.failure.empty()) {
     cases.push_back({"harness", "error", "failed", info.failure,
                      info.failure + "\nThis says nothing about the store.\n"});
@@ -109,8 +118,8 @@ std::string case_xml(const Case& c, const std::string& classname) {
     out += "      <system-out>" + escape(c.text.empty() ? c.type : c.text) + "</system-out>\n";
   } else {
     const std::string name(c.element);
-    out += "      <" + name + attribute("type", c.type) +
-           attribute("message", report::shortened(c.message, kTextMax)) + ">" + escape(c.text) +
+    out += "      <" + name + (name == "skipped" ? "" : attribute("type", c.type)) +
+           attribute("message", report::shortened(c.message, kTextMax)) + ">" + escape(c.text.empty() ? c.message : c.text) +
            "</" + name + ">\n";
   }
   return out + "    </testcase>\n";
@@ -135,9 +144,11 @@ std::string junit_report(const Report& report) {
   const std::vector<Case> cases = cases_of(report);
   size_t failures = 0;
   size_t errors = 0;
+  size_t skipped = 0;
   for (const Case& c : cases) {
     failures += c.element == "failure";
     errors += c.element == "error";
+    skipped += c.element == "skipped";
   }
   const auto& header = report.history.header();
   std::string name = "assay";
@@ -148,7 +159,7 @@ std::string junit_report(const Report& report) {
   const std::string counts = attribute("tests", std::to_string(cases.size())) +
                              attribute("failures", std::to_string(failures)) +
                              attribute("errors", std::to_string(errors)) +
-                             attribute("skipped", "0") + attribute("time", run_time);
+                             attribute("skipped", std::to_string(skipped)) + attribute("time", run_time);
   const std::string suite =
       name + (report.info.seed ? " seed " + std::to_string(*report.info.seed) : "");
   std::string out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
@@ -156,7 +167,8 @@ std::string junit_report(const Report& report) {
   out += "  <testsuite" + attribute("name", suite) + counts;
   if (!report.info.started.empty()) out += attribute("timestamp", report.info.started);
   out += ">\n" + properties_xml(report);
-  for (const Case& c : cases) out += case_xml(c, name);
+  // With the seed in the class name, the cases of a series are distinct and keep their names.
+  for (const Case& c : cases) out += case_xml(c, suite);
   return out + "  </testsuite>\n</testsuites>\n";
 }
 

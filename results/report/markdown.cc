@@ -1,6 +1,7 @@
 #include "results/report/markdown.h"
 
 #include "results/report/markup.h"
+#include "results/report/run_failures.h"
 #include "results/report/words.h"
 
 namespace assay {
@@ -104,6 +105,7 @@ std::string escaped_for_github(std::string_view text, bool property) {
 bool is_good(const Report& report) {
   const Outcome outcome = report.headline.outcome;
   if (outcome == Outcome::kFailed || outcome == Outcome::kInterrupted) return false;
+  if (is_known_failure(report.verdict, report.info)) return true;
   return report.info.expected.empty() ? outcome == Outcome::kValid : report.info.as_expected;
 }
 
@@ -120,6 +122,8 @@ std::string markdown_report(const Report& report) {
   }
   out += "\n| | |\n|---|---|\n";
   for (const auto& [name, text] : report.scope) out += "| " + name + " | " + plain(text) + " |\n";
+  for (const std::string& name : fingerprints(report.verdict)) out += "| fingerprint | " + plain(name) + " |\n";
+  out += failures_markdown(run_failures(report.verdict, report.info));
   put_witness(out, report);
   put_checkers(out, report.verdict);
   const auto& evidence = report.evidence;

@@ -5,6 +5,7 @@
 
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
+#include "results/report/run_failures.h"
 #include "results/report/words.h"
 
 namespace assay {
@@ -200,9 +201,11 @@ std::string text_report(const Report& report, const TextOptions& options) {
     page.row("expected",
              report.info.expected + (report.info.as_expected ? ": as expected" : ": not as expected"));
   }
+  if (!report.info.folder.empty())
+    for (const std::string& name : fingerprints(report.verdict)) page.row("fingerprint", name);
   if (!report.info.folder.empty()) page.row("folder", report.info.folder);
   if (!report.info.rerun.empty()) page.row("rerun", report.info.rerun);
-  return page.take();
+  return page.take() + failures_text(run_failures(report.verdict, report.info));
 }
 
 std::string text_line(const Report& report, const TextOptions& options) {

@@ -6,6 +6,7 @@
 
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/certify/records.h"
+#include "harness/suite/certify/triage.h"
 #include "results/schema.h"
 
 namespace assay {
@@ -58,6 +59,42 @@ TEST(MakeCertificate, OneInvalidRunBreaksItsClauseWhateverTheOthersSay) {
   EXPECT_EQ(clause_of(made, "V4").reason, "p3 lost it");
   EXPECT_EQ(clause_of(made, "V4").cell, "bad");
   EXPECT_EQ(clause_of(made, "V3").word, "valid");
+}
+
+CertificateCell cell_with_known_failure() {
+  CertificateCell known = cell("known", "invalid");
+  known.fingerprints = {"stale-read"};
+  return known;
+}
+
+Certificate beside_known_failure(CertificateCell other) {
+  other.id = "other";
+  Certificate made = make_certificate(raft(), {}, {cell_with_known_failure(), cell_from_value(cell_to_value(other))});
+  triage_failures(raft(), {}, {.entries = {KnownFailure{"stale-read", "<ticket>"}}}, "", made);
+  return made;
+}
+
+TEST(Triage, AKnownFailurePassesCiButTheCertificateStaysInvalid) {
+  const Certificate made = beside_known_failure(cell("", "valid"));
+  EXPECT_EQ(made.word, "invalid");
+  EXPECT_EQ(made.for_ci().word, "valid");
+  EXPECT_THAT(certificate_junit(made), HasSubstr("failures=\"0\" errors=\"0\""));
+  EXPECT_THAT(certificate_html(made), HasSubstr("&lt;ticket&gt;"));
+  for (const auto render : {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+    EXPECT_THAT(render(made), HasSubstr("known: stale-read"));
+}
+
+TEST(Triage, AKnownFailureExcusesNothingElse) {
+  for (const char* word : {"invalid", "blocked", "unknown", "vacuous", "failed"})
+    EXPECT_EQ(beside_known_failure(cell("", word)).for_ci().word, word);
+  EXPECT_EQ(beside_known_failure(cell("", "not played")).for_ci().word, "vacuous");
+  CertificateCell missed = cell("", "valid"), both = cell_with_known_failure(), partial = both;
+  missed.canary_of = "H4";
+  both.fingerprints.emplace_back("lost-update");
+  partial.fully_checked = false;
+  EXPECT_EQ(beside_known_failure(missed).for_ci().word, "vacuous");
+  EXPECT_EQ(beside_known_failure(both).for_ci().word, "invalid");
+  EXPECT_EQ(beside_known_failure(partial).for_ci().word, "invalid");
 }
 
 TEST(MakeCertificate, AThreatThatNeverBitLeavesItsClausesVacuous) {

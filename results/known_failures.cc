@@ -1,0 +1,74 @@
+#include "results/known_failures.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "results/files.h"
+#include "results/schema.h"
+
+namespace assay {
+namespace {
+
+std::optional<std::time_t> end_of_utc_day(const std::string& date) {
+  constexpr std::time_t kSecondsPerDay = 86'400;
+  std::tm day{};
+  if (::strptime(date.c_str(), "%Y-%m-%d", &day) == nullptr) return std::nullopt;
+  const std::time_t start = ::timegm(&day);  // turns February 30 into a day in March
+  if (date != fmt::format("{:04}-{:02}-{:02}", day.tm_year + 1900, day.tm_mon + 1, day.tm_mday))
+    return std::nullopt;
+  return start + kSecondsPerDay;
+}
+
+}  // namespace
+
+const KnownFailure* KnownFailures::find(const std::string& fingerprint) const {
+  const auto entry = std::ranges::find(entries, fingerprint, &KnownFailure::fingerprint);
+  return entry == entries.end() ? nullptr : &*entry;
+}
+
+bool KnownFailures::covers(const std::vector<std::string>& fingerprints) const {
+  return !fingerprints.empty() && std::ranges::all_of(fingerprints, [&](const std::string& one) {
+    const KnownFailure* entry = find(one);
+    return entry != nullptr && !entry->expired;
+  });
+}
+
+Result<KnownFailures> parse_known_failures(const std::string& text, const std::string& file,
+                                           std::time_t now) {
+  const auto json = parse_json(text, file);
+  if (!json) return json.error();
+  if (auto valid = validate_form(*json, "known-failures", text, file); !valid) return valid.error();
+  KnownFailures known;
+  for (const Value& item : json->as_array()) {
+    const auto refuse = [&](const char* member, const char* wanted) {
+      const std::string place =
+          locate_json(text, {std::to_string(known.entries.size()), member}, false);
+      return input_error(fmt::format("{}:{}: {}: expected {}, found {}", file, place, member,
+                                     wanted, item[member].to_json()));
+    };
+    KnownFailure entry{.fingerprint = std::string(item.text_or("fingerprint", "")),
+                       .reason = std::string(item.text_or("reason", "")),
+                       .expires = std::string(item.text_or("expires", ""))};
+    if (entry.fingerprint.empty()) return refuse("fingerprint", "a non-empty string");
+    if (known.find(entry.fingerprint)) return refuse("fingerprint", "each fingerprint only once");
+    if (entry.reason.empty()) return refuse("reason", "a non-empty string");
+    if (item["expires"].is_string()) {
+      const auto end = end_of_utc_day(entry.expires);
+      if (!end) return refuse("expires", "a date such as 2027-01-31");
+      entry.expired = now >= *end;
+    }
+    known.entries.push_back(std::move(entry));
+  }
+  return known;
+}
+
+Result<KnownFailures> read_known_failures(const std::string& path, std::time_t now) {
+  if (path.empty()) return KnownFailures{};
+  const auto text = read_file(path);
+  if (!text) return text.error();
+  return parse_known_failures(*text, path, now);
+}
+
+}  // namespace assay

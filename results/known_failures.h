@@ -1,0 +1,33 @@
+// The file of `--known-failures`: fingerprints that do not fail a command until they expire.
+#pragma once
+
+#include <ctime>
+#include <string>
+#include <vector>
+
+#include "checkers/history/error.h"
+
+namespace assay {
+
+struct KnownFailure {
+  std::string fingerprint;
+  std::string reason;
+  std::string expires;  // the last day on which it applies, "2027-01-31" in UTC; empty: never
+  bool expired = false;
+};
+
+struct KnownFailures {
+  std::vector<KnownFailure> entries;
+
+  const KnownFailure* find(const std::string& fingerprint) const;  // nullptr: not listed
+  // Whether there are fingerprints, and each has an entry that has not expired.
+  bool covers(const std::vector<std::string>& fingerprints) const;
+};
+
+// Errors carry file:line:column.
+Result<KnownFailures> parse_known_failures(const std::string& text, const std::string& file,
+                                           std::time_t now);
+// An empty path yields no entries.
+Result<KnownFailures> read_known_failures(const std::string& path, std::time_t now);
+
+}  // namespace assay
