@@ -1,0 +1,118 @@
+#include "harness/cli/shrink.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
+#include "checkers/history/json_text.h"
+#include "checkers/history/vocabulary.h"
+#include "harness/plan/describe.h"
+#include "harness/suite/default_jobs.h"
+#include "harness/suite/shrink/search.h"
+#include "results/files.h"
+#include "results/fingerprint.h"
+#include "results/store.h"
+
+namespace assay {
+namespace {
+
+Result<std::string> fingerprint_to_shrink(const ShrinkArgs& args, const Verdict& verdict) {
+  const std::vector<std::string> found = fingerprints(verdict);
+  if (found.empty())
+    return input_error(fmt::format("{}: expected an invalid or blocked run, found {}", args.run,
+                                   to_string(verdict.word())));
+  if (args.fingerprint.empty()) return found.front();
+  if (std::ranges::count(found, args.fingerprint) > 0) return args.fingerprint;
+  return input_error(fmt::format("--fingerprint: expected one of the run's ({}), found {:?}",
+                                 fingerprint(verdict), args.fingerprint));
+}
+
+Result<int> shrink_jobs(const ShrinkArgs& args, const TestSpec& spec) {
+  const auto plan = make_plan(spec);
+  if (!plan) return plan.error();
+  const bool shared =
+      !spec.hosts.empty() || spec.base_port || (!plan->starts_nodes && !plan->in_process);
+  if (!shared) return args.jobs > 0 ? args.jobs : default_jobs(spec.target, 3);
+  if (args.jobs <= 1) return 1;
+  return input_error(
+      fmt::format("--jobs: expected 1 because the runs share hosts or ports, found {}", args.jobs));
+}
+
+Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const RunFolder& folder) {
+  TestSpec budget;
+  if (auto set = set_option(budget, "time-limit", args.time_limit); !set) return set.error();
+  const auto verdict = folder.read_verdict();
+  if (!verdict) return verdict.error();
+  const auto wanted = fingerprint_to_shrink(args, *verdict);
+  if (!wanted) return wanted.error();
+  TestSpec spec;
+  if (auto read = read_spec(folder.spec_path(), spec); !read) return read.error();
+  if (!std::filesystem::exists(spec.bin_dir)) spec.bin_dir = own_folder();
+  spec.expect.clear();
+  const auto jobs = shrink_jobs(args, spec);
+  if (!jobs) return jobs.error();
+  const auto history = read_history(folder.history_path());
+  if (!history) return history.error();
+  return ShrinkOptions{.original = {.spec = spec,
+                                    .faults = std::ssize(fault_intervals(*history)),
+                                    .example = folder.path()},
+                       .fingerprint = *wanted,
+                       .suspects = suspect_episodes(*history, *verdict),
+                       .time_limit = budget.time_limit,
+                       .jobs = *jobs};
+}
+
+std::string shrink_json(const ShrinkOptions& options, const ShrinkResult& result,
+                        const std::string& spec_file) {
+  return pretty_json(Value::object({{Symbol("format"), Value("assay-shrink")},
+                                    {Symbol("version"), Value(1)},
+                                    {Symbol("fingerprint"), Value(options.fingerprint)},
+                                    {Symbol("original"), Value(options.original.example)},
+                                    {Symbol("original_faults"), Value(options.original.faults)},
+                                    {Symbol("spec_file"), Value(spec_file)},
+                                    {Symbol("spec"), spec_to_value(result.best.spec)},
+                                    {Symbol("faults"), Value(result.best.faults)},
+                                    {Symbol("runs"), Value(result.best.runs)},
+                                    {Symbol("reproduced"), Value(result.best.reproduced)},
+                                    {Symbol("confirmed"), Value(result.best.is_confirmed())},
+                                    {Symbol("example"), Value(result.best.example)},
+                                    {Symbol("total_runs"), Value(result.runs)},
+                                    {Symbol("harness_failures"), Value(result.harness_failures)}}));
+}
+
+}  // namespace
+
+int shrink_verb(const ShrinkArgs& args) {
+  Console console(
+      {.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
+  const auto run = RunFolder::open(args.run, std::string(kDefaultRuns));
+  if (!run) return fail(run.error());
+  const auto options = read_shrink_options(args, *run);
+  if (!options) return fail(options.error());
+  const auto folder =
+      make_new_folder((std::filesystem::absolute(args.out) / run->name()).lexically_normal());
+  if (!folder) return fail(folder.error());
+  const auto executor = make_process_executor(*folder);
+  const auto result = shrink_failure(*options, *executor, console);
+  if (!result) return fail(result.error());
+
+  const Reproduction& best = result->best;
+  const std::string spec_file = *folder + "/shrunk.json";
+  const std::string json = shrink_json(*options, *result, spec_file);
+  auto written = write_file(spec_file, pretty_json(spec_to_value(best.spec)));
+  if (written) written = write_file(*folder + "/result.json", json);
+  if (!written) return fail(written.error());
+  console.say(fmt::format(
+      "fingerprint  {}\nbefore       {}\nafter        {}\nreproduced   {} of {} fresh runs{}\n"
+      "spec         {}",
+      options->fingerprint, reproduction_size(options->original), reproduction_size(best),
+      best.reproduced, best.runs,
+      best.is_confirmed() ? "" : " (not confirmed: try a longer --time-limit)", spec_file));
+  if (console.json()) std::fputs(json.c_str(), stdout);
+  if (executor->interrupted()) return kExitInterrupted;
+  if (best.is_confirmed()) return kExitValid;
+  return result->harness_failures > 0 ? kExitHarness : kExitUnknown;
+}
+
+}  // namespace assay

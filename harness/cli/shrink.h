@@ -1,0 +1,20 @@
+// `assay shrink`: reduces a stored failure to a small spec.
+#pragma once
+
+#include <string>
+
+#include "harness/cli/verbs.h"
+
+namespace assay {
+
+struct ShrinkArgs {
+  std::string run;
+  std::string fingerprint;  // empty: the run's first
+  std::string time_limit = "2m";
+  std::string out = "results/shrinks";
+  int jobs = 0;  // 0: by target and number of CPUs
+  Voice voice;
+};
+int shrink_verb(const ShrinkArgs& args);
+
+}  // namespace assay

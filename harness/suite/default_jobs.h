@@ -1,0 +1,21 @@
+// How many runs of a target this machine can take at once.
+#pragma once
+
+#include <algorithm>
+#include <cmath>
+#include <string>
+#include <thread>
+
+#include "targets/api/target.h"
+
+namespace assay {
+
+// An overloaded machine makes a correct store look unavailable. Only the bundled stores are known
+// to be light enough for `per_core`, and a described one needs a process per client besides.
+inline int default_jobs(const std::string& target, double per_core) {
+  if (target != "raft" && target != "memory" && !target.starts_with("naive-"))
+    per_core = std::min(per_core, find_target(target) != nullptr ? 1.0 : 0.5);
+  return std::max(1, static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
+}
+
+}  // namespace assay

@@ -1,0 +1,135 @@
+#include "harness/suite/shrink/candidates.h"
+
+#include <algorithm>
+
+#include "checkers/history/vocabulary.h"
+#include "nemesis/nemesis.h"
+#include "nemesis/sequences.h"
+
+namespace assay {
+namespace {
+
+using SequenceNames = std::vector<std::string>;
+
+// When the earliest witness was complete; kNever if none has operations.
+Nanos first_witness_time(const History& history, const Verdict& verdict) {
+  Nanos first = kNever;
+  const Witness witness = verdict.witness.value_or(Witness{});
+  if (!witness.operations.empty() && witness.operations.back() < history.size()) {
+    const Operation last = history[witness.operations.back()];
+    first = last.type() == OpType::kOk ? last.return_time() : last.invoke_time();
+  }
+  for (const Verdict& child : verdict.children)
+    first = std::min(first, first_witness_time(history, child));
+  return first;
+}
+
+void keep_only_faults(TestSpec& spec, const std::vector<FaultSpec>& faults) {
+  spec.nemesis = faults;
+  std::erase_if(spec.set, [&](const auto& setting) {
+    const std::string kind = setting.first.substr(0, setting.first.find('.'));
+    return find_nemesis(kind) != nullptr && std::ranges::count(faults, kind, &FaultSpec::kind) == 0;
+  });
+  if (!faults.empty()) return;
+  spec.sequences.reset();
+  spec.min_faults = spec.max_faults = 0;
+}
+
+// A short paced run of exactly `count` faults or sequences.
+TestSpec with_episodes(TestSpec spec, const std::vector<FaultSpec>& faults, int count) {
+  spec.fault_duration.reset();
+  spec.nemesis_interval.reset();
+  spec.min_faults = spec.max_faults = count;
+  spec.time_limit = std::min(spec.time_limit, seconds(1 + count));
+  keep_only_faults(spec, faults);
+  return spec;
+}
+
+void guess_from_episode(TestSpec spec, const SuspectEpisode& suspect, int count,
+                        std::vector<TestSpec>& guesses) {
+  std::vector<FaultSpec> kinds = suspect.faults;
+  for (FaultSpec& kind : kinds) kind.shapes.clear();  // sequences choose their own victims
+  if (!suspect.sequence.empty()) spec.sequences = SequenceNames{suspect.sequence};
+  guesses.push_back(with_episodes(spec, kinds, count));
+  spec.sequences = SequenceNames{};
+  for (const FaultSpec& fault : suspect.faults) {
+    guesses.push_back(with_episodes(spec, {fault}, count));
+    guesses.push_back(with_episodes(spec, {FaultSpec{fault.kind, {"leader"}}}, count));
+  }
+}
+
+void reduce_nodes(TestSpec& spec) { spec.nodes = spec.nodes.value_or(0) > 3 ? 3 : 1; }
+void reduce_clients(TestSpec& spec) {
+  spec.concurrency = std::max(1, spec.concurrency.value_or(0) / 2);
+}
+void reduce_keys(TestSpec& spec) { spec.keys = spec.keys == 0 ? 4 : (spec.keys + 3) / 4; }
+void reduce_duration(TestSpec& spec) {
+  spec.time_limit =
+      std::min(spec.time_limit, seconds(1) * std::max<int64_t>(1, spec.time_limit / seconds(2)));
+}
+
+}  // namespace
+
+std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdict& verdict) {
+  Nanos anomaly = first_witness_time(history, verdict);
+  for (const NodeExit& exit : node_exits(history))
+    if (!exit.expected) anomaly = std::min(anomaly, exit.time);
+
+  std::map<Nanos, SuspectEpisode> by_end{{kNever, {}}};
+  for (const Observation& line : history.observations()) {
+    if (line.op.f.text() != "episode") continue;
+    const std::string name(line.op.value.text_or("name", ""));
+    by_end[line.op.time].sequence = find_sequence(name) != nullptr ? name : "";
+  }
+  for (const FaultInterval& fault : fault_intervals(history)) {
+    // An episode's first fault may have the time at which the previous one was recorded.
+    auto& faults = by_end.upper_bound(std::min(fault.asked, kNever - Nanos{1}))->second.faults;
+    if (fault.asked > anomaly && faults.empty()) continue;
+    std::erase_if(faults, [&](const FaultSpec& other) { return other.kind == fault.kind; });
+    faults.insert(faults.begin(), FaultSpec{fault.kind, {fault.shape}});
+  }
+  std::vector<SuspectEpisode> suspects;
+  for (auto episode = by_end.rbegin(); episode != by_end.rend() && suspects.size() < 2; ++episode)
+    if (!episode->second.faults.empty()) suspects.push_back(episode->second);
+  return suspects;
+}
+
+std::vector<TestSpec> guess_specs(const TestSpec& spec,
+                                  const std::vector<SuspectEpisode>& suspects) {
+  if (!spec.script.is_null()) return {};  // a script injects its own faults
+  std::vector<TestSpec> guesses{with_episodes(spec, {}, 2)};
+  for (const SuspectEpisode& suspect : suspects)
+    for (const int count : {1, 3}) guess_from_episode(spec, suspect, count, guesses);
+  if (spec.nemesis) guesses.push_back(with_episodes(spec, *spec.nemesis, 3));
+  return guesses;
+}
+
+std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
+  std::vector<TestSpec> specs;
+  const auto copy = [&]() -> TestSpec& { return specs.emplace_back(spec); };
+  if (spec.max_faults > 1) {
+    TestSpec& fewer = copy();
+    fewer.min_faults = fewer.max_faults = (spec.max_faults + 1) / 2;
+  } else if (spec.max_faults == 0 && spec.min_faults > 0) {
+    copy().min_faults /= 2;
+  }
+  const auto faults = spec.nemesis.value_or(std::vector<FaultSpec>{});
+  for (ptrdiff_t i = 0; i < std::ssize(faults); ++i) {
+    auto others = faults;
+    others.erase(others.begin() + i);
+    keep_only_faults(copy(), others);
+  }
+  // Several steps at once, because every step costs a round of runs.
+  TestSpec& combined = copy();
+  if (spec.nodes > 3) reduce_nodes(combined);
+  reduce_clients(combined);
+  reduce_duration(combined);
+  for (const auto reduce : {reduce_nodes, reduce_duration, reduce_clients, reduce_keys})
+    reduce(copy());
+  if (!faults.empty()) copy().sequences = SequenceNames{};
+  const SequenceNames sequences = spec.sequences.value_or(SequenceNames{});
+  for (const std::string& name : sequences) copy().sequences = SequenceNames{name};
+  return specs;
+}
+
+}  // namespace assay

@@ -1,0 +1,28 @@
+// The smaller specs that `assay shrink` tries. Some may not be possible for the target.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/checker.h"
+#include "harness/plan/spec.h"
+
+namespace assay {
+
+// A fault or fault sequence that came shortly before the first anomaly.
+struct SuspectEpisode {
+  std::string sequence;           // empty: a single fault, or the run ended before it was recorded
+  std::vector<FaultSpec> faults;  // one per kind, with the shape that it last had
+};
+
+// At most two, the latest first.
+std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdict& verdict);
+
+// Short runs without faults, or with only the suspects. The most promising come first.
+std::vector<TestSpec> guess_specs(const TestSpec& spec,
+                                  const std::vector<SuspectEpisode>& suspects);
+
+// Specs that are one step smaller.
+std::vector<TestSpec> reduced_specs(const TestSpec& spec);
+
+}  // namespace assay

@@ -1,0 +1,200 @@
+#include "harness/suite/shrink/search.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/rng.h"
+#include "harness/plan/plan.h"
+#include "harness/suite/runner.h"
+#include "results/fingerprint.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+class Shrinker {
+ public:
+  Shrinker(const ShrinkOptions& options, Executor& executor, Console& console)
+      : options_(options),
+        executor_(executor),
+        console_(console),
+        seeds_(Rng(options.original.spec.seed.value_or(0)).stream("shrink")),
+        deadline_(options.time_limit / 5 * 3) {}
+
+  Result<ShrinkResult> run() {
+    accept(options_.original);
+    while (!stopped() && executor_.now() < deadline_) {
+      const std::vector<TestSpec> batch = next_batch();
+      if (batch.empty()) break;
+      try_batch(batch);
+    }
+    deadline_ = options_.time_limit;
+    confirm();
+    if (error_) return *error_;
+    return result_;
+  }
+
+ private:
+  static constexpr int64_t kFewFaults = 3;
+  static constexpr int kTriesMax = 2;  // per candidate, each with another seed
+  static constexpr int kConfirmationRuns = 12;
+
+  static std::string identity(TestSpec spec) {
+    spec.seed.reset();
+    return spec_to_value(spec).to_json();
+  }
+
+  bool stopped() const { return error_ || executor_.interrupted(); }
+
+  void accept(const Reproduction& candidate) {
+    tries_[identity(candidate.spec)] = kTriesMax;
+    accepted_.push_back(candidate);
+    console_.note("shrinking from " + reproduction_size(candidate));
+  }
+
+  std::vector<TestSpec> candidates() const {
+    const Reproduction& best = accepted_.back();
+    std::vector<TestSpec> specs;
+    if (accepted_.size() == 1 || best.faults > kFewFaults)
+      specs = guess_specs(best.spec, options_.suspects);
+    for (TestSpec& spec : reduced_specs(best.spec)) specs.push_back(std::move(spec));
+    std::vector<TestSpec> possible;
+    std::set<std::string> seen;
+    for (TestSpec& spec : specs) {
+      const auto plan = make_plan(spec);
+      if (!plan) continue;
+      spec.concurrency = plan->concurrency;  // rounded up to whole groups
+      if (seen.insert(identity(spec)).second) possible.push_back(std::move(spec));
+    }
+    return possible;
+  }
+
+  // The seed is part of a candidate: it decides the victims and the variant of a sequence.
+  std::vector<TestSpec> next_batch() {
+    const std::vector<TestSpec> specs = candidates();
+    std::vector<TestSpec> batch;
+    for (int tries = 0; tries < kTriesMax; ++tries) {
+      for (TestSpec spec : specs) {
+        if (std::ssize(batch) == options_.jobs) return batch;
+        int& tried = tries_[identity(spec)];
+        if (tried != tries) continue;
+        if (tried++ > 0) spec.seed = seeds_.below(1'000'000'000);
+        batch.push_back(std::move(spec));
+      }
+    }
+    return batch;
+  }
+
+  void try_batch(const std::vector<TestSpec>& batch) {
+    const int64_t faults_max = std::max(accepted_.back().faults, kFewFaults);
+    const int runs = std::clamp(options_.jobs, 4, 6);
+    std::vector<Reproduction> screened = measure(batch, 1, "screen");
+    std::ranges::stable_sort(screened, {}, &Reproduction::faults);
+    for (const Reproduction& candidate : screened) {
+      if (candidate.reproduced == 0 || candidate.faults > faults_max) continue;
+      const Reproduction repeated = measure({candidate.spec}, runs, "repeat").front();
+      // Well above one half, because the luckiest of many candidates gets through.
+      if (4 * repeated.reproduced >= 3 * runs && repeated.faults <= faults_max)
+        return accept(repeated);
+      if (repeated.is_confirmed() && !runner_up_) runner_up_ = repeated;
+    }
+  }
+
+  void confirm() {
+    if (runner_up_ && runner_up_->faults <= kFewFaults &&
+        (accepted_.size() == 1 || accepted_.back().faults > kFewFaults))
+      accepted_.push_back(*runner_up_);
+    Reproduction& best = result_.best;
+    best = accepted_.back();
+    best.runs = best.reproduced = 0;
+    // There is rarely time to step back through every accepted spec.
+    for (size_t index = accepted_.size() - 1;; index /= 2) {
+      console_.note("confirming " + reproduction_size(accepted_[index]));
+      const Reproduction fresh =
+          measure({accepted_[index].spec}, kConfirmationRuns, "confirm").front();
+      if (fresh.is_confirmed() || fresh.reproduced > best.reproduced ||
+          (best.runs == 0 && fresh.runs > 0))
+        best = fresh;
+      if (best.is_confirmed() || index == 0 || fresh.runs < kConfirmationRuns) return;
+    }
+  }
+
+  std::vector<Reproduction> measure(const std::vector<TestSpec>& specs, size_t runs,
+                                    const char* stage) {
+    std::vector<Reproduction> measured(specs.size());
+    for (size_t i = 0; i < specs.size(); ++i) measured[i].spec = specs[i];
+    if (stopped()) return measured;
+    SuiteOptions suite{.size = specs.size() * runs,
+                       .jobs = options_.jobs,
+                       .attempts_max = 1,
+                       .deadline = deadline_};
+    suite.test_case = [&, round = ++rounds_](size_t index) {
+      return TestCase{.id = fmt::format("{}-{}-{}", stage, round, index + 1),
+                      .spec = specs[index / runs]};
+    };
+    suite.on_attempt = [&](const Attempt& attempt) {
+      count(attempt, measured[attempt.test_case / runs]);
+      return SuiteControl::kContinue;
+    };
+    Console quiet({.verbosity = -1});
+    if (const auto end = run_suite(suite, executor_, quiet); !end) error_ = end.error();
+    for (const Reproduction& one : measured)
+      if (one.runs > 0)
+        console_.note(
+            fmt::format("  {} of {}: {}", one.reproduced, one.runs, reproduction_size(one)));
+    return measured;
+  }
+
+  void count(const Attempt& attempt, Reproduction& candidate) {
+    if (attempt.outcome() == RunOutcome::kInterrupted) return;
+    ++result_.runs;
+    ++candidate.runs;
+    if (attempt.outcome() == RunOutcome::kFailed) {
+      ++result_.harness_failures;
+      console_.error(report::printable(attempt.reason));
+    }
+    int64_t faults = 0;
+    if (const Value& kinds = attempt.printed["faults"]; kinds.is_object())
+      for (const auto& [kind, counts] : kinds.as_object()) faults += counts.int_or("started", 0);
+    candidate.faults = std::max(candidate.faults, faults);
+    if (is_violation(attempt.outcome()) && attempt.verdict &&
+        std::ranges::count(fingerprints(*attempt.verdict), options_.fingerprint) > 0) {
+      ++candidate.reproduced;
+      candidate.example = attempt.run_folder;
+    }
+  }
+
+  const ShrinkOptions& options_;
+  Executor& executor_;
+  Console& console_;
+  Rng seeds_;
+  Nanos deadline_;
+  std::vector<Reproduction> accepted_;     // the original, then ever smaller specs
+  std::optional<Reproduction> runner_up_;  // the first that narrowly missed acceptance
+  std::map<std::string, int> tries_;       // by identity
+  int rounds_ = 0;
+  ShrinkResult result_;
+  std::optional<Error> error_;
+};
+
+}  // namespace
+
+Result<ShrinkResult> shrink_failure(const ShrinkOptions& options, Executor& executor,
+                                    Console& console) {
+  return Shrinker(options, executor, console).run();
+}
+
+std::string reproduction_size(const Reproduction& reproduction) {
+  const TestSpec& spec = reproduction.spec;
+  std::string faults(spec_to_value(spec).text_or("nemesis", "none"));
+  if (spec.sequences && spec.sequences->size() == 1) faults += " in " + spec.sequences->front();
+  return fmt::format("{} ({}), {}, {}, {}{}",
+                     report::counted(reproduction.faults, "fault", "faults"), faults,
+                     report::counted(spec.nodes.value_or(0), "node", "nodes"),
+                     report::counted(spec.concurrency.value_or(0), "client", "clients"),
+                     spec.keys > 0 ? report::counted(spec.keys, "key, ", "keys, ") : "",
+                     format_duration(spec.time_limit));
+}
+
+}  // namespace assay

@@ -1,0 +1,46 @@
+// The search of `assay shrink`. Runs are not deterministic, so a candidate passes three stages:
+// one run screens it, several more accept it, and fresh runs measure the reproduction rate.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/console.h"
+#include "harness/suite/executor.h"
+#include "harness/suite/shrink/candidates.h"
+
+namespace assay {
+
+// A spec and what its runs showed.
+struct Reproduction {
+  TestSpec spec;
+  int64_t faults = 0;  // the most that one run injected
+  int runs = 0;
+  int reproduced = 0;
+  std::string example;  // the folder of a run that reproduced the failure
+
+  bool is_confirmed() const { return runs >= 4 && 2 * reproduced >= runs; }
+};
+
+struct ShrinkOptions {
+  Reproduction original;
+  std::string fingerprint;
+  std::vector<SuspectEpisode> suspects;
+  Nanos time_limit = seconds(120);  // on the executor's clock; runs that have begun may finish
+  int jobs = 1;
+};
+
+struct ShrinkResult {
+  Reproduction best;  // counts only confirmation runs
+  int runs = 0;
+  int harness_failures = 0;  // these count as runs that did not reproduce
+};
+
+// Returns the best spec so far when interrupted. An error means that a run could not be started.
+Result<ShrinkResult> shrink_failure(const ShrinkOptions& options, Executor& executor,
+                                    Console& console);
+
+// "1 fault (partition), 3 nodes, 5 clients, 2 s"
+std::string reproduction_size(const Reproduction& reproduction);
+
+}  // namespace assay
