@@ -45,7 +45,9 @@ class LintTest(unittest.TestCase):
                  ("script", "#!/bin/sh\nls $1\n", "SC2086"),
                  ("style_test.py", "import os\n", "F401"),
                  ("typed.py", "x: int = ''\n", "Incompatible types"),
-                 ("page.js", "let x;\n", "page.js: no linter")]
+                 ("page.js", "let x;\n", "no-unused-vars"),
+                 ("typed.js", "document.title = 1;\n", "TS2322"),
+                 ("tool.rb", "x = 1\n", "tool.rb: no linter")]
         for name, text, _ in cases:
             self.write(name, text)
         report = self.lint(1)
