@@ -148,6 +148,36 @@ Result<std::string> make_new_folder(const std::string& wanted) {
   return path;
 }
 
+Result<void> sync_folder(const std::string& path) {
+  const Descriptor folder(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (folder.get() < 0 || ::fsync(folder.get()) != 0) return cannot_write(path, errno);
+  return {};
+}
+
+uint64_t disk_usage(const std::string& path) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) != 0) return 0;
+  uint64_t bytes = static_cast<uint64_t>(status.st_blocks) * 512;
+  if (!S_ISDIR(status.st_mode)) return bytes;
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(path, error), end; !error && it != end; it.increment(error))
+    bytes += disk_usage(it->path());
+  return bytes;
+}
+
+bool reports_full_disk(std::string_view message) {
+  return message.find(cause(ENOSPC)) != message.npos || message.find(cause(EDQUOT)) != message.npos;
+}
+
+SpaceReserve::SpaceReserve(const std::string& folder, int64_t bytes)
+    : fd_(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)) {
+  if (fd_ >= 0 && ::fallocate(fd_, 0, 0, bytes) != 0) release();
+}
+
+void SpaceReserve::release() {
+  if (fd_ >= 0) ::close(std::exchange(fd_, -1));
+}
+
 Result<FolderLock> FolderLock::take(const std::string& folder) {
   FolderLock lock(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (lock.fd_ < 0) return input_error("cannot read " + folder + ": " + cause(errno));

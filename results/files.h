@@ -2,6 +2,7 @@
 // Any thread; two writers of one path do not mix, the later one wins.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -25,6 +26,29 @@ Result<void> make_folders(const std::string& path);
 
 // A folder that is new: `wanted`, or where that is there already, with -2, -3, … at its end.
 Result<std::string> make_new_folder(const std::string& wanted);
+
+// Makes the folder's entries durable.
+Result<void> sync_folder(const std::string& path);
+
+// The bytes that a file, or a folder with its content, takes on disk. Links are not followed.
+uint64_t disk_usage(const std::string& path);
+
+// Whether an error message names a full file system or an exhausted quota as its cause.
+bool reports_full_disk(std::string_view message);
+
+// Disk space that is set aside until release(), if the file system has it. It is an unnamed file,
+// so a killed process leaves nothing behind.
+class SpaceReserve {
+ public:
+  SpaceReserve(const std::string& folder, int64_t bytes);
+  SpaceReserve(const SpaceReserve&) = delete;
+  SpaceReserve& operator=(const SpaceReserve&) = delete;
+  ~SpaceReserve() { release(); }
+  void release();
+
+ private:
+  int fd_;
+};
 
 // A folder held for one process, as long as the object lives. An input error that names the folder
 // where another holds it.

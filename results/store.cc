@@ -3,7 +3,10 @@
 #include <filesystem>
 #include <system_error>
 
+#include "checkers/history/formats/compressed.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/output_file.h"
 #include "results/files.h"
 #include "results/schema.h"
 #include "results/verdict_json.h"
@@ -14,6 +17,14 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr size_t kPartMax = 40;
+constexpr const char* kPlainHistory = "history.jsonl";
+constexpr const char* kCompressedHistory = "history.jsonl.zst";
+constexpr const char* kPrunedMarker = "pruned";
+// Replaces the report, because certificates link to it.
+constexpr std::string_view kPrunedReport =
+    "<!doctype html><html lang=\"en\"><title>Pruned run</title><p>This run was valid. Its history, "
+    "logs and report were pruned to save disk space. Its <a href=\"verdict.json\">verdict</a> and "
+    "<a href=\"spec.json\">spec</a> remain.</p></html>\n";
 
 std::string sanitised(std::string_view part) {
   std::string out;
@@ -28,6 +39,13 @@ std::string sanitised(std::string_view part) {
 bool exists(const std::string& path) {
   std::error_code ignored;
   return fs::exists(path, ignored);
+}
+
+Result<void> remove_stored(const std::string& path) {
+  std::error_code error;
+  fs::remove_all(path, error);
+  if (error) return environment_error(fmt::format("cannot remove {}: {}", path, error.message()));
+  return {};
 }
 
 // A path without the links at its end, still relative where it was: names are for people.
@@ -106,6 +124,12 @@ std::string run_folder_name(const RunName& name, std::time_t now) {
          sanitised(name.faults) + "-" + std::to_string(name.seed);
 }
 
+std::string history_path_in(const std::string& run_folder) {
+  const std::string plain = run_folder + "/" + kPlainHistory;
+  const std::string compressed = run_folder + "/" + kCompressedHistory;
+  return !exists(plain) && exists(compressed) ? compressed : plain;
+}
+
 std::string RunFolder::name() const { return fs::path(path_).filename().string(); }
 
 Result<RunFolder> RunFolder::create(const std::string& runs, const RunName& name, std::time_t now) {
@@ -165,6 +189,47 @@ Result<Verdict> RunFolder::read_verdict() const {
   Result<std::string> text = read_file(verdict_path());
   if (!text) return text.error();
   return verdict_from_json(*text, verdict_path());
+}
+
+Result<std::string> RunFolder::stored_history() const {
+  if (!pruned_hash()) return history_path();
+  return input_error(fmt::format("{}: expected a history, found a valid run that was pruned", path_));
+}
+
+Result<void> RunFolder::compress_history() const {
+  auto source = open_source(file(kPlainHistory));
+  if (!source) return source.error();
+  auto output = OutputFile::open(file(kCompressedHistory));
+  if (!output) return output.error();
+  const auto sink = packed(Packing::kZstd, std::move(*output));
+  while (true) {
+    const auto block = read_head(**source, 1 << 16);
+    if (!block) return block.error();
+    if (block->empty()) break;
+    if (auto written = sink->write(*block); !written) return written;
+  }
+  if (auto closed = sink->close(); !closed) return closed;
+  if (auto synced = sync_folder(path_); !synced) return synced;
+  return remove_stored(file(kPlainHistory));
+}
+
+Result<void> RunFolder::prune(std::string_view history_hash) const {
+  // These go first, to make room for the marker on a full disk.
+  for (const std::string& path : {file("nodes"), log_path(), junit_path(), summary_path(), report_path()})
+    if (auto removed = remove_stored(path); !removed) return removed;
+  auto done = write_file(report_path(), kPrunedReport);
+  if (done) done = write(kPrunedMarker, history_hash);
+  if (done) done = sync_folder(path_);
+  if (done) done = remove_stored(file(kCompressedHistory));
+  if (done) done = remove_stored(file(kPlainHistory));
+  return done;
+}
+
+std::optional<std::string> RunFolder::pruned_hash() const {
+  if (exists(history_path())) return std::nullopt;
+  auto hash = read_file(file(kPrunedMarker));
+  if (!hash) return std::nullopt;
+  return std::move(*hash);
 }
 
 Result<void> append_index(const std::string& runs, const IndexLine& line) {

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <ctime>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,9 @@ std::string utc_stamp(std::time_t now);
 // capped at 40 characters.
 std::string run_folder_name(const RunName& name, std::time_t now);
 
+// The history of the run in this folder: history.jsonl, unless there is only history.jsonl.zst.
+std::string history_path_in(const std::string& run_folder);
+
 class RunFolder {
  public:
   // Makes a new folder below `runs` (which is made as well), with nodes/ in it, and points `latest`
@@ -53,7 +57,7 @@ class RunFolder {
 
   std::string file(std::string_view name) const { return path_ + "/" + std::string(name); }
   std::string spec_path() const { return file("spec.json"); }
-  std::string history_path() const { return file("history.jsonl"); }
+  std::string history_path() const { return history_path_in(path_); }
   std::string verdict_path() const { return file("verdict.json"); }
   std::string report_path() const { return file("report.html"); }
   std::string junit_path() const { return file("junit.xml"); }
@@ -71,6 +75,17 @@ class RunFolder {
 
   Result<Value> read_spec() const;
   Result<Verdict> read_verdict() const;
+
+  // history_path() for readers: an input error if the history was pruned.
+  Result<std::string> stored_history() const;
+  // Replaces the finished history with a compressed copy. After an error the plain one remains.
+  Result<void> compress_history() const;
+
+  // Removes the history, logs and reports, after recording that in the file "pruned". The spec and
+  // the verdict stay.
+  Result<void> prune(std::string_view history_hash) const;
+  // The hash given to prune(), if that has removed the history.
+  std::optional<std::string> pruned_hash() const;
 
  private:
   explicit RunFolder(std::string path) : path_(std::move(path)) {}

@@ -60,6 +60,7 @@ Result<std::optional<RunFolder>> folder_of(const std::string& path, std::string&
   }
   auto folder = RunFolder::open(path, std::string(kDefaultRuns));
   if (!folder) return folder.error();
+  if (auto stored = folder->stored_history(); !stored) return stored.error();
   return std::optional<RunFolder>(std::move(*folder));
 }
 
@@ -204,6 +205,7 @@ int check_verb(const CheckArgs& args) {
 int report_verb(const ReportArgs& args) {
   auto folder = RunFolder::open(args.run, std::string(kDefaultRuns));
   if (!folder) return fail(folder.error());
+  if (auto stored = folder->stored_history(); !stored) return fail(stored.error());
   std::unique_ptr<OutputFile> out;
   const std::string history_path = folder->history_path();
   if (auto apart = no_output_is_input(history_path, {args.out.value_or("")}); !apart)

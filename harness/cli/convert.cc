@@ -30,7 +30,7 @@ Result<std::string> file_to_read(const std::string& path) {
   if (*file) return **file;
   auto folder = RunFolder::open(path, std::string(kDefaultRuns));
   if (!folder) return folder.error();
-  return folder->history_path();
+  return folder->stored_history();
 }
 
 // Also of a file that is not there yet.
@@ -65,7 +65,7 @@ Result<std::optional<std::string>> history_file(const std::string& path) {
   if (!is_there(path) && !(bare && is_there(fs::path(kDefaultRuns) / path)))
     return input_error("there is no file or folder \"" + path + "\"" +
                        (bare ? ", nor a run of that name in " + std::string(kDefaultRuns) : ""));
-  if (fs::exists(fs::path(path) / "history.jsonl", ignored)) return std::optional<std::string>();
+  if (fs::exists(history_path_in(path), ignored)) return std::optional<std::string>();
   auto found = jepsen_history_in(path);
   if (!found) return std::optional<std::string>();
   if (!*found) return found->error();

@@ -140,7 +140,7 @@ class Calibration {
     const RoundsOptions options{.folder = fmt::format("{}/bugs/{}", folder_.path, bug.name),
                                 .jobs = options_.jobs,
                                 .fail_fast = bug.name != kCorrectStore,
-                                .discard_valid = true};
+                                .storage = {.keep_valid_bytes = 0}};
     CertifyRequest request = folder_.request;
     request.bin_dir = options.folder + "/bin";
     if (auto installed = install_store(bug, request.bin_dir); !installed) return installed.error();

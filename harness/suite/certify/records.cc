@@ -1,6 +1,9 @@
 #include "harness/suite/certify/records.h"
 
+#include <sys/stat.h>
+
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <sstream>
 
@@ -20,6 +23,24 @@ std::string relative_to(const std::string& path, const std::string& folder) {
   std::error_code error;
   const fs::path relative = fs::relative(path, folder, error);
   return error || relative.empty() ? path : relative.string();
+}
+
+// A suite asks for the hashes of its programs several times per test case, so a file is read again
+// only if its inode has changed. As in git's index, a fresh timestamp is not trusted: a second
+// change could get the same one.
+Result<std::string> hash_program(const std::string& path) {
+  struct Hashed {
+    std::string inode_state, hash;
+  };
+  thread_local std::map<std::string, Hashed> cache;
+  struct stat status {};
+  if (::stat(path.c_str(), &status) != 0 || status.st_ctime + 2 >= std::time(nullptr)) return hash_file(path);
+  const std::string state = fmt::format("{} {} {} {}.{}", status.st_dev, status.st_ino, status.st_size,
+                                        status.st_ctime, status.st_ctim.tv_nsec);
+  if (cache[path].inode_state == state) return cache[path].hash;
+  auto hash = hash_file(path);
+  if (hash) cache[path] = {state, *hash};
+  return hash;
 }
 
 // "partition bit" of the non-vacuity checker's counts.
@@ -64,7 +85,7 @@ Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestS
   if (!plan) return plan.error();
   std::vector<std::pair<std::string, std::string>> programs;
   for (const std::string& path : plan->target->binaries(plan->layout)) {
-    auto hash = hash_file(path);
+    auto hash = hash_program(path);
     if (!hash) return hash.error();
     programs.emplace_back(fs::path(path).filename(), *hash);
   }
@@ -115,7 +136,7 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const A
   if (result.run_folder.empty()) return record;
   record.run_folder = relative_to(result.run_folder, folder);
   record.rerun = "assay rerun " + result.run_folder;
-  if (auto hash = hash_file(result.run_folder + "/history.jsonl")) record.history_hash = *hash;
+  if (auto hash = hash_history(history_path_in(result.run_folder))) record.history_hash = *hash;
   return record;
 }
 
@@ -134,16 +155,27 @@ bool shows_violation(const CertificateCell& record) {
   return record.canary_of.empty() && outcome && is_violation(*outcome);
 }
 
-void add_attempt(std::vector<CertificateCell>& records, CertificateCell attempt) {
-  const auto last = std::find_if(records.begin(), records.end(),
-                                 [&](const CertificateCell& old) { return old.id == attempt.id; });
-  if (last != records.end()) {
+void RecordSet::add(CertificateCell attempt) {
+  const auto [slot, is_first] = by_id_.try_emplace(attempt.id);
+  if (!is_first) {
+    const auto last = slot->second;
     attempt.earlier_attempts = std::exchange(last->earlier_attempts, {});
     const bool is_recheck = !attempt.run_folder.empty() && attempt.run_folder == last->run_folder;
     if (!is_recheck && parse_outcome(last->word)) attempt.earlier_attempts.push_back(std::move(*last));
-    records.erase(last);
+    records_.erase(last);
   }
-  records.push_back(std::move(attempt));
+  slot->second = records_.insert(records_.end(), std::move(attempt));
+}
+
+const CertificateCell* RecordSet::find(const std::string& id) const {
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : &*found->second;
+}
+
+std::vector<CertificateCell> RecordSet::take_all() {
+  by_id_.clear();
+  auto all = std::exchange(records_, {});
+  return {std::make_move_iterator(all.begin()), std::make_move_iterator(all.end())};
 }
 
 void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records) {
@@ -169,6 +201,7 @@ Result<Records> read_records(const std::string& folder) {
   auto text = read_file(cells_path(folder));
   if (!text) return text.error();
   std::istringstream lines(*text);
+  RecordSet cells;
   int number = 1;
   for (std::string line; std::getline(lines, line); ++number) {
     if (line.empty()) continue;
@@ -179,8 +212,9 @@ Result<Records> read_records(const std::string& folder) {
                                  valid.error().message.substr(2) + ": repeating its run");
       continue;
     }
-    add_attempt(records.cells, cell_from_value(*value));
+    cells.add(cell_from_value(*value));
   }
+  records.cells = cells.take_all();
   return records;
 }
 

@@ -1,6 +1,7 @@
 // The records of a certificate's folder: cells.jsonl, its request, and the keys of its runs.
 #pragma once
 
+#include <list>
 #include <map>
 #include <string>
 #include <vector>
@@ -28,8 +29,22 @@ void take_verdict(const Verdict& verdict, CertificateCell& record);
 // Whether a run of the target, not of a negative control, was invalid or blocked.
 bool shows_violation(const CertificateCell& record);
 
-// Makes the attempt the record of its test case. The previous record becomes an earlier attempt.
-void add_attempt(std::vector<CertificateCell>& records, CertificateCell attempt);
+// One record per test case, in the order in which their last attempts finished.
+class RecordSet {
+ public:
+  RecordSet() = default;
+  RecordSet(const RecordSet&) = delete;
+  RecordSet& operator=(const RecordSet&) = delete;
+
+  // Makes the attempt the record of its test case. The previous record becomes an earlier attempt.
+  void add(CertificateCell attempt);
+  const CertificateCell* find(const std::string& id) const;
+  std::vector<CertificateCell> take_all();
+
+ private:
+  std::list<CertificateCell> records_;
+  std::map<std::string, std::list<CertificateCell>::iterator> by_id_;
+};
 
 // Adds a blank record for each test case that has none.
 void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <filesystem>
 #include <thread>
 
 #include "checkers/history/formatting.h"
@@ -23,9 +22,11 @@ class RoundRunner {
     auto stored = read_records(options_.folder);
     if (!stored) return stored.error();
     for (const std::string& warning : stored->warnings) console_.note(warning);
-    result_.records = std::move(stored->cells);
-    for (const CertificateCell& record : result_.records)
+    for (CertificateCell& record : stored->cells) {
       spent_before_ = std::max(spent_before_, milliseconds(record.elapsed_ms));
+      if (auto retained = retention_.add(record); !retained) return retained.error();
+      remember(std::move(record));
+    }
 
     for (int round = 0; round < request_.profile.rounds && result_.end == SuiteEnd::kCompleted;
          ++round) {
@@ -35,10 +36,17 @@ class RoundRunner {
       if (suite->cells.empty()) break;
       if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
       const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
-      if (!end) return end.error();
-      if (error_) return *error_;
-      result_.end = *end;
+      if (!end) error_ = end.error();
+      result_.end = error_ ? SuiteEnd::kStopped : *end;
+      if (round > 0)
+        for (const SuiteCell& cell : suite->cells) keys_.erase(cell.cell.id);
     }
+    if (error_) {
+      if (!violated_ || !reports_full_disk(error_->message)) return *error_;
+      console_.error(error_->message);
+      result_.disk_filled = true;
+    }
+    result_.records = records_.take_all();
     return std::move(result_);
   }
 
@@ -49,6 +57,7 @@ class RoundRunner {
     options.test_case = [&](size_t index) {
       TestCase test_case = cells[index].cell;
       test_case.spec.fail_fast |= options_.fail_fast;
+      test_case.spec.compress |= options_.storage.compress;
       // Every other round stays broad: named sequences leave out the single faults.
       if (round % 2 == 1 && !test_case.spec.sequences)
         test_case.spec.sequences = least_reached(cells[index]);
@@ -91,32 +100,36 @@ class RoundRunner {
                     static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
   }
 
-  bool must_stop() const {
-    return options_.fail_fast &&
-           std::any_of(result_.records.begin(), result_.records.end(), shows_violation);
+  bool must_stop() const { return options_.fail_fast && violated_; }
+
+  // Keeps running totals, so that a test case costs the same however many came before it.
+  void remember(CertificateCell record) {
+    violated_ |= shows_violation(record);
+    for (const auto& [situation, count] : total_coverage({record})) coverage_[situation] += count;
+    records_.add(std::move(record));
   }
 
   // The less often reached half of the situations that applied to the case in the first round.
   // Aiming at unreached ones alone would waste every round on those that a store cannot reach.
   std::optional<std::vector<std::string>> least_reached(const SuiteCell& cell) const {
     const CertificateCell* first = recorded(cell.name);
-    if (first == nullptr || first->coverage.empty()) return std::nullopt;
-    const auto total = total_coverage(result_.records);
+    if (first == nullptr || !first->canary_of.empty() || first->coverage.empty())
+      return std::nullopt;
     std::vector<std::string> situations;
     situations.reserve(first->coverage.size());
     for (const auto& [name, count] : first->coverage) situations.push_back(name);
-    std::stable_sort(situations.begin(), situations.end(),
-                     [&](const auto& a, const auto& b) { return total.at(a) < total.at(b); });
+    std::stable_sort(situations.begin(), situations.end(), [&](const auto& a, const auto& b) {
+      return coverage_.at(a) < coverage_.at(b);
+    });
     size_t kept = (situations.size() + 1) / 2;
-    while (kept < situations.size() && total.at(situations[kept]) == 0) ++kept;
+    while (kept < situations.size() && coverage_.at(situations[kept]) == 0) ++kept;
     situations.resize(kept);
     return situations;
   }
 
   const CertificateCell* recorded(const std::string& id) const {
-    for (const CertificateCell& record : result_.records)
-      if (record.id == id && parse_outcome(record.word)) return &record;
-    return nullptr;
+    const CertificateCell* record = records_.find(id);
+    return record != nullptr && parse_outcome(record->word) ? record : nullptr;
   }
 
   std::optional<Attempt> last_attempt(const std::string& id, size_t index) const {
@@ -158,15 +171,10 @@ class RoundRunner {
                         checked->cell.spec.target));
     CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
-    if (auto appended = append_record(options_.folder, record); !appended) return appended;
-    add_attempt(result_.records, std::move(record));
-    if (options_.discard_valid && attempt.outcome() == RunOutcome::kValid &&
-        !attempt.run_folder.empty()) {
-      std::error_code ignored;
-      for (const char* bulky : {"/history.jsonl", "/report.html", "/nodes"})
-        std::filesystem::remove_all(attempt.run_folder + bulky, ignored);
-    }
-    return {};
+    auto stored = append_record(options_.folder, record);
+    if (stored && attempt.code == kExitValid) stored = retention_.add(record);
+    remember(std::move(record));  // a violation stands even if it could not be written
+    return stored;
   }
 
   const CertifyRequest& request_;
@@ -174,7 +182,11 @@ class RoundRunner {
   Executor& executor_;
   Console& console_;
   RoundsResult result_;
-  std::map<std::string, std::string> keys_;  // by test case
+  RecordSet records_;
+  Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
+  std::map<std::string, int64_t> coverage_;  // situation -> times reached
+  bool violated_ = false;
+  std::map<std::string, std::string> keys_;  // of the first and the current round, by test case
   Nanos spent_before_;                       // by the sessions that this one resumes
   std::optional<Error> error_;
 };

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/certify/retention.h"
 #include "harness/suite/certify/suite.h"
 #include "harness/suite/runner.h"
 #include "results/certificate.h"
@@ -11,16 +12,17 @@
 namespace assay {
 
 struct RoundsOptions {
-  std::string folder;          // absolute; attempts recorded there are not repeated
-  int jobs = 0;                // 0: as the profile says
-  bool fail_fast = false;      // stop everything at the target's first violation
-  bool discard_valid = false;  // delete the histories and logs of valid runs
+  std::string folder;      // absolute; attempts recorded there are not repeated
+  int jobs = 0;            // 0: as the profile says
+  bool fail_fast = false;  // stop everything at the target's first violation
+  StorageOptions storage;
 };
 
 struct RoundsResult {
   SuiteEnd end = SuiteEnd::kCompleted;
   Suite first_round;
   std::vector<CertificateCell> records;  // in the order in which they finished
+  bool disk_filled = false;              // after a violation; without one, a full disk is an error
 };
 
 // An input error if the folder's records come from other programs or settings.

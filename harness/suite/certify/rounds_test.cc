@@ -43,6 +43,15 @@ TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
       EXPECT_THAT(render(resumed), ::testing::HasSubstr(text));
 }
 
+TEST_F(RoundsTest, AFullDiskStopsTheSuiteButAViolationStands) {
+  ScriptedExecutor executor([&](const TestCase&, const Attempt&) {
+    std::filesystem::create_symlink("/dev/full", cells_path(folder_.path()));
+    return Verdict{.safety = Safety::kInvalid};
+  });
+  EXPECT_EQ(run(R"({"cases": [{"name": "a"}, {"name": "b"}]})", executor).word, "invalid");
+  EXPECT_EQ(executor.started.size(), 1u);
+}
+
 TEST_F(RoundsTest, LaterRoundsAimAtRareSituationsWithinTheBudget) {
   ScriptedExecutor executor([](const TestCase&, const Attempt&) {
     return Verdict{

@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 #include "checkers/clauses.h"
 #include "checkers/cluster/harness_failure.h"
@@ -7,6 +8,7 @@
 #include "checkers/words.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/certify/records.h"
+#include "harness/suite/certify/retention.h"
 #include "harness/checking.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/executor.h"
@@ -35,16 +37,18 @@ class Verification {
       : certificate_(certificate), folder_(folder), console_(console) {}
 
   ExitCode run() {
-    size_t same = 0, different = 0, without = 0;
+    size_t same = 0, different = 0, without = 0, pruned = 0;
+    std::set<std::string> ids;
     const auto check = [&](CertificateCell& cell) {
       const bool stored = !cell.history_hash.empty();
       const std::string what = stored || is_verdict(cell.word) ? difference(cell) : "";
       if (!what.empty()) say(cell.id + ": " + what);
       if (!stored) ++without;
+      else if (what.empty() && is_pruned(cell)) ++pruned;
       else (what.empty() ? same : different) += 1;
     };
     for (CertificateCell cell : certificate_.cells) {
-      if (std::any_of(seen_.begin(), seen_.end(), [&](const auto& other) { return other.id == cell.id; })) {
+      if (!ids.insert(cell.id).second) {
         say(cell.id + ": duplicate test case");
         continue;
       }
@@ -62,6 +66,7 @@ class Verification {
     compare_clauses(asked ? &*asked : nullptr);
     console_.say(counted(same, "history", "histories") + " checked again with the same verdict" +
                  (different > 0 ? ", " + std::to_string(different) + " with a mismatch" : "") +
+                 (pruned > 0 ? fmt::format(", {} pruned and not checked again", pruned) : "") +
                  (without > 0 ? ", " + std::to_string(without) + " without a history" : ""));
     return wrong_ ? kExitUnexpected : kExitValid;
   }
@@ -72,12 +77,22 @@ class Verification {
     console_.say(line);
   }
 
+  bool is_pruned(const CertificateCell& cell) const {
+    const auto run = RunFolder::open(folder_ + "/" + cell.run_folder, "");
+    return run && is_prunable(cell) && run->pruned_hash() == cell.history_hash;
+  }
+
   // Empty where the stored run says what the certificate says of it. In the end `cell` says what the
   // stored run says.
   std::string difference(CertificateCell& cell) const {
     if (cell.history_hash.empty()) return "a verdict without a history";
-    const std::string history = folder_ + "/" + cell.run_folder + "/history.jsonl";
-    auto hash = hash_file(history);
+    const std::string run_folder = folder_ + "/" + cell.run_folder;
+    if (is_pruned(cell)) {
+      const auto stored = stored_verdict(run_folder);
+      return stored ? verdict_difference(*stored, cell) : "a pruned run without a readable verdict.json";
+    }
+    const std::string history = history_path_in(run_folder);
+    auto hash = hash_history(history);
     if (!hash) return hash.error().message;
     if (*hash != cell.history_hash)
       return "history hash mismatch: expected " + cell.history_hash + ", found " + *hash;
@@ -92,11 +107,15 @@ class Verification {
       return differs("the history belongs to a different run", cell.target + " " + cell.workload + " " + std::to_string(cell.seed),
                      std::string(header.raw["spec"].text_or("target", "")) + " " + header.workload + " " +
                          std::to_string(header.seed));
-    const CertificateCell said = cell;
     Verdict& verdict = checked->verdict;
     // Of a run whose harness failed, only the proven violations were recorded.
     if (harness_suspect_from(checked->history) != kNever)
       std::erase_if(verdict.children, [](const Verdict& part) { return part.safety != Safety::kInvalid; });
+    return verdict_difference(verdict, cell);
+  }
+
+  std::string verdict_difference(const Verdict& verdict, CertificateCell& cell) const {
+    const CertificateCell said = cell;
     cell.word = to_string(verdict.word());
     take_verdict(verdict, cell);
     if (cell.word != said.word) return differs("verdict", said.word, cell.word) + ": " + verdict.reason;
