@@ -131,7 +131,10 @@ add_custom_target(build_commit BYPRODUCTS ${commit_source} WORKING_DIRECTORY ${P
 set_source_files_properties(${commit_source} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_sources(harness PRIVATE ${commit_source})
 add_dependencies(harness build_commit)
-assay_module(harness/cli DEPS harness)
+assay_module(results/index DEPS results)
+assay_embed(${PROJECT_BINARY_DIR}/index_scripts.cc results/index/page.h index_scripts ${PROJECT_SOURCE_DIR}/results/index/page.js)
+target_sources(results_index PRIVATE ${PROJECT_BINARY_DIR}/index_scripts.cc)
+assay_module(harness/cli DEPS harness results_index)
 assay_program(assay harness/cli DEPS harness_cli)
 # The lanes use different targets or faults, so that two runs never get the same id.
 assay_module(harness/e2e SERIAL SECOND_LANE "RedisRun.*:ExecRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*:*/Designs.*:*/Policies.*"
@@ -139,7 +142,7 @@ assay_module(harness/e2e SERIAL SECOND_LANE "RedisRun.*:ExecRun.*:Guide.*:Try.*:
 
 # Most of a build is the optimizer's time. Checking and the Raft store's own code keep -O2; code that
 # runs once per operation gets -O1, and code that runs once per fault or run gets -Og.
-assay_optimize(-O1 workloads workloads_gen results targets_asio targets_agent targets_adapters_kv
+assay_optimize(-O1 workloads workloads_gen results results_index targets_asio targets_agent targets_adapters_kv
                targets_stores_kv_http targets_stores_raft_server)
 assay_optimize(-Og harness harness_cli nemesis targets targets_adapters_exec targets_asio_process
                targets_backends_process targets_stores_naive targets_stores_naive_server)

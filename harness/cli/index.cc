@@ -1,0 +1,18 @@
+#include "checkers/history/formatting.h"
+#include "harness/cli/verbs.h"
+#include "results/files.h"
+#include "results/index/page.h"
+
+namespace assay {
+
+int index_verb(const std::string& folder) {
+  const auto index = scan_results(folder);
+  if (!index) return fail(index.error());
+  const std::string page = folder + (folder.ends_with('/') ? "index.html" : "/index.html");
+  if (auto written = write_file(page, index_html(*index)); !written) return fail(written.error());
+  Console console({});
+  console.say(fmt::format("{}\n{}", index_summary(*index), page));
+  return kExitValid;
+}
+
+}  // namespace assay

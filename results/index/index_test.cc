@@ -1,0 +1,135 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "checkers/history/formatting.h"
+#include "results/files.h"
+#include "results/fingerprint.h"
+#include "results/index/page.h"
+#include "results/index/trends.h"
+#include "results/report/testing_chromium.h"
+#include "results/store.h"
+#include "results/temp_folder.h"
+
+namespace assay {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class IndexScan : public ::testing::Test {
+ protected:
+  // A copy of a valid run of release 0.1.0, with its history cut short.
+  RunFolder add_run(const std::string& name, const std::optional<Verdict>& verdict = {}) {
+    const std::string path = root_ / ("runs/" + name);
+    std::filesystem::create_directories(path + "/nodes");
+    std::filesystem::copy(ASSAY_SOURCE_DIR "/results/index/testdata/released_run", path);
+    RunFolder run = *RunFolder::open(path, "");
+    EXPECT_TRUE(!verdict || run.write_verdict(*verdict, History()).ok());
+    return run;
+  }
+  ResultIndex scan() const { return *scan_results(root_.path()); }
+
+  TempFolder root_;
+};
+
+TEST_F(IndexScan, ReadsAReleasedRunOnce) {
+  add_run("a");
+  ASSERT_TRUE(point_link(root_ / "runs/latest", "a").ok());
+  const ResultIndex index = scan();
+  ASSERT_EQ(index_summary(index), "0 certificates, 1 run: 1 valid");
+  const IndexEntry& run = index.runs[0];
+  EXPECT_EQ(run.folder, "runs/a");
+  EXPECT_EQ(run.started, "2026-12-25T01:18:27Z");
+  EXPECT_EQ(run.version, "aac2c2ee");
+  EXPECT_THAT((std::vector{run.read_us, run.write_us, run.recovery_us}),
+              ElementsAre(406, 1133, 553'000));
+}
+
+TEST_F(IndexScan, ListsDamagedAndUnfinishedFolders) {
+  std::filesystem::resize_file(add_run("torn").verdict_path(), 500);
+  std::filesystem::remove(add_run("no-history").history_path());
+  std::filesystem::remove(add_run("no-spec").spec_path());
+  std::filesystem::remove(add_run("killed").verdict_path());
+  std::filesystem::create_directory(root_ / "runs/20260102T150405Z-empty");
+  ASSERT_TRUE(add_run("pruned").prune("sha256:0").ok());
+  ASSERT_TRUE(add_run("compressed").compress_history().ok());
+  add_run("failed", Verdict{.name = "run", .safety = Safety::kUnknown});
+  ASSERT_TRUE(append_index(root_ / "runs", {.folder = "failed", .verdict = "failed"}).ok());
+  ASSERT_TRUE(write_file(root_ / "certificate.json", R"({"word": "valid"})").ok());
+  const ResultIndex index = scan();
+  EXPECT_EQ(index_summary(index),
+            "1 certificate, 8 runs: 2 valid, 1 failed, 1 unfinished, 4 damaged");
+  EXPECT_EQ(index.certificates.at(0).state, EntryState::kDamaged);
+  EXPECT_THAT(index_html(index), HasSubstr("2026-01-02T15:04:05Z"));
+}
+
+TEST_F(IndexScan, ANegativeControlIsNotAFailureOfTheStore) {
+  Verdict invalid{.name = "run"};
+  invalid.add({.name = "bank", .safety = Safety::kInvalid});
+  add_run("bug", invalid);
+  add_run("control", invalid);
+  ASSERT_TRUE(
+      write_file(root_ / "cells.jsonl", R"({"canary_of":"H1","run_folder":"runs/control"})").ok());
+  for (const std::string& folder : {root_.path(), root_ / "runs/"}) {
+    const ResultIndex index = *scan_results(folder);
+    ASSERT_EQ(index_summary(index), "0 certificates, 2 runs: 1 invalid, 1 negative control");
+    EXPECT_THAT(index.runs[0].fingerprints, ElementsAre(fingerprint(invalid)));
+    EXPECT_TRUE(index.runs[1].fingerprints.empty());
+    EXPECT_EQ(version_trends(index).at("raft").at(0).runs.at(EntryState::kInvalid), 1);
+  }
+}
+
+TEST(IndexPage, TrendsFollowVersionsInTimeAndMeasureOnlyValidRuns) {
+  ResultIndex index;
+  for (const int us : {300, 100, 200})
+    index.runs.push_back(
+        {.state = EntryState::kValid, .store = "s", .version = "z", .read_us = us});
+  for (const char* version : {"a", "z"})
+    index.runs.push_back(
+        {.state = EntryState::kInvalid, .store = "s", .version = version, .read_us = 900});
+  EXPECT_EQ(version_trends(index).at("s").at(1).version, "a");
+  EXPECT_THAT(trends_html(index), HasSubstr("3 valid, 1 invalid"));
+  EXPECT_THAT(trends_html(index), HasSubstr("200 us (100 us to 300 us)"));
+}
+
+TEST(IndexPage, StoredTextStaysText) {
+  const std::string text = "\"><img>";
+  const IndexEntry entry{.folder = "a:b #\"",
+                         .reason = text,
+                         .started = text,
+                         .store = text,
+                         .version = text,
+                         .test = text,
+                         .fingerprints = {text}};
+  const std::string page = index_html({{entry}, {entry}});
+  EXPECT_THAT(page, Not(HasSubstr("<img>")));
+  EXPECT_THAT(page, HasSubstr("href=\"a%3Ab%20%23%22/\""));
+}
+
+TEST(IndexPage, FiltersAndSortsTenThousandRunsInChromium) {
+  if (!has_chromium()) GTEST_SKIP() << "chromium is not on PATH";
+  ResultIndex index;
+  for (int seed = 1; seed <= 10'000; ++seed)
+    index.runs.push_back({.state = seed % 1000 == 0 ? EntryState::kInvalid : EntryState::kValid,
+                          .store = seed % 3 == 0 ? "etcd" : "raft",
+                          .test = "bank",
+                          .seed = seed,
+                          .negative_control = seed == 9000,
+                          .read_us = seed});
+  index.runs.back().read_us.reset();
+  const auto shown =
+      load_in_chromium(fmt::format("{}<script>{}</script>", index_html(index),
+                                   *read_file(ASSAY_SOURCE_DIR "/results/index/page_test.js")));
+  ASSERT_TRUE(shown.ok()) << shown.error().message;
+  EXPECT_THAT(*shown, HasSubstr("[loaded: 100 of 10000 shown: 10000 9999 9998]"
+                                "[more: 200 of 10000 shown: 10000 9999 9998]"
+                                "[fastest: 100 of 10000 shown: 1 2 3]"
+                                "[slowest: 100 of 10000 shown: 9999 9998 9997]"
+                                "[invalid: 9 of 9 shown: 8000 7000 6000]"
+                                "[filtered: 2 of 2 shown: 6000 3000]"
+                                "[empty: 0 of 0 shown: ]"));
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,168 @@
+#include "results/index/page.h"
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/time.h"
+#include "results/index/trends.h"
+#include "results/report/html_style.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+// Browsers take seconds to lay out thousands of rows, so the rest start hidden.
+constexpr size_t kRowsPerPage = 100;
+
+constexpr std::string_view kIndexStyle = R"css(
+.damaged { --tone: var(--ink); } .unfinished, .control { --tone: var(--faint); }
+.failed { --tone: var(--other); }
+.trends svg { display: block; margin-top: 4px; }
+.trends rect { fill: var(--tone, var(--follower)); } .trends line { stroke: var(--ink); }
+.listing a { white-space: nowrap; } .listing input, .listing select { margin-right: 8px; }
+.listing th button { padding: 0; border: 0; background: none; color: inherit; font: inherit; cursor: pointer; }
+th[aria-sort=ascending]::after { content: " \2191"; } th[aria-sort=descending]::after { content: " \2193"; }
+)css";
+
+std::string url_path(std::string_view path) {
+  std::string url;
+  for (const char c : path) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (std::isalnum(byte) != 0 || std::string_view("/-._+").find(c) != std::string_view::npos) {
+      url += c;
+    } else {
+      url += fmt::format("%{:02X}", byte);
+    }
+  }
+  return url;
+}
+
+std::string text_td(std::string_view text) {
+  return fmt::format("<td>{}</td>", report::escape(text));
+}
+
+std::string number_td(std::optional<int64_t> number) {
+  return number ? fmt::format(R"(<td class="n" data-number="{0}">{0}</td>)", *number) : text_td("");
+}
+
+std::string duration_td(std::optional<int64_t> us) {
+  if (!us) return text_td("");
+  return fmt::format(R"(<td class="n" data-number="{}">{}</td>)", *us,
+                     format_duration(microseconds(*us)));
+}
+
+std::string link_td(const IndexEntry& entry) {
+  return fmt::format(R"(<td><a href="{}/{}">{}</a></td>)", url_path(entry.folder), entry.page,
+                     report::escape(entry.started.empty() ? entry.folder : entry.started));
+}
+
+std::string verdict_td(const IndexEntry& entry) {
+  const std::string_view state = state_name(entry.state);
+  return fmt::format(R"(<td><span class="word {}">{}{}</span></td>)",
+                     entry.negative_control ? "control" : state,
+                     entry.negative_control ? "control: " : "", state);
+}
+
+std::string reason_td(const IndexEntry& entry) {
+  return fmt::format(R"(<td class="note">{}{}</td>)",
+                     report::escape(report::shortened(entry.reason, 200)),
+                     entry.pruned ? " (pruned)" : "");
+}
+
+std::string identity_tds(const IndexEntry& entry) {
+  return link_td(entry) + verdict_td(entry) + text_td(entry.store) + text_td(entry.version) +
+         text_td(entry.test) + number_td(entry.seed);
+}
+
+// Shows the rows in reverse, so that the newest comes first.
+std::string listing_html(std::string_view title, const std::vector<std::string_view>& columns,
+                         const std::vector<std::string>& rows) {
+  if (rows.empty()) return "";
+  std::string html = fmt::format(R"(<section class="listing" id="{0}" data-page="{1}"><h2>{0}</h2>)"
+                                 "<table><thead><tr><th>{2}</th></tr></thead><tbody>",
+                                 title, kRowsPerPage, fmt::join(columns, "</th><th>"));
+  for (size_t i = 0; i < rows.size(); ++i)
+    html += fmt::format("<tr{}>{}</tr>\n", i < kRowsPerPage ? "" : " hidden",
+                        rows[rows.size() - 1 - i]);
+  return html + "</tbody></table></section>\n";
+}
+
+std::string failures_listing(const ResultIndex& index) {
+  std::map<std::pair<std::string, std::string>, std::vector<const IndexEntry*>> groups;
+  for (const IndexEntry& run : index.runs)
+    for (const std::string& name : run.fingerprints) groups[{run.store, name}].push_back(&run);
+  std::vector<std::string> rows;
+  for (const IndexEntry& run : index.runs) {
+    for (const std::string& name : run.fingerprints) {
+      const auto& group = groups[{run.store, name}];
+      if (&run != group.back()) continue;
+      rows.push_back(text_td(name) + verdict_td(run) + text_td(run.store) +
+                     number_td(std::ssize(group)) + link_td(*group.front()) +
+                     text_td(group.front()->version) + link_td(run) + reason_td(run));
+    }
+  }
+  return listing_html("Failures",
+                      {"fingerprint", "verdict", "store", "runs", "first seen", "first version",
+                       "last seen", "last reason"},
+                      rows);
+}
+
+std::string certificates_listing(const ResultIndex& index) {
+  std::vector<std::string> rows;
+  rows.reserve(index.certificates.size());
+  for (const IndexEntry& entry : index.certificates)
+    rows.push_back(identity_tds(entry) + reason_td(entry));
+  return listing_html("Certificates",
+                      {"started", "verdict", "store", "version", "profile", "seed", "reason"},
+                      rows);
+}
+
+std::string runs_listing(const ResultIndex& index) {
+  std::vector<std::string> rows;
+  rows.reserve(index.runs.size());
+  for (const IndexEntry& run : index.runs)
+    rows.push_back(identity_tds(run) + duration_td(run.read_us) + duration_td(run.write_us) +
+                   duration_td(run.recovery_us) +
+                   text_td(fmt::format("{}", fmt::join(run.fingerprints, ", "))) + reason_td(run));
+  return listing_html("Runs",
+                      {"started", "verdict", "store", "version", "workload, faults", "seed", "read",
+                       "write", "recovery", "fingerprint", "reason"},
+                      rows);
+}
+
+}  // namespace
+
+std::string index_summary(const ResultIndex& index) {
+  std::map<EntryState, int64_t> states;
+  int64_t controls = 0;
+  for (const IndexEntry& run : index.runs)
+    ++(run.negative_control && run.state != EntryState::kDamaged ? controls : states[run.state]);
+  std::vector<std::string> parts;
+  parts.reserve(states.size() + 1);
+  for (const auto& [state, count] : states)
+    parts.push_back(fmt::format("{} {}", report::grouped(count), state_name(state)));
+  if (controls > 0)
+    parts.push_back(report::counted(controls, "negative control", "negative controls"));
+  return fmt::format("{}, {}{}{}",
+                     report::counted(std::ssize(index.certificates), "certificate", "certificates"),
+                     report::counted(std::ssize(index.runs), "run", "runs"),
+                     parts.empty() ? "" : ": ", fmt::join(parts, ", "));
+}
+
+std::string index_html(const ResultIndex& index) {
+  return fmt::format(R"html(<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><title>Assay results</title>
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<style>{}{}</style>
+<noscript><style>tr[hidden] {{ display: table-row; }}</style></noscript>
+</head><body><h1>{}</h1>
+{}{}{}{}<script>{}</script></body></html>
+)html",
+                     report::html_style(), kIndexStyle, index_summary(index),
+                     failures_listing(index), trends_html(index), certificates_listing(index),
+                     runs_listing(index), index_scripts().front().second);
+}
+
+}  // namespace assay

@@ -1,0 +1,252 @@
+#include "results/index/scan.h"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <set>
+#include <thread>
+#include <tuple>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "results/files.h"
+#include "results/fingerprint.h"
+#include "results/schema.h"
+#include "results/store.h"
+
+namespace assay {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::array<std::string_view, 9> kStateNames = {"valid",       "invalid",    "blocked",
+                                                         "unknown",     "vacuous",    "failed",
+                                                         "interrupted", "unfinished", "damaged"};
+
+EntryState state_named(std::string_view name) {
+  const auto found = std::find(kStateNames.begin(), kStateNames.end(), name);
+  return found == kStateNames.end() ? EntryState::kUnknown
+                                    : static_cast<EntryState>(found - kStateNames.begin());
+}
+
+bool has(const std::string& folder, const char* name) {
+  std::error_code ignored;
+  return fs::exists(folder + "/" + name, ignored);
+}
+
+// The time in a name that starts with utc_stamp(); otherwise empty.
+std::string time_in_name(std::string_view name) {
+  if (name.size() < 16 || name[8] != 'T' || name[15] != 'Z') return "";
+  return fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
+                     name.substr(11, 2), name.substr(13, 3));
+}
+
+// spec.json alone is not enough: users give that name to their own files.
+bool is_run_folder(const fs::path& path) {
+  return has(path, "verdict.json") ||
+         (has(path, "spec.json") && (has(path, "nodes") || has(path, "assay.log"))) ||
+         (path.parent_path().filename() == "runs" &&
+          !time_in_name(path.filename().string()).empty());
+}
+
+void take_identity(const Value& document, const Value& binaries, IndexEntry& entry) {
+  // A description's directory differs between checkouts.
+  entry.store = fs::path(document.text_or("target", "")).filename();
+  if (document["seed"].is_int()) entry.seed = document["seed"].as_int();
+  std::vector<std::string_view> hashes;
+  if (binaries.is_array()) {
+    for (const Value& binary : binaries.as_array()) {
+      const std::string_view hash = binary.text_or("hash", "");
+      hashes.push_back(hash.starts_with("sha256:") ? hash.substr(7, 8) : hash);
+    }
+  }
+  entry.version = hashes.empty() ? "not recorded" : fmt::format("{}", fmt::join(hashes, " "));
+}
+
+std::optional<int64_t> count_in(const Verdict& verdict, std::string_view checker,
+                                std::string_view name) {
+  constexpr int64_t kCountMax = int64_t{1} << 40;  // converts to nanoseconds without overflow
+  if (const Verdict* part = verdict.find(checker))
+    for (const auto& [known, count] : part->counts)
+      if (known == name && count >= 0 && count < kCountMax) return count;
+  return std::nullopt;
+}
+
+void take_run_verdict(const Verdict& verdict, IndexEntry& entry) {
+  entry.state = state_named(to_string(verdict.word()));
+  entry.reason = verdict.reason;
+  if (!entry.negative_control) entry.fingerprints = fingerprints(verdict);
+  entry.read_us = count_in(verdict, "stats", "read median us");
+  for (const char* name : {"write median us", "cas median us", "txn median us"})
+    if (!entry.write_us) entry.write_us = count_in(verdict, "stats", name);
+  if (const auto ms = count_in(verdict, "availability", "longest gap ms"))
+    entry.recovery_us = *ms * 1000;
+}
+
+bool expects_violation(const Value& expect) {
+  if (expect.is_string())
+    return expect.as_text().starts_with("invalid") || expect.as_text().starts_with("blocked");
+  return expect.is_object() &&
+         std::any_of(expect.as_object().begin(), expect.as_object().end(),
+                     [](const auto& member) { return expects_violation(member.second); });
+}
+
+Result<void> read_run(IndexEntry& entry) {
+  if (has(entry.folder, "report.html")) entry.page = "report.html";
+  const auto run = RunFolder::open(entry.folder, "");
+  if (!run) return run.error();
+  const auto spec = run->read_spec();
+  if (!spec) return spec.error();
+  const Value& recorded = (*spec)["run"];
+  take_identity(*spec, recorded["binaries"], entry);
+  if (recorded["started"].is_string()) entry.started = recorded["started"].as_text();
+  entry.test =
+      fmt::format("{}, {}", spec->text_or("workload", ""), recorded.text_or("faults", "none"));
+  entry.negative_control |= expects_violation((*spec)["expect"]);
+  if (entry.page.empty() && !has(entry.folder, "verdict.json")) {
+    entry.state = EntryState::kUnfinished;
+    entry.reason = "no verdict: the run is in progress or was killed";
+    return {};
+  }
+  const auto verdict = run->read_verdict();
+  if (!verdict) return verdict.error();
+  std::error_code missing;
+  if (fs::file_size(run->history_path(), missing) == 0 || missing) {
+    entry.pruned = verdict->word() == Word::kValid && run->pruned_hash();
+    if (!entry.pruned)
+      return input_error(fmt::format("the history is missing or empty; the verdict was {}",
+                                     to_string(verdict->word())));
+  }
+  take_run_verdict(*verdict, entry);
+  return {};
+}
+
+Result<void> read_suite(IndexEntry& entry) {
+  if (has(entry.folder, "certificate.html")) entry.page = "certificate.html";
+  const bool finished = !entry.page.empty() || has(entry.folder, "certificate.json");
+  const char* form = finished ? "certificate" : "certify";
+  const std::string path = fmt::format("{}/{}.json", entry.folder, form);
+  const auto text = read_file(path);
+  const auto document = text ? parse_json(*text, path) : text.error();
+  if (!document) return document.error();
+  if (auto valid = validate_form(*document, form, *text, path); !valid) return valid;
+  take_identity(*document, (*document)["binaries"], entry);
+  if (entry.started.empty()) entry.started = time_in_name(document->text_or("started", ""));
+  entry.test = document->text_or("profile", "");
+  if (const auto shard = document->text_or("shard", ""); !shard.empty())
+    entry.test += fmt::format(", shard {}", shard);
+  entry.state = finished ? state_named(document->text_or("word", "")) : EntryState::kUnfinished;
+  entry.reason =
+      document->text_or("sentence", "no certificate: the suite is in progress or was stopped");
+  return {};
+}
+
+class ResultScanner {
+ public:
+  explicit ResultScanner(fs::path root) : root_(std::move(root)) {}
+
+  ResultIndex scan() {
+    // The root may be a suite's runs folder, or one of its runs.
+    find_controls(root_.parent_path());
+    find_controls(root_.parent_path().parent_path());
+    visit(root_);
+    for (IndexEntry& run : index_.runs) run.negative_control = controls_.contains(run.folder);
+    read_entries();
+    refine_unknown_runs();
+    index_.runs.insert(index_.runs.end(), unreadable_.begin(), unreadable_.end());
+    for (auto* entries : {&index_.runs, &index_.certificates}) {
+      for (IndexEntry& entry : *entries)
+        entry.folder = fs::path(entry.folder).lexically_relative(root_);
+      std::sort(entries->begin(), entries->end(), [](const IndexEntry& a, const IndexEntry& b) {
+        return std::tie(a.started, a.folder) < std::tie(b.started, b.folder);
+      });
+    }
+    return std::move(index_);
+  }
+
+ private:
+  void visit(const fs::path& folder) {
+    const IndexEntry entry{.folder = folder, .started = time_in_name(folder.filename().string())};
+    if (is_run_folder(folder)) return index_.runs.push_back(entry);
+    // A calibration has certify.json too, but never gets a certificate.
+    if (has(folder, "certificate.json") || (has(folder, "certify.json") && !has(folder, "bugs")))
+      index_.certificates.push_back(entry);
+    find_controls(folder);
+    std::error_code error, ignored;
+    for (fs::directory_iterator it(folder, error), end; !error && it != end; it.increment(error))
+      if (!it->is_symlink(ignored) && it->is_directory(ignored)) visit(it->path());
+    if (error) unreadable_.push_back({.folder = folder, .reason = error.message()});
+  }
+
+  // Only a suite's records tell its negative controls from the runs of the store.
+  void find_controls(const fs::path& suite) {
+    std::ifstream records(suite / "cells.jsonl");
+    for (std::string line; std::getline(records, line);) {
+      if (line.find(R"("canary_of":"")") != std::string::npos) continue;  // saves most parsing
+      const auto record = parse_json(line, "");
+      if (record && !record->text_or("canary_of", "").empty())
+        controls_.insert((suite / record->text_or("run_folder", "")).lexically_normal());
+    }
+  }
+
+  void read_entries() {
+    const size_t suites = index_.certificates.size();
+    std::atomic<size_t> next = 0;
+    const auto work = [&] {
+      for (size_t i = next++; i < suites + index_.runs.size(); i = next++) {
+        IndexEntry& entry = i < suites ? index_.certificates[i] : index_.runs[i - suites];
+        const auto read = i < suites ? read_suite(entry) : read_run(entry);
+        if (read) continue;
+        entry.state = EntryState::kDamaged;
+        entry.reason = read.error().message;
+        if (const size_t at = entry.reason.find(entry.folder); at != std::string::npos)
+          entry.reason.replace(at, entry.folder.size(), ".");
+      }
+    };
+    std::vector<std::jthread> threads(std::max(1U, std::thread::hardware_concurrency()));
+    for (std::jthread& thread : threads) thread = std::jthread(work);
+  }
+
+  // A failed or interrupted run stores the verdict unknown; the list beside it says which it was.
+  void refine_unknown_runs() {
+    std::map<fs::path, std::map<std::string, IndexEntry*>> by_parent;
+    for (IndexEntry& run : index_.runs) {
+      if (run.state != EntryState::kUnknown) continue;
+      const fs::path path = run.folder;
+      by_parent[path.parent_path()][path.filename()] = &run;
+    }
+    for (const auto& [parent, runs] : by_parent) {
+      const auto list = read_index(parent);
+      if (!list) continue;
+      for (const IndexLine& line : list->lines) {
+        const EntryState state = state_named(line.verdict);
+        if ((state == EntryState::kFailed || state == EntryState::kInterrupted) &&
+            runs.contains(line.folder))
+          runs.at(line.folder)->state = state;
+      }
+    }
+  }
+
+  const fs::path root_;
+  ResultIndex index_;  // with absolute folders until the end
+  std::vector<IndexEntry> unreadable_;
+  std::set<std::string> controls_;
+};
+
+}  // namespace
+
+std::string_view state_name(EntryState state) { return kStateNames.at(static_cast<size_t>(state)); }
+
+Result<ResultIndex> scan_results(const std::string& root) {
+  std::error_code error;
+  fs::path path = fs::canonical(root, error);
+  if (error || !fs::is_directory(path, error))
+    return input_error(fmt::format("{}: expected a folder of runs or certificates, found {}", root,
+                                   error ? "none" : "a file"));
+  return ResultScanner(std::move(path)).scan();
+}
+
+}  // namespace assay

@@ -1,0 +1,104 @@
+#include "results/index/trends.h"
+
+#include <algorithm>
+#include <span>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/time.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+constexpr size_t kVersionsShown = 60;
+constexpr std::string_view kBarStart = R"(<td><svg width="160" height="12" aria-hidden="true">)";
+
+using TrendMeasure = std::vector<int64_t> VersionTrend::*;
+constexpr TrendMeasure kTrendMeasures[] = {&VersionTrend::read_us, &VersionTrend::write_us,
+                                           &VersionTrend::recovery_us};
+
+int64_t nearest_rank(const std::vector<int64_t>& sorted, size_t percent) {
+  return sorted.empty() ? 0 : sorted[(sorted.size() * percent + 99) / 100 - 1];
+}
+
+std::string verdict_bar(const VersionTrend& trend) {
+  double total = 0, x = 0;
+  for (const auto& [state, count] : trend.runs) total += count;
+  std::string bars, label;
+  for (const auto& [state, count] : trend.runs) {
+    // The minimum keeps one failure among thousands of runs visible.
+    constexpr double kPercentMin = 2;
+    const double width = kPercentMin + (100 - kPercentMin * trend.runs.size()) * count / total;
+    bars += fmt::format(R"(<rect class="{}" x="{:.1f}%" width="{:.1f}%" height="12"/>)",
+                        state_name(state), x, width);
+    label += fmt::format("{}{} {}", label.empty() ? "" : ", ", report::grouped(count),
+                         state_name(state));
+    x += width;
+  }
+  return fmt::format("{}{}</svg>{}</td>", kBarStart, bars, label);
+}
+
+std::string measure_bar(const VersionTrend& trend, TrendMeasure measure,
+                        std::span<const VersionTrend> all) {
+  const std::vector<int64_t>& values = trend.*measure;
+  if (values.empty()) return "<td>not measured</td>";
+  int64_t scale = 1;
+  for (const VersionTrend& other : all) scale = std::max(scale, nearest_rank(other.*measure, 90));
+  const auto x = [&](size_t percent) { return 100.0 * nearest_rank(values, percent) / scale; };
+  const auto text = [&](size_t percent) {
+    return format_duration(microseconds(nearest_rank(values, percent)));
+  };
+  return fmt::format(R"({}<rect width="{:.1f}%" height="12"/>)"
+                     R"(<line x1="{:.1f}%" x2="{:.1f}%" y1="6" y2="6"/></svg>{} ({} to {})</td>)",
+                     kBarStart, x(50), x(10), x(90), text(50), text(10), text(90));
+}
+
+}  // namespace
+
+std::map<std::string, std::vector<VersionTrend>> version_trends(const ResultIndex& index) {
+  std::map<std::string, std::vector<VersionTrend>> stores;
+  std::map<std::pair<std::string, std::string>, size_t> positions;
+  for (const IndexEntry& run : index.runs) {
+    if (run.negative_control || run.store.empty()) continue;
+    auto& versions = stores[run.store];
+    const auto [position, is_new] =
+        positions.try_emplace({run.store, run.version}, versions.size());
+    if (is_new) versions.push_back({.version = run.version, .first_run = run.started});
+    VersionTrend& trend = versions[position->second];
+    ++trend.runs[run.state];
+    if (run.state != EntryState::kValid) continue;
+    if (run.read_us) trend.read_us.push_back(*run.read_us);
+    if (run.write_us) trend.write_us.push_back(*run.write_us);
+    if (run.recovery_us) trend.recovery_us.push_back(*run.recovery_us);
+  }
+  for (auto& [store, versions] : stores)
+    for (VersionTrend& trend : versions)
+      for (const TrendMeasure measure : kTrendMeasures)
+        std::sort((trend.*measure).begin(), (trend.*measure).end());
+  return stores;
+}
+
+std::string trends_html(const ResultIndex& index) {
+  std::string html;
+  for (const auto& [store, versions] : version_trends(index)) {
+    const auto shown = std::span(versions).last(std::min(versions.size(), kVersionsShown));
+    html += fmt::format(
+        "<h2>Trends of {}</h2><p class=\"reason\">{} of {}, oldest first. Times are medians over "
+        "the valid runs, with the 10th to 90th percentile.</p>"
+        "<table class=\"trends\"><tr><th>version</th><th>first run</th><th>verdicts</th><th>read "
+        "latency</th><th>write latency</th><th>recovery</th></tr>\n",
+        report::escape(store), shown.size(),
+        report::counted(std::ssize(versions), "version", "versions"));
+    for (const VersionTrend& trend : shown) {
+      html +=
+          fmt::format("<tr><td><code>{}</code></td><td>{}</td>{}", report::escape(trend.version),
+                      report::escape(trend.first_run), verdict_bar(trend));
+      for (const TrendMeasure measure : kTrendMeasures) html += measure_bar(trend, measure, shown);
+      html += "</tr>\n";
+    }
+    html += "</table>\n";
+  }
+  return html;
+}
+
+}  // namespace assay
