@@ -1,0 +1,96 @@
+# Certifies your store every night. Copy this file to .github/workflows/assay.yml, adapt `env`,
+# and set the repository variable ASSAY_DEB_URL to where you host the .deb from `./assay package`.
+name: assay
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+env:
+  BUILD: make dist  # puts the store, its client and its description into dist/
+  STORE: dist/store.json
+  STORE_PACKAGES: python3  # Debian packages that the store and its client need
+  KNOWN_FAILURES: known-failures.json
+  ASSAY_DEB_URL: ${{ vars.ASSAY_DEB_URL }}
+  DEBIAN_FRONTEND: noninteractive
+
+jobs:
+  # Built once: shards merge only if they tested identical programs.
+  build:
+    runs-on: ubuntu-latest
+    container: debian:12
+    steps:
+      - run: apt-get update && apt-get install -y build-essential ca-certificates curl git
+      - uses: actions/checkout@v4
+      - run: sh -c "$BUILD"
+      - run: curl -fsSL -o assay.deb "${ASSAY_DEB_URL:?set this repository variable}"
+      # Artifacts keep neither file modes nor symbolic links; tar does.
+      - run: tar -cf build.tar assay.deb dist "$KNOWN_FAILURES"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: build
+          path: build.tar
+
+  shard:
+    needs: build
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --privileged  # for network and disk faults
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: build
+      - run: tar -xf build.tar
+      - run: apt-get update && echo "$STORE_PACKAGES" | xargs apt-get install -y ./assay.deb
+      # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+      - name: Certify
+        run: >
+          assay certify --target "$STORE" --profile nightly --time-limit 1h
+          --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+          --compress --keep-valid 100M --out nightly/shard-${{ matrix.shard }} || test $? -le 4
+      - if: always()
+        run: tar -cf shard-${{ matrix.shard }}.tar nightly
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: shard-${{ matrix.shard }}
+          path: shard-${{ matrix.shard }}.tar
+          overwrite: true
+
+  merge:
+    needs: [build, shard]
+    if: ${{ !cancelled() && needs.build.result == 'success' }}
+    runs-on: ubuntu-latest
+    container: debian:12
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: "{build,shard-*}"
+          merge-multiple: true
+      - run: for archive in ./*.tar; do tar -xf "$archive"; done
+      - run: apt-get update && echo "$STORE_PACKAGES" | xargs apt-get install -y ./assay.deb
+      - run: assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" -o nightly/merged
+      - if: always()
+        run: assay index nightly
+      - if: always()
+        run: cat nightly/merged/summary.md >> "$GITHUB_STEP_SUMMARY"
+      # The merged certificate refers to the shards' folders, so they stay together.
+      # The JUnit report is merged/junit.xml.
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: nightly
+          path: |
+            nightly
+            !nightly/**/runs/latest
+          overwrite: true

@@ -1,0 +1,61 @@
+# Certifies your store every night. Copy this file to .gitlab-ci.yml or include it, adapt
+# `variables`, add a pipeline schedule, and set the CI/CD variable ASSAY_DEB_URL to where you host
+# the .deb from `./assay package`. Network and disk faults need a privileged runner.
+.assay:
+  image: debian:12
+  variables:
+    BUILD: make dist  # puts the store, its client and its description into dist/
+    STORE: dist/store.json
+    STORE_PACKAGES: python3  # Debian packages that the store and its client need
+    KNOWN_FAILURES: known-failures.json
+    DEBIAN_FRONTEND: noninteractive
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
+  before_script:
+    - apt-get update
+    - apt-get install -y ./assay.deb $STORE_PACKAGES
+
+# Built once: shards merge only if they tested identical programs.
+assay-build:
+  extends: .assay
+  before_script:
+    - apt-get update
+    - apt-get install -y build-essential ca-certificates curl
+  script:
+    - sh -c "$BUILD"
+    - curl -fsSL -o assay.deb "${ASSAY_DEB_URL:?set this CI/CD variable}"
+  artifacts:
+    paths: [assay.deb, dist]
+    expire_in: 1 week
+
+assay-shard:
+  extends: .assay
+  needs: [assay-build]
+  parallel: 4
+  timeout: 90 minutes
+  script:
+    # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+    - >
+      assay certify --target "$STORE" --profile nightly --time-limit 1h
+      --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+      --compress --keep-valid 100M --out "nightly/shard-$CI_NODE_INDEX" || test $? -le 4
+  artifacts:
+    when: always
+    paths: [nightly]
+    expire_in: 1 week
+
+assay-merge:
+  extends: .assay
+  needs: [assay-build, assay-shard]
+  when: always
+  script:
+    - assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" -o nightly/merged || code=$?
+    - assay index nightly
+    - exit "${code:-0}"
+  # The merged certificate refers to the shards' folders, so they stay together.
+  artifacts:
+    when: always
+    paths: [nightly]
+    reports:
+      junit: nightly/merged/junit.xml
+    expire_in: 30 days
