@@ -22,6 +22,9 @@
 //   log     {"node","line","finding"}   finding: "" or a word such as "panic", "corruption"
 //   host    {"stall","steal","fsync"}   ns: longest gap of the driver's own scheduling since the
 //           last such line (it ended at this line's time), CPU stolen, one fsync of the run folder
+//   usage   {"node","pid","cpu","memory"}  ns of CPU and resident bytes of a daemon's process group
+//           {"driver","clients","cores"}   ns of CPU of the driver's loop and of client programs;
+//                                          cores: of its machine, if the nodes run there too
 //   phase   {"phase": "load|heal|recovery|final|end", "why"}      from here on; why: of an end that
 //                                                                 came early
 //   proof   {"checker","key","index","at"}  --fail-fast: the lines up to this index, of this time, are
@@ -42,6 +45,8 @@
 //   session  who reads, where that is not the process
 //
 // Header members beside those of HistoryHeader:
+//   protocol    how the clients reach the store, for people
+//   open_loop   true: late operations were sent late instead of being skipped
 //   token_kind  what the tokens are, in the target's word: "revision", "key-version"
 //   claims      {"read":"linearizable|sequential|stale","quorum-reads":true,"guarded-write":true,
 //               "durable":"sync", …}
@@ -63,7 +68,7 @@ namespace assay {
 
 namespace f {
 inline const Symbol chain{"chain"}, start{"start"}, phase{"phase"}, proof{"proof"};
-inline const Symbol list{"list"}, compact{"compact"};
+inline const Symbol list{"list"}, compact{"compact"}, usage{"usage"};
 }  // namespace f
 
 // "partition" for start-partition; empty when f is not of that form.

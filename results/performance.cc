@@ -1,0 +1,166 @@
+#include "results/performance.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "results/write_effects.h"
+
+namespace assay {
+namespace {
+
+constexpr double kLatencyBucketRatio = 1.01;
+
+// A failed comparison is the answer of a working store.
+bool was_answered(const Operation& op) {
+  const std::string_view cls = op.error_class().text();
+  return op.type() == OpType::kOk ||
+         (op.type() == OpType::kFail && (cls.empty() || cls == "conflict" || cls == "mismatch"));
+}
+
+class PerformanceMeter {
+ public:
+  explicit PerformanceMeter(const History& history) : history_(history) {}
+
+  Performance measure() {
+    const Value& header = history_.header().raw;
+    const int64_t rate = header["spec"].int_or("rate", 0);
+    out_.saturated = rate <= 0;
+    if (rate > 0 && !header.bool_or("open_loop", false)) skip_interval_ = seconds(1) / rate;
+    find_load();
+    if (out_.end <= out_.begin) return out_;
+    count_requests();
+    sum_usage();
+    out_.write_gaps = measure_write_gaps(history_, out_.end);
+    out_.lost_writes = count_lost_writes(history_);
+    out_.staleness = measure_staleness(history_);
+    return std::move(out_);
+  }
+
+ private:
+  void find_load() {
+    out_.end = history_.end_time();
+    for (const PhaseChange& change : phase_changes(history_)) {
+      if (change.phase == "load") out_.begin = change.begin;
+      if (change.phase != "load") out_.end = std::min(out_.end, change.begin);
+    }
+    out_.faults = fault_intervals(history_);
+    std::erase_if(out_.faults, [](const FaultInterval& fault) { return !fault.installed; });
+    Nanos healthy_end = out_.end;
+    for (const FaultInterval& fault : out_.faults) healthy_end = std::min(healthy_end, fault.asked);
+    out_.healthy_time = healthy_end - out_.begin;
+  }
+
+  void count_requests() {
+    out_.timeline_step = std::max(milliseconds(100), (out_.end - out_.begin) / 200);
+    out_.timeline.resize((out_.end - out_.begin) / out_.timeline_step);
+    for (size_t id = 0; id < history_.size(); ++id) {
+      const Operation op = history_[id];
+      if (op.invoke_time() < out_.begin || op.invoke_time() >= out_.end || op.f() == f::watch)
+        continue;
+      answered_ += was_answered(op);
+      if (!is_probe(op)) classify(op);
+    }
+  }
+
+  void classify(const Operation& op) {
+    const Nanos due = op.scheduled().count < 0 ? op.invoke_time() : op.scheduled();
+    const Nanos done = std::min(op.return_time(), out_.end);
+    const auto step = static_cast<size_t>((done - out_.begin) / out_.timeline_step);
+    if (was_answered(op) && step < out_.timeline.size())
+      out_.timeline[step] += 1 / to_seconds(out_.timeline_step);
+    if (done <= out_.begin + out_.healthy_time) return count(op, due, done, out_.healthy);
+    std::vector<std::string_view> kinds;
+    for (const FaultInterval& fault : out_.faults) {
+      if (done < fault.asked || due > fault.healed_at || std::ranges::count(kinds, fault.kind) > 0)
+        continue;
+      kinds.emplace_back(fault.kind);
+      count(op, due, done, out_.by_fault[fault.kind]);
+    }
+    if (!kinds.empty()) count(op, due, done, out_.under_faults);
+  }
+
+  void count(const Operation& op, Nanos due, Nanos done, RequestStats& stats) const {
+    const bool answered = was_answered(op);
+    const std::string_view cls = op.error_class().text();
+    ++(answered ? stats.answered : cls == "not-leader" ? stats.redirected : stats.errors);
+    if (!answered && op.type() == OpType::kFail && cls != "timeout") return;
+    stats.latency.add(done - due);
+    if (skip_interval_ == Nanos{}) return;
+    // Coordinated omission: gen::stagger skipped the requests that fell due while this one waited
+    // for a client, except for one millisecond's worth. They would have waited just as it did.
+    const int64_t skipped = (op.invoke_time() - due - milliseconds(1)) / skip_interval_;
+    const int64_t stride = std::max<int64_t>(1, skipped / 1000);
+    for (int64_t i = stride; i <= skipped; i += stride)
+      stats.latency.add(done - due - skip_interval_ * i, stride);
+  }
+
+  void sum_usage() {
+    std::map<std::string_view, Value> previous;  // by node
+    std::vector<const Op*> driver;
+    Nanos servers;
+    for (const Observation& line : history_.observations()) {
+      if (line.op.f != f::usage) continue;
+      const Value& sample = line.op.value;
+      if (sample["node"].is_null()) {
+        driver.push_back(&line.op);
+        continue;
+      }
+      out_.memory_bytes = std::max(out_.memory_bytes.value_or(0), sample.int_or("memory", 0));
+      const Value before = std::exchange(previous[sample.text_or("node", "")], sample);
+      if (before.is_null()) continue;
+      const int64_t base = before["pid"] == sample["pid"] ? before.int_or("cpu", 0) : 0;
+      servers += Nanos{std::max<int64_t>(0, sample.int_or("cpu", 0) - base)};
+    }
+    if (servers > Nanos{} && answered_ > 0) out_.cpu_per_op = to_seconds(servers) / answered_;
+    if (driver.empty() || driver.back()->time <= driver.front()->time) return;
+    const double span = to_seconds(driver.back()->time - driver.front()->time);
+    const auto cores = [&](const char* name) {
+      return to_seconds(
+                 {driver.back()->value.int_or(name, 0) - driver.front()->value.int_or(name, 0)}) /
+             span;
+    };
+    out_.cpu = CpuLoad{cores("driver"), cores("clients"), to_seconds(servers) / span,
+                       driver.back()->value.int_or("cores", 0)};
+  }
+
+  const History& history_;
+  Performance out_;
+  Nanos skip_interval_;   // between requests; 0 if none were skipped
+  int64_t answered_ = 0;  // including probes
+};
+
+}  // namespace
+
+void LatencyDistribution::add(Nanos latency, int64_t times) {
+  const double bucket =
+      std::log(std::max<int64_t>(1, latency.count)) / std::log(kLatencyBucketRatio);
+  buckets_[static_cast<int>(std::ceil(bucket))] += times;
+  count_ += times;
+}
+
+void LatencyDistribution::merge(const LatencyDistribution& other) {
+  for (const auto& [bucket, count] : other.buckets_) buckets_[bucket] += count;
+  count_ += other.count_;
+}
+
+Nanos LatencyDistribution::quantile(double q) const {
+  int64_t seen = 0;
+  for (const auto& [bucket, count] : buckets_) {
+    seen += count;
+    if (seen >= q * count_) return {std::llround(std::pow(kLatencyBucketRatio, bucket))};
+  }
+  return kNever;
+}
+
+void RequestStats::merge(const RequestStats& other) {
+  latency.merge(other.latency);
+  answered += other.answered;
+  errors += other.errors;
+  redirected += other.redirected;
+}
+
+Performance measure_performance(const History& history) {
+  return PerformanceMeter(history).measure();
+}
+
+}  // namespace assay

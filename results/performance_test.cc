@@ -1,0 +1,98 @@
+#include "results/performance.h"
+
+#include <gtest/gtest.h>
+
+#include "checkers/history/test_history.h"
+
+namespace assay::performance_test {
+namespace {
+
+Performance measured(const std::string& script, const std::string& header = "") {
+  return measure_performance(history_of(
+      script,
+      R"({"nodes":["n1","n2","n3"],"model":"cas-register","spec":{"rate":100})" + header + "}"));
+}
+
+TEST(MeasuredLatency, CountsFromTheScheduleAndIncludesTimeoutsAndSkippedRequests) {
+  const std::string script = R"(
+    0 invoke read k time=0 scheduled=0
+    0 info read k error=timeout time=1s
+    1 invoke read k time=1002ms scheduled=10ms
+    1 ok read k null time=1010ms
+    1 invoke read k time=1020ms scheduled=1020ms
+    1 fail read k error=refused)";
+  const RequestStats open = measured(script, R"(,"open_loop":true)").healthy;
+  EXPECT_EQ(open.latency.count(), 2);
+  EXPECT_EQ(open.errors, 2);
+  EXPECT_NEAR(to_seconds(open.latency.quantile(0.5)), 1, 0.011);
+  const RequestStats skipping = measured(script).healthy;
+  EXPECT_EQ(skipping.latency.count(), 101);
+  EXPECT_NEAR(to_seconds(skipping.latency.quantile(0.5)), 0.51, 0.01);
+}
+
+// n1 leads and is cut off from 1 s to 2 s, but goes on acknowledging writes.
+Performance partitioned(const std::string& during, const std::string& after = "") {
+  return measured(R"(
+    observer info status {"node":"n1","role":"leader"}
+    nemesis info start-partition {"shape":"leader"} time=1s
+    nemesis info start-partition {"cut":[["n1","n2"],["n1","n3"]],"installed":true,"bit":true}
+    0 invoke write probe-0 0 @n1 time=1300ms
+    0 ok write probe-0 0 @n1
+    )" + during + R"(
+    nemesis info stop-partition time=2s
+    nemesis info stop-partition {"healed":true}
+    0 invoke write probe-9 9 @n2
+    0 ok write probe-9 9 @n2
+    )" + after);
+}
+
+TEST(MeasuredWriteGap, EndsWithTheMajoritysFirstWriteOrIsCensoredByTheHeal) {
+  const WriteGap gap =
+      partitioned("1 invoke write probe-1 1 @n2\n1 ok write probe-1 1 @n2 time=1800ms")
+          .write_gaps.at(0);
+  EXPECT_TRUE(gap.hit_leader);
+  EXPECT_DOUBLE_EQ(gap.seconds.value, 0.8);
+  EXPECT_EQ(gap.seconds.bound, ValueBound::kExact);
+  const Measurement censored = partitioned("").write_gaps.at(0).seconds;
+  EXPECT_DOUBLE_EQ(censored.value, 1);
+  EXPECT_EQ(censored.bound, ValueBound::kAtLeast);
+}
+
+TEST(MeasuredLoss, CountsProbesThatWereReadBackAsAbsent) {
+  EXPECT_FALSE(partitioned("").lost_writes);
+  const Measurement lost = partitioned("", R"(
+    0 invoke read probe-0 @n2
+    0 ok read probe-0 null @n2
+    0 invoke read probe-9 @n2
+    0 ok read probe-9 9 @n2)")
+                               .lost_writes.value_or(Measurement{});
+  EXPECT_EQ(lost.value, 1);
+  EXPECT_EQ(lost.bound, ValueBound::kExact);
+}
+
+TEST(MeasuredStaleness, CountsOnlyWhatNoWriteCanExplain) {
+  const std::string script = R"(
+    0 invoke write k 1
+    0 ok write k 1
+    0 invoke cas k [1,2]
+    0 ok cas k [1,2] time=1s
+    1 invoke read k time=3s
+    1 ok read k 1)";
+  EXPECT_EQ(measured(script).staleness, seconds(2));
+  EXPECT_EQ(measured("2 invoke write k 1\n2 info write k 1" + script).staleness, Nanos{});
+}
+
+TEST(MeasuredUsage, SumsCpuOverRestartsAndIsAbsentFromOldHistories) {
+  const std::string read = "0 invoke read k\n0 ok read k null";
+  EXPECT_FALSE(measured(read).cpu_per_op);
+  EXPECT_FALSE(measured(read).memory_bytes);
+  const Performance run = measured(read + R"(
+    observer info usage {"node":"n1","pid":7,"cpu":5000,"memory":10}
+    observer info usage {"node":"n1","pid":7,"cpu":6000,"memory":30}
+    observer info usage {"node":"n1","pid":8,"cpu":2000,"memory":20})");
+  EXPECT_DOUBLE_EQ(run.cpu_per_op.value_or(0), 3e-6);
+  EXPECT_EQ(run.memory_bytes, 30);
+}
+
+}  // namespace
+}  // namespace assay::performance_test

@@ -1,0 +1,42 @@
+// Requirements on figures, such as `p99<50ms` or `write-gap<2s@kill`.
+#pragma once
+
+#include "results/figures.h"
+
+namespace assay {
+
+struct Requirement {
+  std::string text;
+  FigureId figure;
+  double limit = 0;  // a minimum for throughput, else a maximum
+  bool inclusive = false;
+};
+// Does not check that a fault of the scope's name exists.
+Result<Requirement> parse_requirement(const std::string& text);
+
+struct RequirementResult {
+  Requirement requirement;
+  std::optional<Measurement> worst;  // empty: not measured
+
+  bool met() const;          // false unless the measurement proves it
+  std::string line() const;  // "requirement p99<50ms: MISSED (72.0 ms)"
+};
+using RequirementResults = std::vector<RequirementResult>;
+
+// In these three, texts that do not parse are left out: input is checked where it enters.
+RequirementResults check_requirements(const std::vector<std::string>& texts,
+                                      const std::vector<Repetition>& repetitions);
+// Those of the spec in the history's header. Costs nothing if there are none.
+RequirementResults check_requirements(const History& history);
+// The worst of what several runs measured.
+RequirementResults combine_requirements(const std::vector<std::string>& texts,
+                                        const RequirementResults& of_runs);
+
+bool all_met(const RequirementResults& results);
+std::vector<std::string> requirement_lines(const RequirementResults& results);
+std::vector<std::string> requirement_texts(const Value& spec);  // its member "require"
+
+Value requirements_to_value(const RequirementResults& results);
+RequirementResults requirements_from_value(const Value& value);  // empty unless it is an array
+
+}  // namespace assay

@@ -1,0 +1,56 @@
+#include "results/significance.h"
+
+#include <gtest/gtest.h>
+
+#include "checkers/history/rng.h"
+
+namespace assay::significance_test {
+namespace {
+
+// The first of two followers to time out, and sometimes a split vote.
+Samples failovers(Rng& rng, int count, int64_t timeout_ms) {
+  const auto election = [&] {
+    return timeout_ms + std::min(rng.between(0, timeout_ms), rng.between(0, timeout_ms));
+  };
+  Samples samples(count);
+  for (Measurement& sample : samples) {
+    sample.value = election() / 1e3;
+    if (rng.chance(1, 50)) sample.value += election() / 1e3;
+  }
+  return samples;
+}
+
+TEST(Significance, NoiseIsRarelyCalledADifference) {
+  Rng rng(1);
+  for (const int count : {2, 3, 4, 12}) {
+    int reported = 0;
+    for (int i = 0; i < 2000; ++i) {
+      const Samples baseline = failovers(rng, count, 300);
+      reported +=
+          test_difference(baseline, failovers(rng, count, 300), 0) != Difference::kWithinNoise;
+    }
+    EXPECT_LT(reported, 50) << count;
+  }
+}
+
+TEST(Significance, ADoubledElectionTimeoutIsAlwaysReported) {
+  Rng rng(2);
+  for (int i = 0; i < 200; ++i) {
+    const Samples baseline = failovers(rng, 24, 300);
+    EXPECT_EQ(test_difference(baseline, failovers(rng, 12, 600), 0.025), Difference::kHigher);
+  }
+}
+
+TEST(Significance, ASmallSteadyShiftAndZerosAreNoise) {
+  EXPECT_EQ(test_difference(Samples(20, {100}), Samples(20, {105}), 1), Difference::kWithinNoise);
+  EXPECT_EQ(test_difference(Samples(4), Samples(4), 1), Difference::kWithinNoise);
+}
+
+TEST(Significance, ACensoredSampleCanOnlyProveThatItIsHigher) {
+  const Samples censored(4, {3, ValueBound::kAtLeast});
+  EXPECT_EQ(test_difference(Samples(4, {1}), censored, 0), Difference::kHigher);
+  EXPECT_EQ(test_difference(Samples(4, {9}), censored, 0), Difference::kUndetermined);
+}
+
+}  // namespace
+}  // namespace assay::significance_test
