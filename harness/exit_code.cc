@@ -41,6 +41,11 @@ ExitCode expected_exit_code(const Verdict& verdict,
   return kExitValid;
 }
 
+ExitCode with_requirements(ExitCode code, bool met) {
+  const bool outranked = code == kExitValid || code == kExitUnknown || code == kExitVacuous;
+  return !met && outranked ? kExitUnexpected : code;
+}
+
 static constexpr ExitCode kWorstFirst[] = {kExitBadInput, kExitInvalid,     kExitUnexpected,
                                            kExitHarness,  kExitInterrupted, kExitBlocked,
                                            kExitUnknown,  kExitVacuous,     kExitValid};

@@ -31,6 +31,9 @@ ExitCode expected_exit_code(const Verdict& verdict,
                             const std::vector<std::pair<std::string, std::string>>& expect,
                             std::string* mismatch);
 
+// 5 for a missed `--require`, unless the code reports a violation or a run that did not finish.
+ExitCode with_requirements(ExitCode code, bool met);
+
 // Of several runs the worst, in the order 1, 5, 255, 130, 3, 2, 4, 0 (254 ends them at once).
 ExitCode worse(ExitCode a, ExitCode b);
 

@@ -294,6 +294,9 @@ void plan_workers(Plan& plan) {
   if (spec.concurrency_per_node > 0) wanted = spec.concurrency_per_node * nodes;
   if (spec.concurrency) wanted = *spec.concurrency;
   if (wanted < plan.group_size) plan.group_size = wanted;
+  // A measurement keeps the number of clients if smaller groups still read and write on every node.
+  for (int size = plan.group_size; spec.measure && wanted % plan.group_size != 0 && size >= 2 * nodes; --size)
+    if (wanted % size == 0) plan.group_size = size;
   plan.concurrency = (wanted + plan.group_size - 1) / plan.group_size * plan.group_size;
   spec.concurrency = plan.concurrency;
   spec.concurrency_per_node = 0;
@@ -318,7 +321,7 @@ Result<void> widen_groups(Plan& plan, const TestSpec& asked) {
 
 void plan_times(Plan& plan) {
   TestSpec& spec = plan.spec;
-  plan.lead_in = std::min(seconds(5), spec.time_limit / 10);
+  plan.lead_in = std::min(seconds(5), spec.time_limit / (spec.measure ? 3 : 10));
   if (plan.pacing) {
     plan.duration = kNever;
     return;
@@ -534,6 +537,7 @@ Result<Plan> make_plan(const TestSpec& spec) {
   if (auto planned = plan_workload(plan); !planned) return planned.error();
   if (auto paced = plan_pacing(plan); !paced) return paced.error();
   plan_times(plan);
+  if (auto measured = plan_measuring(plan); !measured) return measured.error();
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
   note_unordered_reads(plan);
@@ -623,6 +627,8 @@ Value Plan::header() const {
     for (const FaultSequence* sequence : pacing->sequences) sequences.emplace_back(sequence->name);
     put("sequences", Value::array(std::move(sequences)));
   }
+  put("protocol", target->protocol());
+  if (measuring.open_loop) put("open_loop", true);
   put("seed", Value(static_cast<int64_t>(seed)));
   Value::Object timing;
   const auto time = [&](const char* name, Nanos value) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/plan/measuring.h"
 #include "harness/plan/pacing.h"
 #include "harness/plan/spec.h"
 #include "nemesis/nemesis.h"
@@ -41,16 +42,18 @@ struct Plan {
   bool contends = true;  // two writers meet on a key
   Nanos lead_in;
   std::optional<Pacing> pacing;  // empty: faults come at a fixed interval, for a fixed duration
+  Measuring measuring;
   Nanos interval;
   Nanos duration;
   std::vector<std::string> not_claimed;  // sentences: what is not asked of the target
   std::vector<std::string> not_tested;   // sentences: powers that are absent, …
 
   // The workload's workers and the probes, and the index of the node that each is pinned to.
-  int clients() const { return concurrency + (pacing ? pacing->probes : 0); }
+  int clients() const { return first_write_probe() + measuring.write_probes; }
+  Worker first_write_probe() const { return concurrency + (pacing ? pacing->probes : 0); }
   int node_of(Worker client) const {
     const int nodes = static_cast<int>(layout.nodes.size());
-    return client < concurrency ? node_of_worker(client, group_size, nodes) : client - concurrency;
+    return client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes;
   }
   bool in_private_net() const { return hosts.empty() && spec.net == NetMode::kPrivate; }
   // Its nodes have addresses of their own, and links that carry packets.

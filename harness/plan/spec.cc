@@ -11,6 +11,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "results/files.h"
+#include "results/requirement.h"
 
 namespace assay {
 
@@ -267,6 +268,13 @@ const Option kOptions[] = {
      }},
     {"fail-fast",
      [](TestSpec& s, const std::string& v) { return put(truth("fail-fast", v), s.fail_fast); }},
+    {"measure", [](TestSpec& s, const std::string& v) { return put(truth("measure", v), s.measure); }},
+    {"require",
+     [](TestSpec& s, const std::string& v) -> Result<void> {
+       if (auto parsed = parse_requirement(v); !parsed) return parsed.error();
+       if (std::ranges::count(s.require, v) == 0) s.require.push_back(v);
+       return {};
+     }},
     {"bin-dir",
      [](TestSpec& s, const std::string& v) -> Result<void> {
        s.bin_dir = v;
@@ -341,6 +349,11 @@ class Reader {
     }
     if (key == "thresholds")
       return each(value, [&](const auto& k, const Value& v) { return threshold(k, v); });
+    if (key == "require" && value.is_array()) {
+      for (const Value& item : value.as_array())
+        if (auto set = set_option(spec_, key, as_text(item)); !set) return set;
+      return {};
+    }
     if (key == "script") return script(value);
     if (key == "nemesis" && value.is_array()) return nemesis_list(value);
     if (!value.is_scalar() || value.is_null())
@@ -477,6 +490,8 @@ Value spec_to_value(const TestSpec& spec) {
   }
   if (spec.min_faults) put("min-faults", spec.min_faults);
   if (spec.fail_fast) put("fail-fast", true);
+  if (spec.measure) put("measure", true);
+  if (!spec.require.empty()) put("require", Value::array(Value::Array(spec.require.begin(), spec.require.end())));
   if (!spec.bin_dir.empty()) put("bin-dir", spec.bin_dir);
   if (!spec.script.is_null()) put("script", spec.script);
   return Value::object(std::move(members));

@@ -61,6 +61,8 @@ struct TestSpec {
   std::optional<std::vector<std::string>> sequences;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
   bool fail_fast = false;  // the load ends at the first anomaly that is proven
+  bool measure = false;    // set the run up for measurements (measuring.h)
+  std::vector<std::string> require;  // "p99<50ms" (results/requirement.h)
   std::string bin_dir;  // empty: beside the binary
   Value script;         // steps of the workload `script`
 };

@@ -11,6 +11,7 @@
 #include "harness/run/real_loop.h"
 #include "harness/run/set_up.h"
 #include "harness/run/story.h"
+#include "harness/run/usage_monitor.h"
 #include "harness/run/value_sizes.h"
 #include "nemesis/script.h"
 
@@ -201,6 +202,8 @@ class LiveRun::Impl {
     const bool load_ends = loading_ && phase != "load";
     loading_ = phase == "load";
     if (load_ends && fail_fast_) stop_following();
+    if (loading_ && !ended_) usage_ = std::make_unique<UsageMonitor>(loop_, recorder_, plan_, cluster_.get());
+    if (load_ends && usage_) usage_->finish();
     observer_->note_phase(phase);
     console_.detail(format_point(loop_.now()) + ": " + std::string(phase));
   }
@@ -252,6 +255,7 @@ class LiveRun::Impl {
 
   // The history's last line: whoever judges it later must know whether it is whole.
   void note_end() {
+    usage_.reset();
     if (ended_ || closed_) return;
     ended_ = true;
     observer_->note_phase("end",
@@ -412,6 +416,7 @@ class LiveRun::Impl {
   std::unique_ptr<NodeLogs> logs_;
   std::unique_ptr<NodeCluster> cluster_;
   std::vector<std::unique_ptr<NemesisRun>> faults_;
+  std::unique_ptr<UsageMonitor> usage_;
   std::unique_ptr<ScriptNemesis> script_;
   std::unique_ptr<Runner> runner_;
   std::unique_ptr<FailFast> fail_fast_;  // its thread posts to the loop

@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "harness/run/observer.h"
+#include "harness/run/write_probes.h"
 #include "nemesis/paced_schedule.h"
 #include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
@@ -99,12 +100,19 @@ class Story {
 
   Gen whole() const {
     std::vector<Gen> phases;
-    phases.push_back(announced("load", load_and_faults()));
+    const WriteProbes probes({.first = plan_.first_write_probe(),
+                              .workers = plan_.measuring.write_probes,
+                              .nodes = static_cast<int>(plan_.layout.nodes.size()),
+                              .op_timeout = plan_.spec.op_timeout});
+    const bool probing = plan_.measuring.write_probes > 0;
+    phases.push_back(announced("load", probing ? probes.beside(load_and_faults()) : load_and_faults()));
     if (!parts_.faults.empty() || scripted_faults()) {
       phases.push_back(announced("heal", heal()));
       phases.push_back(announced("recovery", recovery()));
     }
     phases.push_back(announced("final", final_reads()));
+    if (probing)
+      phases.push_back(gen::time_limit(std::max(kFinalReadsSpan, plan_.spec.time_limit / 4), probes.read_back()));
     return gen::phases(std::move(phases));
   }
 
@@ -123,7 +131,8 @@ class Story {
   Gen paced(std::string_view stream) const {
     Gen load = parts_.workload.load();
     if (plan_.spec.rate == 0) return load;
-    return gen::stagger(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
+    const auto pace = plan_.measuring.open_loop ? gen::open_loop : gen::stagger;
+    return pace(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
   }
 
   // After which the availability checker calls a silent majority blocked.
@@ -134,8 +143,9 @@ class Story {
   Gen paced_by_observation(const Pacing& pacing) const {
     const TestSpec& spec = plan_.spec;
     const Nanos election = plan_.target->claims().election_timeout_min;
+    const bool open_loop = plan_.measuring.open_loop;  // then the load paces itself
     PacedOptions options{
-        .traffic = {.rate = spec.rate, .workers = plan_.concurrency, .nodes = pacing.means.nodes},
+        .traffic = {.rate = open_loop ? 0 : spec.rate, .workers = plan_.concurrency, .nodes = pacing.means.nodes},
         .means = pacing.means,
         .sequences = pacing.sequences,
         .single_faults = !spec.sequences,
@@ -150,14 +160,14 @@ class Story {
           observer->note_episode(name, result);
         }};
     options.traffic.unprobed_key = Symbol(kLargeValueKey);
-    for (Worker client = 0; client < plan_.clients(); ++client)
+    for (Worker client = 0; client < plan_.first_write_probe(); ++client)
       options.traffic.node_of_worker.push_back(plan_.node_of(client));
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
            plan_.faults[i].nemesis->takes_nodes()});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
-                          parts_.workload.load());
+                          open_loop ? paced("load") : parts_.workload.load());
   }
 
   Gen load_and_faults() const {

@@ -11,6 +11,7 @@ class BundledTarget : public Target {
  public:
   std::vector<Symbol> ops() const override;
   bool has_daemons() const override { return true; }
+  std::string protocol() const override { return "JSON over HTTP/1.1, its native protocol"; }
   std::string no_routes() const override { return ""; }
   std::vector<std::string> binaries(const Layout& layout) const override;
   Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override;

@@ -338,7 +338,9 @@ void Agent::do_probe(Request request, const Responder& responder) {
   responder.ok();
 }
 
-void Agent::do_observe(Request, const Responder& responder) {
+void Agent::do_observe(Request request, const Responder& responder) {
+  if (!request.value("rules", true))
+    return responder.ok({{"daemons", daemons_.observe()}, {"rules", nlohmann::json::object()}});
   const auto rules = firewall_.dropped();
   if (!rules) return responder.fail(rules.error().message);
   responder.ok({{"daemons", daemons_.observe()}, {"rules", *rules}});

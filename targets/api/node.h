@@ -236,6 +236,8 @@ class Node {
                      Done<void> done) = 0;
 
   virtual void observe(Done<NodeObservation> done) = 0;
+  // May omit the packet counters, which cost a process to read.
+  virtual void observe_daemons(Done<NodeObservation> done) { observe(std::move(done)); }
   virtual void run(const CommandSpec& command, Done<CommandOutput> done) = 0;
 
   // A command that undoes something. From now on the agent runs it when it ends, also when the

@@ -151,6 +151,9 @@ class Target {
  public:
   virtual ~Target() = default;
   virtual std::string_view name() const = 0;
+  // How its clients reach it, with anything that a reader of its speed must know.
+  virtual std::string protocol() const { return "function calls in the driver"; }
+  virtual bool has_client_programs() const { return false; }  // one process for each client
   virtual Claims claims() const = 0;
   virtual std::vector<Symbol> ops() const = 0;  // each f that its clients serve
   // False: nothing is started for it, and there is no power over any node: it lives in this

@@ -49,6 +49,8 @@ Gen until_ok(Gen gen);
 // burst to make up for the time lost. Where only the caller asked late, up to 1 ms is made up, so
 // that slow timers do not lower the rate.
 Gen stagger(Nanos interval, Rng rng, Gen gen);
+// Like stagger, but the schedule never shifts: operations that found no worker queue up.
+Gen open_loop(Nanos interval, Rng rng, Gen gen);
 // No operation for a while, then done.
 Gen sleep(Nanos span);
 Gen sleep_until(Nanos point);

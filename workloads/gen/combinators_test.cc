@@ -288,6 +288,21 @@ TEST(Stagger, ACallerThatStoodStillMakesUpOneMillisecondAtMost) {
   EXPECT_LE(at_once, 30);
 }
 
+TEST(OpenLoop, SendsEveryOperationThatWasDueDuringAStall) {
+  ByHand hand(1, gen::open_loop(milliseconds(1), Rng(4), named("a")));
+  const Next first = hand.ask();
+  hand.take(first);
+  EXPECT_EQ(hand.ask().kind, Next::Kind::kPending);
+  hand.sleep(seconds(1));
+  hand.finish(first, OpType::kOk);
+  int backlog = 0;
+  for (Next next = hand.ask(); next.op.scheduled < hand.now(); next = hand.ask(), ++backlog) {
+    hand.take(next);
+    hand.finish(next, OpType::kOk);
+  }
+  EXPECT_NEAR(backlog, 1000, 100);
+}
+
 TEST(Stagger, NemesisOperationsCarryNoSchedule) {
   SimulateOptions options;
   options.lanes = 1;

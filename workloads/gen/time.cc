@@ -8,8 +8,8 @@ namespace {
 
 class Stagger final : public Generator {
  public:
-  Stagger(Nanos interval, Rng rng, Gen gen)
-      : interval_(interval), rng_(rng), gen_(std::move(gen)) {}
+  Stagger(Nanos interval, Rng rng, Gen gen, bool open_loop = false)
+      : interval_(interval), rng_(rng), gen_(std::move(gen)), open_loop_(open_loop) {}
 
   Next next(const Context& context) override {
     if (due_ == kNever) due_ = context.now;
@@ -28,6 +28,7 @@ class Stagger final : public Generator {
   void taken(const Context& context, const Next& next) override {
     const Nanos gap = draw();
     due_ = overdue_ ? context.now + gap : std::max(next.op.time + gap, context.now - kMadeUp);
+    if (open_loop_) due_ = next.op.time + gap;
     overdue_ = false;
     gen_->taken(context, next);
   }
@@ -44,6 +45,7 @@ class Stagger final : public Generator {
   Nanos interval_;
   Rng rng_;
   Gen gen_;
+  bool open_loop_;
   Nanos due_ = kNever;    // of the next operation; kNever before the first question
   bool waited_ = false;   // the last answer was pending
   bool overdue_ = false;  // it was still so when the operation was due: workers were short
@@ -70,6 +72,9 @@ Gen stagger(Nanos interval, Rng rng, Gen gen) {
   ASSAY_CHECK(interval.count >= 0, "an interval of %lld ns",
               static_cast<long long>(interval.count));
   return std::make_unique<Stagger>(interval, rng, std::move(gen));
+}
+Gen open_loop(Nanos interval, Rng rng, Gen gen) {
+  return std::make_unique<Stagger>(interval, rng, std::move(gen), true);
 }
 Gen sleep(Nanos span) { return std::make_unique<Sleep>(span, kNever); }
 Gen sleep_until(Nanos point) { return std::make_unique<Sleep>(Nanos{}, point); }

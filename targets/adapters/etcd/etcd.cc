@@ -52,6 +52,7 @@ class EtcdTarget : public Target {
       : settings_(std::move(settings)), drawn_(std::move(drawn)) {}
 
   std::string_view name() const override { return "etcd"; }
+  std::string protocol() const override { return kEtcdProtocol; }
   Claims claims() const override {
     // It counts elections in whole heartbeats.
     const int64_t ticks = settings_.election_ms / settings_.heartbeat_ms;

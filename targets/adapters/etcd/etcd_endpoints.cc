@@ -41,6 +41,7 @@ class EtcdEndpointsTarget : public Target {
         members_({.applied = false, .strangers = nodes_.size()}) {}
 
   std::string_view name() const override { return "etcd-endpoints"; }
+  std::string protocol() const override { return kEtcdProtocol; }
   // Whoever runs it may have it compact itself.
   Claims claims() const override {
     const bool revisions = options_.tokens == KvTokens::kRevision;

@@ -18,6 +18,9 @@
 
 namespace assay {
 
+inline constexpr const char* kEtcdProtocol =
+    "JSON gateway, which is slower and costs more CPU than etcd's native gRPC";
+
 struct EtcdMembersOptions {
   bool applied = true;   // false: others write to it too, and members are never seen equal
   size_t strangers = 0;  // once so many members are known, others are named by their id; 0: never

@@ -47,6 +47,8 @@ class ExecTarget : public Target {
         errors_(std::shared_ptr<const ErrorTable>(d_, &d_->errors)) {}
 
   std::string_view name() const override { return d_->name; }
+  std::string protocol() const override { return "client programs, driven by JSON lines over pipes"; }
+  bool has_client_programs() const override { return true; }
   Claims claims() const override { return d_->claims; }
   std::vector<Symbol> ops() const override { return d_->ops; }
   bool has_daemons() const override { return true; }

@@ -53,6 +53,7 @@ class RedisTarget : public Target {
       : settings_(std::move(settings)), drawn_(std::move(drawn)) {}
 
   std::string_view name() const override { return "redis"; }
+  std::string protocol() const override { return "RESP, with Lua scripts for read and cas"; }
   Claims claims() const override {
     return {
         .guarded_write = false,

@@ -122,6 +122,15 @@ ProcessUsage usage_of(pid_t process) {
           stat.resident_pages * sysconf(_SC_PAGESIZE)};
 }
 
+int64_t cpu_ms_of_groups(const std::set<pid_t>& groups) {
+  int64_t ticks = 0;
+  for (pid_t process : all_processes()) {
+    const Stat stat = stat_of(process);
+    if (groups.contains(stat.group)) ticks += stat.user_ticks + stat.system_ticks;
+  }
+  return ticks * 1'000 / sysconf(_SC_CLK_TCK);
+}
+
 bool has_mapped(pid_t process, const std::string& file) {
   return text_in(folder_of(process) + "/maps").find(file) != std::string::npos;
 }

@@ -31,6 +31,7 @@ struct ProcessUsage {
   int64_t resident_bytes = 0;
 };
 ProcessUsage usage_of(pid_t process);
+int64_t cpu_ms_of_groups(const std::set<pid_t>& groups);
 
 // Whether it has a file of which the path contains this in its memory: a library.
 bool has_mapped(pid_t process, const std::string& file);

@@ -267,6 +267,11 @@ void AgentNode::observe(Done<NodeObservation> done) {
              reading<NodeObservation>(std::move(done), read_observation));
 }
 
+void AgentNode::observe_daemons(Done<NodeObservation> done) {
+  link_->ask("observe", {{"rules", false}},
+             reading<NodeObservation>(std::move(done), read_observation));
+}
+
 void AgentNode::run(const CommandSpec& command, Done<CommandOutput> done) {
   link_->ask("run",
              {{"argv", command.argv},

@@ -78,6 +78,7 @@ class AgentNode : public Node {
   const std::map<std::string, uint64_t>& struck(const std::string& kind) const override;
   void probe(const std::vector<std::string>& to, const LinkProbe& what, Done<void> done) override;
   void observe(Done<NodeObservation> done) override;
+  void observe_daemons(Done<NodeObservation> done) override;
   void run(const CommandSpec& command, Done<CommandOutput> done) override;
   void remedy(const std::string& name, const CommandSpec& command, Done<void> done) override;
   void forget(const std::string& name, Done<void> done) override;

@@ -546,6 +546,7 @@ Powers NodeCluster::powers() const {
 }
 int NodeCluster::leader() const { return state_->options.hooks.leader(); }
 int NodeCluster::candidate() const { return state_->options.hooks.candidate(); }
+Node& NodeCluster::node(int index) const { return *state_->members[index].hand; }
 bool NodeCluster::runs(int node) const {
   return state_->members[node].running && !state_->members[node].stands_still();
 }

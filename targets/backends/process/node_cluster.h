@@ -50,6 +50,7 @@ class NodeCluster : public Cluster {
   // Heals, stops every daemon, and ends the agents. Once. In a hurry: within a few seconds, with no
   // diagnosis, and little grace.
   void close(Hurry hurry, std::function<void()> done);
+  Node& node(int index) const;  // for measurements, until close()
 
   const std::vector<NodeInfo>& nodes() const override;
   Powers powers() const override;

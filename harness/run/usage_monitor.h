@@ -1,0 +1,35 @@
+// UsageMonitor: records the CPU time and memory of servers, driver and client programs as `usage`
+// lines, from its construction on. On the Loop's thread.
+#pragma once
+
+#include <memory>
+
+#include "harness/plan/plan.h"
+#include "harness/run/recorder.h"
+
+namespace assay {
+
+class NodeCluster;
+
+class UsageMonitor {
+ public:
+  // `cluster` is null if the run starts no nodes.
+  UsageMonitor(Loop& loop, Recorder& recorder, const Plan& plan, NodeCluster* cluster);
+  ~UsageMonitor() { *alive_ = false; }
+
+  void finish();  // takes a last sample
+
+ private:
+  void sample();
+  void sample_node(int node);
+  Nanos client_programs_cpu() const;
+
+  Loop& loop_;
+  Recorder& recorder_;
+  const Plan& plan_;
+  NodeCluster* cluster_;
+  bool finished_ = false;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace assay
