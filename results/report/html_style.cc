@@ -131,6 +131,12 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
 .raster { fill: var(--leader); } .shade-1 { opacity: 0.12; } .shade-2 { opacity: 0.22; } .shade-3 { opacity: 0.36; }
 .shade-4 { opacity: 0.52; } .shade-5 { opacity: 0.75; }
 .q { fill: none; stroke: var(--ink); stroke-width: 1.4; } .q95 { stroke-dasharray: 5 3; } .q99 { stroke-dasharray: 1.5 2.5; }
+.curve { fill: none; stroke: var(--hue); stroke-width: 2; } .swatch { fill: var(--hue); }
+.t0 { --hue: var(--leader); } .t1 { --hue: var(--info); } .t2 { --hue: var(--ok); } .t3 { --hue: var(--partition); } .t4 { --hue: var(--down); }
+.curve.t1 { stroke-dasharray: 7 2; } .curve.t3 { stroke-dasharray: 2 2; }
+.figures td { min-width: 14em; max-width: 26em; } .better { --tone: var(--good); } .worse { --tone: var(--bad); }
+.pair { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(520px, 100%), 1fr)); gap: 16px 24px; }
+.pair figure svg { min-width: 520px; }
 
 @media (max-width: 960px) { .first, .settings { grid-template-columns: minmax(0, 1fr); } }
 /* Drawings and wide tables scroll by themselves: scaled down, they could not be read. */

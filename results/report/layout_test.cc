@@ -12,6 +12,7 @@
 #include "results/report/html.h"
 #include "results/report/markup.h"
 #include "results/report/sample_certificate.h"
+#include "results/report/sample_comparison.h"
 #include "results/report/sample_run.h"
 #include "results/temp_folder.h"
 
@@ -75,6 +76,7 @@ TEST(PageLayout, FitsPhoneAndDesktopWidthsWithoutBreakingVerdicts) {
       {"valid", render(sample::valid())},
       {"invalid", render(sample::invalid())},
       {"certificate", certificate_html(sample::certificate())},
+      {"comparison", comparison_html(sample::comparison())},
       // Has both problems, to show that the script detects them.
       {"control",
        "<!doctype html><hr style='width: 2000px'>"

@@ -1,0 +1,77 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "harness/e2e/program.h"
+
+namespace assay::e2e {
+namespace {
+
+class CompareCommand : public testing::Test {
+ protected:
+  Ended command(std::vector<std::string> arguments) const {
+    Launch launch = assay(std::move(arguments));
+    launch.folder = scratch_.path();
+    return run(launch);
+  }
+  std::string only_folder_in(const std::string& folder) const {
+    return std::filesystem::directory_iterator(scratch_.path() + "/" + folder)->path();
+  }
+
+  ScratchFolder scratch_;
+};
+
+TEST_F(CompareCommand, MeasuresAClusterAndShowsWhatAnotherTargetLacks) {
+  const Ended ended =
+      command({"compare", "raft", "memory", "--nemesis", "pause:leader", "--time-limit", "1s",
+               "--repetitions", "1", "--require", "write-gap<1m@pause", "--out", "out", "--json"});
+  ASSERT_EQ(ended.code, 5) << ended.err;
+  const Value::Array targets = ended.json()["targets"].as_array();
+  EXPECT_EQ(targets[0].text_or("verdict", ""), "valid") << ended.err;
+  for (const char* name :
+       {"throughput", "p99", "p99@faults", "write-gap@leader", "cpu-per-op", "memory"})
+    EXPECT_TRUE(targets[0]["figures"][name].is_object()) << name;
+  EXPECT_EQ(targets[0]["figures"]["lost-writes"]["max"], Value(0));
+  EXPECT_EQ(targets[0]["requirements"].as_array()[0]["met"], Value(true));
+  for (const char* file : {"/comparison.html", "/summary.md"})
+    EXPECT_THAT(text_of_file(only_folder_in("out") + file),
+                testing::HasSubstr("fault not possible"));
+}
+
+TEST_F(CompareCommand, RequirementsDecideTheExitCodeOfRunsAndOfTheirComparison) {
+  const auto run_memory = [&](const char* out, const char* rate, const char* requirement) {
+    return command({"run", "--target", "memory", "--time-limit", "300ms", "--rate", rate, "--out",
+                    out, "--require", requirement})
+        .code;
+  };
+  EXPECT_EQ(run_memory("a", "4000", "p99<1m"), 0);
+  EXPECT_EQ(run_memory("b", "5000", "p99<1ns"), 5);
+  EXPECT_EQ(run_memory("c", "5000", "p99<soon"), 254);
+  const Ended ended = command({"compare", "a", "b=b/latest"});
+  EXPECT_EQ(ended.code, 0) << ended.err;
+  EXPECT_THAT(ended.out, testing::HasSubstr("rate: a has 4000; b has 5000"));
+  EXPECT_EQ(command({"compare", "a", "b", "--require", "memory<1G"}).code, 5);
+}
+
+TEST_F(CompareCommand, ACertificateKeepsItsMissedRequirementThroughResumeAndMerge) {
+  std::ofstream(scratch_.path() + "/one.json")
+      << R"({"cases": [{"name": "one", "nemesis": "none", "rate": 5000, "time_limit": "300ms"}]})";
+  const Ended first = command({"certify", "--target", "memory", "--profile", "one.json",
+                               "--require", "p99<1ns", "--require", "p50<1m", "--out", "out"});
+  ASSERT_EQ(first.code, 5) << first.err;
+  const std::string folder = only_folder_in("out");
+  for (const Ended& ended : {first, command({"certify", "--resume", folder}),
+                             command({"merge", folder, "-o", "merged"})}) {
+    EXPECT_EQ(ended.code, 5) << ended.err;
+    EXPECT_THAT(ended.out, testing::HasSubstr("requirement p99<1ns: MISSED"));
+    EXPECT_THAT(ended.out, testing::HasSubstr("requirement p50<1m: met"));
+  }
+  const Ended compared = command({"compare", folder, "merged", "--json"});
+  ASSERT_TRUE(compared.json().is_object()) << compared.err;
+  EXPECT_TRUE(compared.json()["targets"].as_array()[1]["figures"]["p99"].is_object());
+}
+
+}  // namespace
+}  // namespace assay::e2e

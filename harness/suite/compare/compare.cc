@@ -1,0 +1,112 @@
+#include "harness/suite/compare/compare.h"
+
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "harness/suite/certify/probe.h"
+#include "harness/suite/certify/records.h"
+#include "harness/suite/compare/finished_runs.h"
+#include "harness/suite/runner.h"
+#include "results/store.h"
+
+namespace assay {
+namespace {
+
+ExitCode compared_code(const std::string& verdict) {
+  return exit_code(parse_outcome(verdict).value_or(RunOutcome::kFailed));
+}
+
+// Reads a finished target, or finds out what the machines allow for a new one.
+Result<ComparedTarget> prepare_contender(Contender& contender, Console& console) {
+  if (!contender.folder.empty()) return read_finished_target(contender.folder);
+  if (auto programs = programs_of(target_spec(contender.request)); !programs)
+    return programs.error();
+  if (auto probed = probe_machines(contender.request, console); !probed) return probed.error();
+  return ComparedTarget{};
+}
+
+Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& folder,
+                                std::vector<ComparedTarget>& targets, Console& console) {
+  // One run at a time, and no longer second attempt: either would bias the figures.
+  SuiteOptions suite{.size = plan.runs.size(), .jobs = 1, .attempts_max = 1};
+  suite.test_case = [&](size_t index) { return plan.runs[index].test_case; };
+  suite.on_attempt = [&](const Attempt& attempt) {
+    if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kAbort;
+    const ComparisonPlan::Run& planned = plan.runs[attempt.test_case];
+    ComparedRun run{planned.scenario, attempt.word(), attempt.witness(), attempt.run_folder};
+    if (auto read = read_finished_run(run); !read && !is_violation(attempt.outcome())) {
+      run.verdict = word_of(kExitHarness);
+      run.witness = read.error().message;
+    }
+    targets[planned.contender].runs.push_back(std::move(run));
+    return SuiteControl::kContinue;
+  };
+  return run_suite(suite, *make_process_executor(folder), console);
+}
+
+// Sets the verdict, and makes the run folders relative so that the result can be moved.
+void conclude_target(ComparedTarget& target, SuiteEnd end, const std::string& folder) {
+  ExitCode code = end == SuiteEnd::kCompleted ? kExitValid : kExitInterrupted;
+  if (!target.verdict.empty()) code = compared_code(target.verdict);
+  for (ComparedRun& run : target.runs) {
+    code = worse(code, compared_code(run.verdict));
+    std::error_code ignored;
+    if (!run.folder.empty()) run.folder = std::filesystem::relative(run.folder, folder, ignored);
+  }
+  target.verdict = word_of(code);
+}
+
+ExitCode publish_comparison(const TargetComparison& comparison, const std::string& folder,
+                            Console& console) {
+  ExitCode code = kExitValid;
+  for (const ComparedTarget& target : comparison.targets)
+    code = worse(code, compared_code(target.verdict));
+  const std::string json = pretty_json(comparison_to_value(comparison));
+  auto written = write_file(folder + "/comparison.json", json);
+  if (written) written = write_file(folder + "/summary.md", comparison_markdown(comparison));
+  if (written) written = write_file(folder + "/comparison.html", comparison_html(comparison));
+  console.say(comparison_text(comparison) + (written ? folder + "/comparison.html" : ""));
+  if (console.json()) std::fputs(json.c_str(), stdout);
+  if (!written) {
+    console.error(written.error().message);
+    code = worse(code, kExitHarness);
+  }
+  for (const ComparedTarget& target : comparison.targets)
+    code = with_requirements(code, all_met(target.requirements));
+  return code;
+}
+
+}  // namespace
+
+Result<ExitCode> compare_targets(const CompareOptions& options, Console& console) {
+  auto contenders = find_contenders(options);
+  if (!contenders) return contenders.error();
+  // Bad input is reported before any machine is contacted.
+  if (auto unprobed = plan_comparison(*contenders); !unprobed) return unprobed.error();
+  std::vector<ComparedTarget> targets;
+  for (Contender& contender : *contenders) {
+    auto target = prepare_contender(contender, console);
+    if (!target) return target.error();
+    target->name = contender.name;
+    targets.push_back(std::move(*target));
+  }
+  const auto plan = plan_comparison(*contenders);
+  if (!plan) return plan.error();
+  for (size_t i = 0; i < targets.size(); ++i)
+    if (!plan->skipped[i].empty()) targets[i].skipped = plan->skipped[i];
+
+  const uint64_t seed = contenders->front().request.seed;
+  const auto folder = make_new_folder(
+      std::filesystem::absolute(options.out).lexically_normal() /
+      run_folder_name({targets[0].name, "vs", targets[1].name, seed}, std::time(nullptr)));
+  if (!folder) return folder.error();
+  if (!plan->runs.empty()) console.note(fmt::format("seed {}, folder {}", seed, *folder));
+  const auto end = run_comparison(*plan, *folder, targets, console);
+  if (!end) return end.error();
+  for (ComparedTarget& target : targets) conclude_target(target, *end, *folder);
+  return publish_comparison(make_comparison(std::move(targets), options.requirements), *folder,
+                            console);
+}
+
+}  // namespace assay

@@ -1,0 +1,225 @@
+#include "harness/suite/compare/plan_comparison.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "harness/plan/plan.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+bool wants_faults(const ProfileCase& scenario) {
+  return !scenario.spec.nemesis || !scenario.spec.nemesis->empty();
+}
+
+// Replaces the scenarios that have faults by one for each kind, or by a healthy one.
+void replace_fault_scenarios(Profile& profile, const std::vector<FaultSpec>& faults) {
+  std::erase_if(profile.cases, wants_faults);
+  const auto add = [&](std::string name, const std::vector<FaultSpec>& nemesis) {
+    while (std::ranges::count(profile.cases, name, &ProfileCase::name) > 0) name += "_";
+    profile.cases.push_back({name, profile.defaults});
+    profile.cases.back().spec.nemesis = nemesis;
+    profile.cases.back().spec.sequences.emplace();
+  };
+  for (const FaultSpec& fault : faults) add(fault.kind, {fault});
+  if (faults.empty()) add("healthy", {});
+}
+
+Result<CertifyRequest> shared_compare_request(const CompareOptions& options) {
+  TestSpec given;
+  given.bin_dir = options.bin_dir;
+  for (const auto& [option, value] : options.run_options)
+    if (auto set = set_option(given, option, value); !set) return set.error();
+  for (const std::string& text : options.requirements)
+    if (auto set = set_option(given, "require", text); !set) return set.error();
+  auto profile = load_profile(options.profile.value_or("compare"));
+  if (!profile) return profile.error();
+  if (profile->time_budget && !options.repetitions)
+    return input_error(
+        "--profile: expected --repetitions with a profile that has a time budget, found none");
+  profile->rounds = options.repetitions.value_or(profile->rounds);
+  profile->negative_controls.clear();
+  if (given.nemesis) replace_fault_scenarios(*profile, *given.nemesis);
+  for (ProfileCase& scenario : profile->cases) {
+    scenario.fallback.clear();  // another workload would not be comparable
+    scenario.each_token_kind = false;
+    scenario.spec.measure = true;
+    scenario.spec.require = given.require;  // so that planning checks them against the target
+    for (const auto& [option, value] : options.run_options)
+      if (option != "nemesis" && (option != "rate" || scenario.spec.rate > 0))
+        (void)set_option(scenario.spec, option, value);
+    scenario.spec.deadline = std::max(scenario.spec.deadline, scenario.spec.time_limit * 2);
+  }
+  return CertifyRequest{.profile = std::move(*profile),
+                        .nodes = given.nodes,
+                        .net = options.run_options.contains("net") ? name_of(given.net) : "",
+                        .hosts = given.hosts,
+                        .seed = given.seed.value_or(options.seed),
+                        .bin_dir = std::filesystem::current_path() / given.bin_dir};
+}
+
+// The name stays empty unless the argument has one.
+Result<Contender> parse_contender(std::string argument, const CertifyRequest& shared) {
+  Contender contender{.request = shared};
+  if (const size_t equals = argument.find('='); equals < argument.find('/')) {
+    contender.name = argument.substr(0, equals);
+    if (!is_plain_name(contender.name))
+      return input_error(fmt::format(
+          "compare: expected a name of letters, digits, - and _ before =, found {:?}", argument));
+    argument.erase(0, equals + 1);
+  }
+  std::filesystem::path path(argument);
+  if (path.filename() == "certificate.json") path.replace_filename(".");
+  std::error_code ignored;
+  if (find_target(argument) == nullptr && std::filesystem::is_directory(path, ignored)) {
+    contender.folder = std::filesystem::canonical(path, ignored);
+    return contender;
+  }
+  const auto info = load_target(argument);
+  if (!info) return info.error();
+  if (!info->workload.empty())
+    return input_error(
+        fmt::format("compare: expected a store, found {:?}, which runs only the workload {}",
+                    argument, info->workload));
+  contender.store = info->name;
+  contender.request.target = argument;
+  return contender;
+}
+
+Result<void> name_contenders(std::vector<Contender>& contenders) {
+  const auto uses = [&](const std::string& name) {
+    return std::ranges::count(contenders, name, &Contender::name);
+  };
+  for (Contender& contender : contenders) {
+    if (contender.name.empty()) {
+      const std::string base = contender.folder.empty()
+                                   ? contender.store
+                                   : std::filesystem::path(contender.folder).filename().string();
+      std::string name = base;
+      for (int n = 2; uses(name) > 0; ++n) name = fmt::format("{}-{}", base, n);
+      contender.name = name;
+    }
+    if (uses(contender.name) > 1)
+      return input_error(
+          fmt::format("compare: expected different names, found {:?} twice", contender.name));
+  }
+  return {};
+}
+
+// A setting belongs to the contender of that name, or else to all that run that store. Those of a
+// workload or a nemesis belong to everyone.
+Result<void> assign_setting(const std::string& path, const std::string& value,
+                            std::vector<Contender>& contenders) {
+  const std::string owner = path.substr(0, path.find('.'));
+  const std::string option = path.substr(owner.size());
+  const bool by_name = std::ranges::count(contenders, owner, &Contender::name) > 0;
+  const bool shared =
+      !by_name && (find_workload(owner) != nullptr || find_nemesis(owner) != nullptr);
+  bool used = false;
+  for (Contender& contender : contenders) {
+    if (!contender.folder.empty() ||
+        !(shared || owner == (by_name ? contender.name : contender.store)))
+      continue;
+    used = true;
+    CertifyRequest& request = contender.request;
+    if (shared) {
+      for (ProfileCase& scenario : request.profile.cases) scenario.spec.set[path] = value;
+    } else if (by_name && option == ".bin-dir") {
+      request.bin_dir = std::filesystem::current_path() / value;
+    } else if (by_name || !request.settings.contains(path)) {
+      request.settings[contender.store + option] = value;
+    }
+  }
+  if (used) return {};
+  return input_error(
+      fmt::format("--set: expected the name of a target to run, a workload or a nemesis before the "
+                  "dot, found {:?}",
+                  path));
+}
+
+// A certificate's exclusions also name faults that no scenario asks for.
+bool concerns_scenarios(const std::string& exclusion, const Profile& profile) {
+  const std::string subject = exclusion.substr(0, exclusion.find(':'));
+  return subject.starts_with("workload ") ||
+         std::ranges::any_of(profile.cases, [&](const ProfileCase& scenario) {
+           const auto& faults = scenario.spec.nemesis;
+           return !faults || scenario.each_remaining_fault ||
+                  std::ranges::count(*faults, subject, &FaultSpec::kind) > 0;
+         });
+}
+
+// Without any of its faults, a scenario would run under a name that it does not deserve.
+bool lost_its_faults(const SuiteCell& cell, const Profile& profile) {
+  const auto scenario = std::ranges::find(profile.cases, cell.name, &ProfileCase::name);
+  if (scenario == profile.cases.end() || !wants_faults(*scenario)) return false;
+  const auto& wanted = scenario->spec.nemesis;
+  return std::ranges::none_of(
+      cell.cell.spec.nemesis.value_or(std::vector<FaultSpec>()), [&](const FaultSpec& fault) {
+        return !wanted || std::ranges::count(*wanted, fault.kind, &FaultSpec::kind) > 0;
+      });
+}
+
+}  // namespace
+
+Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
+  if (options.targets.size() < 2)
+    return input_error(fmt::format("compare: expected at least 2 targets or folders, found {}",
+                                   options.targets.size()));
+  const auto shared = shared_compare_request(options);
+  if (!shared) return shared.error();
+  std::vector<Contender> contenders;
+  for (const std::string& argument : options.targets) {
+    auto contender = parse_contender(argument, *shared);
+    if (!contender) return contender.error();
+    contenders.push_back(std::move(*contender));
+  }
+  const bool runs_any =
+      std::ranges::any_of(contenders, [](const Contender& one) { return one.folder.empty(); });
+  if (!runs_any && (!options.run_options.empty() || options.profile || options.repetitions))
+    return input_error(
+        "compare: expected only --require and --out with finished runs, found options for new "
+        "runs");
+  if (auto named = name_contenders(contenders); !named) return named.error();
+  TestSpec given;
+  for (const std::string& setting : options.settings)
+    if (auto set = set_option(given, "set", setting); !set) return set.error();
+  for (const auto& [path, value] : given.set)
+    if (auto assigned = assign_setting(path, value, contenders); !assigned) return assigned.error();
+  return contenders;
+}
+
+Result<ComparisonPlan> plan_comparison(const std::vector<Contender>& contenders) {
+  ComparisonPlan plan;
+  plan.skipped.resize(contenders.size());
+  for (int round = 0; round < contenders.front().request.profile.rounds; ++round) {
+    std::multimap<std::string, ComparisonPlan::Run> by_scenario;
+    for (size_t turn = 0; turn < contenders.size(); ++turn) {
+      const size_t index = (turn + round) % contenders.size();
+      const Contender& contender = contenders[index];
+      if (!contender.folder.empty()) continue;
+      const Profile& profile = contender.request.profile;
+      auto suite = make_suite(contender.request, round);
+      if (!suite) return Error{contender.name + ": " + suite.error().message, suite.error().fault};
+      std::erase_if(suite->exclusions,
+                    [&](const std::string& line) { return !concerns_scenarios(line, profile); });
+      std::erase_if(suite->cells,
+                    [&](const SuiteCell& cell) { return lost_its_faults(cell, profile); });
+      if (suite->cells.empty())
+        return input_error(
+            report::printable(fmt::format("{}: expected a scenario that it can run, found none: {}",
+                                          contender.name, fmt::join(suite->exclusions, "; "))));
+      plan.skipped[index] = suite->exclusions;
+      for (SuiteCell& cell : suite->cells) {
+        cell.cell.id = fmt::format("{}.{}.{}", contender.name, cell.name, round + 1);
+        cell.cell.spec.require.clear();  // they apply to whole repetitions
+        by_scenario.emplace(cell.name, ComparisonPlan::Run{index, cell.name, cell.cell});
+      }
+    }
+    for (auto& [scenario, run] : by_scenario) plan.runs.push_back(std::move(run));
+  }
+  return plan;
+}
+
+}  // namespace assay

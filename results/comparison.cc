@@ -1,0 +1,234 @@
+#include "results/comparison.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/clauses.h"
+#include "checkers/history/formatting.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+using ComparedTargets = std::vector<ComparedTarget>;
+using SpecValues = std::map<std::string, std::set<std::string>>;  // option -> its values in any run
+
+void add_spec_values(const Value& object, SpecValues& values) {
+  static const std::set<std::string_view> irrelevant = {"target",  "run",     "set",   "deadline",
+                                                        "bin_dir", "require", "expect"};
+  if (!object.is_object()) return;
+  for (const auto& [key, value] : object.as_object())
+    if (!irrelevant.contains(key.text()))
+      values[std::string(key.text())].insert(value.is_string() ? std::string(value.as_text())
+                                                               : value.to_json());
+}
+
+SpecValues spec_values(const ComparedTarget& target) {
+  SpecValues values;
+  for (const ComparedRun& run : target.runs) {
+    add_spec_values(run.spec, values);
+    add_spec_values(run.spec["set"], values);
+    const Value& origin = run.spec["run"];
+    if (!origin["host"].is_null()) values["host"].insert(origin["host"].to_json());
+    if (!origin["binaries"].is_array()) continue;
+    for (const Value& binary : origin["binaries"].as_array())
+      values["programs"].insert(
+          fmt::format("{} {:.15}", binary.text_or("name", ""), binary.text_or("hash", "")));
+  }
+  return values;
+}
+
+std::vector<std::string> find_spec_differences(const ComparedTargets& targets) {
+  std::vector<SpecValues> values(targets.size());
+  std::ranges::transform(targets, values.begin(), spec_values);
+  SpecValues options;
+  for (const SpecValues& one : values) options.insert(one.begin(), one.end());
+  std::vector<std::string> lines;
+  for (const auto& [option, first] : options) {
+    bool differs = false;
+    std::vector<std::string> parts;
+    for (size_t i = 0; i < targets.size(); ++i) {
+      const std::set<std::string>& own = values[i][option];
+      differs |= own != first;
+      if (own.empty()) continue;
+      parts.push_back(fmt::format(
+          "{} has {}", targets[i].name,
+          own.size() > 4 ? fmt::format("{} different values", own.size())
+                         : report::shortened(fmt::to_string(fmt::join(own, " / ")), 160)));
+    }
+    if (differs) lines.push_back(fmt::format("{}: {}", option, fmt::join(parts, "; ")));
+  }
+  return lines;
+}
+
+std::string bottleneck_note(const CpuLoad& cpu) {
+  const double harness = cpu.driver + cpu.client_programs;
+  const bool machine_busy = cpu.shared_cores > 0 && harness + cpu.servers > 0.75 * cpu.shared_cores;
+  if (cpu.driver > 0.85)
+    return fmt::format(
+        "the driver was the bottleneck ({:.0f}% of its one core), so the store may be faster",
+        100 * cpu.driver);
+  if (cpu.client_programs > cpu.servers && (machine_busy || cpu.client_programs > 0.85))
+    return fmt::format(
+        "the client programs were the bottleneck ({:.1f} cores against the servers' {:.1f}), so "
+        "the store may be faster",
+        cpu.client_programs, cpu.servers);
+  if (machine_busy && harness > cpu.servers / 4)
+    return fmt::format(
+        "driver and clients took {:.1f} of the {} cores that they shared with the servers, so the "
+        "store may be faster with --hosts",
+        harness, cpu.shared_cores);
+  return "";
+}
+
+void add_target_notes(const ComparedTarget& target, std::vector<std::string>& notes) {
+  const auto note = [&](const std::string& text) { notes.push_back(target.name + ": " + text); };
+  for (const std::string& line : target.skipped) note("skipped " + line);
+  RequestStats healthy;
+  std::string bottleneck;
+  size_t unmeasured = 0;
+  bool saturated = false, fixed_rate = false;
+  for (const ComparedRun& run : target.runs) {
+    unmeasured += !run.performance;
+    if (!run.performance) continue;
+    healthy.merge(run.performance->healthy);
+    (run.performance->saturated ? saturated : fixed_rate) = true;
+    if (bottleneck.empty() && run.performance->cpu)
+      bottleneck = bottleneck_note(*run.performance->cpu);
+  }
+  if (!bottleneck.empty()) note(bottleneck);
+  if (fixed_rate && !saturated)
+    note("no run used --rate max, so throughput shows the offered rate and not the capacity");
+  if (saturated && !fixed_rate)
+    note("no run had a fixed rate, so latency is that of a saturated store");
+  if (healthy.redirected * 10 > healthy.answered)
+    note(fmt::format(
+        "followers refused {}% of the requests, because each client stays on one node; these cost "
+        "CPU but do not count as throughput",
+        100 * healthy.redirected / (healthy.redirected + healthy.answered + healthy.errors)));
+  if (unmeasured > 0)
+    note(fmt::format("{} of {} runs have no complete history and were not measured", unmeasured,
+                     target.runs.size()));
+  if (target.repetitions().size() == 1) note("one repetition cannot tell a difference from noise");
+}
+
+ComparedGuarantee::Cell guarantee_cell(const ComparedTarget& target, const std::string& clause) {
+  for (const std::string_view verdict : {"invalid", "blocked", "unknown", "valid"})
+    for (const ComparedRun& run : target.runs)
+      if (run.clauses.contains(clause) && run.clauses.at(clause).word == verdict)
+        return {std::string(verdict), verdict == "valid" ? "" : run.folder};
+  return {};
+}
+
+std::vector<FigureId> figures_to_compare(const ComparedTargets& targets) {
+  std::set<std::string> faults;
+  bool saturated = false;
+  for (const ComparedTarget& target : targets) {
+    for (const ComparedRun& run : target.runs) {
+      if (!run.performance) continue;
+      saturated |= run.performance->saturated;
+      for (const FaultInterval& fault : run.performance->faults) faults.insert(fault.kind);
+    }
+  }
+  std::vector<FigureId> ids{{Metric::kThroughput},
+                            {Metric::kLostWrites},
+                            {Metric::kStaleness},
+                            {Metric::kCpuPerOp},
+                            {Metric::kMemory}};
+  if (!faults.empty()) ids.push_back({Metric::kWriteGap, kScopeLeader});
+  for (const std::string& fault : faults) ids.push_back({Metric::kWriteGap, fault});
+  const auto add_requests = [&](const char* scope) {
+    for (const MetricInfo& info : all_metrics())
+      if (info.of_requests()) ids.push_back({info.metric, scope});
+  };
+  add_requests("");
+  if (!faults.empty()) add_requests(kScopeFaults);
+  if (saturated) add_requests(kScopeSaturated);
+  return ids;
+}
+
+ComparedFigure compare_figure(const FigureId& id, const ComparedTargets& targets) {
+  ComparedFigure figure{id};
+  const bool baseline_repeated = targets.front().repetitions().size() > 1;
+  for (const ComparedTarget& target : targets) {
+    const auto repetitions = target.repetitions();
+    ComparedFigure::Cell cell{figure_samples(id, repetitions)};
+    if (!figure.cells.empty() && baseline_repeated && repetitions.size() > 1)
+      cell.difference = test_difference(figure.cells.front().samples, cell.samples,
+                                        metric_info(id.metric).resolution);
+    figure.cells.push_back(std::move(cell));
+  }
+  return figure;
+}
+
+const Value& first_header(const ComparedTarget& target) {
+  static const Value none;
+  for (const ComparedRun& run : target.runs)
+    if (run.header.is_object()) return run.header;
+  return none;
+}
+
+}  // namespace
+
+std::vector<Repetition> ComparedTarget::repetitions() const {
+  std::vector<Repetition> all;
+  std::map<std::string, size_t> seen;
+  for (const ComparedRun& run : runs) {
+    if (!run.performance) continue;
+    const size_t index = seen[run.scenario]++;
+    if (index == all.size()) all.emplace_back();
+    all[index].push_back(&*run.performance);
+  }
+  // A repetition that lacks one kind of load would report the other kind in its place.
+  const auto loads = [](const Repetition& repetition) {
+    return std::pair(std::ranges::any_of(repetition, &Performance::saturated),
+                     std::ranges::all_of(repetition, &Performance::saturated));
+  };
+  while (all.size() > 1 && loads(all.back()) != loads(all.front())) {
+    Repetition& previous = all[all.size() - 2];
+    previous.insert(previous.end(), all.back().begin(), all.back().end());
+    all.pop_back();
+  }
+  return all;
+}
+
+const ComparedRun* ComparedTarget::deciding_run() const {
+  const auto run = std::ranges::find(runs, verdict, &ComparedRun::verdict);
+  return verdict == "valid" || run == runs.end() ? nullptr : &*run;
+}
+
+std::string ComparedTarget::protocol() const {
+  return std::string(first_header(*this).text_or("protocol", "not recorded"));
+}
+
+std::string ComparedTarget::claims() const {
+  const Value& claims = first_header(*this)["claims"];
+  if (!claims.is_object()) return "not recorded";
+  const std::string_view durable = claims.text_or("durable", "none");
+  return fmt::format("{} reads{}{}", claims.text_or("read", "linearizable"),
+                     claims.bool_or("guarded-write", false) ? ", conditional writes" : "",
+                     durable == "sync"      ? ", survives power loss"
+                     : durable == "process" ? ", survives crashes"
+                                            : "");
+}
+
+TargetComparison make_comparison(std::vector<ComparedTarget> targets,
+                                 const std::vector<std::string>& requirements) {
+  TargetComparison comparison{.spec_differences = find_spec_differences(targets)};
+  for (ComparedTarget& target : targets) {
+    target.requirements = check_requirements(requirements, target.repetitions());
+    add_target_notes(target, comparison.notes);
+  }
+  for (const Clause& clause : all_clauses()) {
+    ComparedGuarantee& row = comparison.guarantees.emplace_back();
+    row.clause = clause.id;
+    for (const ComparedTarget& target : targets)
+      row.cells.push_back(guarantee_cell(target, row.clause));
+  }
+  for (const FigureId& id : figures_to_compare(targets))
+    comparison.figures.push_back(compare_figure(id, targets));
+  comparison.targets = std::move(targets);
+  return comparison;
+}
+
+}  // namespace assay

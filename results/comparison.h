@@ -1,0 +1,75 @@
+// TargetComparison: the runs of several targets side by side. Plain data, and the forms it is
+// written in.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "results/certificate.h"
+#include "results/requirement.h"
+#include "results/significance.h"
+
+namespace assay {
+
+struct ComparedRun {
+  std::string scenario;
+  std::string verdict;  // "valid", ..., "failed"
+  std::string witness;  // or the reason
+  std::string folder;   // relative to the comparison's; empty if there is none
+  std::map<std::string, CertificateCell::Said> clauses;
+  Value spec;                              // spec.json
+  Value header;                            // of the history
+  std::optional<Performance> performance;  // empty: the run was cut short or has no history
+};
+
+struct ComparedTarget {
+  std::string name;
+  std::string verdict;
+  std::vector<std::string> skipped;  // "partition: why"
+  std::vector<ComparedRun> runs;
+  RequirementResults requirements;
+
+  // The Nth holds the Nth measured run of each scenario. Points into `runs`.
+  std::vector<Repetition> repetitions() const;
+  const ComparedRun* deciding_run() const;  // null for a valid target
+  std::string protocol() const;
+  std::string claims() const;
+};
+
+struct ComparedFigure {
+  struct Cell {
+    Samples samples;
+    Difference difference = Difference::kUndetermined;  // from the first target
+  };
+  FigureId id;
+  std::vector<Cell> cells;  // by target
+};
+
+struct ComparedGuarantee {
+  struct Cell {
+    std::string verdict = "not tested";
+    std::string folder;  // of the run with the witness
+  };
+  std::string clause;
+  std::vector<Cell> cells;  // by target
+};
+
+struct TargetComparison {
+  std::vector<ComparedTarget> targets;        // the first is the baseline
+  std::vector<std::string> spec_differences;  // sentences
+  std::vector<std::string> notes;             // on bottlenecks and what was skipped
+  std::vector<ComparedGuarantee> guarantees;
+  std::vector<ComparedFigure> figures;
+};
+
+TargetComparison make_comparison(std::vector<ComparedTarget> targets,
+                                 const std::vector<std::string>& requirements);
+
+Value comparison_to_value(const TargetComparison& comparison);
+std::string_view comparison_schema();
+std::string comparison_text(const TargetComparison& comparison);
+std::string comparison_markdown(const TargetComparison& comparison);
+std::string comparison_html(const TargetComparison& comparison);
+
+}  // namespace assay

@@ -1,0 +1,123 @@
+// comparison.html: one file without scripts.
+#include <algorithm>
+#include <set>
+
+#include "checkers/history/formatting.h"
+#include "results/report/comparison_plots.h"
+#include "results/report/comparison_table.h"
+#include "results/report/html_elements.h"
+#include "results/report/html_style.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace report {
+namespace {
+
+std::string compared_cell_html(const ComparisonCell& content) {
+  std::string html = text_html(content.text);
+  const std::string style = content.tone.empty() ? "" : "word " + escape(content.tone);
+  html = element("span", style, html);
+  if (!content.link.empty()) html += fmt::format(" <a href=\"{}\">report</a>", content.link);
+  if (!content.spread.empty()) html += " " + element("span", "reason", text_html(content.spread));
+  if (!content.difference.empty())
+    html += " " + element("span", style.empty() ? "reason" : style, content.difference);
+  return cell(html);
+}
+
+std::string compared_table_html(const TargetComparison& comparison,
+                                const std::vector<ComparisonRow>& rows) {
+  std::string html = element("th", "", "");
+  for (const ComparedTarget& target : comparison.targets)
+    html += element("th", "", text_html(target.name));
+  html = element("tr", "", html);
+  for (const ComparisonRow& row : rows) {
+    std::string cells = element("th", "", text_html(row.label));
+    for (const ComparisonCell& content : row.cells) cells += compared_cell_html(content);
+    html += element("tr", "", cells) + "\n";
+  }
+  return element("table", "figures", html);
+}
+
+std::string compared_section(const char* title, const char* tag, const char* cls,
+                             const std::string& content) {
+  return content.empty() ? "" : element("h2", "", title) + element(tag, cls, content) + "\n";
+}
+
+std::string compared_list(const char* title, const std::vector<std::string>& lines) {
+  std::string items;
+  for (const std::string& line : lines) items += element("li", "", text_html(line));
+  return compared_section(title, "ul", "story", items);
+}
+
+// One run of each scenario, for its spec.
+std::vector<const ComparedRun*> compared_scenarios(const TargetComparison& comparison) {
+  std::set<std::string> seen;
+  std::vector<const ComparedRun*> runs;
+  for (const ComparedTarget& target : comparison.targets)
+    for (const ComparedRun& run : target.runs)
+      if (run.performance && seen.insert(run.scenario).second) runs.push_back(&run);
+  return runs;
+}
+
+std::string compared_plots_html(const TargetComparison& comparison) {
+  const std::string latency =
+      figure("Healthy", latency_distributions(comparison, "")) +
+      figure("Under faults, including timeouts", latency_distributions(comparison, kScopeFaults)) +
+      figure("Saturated", latency_distributions(comparison, kScopeSaturated));
+  std::string timelines;
+  for (const ComparedRun* run : compared_scenarios(comparison)) {
+    const Value& spec = run->spec;
+    const std::string caption = fmt::format(
+        "{}: {}, {} nodes, {} clients, rate {}, faults {}", run->scenario,
+        spec.text_or("workload", ""), spec.int_or("nodes", 0), spec.int_or("concurrency", 0),
+        spec["rate"].is_int() ? spec["rate"].to_json() + "/s" : "max",
+        spec.text_or("nemesis", "none"));
+    timelines += figure(text_html(caption), throughput_timelines(comparison, run->scenario));
+  }
+  return compared_section("Latency distributions", "div", "pair", latency) +
+         compared_section("Throughput in the first repetition, with faults shaded", "div", "pair",
+                          timelines);
+}
+
+std::string compared_runs_html(const TargetComparison& comparison) {
+  std::vector<ComparisonRow> rows;
+  for (size_t i = 0; i < comparison.targets.size(); ++i) {
+    std::map<std::string, int> seen;
+    for (const ComparedRun& run : comparison.targets[i].runs) {
+      const std::string label = fmt::format("{} {}", run.scenario, ++seen[run.scenario]);
+      auto row = std::ranges::find(rows, label, &ComparisonRow::label);
+      if (row == rows.end())
+        row = rows.insert(
+            row, ComparisonRow{label, std::vector<ComparisonCell>(comparison.targets.size())});
+      row->cells[i] = {
+          .text = run.verdict, .tone = run.verdict, .link = run_report_url(run.folder)};
+    }
+  }
+  return compared_section("Runs", "div", "", compared_table_html(comparison, rows));
+}
+
+std::string compared_body_html(const TargetComparison& comparison) {
+  return compared_list("The specs differ", comparison.spec_differences) +
+         compared_section("Results", "div", "",
+                          element("p", "reason", text_html(comparison_key(comparison))) +
+                              compared_table_html(comparison, comparison_rows(comparison))) +
+         compared_list("Notes", comparison.notes) + compared_plots_html(comparison) +
+         compared_runs_html(comparison);
+}
+
+}  // namespace
+}  // namespace report
+
+std::string comparison_html(const TargetComparison& comparison) {
+  std::vector<std::string> names(comparison.targets.size());
+  std::ranges::transform(comparison.targets, names.begin(), &ComparedTarget::name);
+  return fmt::format(
+      "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
+      "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
+      "<title>{0}</title>\n<style>{1}</style>\n</head>\n<body>\n"
+      "<h1><span class=\"sentence\">{0}</span></h1>\n{2}</body>\n</html>\n",
+      report::text_html(fmt::format("Comparison of {}", fmt::join(names, ", "))),
+      report::html_style(), report::compared_body_html(comparison));
+}
+
+}  // namespace assay

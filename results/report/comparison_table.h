@@ -1,0 +1,26 @@
+// The table of a comparison, shared by its terminal, Markdown and HTML forms. Nothing is escaped.
+#pragma once
+
+#include "results/comparison.h"
+
+namespace assay::report {
+
+struct ComparisonCell {
+  std::string text;
+  std::string spread;      // "(1.10 ms to 1.32 ms)"
+  std::string difference;  // "2.1x higher", "within noise"
+  std::string tone;        // a class of the style sheet
+  std::string link;        // a percent-encoded URL
+};
+
+struct ComparisonRow {
+  std::string label;
+  std::vector<ComparisonCell> cells;  // by target
+  bool prose = false;                 // too wide for a terminal's columns
+};
+
+std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison);
+std::string comparison_key(const TargetComparison& comparison);  // how to read the table
+std::string run_report_url(const std::string& folder);           // empty without a folder
+
+}  // namespace assay::report
