@@ -122,7 +122,6 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   must(folder.write_verdict(verdict, history));
   collect_logs(folder, history, verdict, info);
   const Report report(history, verdict, info);
-  code = with_requirements(code, all_met(report.requirements));
   if (!recorded.impatient) {
     for (const Form& form : all_forms()) must(folder.write(form.file, form.render(report)));
   }
@@ -140,6 +139,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   if (!judged.failure.empty()) console.error(judged.failure);
   if (!mismatch.empty()) console.say(mismatch);
   for (const std::string& line : requirement_lines(report.requirements)) console.say(line);
+  code = with_requirements(code, all_met(report.requirements));
   if (console.json()) std::fputs(json_report(report).c_str(), stdout);
   tell_github(report);
   std::fflush(stdout);
