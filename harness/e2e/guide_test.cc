@@ -53,8 +53,7 @@ void expect_commands_work(const std::string& guide, size_t at_least) {
   for (const Command& command : commands) {
     const Launch launch{.argv = {"/bin/sh", "-c", "PATH=$PWD:$PATH; " + command.line},
                         .folder = scratch.path()};
-    Ended ended = e2e::run(launch);
-    if (ended.code == 4) ended = e2e::run(launch);  // vacuous, on a busy machine: run it again
+    const Ended ended = e2e::run(launch);
     EXPECT_EQ(ended.code, command.code) << command.line << "\n" << ended.out << ended.err;
   }
 }

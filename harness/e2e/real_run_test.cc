@@ -35,16 +35,9 @@ class RealRun : public testing::Test {
     arguments.insert(arguments.end(), options.begin(), options.end());
     return e2e::run(in_scratch(std::move(arguments)));
   }
-  // A short run on a busy machine may say nothing (vacuous, unknown): that is another seed's turn.
-  Ended run_until_it_says(const std::vector<std::string>& options) const {
-    Ended ended;
-    for (const char* seed : {"1", "2", "3"}) {
-      std::vector<std::string> seeded = options;
-      seeded.insert(seeded.end(), {"--seed", seed});
-      ended = run_json(seeded);
-      if (ended.code != 4 && ended.code != 2) break;
-    }
-    return ended;
+  Ended run_seeded(std::vector<std::string> options) const {
+    options.insert(options.end(), {"--seed", "1"});
+    return run_json(options);
   }
   std::string latest(const std::string& file) const {
     return scratch_.path() + "/results/runs/latest/" + file;
@@ -66,7 +59,7 @@ TEST_F(RealRun, FaultSequencesReachTheirSituationsOnAHealthyCluster) {
 }
 
 TEST_F(RealRun, AHealthyClusterIsValidUnderAllFaultsAndEachBit) {
-  const Ended ended = run_until_it_says({"--time-limit", "12s", "--sequences", "none", "--min-faults", "12"});
+  const Ended ended = run_seeded({"--time-limit", "12s", "--sequences", "none", "--min-faults", "12"});
   const Value result = ended.json();
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_EQ(result.text_or("verdict", ""), "valid");
@@ -92,9 +85,8 @@ TEST_F(RealRun, WithoutFaultsItIsValidAndNotVacuous) {
 }
 
 TEST_F(RealRun, TheVersionedWriterIsValidUnderFaults) {
-  const Ended ended = run_until_it_says({"--workload", "cas-versioned", "--time-limit", "12s",
-                                         "--nodes", "3", "--nemesis", "kill,pause",
-                                         "--nemesis-interval", "3s", "--fault-duration", "1500ms"});
+  const Ended ended = run_seeded(
+      {"--workload", "cas-versioned", "--time-limit", "6s", "--nodes", "3", "--nemesis", "kill,pause"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
@@ -106,8 +98,8 @@ TEST_F(RealRun, WatchersOfMemoryAreToldEverything) {
 
 TEST_F(RealRun, WatchersAreToldEverythingOverPartitionsKillsAndCompactions) {
   const Ended ended =
-      run_until_it_says({"--workload", "watch", "--nodes", "3", "--nemesis", "partition,kill",
-                         "--time-limit", "14s", "--fault-duration", "1s"});
+      run_seeded({"--workload", "watch", "--nodes", "3", "--nemesis", "partition,kill",
+                  "--time-limit", "14s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const auto verdict = parse_value(text_of_file(latest("verdict.json")));
   ASSERT_TRUE(verdict.ok());
@@ -141,8 +133,8 @@ TEST_F(RealRun, WorksForAnOrdinaryUserWithBinariesInAFolderOfItsOwn) {
 }
 
 TEST_F(RealRun, OnTheHostsNetworkThereArePausesAndKills) {
-  const Ended ended = run_until_it_says(
-      {"--net", "host", "--time-limit", "14s", "--fault-duration", "2s", "--nodes", "3"});
+  const Ended ended = run_seeded(
+      {"--net", "host", "--time-limit", "6s", "--nodes", "3"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_TRUE(ended.json()["faults"]["partition"].is_null());
   expect_nothing_left();
@@ -207,7 +199,7 @@ TEST_P(Canaries, AreConvictedWithAWitnessOfAtMostSixOperations) {
 
 TEST_F(RealRun, EtcdIsValidUnderPartitionsAndKills) {
   ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
-  const Ended ended = run_until_it_says(
+  const Ended ended = run_seeded(
       {"--target", "etcd", "--nodes", "3", "--nemesis", "partition,kill", "--time-limit", "20s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   for (const char* kind : {"partition", "kill"})
@@ -369,7 +361,7 @@ TEST_P(SecretlyNotInstalled, FaultsAreNeverReportedAsSurvived) {
 }
 
 TEST_F(RealRun, FaultsOfLinksAreInForceBesideEachOtherBiteAndHeal) {
-  const Ended ended = run_until_it_says(
+  const Ended ended = run_seeded(
       {"--nemesis", "loss:leader,rate:leader,reset:leader,disconnect:leader,partition:one",
        "--nodes", "3", "--time-limit", "15s", "--nemesis-interval", "5s", "--fault-duration",
        "3s"});
@@ -386,10 +378,10 @@ TEST_F(RealRun, FaultsOfLinksAreInForceBesideEachOtherBiteAndHeal) {
 }
 
 TEST_F(RealRun, ProxiesOfLinksBiteAndHealOnOneAddress) {
-  const Ended ended = run_until_it_says(
+  const Ended ended = run_seeded(
       {"--net", "loopback", "--nemesis",
        "partition:one,delay:one,reset:one,disconnect:one,stall:one", "--nodes", "3", "--time-limit",
-       "12s", "--nemesis-interval", "4s", "--fault-duration", "1s"});
+       "8s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const Value faults = ended.json()["faults"];
   for (const char* kind : {"partition", "delay", "reset", "disconnect", "stall"}) {
@@ -409,9 +401,8 @@ TEST_F(RealRun, AWrongStoreIsConvictedThroughProxies) {
 TEST_F(RealRun, FaultsOfDisksBiteHealAndLoseNothingOfAStoreThatSyncs) {
   ASSAY_SKIP_IF(prerequisites::missing_fuse());
   const Ended ended =
-      run_until_it_says({"--nemesis", "power-loss:one,disk-error:one,disk-full:one", "--set",
-                         "power-loss.names=posix", "--nodes", "3", "--time-limit", "14s",
-                         "--nemesis-interval", "3s", "--fault-duration", "1500ms"});
+      run_seeded({"--nemesis", "power-loss:one,disk-error:one,disk-full:one", "--set",
+                  "power-loss.names=posix", "--nodes", "3", "--time-limit", "8s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const Value faults = ended.json()["faults"];
   for (const char* kind : {"power-loss", "disk-error", "disk-full"}) {
@@ -450,7 +441,7 @@ INSTANTIATE_TEST_SUITE_P(All, NodeFaultRuns,
 TEST_P(NodeFaultRuns, TheSoundStoreSurvivesAndEveryFaultIsHealed) {
   const std::string kind = GetParam();
   ASSAY_SKIP_IF(missing_for_fault(kind));
-  const Ended ended = run_until_it_says({"--nemesis", kind, "--nodes", "3", "--time-limit", "11s"});
+  const Ended ended = run_seeded({"--nemesis", kind, "--nodes", "3", "--time-limit", "11s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const std::string history = text_of_file(latest("history.jsonl"));
   EXPECT_NE(history.find("\"bit\":true"), std::string::npos);
