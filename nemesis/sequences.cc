@@ -83,28 +83,29 @@ void new_leader_fails(Steps& s) {
   depose_new_leaders(s, first, static_cast<int>(s.rng().between(1, 3)));
 }
 
-// Leaders that nobody hears alternate with leaders that replicate part of their log, so that logs
-// differ in length and in term (figure 8 of the Raft paper).
-void cut_terms_short(Steps& s, int deposed, int terms) {
-  if (terms == 0) return s.await_writes(1);
-  const bool unheard = terms % 2 == 0;
-  const NodeSet others = s.all_but({deposed});
-  // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
-  unheard ? s.await_candidate(others) : s.await_leader(others);
-  s.then([=](Steps& next) {
-    const bool stands = unheard && std::ranges::count(others, next.candidate()) > 0;
-    const int winner = stands ? next.candidate() : next.leader();
-    if (!unheard) next.hold_up_to(next.tick() * 2 / 3);
-    next.mute({winner});
-    cut_terms_short(next, winner, terms - 1);
-  });
-}
-
+// One leader is never heard, and the next replicates only part of its log, so that logs differ in
+// length and in term (figure 8 of the Raft paper).
 void short_terms(Steps& s) {
   const int first = s.leader();
-  s.slow_network(s.tick() / 12);
+  const Nanos delay = s.tick() / 10;
+  const Nanos round_trip = delay * 3;  // on average
+  s.slow_network(delay);
   strand(s, {first});
-  cut_terms_short(s, first, 2);
+  // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
+  s.await_candidate(s.all_but({first}));
+  s.then([first](Steps& next) {
+    const bool stands = next.candidate() >= 0 && next.candidate() != first;
+    const int second = stands ? next.candidate() : next.leader();
+    next.mute({second});
+    next.await_leader({second});  // until then the first may still report that it leads
+    next.await_leader(next.all_but({second}));
+  });
+  s.then([round_trip](Steps& next) {
+    next.hold(round_trip / 3);
+    next.hold_up_to(round_trip * 3 / 2);
+    next.mute({next.leader()});
+    next.await_writes(1);
+  });
 }
 
 // A pause about as long as the election timeout, as from garbage collection.
