@@ -114,8 +114,8 @@ assay_program(assay-naive targets/stores/naive/server STATIC DEPS targets_stores
 include(cmake/planted.cmake)
 
 assay_module(nemesis DEPS targets_api workloads_gen TEST_DEPS targets targets_backends_process)
-assay_module(results DIRS report DEPS checkers fmt::fmt nlohmann_json::nlohmann_json)
-assay_module(harness DIRS plan run trial suite suite/certify suite/calibrate suite/experiment
+assay_module(results DIRS report DEPS checkers Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
+assay_module(harness DIRS plan run trial suite suite/certify suite/compare suite/calibrate suite/shrink suite/experiment
              DEPS nemesis workloads results targets targets_backends_process OpenSSL::Crypto fmt::fmt)
 include(cmake/embed.cmake)
 file(GLOB experiments CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/suite/experiment/definitions/*.json)
@@ -136,8 +136,7 @@ assay_embed(${PROJECT_BINARY_DIR}/index_scripts.cc results/index/page.h index_sc
 target_sources(results_index PRIVATE ${PROJECT_BINARY_DIR}/index_scripts.cc)
 assay_module(harness/cli DEPS harness results_index)
 assay_program(assay harness/cli DEPS harness_cli)
-# The lanes use different targets or faults, so that two runs never get the same id.
-assay_module(harness/e2e SERIAL SECOND_LANE "RedisRun.*:ExecRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*:*/Designs.*:*/Policies.*"
+assay_module(harness/e2e SERIAL SECOND_LANE "SlurmRun.*:RedisRun.*:ExecRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*:*/Designs.*:*/Policies.*"
              DEPS harness_cli TEST_NEEDS programs exec-rehearsal)
 
 # Most of a build is the optimizer's time. Checking and the Raft store's own code keep -O2; code that

@@ -5,8 +5,8 @@ Independently verifies a proof written by `assay check HISTORY --proof PROOF`. E
 satisfy the model from its initial value and respect real time. It must contain each successful operation once,
 each indeterminate operation at most once, and no failed operation, except a cas that found a different value.
 A proof for a single key (check --key) does not cover the other keys, and the output says so.
-HISTORY: JSON Lines, plain or gzip. Exit code 0: verified; 1: rejected; 2: cannot be read."""
-import gzip, json, sys
+HISTORY: JSON Lines, plain, gzip, or zstd (needs the zstd program). Exit code 0: verified; 1: rejected; 2: cannot be read."""
+import gzip, json, subprocess, sys
 
 
 CALLS = {"register": {"read", "write", "delete"}, "cas-register": {"read", "write", "cas", "delete"},
@@ -35,6 +35,8 @@ def lines(path):
     with open(path, "rb") as file:
         raw = file.read()
     raw = gzip.decompress(raw) if raw[:2] == b"\x1f\x8b" else raw
+    if raw[:4] == b"\x28\xb5\x2f\xfd":
+        raw = subprocess.check_output(["zstd", "-dcq"], input=raw)
     rows = raw.decode("utf-8-sig").split("\n")
     for number, row in enumerate(rows, 1):
         try:
@@ -151,6 +153,7 @@ if __name__ == "__main__":
         sys.exit(__doc__)
     try:
         main(*sys.argv[1:])
-    except (OSError, EOFError, UnicodeDecodeError, RecursionError, AttributeError, KeyError, TypeError, ValueError) as problem:
+    except (OSError, EOFError, UnicodeDecodeError, RecursionError, AttributeError, KeyError, TypeError, ValueError,
+            subprocess.CalledProcessError) as problem:
         print(f"cannot be read: {type(problem).__name__}: {problem}", file=sys.stderr)
         sys.exit(2)

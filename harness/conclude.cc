@@ -10,6 +10,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/render.h"
 #include "results/files.h"
+#include "results/report/run_failures.h"
 
 namespace assay {
 namespace {
@@ -131,6 +132,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
                                std::string(code == kExitUnexpected ? to_string(verdict.word())
                                                                    : word_of(code)))));
 
+  if (is_known_failure(verdict, info)) code = kExitValid;
+
   // Of a set-up that failed there is nothing to tell but why.
   const bool played = recorded.counts.ok + recorded.counts.fail + recorded.counts.info > 0;
   if (judged.failure.empty() || played)
@@ -143,7 +146,9 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   if (console.json()) std::fputs(json_report(report).c_str(), stdout);
   tell_github(report);
   std::fflush(stdout);
-  for (const std::string& problem : problems) console.error(problem);
+  bool disk_full_told = reports_full_disk(judged.failure);
+  for (const std::string& problem : problems)
+    if (!reports_full_disk(problem) || !std::exchange(disk_full_told, true)) console.error(problem);
   return problems.empty() ? code : worse(code, kExitHarness);
 }
 

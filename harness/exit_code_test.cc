@@ -51,6 +51,13 @@ TEST(ExitCode, AnExpectationMayNameAPart) {
   EXPECT_NE(why.find("absent"), std::string::npos);
 }
 
+TEST(ExitCode, AViolationOutranksAMissedRequirement) {
+  EXPECT_EQ(with_requirements(kExitValid, true), kExitValid);
+  EXPECT_EQ(with_requirements(kExitValid, false), kExitUnexpected);
+  for (const ExitCode code : {kExitInvalid, kExitBlocked, kExitHarness, kExitInterrupted})
+    EXPECT_EQ(with_requirements(code, false), code);
+}
+
 TEST(ExitCode, OfSeveralRunsTheWorstCounts) {
   const ExitCode order[] = {kExitBadInput, kExitInvalid,     kExitUnexpected,
                             kExitHarness,  kExitInterrupted, kExitBlocked,

@@ -6,7 +6,9 @@
 #include "harness/conclude.h"
 #include "harness/plan/describe.h"
 #include "harness/run/live_run.h"
+#include "harness/run_id.h"
 #include "harness/signal_flag.h"
+#include "results/files.h"
 #include "results/store.h"
 #include "targets/backends/process/local/private_net.h"
 
@@ -50,7 +52,8 @@ ExitCode failed(const Error& error, Console& console) {
 
 }  // namespace
 
-ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& console) {
+ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& console,
+                      const KnownFailures& known) {
   const std::time_t now = std::time(nullptr);
   auto folder = RunFolder::create(
       plan.spec.out,
@@ -59,20 +62,27 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   console.log_to(folder->log_path());
 
   RunInfo info = describe(plan, *folder, command_line, now);
+  info.known_failures = known;
   if (auto written = folder->write_spec(spec_file(info)); !written)
     return failed(written.error(), console);
   console.note("seed " + std::to_string(plan.seed) + ", run folder " + folder->path());
 
   if (plan.starts_nodes && plan.in_private_net()) {
-    if (auto entered = enter_private_world(folder->name()); !entered)
+    if (auto entered = enter_private_world(run_id_of(*folder)); !entered)
       return failed(entered.error(), console);
   }
 
+  SpaceReserve for_verdict(folder->path(), 512 << 10);  // in case the disk fills during the run
   LiveRun live(plan, *folder, console);
   Recorded recorded = live.record();
 
   ExitCode code = kExitHarness;
   const auto finish = [&](const std::atomic<bool>* interrupted) {
+    for_verdict.release();
+    if (plan.spec.compress && !recorded.failure && !recorded.interrupted) {
+      if (auto compressed = folder->compress_history(); !compressed)
+        console.note("warning: the history stays uncompressed: " + compressed.error().message);
+    }
     Judged judged = judge(*folder, recorded, interrupted);
     if (interrupted && *interrupted) recorded.interrupted = true;
     code = conclude(plan, *folder, recorded, std::move(judged), info, console);

@@ -7,12 +7,14 @@
 #include "harness/console.h"
 #include "harness/exit_code.h"
 #include "harness/plan/plan.h"
+#include "results/known_failures.h"
 
 namespace assay {
 
 // Leaves a run folder behind, whatever happens: the history before it is checked, the verdict
 // before it is rendered. Enters the private network where the plan says so: call it before any
 // thread is started.
-ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& console);
+ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& console,
+                      const KnownFailures& known = {});
 
 }  // namespace assay

@@ -101,6 +101,11 @@ class PacedSchedule final : public Generator {
 
   void choose(Nanos elapsed) {
     if (elapsed >= options_.latest) return;
+    if (options_.max_faults > 0) {
+      if (completed_ >= options_.max_faults) return;
+      // Testing each kind first could leave no room for the chosen sequences.
+      if (completed_ < options_.min_faults) return begin_card(deck_.draw());
+    }
     const auto is_owed = [](const FaultKind& kind) { return kind.tries_owed > 0; };
     const int64_t owed = std::ranges::count_if(kinds_, is_owed);
     const Nanos usual =

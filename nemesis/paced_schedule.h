@@ -33,6 +33,7 @@ struct PacedOptions {
   Nanos time_limit;
   Nanos latest = kNever;
   int min_faults = 0;
+  int max_faults = 0;  // overrides all of the above; 0: unlimited
   std::function<void()> sample_now = [] {};
   // After each episode; the name is that of its sequence or fault kind.
   std::function<void(std::string_view name, const EpisodeResult&)> report =

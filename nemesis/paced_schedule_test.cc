@@ -218,6 +218,19 @@ TEST(PacedSchedule, AStoreThatOnlyReadsHasNotRecovered) {
   EXPECT_FALSE(wedged.reported[0].result.recovered);
 }
 
+TEST(PacedSchedule, RunsAnExactNumberOfSequencesWhateverTheTimeLimit) {
+  for (const int limit : {1, 30}) {
+    PacedRun capped(3, {"partition", "pause", "kill"});
+    capped.options.sequences = {find_sequence("leader-isolated")};
+    capped.options.single_faults = false;
+    capped.options.time_limit = seconds(limit);
+    capped.options.min_faults = capped.options.max_faults = 2;
+    capped.run();
+    EXPECT_EQ(capped.reported.size(), 2u);
+    for (const auto& [name, result] : capped.reported) EXPECT_EQ(name, "leader-isolated");
+  }
+}
+
 TEST(PacedSchedule, LeavesAStoreAloneThatDoesNotRecover) {
   PacedRun stuck(3, {"kill"});
   stuck.restart = seconds(3600);

@@ -110,6 +110,7 @@ Value cell_to_value(const CertificateCell& cell) {
   put(members, "coverage", numbers(cell.coverage));
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
+  if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
   put(members, "rechecked", Value(cell.rechecked));
   if (!cell.fingerprints.empty()) {
     put(members, "fingerprints", texts(cell.fingerprints));
@@ -140,6 +141,7 @@ CertificateCell cell_from_value(const Value& value) {
   cell.coverage = numbers_in(value["coverage"]);
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
+  cell.requirements = requirements_from_value(value["requirements"]);
   cell.rechecked = value.bool_or("rechecked", false);
   cell.fingerprints = texts_in(value["fingerprints"]);
   cell.fully_checked = value.bool_or("fully_checked", true);
@@ -200,6 +202,7 @@ Value certificate_to_value(const Certificate& certificate) {
   for (const auto& [name, hash] : certificate.binaries)
     binaries.push_back(Value::object({{Symbol("name"), Value(name)}, {Symbol("hash"), Value(hash)}}));
   put(members, "binaries", Value::array(std::move(binaries)));
+  if (!certificate.requirements.empty()) put(members, "requirements", requirements_to_value(certificate.requirements));
   put(members, "exclusions", texts(certificate.exclusions));
   put(members, "not_exercised", texts(certificate.not_exercised));
   put(members, "untested_claims", texts(certificate.untested_claims));
@@ -235,6 +238,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
       certificate.binaries.emplace_back(text_in(binary, "name"), text_in(binary, "hash"));
   certificate.rules = static_cast<CertificateRules>(value.int_or("rules", 1));
   certificate.untested_claims = texts_in(value["untested_claims"]);
+  certificate.requirements = requirements_from_value(value["requirements"]);
   certificate.exclusions = texts_in(value["exclusions"]);
   certificate.not_exercised = texts_in(value["not_exercised"]);
   if (value["clauses"].is_array())

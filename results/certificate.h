@@ -15,6 +15,7 @@
 #include "checkers/history/error.h"
 #include "checkers/history/value.h"
 #include "results/failure_summary.h"
+#include "results/requirement.h"
 
 namespace assay {
 
@@ -51,6 +52,7 @@ struct CertificateCell {
   std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
   std::vector<std::string> fingerprints;          // of a violation (results/fingerprint.h)
   bool fully_checked = true;                      // stored only with fingerprints
+  RequirementResults requirements;
 
   std::vector<const CertificateCell*> attempts() const;  // the earlier ones, then this one
 };
@@ -109,6 +111,7 @@ struct Certificate {
   std::string honest;                      // what the number of runs can say
   std::vector<CertificateClause> clauses;
   std::vector<CertificateCell> cells;
+  RequirementResults requirements;  // the worst of all runs
   // These two depend on --known-failures, and are not read back from the file.
   FailureSummary failures;
   std::shared_ptr<const Certificate> without_known;  // as if they had passed; null: none occurred

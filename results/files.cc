@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cerrno>
 #include <filesystem>
+#include <random>
 #include <system_error>
 #include <utility>
 
@@ -61,7 +62,8 @@ std::string temporary_name(const std::string& path) {
   static std::atomic<unsigned> counter{0};
   const std::filesystem::path p(path);
   std::string name = ".";
-  name.append(p.filename().string()).append(".tmp.").append(std::to_string(::getpid()));
+  name.append(p.filename().string()).append(".tmp.");
+  name.append(std::to_string(std::random_device{}()));  // machines that share a folder have equal pids
   name.append(".").append(std::to_string(counter++));
   return (p.parent_path() / name).string();
 }

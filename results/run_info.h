@@ -12,6 +12,7 @@
 #include "checkers/history/history.h"
 #include "checkers/history/time.h"
 #include "checkers/history/value.h"
+#include "results/known_failures.h"
 #include "results/node_log.h"
 
 namespace assay {
@@ -44,6 +45,7 @@ struct RunInfo {
 
   std::string expected;  // of --expect: "invalid"; empty: none was given
   bool as_expected = true;
+  KnownFailures known_failures;
   std::string failure;       // why the harness gave up (255); empty: it did not
   bool interrupted = false;  // by a signal (130)
 };

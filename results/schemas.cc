@@ -1,6 +1,8 @@
 // The schemas themselves. A change here that makes an older file invalid needs a new version.
 #include "results/schema.h"
 
+#include "results/comparison.h"
+
 namespace assay {
 namespace {
 
@@ -34,11 +36,15 @@ constexpr std::string_view kSpec = R"json({
     "base_port": {"type": "integer", "minimum": 1},
     "leave_running": {"type": "boolean"},
     "keep_data": {"type": "boolean"},
+    "compress": {"type": "boolean"},
     "contract": {"enum": ["strong", "weak"]},
     "swarm": {"type": "boolean"},
     "stress": {"type": "boolean"},
     "vary_values": {"type": "boolean"},
     "sequences": {"type": "string"},
+    "max_faults": {"type": "integer", "minimum": 1},
+    "measure": {"type": "boolean"},
+    "require": {"$ref": "#/$defs/names"},
     "min_faults": {"type": "integer", "minimum": 0},
     "fail_fast": {"type": "boolean"},
     "bin_dir": {"type": "string"},
@@ -236,6 +242,8 @@ constexpr std::string_view kHistoryHeader = R"json({
     "token_kind": {"type": "string"},
     "nodes": {"type": "array", "items": {"type": "string"}},
     "faults": {"type": "array", "items": {"type": "string"}},
+    "protocol": {"type": "string"},
+    "open_loop": {"type": "boolean"},
     "own_faults": {"type": "array", "items": {"type": "string"}},
     "seed": {"type": "integer"},
     "claims": {"type": "object"},
@@ -292,6 +300,9 @@ constexpr std::string_view kResult = R"json({
     "progress": {"enum": ["not-due", "ok", "unknown", "blocked"]},
     "reason": {"type": "string"},
     "expected": {"type": "string"},
+    "fingerprints": {"type": "array", "items": {"type": "string"}},
+    "failures": {"type": "array", "items": {"type": "object", "required": ["fingerprint", "status", "runs"]}},
+    "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "as_expected": {"type": "boolean"},
     "witness": {"anyOf": [{"type": "null"}, {
       "type": "object",
@@ -393,7 +404,9 @@ constexpr std::string_view kCertificate = R"json({
       "properties": {"name": {"type": "string"}, "hash": {"type": "string"}},
       "additionalProperties": false
     }},
+    "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "exclusions": {"$ref": "#/$defs/texts"},
+    "failures": {"type": "array", "items": {"type": "object", "required": ["fingerprint", "status", "runs"]}},
     "untested_claims": {"$ref": "#/$defs/texts"},
     "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
     "not_exercised": {"$ref": "#/$defs/texts"},
@@ -442,12 +455,28 @@ constexpr std::string_view kCertificateCell = R"json({
     "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
     "nodes": {"type": "integer"},
     "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
+    "fingerprints": {"type": "array", "items": {"type": "string"}},
+    "fully_checked": {"type": "boolean"},
+    "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "rechecked": {"type": "boolean"},
     "clauses": {"type": "object", "additionalProperties": {
       "type": "array", "items": {"type": "string"}, "minItems": 3, "maxItems": 3
     }}
   },
   "additionalProperties": false
+}
+)json";
+
+constexpr std::string_view kKnownFailures = R"json({
+  "$schema": "https://json-schema.org/draft/2020-12/schema",
+  "title": "Known failures",
+  "type": "array",
+  "items": {
+    "type": "object",
+    "required": ["fingerprint", "reason"],
+    "properties": {"fingerprint": {"type": "string"}, "reason": {"type": "string"}, "expires": {"type": "string"}},
+    "additionalProperties": false
+  }
 }
 )json";
 
@@ -474,6 +503,7 @@ constexpr std::string_view kRequest = R"json({
     "timing": {"type": "object", "additionalProperties": false, "properties": {
       "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"}
     }},
+    "require": {"type": "array", "items": {"type": "string"}},
     "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
   },
   "additionalProperties": false
@@ -493,7 +523,9 @@ const std::vector<Schema>& all_schemas() {
       {"certificate", "certificate.json: what `assay certify` found, clause by clause", kCertificate},
       {"certificate-cell", "a line of cells.jsonl: one attempt at a test case", kCertificateCell},
       {"certify", "certify.json: the options of a certification", kRequest},
+      {"comparison", "comparison.json: targets side by side", comparison_schema()},
       {"result", "what --json prints for one run or check", kResult},
+      {"known-failures", "the file of --known-failures", kKnownFailures},
   };
   return schemas;
 }

@@ -4,6 +4,8 @@
 
 #include "harness/suite/calibrate/calibrate.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/certify/on_slurm.h"
+#include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 
@@ -17,6 +19,19 @@ Result<void> take_shard(const std::string& text, CertifyRequest& request) {
       request.shard >= 1 && request.shard <= request.shards && request.shards <= 1000)
     return {};
   return input_error("--shard: expected I/N with 1 <= I <= N, found \"" + text + "\"");
+}
+
+Result<void> take_executor(const CertifyArgs& args, CertifyOptions& options) {
+  constexpr int kSlurmJobs = 64;
+  if (!args.slurm && !args.sbatch_options.empty()) return input_error("--sbatch-option requires --executor slurm");
+  if (!args.slurm) return {};
+  if (args.plan || !args.hosts.empty()) return input_error("--executor slurm cannot be used with --plan or --hosts");
+  for (const std::string& option : args.sbatch_options)
+    if (!option.starts_with('-'))  // sbatch would take it for the script
+      return input_error("--sbatch-option: expected an option such as --partition=test, found \"" + option + "\"");
+  options.slurm = local_slurm_site(args.sbatch_options);
+  if (options.jobs == 0) options.jobs = kSlurmJobs;
+  return {};
 }
 
 Result<CertifyRequest> request_of(const CertifyArgs& args) {
@@ -43,6 +58,9 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.timing = args.timing;
   for (const std::string& setting : args.settings)
     if (auto set = set_option(spec, "set", setting); !set) return set.error();
+  for (const std::string& text : args.requirements)
+    if (auto set = set_option(spec, "require", text); !set) return set.error();
+  request.requirements = spec.require;
   request.settings = spec.set;
   if (!args.net.empty()) {
     if (auto set = set_option(spec, "net", args.net); !set) return set.error();
@@ -58,6 +76,16 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.bin_dir = args.bin_dir.empty() ? own_folder() : args.bin_dir;
   request.bin_dir = std::filesystem::absolute(request.bin_dir).lexically_normal().string();
   return request;
+}
+
+// Leaves out the settings that belong to the other targets.
+std::map<std::string, std::string> settings_for(const std::string& target, const std::vector<std::string>& targets,
+                                                std::map<std::string, std::string> settings) {
+  const auto own = load_target(target);
+  for (const std::string& name : targets)
+    if (const auto other = load_target(name); own && other && other->name != own->name)
+      std::erase_if(settings, [&](const auto& setting) { return setting.first.starts_with(other->name + "."); });
+  return settings;
 }
 
 std::vector<std::string> targets_of(const CertifyArgs& args) {
@@ -76,17 +104,34 @@ std::vector<std::string> targets_of(const CertifyArgs& args) {
 }  // namespace
 
 int certify_verb(const CertifyArgs& args) {
+  if (!args.probe.empty()) {
+    const auto printed = print_probed_request(args.probe, args.bin_dir.empty() ? own_folder() : args.bin_dir);
+    return printed ? kExitValid : fail(printed.error());
+  }
   auto request = request_of(args);
   if (!request) return fail(request.error());
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
   CertifyOptions options{.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs,
                          .fail_fast = args.fail_fast};
+  const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
+  if (!failures) return fail(failures.error());
+  options.known_failures = *failures;
+  if (auto taken = take_executor(args, options); !taken) return fail(taken.error());
+  options.storage.compress = args.compress;
+  if (args.keep_valid) {
+    const auto size = *args.keep_valid == "0" ? Result<uint64_t>(0) : parse_size(*args.keep_valid);
+    if (!size)
+      return fail(input_error("--keep-valid: expected a size such as 2G, 500M or 0, found " +
+                              Value(*args.keep_valid).to_json()));
+    options.storage.keep_valid_bytes = *size;
+  }
   const auto targets = targets_of(args);
   ExitCode worst = kExitValid;
   std::vector<Certificate> made;
   for (const std::string& target : targets) {
     options.request.target = target;
-    if (args.net.empty() && args.hosts.empty() && args.resume.empty()) {
+    options.request.settings = settings_for(target, targets, request->settings);
+    if (args.net.empty() && args.hosts.empty() && args.resume.empty() && !args.slurm) {
       TestSpec spec;
       spec.target = target;
       spec.bin_dir = request->bin_dir;
@@ -102,15 +147,18 @@ int certify_verb(const CertifyArgs& args) {
     if (code == kExitInterrupted || code == kExitBadInput || code == kExitHarness) return code;
     made.push_back(std::move(certificate));
   }
+  const bool met = std::ranges::all_of(made, all_met, &Certificate::requirements);
+  worst = with_requirements(worst, met);
   if (made.size() < 2) return worst;
   int wrong = 0;
   console.say(design_table(made, wrong));
+  console.note("`assay compare` shows latency and recovery too, of these certificate folders or of new runs");
   if (wrong > 0) return kExitUnexpected;
   const auto& known = naive_designs();
   const bool all_known = std::all_of(targets.begin(), targets.end(), [&](const std::string& target) {
     return std::find(known.begin(), known.end(), target) != known.end();
   });
-  return all_known ? kExitValid : worst;  // a table against what is known
+  return all_known ? with_requirements(kExitValid, met) : worst;  // a table against what is known
 }
 
 int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs) {
@@ -125,7 +173,9 @@ int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs
 
 int merge_verb(const MergeArgs& args) {
   Console console({});
-  return merge_certificates(args.folders, args.out, console);
+  const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
+  if (!failures) return fail(failures.error());
+  return merge_certificates(args.folders, args.out, *failures, console);
 }
 
 int verify_verb(const std::string& path) {

@@ -7,6 +7,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "harness/cli/command_info.h"
+#include "harness/cli/shrink.h"
 #include "harness/cli/verbs.h"
 
 namespace assay {
@@ -41,6 +42,8 @@ constexpr SpecFlag kSpecFlags[] = {
     {"deadline", "TIME", "timeout for the whole run: heal faults, save the history and report unknown (default 10m)"},
     {"set", "TARGET.OPTION=VALUE", "set a target, workload or nemesis option (repeatable)"},
     {"expect", "VERDICT[:CHECKER]", "expected verdict (valid, invalid or blocked): exit 0 on a match, 5 on a mismatch"},
+    {"require", "LIMIT", "a limit such as 'p99<50ms' or 'write-gap<2s@kill'; exit 5 on a miss (repeatable)"},
+    {"measure", "", "measure as `assay compare` does: open-loop load, write probes and a longer lead-in"},
     {"net", "private|host|loopback",
      "private: namespace sandbox (default); host: ports on 127.0.0.1, no partitions; loopback: 127.0.0.1 "
      "with a proxy on each link, no privileges needed"},
@@ -48,6 +51,7 @@ constexpr SpecFlag kSpecFlags[] = {
     {"base-port", "PORT", "first port to use; each node needs two (default: free ports with --net host or "
                           "loopback, 2379 with --hosts)"},
     {"leave-running", "", "keep the cluster running after the verdict, until Ctrl-C"},
+    {"compress", "", "store the history as history.jsonl.zst"},
     {"keep-data", "", "keep the nodes' data directories regardless of the verdict"},
     {"contract", "strong|weak",
      "guarantees to check: strong (default), or weak for convergence and monotonic reads"},
@@ -58,6 +62,7 @@ constexpr SpecFlag kSpecFlags[] = {
     {"sequences", "NAMES",
      "fault sequences to run, all (default) or none (see `assay list sequences`)"},
     {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
+    {"max-faults", "N", "inject at most N faults or fault sequences"},
     {"fail-fast", "", "stop the workload at the first proven violation"},
     {"bin-dir", "DIR", "directory of assay-agent and assay-raft (default: that of this program)"},
 };
@@ -126,10 +131,22 @@ void add_voice(CLI::App& app, Voice& voice, bool& quiet, bool& verbose, bool& no
   app.add_flag("--no-color", no_color, "disable colored output");
 }
 
+CLI::Option* add_require(CLI::App& app, std::vector<std::string>& requirements) {
+  return app.add_option("--require", requirements, "a limit such as 'p99<50ms' or 'write-gap<2s@kill'; exit 5 on a miss (repeatable)")
+      ->type_name("LIMIT")
+      ->allow_extra_args(false);
+}
+
 // A path that is needed: a variable that a script forgot to set is not a choice.
 CLI::Validator not_empty() {
   return CLI::Validator(
       [](std::string& text) { return text.empty() ? "expected a non-empty value, found \"\"" : std::string(); }, "");
+}
+
+void add_known_failures(CLI::App& app, std::string& file) {
+  app.add_option("--known-failures", file, "JSON list of failure fingerprints that do not affect the exit code")
+      ->type_name("FILE")
+      ->check(not_empty());
 }
 
 // As it is typed, wherever the program lies.
@@ -213,9 +230,11 @@ class Cli {
     define_run();
     define_try();
     define_certify();
+    define_compare();
     define_calibrate();
     define_experiment();
     define_rerun();
+    define_shrink();
     define_check();
     define_convert();
     define_report();
@@ -275,6 +294,7 @@ class Cli {
                     "random seed (default: random, printed first)");
     sub->add_option("--seeds", seeds_, "run once for each seed from A to B")->type_name("A..B");
     sub->add_option("--jobs", run_.jobs, "number of parallel runs (requires --seeds)")->check(CLI::Range(1, 64));
+    add_known_failures(*sub, run_.known_failures);
     sub->add_option("--stop-on", run_.stop_on, "stop at the first run with this verdict (requires --seeds)")
         ->check(CLI::IsMember({"valid", "invalid", "unknown", "blocked", "vacuous"}));
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
@@ -359,6 +379,11 @@ class Cli {
                        "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
                        "as for `assay run`; overrides the profile in every test case"))
           ->type_name("TIME");
+    add_known_failures(*sub, certify_.known_failures);
+    sub->add_flag("--compress", certify_.compress, "store each history as history.jsonl.zst");
+    sub->add_option("--keep-valid", certify_.keep_valid,
+                    "disk space for valid runs, such as 2G or 0; the oldest are pruned (default: no limit)")
+        ->type_name("SIZE");
     sub->add_flag("--fail-fast", certify_.fail_fast, "stop at the first invalid or blocked test case");
     suite_option(sub->add_option("--contract", certify_.contract,
                     "guarantees to check: strong (default), or weak for convergence and monotonic reads"))
@@ -376,6 +401,7 @@ class Cli {
                                                             "(see `assay explain hosts`)"))
         ->type_name("FILE")
         ->check(not_empty());
+    suite_option(add_require(*sub, certify_.requirements));
     suite_option(sub->add_option("--set", certify_.settings, "set a target option (repeatable)"))
         ->type_name("TARGET.OPTION=VALUE");
     suite_option(sub->add_option("--seed", seed_, "random seed (default: random, printed first)"));
@@ -389,6 +415,18 @@ class Cli {
         ->type_name("DIR");
     suite_option(sub->add_flag("--plan", certify_.plan,
                                "print the test cases and the evidence that each clause requires, then exit"));
+    sub->add_option_function<std::string>(
+           "--executor", [this](const std::string& name) { certify_.slurm = name == "slurm"; },
+           "where test cases run: local (default) or slurm (see `assay explain slurm`)")
+        ->check(CLI::IsMember({"local", "slurm"}));
+    sub->add_option("--sbatch-option", certify_.sbatch_options,
+                    "pass an option to sbatch (repeatable): --sbatch-option=--partition=test")
+        ->type_name("OPTION")
+        ->allow_extra_args(false);
+    sub->add_option("--probe", certify_.probe,
+                    "print what this machine lacks for the suite in DIR, then exit (used by --executor slurm)")
+        ->type_name("DIR")
+        ->check(not_empty());
     auto* resume = sub->add_option("--resume", certify_.resume,
                                    "resume the suite in this folder with its original options")
                        ->type_name("DIR")
@@ -403,6 +441,7 @@ class Cli {
         ->required()
         ->type_name("DIR")
         ->check(not_empty());
+    add_known_failures(*merge, merge_.known_failures);
     CLI::App* verify = define("verify", "verify a certificate by rechecking its stored histories",
                               [this] { return verify_verb(topic_); });
     verify->add_option("CERT", topic_, "the certificate's folder, or its certificate.json")
@@ -422,6 +461,45 @@ class Cli {
     if (auto taken = take_seed(certify_.seed); !taken) return fail(taken.error());
     certify_.voice = voice_;
     return certify_verb(certify_);
+  }
+
+  void define_compare() {
+    static constexpr SpecFlag kRunFlags[] = {
+        {"time-limit", "TIME", "duration of each run's load (default 3s)"},
+        {"rate", "N", "operations per second in the fixed-rate scenarios (default 1000)"},
+        {"concurrency", "N", "number of clients (default 64)"},
+        {"nemesis", "FAULTS", "one scenario for each kind, or none (default kill:leader,partition:leader,pause:leader)"},
+        {"workload", "NAME", "client workload (default register)"},
+        {"nodes", "N", "size of the cluster (default 3)"},
+        {"op-timeout", "TIME", "operation timeout (default 1s)"},
+        {"seed", "N", "random seed (default: random, printed first)"},
+        {"net", "private|host|loopback", "network mode (default private)"},
+        {"hosts", "FILE", "run the nodes on the SSH hosts in this JSON file (see `assay explain hosts`)"},
+        {"bin-dir", "DIR", "directory of assay-agent and the bundled stores (default: that of this program)"}};
+    CLI::App* sub = define("compare", "compare the correctness, speed and recovery of stores",
+                           [this] { return compare_verb(compare_, voice_); });
+    sub->add_option("TARGET", compare_.targets,
+                    "targets, or folders of finished runs or certificates, each with an optional NAME= in front; "
+                    "the first is the baseline")
+        ->required()
+        ->check(not_empty());
+    sub->add_option("--set", compare_.settings, "set an option of one target (repeatable)")
+        ->type_name("NAME.OPTION=VALUE")
+        ->allow_extra_args(false);
+    add_require(*sub, compare_.requirements);
+    sub->add_option("--repetitions", compare_.repetitions, "runs of each scenario and target (default 4)")
+        ->check(CLI::Range(1, 1000));
+    sub->add_option("--profile", compare_.profile, "the scenarios: compare (default), or a JSON file")
+        ->type_name("PROFILE")
+        ->check(not_empty());
+    for (const SpecFlag& flag : kRunFlags)
+      sub->add_option_function<std::string>(
+             "--" + long_name(flag), [this, &flag](const std::string& value) { compare_.run_options[flag.name] = value; }, flag.help)
+          ->type_name(flag.value);
+    sub->add_option("--out", compare_.out, "directory for results (default results/comparisons)")
+        ->type_name("DIR")
+        ->check(not_empty());
+    add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
   void define_calibrate() {
@@ -483,6 +561,22 @@ class Cli {
     });
     sub->add_option("RUN", rerun_.run, "a run folder, its name, or latest")->required();
     sub->add_option("--times", rerun_.times, "number of repetitions (default 1)")->check(CLI::Range(1, 100'000));
+    add_voice(*sub, voice_, quiet_, verbose_, no_color_);
+  }
+
+  void define_shrink() {
+    CLI::App* sub = define("shrink", "reduce a failed run to a small spec that reproduces it", [this] {
+      shrink_.voice = voice_;
+      return shrink_verb(shrink_);
+    });
+    sub->add_option("RUN", shrink_.run, "a run folder, its name, or latest")->required()->check(not_empty());
+    sub->add_option("--fingerprint", shrink_.fingerprint, "the failure to keep (default: the run's first)")
+        ->check(not_empty());
+    sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
+    sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: up to 3 per CPU)")->check(CLI::Range(1, 64));
+    sub->add_option("--out", shrink_.out, "directory for results (default results/shrinks)")
+        ->type_name("DIR")
+        ->check(not_empty());
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -604,6 +698,11 @@ class Cli {
   }
 
   void define_others() {
+    define("index", "write an HTML overview of the runs and certificates in a folder",
+           [this] { return index_verb(topic_); })
+        ->add_option("DIR", topic_, "folder to search; the page is DIR/index.html")
+        ->required()
+        ->check(not_empty());
     CLI::App* shell = define("shell", "open a shell on a node of a run started with --leave-running",
                              [this] { return shell_verb(shell_); });
     shell->add_option("RUN", shell_.run, "a run folder, its name, or latest")->required();
@@ -624,7 +723,7 @@ class Cli {
     CLI::App* schema = define("schema", "print the JSON Schema of a file format",
                               [this] { return schema_verb(topic_); });
     schema
-        ->add_option("NAME", topic_, "spec, verdict, certificate, certificate-cell, certify, proof, result, index, history-header, history-line, target, hosts or profile")
+        ->add_option("NAME", topic_, "spec, verdict, certificate, certificate-cell, certify, proof, result, index, history-header, history-line, known-failures, target, hosts or profile")
         ->required();
     define("version", "print the version and commit", [] { return version_verb(); });
     define("man", "print the manual page in roff format",
@@ -666,11 +765,13 @@ class Cli {
   std::string try_target_, try_net_, try_timeout_;
   std::vector<std::string> try_settings_;
   CertifyArgs certify_;
+  CompareOptions compare_;
   CertifyArgs calibrate_{.out = "results/calibrations"};
   std::vector<std::string> bugs_;
   MergeArgs merge_;
   ExperimentArgs experiment_;
   RerunArgs rerun_;
+  ShrinkArgs shrink_;
   CheckArgs check_;
   ConvertArgs convert_;
   ReportArgs report_;

@@ -18,6 +18,12 @@ const std::vector<GlossaryEntry>& glossary() {
        "check the failed operations in the witness first.\n"
        "Next: open report.html, or measure how often it recurs with\n"
        "`assay rerun RUN --times 20`.\n"},
+      {"fingerprint",
+       {"known failure"},
+       "A fingerprint names the symptom of a failure without keys, nodes or times, such as\n"
+       "stale-read. Failures listed in --known-failures FILE stay INVALID or BLOCKED, but do\n"
+       "not affect the exit code. `assay shrink RUN` finds a small spec with the same\n"
+       "fingerprint.\n"},
       {"unknown",
        {"undecided"},
        "UNKNOWN (exit 2): the check ran out of time or memory, the run was cut short, or a\n"
@@ -55,7 +61,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "2    unknown: the check was undecided\n"
        "3    blocked: no safety violation, but no progress\n"
        "4    vacuous: the run tested too little\n"
-       "5    the verdict did not match --expect\n"
+       "5    the verdict did not match --expect, or a --require was missed\n"
        "130  interrupted: a partial report was written\n"
        "254  bad arguments, spec or history\n"
        "255  the harness or its environment failed; this says nothing about the store\n"
@@ -87,6 +93,10 @@ const std::vector<GlossaryEntry>& glossary() {
        {"not played"},
        "A planned test case that has no result, for example because the suite stopped early.\n"
        "Next: `assay certify --resume DIR`.\n"},
+      {"pruned",
+       {"retention"},
+       "A valid run whose history, logs and reports were removed by `certify --keep-valid`.\n"
+       "Its spec and verdict remain, but `assay verify` cannot check it again.\n"},
       {"history",
        {"histories"},
        "The ordered record of a run's operations, faults and node observations, stored in\n"
@@ -234,6 +244,24 @@ const std::vector<GlossaryEntry>& glossary() {
        {"own fault"},
        "A fault defined by the begin, verify and end commands in a store description.\n"
        "Next: `assay schema target`.\n"},
+      {"write-gap",
+       {"write probe"},
+       "The longest time during one fault in which the healthy majority acknowledged no\n"
+       "write. Write probes keep trying while other clients hang. >= marks a gap that lasted\n"
+       "until the heal, and <= one that was measured without probes.\n"},
+      {"staleness",
+       {},
+       "How long a value had certainly been overwritten when a read that returned it began.\n"},
+      {"within-noise",
+       {"noise"},
+       "`assay compare` reports a difference only if it is at least 10% and Welch's t-test\n"
+       "finds it at the 1% level. Anything less is within noise, which does not mean equal.\n"
+       "Next: more --repetitions.\n"},
+      {"requirement",
+       {"not measured", "missed"},
+       "--require limits throughput, p50, p90, p99, p99.9, errors, write-gap, lost-writes,\n"
+       "staleness, cpu-per-op or memory: 'p99<50ms', 'p99<2s@faults', 'write-gap<2s@kill'.\n"
+       "The worst sample counts. A figure that was not measured is a miss. A miss exits 5.\n"},
       {"exited-unexpectedly",
        {"ended by itself"},
        "A store process exited although Assay did not stop it. See that node's log.\n"},
@@ -354,6 +382,11 @@ const std::vector<GlossaryEntry>& glossary() {
        "Faults that the target or the machine does not allow are dropped, and listed as\n"
        "skipped.\n"
        "Next: `assay schema profile`, `assay certify --plan`.\n"},
+      {"slurm",
+       {},
+       "`assay certify --executor slurm` runs each test case as a task of a Slurm job array.\n"
+       "The output folder and the programs must be on a shared file system. A lost task is\n"
+       "resubmitted at most twice. --jobs limits the submitted tasks (default 64).\n"},
       {"shard",
        {},
        "One of N parts of a suite, run with `assay certify --shard I/N`. `assay merge`\n"

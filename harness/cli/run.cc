@@ -28,6 +28,13 @@ int run_verb(RunArgs args) {
   if (args.jobs > 1 && !args.spec.hosts.empty())
     return fail(input_error("--hosts requires --jobs 1 because runs share the hosts' network, found " +
                             std::to_string(args.jobs)));
+  const auto known = read_known_failures(args.known_failures, std::time(nullptr));
+  if (!known) return fail(known.error());
+  if (!args.known_failures.empty()) {
+    if (!args.spec.expect.empty()) return fail(input_error("--known-failures cannot be used with --expect"));
+    args.forwarded.push_back("--known-failures=" + args.known_failures);
+  }
+  if (!known->entries.empty()) args.spec.fail_fast = false;  // the first anomaly may be a known one
   if (args.spec.bin_dir.empty()) args.spec.bin_dir = own_folder();
   args.spec.bin_dir = std::filesystem::absolute(args.spec.bin_dir).lexically_normal().string();
   auto plan = make_plan(args.spec);
@@ -39,11 +46,12 @@ int run_verb(RunArgs args) {
       args.forwarded.emplace_back("--net=loopback");
     }
   }
-  if (!args.seeds) return run_pipeline(*plan, args.command_line, console);
+  if (!args.seeds) return run_pipeline(*plan, args.command_line, console, *known);
 
   SeriesOptions series{.size = args.seeds->second - args.seeds->first + 1,
                        .jobs = args.jobs,
                        .stop_on = parse_outcome(args.stop_on.value_or(""))};
+  series.known_failures = *known;
   series.test_case = [&args, first = args.seeds->first](size_t index) {
     const std::string seed = std::to_string(first + index);
     TestCase test_case{"seed " + seed, args.spec, args.forwarded};

@@ -15,6 +15,7 @@
 #include <iterator>
 
 #include "harness/cli/verbs.h"
+#include "harness/run_id.h"
 #include "results/store.h"
 
 namespace assay {
@@ -96,7 +97,7 @@ int shell_verb(const ShellArgs& args) {
   if (!folder) return fail(folder.error());
   if (args.node.find('/') != std::string::npos || !fs::is_directory(folder->node_path(args.node)))
     return fail(input_error("the run " + folder->name() + " has no node \"" + args.node + "\""));
-  auto agent = find_agent(folder->name(), args.node);
+  auto agent = find_agent(run_id_of(*folder), args.node);
   if (!agent) return fail(agent.error());
   std::vector<std::string> command = args.command;
   const char* shell = std::getenv("SHELL");

@@ -5,6 +5,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/console.h"
 #include "harness/plan/describe.h"
+#include "harness/run_id.h"
 #include "harness/trial/trial.h"
 #include "targets/backends/process/local/private_net.h"
 
@@ -24,7 +25,7 @@ int try_verb(TryArgs args) {
   console.log_to(folder->log_path());
   console.note("trying " + std::string(plan->target->name()) + ", logs in " + folder->path());
   if (plan->starts_nodes && plan->in_private_net()) {
-    if (auto entered = enter_private_world(folder->name()); !entered) return fail(entered.error());
+    if (auto entered = enter_private_world(run_id_of(*folder)); !entered) return fail(entered.error());
   }
   for (const std::string& line : plan->not_tested) console.say("not tested: " + line);
   const TrialResult result = run_trial(*plan, *folder, console);

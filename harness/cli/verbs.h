@@ -11,6 +11,7 @@
 #include "harness/exit_code.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
+#include "harness/suite/compare/plan_comparison.h"
 
 namespace assay {
 
@@ -26,6 +27,7 @@ struct Voice {
 std::optional<Plan> loopback_fallback(TestSpec spec, Console& console);
 
 struct RunArgs {
+  std::string known_failures;  // a file; empty: none
   bool net_chosen = false;  // by a flag or a spec file
   TestSpec spec;
   std::optional<std::pair<uint64_t, uint64_t>> seeds;  // A..B, both included
@@ -71,11 +73,16 @@ struct ExperimentArgs {
 int experiment_verb(const ExperimentArgs& args);
 
 struct CertifyArgs {
+  std::string known_failures;  // a file; empty: none
   std::vector<std::string> targets;
   std::vector<std::string> settings;  // "target.option=value"
+  std::vector<std::string> requirements;
   std::string profile = "quick";
   std::string contract = "strong";
   std::string shard;  // "2/4"
+  bool slurm = false;
+  std::vector<std::string> sbatch_options;
+  std::string probe;  // a folder
   std::string time_limit;  // empty: the profile's time budget
   std::map<std::string, std::string> timing;  // option of `run` -> value
   std::optional<int> nodes;
@@ -86,13 +93,18 @@ struct CertifyArgs {
   std::string bin_dir;
   int jobs = 0;
   bool plan = false;
+  bool compress = false;
+  std::optional<std::string> keep_valid;  // "2G"
   bool fail_fast = false;
   Voice voice;
 };
 int certify_verb(const CertifyArgs& args);
 int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs);
 
+int compare_verb(CompareOptions options, const Voice& voice);
+
 struct MergeArgs {
+  std::string known_failures;  // a file; empty: none
   std::vector<std::string> folders;
   std::string out;
 };
@@ -150,6 +162,7 @@ struct ListArgs {
   std::string runs = "results/runs";
 };
 int list_verb(const ListArgs& args);
+int index_verb(const std::string& folder);
 
 int clean_verb(const std::string& hosts);
 

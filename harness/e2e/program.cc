@@ -163,7 +163,7 @@ std::string text_of_file(const std::string& path) {
 
 std::vector<pid_t> processes_of_run(const std::string& run) {
   std::vector<pid_t> found;
-  const std::string mark = std::string(1, '\0') + "ASSAY_RUN=" + run + std::string(1, '\0');
+  const std::string mark = std::string(1, '\0') + "ASSAY_RUN=" + run + "-";
   for (const auto& entry : fs::directory_iterator("/proc")) {
     const std::string name = entry.path().filename();
     if (name.find_first_not_of("0123456789") != std::string::npos) continue;

@@ -67,7 +67,7 @@ bool ordinary_users_may_have_namespaces();
 // What a file holds; empty where it cannot be read, as of a process that ends meanwhile.
 std::string text_of_file(const std::string& path);
 
-// Processes whose environment carries ASSAY_RUN=<run>.
+// Processes whose environment carries ASSAY_RUN=<run>-<hash>; `run` is the name of a run folder.
 std::vector<pid_t> processes_of_run(const std::string& run);
 // True as soon as the condition holds; false when it does not within the limit.
 bool eventually(const std::function<bool()>& condition, std::chrono::seconds limit);

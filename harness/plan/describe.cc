@@ -11,6 +11,7 @@
 #include <memory>
 #include <thread>
 
+#include "checkers/history/formats/compressed.h"
 #include "harness/run/value_sizes.h"
 
 namespace assay {
@@ -91,6 +92,19 @@ Result<std::string> hash_file(const std::string& path) {
     EVP_DigestUpdate(context.get(), block, static_cast<size_t>(file.gcount()));
   }
   return end_digest(context);
+}
+
+Result<std::string> hash_history(const std::string& path) {
+  auto source = open_source(path);
+  if (source) source = unpacked(std::move(*source));
+  if (!source) return source.error();
+  const Digest context = begin_digest();
+  while (true) {
+    const auto block = read_head(**source, 1 << 16);
+    if (!block) return Error{path + ": " + block.error().message, block.error().fault};
+    if (block->empty()) return end_digest(context);
+    EVP_DigestUpdate(context.get(), block->data(), block->size());
+  }
 }
 
 std::string hash_text(std::string_view text) {

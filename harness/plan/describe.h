@@ -19,6 +19,8 @@ Value spec_file(const RunInfo& info);
 
 // "sha256:…" of a file's content.
 Result<std::string> hash_file(const std::string& path);
+// Of the plain bytes, also if the file is compressed.
+Result<std::string> hash_history(const std::string& path);
 std::string hash_text(std::string_view text);
 
 // "name, Linux 6.1, 2 cores".

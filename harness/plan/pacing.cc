@@ -41,6 +41,8 @@ Error unknown_sequence(const std::string& name) {
 
 Result<void> plan_pacing(Plan& plan) {
   const bool paced = !plan.faults.empty() && !needs_fixed_timing(plan);
+  if (plan.spec.max_faults > 0 && !plan.faults.empty() && !paced)
+    return input_error("--max-faults: expected paced faults, found fixed fault timing");
   Pacing pacing{.means = sequence_means(plan)};
   if (plan.spec.sequences) {
     for (const std::string& name : *plan.spec.sequences) {

@@ -240,6 +240,8 @@ const Option kOptions[] = {
      [](TestSpec& s, const std::string& v) {
        return put(truth("leave-running", v), s.leave_running);
      }},
+    {"compress",
+     [](TestSpec& s, const std::string& v) { return put(truth("compress", v), s.compress); }},
     {"keep-data",
      [](TestSpec& s, const std::string& v) { return put(truth("keep-data", v), s.keep_data); }},
     {"contract",
@@ -265,6 +267,10 @@ const Option kOptions[] = {
     {"min-faults",
      [](TestSpec& s, const std::string& v) {
        return put(integer("min-faults", v, 0, 100'000), s.min_faults);
+     }},
+    {"max-faults",
+     [](TestSpec& s, const std::string& v) {
+       return put(integer("max-faults", v, 1, 100'000), s.max_faults);
      }},
     {"fail-fast",
      [](TestSpec& s, const std::string& v) { return put(truth("fail-fast", v), s.fail_fast); }},
@@ -479,6 +485,7 @@ Value spec_to_value(const TestSpec& spec) {
     put("hosts", spec.hosts);
   if (spec.base_port) put("base-port", *spec.base_port);
   if (spec.keep_data) put("keep-data", true);
+  if (spec.compress) put("compress", true);
   if (spec.weak_contract) put("contract", "weak");
   if (spec.swarm) put("swarm", true);
   if (spec.stress) put("stress", true);
@@ -489,6 +496,7 @@ Value spec_to_value(const TestSpec& spec) {
     put("sequences", names.empty() ? "none" : names);
   }
   if (spec.min_faults) put("min-faults", spec.min_faults);
+  if (spec.max_faults) put("max-faults", spec.max_faults);
   if (spec.fail_fast) put("fail-fast", true);
   if (spec.measure) put("measure", true);
   if (!spec.require.empty()) put("require", Value::array(Value::Array(spec.require.begin(), spec.require.end())));

@@ -53,6 +53,7 @@ struct TestSpec {
   std::optional<int> base_port;  // the first port: two per node with --net host, two with --hosts
   bool leave_running = false;
   bool keep_data = false;
+  bool compress = false;  // the history, once it is complete
   bool weak_contract = false;  // asked for: convergence, and reads that never go back
   bool swarm = false;      // the seed draws the faults and the store's settings (swarm.h)
   bool stress = false;     // the seed picks store settings that force rare paths (swarm.h)
@@ -60,6 +61,7 @@ struct TestSpec {
   // Fault sequences by name (nemesis/sequences.h). Unset: all that the faults allow.
   std::optional<std::vector<std::string>> sequences;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
+  int max_faults = 0;  // of a paced run, counted like min_faults; 0: unlimited
   bool fail_fast = false;  // the load ends at the first anomaly that is proven
   bool measure = false;    // set the run up for measurements (measuring.h)
   std::vector<std::string> require;  // "p99<50ms" (results/requirement.h)

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "harness/run/real_loop.h"
+#include "harness/run_id.h"
 #include "targets/backends/process/local/local_node.h"
 
 namespace assay {
@@ -21,7 +22,7 @@ void open_here(RealLoop& loop, const Plan& plan, const RunFolder& folder, const 
   LocalNodeOptions options;
   options.index = node.index;
   options.name = node.name;
-  options.run_id = folder.name();
+  options.run_id = run_id_of(folder);
   options.agent_path = plan.layout.bin_dir + "/assay-agent";
   options.data_folder = node.folder + "/" + kData;
   options.agent_log = node.folder + "/agent.log";
@@ -45,7 +46,7 @@ std::vector<std::string> programs_of(const Plan& plan) {
 void open_there(RealLoop& loop, const Plan& plan, const RunFolder& folder, const NodeInfo& node,
                 Node::Done<RemoteNode> done) {
   const RemoteNodeOptions options{.host = plan.hosts[node.index],
-                                  .run_id = folder.name(),
+                                  .run_id = run_id_of(folder),
                                   .programs = programs_of(plan),
                                   .agent_log = folder.node_path(node.name) + "/agent.log"};
   start_remote_node(loop.context(), loop, options, [done](Result<RemoteNode> opened) {

@@ -155,6 +155,7 @@ class Story {
         .time_limit = spec.time_limit,
         .latest = std::max(spec.time_limit, spec.deadline / 2),
         .min_faults = spec.min_faults,
+        .max_faults = spec.max_faults,
         .sample_now = [observer = parts_.observer] { observer->sample_now(); },
         .report = [observer = parts_.observer](std::string_view name, const EpisodeResult& result) {
           observer->note_episode(name, result);

@@ -7,6 +7,7 @@
 #include "harness/render.h"
 #include "harness/suite/executor.h"
 #include "results/files.h"
+#include "results/requirement.h"
 
 namespace assay {
 namespace {
@@ -50,6 +51,8 @@ void finish_recheck(Attempt& attempt, const TestSpec& spec, const CapturedProces
   attempt.reason = verdict->reason;
   attempt.verdict = verdict;
   if (auto printed = parse_json(exit.output, "")) attempt.printed = *printed;
+  attempt.code = with_requirements(
+      attempt.code, all_met(requirements_from_value(attempt.printed["requirements"])));
   if (render_reports_again(attempt.run_folder)) return;
   attempt.code = worse(attempt.code, kExitHarness);
   attempt.reason = "cannot write the reports in " + attempt.run_folder;

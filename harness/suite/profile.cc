@@ -121,8 +121,9 @@ class ProfileReader {
   // Applies all members except `own` to the spec.
   Result<void> read_members(const Value& object, const Path& path, const Names& own,
                             TestSpec& spec) const {
-    static const Names reserved = {"target",    "seed",    "out",      "net",    "hosts",
-                                   "base_port", "bin_dir", "contract", "expect", "leave_running"};
+    static const Names reserved = {"target", "seed",          "out",     "net",
+                                   "hosts",  "base_port",     "bin_dir", "contract",
+                                   "expect", "leave_running", "require"};
     if (object.is_null()) return {};
     for (const auto& [key, value] : object.as_object()) {
       const std::string_view name = key.text();

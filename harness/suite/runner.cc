@@ -4,6 +4,7 @@
 #include <map>
 
 #include "checkers/history/formatting.h"
+#include "results/files.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -16,6 +17,15 @@ bool is_safety_undecided(const Attempt& attempt) {
 
 bool needs_recheck(const Attempt& attempt) {
   return is_safety_undecided(attempt) && attempt.verdict && !attempt.rechecked;
+}
+
+bool failed_on_full_disk(const TestCase& test_case, const Attempt& attempt) {
+  if (attempt.outcome() != RunOutcome::kFailed || !reports_full_disk(attempt.reason)) return false;
+  // Under a disk-full fault, an unrelated failure can quote the injected error from a node's log.
+  const auto& faults = test_case.spec.nemesis;
+  const auto is_disk_full = [](const FaultSpec& fault) { return fault.kind == "disk-full"; };
+  return !faults || std::none_of(faults->begin(), faults->end(), is_disk_full) ||
+         attempt.reason.starts_with("disk full") || attempt.reason.starts_with("cannot write");
 }
 
 class SuiteRunner {
@@ -99,6 +109,10 @@ class SuiteRunner {
     const SuiteControl control = options_.on_attempt(attempt);
     if (control != SuiteControl::kContinue) end_ = SuiteEnd::kStopped;
     if (control == SuiteControl::kAbort) executor_.cancel();
+    if (failed_on_full_disk(test_case, attempt)) {
+      error_ = environment_error(fmt::format("stopped at {}: {}", test_case.id, attempt.reason));
+      return executor_.cancel();
+    }
     if (attempt.outcome() == RunOutcome::kInterrupted) {
       if (!stopping() && executor_.now() > options_.deadline) end_ = SuiteEnd::kOutOfTime;
       return;

@@ -3,6 +3,7 @@
 // The retry policy:
 //   invalid, blocked        final, except for a negative control that lacks its evidence
 //   harness failure         final, so that a retry cannot hide it
+//   full disk               ends the suite with an error
 //   safety undecided        the same history is rechecked with a larger budget, never replaced
 //   insufficient evidence   run again; attempt N runs N times as long
 #pragma once

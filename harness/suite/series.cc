@@ -7,6 +7,7 @@
 #include "harness/suite/runner.h"
 #include "results/failure_summary.h"
 #include "results/fingerprint.h"
+#include "results/requirement.h"
 
 namespace assay {
 namespace {
@@ -40,6 +41,9 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
     ++result.verdicts[attempt.word()];
     result.worst = worse(result.worst, attempt.code);
     console.say(series_line(options.test_case(attempt.test_case).id, attempt));
+    for (const RequirementResult& required :
+         requirements_from_value(attempt.printed["requirements"]))
+      if (!required.met()) console.say("  " + required.line());
     if (console.json()) runs.push_back(attempt.printed);
     bool known = false;
     if (is_violation(attempt.outcome()) && attempt.verdict) {

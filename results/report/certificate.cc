@@ -250,6 +250,7 @@ std::string certificate_html(const Certificate& certificate) {
   if (!certificate.failures.empty())
     body += section("Failures", "<pre style=\"white-space:pre-wrap;overflow-wrap:anywhere\">" +
                                     escape(failures_text(certificate.failures) + known_failures_note(certificate)) + "</pre>");
+  body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
   body += section("Skipped", lines_html(certificate.exclusions));
   body += section("Clauses", clauses_html(certificate));
   body += section("Evidence", lines_html(evidence_lines(certificate)));
@@ -283,7 +284,7 @@ std::string certificate_junit(const Certificate& certificate) {
       ++elements["skipped"];
       cases += fmt::format(R"(<skipped message="{0}">{0}</skipped>)", changed ? "known failure" : "not run");
     } else if (word != "valid") {
-      const char* name = word == "invalid" || word == "blocked" ? "failure" : "error";
+      const char* name = word == "invalid" || word == "blocked" || word == "missed" ? "failure" : "error";
       ++elements[name];
       cases += fmt::format("\n    <{0} type=\"{1}\" message=\"{2}\">{2}\n{3}</{0}>\n  ", name, escape(word), escape(reason),
                            escape(output));
@@ -306,6 +307,8 @@ std::string certificate_junit(const Certificate& certificate) {
         attempt_passed(cell) ? "valid" : is_missed_control(cell) ? "vacuous" : word, word != cell.word, attempt_note(cell),
         output + cell.rerun);
   }
+  for (const RequirementResult& result : certificate.requirements)
+    add("require " + result.requirement.text, result.met() ? "valid" : "missed", false, result.line());
   add("certificate", counted.word, counted.word != certificate.word, counted.sentence,
       fmt::format("{}: {}\n{}{}", upper(certificate.word), certificate.sentence, failures_text(certificate.failures),
                   fmt::join(coverage_lines(certificate), "\n")));
@@ -320,6 +323,7 @@ std::string certificate_markdown(const Certificate& certificate) {
                      safe(certificate.sentence) + "\n\n";
   text += failures_markdown(certificate.failures);
   if (certificate.without_known) text += safe(known_failures_note(certificate)) + "\n\n";
+  for (const std::string& line : requirement_lines(certificate.requirements)) text += "- " + safe(line) + "\n";
   if (!certificate.settings.empty()) text += "- settings: " + safe(settings_text(certificate)) + "\n";
   for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
   text += "\n| clause | verdict | checker | required faults that took effect | note |\n|---|---|---|---|---|\n";
@@ -364,6 +368,7 @@ std::string certificate_text(const Certificate& certificate) {
     if (row.cell.word != "not played" && (!attempt_passed(row.cell) || !row.cell.earlier_attempts.empty()))
       text += attempt_line(row);
   text += failures_text(certificate.failures) + known_failures_note(certificate);
+  for (const std::string& line : requirement_lines(certificate.requirements)) text += line + "\n";
   return text + certificate.honest + "\n" + upper(certificate.word) + ": " + certificate.sentence + "\n";
 }
 

@@ -162,6 +162,7 @@ std::string headline_html(const Report& report) {
                      std::string(icon(headline.outcome)) + "</svg>" + headline.word);
   out += element("span", "sentence", text_html(headline.sentence, kSentenceMax)) + "</h1>\n";
   if (!headline.note.empty()) out += element("p", "expectation", text_html(headline.note));
+  for (const std::string& line : requirement_lines(report.requirements)) out += element("p", "expectation", text_html(line));
   if (!report.info.expected.empty()) {
     out += element("p", "expectation",
                    "Expected " + text_html(report.info.expected) +

@@ -106,6 +106,7 @@ std::string json_report(const Report& report) {
   if (!info.expected.empty()) {
     out.put("expected", info.expected).put("as_expected", info.as_expected);
   }
+  if (!report.requirements.empty()) out.put("requirements", requirements_to_value(report.requirements));
   out.put("witness", witness_value(report));
   const std::vector<std::string> found = fingerprints(report.verdict);
   if (!found.empty()) out.put("fingerprints", Value::array({found.begin(), found.end()}));

@@ -92,6 +92,8 @@ std::vector<Case> cases_of(const Report& report) {
   } else if (info.interrupted) {
     cases.push_back({"harness", "error", "interrupted", "interrupted by a signal", ""});
   }
+  for (const RequirementResult& result : report.requirements)
+    cases.push_back({"require " + result.requirement.text, result.met() ? "" : "failure", "requirement", result.line(), result.line()});
   if (!judged) {
     Case expectation{"expected " + info.expected, "", "expectation", "", ""};
     if (!info.as_expected) {

@@ -14,7 +14,7 @@
 #include "results/report/sample_certificate.h"
 #include "results/report/sample_comparison.h"
 #include "results/report/sample_run.h"
-#include "results/temp_folder.h"
+#include "results/report/testing_chromium.h"
 
 namespace assay {
 namespace {
@@ -49,26 +49,8 @@ onload = () => {
 };
 </script>)html";
 
-// The folder is passed in the environment, so that the shell does not interpret its name.
-constexpr std::string_view kChromiumCommand =
-    "cd \"$ASSAY_LAYOUT_FOLDER\" && HOME=\"$PWD\" chromium --headless --disable-gpu --disable-quic "
-    "--no-first-run --disable-background-networking --disable-component-update --disable-sync "
-    "--disable-dev-shm-usage --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND' "
-    "--user-data-dir=\"$PWD/profile\" {} --dump-dom \"$PWD/frames.html\" >dom.html";
-
-// Returns the document after its scripts have run. Chromium logs to the test's standard error.
-Result<std::string> load_in_chromium(const std::string& html) {
-  const TempFolder folder;
-  if (auto written = write_file(folder / "frames.html", html); !written) return written.error();
-  ::setenv("ASSAY_LAYOUT_FOLDER", folder.path().c_str(), 1);
-  const std::string command = fmt::format(kChromiumCommand, ::geteuid() == 0 ? "--no-sandbox" : "");
-  if (const int status = std::system(command.c_str()); status != 0)
-    return environment_error(fmt::format("chromium failed with wait status {}", status));
-  return read_file(folder / "dom.html");
-}
-
 TEST(PageLayout, FitsPhoneAndDesktopWidthsWithoutBreakingVerdicts) {
-  if (std::system("command -v chromium >/dev/null") != 0) GTEST_SKIP() << "chromium is not on PATH";
+  if (!has_chromium()) GTEST_SKIP() << "chromium is not on PATH";
   const auto render = [](const sample::SampleRun& run) {
     return html_report(Report(run.history, run.verdict, run.info));
   };

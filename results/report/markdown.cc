@@ -124,6 +124,7 @@ std::string markdown_report(const Report& report) {
   for (const auto& [name, text] : report.scope) out += "| " + name + " | " + plain(text) + " |\n";
   for (const std::string& name : fingerprints(report.verdict)) out += "| fingerprint | " + plain(name) + " |\n";
   out += failures_markdown(run_failures(report.verdict, report.info));
+  put_list(out, "Requirements", requirement_lines(report.requirements));
   put_witness(out, report);
   put_checkers(out, report.verdict);
   const auto& evidence = report.evidence;

@@ -9,6 +9,7 @@
 #include "checkers/checker.h"
 #include "results/report/digest.h"
 #include "results/report/headline.h"
+#include "results/requirement.h"
 #include "results/run_info.h"
 
 namespace assay {
@@ -28,6 +29,7 @@ struct Report {
   const std::vector<std::pair<std::string, std::string>> scope;
   const report::Found witness;
   const std::vector<Operation> witness_operations;  // those of the witness that are there
+  const RequirementResults requirements = check_requirements(history);
 };
 
 }  // namespace assay

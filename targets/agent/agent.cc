@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "targets/agent/process/control_group.h"
+#include "targets/agent/disk/free_space.h"
 #include "targets/agent/held_name.h"
 #include "targets/agent/leftovers.h"
 #include "targets/agent/net/own_net.h"
@@ -67,7 +68,11 @@ Agent::Agent(AgentOptions options)
                        .node = options_.node,
                        .skip_signals = options_.skip.contains("signal"),
                        .emit = [this](json line) { emit(line); },
-                       .before_exit_event = [this] { tails_->pump(); },
+                       .before_exit_event =
+                           [this] {
+                             check_free_space(kFreeBytesMin);
+                             tails_->pump();
+                           },
                        .started =
                            [this](const std::string& name, pid_t pid) {
                              for (const auto& fault : faults_) fault->started(name, pid);
@@ -194,12 +199,18 @@ void Agent::probe_faults() {
 
 void Agent::say_hello() {
   tails_ = std::make_unique<Tails>(
-      loop_, [this](const json& line) { emit(line); },
+      loop_,
+      [this](const json& line) {
+        if (strcasestr(line.value("line", "").c_str(), "no space left on device") != nullptr)
+          check_free_space(kFreeBytesMinAfterEnospc);
+        emit(line);
+      },
       [this] { return out_.bytes() < kRoomForEvents; });
   emit(hello_);
   last_input_ = loop_.now();
   loop_.watch(STDIN_FILENO, POLLIN, [this] { read_input(); });
   loop_.watch(signals_, POLLIN, [this] { read_signals(); });
+  watch_free_space();
   check_lifeline();
 }
 
@@ -239,6 +250,22 @@ void Agent::reap() {
     info = {};
   }
   loop_.recheck();
+}
+
+void Agent::watch_free_space() {
+  loop_.after(milliseconds(250), [this] {
+    check_free_space(kFreeBytesMin);
+    watch_free_space();
+  });
+}
+
+void Agent::check_free_space(uint64_t free_bytes_min) {
+  // The parent folder, because injected disk faults are mounted on the data folder itself.
+  const std::string folder = options_.data_folder.substr(0, options_.data_folder.rfind('/'));
+  struct statvfs disk {};
+  if (ended_ || statvfs(folder.c_str(), &disk) != 0) return;
+  if (const std::string shortage = space_shortage(disk, free_bytes_min); !shortage.empty())
+    emit({{"event", "no-space"}, {"why", folder + ": No space left on device (" + shortage + ")"}});
 }
 
 void Agent::check_lifeline() {

@@ -58,6 +58,8 @@ class Agent {
   void read_signals();
   void reap();
   void check_lifeline();
+  void watch_free_space();
+  void check_free_space(uint64_t free_bytes_min);
 
   void on_line(std::string_view line);
   void on_hello(Request hello);

@@ -73,6 +73,7 @@
 //                                                 so many us
 //   {"event":"undelayed","why":…}                 a delay did not hold: everything passes at once
 //   {"event":"fault-lost","kind":…,"why":…}       a fault of the node did not hold
+//   {"event":"no-space","why":…}                  the real disk is full; repeated while it is
 //   {"event":"unpaused","daemon":…,"why":…}       a pause did not hold
 //   {"event":"log","tail":…,"seq":…,"line":…[,"cut":true]}   seq counts from 1 in each tail
 //   {"event":"bad-line","why":…}                  a line that is no request, or too long

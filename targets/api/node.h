@@ -160,6 +160,8 @@ struct NodeEvents {
                                                                               uint64_t) {};
   // A delay did not hold: packets pass at once.
   std::function<void(const std::string& why)> on_undelayed = [](const std::string&) {};
+  // The real file system of the node's folder is full. Precedes an exit that this may have caused.
+  std::function<void(const std::string& why)> on_no_space = [](const std::string&) {};
   // A fault of the node did not hold.
   std::function<void(const std::string& kind, const std::string& why)> on_fault_lost =
       [](const std::string&, const std::string&) {};

@@ -7,9 +7,11 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
+#include "harness/suite/certify/on_slurm.h"
 #include "harness/suite/certify/probe.h"
 #include "harness/suite/certify/records.h"
 #include "harness/suite/certify/rounds.h"
+#include "harness/suite/certify/triage.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "results/files.h"
@@ -41,15 +43,26 @@ std::string kinds_text(const Clause& clause, const Suite& suite) {
 }
 
 // Nothing is created for a suite that cannot run.
-Result<std::string> create_suite_folder(CertifyRequest& request, const std::string& out, Console& console) {
+Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOptions& options, Console& console) {
   const auto suite = make_suite(request, 0);
   if (!suite) return suite.error();
   for (const SuiteCell& cell : suite->cells)
     if (auto key = key_of(cell); !key) return key.error();
-  if (auto probed = probe_machines(request, console); !probed) return probed.error();
+  const auto probed = options.slurm ? probe_slurm_node(request, options.out, *options.slurm, console)
+                                    : probe_machines(request, console);
+  if (!probed) return probed.error();
   return make_new_folder(
-      fs::absolute(out).lexically_normal().string() + "/" +
+      fs::absolute(options.out).lexically_normal().string() + "/" +
       run_folder_name({request.target, request.profile.name, request.contract, request.seed}, std::time(nullptr)));
+}
+
+RequirementResults requirements_of_suite(const CertifyRequest& request, const Certificate& certificate) {
+  RequirementResults of_runs;
+  for (const CertificateCell& cell : certificate.cells)
+    for (const CertificateCell* attempt : cell.attempts())
+      if (attempt->word != word_of(kExitHarness))
+        of_runs.insert(of_runs.end(), attempt->requirements.begin(), attempt->requirements.end());
+  return combine_requirements(request.requirements, of_runs);
 }
 
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
@@ -63,7 +76,7 @@ Value shared_by_shards(CertifyRequest request) {
 Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console) {
   CertifyRequest request = options.request;
   const bool is_new = options.resume.empty();
-  const auto path = is_new ? create_suite_folder(request, options.out, console)
+  const auto path = is_new ? create_suite_folder(request, options, console)
                            : fs::absolute(options.resume).lexically_normal().string();
   if (!path) return path.error();
   auto lock = FolderLock::take(*path);
@@ -81,25 +94,38 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   if (!folder) return failed(folder.error(), console);
   const CertifyRequest& request = folder->request;
   console.note(fmt::format("seed {}, folder {}", request.seed, folder->path));
-  auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .fail_fast = options.fail_fast},
-                           *make_process_executor(folder->path), console);
+  auto executor = options.slurm ? make_slurm_executor(folder->path, *options.slurm, console)
+                                : make_process_executor(folder->path);
+  if (!executor) return failed(executor.error(), console);
+  auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .known_failures = options.known_failures,
+                                     .fail_fast = options.fail_fast,
+                                     .storage = options.storage},
+                           **executor, console);
+  executor->reset();
   if (!result) return failed(result.error(), console);
   if (result->end == SuiteEnd::kInterrupted) {
-    console.error(fmt::format("interrupted: continue with `assay certify --resume {}`", folder->path));
+    console.error(fmt::format("interrupted: continue with `assay certify --resume {}{}`", folder->path,
+                              options.slurm ? " --executor slurm" : ""));
     return kExitInterrupted;
   }
 
+  if (auto added = record_late_violations(request, folder->path, result->records, console); !added)
+    return failed(added.error(), console);
   add_missing_records(result->first_round, result->records);
   Certificate certificate = make_certificate(request, result->first_round, std::move(result->records));
+  triage_failures(request, result->first_round, options.known_failures, folder->path, certificate);
+  certificate.requirements = requirements_of_suite(request, certificate);
   certificate.assay_version = ASSAY_VERSION;
   certificate.started = utc_stamp(std::time(nullptr));
-  certificate.host = describe_host();
+  certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   if (auto programs = programs_of(target_spec(request))) certificate.binaries = *programs;
   const auto written = write_certificate(folder->path, certificate);
+  console.note(disk_use_line(folder->path, certificate));
   console.say(certificate_text(certificate) + (written ? folder->path + "/certificate.html" : ""));
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;
-  return worse(code_of(certificate.word), written ? kExitValid : failed(written.error(), console));
+  if (result->disk_filled) return worse(code_of(certificate.for_ci().word), kExitHarness);
+  return worse(code_of(certificate.for_ci().word), written ? kExitValid : failed(written.error(), console));
 }
 
 // A line for each sequence that a test case names, so that one which cannot run is noticed.
@@ -150,11 +176,12 @@ ExitCode print_suite(CertifyRequest request, Console& console) {
 }
 
 ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
-                            Console& console) {
+                            const KnownFailures& known, Console& console) {
   std::optional<CertifyRequest> request;
   std::vector<CertificateCell> records;
   const std::string to = fs::absolute(out).lexically_normal().string();
   if (fs::exists(to)) return failed(input_error(to + ": the output folder already exists"), console);
+  std::map<std::string, size_t> positions;  // in `records`, by test case
   Certificate versions;
   for (const std::string& folder : folders) {
     auto one = read_request(folder);
@@ -175,8 +202,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     for (CertificateCell& cell : part->cells) {
       relocate(cell);
       for (CertificateCell& attempt : cell.earlier_attempts) relocate(attempt);
-      const auto same = std::find_if(records.begin(), records.end(),
-                                     [&](const auto& record) { return record.id == cell.id; });
+      const auto same = records.begin() + positions.try_emplace(cell.id, records.size()).first->second;
       if (same == records.end()) {
         records.push_back(std::move(cell));
       } else if (same->word == "not played") {
@@ -192,17 +218,20 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   if (!suite) return failed(suite.error(), console);
   add_missing_records(*suite, records);
   Certificate certificate = make_certificate(*request, *suite, std::move(records));
+  certificate.requirements = requirements_of_suite(*request, certificate);
   certificate.assay_version = versions.assay_version;
   certificate.binaries = versions.binaries;
   certificate.started = versions.started;
   certificate.host = versions.host;
   if (auto made = make_folders(to); !made) return failed(made.error(), console);
+  triage_failures(*request, *suite, known, to, certificate);
   if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
   for (const CertificateCell& cell : certificate.cells)
     if (auto kept = append_record(to, cell); !kept) return failed(kept.error(), console);
   if (auto written = write_certificate(to, certificate); !written) return failed(written.error(), console);
   console.say(certificate_text(certificate) + to + "/certificate.html");
-  return code_of(certificate.word);
+  if (!all_met(certificate.requirements)) return with_requirements(code_of(certificate.for_ci().word), false);
+  return code_of(certificate.for_ci().word);
 }
 
 Value request_to_value(const CertifyRequest& request) {
@@ -220,6 +249,8 @@ Value request_to_value(const CertifyRequest& request) {
   if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
   if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
   if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
+  if (const auto& texts = request.requirements; !texts.empty())
+    members.emplace_back(Symbol("require"), Value::array(Value::Array(texts.begin(), texts.end())));
   members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
   members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
   return Value::object(std::move(members));
@@ -238,6 +269,7 @@ CertifyRequest request_from_value(const Value& value) {
   request.time_limit = Nanos{value.int_or("time_limit", 0)};
   if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
   request.settings = text_map_from_value(value["settings"]);
+  request.requirements = requirement_texts(value);
   request.timing = text_map_from_value(value["timing"]);
   request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
   return request;

@@ -14,8 +14,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/certify/retention.h"
 #include "harness/suite/certify/suite.h"
 #include "harness/console.h"
+#include "harness/suite/slurm_queue.h"
 #include "results/certificate.h"
 #include "results/files.h"
 
@@ -26,7 +28,10 @@ struct CertifyOptions {
   std::string out = "results/certificates";
   std::string resume;  // a folder; empty: a new one
   int jobs = 0;        // 0: as the profile says
+  KnownFailures known_failures;
   bool fail_fast = false;
+  StorageOptions storage;
+  std::optional<SlurmSite> slurm;  // unset: run on this machine
 };
 
 struct SuiteFolder {
@@ -49,7 +54,7 @@ ExitCode print_suite(CertifyRequest request, Console& console);
 // run folders stay where they are. Refuses folders of different requests, versions or programs, and
 // those that have a run in common: it would count twice.
 ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
-                            Console& console);
+                            const KnownFailures& known, Console& console);
 
 // Checks every stored history of a certificate again, and compares hashes, verdicts, and what they say of
 // the clauses; runs that failed are left out. `path`: the folder, or its certificate.json. 0: all agree;

@@ -277,6 +277,9 @@ class SuitePlanner {
         profile_.is_legacy()
             ? legacy_seed_
             : Rng(request_.seed).stream(fmt::format("{}/{}", entry.name, round_)).next() >> 32;
+    if (entry.clause.empty())
+      for (const std::string& text : request_.requirements)
+        if (auto set = set_option(spec, "require", text); !set) return set.error();
     if (faults_in(spec).empty()) spec.min_faults = 0;
     for (const auto& [name, value] : request_.settings)
       if (entry.clause.empty() && is_fault_setting(name)) spec.set[name] = value;

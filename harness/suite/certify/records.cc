@@ -12,6 +12,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "results/files.h"
+#include "results/fingerprint.h"
 #include "results/schema.h"
 
 namespace assay {
@@ -125,6 +126,7 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const A
   CertificateCell record = blank_record(cell);
   record.key = key;
   record.rechecked = result.rechecked;
+  record.requirements = requirements_from_value(result.printed["requirements"]);
   record.word = result.word();
   record.reason = result.reason;
   record.witness = result.witness();
@@ -147,6 +149,8 @@ void take_verdict(const Verdict& verdict, CertificateCell& record) {
   if (const Verdict* coverage = verdict.find("coverage"))
     record.coverage.insert(coverage->counts.begin(), coverage->counts.end());
   take_faults(verdict, record);
+  record.fingerprints = fingerprints(verdict);
+  record.fully_checked = is_fully_checked(verdict);
   record.clauses = clauses_said(verdict, record.workload);
 }
 

@@ -1,5 +1,6 @@
 #include "harness/suite/certify/retention.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
@@ -11,6 +12,9 @@
 namespace assay {
 
 bool is_prunable(const CertificateCell& record) {
+  // A requirement about a fault that this run did not have is left to the other runs.
+  const auto missed = [](const RequirementResult& result) { return result.worst && !result.met(); };
+  if (std::any_of(record.requirements.begin(), record.requirements.end(), missed)) return false;
   return parse_outcome(record.word) == RunOutcome::kValid && record.canary_of.empty() &&
          !record.history_hash.empty();
 }

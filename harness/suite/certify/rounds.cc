@@ -1,13 +1,12 @@
 #include "harness/suite/certify/rounds.h"
 
 #include <algorithm>
-#include <cmath>
-#include <thread>
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/suite/certify/records.h"
-#include "targets/api/target.h"
+#include "harness/suite/certify/triage.h"
+#include "harness/suite/default_jobs.h"
 
 namespace assay {
 namespace {
@@ -57,6 +56,8 @@ class RoundRunner {
     options.test_case = [&](size_t index) {
       TestCase test_case = cells[index].cell;
       test_case.spec.fail_fast |= options_.fail_fast;
+      // The first anomaly may be a known one.
+      if (!options_.known_failures.entries.empty()) test_case.spec.fail_fast = false;
       test_case.spec.compress |= options_.storage.compress;
       // Every other round stays broad: named sequences leave out the single faults.
       if (round % 2 == 1 && !test_case.spec.sequences)
@@ -90,21 +91,15 @@ class RoundRunner {
   int jobs() const {
     if (!request_.hosts.empty()) return 1;  // concurrent runs would cut each other's links
     if (options_.jobs > 0) return options_.jobs;
-    // An overloaded machine makes a correct store look unavailable. Only the bundled stores are
-    // known to be light, and a described one needs a process per client besides.
-    const std::string& target = request_.target;
-    double per_core = request_.profile.jobs_per_core;
-    if (target != "raft" && target != "memory" && !target.starts_with("naive-"))
-      per_core = std::min(per_core, find_target(target) != nullptr ? 1.0 : 0.5);
-    return std::max(1,
-                    static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
+    return default_jobs(request_.target, request_.profile.jobs_per_core);
   }
 
-  bool must_stop() const { return options_.fail_fast && violated_; }
+  bool must_stop() const { return options_.fail_fast && has_new_failure_; }
 
   // Keeps running totals, so that a test case costs the same however many came before it.
   void remember(CertificateCell record) {
     violated_ |= shows_violation(record);
+    has_new_failure_ |= shows_new_failure(record, options_.known_failures);
     for (const auto& [situation, count] : total_coverage({record})) coverage_[situation] += count;
     records_.add(std::move(record));
   }
@@ -172,7 +167,7 @@ class RoundRunner {
     CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
     auto stored = append_record(options_.folder, record);
-    if (stored && attempt.code == kExitValid) stored = retention_.add(record);
+    if (stored) stored = retention_.add(record);
     remember(std::move(record));  // a violation stands even if it could not be written
     return stored;
   }
@@ -186,6 +181,7 @@ class RoundRunner {
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
   std::map<std::string, int64_t> coverage_;  // situation -> times reached
   bool violated_ = false;
+  bool has_new_failure_ = false;
   std::map<std::string, std::string> keys_;  // of the first and the current round, by test case
   Nanos spent_before_;                       // by the sessions that this one resumes
   std::optional<Error> error_;

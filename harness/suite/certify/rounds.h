@@ -12,9 +12,10 @@
 namespace assay {
 
 struct RoundsOptions {
-  std::string folder;      // absolute; attempts recorded there are not repeated
-  int jobs = 0;            // 0: as the profile says
-  bool fail_fast = false;  // stop everything at the target's first violation
+  std::string folder;            // absolute; attempts recorded there are not repeated
+  int jobs = 0;                  // 0: as the profile says
+  KnownFailures known_failures;  // fail_fast does not stop at these
+  bool fail_fast = false;        // stop everything at the target's first violation
   StorageOptions storage;
 };
 

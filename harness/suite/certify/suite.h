@@ -29,6 +29,7 @@ struct CertifyRequest {
   Nanos time_limit;  // the time budget in force, if the profile has one
   std::map<std::string, std::string> timing;  // option of `run` -> value, over the profile's
   std::map<std::string, std::string> unavailable_faults;  // nemesis -> why the machines lack it
+  std::vector<std::string> requirements;                  // of --require
 };
 
 struct SuiteCell {

@@ -119,6 +119,8 @@ class Verification {
     cell.word = to_string(verdict.word());
     take_verdict(verdict, cell);
     if (cell.word != said.word) return differs("verdict", said.word, cell.word) + ": " + verdict.reason;
+    if (!said.fingerprints.empty() && cell.fingerprints != said.fingerprints && said.fully_checked && cell.fully_checked)
+      return differs("fingerprints", listed(said.fingerprints), listed(cell.fingerprints));
     if (cell.bit != said.bit) return differs("faults that took effect", numbers(said.bit), numbers(cell.bit));
     if (cell.healed != said.healed) return differs("faults healed", numbers(said.healed), numbers(cell.healed));
     for (const auto& [situation, count] : said.coverage)

@@ -44,7 +44,7 @@ struct Played {
     beyond_verdict.clear();
     const ExperimentRun& run = *planned.run;
     if ((run.answers.empty() && run.quorum.empty()) || !result->verdict) return;
-    auto history = read_history(result->run_folder + "/history.jsonl");
+    auto history = read_history(history_path_in(result->run_folder));
     if (!history) {
       beyond_verdict = history.error().message;
       return;

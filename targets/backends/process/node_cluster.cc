@@ -143,6 +143,14 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
         text += "; " + kind + " may still be in effect there: its end command was not run";
       state->options.hooks.lost(environment_error(text));
     };
+    events.on_no_space = [weak, node](const std::string& why) {
+      const auto state = weak.lock();
+      if (!state || state->closing) return;
+      // A custom fault may fill a disk on purpose, and nodes may share that disk.
+      for (const Member& member : state->members)
+        if (!member.own_faults.empty()) return;
+      state->options.hooks.lost(environment_error("disk full on " + state->name(node) + ": " + why));
+    };
     events.on_undelayed = [weak, node](const std::string& why) {
       const auto state = weak.lock();
       if (state && !state->closing)
