@@ -89,8 +89,13 @@ void short_terms(Steps& s) {
   const int first = s.leader();
   const Nanos delay = s.tick() / 10;
   const Nanos round_trip = delay * 3;  // on average
+  // After a lull the followers' logs are equal, and all clients are free to write to the leader.
+  s.load(LoadLevel::kTrickle);
   s.slow_network(delay);
-  strand(s, {first});
+  s.isolate({first});
+  s.load(LoadLevel::kBurst);
+  s.hold(s.tick() / 4);
+  s.load(LoadLevel::kTrickle);
   // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
   s.await_candidate(s.all_but({first}));
   s.then([first](Steps& next) {
@@ -101,8 +106,8 @@ void short_terms(Steps& s) {
     next.await_leader(next.all_but({second}));
   });
   s.then([round_trip](Steps& next) {
-    next.hold(round_trip / 3);
-    next.hold_up_to(round_trip * 3 / 2);
+    next.hold(round_trip * 2 / 3);
+    next.hold_up_to(round_trip);
     next.mute({next.leader()});
     next.await_writes(1);
   });

@@ -198,13 +198,15 @@ class MinoritySilence : public Checker {
     child.reason = "success without a quorum on " + std::string(op.node().text());
     const std::string cut = std::string(op.node().text()) +
                             " was isolated from every majority from " +
-                            format_point(span.begin) + " to " + format_point(span.end);
+                            format_point(span.begin) + " to " +
+                            (span.end == kNever ? "the end" : format_point(span.end));
     child.witness = Witness{
         .operations = {op.id()},
         .lines = {author_text(op) + " successfully completed " + std::string(op.f().text()) + " " +
                       std::string(op.key().text()) + " on " + std::string(op.node().text()) + ", " +
-                      format_duration(span.end - op.return_time()) +
-                      " before that node's partition was healed",
+                      (span.end == kNever ? "during a partition that was never healed"
+                                          : format_duration(span.end - op.return_time()) +
+                                                " before that node's partition was healed"),
                   cut, who(op) + ": invoked at " + format_point(op.invoke_time()) +
                            ", completed at " + format_point(op.return_time())}};
     child.facts.emplace_back(fact::kRestsOn,

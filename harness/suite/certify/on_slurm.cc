@@ -105,7 +105,10 @@ Result<void> record_late_violations(const CertifyRequest& request, const std::st
     console.note(fmt::format("{}: {} in a Slurm task that finished late", id, attempt.word()));
     CertificateCell record = record_of(*cell, *key, attempt, folder);
     if (auto appended = append_record(folder, record); !appended) return appended;
-    add_attempt(records, std::move(record));
+    RecordSet updated;
+    for (CertificateCell& earlier : records) updated.add(std::move(earlier));
+    updated.add(std::move(record));
+    records = updated.take_all();
   }
   return {};
 }
