@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <regex>
 #include <string>
 #include <vector>
@@ -98,22 +99,26 @@ struct Include {
   std::string target;
 };
 
+// Relative to the root of the repository.
+std::vector<std::string> source_files() {
+  std::vector<std::string> files;
+  const fs::path root = ASSAY_SOURCE_DIR;
+  for (const char* folder : {"checkers", "workloads", "targets", "nemesis", "results", "harness"})
+    for (const auto& entry : fs::recursive_directory_iterator(root / folder))
+      if (entry.path().extension() == ".h" || entry.path().extension() == ".cc")
+        files.push_back(fs::relative(entry.path(), root));
+  return files;
+}
+
 std::vector<Include> includes_of_the_house() {
   std::vector<Include> includes;
-  const fs::path root = ASSAY_SOURCE_DIR;
   const std::regex pattern("^\\s*#\\s*include\\s*[<\"]([^>\"]+)[>\"]");
-  for (const char* folder : {"checkers", "workloads", "targets", "nemesis", "results", "harness"}) {
-    for (const auto& entry : fs::recursive_directory_iterator(root / folder)) {
-      const std::string extension = entry.path().extension();
-      if (extension != ".h" && extension != ".cc") continue;
-      std::ifstream file(entry.path());
-      for (std::string line; std::getline(file, line);) {
-        std::smatch match;
-        if (std::regex_search(line, match, pattern)) {
-          includes.push_back({fs::relative(entry.path(), root), match[1]});
-        }
-      }
-    }
+  for (const std::string& path : source_files()) {
+    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    std::smatch match;
+    for (std::string line; std::getline(file, line);)
+      if (std::regex_search(line, match, pattern, std::regex_constants::match_continuous))
+        includes.push_back({path, match[1]});
   }
   return includes;
 }
@@ -138,6 +143,29 @@ TEST(Layering, EveryIncludeFollowsAnArrow) {
     EXPECT_TRUE(allowed || is_test(include.file))
         << include.file << " may not include " << include.target;
   }
+}
+
+// The linker would silently give both types the inline functions of one, such as its destructor.
+TEST(Layering, NoTwoFilesDefineTheSameType) {
+  const std::regex opens(R"(namespace ?([\w:]*) \{)");
+  const std::regex defines(R"((?:class|struct|enum class|enum) (\w+) (?:final|:|\{).*)");
+  std::map<std::string, std::string> defined_in;
+  for (const std::string& path : source_files()) {
+    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    std::vector<std::string> scopes{""};
+    std::smatch match;
+    for (std::string line; std::getline(file, line);) {
+      if (std::regex_match(line, match, opens)) {
+        const std::string name = match.length(1) > 0 ? match.str(1) : path;
+        scopes.push_back((name.starts_with("assay") ? "" : scopes.back()) + name + "::");
+      }
+      if (line.starts_with("}  // namespace") && scopes.size() > 1) scopes.pop_back();
+      if (!std::regex_match(line, match, defines)) continue;
+      const auto first = defined_in.emplace(scopes.back() + match.str(1), path).first;
+      EXPECT_EQ(first->second, path) << first->first;
+    }
+  }
+  EXPECT_EQ(defined_in["assay::Attempt"], "checkers/attempts.h");
 }
 
 TEST(Layering, OutsideLibrariesEnterInTheirPlaces) {

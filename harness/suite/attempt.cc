@@ -28,7 +28,7 @@ std::optional<RunOutcome> parse_outcome(std::string_view word) {
   return std::nullopt;
 }
 
-RunOutcome Attempt::outcome() const {
+RunOutcome RunAttempt::outcome() const {
   // A proven violation stands, whatever happened to the run afterwards.
   if (verdict && verdict->safety == Safety::kInvalid) return RunOutcome::kInvalid;
   const bool completed = code != kExitHarness && code != kExitInterrupted;
@@ -36,9 +36,9 @@ RunOutcome Attempt::outcome() const {
       .value_or(RunOutcome::kFailed);
 }
 
-std::string Attempt::word() const { return std::string(word_of(exit_code(outcome()))); }
+std::string RunAttempt::word() const { return std::string(word_of(exit_code(outcome()))); }
 
-std::string Attempt::witness() const {
+std::string RunAttempt::witness() const {
   if (!verdict) return reason;
   const Verdict* worst = verdict->worst();
   if (worst == nullptr) return reason;

@@ -26,11 +26,11 @@ inline bool is_violation(RunOutcome outcome) {
   return outcome == RunOutcome::kInvalid || outcome == RunOutcome::kBlocked;
 }
 ExitCode exit_code(RunOutcome outcome);
-// The inverse of Attempt::word(), for stored results.
+// The inverse of RunAttempt::word(), for stored results.
 std::optional<RunOutcome> parse_outcome(std::string_view word);
 
 // One run of a test case.
-struct Attempt {
+struct RunAttempt {
   size_t test_case = 0;  // index in the suite
   int number = 1;
   ExitCode code = kExitHarness;  // as `assay run` exits, so it reflects --expect

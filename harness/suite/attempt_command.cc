@@ -22,7 +22,7 @@ bool render_reports_again(const std::string& run_folder) {
   return true;
 }
 
-void finish_run(Attempt& attempt, const CapturedProcess::Exit& exit, bool stopped) {
+void finish_run(RunAttempt& attempt, const CapturedProcess::Exit& exit, bool stopped) {
   if (auto printed = parse_json(exit.output, "")) attempt.printed = *printed;
   if (const auto folder = attempt.printed.text_or("run_folder", ""); !folder.empty()) {
     attempt.run_folder = std::filesystem::absolute(folder).lexically_normal();
@@ -41,7 +41,7 @@ void finish_run(Attempt& attempt, const CapturedProcess::Exit& exit, bool stoppe
 }
 
 // A recheck that decides nothing leaves the attempt unknown.
-void finish_recheck(Attempt& attempt, const TestSpec& spec, const CapturedProcess::Exit& exit,
+void finish_recheck(RunAttempt& attempt, const TestSpec& spec, const CapturedProcess::Exit& exit,
                     bool stopped) {
   attempt.rechecked = !stopped;
   const auto verdict = stored_verdict(attempt.run_folder);
@@ -60,7 +60,7 @@ void finish_recheck(Attempt& attempt, const TestSpec& spec, const CapturedProces
 
 }  // namespace
 
-Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const Attempt& attempt,
+Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const RunAttempt& attempt,
                                            const std::string& folder) {
   std::vector<std::string> arguments = test_case.arguments;
   if (arguments.empty()) {
@@ -78,13 +78,13 @@ Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const Atte
   return AttemptCommand{std::move(arguments), test_case, attempt};
 }
 
-AttemptCommand AttemptCommand::recheck(const TestCase& test_case, const Attempt& attempt) {
+AttemptCommand AttemptCommand::recheck(const TestCase& test_case, const RunAttempt& attempt) {
   const std::string budget = fmt::format("--budget={}ms", to_ms(kRecheckBudget));
   return {{"check", attempt.run_folder, budget, "--json", "-q"}, test_case, attempt};
 }
 
-Attempt AttemptCommand::result(const CapturedProcess::Exit& exit, bool stopped) const {
-  Attempt finished = attempt;
+RunAttempt AttemptCommand::result(const CapturedProcess::Exit& exit, bool stopped) const {
+  RunAttempt finished = attempt;
   is_recheck() ? finish_recheck(finished, test_case.spec, exit, stopped)
                : finish_run(finished, exit, stopped);
   return finished;

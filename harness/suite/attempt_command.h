@@ -14,16 +14,16 @@ inline constexpr const char* kThisProgram = "/proc/self/exe";
 struct AttemptCommand {
   std::vector<std::string> arguments;  // after the program's name
   TestCase test_case;
-  Attempt attempt;
+  RunAttempt attempt;
 
   // A test case without arguments gets its spec file and run folder below `folder`.
-  static Result<AttemptCommand> run(const TestCase& test_case, const Attempt& attempt,
+  static Result<AttemptCommand> run(const TestCase& test_case, const RunAttempt& attempt,
                                     const std::string& folder);
-  static AttemptCommand recheck(const TestCase& test_case, const Attempt& attempt);
+  static AttemptCommand recheck(const TestCase& test_case, const RunAttempt& attempt);
 
   bool is_recheck() const { return attempt.verdict.has_value(); }
   // The attempt with its result, except for `took`. `stopped`: the command was asked to stop.
-  Attempt result(const CapturedProcess::Exit& exit, bool stopped) const;
+  RunAttempt result(const CapturedProcess::Exit& exit, bool stopped) const;
 };
 
 }  // namespace assay

@@ -16,11 +16,11 @@ class Executor {
  public:
   virtual ~Executor() = default;
   // Starts a run. wait() returns `attempt` with the result filled in.
-  virtual Result<void> start(const TestCase& test_case, const Attempt& attempt) = 0;
+  virtual Result<void> start(const TestCase& test_case, const RunAttempt& attempt) = 0;
   // Starts checking a finished attempt again with kRecheckBudget. wait() returns it updated.
-  virtual Result<void> recheck(const TestCase& test_case, const Attempt& attempt) = 0;
+  virtual Result<void> recheck(const TestCase& test_case, const RunAttempt& attempt) = 0;
   // Blocks until an attempt finishes. May return early with nothing, for example on a signal.
-  virtual std::optional<Attempt> wait() = 0;
+  virtual std::optional<RunAttempt> wait() = 0;
   // Asks all running attempts to stop. wait() still returns each of them.
   virtual void cancel() = 0;
   // Cancels the test cases that still wait for a machine. wait() returns them as interrupted.

@@ -14,17 +14,17 @@ class ProcessExecutor : public Executor {
  public:
   explicit ProcessExecutor(std::string folder) : folder_(std::move(folder)) {}
 
-  Result<void> start(const TestCase& test_case, const Attempt& attempt) override {
+  Result<void> start(const TestCase& test_case, const RunAttempt& attempt) override {
     auto command = AttemptCommand::run(test_case, attempt, folder_);
     if (!command) return command.error();
     return spawn(std::move(*command));
   }
 
-  Result<void> recheck(const TestCase& test_case, const Attempt& attempt) override {
+  Result<void> recheck(const TestCase& test_case, const RunAttempt& attempt) override {
     return spawn(AttemptCommand::recheck(test_case, attempt));
   }
 
-  std::optional<Attempt> wait() override {
+  std::optional<RunAttempt> wait() override {
     std::vector<pollfd> outputs;
     outputs.reserve(jobs_.size());
     for (const Job& job : jobs_) outputs.push_back({job.process.output_fd(), POLLIN, 0});

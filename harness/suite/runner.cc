@@ -10,16 +10,16 @@
 namespace assay {
 namespace {
 
-bool is_safety_undecided(const Attempt& attempt) {
+bool is_safety_undecided(const RunAttempt& attempt) {
   return attempt.outcome() == RunOutcome::kUnknown &&
          (!attempt.verdict || attempt.verdict->safety == Safety::kUnknown);
 }
 
-bool needs_recheck(const Attempt& attempt) {
+bool needs_recheck(const RunAttempt& attempt) {
   return is_safety_undecided(attempt) && attempt.verdict && !attempt.rechecked;
 }
 
-bool failed_on_full_disk(const TestCase& test_case, const Attempt& attempt) {
+bool failed_on_full_disk(const TestCase& test_case, const RunAttempt& attempt) {
   if (attempt.outcome() != RunOutcome::kFailed || !reports_full_disk(attempt.reason)) return false;
   // Under a disk-full fault, an unrelated failure can quote the injected error from a node's log.
   const auto& faults = test_case.spec.nemesis;
@@ -54,7 +54,7 @@ class SuiteRunner {
 
   bool stopping() const { return end_ == SuiteEnd::kStopped || error_ || executor_.interrupted(); }
 
-  bool needs_retry(const TestCase& test_case, const Attempt& attempt) const {
+  bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
     const RunOutcome outcome = attempt.outcome();
     if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted) return false;
     if (!test_case.negative_control && (is_violation(outcome) || is_safety_undecided(attempt)))
@@ -77,7 +77,7 @@ class SuiteRunner {
     ++done_;
   }
 
-  void start(const TestCase& test_case, const Attempt& attempt) {
+  void start(const TestCase& test_case, const RunAttempt& attempt) {
     TestCase longer = test_case;
     const int factor = std::min(attempt.number, options_.attempts_max);
     longer.spec.time_limit = longer.spec.time_limit * factor;
@@ -86,13 +86,13 @@ class SuiteRunner {
     track(executor_.start(longer, attempt), test_case, attempt);
   }
 
-  void recheck(const TestCase& test_case, const Attempt& attempt) {
+  void recheck(const TestCase& test_case, const RunAttempt& attempt) {
     console_.note(fmt::format("{}: undecided, checking its history again for up to {}",
                               test_case.id, format_duration(kRecheckBudget)));
     track(executor_.recheck(test_case, attempt), test_case, attempt);
   }
 
-  void track(const Result<void>& started, const TestCase& test_case, const Attempt& attempt) {
+  void track(const Result<void>& started, const TestCase& test_case, const RunAttempt& attempt) {
     if (started) {
       running_[attempt.test_case] = {test_case, executor_.now()};
     } else {
@@ -100,7 +100,7 @@ class SuiteRunner {
     }
   }
 
-  void finish(const Attempt& attempt) {
+  void finish(const RunAttempt& attempt) {
     const TestCase test_case = std::move(running_.extract(attempt.test_case).mapped().test_case);
     if (needs_recheck(attempt) && !stopping()) {
       recheck(test_case, attempt);
@@ -135,7 +135,7 @@ class SuiteRunner {
     return work / std::min<int64_t>(options_.jobs, static_cast<int64_t>(options_.size - done_));
   }
 
-  std::string progress_line(const TestCase& test_case, const Attempt& attempt) const {
+  std::string progress_line(const TestCase& test_case, const RunAttempt& attempt) const {
     std::string line = fmt::format("[{}/{}", done_, options_.size);
     if (done_ < options_.size && !stopping()) {
       const int64_t left = time_left() / seconds(1) + 1;
@@ -165,7 +165,7 @@ class SuiteRunner {
 
 }  // namespace
 
-bool is_inconclusive(const Attempt& attempt) {
+bool is_inconclusive(const RunAttempt& attempt) {
   return attempt.outcome() == RunOutcome::kVacuous || attempt.outcome() == RunOutcome::kUnknown;
 }
 

@@ -23,18 +23,18 @@ enum class SuiteControl {
 };
 
 // True for a vacuous run, and for one whose progress could not be checked.
-bool is_inconclusive(const Attempt& attempt);
+bool is_inconclusive(const RunAttempt& attempt);
 
 struct SuiteOptions {
   size_t size = 0;
   // Called when a test case is due, so it may depend on the results so far.
   std::function<TestCase(size_t index)> test_case;
   // Receives every attempt, including those that are retried or interrupted.
-  std::function<SuiteControl(const Attempt&)> on_attempt;
+  std::function<SuiteControl(const RunAttempt&)> on_attempt;
   // Whether another attempt is wanted. The retry policy has the last word.
-  std::function<bool(const Attempt&)> lacks_evidence = is_inconclusive;
+  std::function<bool(const RunAttempt&)> lacks_evidence = is_inconclusive;
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
-  std::function<std::optional<Attempt>(size_t index)> previous;
+  std::function<std::optional<RunAttempt>(size_t index)> previous;
   int jobs = 1;
   int attempts_max = 3;
   // On the executor's clock. A test case that would end later is not started.

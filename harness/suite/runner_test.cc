@@ -14,7 +14,7 @@ class SuiteRunnerTest : public ::testing::Test {
  protected:
   // Returns the outcome of each reported attempt. Runs beyond the script are valid.
   std::vector<std::string> run(std::deque<std::optional<Verdict>> script) {
-    ScriptedExecutor executor([&](const TestCase&, const Attempt&) {
+    ScriptedExecutor executor([&](const TestCase&, const RunAttempt&) {
       script.emplace_back(Verdict{});
       auto next = script.front();
       script.pop_front();
@@ -23,7 +23,7 @@ class SuiteRunnerTest : public ::testing::Test {
     std::vector<std::string> outcomes;
     SuiteOptions options = options_;
     options.test_case = [&](size_t) { return test_case_; };
-    options.on_attempt = [&](const Attempt& attempt) {
+    options.on_attempt = [&](const RunAttempt& attempt) {
       outcomes.push_back(attempt.word());
       return is_violation(attempt.outcome()) ? on_violation_ : SuiteControl::kContinue;
     };
@@ -52,7 +52,7 @@ TEST_F(SuiteRunnerTest, RetriesAVacuousRunForLongerAndReportsEveryAttempt) {
 }
 
 TEST_F(SuiteRunnerTest, NeverRetriesAViolationOrAHarnessFailure) {
-  options_.lacks_evidence = [](const Attempt&) { return true; };
+  options_.lacks_evidence = [](const RunAttempt&) { return true; };
   EXPECT_THAT(run({invalid_}), ElementsAre("invalid"));
   EXPECT_THAT(run({Verdict{.progress = Progress::kBlocked}}), ElementsAre("blocked"));
   EXPECT_THAT(run({std::nullopt}), ElementsAre("failed"));

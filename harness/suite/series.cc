@@ -13,7 +13,7 @@ namespace assay {
 namespace {
 
 // "seed 7    VALID       20412 ok 312 fail 57 info  reason  results/runs/..."
-std::string series_line(const std::string& id, const Attempt& attempt) {
+std::string series_line(const std::string& id, const RunAttempt& attempt) {
   std::string verdict = attempt.word();
   for (char& c : verdict) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   std::string line = fmt::format("{:<9} {:<11} ", id, verdict);
@@ -36,7 +36,7 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
                      .test_case = options.test_case,
                      .jobs = options.jobs,
                      .attempts_max = 1};
-  suite.on_attempt = [&](const Attempt& attempt) {
+  suite.on_attempt = [&](const RunAttempt& attempt) {
     ++result.finished;
     ++result.verdicts[attempt.word()];
     result.worst = worse(result.worst, attempt.code);

@@ -14,7 +14,7 @@ constexpr int kSlurmSubmissionsMax = 3;
 constexpr Nanos kSlurmReportTime = seconds(600);  // for checking and reports, after the deadline
 
 // Slurm's SIGTERM also reaches the store's servers, so their exits then prove nothing.
-bool slurm_task_proved_violation(const Attempt& attempt, const SlurmResult& result) {
+bool slurm_task_proved_violation(const RunAttempt& attempt, const SlurmResult& result) {
   if (!result.signalled) return is_violation(attempt.outcome());
   if (!attempt.verdict) return false;
   const auto& checks = attempt.verdict->children;
@@ -32,18 +32,18 @@ class SlurmExecutor : public Executor {
         queue_(std::move(queue)),
         console_(console) {}
 
-  Result<void> start(const TestCase& test_case, const Attempt& attempt) override {
+  Result<void> start(const TestCase& test_case, const RunAttempt& attempt) override {
     auto command = AttemptCommand::run(test_case, attempt, folder_);
     if (!command) return command.error();
     return enqueue(std::move(*command), test_case.spec.deadline);
   }
 
-  Result<void> recheck(const TestCase& test_case, const Attempt& attempt) override {
+  Result<void> recheck(const TestCase& test_case, const RunAttempt& attempt) override {
     return enqueue(AttemptCommand::recheck(test_case, attempt), kRecheckBudget);
   }
 
   // Returns all finished attempts before it polls, so that their successors form one array.
-  std::optional<Attempt> wait() override {
+  std::optional<RunAttempt> wait() override {
     for (auto job = jobs_.begin(); job != jobs_.end(); ++job) {
       if (auto attempt = job->task->ended() ? settle(*job) : std::nullopt) {
         jobs_.erase(job);
@@ -98,13 +98,13 @@ class SlurmExecutor : public Executor {
   }
 
   // Nothing if the job goes on although its task has ended.
-  std::optional<Attempt> settle(Job& job) {
+  std::optional<RunAttempt> settle(Job& job) {
     const SlurmTask& task = *job.task;
     if (task.state == SlurmTask::State::kFailed) return harness_failure(job, task.problem);
     if (task.state == SlurmTask::State::kLost) return resubmit(job, task.problem);
 
     const SlurmResult& result = task.result;
-    Attempt attempt = job.command.result(result.exit, result.signalled || job.cancelled);
+    RunAttempt attempt = job.command.result(result.exit, result.signalled || job.cancelled);
     attempt.took += result.took;
     if (slurm_task_proved_violation(attempt, result)) return attempt;
     if (result.signalled) {
@@ -127,7 +127,7 @@ class SlurmExecutor : public Executor {
     return attempt;
   }
 
-  std::optional<Attempt> resubmit(Job& job, const std::string& problem) {
+  std::optional<RunAttempt> resubmit(Job& job, const std::string& problem) {
     if (job.cancelled) return job.command.result({}, true);
     if (job.submissions == kSlurmSubmissionsMax)
       return harness_failure(job, fmt::format("lost {} times: {}", job.submissions, problem));
@@ -138,8 +138,8 @@ class SlurmExecutor : public Executor {
     return std::nullopt;
   }
 
-  static Attempt harness_failure(const Job& job, std::string reason) {
-    Attempt attempt = job.command.attempt;
+  static RunAttempt harness_failure(const Job& job, std::string reason) {
+    RunAttempt attempt = job.command.attempt;
     // An undecided history stays undecided: after a failure, --resume would replace it.
     attempt.rechecked = job.command.is_recheck();
     if (!attempt.rechecked) attempt.code = kExitHarness;
@@ -166,14 +166,14 @@ Result<std::unique_ptr<Executor>> make_slurm_executor(const std::string& folder,
       std::make_unique<SlurmExecutor>(folder, site, std::move(*queue), console));
 }
 
-std::multimap<std::string, Attempt> slurm_violations(const std::string& folder) {
-  std::multimap<std::string, Attempt> violations;
+std::multimap<std::string, RunAttempt> slurm_violations(const std::string& folder) {
+  std::multimap<std::string, RunAttempt> violations;
   if (!std::filesystem::exists(folder + "/slurm")) return violations;
   for (const auto& file : std::filesystem::recursive_directory_iterator(folder + "/slurm")) {
     if (file.path().extension() != ".result") continue;
     const auto result = read_slurm_result(file.path());
     if (!result || result->label.empty()) continue;
-    Attempt attempt = AttemptCommand{}.result(result->exit, result->signalled);
+    RunAttempt attempt = AttemptCommand{}.result(result->exit, result->signalled);
     if (slurm_task_proved_violation(attempt, *result))
       violations.emplace(result->label, std::move(attempt));
   }

@@ -13,6 +13,6 @@ Result<std::unique_ptr<Executor>> make_slurm_executor(const std::string& folder,
 
 // The violations that any task of the folder has proved, by test case. Unlike wait(), this covers
 // tasks that finished after they were given up, or after their driver was killed.
-std::multimap<std::string, Attempt> slurm_violations(const std::string& folder);
+std::multimap<std::string, RunAttempt> slurm_violations(const std::string& folder);
 
 }  // namespace assay

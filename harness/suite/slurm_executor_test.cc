@@ -96,7 +96,7 @@ class SlurmExecutorTest : public ::testing::Test {
     options.test_case = [](size_t i) {
       return TestCase{std::string(1, static_cast<char>('a' + i))};
     };
-    options.on_attempt = [&](const Attempt& attempt) {
+    options.on_attempt = [&](const RunAttempt& attempt) {
       outcomes.push_back(attempt.word());
       return is_violation(attempt.outcome()) ? SuiteControl::kAbort : SuiteControl::kContinue;
     };

@@ -11,26 +11,26 @@ namespace assay {
 class ScriptedExecutor : public Executor {
  public:
   // The verdict of a run or a recheck. Nothing: the harness fails.
-  using Script = std::function<std::optional<Verdict>(const TestCase&, const Attempt&)>;
+  using Script = std::function<std::optional<Verdict>(const TestCase&, const RunAttempt&)>;
   explicit ScriptedExecutor(Script script) : script_(std::move(script)) {}
 
-  Result<void> start(const TestCase& test_case, const Attempt& attempt) override {
+  Result<void> start(const TestCase& test_case, const RunAttempt& attempt) override {
     started.push_back(test_case);
     return enqueue(test_case, attempt);
   }
-  Result<void> recheck(const TestCase& test_case, const Attempt& attempt) override {
-    Attempt again = attempt;
+  Result<void> recheck(const TestCase& test_case, const RunAttempt& attempt) override {
+    RunAttempt again = attempt;
     again.rechecked = true;
     return enqueue(test_case, again);
   }
-  std::optional<Attempt> wait() override {
-    Attempt attempt = running_.front();
+  std::optional<RunAttempt> wait() override {
+    RunAttempt attempt = running_.front();
     running_.pop_front();
     now_ += attempt.took;
     return attempt;
   }
   void cancel() override {
-    for (Attempt& attempt : running_) attempt.code = kExitInterrupted;
+    for (RunAttempt& attempt : running_) attempt.code = kExitInterrupted;
   }
   bool interrupted() const override { return false; }
   Nanos now() const override { return now_; }
@@ -38,7 +38,7 @@ class ScriptedExecutor : public Executor {
   std::vector<TestCase> started;
 
  private:
-  Result<void> enqueue(const TestCase& test_case, Attempt attempt) {
+  Result<void> enqueue(const TestCase& test_case, RunAttempt attempt) {
     const auto verdict = script_(test_case, attempt);
     attempt.verdict = verdict;
     attempt.code = verdict ? exit_code(verdict->word()) : kExitHarness;
@@ -48,7 +48,7 @@ class ScriptedExecutor : public Executor {
   }
 
   Script script_;
-  std::deque<Attempt> running_;
+  std::deque<RunAttempt> running_;
   Nanos now_;
 };
 

@@ -45,7 +45,7 @@ Result<SuiteCell> planned_test_case(const CertifyRequest& request, const std::st
 }
 
 // A task may date from before a --resume, and the store may have been rebuilt since.
-bool ran_current_programs(const Attempt& attempt, const TestSpec& spec) {
+bool ran_current_programs(const RunAttempt& attempt, const TestSpec& spec) {
   const auto programs = programs_of(spec);
   const auto stored = read_file(attempt.run_folder + "/spec.json");
   return programs && std::all_of(programs->begin(), programs->end(), [&](const auto& program) {

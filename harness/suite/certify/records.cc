@@ -121,7 +121,7 @@ CertificateCell blank_record(const SuiteCell& cell) {
   return record;
 }
 
-CertificateCell record_of(const SuiteCell& cell, const std::string& key, const Attempt& result,
+CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
                           const std::string& folder) {
   CertificateCell record = blank_record(cell);
   record.key = key;

@@ -20,7 +20,7 @@ Result<std::string> key_of(const SuiteCell& cell);
 CertificateCell blank_record(const SuiteCell& cell);
 
 // What a finished run says, as it stands in the certificate; paths relative to `folder`.
-CertificateCell record_of(const SuiteCell& cell, const std::string& key, const Attempt& result,
+CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
                           const std::string& folder);
 
 // What the verdict of a run says in its record: the faults that bit and were healed, the clauses.

@@ -64,11 +64,11 @@ class RoundRunner {
         test_case.spec.sequences = least_reached(cells[index]);
       return test_case;
     };
-    options.on_attempt = [&](const Attempt& attempt) {
+    options.on_attempt = [&](const RunAttempt& attempt) {
       if (auto kept = keep(cells[attempt.test_case], attempt); !kept) error_ = kept.error();
       return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
-    options.lacks_evidence = [&](const Attempt& attempt) {
+    options.lacks_evidence = [&](const RunAttempt& attempt) {
       const TestCase& test_case = cells[attempt.test_case].cell;
       return test_case.negative_control ? !is_convicted(*recorded(test_case.id))
                                         : is_inconclusive(attempt);
@@ -127,16 +127,16 @@ class RoundRunner {
     return record != nullptr && parse_outcome(record->word) ? record : nullptr;
   }
 
-  std::optional<Attempt> last_attempt(const std::string& id, size_t index) const {
+  std::optional<RunAttempt> last_attempt(const std::string& id, size_t index) const {
     const CertificateCell* record = recorded(id);
     if (record == nullptr) return std::nullopt;
-    Attempt attempt{.test_case = index,
-                    .number = static_cast<int>(record->earlier_attempts.size()) + 1,
-                    .code = exit_code(parse_outcome(record->word).value_or(RunOutcome::kFailed)),
-                    .reason = record->reason,
-                    .run_folder = options_.folder + "/" + record->run_folder,
-                    .printed = cell_to_value(*record),  // for its operation counts
-                    .rechecked = record->rechecked};
+    RunAttempt attempt{.test_case = index,
+                       .number = static_cast<int>(record->earlier_attempts.size()) + 1,
+                       .code = exit_code(parse_outcome(record->word).value_or(RunOutcome::kFailed)),
+                       .reason = record->reason,
+                       .run_folder = options_.folder + "/" + record->run_folder,
+                       .printed = cell_to_value(*record),  // for its operation counts
+                       .rechecked = record->rechecked};
     if (attempt.code == kExitUnknown) attempt.verdict = stored_verdict(attempt.run_folder);
     return attempt;
   }
@@ -156,7 +156,7 @@ class RoundRunner {
     return {};
   }
 
-  Result<void> keep(const SuiteCell& cell, const Attempt& attempt) {
+  Result<void> keep(const SuiteCell& cell, const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return {};
     // The first test case reveals a program that was replaced between two rounds.
     for (const SuiteCell* checked : {&cell, &std::as_const(result_).first_round.cells.front()})

@@ -27,10 +27,11 @@ class RoundsTest : public ::testing::Test {
 };
 
 TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
-  ScriptedExecutor executor([](const TestCase&, const Attempt& attempt) -> std::optional<Verdict> {
-    if (attempt.number == 2) return std::nullopt;
-    return Verdict{.safety = attempt.number == 1 ? Safety::kVacuous : Safety::kValid};
-  });
+  ScriptedExecutor executor(
+      [](const TestCase&, const RunAttempt& attempt) -> std::optional<Verdict> {
+        if (attempt.number == 2) return std::nullopt;
+        return Verdict{.safety = attempt.number == 1 ? Safety::kVacuous : Safety::kValid};
+      });
   const std::string profile = R"({"cases": [{"name": "a"}]})";
   EXPECT_EQ(run(profile, executor).word, "failed");
   const Certificate resumed =
@@ -44,7 +45,7 @@ TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
 }
 
 TEST_F(RoundsTest, AFullDiskStopsTheSuiteButAViolationStands) {
-  ScriptedExecutor executor([&](const TestCase&, const Attempt&) {
+  ScriptedExecutor executor([&](const TestCase&, const RunAttempt&) {
     std::filesystem::create_symlink("/dev/full", cells_path(folder_.path()));
     return Verdict{.safety = Safety::kInvalid};
   });
@@ -53,7 +54,7 @@ TEST_F(RoundsTest, AFullDiskStopsTheSuiteButAViolationStands) {
 }
 
 TEST_F(RoundsTest, LaterRoundsAimAtRareSituationsWithinTheBudget) {
-  ScriptedExecutor executor([](const TestCase&, const Attempt&) {
+  ScriptedExecutor executor([](const TestCase&, const RunAttempt&) {
     return Verdict{
         .children = {{.name = "coverage",
                       .counts = {{"common", 9}, {"never", 0}, {"often", 5}, {"rare", 1}}}}};
@@ -72,7 +73,7 @@ TEST_F(RoundsTest, LaterRoundsAimAtRareSituationsWithinTheBudget) {
     for (const char* text : {"never: not reached", "rare: 3 times"})
       EXPECT_THAT(render(made), ::testing::HasSubstr(text));
 
-  ScriptedExecutor resuming([](const TestCase&, const Attempt&) { return Verdict{}; });
+  ScriptedExecutor resuming([](const TestCase&, const RunAttempt&) { return Verdict{}; });
   EXPECT_EQ(run(profile, resuming).cells.size(), 3u) << "the budget is already spent";
 }
 

@@ -31,7 +31,7 @@ Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& f
   // One run at a time, and no longer second attempt: either would bias the figures.
   SuiteOptions suite{.size = plan.runs.size(), .jobs = 1, .attempts_max = 1};
   suite.test_case = [&](size_t index) { return plan.runs[index].test_case; };
-  suite.on_attempt = [&](const Attempt& attempt) {
+  suite.on_attempt = [&](const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kAbort;
     const ComparisonPlan::Run& planned = plan.runs[attempt.test_case];
     ComparedRun run{planned.scenario, attempt.word(), attempt.witness(), attempt.run_folder};

@@ -50,7 +50,7 @@ Result<ComparedTarget> runs_of_folder(const std::filesystem::path& folder) {
     const auto verdict = run->read_verdict();
     if (!verdict) return verdict.error();
     stores.emplace(spec->text_or("target", ""));
-    const Attempt attempt{
+    const RunAttempt attempt{
         .code = exit_code(verdict->word()), .reason = verdict->reason, .verdict = *verdict};
     target.runs.push_back(
         {fmt::format("{} {}{}", spec->text_or("workload", ""), spec->text_or("nemesis", "none"),

@@ -208,7 +208,7 @@ Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, ui
   return all;
 }
 
-std::string mismatch_of(const PlannedRun& planned, const Attempt& result) {
+std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result) {
   const ExperimentRun& run = *planned.run;
   if (!result.verdict) return "no verdict: " + result.reason;
   if (result.code == kExitHarness) return "the harness failed: " + result.reason;
@@ -277,7 +277,7 @@ std::string line_mismatch(const FigureLine& line, const std::vector<std::string>
          ", expected " + line.trend;
 }
 
-std::optional<double> figure_value(const FigureLine& line, const Attempt& result) {
+std::optional<double> figure_value(const FigureLine& line, const RunAttempt& result) {
   const Verdict* verdict = result.verdict ? result.verdict->find(line.checker) : nullptr;
   if (!verdict) return std::nullopt;
   const auto number = count_in(*verdict, line.count);

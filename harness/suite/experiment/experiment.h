@@ -84,7 +84,7 @@ Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, ui
                                                 const std::string& bin_dir);
 
 // Whether it came out as expected; else in which way not, as a sentence.
-std::string mismatch_of(const PlannedRun& planned, const Attempt& result);
+std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result);
 
 // The answer to an operation in a word: "ok", "unknown", or of a refusal: "conflict" (another version is
 // there), "already exists" (it was to be absent), "not found" (it is absent), "compacted" (of a watch: what
@@ -98,6 +98,6 @@ std::string line_mismatch(const FigureLine& line, const std::vector<std::string>
                           const std::vector<std::optional<double>>& y);
 
 // A number of a figure; nothing where the run has no such count.
-std::optional<double> figure_value(const FigureLine& line, const Attempt& result);
+std::optional<double> figure_value(const FigureLine& line, const RunAttempt& result);
 
 }  // namespace assay

@@ -99,8 +99,8 @@ TEST(Experiments, ASweepIsPutIntoEachRun) {
   EXPECT_EQ((*planned)[1].cell.id, "e--r--2");
 }
 
-Attempt result_with(Safety safety) {
-  Attempt result;
+RunAttempt result_with(Safety safety) {
+  RunAttempt result;
   Verdict run{.name = "run"};
   run.add({.name = "update-chain", .safety = safety, .reason = "why"});
   result.verdict = run;
@@ -116,7 +116,7 @@ TEST(Experiments, ARunThatComesOutOtherwiseIsNotAsExpected) {
   EXPECT_EQ(mismatch_of((*planned)[0], result_with(Safety::kInvalid)), "");
   EXPECT_THAT(mismatch_of((*planned)[0], result_with(Safety::kValid)),
               HasSubstr("expected invalid, got valid"));
-  EXPECT_THAT(mismatch_of((*planned)[0], Attempt{}), HasSubstr("no verdict"));
+  EXPECT_THAT(mismatch_of((*planned)[0], RunAttempt{}), HasSubstr("no verdict"));
 }
 
 TEST(Experiments, OfTheBundledStoreInAFigureAnythingButInvalidIsExpected) {
@@ -138,7 +138,7 @@ TEST(Experiments, AHarnessThatFailedIsNeverAsExpected) {
   auto experiment = parse_experiment(kExperiment, "e.json");
   ASSERT_TRUE(experiment.ok());
   experiment->runs[0].clauses.clear();
-  Attempt failed = result_with(Safety::kUnknown);
+  RunAttempt failed = result_with(Safety::kUnknown);
   failed.code = kExitHarness;
   for (const char* expect : {"any", "sound"}) {
     experiment->runs[0].expect = expect;
@@ -154,7 +154,7 @@ TEST(Experiments, AnotherClauseThanTheExpectedOneIsNotAsExpected) {
   ASSERT_TRUE(experiment.ok());
   auto planned = plan_experiment(*experiment, 1, "");
   ASSERT_TRUE(planned.ok());
-  Attempt result;
+  RunAttempt result;
   Verdict run{.name = "run"};
   run.add({.name = "linearizable", .safety = Safety::kInvalid, .reason = "stale"});
   run.add({.name = "update-chain", .safety = Safety::kValid});
@@ -164,7 +164,7 @@ TEST(Experiments, AnotherClauseThanTheExpectedOneIsNotAsExpected) {
 }
 
 TEST(Experiments, AFigureIsACountOverAnother) {
-  Attempt result;
+  RunAttempt result;
   Verdict run{.name = "run"};
   Verdict checker{.name = "c"};
   checker.counts = {{"n", 3}, {"of", 6}};

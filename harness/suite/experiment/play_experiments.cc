@@ -20,8 +20,8 @@ namespace {
 
 struct Played {
   PlannedRun planned;
-  std::optional<Attempt> result;
-  std::vector<Attempt> attempts;  // all of them; `result` is the last
+  std::optional<RunAttempt> result;
+  std::vector<RunAttempt> attempts;  // all of them; `result` is the last
   std::string beyond_verdict;       // how its history is not as expected, though the verdict may be
   std::vector<QuorumCell> quorum;   // the row of a matrix
 
@@ -83,8 +83,8 @@ class Play {
     const SuiteOptions suite{
         .size = played_.size(),
         .test_case = [this](size_t index) { return played_[index].planned.cell; },
-        .on_attempt = [this](const Attempt& attempt) { return take(attempt); },
-        .lacks_evidence = [this](const Attempt& attempt) { return played_[attempt.test_case].undecided(); },
+        .on_attempt = [this](const RunAttempt& attempt) { return take(attempt); },
+        .lacks_evidence = [this](const RunAttempt& attempt) { return played_[attempt.test_case].undecided(); },
         .jobs = options_.jobs};
     const auto end = run_suite(suite, *make_process_executor(folder_), console_);
     if (end && *end != SuiteEnd::kInterrupted) return conclude();
@@ -103,7 +103,7 @@ class Play {
     return {};
   }
 
-  SuiteControl take(const Attempt& attempt) {
+  SuiteControl take(const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kContinue;
     Played& played = played_[attempt.test_case];
     played.result = played.attempts.emplace_back(attempt);
@@ -161,7 +161,7 @@ class Play {
     const PlannedRun& planned = played.planned;
     std::string rows;
     for (size_t i = 0; i + 1 < played.attempts.size(); ++i) {
-      const Attempt& attempt = played.attempts[i];
+      const RunAttempt& attempt = played.attempts[i];
       rows += fmt::format("| {} | {} {} | {} | {} (attempt {}, retried) | | {} | {} |\n", planned.experiment->name,
                           planned.run->name, planned.x, planned.run->expect, attempt.word(), attempt.number,
                           report::markdown_text(attempt.witness()), format_point(attempt.took));
@@ -185,7 +185,7 @@ class Play {
   static Value as_value(const Played& played, const std::string& mismatch) {
     const PlannedRun& planned = played.planned;
     Value::Array attempts;
-    for (const Attempt& attempt : played.attempts)
+    for (const RunAttempt& attempt : played.attempts)
       attempts.push_back(Value::object({{Symbol("seen"), Value(attempt.word())},
                                         {Symbol("witness"), Value(attempt.witness())},
                                         {Symbol("run_folder"), Value(attempt.run_folder)}}));

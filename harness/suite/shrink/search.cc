@@ -133,7 +133,7 @@ class Shrinker {
       return TestCase{.id = fmt::format("{}-{}-{}", stage, round, index + 1),
                       .spec = specs[index / runs]};
     };
-    suite.on_attempt = [&](const Attempt& attempt) {
+    suite.on_attempt = [&](const RunAttempt& attempt) {
       count(attempt, measured[attempt.test_case / runs]);
       return SuiteControl::kContinue;
     };
@@ -146,7 +146,7 @@ class Shrinker {
     return measured;
   }
 
-  void count(const Attempt& attempt, Reproduction& candidate) {
+  void count(const RunAttempt& attempt, Reproduction& candidate) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return;
     ++result_.runs;
     ++candidate.runs;

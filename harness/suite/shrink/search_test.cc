@@ -14,11 +14,11 @@ namespace {
 class FaultCountingExecutor : public ScriptedExecutor {
  public:
   using ScriptedExecutor::ScriptedExecutor;
-  Result<void> start(const TestCase& test_case, const Attempt& attempt) override {
+  Result<void> start(const TestCase& test_case, const RunAttempt& attempt) override {
     const TestSpec& spec = test_case.spec;
     int64_t faults = spec.max_faults > 0 ? spec.max_faults : spec.time_limit / seconds(1);
     if (spec.nemesis && spec.nemesis->empty()) faults = 0;
-    Attempt counted = attempt;
+    RunAttempt counted = attempt;
     counted.printed = Value(faults);
     for (const char* name : {"started", "kill", "faults"})
       counted.printed = Value::object({{Symbol(name), counted.printed}});
@@ -36,7 +36,7 @@ ShrinkResult shrink_scripted_bug(const std::function<bool(const TestCase&)>& sho
                              "seed": 1, "set": {"delay.by": "50ms"}})",
                          "", options.original.spec)
                   .ok());
-  FaultCountingExecutor executor([&](const TestCase& test_case, const Attempt&) {
+  FaultCountingExecutor executor([&](const TestCase& test_case, const RunAttempt&) {
     Verdict run;
     run.add({.name = shows(test_case) ? "durable" : "bank", .safety = Safety::kInvalid});
     return std::optional(run);
