@@ -53,6 +53,13 @@ TEST(MinoritySilence, AnAcknowledgementFromTheMinorityIsInvalidAlsoWhereOneDirec
   }
 }
 
+TEST(MinoritySilence, APartitionThatNeverEndsHasNoDuration) {
+  std::string text = Script().fault("partition", 1000, 5000, cut(true)).op(2000, 2001, "write", "n1").text();
+  text.resize(text.rfind('\n', text.find("stop-partition")) + 1);
+  EXPECT_THAT(headline_of(testing_verdicts::judged_by(minority_silence_checker(), text, kFive)),
+              HasSubstr("on n1, during a partition that was never healed"));
+}
+
 TEST(MinoritySilence, CutsThatOverlapAddUp) {
   const auto one = [](const std::string& a, const std::string& b) {
     return "{\"victims\":[],\"installed\":true,\"bit\":true,\"cut\":[[\"" + a + "\",\"" + b +
