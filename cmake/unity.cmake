@@ -1,19 +1,33 @@
 # Unity builds and precompiled headers (ASSAY_QUICK).
 if(ASSAY_QUICK OR ASSAY_FUZZ)
   set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)
-  # Files whose own names are those of a neighbour.
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 6)  # for tests
+  # Tests whose private names clash with a neighbour's.
   set_source_files_properties(
-    checkers/history/history_test.cc checkers/history/json_text.cc checkers/history/json_text_test.cc
-    checkers/history/json_schema.cc checkers/cluster/exposure_test.cc checkers/cluster/node_exits_test.cc checkers/cluster/stats_test.cc
-    checkers/linearizable/explain/sensitivity_test.cc results/node_log.cc results/report/markdown.cc
-    results/report/run_strip.cc targets/adapters/raft_target.cc targets/adapters/etcd/etcd.cc
-    targets/adapters/etcd/etcd_endpoints.cc targets/adapters/etcd/etcd_test.cc
-    targets/adapters/etcd/etcd_endpoints_test.cc
-    targets/adapters/redis/redis.cc targets/adapters/redis/redis_client.cc targets/adapters/redis/redis_connection.cc
-    targets/adapters/redis/redis_members.cc targets/adapters/redis/redis_group.cc targets/adapters/redis/redis_test.cc
+    checkers/history/history_test.cc checkers/history/json_text_test.cc
+    checkers/cluster/exposure_test.cc checkers/cluster/node_exits_test.cc checkers/cluster/stats_test.cc
+    checkers/linearizable/explain/sensitivity_test.cc targets/adapters/etcd/etcd_test.cc
+    targets/adapters/etcd/etcd_endpoints_test.cc targets/adapters/redis/redis_test.cc
     targets/adapters/redis/redis_client_test.cc targets/adapters/raft_target_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  # A library is one unit, so that each template is instantiated once. These files go into further
+  # units of their library, to keep equal private names apart and to bound the size of a unit.
+  function(assay_unit name)
+    file(GLOB_RECURSE sources ${ARGN})
+    set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${name})
+  endfunction()
+  assay_unit(second
+    checkers/history/formats/*.cc checkers/linearizable/*.cc checkers/models/*.cc harness/suite/*.cc
+    results/report/*.cc targets/adapters/redis/*.cc targets/backends/process/links.cc
+    targets/agent/process/commands.cc workloads/bank.cc workloads/field_ownership.cc workloads/lock.cc)
+  assay_unit(third
+    checkers/cluster/*.cc checkers/history/json_text.cc checkers/linearizable/generic/general_story.cc
+    results/report/run_strip.cc results/report/series.cc results/report/text.cc results/run_info.cc
+    targets/adapters/etcd/etcd.cc)
+  assay_unit(fourth
+    checkers/history/json_schema.cc checkers/linearizable/unclaimed_reads.cc results/node_log.cc
+    results/report/junit.cc results/report/matrix.cc results/report/plots.cc targets/adapters/raft_target.cc)
+  assay_unit(fifth targets/adapters/etcd/etcd_endpoints.cc)
 endif()
 if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
   # Tests are not optimized, but for those that search millions of states.
