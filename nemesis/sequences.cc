@@ -83,6 +83,14 @@ void new_leader_fails(Steps& s) {
   depose_new_leaders(s, first, static_cast<int>(s.rng().between(1, 3)));
 }
 
+// The link from the predecessor stays cut: when a node's last firewall rule goes, the kernel drops
+// the delayed packets that it holds, and with them the replies that the successor is to hear.
+void mute_successor(Steps& s, int successor, int predecessor) {
+  std::vector<Cut> links{{predecessor, successor}};
+  for (const int other : s.all_but({successor})) links.push_back({successor, other});
+  s.cut(links);
+}
+
 // One leader is never heard, and the next replicates only part of its log, so that logs differ in
 // length and in term (figure 8 of the Raft paper).
 void short_terms(Steps& s) {
@@ -98,18 +106,18 @@ void short_terms(Steps& s) {
   s.load(LoadLevel::kTrickle);
   // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
   s.await_candidate(s.all_but({first}));
-  s.then([first](Steps& next) {
+  s.then([first, round_trip](Steps& next) {
     const bool stands = next.candidate() >= 0 && next.candidate() != first;
     const int second = stands ? next.candidate() : next.leader();
-    next.mute({second});
+    mute_successor(next, second, first);
     next.await_leader({second});  // until then the first may still report that it leads
     next.await_leader(next.all_but({second}));
-  });
-  s.then([round_trip](Steps& next) {
-    next.hold(round_trip * 2 / 3);
-    next.hold_up_to(round_trip);
-    next.mute({next.leader()});
-    next.await_writes(1);
+    next.then([second, round_trip](Steps& last) {
+      last.hold(round_trip * 3 / 4);
+      last.hold_up_to(round_trip * 5 / 4);
+      mute_successor(last, last.leader(), second);
+      last.await_writes(1);
+    });
   });
 }
 
