@@ -219,7 +219,9 @@ TEST_F(SlurmExecutorTest, TheProbeReportsWhatTheNodeLacks) {
   ASSERT_TRUE(probe().ok());
   EXPECT_EQ(request_.net, "loopback");
   EXPECT_TRUE(request_.unavailable_faults.contains("freeze"));
-  EXPECT_THAT(probe().error().message, HasSubstr("the compute nodes share " + folder_));
+  EXPECT_THAT(probe().error().message,
+              HasSubstr("the compute nodes share " +
+                        std::filesystem::path(folder_).lexically_normal().string()));
   version_code_ = 127;
   EXPECT_EQ(probe().error().message, "--executor slurm requires sbatch: not found in PATH");
 }

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
 #include <filesystem>
 #include <set>
 #include <sstream>
@@ -94,7 +95,13 @@ SlurmQueue::SlurmQueue(SlurmSite site, std::string folder, Console& console)
       job_name_("assay-" + hash_text(folder_).substr(std::string_view("sha256:").size(), 12)),
       console_(console) {}
 
-SlurmQueue::~SlurmQueue() { cancel_all(); }
+SlurmQueue::~SlurmQueue() {
+  try {
+    cancel_all();
+  } catch (...) {
+    std::fputs("assay: cannot cancel the remaining Slurm jobs\n", stderr);
+  }
+}
 
 std::shared_ptr<const SlurmTask> SlurmQueue::add(SlurmCommand command) {
   return tasks_.emplace_back(std::make_shared<SlurmTask>(SlurmTask{std::move(command)}));

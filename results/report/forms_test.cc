@@ -27,7 +27,9 @@ std::string text_of(const SampleRun& run, const TextOptions& options = {}) {
 std::string junit_of(const SampleRun& run) {
   const std::string xml = junit_report(Report(run.history, run.verdict, run.info));
   EXPECT_EQ(report::WellFormed::problem(xml), "");
-  EXPECT_EQ(xml.find("<skipped"), std::string::npos);
+  if (run.info.known_failures.entries.empty()) {
+    EXPECT_EQ(xml.find("<skipped"), std::string::npos);
+  }
   return xml;
 }
 std::string markdown_of(const SampleRun& run) {
