@@ -7,14 +7,11 @@
 #include "results/report/markup.h"
 
 namespace assay {
-namespace {
 
 const char* failure_status_name(FailureStatus status) {
   constexpr const char* kStatusNames[] = {"new", "expired", "known", "no longer seen"};
   return kStatusNames[static_cast<size_t>(status)];
 }
-
-}  // namespace
 
 FailureSummary summarize_failures(const std::vector<FailedRun>& runs, const KnownFailures& known) {
   std::map<std::string, std::vector<FailedRun>> seen;

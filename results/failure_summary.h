@@ -31,6 +31,8 @@ using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureSta
 
 FailureSummary summarize_failures(const std::vector<FailedRun>& runs, const KnownFailures& known);
 
+const char* failure_status_name(FailureStatus status);
+
 // Each is empty for an empty summary. A new failure comes with an entry to paste.
 std::string failures_text(const FailureSummary& summary);
 std::string failures_markdown(const FailureSummary& summary);

@@ -241,15 +241,33 @@ std::string known_failures_note(const Certificate& certificate) {
   return fmt::format("Apart from the known failures, {}: {}\n", upper(rest.word), rest.sentence);
 }
 
+std::string failures_html(const Certificate& certificate) {
+  if (certificate.failures.empty()) return "";
+  std::string rows = "<tr><th>fingerprint</th><th>status</th><th>runs</th><th>note</th></tr>\n";
+  for (const auto& [status, entry, runs] : certificate.failures) {
+    std::vector<std::string> notes;
+    if (!runs.empty()) notes.push_back("first in " + runs.front().name);
+    if (!entry.reason.empty()) notes.push_back(entry.reason);
+    if (!entry.expires.empty()) notes.push_back("last day " + entry.expires);
+    for (const FailedRun& run : runs)
+      if (status == FailureStatus::kKnown && !run.fully_checked)
+        notes.push_back(run.name + " still fails because it was not fully checked");
+    rows += element("tr", "",
+                    report::cell(text_html(entry.fingerprint)) + report::cell(failure_status_name(status)) +
+                        report::number_cell(report::grouped(std::ssize(runs))) +
+                        element("td", "note", text_html(fmt::to_string(fmt::join(notes, "; ")))));
+  }
+  const std::string note = known_failures_note(certificate);
+  return element("table", "", rows) + (note.empty() ? "" : element("p", "", escape(note)));
+}
+
 }  // namespace
 
 std::string certificate_html(const Certificate& certificate) {
   std::string body = "<h1>" + badge(certificate.word) + "<span class=\"sentence\">" +
                      text_html(certificate.sentence) + "</span></h1>\n";
   body += scope_html(certificate);
-  if (!certificate.failures.empty())
-    body += section("Failures", "<pre style=\"white-space:pre-wrap;overflow-wrap:anywhere\">" +
-                                    escape(failures_text(certificate.failures) + known_failures_note(certificate)) + "</pre>");
+  body += section("Failures", failures_html(certificate));
   body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
   body += section("Skipped", lines_html(certificate.exclusions));
   body += section("Clauses", clauses_html(certificate));

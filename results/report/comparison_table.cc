@@ -86,7 +86,8 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
       if (run == nullptr) return {};
       return {.text = shortened(run->witness, 300), .link = run_report_url(run->folder)};
     }).prose = true;
-  add("claims", [&](size_t i) { return ComparisonCell{targets[i].claims()}; }).prose = true;
+  add("checked against", [&](size_t i) { return ComparisonCell{targets[i].claims()}; }).prose =
+      true;
   add("protocol", [&](size_t i) { return ComparisonCell{targets[i].protocol()}; }).prose = true;
   add("min. election timeout",
       [&](size_t i) { return ComparisonCell{election_timeout_text(targets[i])}; });
