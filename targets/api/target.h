@@ -99,6 +99,7 @@ struct TargetOption {
   std::vector<std::string> swarm =
       {};  // values of which --swarm draws one; empty: it is left alone
   std::vector<std::string> stress = {};  // values that force rare paths; --stress picks one
+  std::string compared = {};  // replaces a random default in `compare`, where it would add noise
 };
 
 // One client connection of one worker, pinned to one node. invoke() is called again only after

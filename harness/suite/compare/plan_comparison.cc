@@ -85,6 +85,7 @@ Result<Contender> parse_contender(std::string argument, const CertifyRequest& sh
                     argument, info->workload));
   contender.store = info->name;
   contender.request.target = argument;
+  contender.store_options = info->options;
   return contender;
 }
 
@@ -187,6 +188,10 @@ Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
     if (auto set = set_option(given, "set", setting); !set) return set.error();
   for (const auto& [path, value] : given.set)
     if (auto assigned = assign_setting(path, value, contenders); !assigned) return assigned.error();
+  for (Contender& contender : contenders)
+    for (const TargetOption& option : contender.store_options)
+      if (!option.compared.empty())
+        contender.request.settings.emplace(contender.store + "." + option.name, option.compared);
   return contenders;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/suite/certify/suite.h"
+#include "targets/api/target.h"
 
 namespace assay {
 
@@ -21,6 +22,7 @@ struct Contender {
   std::string name;
   std::string folder;  // of finished runs; empty: `request` is to be run
   std::string store;   // the prefix of the target's own options
+  std::vector<TargetOption> store_options;
   CertifyRequest request;
 };
 Result<std::vector<Contender>> find_contenders(const CompareOptions& options);

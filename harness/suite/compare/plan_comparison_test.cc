@@ -30,6 +30,15 @@ TEST(ComparisonPlanning, InterleavesTargetsOnEqualSeedsAndRotatesTheirOrder) {
   }
 }
 
+TEST(ComparisonPlanning, NoSettingVariesWithTheSeed) {
+  const auto plan = planned({.targets = {"etcd", "redis"}, .settings = {"etcd.heartbeat-ms=30"}});
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  ASSERT_FALSE(plan->runs.empty());
+  for (const ComparisonPlan::Run& run : plan->runs)
+    EXPECT_THAT(make_plan(run.test_case.spec)->target->drawn(), testing::IsEmpty());
+  EXPECT_EQ(plan->runs.front().test_case.spec.set.at("etcd.heartbeat-ms"), "30");
+}
+
 TEST(ComparisonPlanning, SaysWhichFaultATargetCannotTake) {
   const auto plan = planned(
       {.targets = {"raft", "memory"}, .run_options = {{"nemesis", "pause"}}, .repetitions = 1});

@@ -307,12 +307,12 @@ TargetInfo etcd_target() {
           {
               {"program", "etcd", "program name in PATH, or a path"},
               {"snapshot-count", kDrawn, "entries between snapshots (drawn: random, 100 to 10000)", false, {},
-               {"20", "100"}},
-              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)"},
-              {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)"},
+               {"20", "100"}, "100000"},
+              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)", false, {}, {}, "100"},
+              {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)", false, {}, {}, "1000"},
               {"compaction", kDrawn, "auto-compaction: off, periodic:TIME or revision:N (drawn: "
                                      "random)", false, {},
-               {"periodic:1s", "periodic:2s"}},
+               {"periodic:1s", "periodic:2s"}, kCompactionOff},
               kv_token_option(),
               {"serializable-reads", "false", "any member serves reads from its local state", true},
           },

@@ -221,9 +221,9 @@ TargetInfo redis_target() {
               {"sentinel", "redis-sentinel", "Sentinel program name in PATH, or a path"},
               {"wait", "0", "replicas that must have a change before it is acknowledged (WAIT)"},
               {"down-after-ms", kDrawn,
-               "silence after which a Sentinel marks a node down (drawn: random, 500 to 1000)"},
+               "silence after which a Sentinel marks a node down (drawn: random, 500 to 1000)", false, {}, {}, "1000"},
               {"failover-timeout-ms", kDrawn, "Sentinel failover timeout (drawn: random, 2000 to "
-                                              "4000)"},
+                                              "4000)", false, {}, {}, "3000"},
               {.name = "aof-rewrite-bytes",
                .fallback = std::to_string(RedisLogSizes().rewrite_bytes),
                .summary = "minimum size at which the append-only file is rewritten",
