@@ -58,6 +58,16 @@ void guess_from_episode(TestSpec spec, const SuspectEpisode& suspect, int count,
   }
 }
 
+// The simplest workload, and the one that reads each key most often.
+TestSpec with_register_workload(TestSpec spec) {
+  if (spec.workload.empty() || spec.workload == "register") return spec;
+  std::erase_if(spec.set, [&](const auto& setting) {
+    return setting.first.starts_with(spec.workload + ".");
+  });
+  spec.workload = "register";
+  return spec;
+}
+
 void reduce_nodes(TestSpec& spec) { spec.nodes = spec.nodes.value_or(0) > 3 ? 3 : 1; }
 void reduce_clients(TestSpec& spec) {
   spec.concurrency = std::max(1, spec.concurrency.value_or(0) / 2);
@@ -99,7 +109,9 @@ std::vector<TestSpec> guess_specs(const TestSpec& spec,
   if (!spec.script.is_null()) return {};  // a script injects its own faults
   std::vector<TestSpec> guesses{with_episodes(spec, {}, 2)};
   for (const SuspectEpisode& suspect : suspects)
-    for (const int count : {1, 3}) guess_from_episode(spec, suspect, count, guesses);
+    for (const int count : {1, 3})
+      for (const TestSpec& load : {spec, with_register_workload(spec)})
+        guess_from_episode(load, suspect, count, guesses);
   if (spec.nemesis) guesses.push_back(with_episodes(spec, *spec.nemesis, 3));
   return guesses;
 }

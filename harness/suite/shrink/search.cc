@@ -189,7 +189,7 @@ std::string reproduction_size(const Reproduction& reproduction) {
   const TestSpec& spec = reproduction.spec;
   std::string faults(spec_to_value(spec).text_or("nemesis", "none"));
   if (spec.sequences && spec.sequences->size() == 1) faults += " in " + spec.sequences->front();
-  return fmt::format("{} ({}), {}, {}, {}{}",
+  return fmt::format("{}, {} ({}), {}, {}, {}{}", spec.workload,
                      report::counted(reproduction.faults, "fault", "faults"), faults,
                      report::counted(spec.nodes.value_or(0), "node", "nodes"),
                      report::counted(spec.concurrency.value_or(0), "client", "clients"),

@@ -33,7 +33,7 @@ ShrinkResult shrink_scripted_bug(const std::function<bool(const TestCase&)>& sho
       .original = {.faults = 30}, .fingerprint = "lost-write", .time_limit = limit, .jobs = 6};
   options.suspects.push_back({.faults = {FaultSpec{"kill", {"all"}}}});
   EXPECT_TRUE(parse_spec(R"({"nemesis": "partition,kill,delay", "nodes": 5, "concurrency": 20,
-                             "seed": 1, "set": {"delay.by": "50ms"}})",
+                             "workload": "churn", "seed": 1, "set": {"delay.by": "50ms"}})",
                          "", options.original.spec)
                   .ok());
   FaultCountingExecutor executor([&](const TestCase& test_case, const RunAttempt&) {
@@ -57,6 +57,13 @@ TEST(Shrink, KeepsOnlyWhatTheSameFailureNeeds) {
   EXPECT_EQ(result.best.spec.keys, 1);
   EXPECT_EQ(result.best.spec.time_limit, seconds(1));
   EXPECT_EQ(result.best.reproduced, 12);
+}
+
+TEST(Shrink, TriesTheRegisterWorkload) {
+  const ShrinkResult result = shrink_scripted_bug(
+      [](const TestCase& test_case) { return test_case.spec.workload == "register"; });
+  EXPECT_TRUE(result.best.is_confirmed());
+  EXPECT_EQ(result.best.spec.workload, "register");
 }
 
 TEST(Shrink, FallsBackWhenFreshRunsDoNotConfirm) {
