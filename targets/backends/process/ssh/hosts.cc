@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -16,7 +15,7 @@
 
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
-#include "targets/backends/process/ssh/shell_words.h"
+#include "targets/backends/process/ssh/openssh.h"
 
 namespace assay {
 namespace {
@@ -64,32 +63,6 @@ Result<std::string> resolve(const std::string& name) {
   return std::string(text);
 }
 
-// What OpenSSH's configuration says of an alias: `ssh -G`, lower-case name and value a line.
-Result<std::multimap<std::string, std::string>> ask_openssh(const std::string& alias,
-                                                            const std::string& config) {
-  std::vector<std::string> argv{"ssh", "-G"};
-  if (!config.empty()) argv.insert(argv.end(), {"-F", config});
-  argv.insert(argv.end(), {"--", alias});
-  std::FILE* pipe = ::popen((shell_line(argv) + " 2>&1").c_str(), "re");
-  if (!pipe) return environment_error("cannot run ssh");
-  std::string text;
-  char block[4096];
-  while (const size_t n = std::fread(block, 1, sizeof block, pipe)) text.append(block, n);
-  const int status = ::pclose(pipe);
-  if (status != 0) {
-    text = text.substr(0, text.find('\n'));
-    return environment_error("the OpenSSH configuration of \"" + alias + "\" cannot be read (" +
-                             (text.empty() ? "ssh -G failed" : text) + "; package openssh-client)");
-  }
-  std::multimap<std::string, std::string> said;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    const size_t space = line.find(' ');
-    if (space != std::string::npos) said.emplace(line.substr(0, space), line.substr(space + 1));
-  }
-  return said;
-}
-
 class Reader {
  public:
   Reader(std::string_view text, const std::string& file)
@@ -106,7 +79,7 @@ class Reader {
       const Place place{"hosts", std::to_string(i)};
       if (auto fits = check_cache(entries[i], {"hosts", place[1], "cache"}); !fits) return fits.error();
       auto taken = entries[i].is_string()
-                       ? from_openssh(std::string(entries[i].as_text()), defaults, host)
+                       ? from_openssh(std::string(entries[i].as_text()), Value(), defaults, host)
                        : entry(entries[i], defaults, place, host);
       if (!taken) return taken.error();
       if (!is_name(host.name))
@@ -139,8 +112,7 @@ class Reader {
     const bool by_alias = entry["ssh"].is_string(), by_command = entry["via"].is_array();
     if (by_alias && by_command) return wrong(place, "expected one of \"ssh\" and \"via\", found both");
     if (by_alias) {
-      auto asked = from_openssh(std::string(entry["ssh"].as_text()), defaults, host,
-                                entry.text_or("ssh_config", ""));
+      auto asked = from_openssh(std::string(entry["ssh"].as_text()), entry, defaults, host);
       if (!asked) return asked;
     } else {
       if (!entry["address"].is_string()) return wrong(place, "expected an \"address\", found none");
@@ -155,6 +127,7 @@ class Reader {
       if (!address) return address.error();
       host.address = *address;
     }
+    if (by_alias) return {};
     if (entry["ssh_address"].is_string()) {
       auto address = resolve(std::string(entry["ssh_address"].as_text()));
       if (!address) return address.error();
@@ -168,44 +141,39 @@ class Reader {
     return complete(host);
   }
 
-  Result<void> from_openssh(const std::string& alias, const Value& defaults, Host& host,
-                            std::string_view own_config = "") {
-    host.name = alias;
-    const std::string config(own_config.empty() ? defaults.text_or("ssh_config", "") : own_config);
-    auto said = ask_openssh(alias, config.empty() ? "" : path(config));
-    if (!said) return said.error();
-    for (const char* way : {"proxyjump", "proxycommand"}) {
-      const auto found = said->find(way);
-      if (found != said->end() && found->second != "none")
-        return environment_error("the connection to \"" + alias + "\" goes through a proxy (" + way + " " +
-                                 found->second + "): expected {\"address\":…,\"via\":[\"ssh\",\"" + alias +
-                                 "\"]} for it in " + file_);
+  Result<void> from_openssh(const std::string& alias, const Value& entry, const Value& defaults, Host& host) {
+    Host overrides{.ssh_name = std::string(entry.text_or("ssh_address", "")), .port = 0};
+    settings(entry, overrides);
+    const std::string config(entry.text_or("ssh_config", defaults.text_or("ssh_config", "")));
+    const auto configured = read_openssh_config(alias, config.empty() ? "" : path(config), overrides);
+    if (!configured) return configured.error();
+    host = *configured;
+    host.name = alias.substr(alias.rfind('@') + 1);
+    // A name behind a proxy need not resolve here.
+    if (host.openssh->unsupported.empty() || !entry["address"].is_string()) {
+      const auto address = resolve(host.ssh_name);
+      if (!address) return address.error();
+      host.address = host.ssh_address = *address;
     }
-    const auto one = [&](const char* name) {
-      const auto found = said->find(name);
-      return found == said->end() ? std::string() : found->second;
-    };
-    auto address = resolve(one("hostname"));
-    if (!address) return address.error();
-    host.address = host.ssh_address = *address;
-    host.ssh_name = one("hostname");
-    host.host_key_alias = one("hostkeyalias");
-    host.port = std::atoi(one("port").c_str());
-    host.user = one("user");
-    for (auto [at, end] = said->equal_range("identityfile"); at != end; ++at) {
-      const std::string key = path(at->second);
-      if (fs::exists(key)) host.keys.push_back(key);
+    // "ssh_address" moves only the login: clients still use the configured HostName.
+    if (!overrides.ssh_name.empty() && !entry["address"].is_string()) {
+      const auto plain = read_openssh_config(alias, config.empty() ? "" : path(config), {.port = 0});
+      const auto address = plain ? resolve(plain->ssh_name) : plain.error();
+      if (!address) return address.error();
+      host.address = *address;
     }
-    std::istringstream files(one("userknownhostsfile") + " " + one("globalknownhostsfile"));
-    for (std::string file; files >> file;)
-      if (host.known_hosts.empty() || fs::exists(path(file))) host.known_hosts.push_back(path(file));
-    const std::vector<std::string> keys = host.keys;
+    host.keys.clear();
+    for (const std::string& key : configured->keys)  // one with tokens such as %h is left to ssh
+      if (::access(path(key).c_str(), F_OK) == 0) host.keys.push_back(path(key));
+    host.known_hosts.clear();
+    for (const std::string& file : configured->known_hosts)
+      if (host.known_hosts.empty() || ::access(path(file).c_str(), F_OK) == 0) host.known_hosts.push_back(path(file));
     Host over = host;
     settings(defaults, over);  // OpenSSH's word counts before those of the file
     host.sudo = over.sudo;
     host.env = over.env;
     host.cache = over.cache;
-    return complete(host);
+    return {};
   }
 
   void settings(const Value& said, Host& host) const {
@@ -234,7 +202,7 @@ class Reader {
       if (fs::exists(kKnownToAll)) host.known_hosts.emplace_back(kKnownToAll);
     }
     if (host.keys.empty())
-      for (const char* name : {"id_ed25519", "id_ecdsa"}) {
+      for (const char* name : {"id_ed25519", "id_ecdsa", "id_rsa"}) {
         const std::string key = home_folder() + "/.ssh/" + name;
         if (fs::exists(key)) host.keys.push_back(key);
       }

@@ -6,11 +6,11 @@
 //             {"address":"10.0.0.3","via":["kubectl","exec","-i","db-3","--"]}]}
 // A host may say all that "defaults" may, and more: below. Relative paths are relative to the file.
 // {"ssh":ALIAS}, or just "ALIAS", is a host of the user's OpenSSH configuration (~/.ssh/config, or
-// the file that "ssh_config" names): HostName, Port, User, IdentityFile, UserKnownHostsFile,
-// GlobalKnownHostsFile, HostKeyAlias.
+// the file that "ssh_config" names), with an optional "USER@" before it.
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +18,13 @@
 #include "checkers/history/error.h"
 
 namespace assay {
+
+// How to name a host of the user's OpenSSH configuration to the ssh program.
+struct OpenSshTarget {
+  std::string destination;
+  std::vector<std::string> arguments;
+  std::string unsupported;  // the setting that rules out libssh2; empty: none
+};
 
 struct Host {
   std::string name;     // "n1" where none is given, in the file's order
@@ -27,10 +34,12 @@ struct Host {
   std::string ssh_name;     // the same as the user wrote it; known_hosts may have either
   int port = 22;
   std::string user;               // the driver's own where none is given
-  std::vector<std::string> keys;  // private key files, ed25519 or ecdsa; then the agent's keys
+  std::vector<std::string> keys;  // private key files; then the agent's keys
   // Files; ~/.ssh/known_hosts, and that of the machine, where none is given.
   std::vector<std::string> known_hosts;
   std::string host_key_alias;  // of OpenSSH: the name there instead
+  std::optional<std::string> key_agent;  // its socket, instead of SSH_AUTH_SOCK; empty: no agent
+  std::optional<OpenSshTarget> openssh;
   // … or a command that runs another one there, with its standard streams: not empty, it is used.
   std::vector<std::string> via;
   bool sudo = false;                       // the agent is run by `sudo -n`

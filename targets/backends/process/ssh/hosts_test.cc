@@ -64,9 +64,14 @@ TEST_F(HostsFile, AnAliasOfOpenSshIsAsked) {
   EXPECT_EQ(hosts->at(1).name, "two");
   EXPECT_TRUE(hosts->at(1).sudo);
   const auto far = read(R"({"defaults": {"ssh_config": "config"}, "hosts": ["far"]})");
-  ASSERT_FALSE(far.ok());
-  EXPECT_THAT(far.error().message, HasSubstr("goes through a proxy"));
-  EXPECT_EQ(far.error().fault, Fault::kEnvironment);
+  ASSERT_TRUE(far.ok()) << far.error().message;
+  EXPECT_EQ(far->at(0).openssh->unsupported, "the option proxyjump");
+  EXPECT_EQ(db.openssh->unsupported, "");
+  const auto own = read(R"({"hosts": [{"ssh": "admin@db", "ssh_config": "config", "port": 23, "ssh_address": "127.0.0.9"}]})");
+  ASSERT_TRUE(own.ok()) << own.error().message;
+  const Host& admin = own->at(0);
+  EXPECT_EQ(admin.name + " " + admin.user + " " + admin.address + " " + admin.ssh_address, "db admin 127.0.0.7 127.0.0.9");
+  EXPECT_EQ(admin.port, 23);
 }
 
 TEST_F(HostsFile, WhatIsWrongIsSaidWithItsPlace) {

@@ -109,11 +109,6 @@ std::string cache_word(const Host& host) {
   return shell_word(cache);
 }
 
-void open_shell(asio::io_context& io, Loop& loop, const Host& host,
-                Node::Done<std::shared_ptr<RemoteShell>> done) {
-  (host.via.empty() ? open_ssh_shell : open_via_shell)(io, loop, host, std::move(done));
-}
-
 // What a shell prints at its start comes before the agent's words: it is dropped up to the mark.
 class AfterMark : public AgentCarrier {
  public:

@@ -410,14 +410,10 @@ TEST_F(RemoteNodes, RefusedKeysAreNamed) {
                                      HasSubstr("absent: No such file")));
 }
 
-TEST_F(RemoteNodes, AnRsaKeyIsNamedAsTheCause) {
-  host_.keys = {sshd_->key("rsa", "rsa")};
-  EXPECT_THAT(error_of(host_), HasSubstr("is an RSA key"));
-}
-
-TEST_F(RemoteNodes, AnRsaHostKeyIsNamedAsTheCause) {
+TEST_F(RemoteNodes, WorkAfterFallingBackToOpenSsh) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("ssh"));
   TestSshd rsa("rsa");
-  EXPECT_THAT(error_of(host_of(rsa)), HasSubstr("ed25519 or ecdsa"));
+  work(host_of(rsa));
 }
 
 TEST_F(RemoteNodes, MissingSudoIsSaid) {
@@ -555,7 +551,7 @@ TEST_F(RemoteNodes, WhatIsNoSshServerIsSaid) {
 // Of the connection's descriptor the number is not free before the last word was said to it.
 TEST_F(RemoteNodes, ACommandThatIsGivenUpWritesToNothingElse) {
   auto shell = wait<std::shared_ptr<RemoteShell>>(
-      [&](auto done) { open_ssh_shell(loop_.context(), loop_, host_, done); });
+      [&](auto done) { open_shell(loop_.context(), loop_, host_, done); });
   ASSERT_TRUE(shell.ok()) << shell.error().message;
   int others[2] = {-1, -1};
   const auto late = wait<RemoteShell::Output>([&](auto done) {
@@ -582,7 +578,7 @@ TEST_F(RemoteNodes, AShellThatTalksAtItsStartIsUnderstood) {
 TEST_F(RemoteNodes, AnUploadByACommandMayLastAsLongAsItMoves) {
   host_.via = {"env"};
   const auto shell = wait<std::shared_ptr<RemoteShell>>(
-      [&](auto done) { open_via_shell(loop_.context(), loop_, host_, done); });
+      [&](auto done) { open_shell(loop_.context(), loop_, host_, done); });
   ASSERT_TRUE(shell.ok()) << shell.error().message;
   const auto input = std::make_shared<const std::string>(20 * 65'536, 'x');
   const auto ran = wait<RemoteShell::Output>([&](auto done) {
@@ -598,6 +594,8 @@ TEST_F(RemoteNodes, ACommandThatLeadsNowhereIsSaid) {
   EXPECT_THAT(error_of(host_), HasSubstr("not found in PATH"));
   host_.via = {"false"};
   EXPECT_THAT(error_of(host_), HasSubstr("`false echo …` did not run echo there"));
+  host_.via = {"sh", "-c", "echo no such pod >&2; exit 1"};
+  EXPECT_THAT(error_of(host_), HasSubstr("(exited with 1): no such pod"));
 }
 
 }  // namespace

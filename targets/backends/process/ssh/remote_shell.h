@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "targets/api/loop.h"
 #include "targets/backends/process/agent_node.h"
@@ -17,6 +18,8 @@ class io_context;
 }
 
 namespace assay {
+
+class KnownHosts;
 
 class RemoteShell {
  public:
@@ -33,12 +36,22 @@ class RemoteShell {
   // standard error is appended to the file `log`.
   virtual Result<std::unique_ptr<AgentCarrier>> carry(const std::string& script,
                                                       const std::string& log) = 0;
+
+  std::string fallback_reason;  // why the ssh program is used instead of libssh2; empty: it is not
 };
 
-// Logged in; both within about ten seconds.
-void open_ssh_shell(boost::asio::io_context& io, Loop& loop, const Host& host,
-                    Node::Done<std::shared_ptr<RemoteShell>> done);
-void open_via_shell(boost::asio::io_context& io, Loop& loop, const Host& host,
-                    Node::Done<std::shared_ptr<RemoteShell>> done);
+using ShellOpened = Node::Done<std::shared_ptr<RemoteShell>>;
+
+// Logs in. Falls back to the ssh program where libssh2 is not enough, and says so on standard error.
+// A revoked, changed or unknown host key is an error with both.
+void open_shell(boost::asio::io_context& io, Loop& loop, const Host& host, const ShellOpened& done);
+
+// The transports, each logged in within about ten seconds. `cannot_log_in` is called instead of
+// `done` if no algorithm or user key was accepted, and never after a host key was rejected.
+void open_ssh_shell(boost::asio::io_context& io, Loop& loop, const Host& host, const KnownHosts& known,
+                    ShellOpened done, std::function<void(const Error&)> cannot_log_in);
+// `label` stands for the command in errors.
+void open_via_shell(boost::asio::io_context& io, Loop& loop, const std::vector<std::string>& command,
+                    const std::string& label, ShellOpened done);
 
 }  // namespace assay

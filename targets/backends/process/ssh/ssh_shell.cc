@@ -11,19 +11,18 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <deque>
-#include <fstream>
 #include <optional>
-#include <sstream>
 #include <utility>
 
-#include "targets/encoding/base64.h"
 #include "targets/backends/process/ssh/key_agent.h"
+#include "targets/backends/process/ssh/known_hosts.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
@@ -42,42 +41,14 @@ constexpr Nanos kTriesAgain = milliseconds(400);  // … and so much later it is
 constexpr unsigned kUserTimeoutMs = 5'000;    // data that nobody acknowledges so long: it is broken
 constexpr size_t kBlockBytes = 64 << 10;
 
-struct HostKeyType {
-  int session;    // libssh2's name in a session
-  int known;      // the same in known_hosts
-  const char* algorithm;
-  const char* name;
-};
-constexpr HostKeyType kHostKeys[] = {
-    {LIBSSH2_HOSTKEY_TYPE_ED25519, LIBSSH2_KNOWNHOST_KEY_ED25519, "ssh-ed25519", "ed25519"},
-    {LIBSSH2_HOSTKEY_TYPE_ECDSA_256, LIBSSH2_KNOWNHOST_KEY_ECDSA_256, "ecdsa-sha2-nistp256", "ecdsa"},
-    {LIBSSH2_HOSTKEY_TYPE_ECDSA_384, LIBSSH2_KNOWNHOST_KEY_ECDSA_384, "ecdsa-sha2-nistp384", "ecdsa"},
-    {LIBSSH2_HOSTKEY_TYPE_ECDSA_521, LIBSSH2_KNOWNHOST_KEY_ECDSA_521, "ecdsa-sha2-nistp521", "ecdsa"},
-    {LIBSSH2_HOSTKEY_TYPE_RSA, LIBSSH2_KNOWNHOST_KEY_SSHRSA, "ssh-rsa", "rsa"},
-};
-
-// "ssh-rsa" stands in an OpenSSH key's first bytes.
-bool is_rsa(const std::string& path) {
-  std::ifstream file(path);
-  std::string text, line;
-  while (std::getline(file, line) && text.size() < 400) {
-    if (line.find("BEGIN RSA") != std::string::npos) return true;
-    if (line.find("-----") == std::string::npos) text += line;
-  }
-  const auto bytes = decode_base64_strict(text.substr(0, text.size() / 4 * 4));
-  return bytes && bytes->find("ssh-rsa") != std::string::npos;
-}
-
-// As known_hosts calls a server.
-std::string entry_of(const std::string& host, int port) {
-  return port == 22 ? host : "[" + host + "]:" + std::to_string(port);
-}
+constexpr const char* kHostKeys[] = {"ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384",
+                                     "ecdsa-sha2-nistp521", "ssh-rsa"};
 
 // The connection, and what is under way on it.
 class Session : public std::enable_shared_from_this<Session> {
  public:
-  Session(asio::io_context& io, Loop& loop, const Host& host)
-      : host_(host), loop_(loop), socket_(io), ssh_(libssh2_session_init()),
+  Session(asio::io_context& io, Loop& loop, const Host& host, const KnownHosts& known)
+      : host_(host), known_(known), loop_(loop), socket_(io), ssh_(libssh2_session_init()),
         key_agent_(std::make_shared<KeyAgent>(io)) {
     ASSAY_CHECK(ssh_, "libssh2_session_init");
     libssh2_session_set_blocking(ssh_, 0);
@@ -85,7 +56,6 @@ class Session : public std::enable_shared_from_this<Session> {
   ~Session() {
     // The descriptor is closed last: libssh2 says farewell to whatever has its number.
     hang_up();
-    if (hosts_) libssh2_knownhost_free(hosts_);
     for (int i = 0; i < 100 && libssh2_session_free(ssh_) == LIBSSH2_ERROR_EAGAIN; ++i) {
     }
   }
@@ -106,6 +76,7 @@ class Session : public std::enable_shared_from_this<Session> {
   }
   bool broken() const { return broken_; }
   bool is_turned_away() const { return is_turned_away_; }
+  bool cannot_log_in() const { return cannot_log_in_; }
   void hang_up() {
     error_code ignored;
     ::shutdown(socket_.native_handle(), SHUT_RDWR);
@@ -159,7 +130,7 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   void greet(std::function<void()> then) {
-    read_known_hosts();
+    prefer_known_key_types();
     attempt(
         kGreets,
         where() + " accepted the connection but sent nothing for " + format_duration(kGreets) +
@@ -169,8 +140,13 @@ class Session : public std::enable_shared_from_this<Session> {
           const bool ended = rc == LIBSSH2_ERROR_SOCKET_DISCONNECT || rc == LIBSSH2_ERROR_SOCKET_RECV ||
                              rc == LIBSSH2_ERROR_SOCKET_SEND;
           is_turned_away_ = ended && loop_.now() - began_ < kTurnsAway;
-          if (rc != 0) return fail(handshake_error(rc));
-          if (const std::string wrong = host_key_error(); !wrong.empty()) return fail(wrong);
+          cannot_log_in_ = rc == LIBSSH2_ERROR_KEX_FAILURE || rc == LIBSSH2_ERROR_KEY_EXCHANGE_FAILURE ||
+                           rc == LIBSSH2_ERROR_METHOD_NONE || (rc != 0 && only_rsa_);
+          if (rc != 0) return fail(handshake_error());
+          size_t bytes = 0;
+          const char* key = libssh2_session_hostkey(ssh_, &bytes, nullptr);
+          if (!key) return fail(where() + " sent no host key");
+          if (const auto trusted = known_.verify({key, bytes}); !trusted) return fail(trusted.error().message);
           then();
         });
   }
@@ -188,11 +164,7 @@ class Session : public std::enable_shared_from_this<Session> {
         },
         [this, &key, at, then](int rc) {
           if (rc == 0) return then();
-          const std::string why = is_rsa(key) ? "is an RSA key, which libssh2 cannot use with "
-                                                "this sshd: expected ed25519 or ecdsa, or "
-                                                "\"via\":[\"ssh\",…]"
-                                  : ::access(key.c_str(), R_OK) != 0 ? strerror(errno)
-                                                                     : last_error();
+          const std::string why = ::access(key.c_str(), R_OK) != 0 ? strerror(errno) : last_error();
           tried_ += (tried_.empty() ? "" : "; ") + key + ": " + why;
           log_in(then, at + 1);
         });
@@ -202,7 +174,7 @@ class Session : public std::enable_shared_from_this<Session> {
   // Where none of its keys is there, nor an agent that may have others: one of them. Nothing is then
   // sent anywhere: the address may be somebody else's by now.
   std::string missing_key() const {
-    if (host_.keys.empty() || ::getenv("SSH_AUTH_SOCK")) return "";
+    if (host_.keys.empty() || !agent_socket().empty()) return "";
     for (const std::string& key : host_.keys)
       if (::access(key.c_str(), F_OK) == 0) return "";
     return host_.keys.front();
@@ -236,96 +208,36 @@ class Session : public std::enable_shared_from_this<Session> {
                        });
   }
 
-  void read_known_hosts() {
-    names_ = {host_.host_key_alias};
-    if (host_.host_key_alias.empty())
-      names_ = {entry_of(host_.ssh_name, host_.port), entry_of(host_.ssh_address, host_.port)};
-    if (host_.host_key_alias.empty() && host_.port != 22)
-      portless_names_ = {host_.ssh_name, host_.ssh_address};
-    hosts_ = libssh2_knownhost_init(ssh_);
-    for (const std::string& file : host_.known_hosts) {
-      const bool read = libssh2_knownhost_readfile(hosts_, file.c_str(), LIBSSH2_KNOWNHOST_FILE_OPENSSH) >= 0;
-      known_files_ += (known_files_.empty() ? "" : " or ") + file + (read ? "" : " (which cannot be read)");
-    }
-    // The server is asked for a key of a kind that is known of it.
+  void prefer_known_key_types() {
     std::string algorithms;
-    for (const auto* names : {&names_, &portless_names_}) {
-      if (!algorithms.empty()) break;
-      for (const HostKeyType& type : kHostKeys) {
-        if (look_up(*names, "x", 1, type.known) == LIBSSH2_KNOWNHOST_CHECK_MISMATCH)
-          algorithms += (algorithms.empty() ? "" : ",") + std::string(type.algorithm);
-      }
-    }
+    for (const char* type : kHostKeys)
+      if (known_.expects(type)) algorithms += (algorithms.empty() ? "" : ",") + std::string(type);
     only_rsa_ = algorithms == "ssh-rsa";
     if (!algorithms.empty())
       libssh2_session_method_pref(ssh_, LIBSSH2_METHOD_HOSTKEY, algorithms.c_str());
   }
 
-  // As OpenSSH: where nothing is known of this port, the key of the host's port 22 will do, and
-  // another one there says nothing.
-  int look_up(const char* key, size_t bytes, int type) {
-    const int found = look_up(names_, key, bytes, type);
-    if (found != LIBSSH2_KNOWNHOST_CHECK_NOTFOUND) return found;
-    const bool matches = look_up(portless_names_, key, bytes, type) == LIBSSH2_KNOWNHOST_CHECK_MATCH;
-    return matches ? LIBSSH2_KNOWNHOST_CHECK_MATCH : found;
-  }
-
-  // The name counts before the address. libssh2 is not told the port: it would take any other entry
-  // of the host for a mismatch.
-  int look_up(const std::vector<std::string>& names, const char* key, size_t bytes, int type) {
-    const int kind = LIBSSH2_KNOWNHOST_TYPE_PLAIN | LIBSSH2_KNOWNHOST_KEYENC_RAW | type;
-    int found = LIBSSH2_KNOWNHOST_CHECK_NOTFOUND;
-    for (const std::string& name : names) {
-      if (found != LIBSSH2_KNOWNHOST_CHECK_NOTFOUND) break;
-      found = libssh2_knownhost_checkp(hosts_, name.c_str(), -1, key, bytes, kind, nullptr);
-      looked_up_ = name;
-    }
-    return found;
-  }
-
-  std::string handshake_error(int rc) const {
-    if (rc == LIBSSH2_ERROR_KEX_FAILURE || rc == LIBSSH2_ERROR_METHOD_NONE || only_rsa_)
-      return "no algorithm in common with the sshd of " + where() + " (" + last_error() + ")" +
-             (only_rsa_ ? ": only its RSA host key is in " + known_files_ : "") +
-             ": expected a host key of type ed25519 or ecdsa";
+  std::string handshake_error() const {
+    if (cannot_log_in_)
+      return "no algorithm in common with the sshd of " + where() + " (" + last_error() +
+             "): expected a known host key of type ed25519 or ecdsa";
     if (is_turned_away_)
       return where() + " closes connections immediately: check that sshd serves this port, and "
                        "its MaxStartups";
     return where() + " failed the SSH handshake: " + last_error();
   }
 
-  std::string host_key_error() {
-    size_t bytes = 0;
-    int type = 0;
-    const char* key = libssh2_session_hostkey(ssh_, &bytes, &type);
-    const HostKeyType* known = nullptr;
-    for (const HostKeyType& one : kHostKeys) {
-      if (one.session == type) known = &one;
-    }
-    const int found = look_up(key, bytes, known ? known->known : LIBSSH2_KNOWNHOST_KEY_UNKNOWN);
-    if (found == LIBSSH2_KNOWNHOST_CHECK_MATCH) return "";
-    const std::string name = known ? known->name : "unknown kind";
-    const char* hash = libssh2_hostkey_hash(ssh_, LIBSSH2_HOSTKEY_HASH_SHA256);
-    std::string print = hash ? encode_base64({hash, 32}) : "";
-    while (!print.empty() && print.back() == '=') print.pop_back();
-    const std::string shown = name + " SHA256:" + print;
-    const std::string& file = host_.known_hosts.front();
-    if (found == LIBSSH2_KNOWNHOST_CHECK_MISMATCH)
-      return "the host key of " + where() + " (" + shown + ") does not match the one in " + known_files_ +
-             ": if the host was reinstalled, run `ssh-keygen -f " + file + " -R '" + looked_up_ +
-             "'`; otherwise another machine is answering at that address";
-    return "the host key of " + where() + " (" + shown + ") is not in " + known_files_ +
-           ": verify the fingerprint, then run `ssh-keyscan -p " + std::to_string(host_.port) + " " +
-           host_.ssh_name +
-           (host_.host_key_alias.empty() ? "" : " | sed 's/^[^ ]*/" + host_.host_key_alias + "/'") + " >> " + file + "`";
+  std::string agent_socket() const {
+    const char* inherited = ::getenv("SSH_AUTH_SOCK");
+    return host_.key_agent.value_or(inherited ? inherited : "");
   }
 
   void ask_key_agent(std::function<void()> then) {
-    const char* path = ::getenv("SSH_AUTH_SOCK");
-    if (!path) return refused();
+    const std::string path = agent_socket();
+    if (path.empty() || path.size() >= sizeof(sockaddr_un::sun_path)) return refused();  // Asio would throw
     const int64_t step = ++step_;
     moved_ = loop_.now();
-    watch(step, kLogsIn, "the SSH agent (SSH_AUTH_SOCK) did not list its keys within " + format_duration(kLogsIn));
+    watch(step, kLogsIn, "the SSH agent at " + path + " did not list its keys within " + format_duration(kLogsIn));
     key_agent_->list(path, [weak = weak_from_this(), step, then](std::vector<KeyAgent::Key> keys) {
       const auto self = weak.lock();
       if (!self || step != self->step_) return;
@@ -378,25 +290,23 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   void refused() {
+    cannot_log_in_ = true;
     fail(where() + " denied access to " + host_.user + ": " +
-         (tried_.empty() ? "there is no key (\"key\" in the hosts file, ~/.ssh/id_ed25519, an SSH agent)"
+         (tried_.empty() ? "found no key (\"key\" in the hosts file, ~/.ssh/id_ed25519, an SSH agent)"
                          : tried_));
   }
 
   const Host host_;
+  const KnownHosts known_;
   Loop& loop_;
   tcp::socket socket_;
   LIBSSH2_SESSION* const ssh_;
-  LIBSSH2_KNOWNHOSTS* hosts_ = nullptr;
   const std::shared_ptr<KeyAgent> key_agent_;
   std::deque<KeyAgent::Key> agent_keys_;  // to be tried
   KeyAgent::Key key_;                     // the one that is
   bool is_signing_ = false;
   std::optional<std::string> signature_;
-  std::vector<std::string> names_;  // its own in known_hosts
-  std::vector<std::string> portless_names_;
-  std::string looked_up_;           // the one of them that counted
-  std::string known_files_;         // in words
+  bool cannot_log_in_ = false;  // no algorithm or user key was accepted
   bool only_rsa_ = false;
   bool broken_ = false;
   bool is_turned_away_ = false;
@@ -720,12 +630,13 @@ class SshShell : public RemoteShell {
   std::shared_ptr<Session> session_;
 };
 
-void log_in(asio::io_context& io, Loop& loop, const Host& host, bool tries_again,
-            Node::Done<std::shared_ptr<RemoteShell>> done) {
-  const auto session = std::make_shared<Session>(io, loop, host);
-  session->begin([&io, &loop, host, tries_again, done, &session = *session](const Error& why) {
+void log_in(asio::io_context& io, Loop& loop, const Host& host, const KnownHosts& known, bool tries_again,
+            ShellOpened done, std::function<void(const Error&)> cannot_log_in) {
+  const auto session = std::make_shared<Session>(io, loop, host, known);
+  session->begin([=, &io, &loop, &session = *session](const Error& why) {
+    if (session.cannot_log_in()) return cannot_log_in(why);
     if (!tries_again || !session.is_turned_away()) return done(why);
-    loop.at(loop.now() + kTriesAgain, [&io, &loop, host, done] { log_in(io, loop, host, false, done); });
+    loop.at(loop.now() + kTriesAgain, [=, &io, &loop] { log_in(io, loop, host, known, false, done, cannot_log_in); });
   });
   session->connect([session, done] {
     session->greet([session, done] {
@@ -739,9 +650,9 @@ void log_in(asio::io_context& io, Loop& loop, const Host& host, bool tries_again
 
 }  // namespace
 
-void open_ssh_shell(asio::io_context& io, Loop& loop, const Host& host,
-                    Node::Done<std::shared_ptr<RemoteShell>> done) {
-  loop.post([&io, &loop, host, done] { log_in(io, loop, host, true, done); });
+void open_ssh_shell(asio::io_context& io, Loop& loop, const Host& host, const KnownHosts& known,
+                    ShellOpened done, std::function<void(const Error&)> cannot_log_in) {
+  loop.post([=, &io, &loop] { log_in(io, loop, host, known, true, done, cannot_log_in); });
 }
 
 }  // namespace assay

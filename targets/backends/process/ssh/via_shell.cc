@@ -1,7 +1,11 @@
 // A host that is reached by a command which runs another one there: kubectl exec, ip netns exec,
 // OpenSSH's ssh.
-#include <boost/asio/io_context.hpp>
+#include <unistd.h>
 
+#include <boost/asio/io_context.hpp>
+#include <fstream>
+
+#include "targets/agent/process/child.h"
 #include "targets/backends/process/child_carrier.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/backends/process/ssh/shell_words.h"
@@ -73,8 +77,8 @@ class ViaCommand : public std::enable_shared_from_this<ViaCommand> {
 
 class ViaShell : public RemoteShell {
  public:
-  ViaShell(asio::io_context& io, Loop& loop, std::vector<std::string> via)
-      : io_(io), loop_(loop), via_(std::move(via)) {}
+  ViaShell(asio::io_context& io, Loop& loop, std::vector<std::string> via, std::string label)
+      : io_(io), loop_(loop), via_(std::move(via)), label_(std::move(label)) {}
 
   void set_joins(bool joins) { joins_ = joins; }
 
@@ -86,7 +90,7 @@ class ViaShell : public RemoteShell {
   void run_words(const std::vector<std::string>& command, const std::string& log,
                  const std::shared_ptr<const std::string>& input, Nanos patience,
                  Node::Done<Output> done) {
-    std::make_shared<ViaCommand>(loop_, shell_line(via_) + " …", patience, std::move(done))
+    std::make_shared<ViaCommand>(loop_, label_ + " …", patience, std::move(done))
         ->begin(io_, child(command, log), input);
   }
 
@@ -108,28 +112,56 @@ class ViaShell : public RemoteShell {
   asio::io_context& io_;
   Loop& loop_;
   const std::vector<std::string> via_;
+  const std::string label_;
   bool joins_ = false;  // it joins its words, and a shell there takes them apart again, as ssh does
+};
+
+// Collects a command's standard error in an anonymous file.
+class CapturedErrors {
+ public:
+  CapturedErrors() = default;
+  CapturedErrors(const CapturedErrors&) = delete;
+  ~CapturedErrors() { ::close(fd_); }
+
+  std::string path() const {  // empty: unavailable
+    const std::string path = "/proc/self/fd/" + std::to_string(fd_);
+    return ::access(path.c_str(), W_OK) == 0 ? path : "";
+  }
+  // The last two lines as one: ssh gives the cause before its conclusion.
+  std::string summary() const {
+    std::ifstream file(path());
+    std::string previous, last;
+    for (std::string line; std::getline(file, line);) {
+      std::erase_if(line, [](unsigned char c) { return c < ' '; });
+      if (!line.empty()) previous = std::exchange(last, line);
+    }
+    return previous.empty() ? last : previous + " " + last;
+  }
+
+ private:
+  const int fd_ = agent::text_file("");
 };
 
 }  // namespace
 
 // Two spaces arrive as they were sent, or a shell there has seen two words.
-void open_via_shell(asio::io_context& io, Loop& loop, const Host& host,
-                    Node::Done<std::shared_ptr<RemoteShell>> done) {
-  const auto shell = std::make_shared<ViaShell>(io, loop, host.via);
-  const std::string via = shell_line(host.via);
-  shell->run_words({"echo", "assay  speaks"}, "", nullptr, kFirstAnswer,
-                   [shell, via, done](const Result<RemoteShell::Output>& answered) {
+void open_via_shell(asio::io_context& io, Loop& loop, const std::vector<std::string>& command,
+                    const std::string& label, ShellOpened done) {
+  const auto shell = std::make_shared<ViaShell>(io, loop, command, label);
+  const auto errors = std::make_shared<CapturedErrors>();
+  shell->run_words({"echo", "assay  speaks"}, errors->path(), nullptr, kFirstAnswer,
+                   [shell, label, errors, done](const Result<RemoteShell::Output>& answered) {
                      if (!answered) return done(answered.error());
                      const std::string& text = answered->text;
                      const bool whole = text.find("assay  speaks") != std::string::npos;
                      if (!whole && text.find("assay speaks") == std::string::npos) {
+                       const std::string cause = errors->summary();
                        return done(environment_error(
-                           "`" + via + " echo …` did not run echo there (" +
+                           "`" + label + " echo …` did not run echo there (" +
                            (answered->end.signal
                                 ? "killed by signal " + std::to_string(answered->end.signal)
                                 : "exited with " + std::to_string(answered->end.code)) +
-                           "): try it by hand"));
+                           "): " + (cause.empty() ? "try it by hand" : cause)));
                      }
                      shell->set_joins(!whole);
                      done(std::shared_ptr<RemoteShell>(shell));
