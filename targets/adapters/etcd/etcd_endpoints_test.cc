@@ -31,15 +31,15 @@ TEST(EtcdEndpoints, ItsNodesAreTheAddresses) {
 TEST(EtcdEndpoints, AddressesThatMakeNoSenseAreTheUsersFault) {
   const std::pair<const char*, const char*> cases[] = {
       {"", "1 to 64 addresses"},
-      {"etcd.example.org:2379", "numeric addresses"},
-      {"localhost:2379", "numeric addresses"},
-      {"http://10.0.0.1:2379", "numeric addresses"},
-      {"10.0.0.1", "numeric addresses"},
-      {"10.0.0.1:", "numeric addresses"},
-      {"10.0.0.1:0", "numeric addresses"},
-      {"10.0.0.1:65536", "numeric addresses"},
-      {"fd00::2:2379", "numeric addresses"},
-      {"10.0.0.1:2379,,10.0.0.2:2379", "numeric addresses"},
+      {"10.0.0.256:2379", "expected addresses"},
+      {"[localhost]:2379", "expected addresses"},
+      {"unix://10.0.0.1:2379", "expected addresses"},
+      {"10.0.0.1", "expected addresses"},
+      {"10.0.0.1:", "expected addresses"},
+      {"10.0.0.1:0", "expected addresses"},
+      {"10.0.0.1:65536", "expected addresses"},
+      {"fd00::2:2379", "expected addresses"},
+      {"10.0.0.1:2379,,10.0.0.2:2379", "expected addresses"},
       {"10.0.0.1:2379,10.0.0.1:2379", "each address once"},
   };
   for (const auto& [endpoints, what] : cases) {
@@ -50,6 +50,35 @@ TEST(EtcdEndpoints, AddressesThatMakeNoSenseAreTheUsersFault) {
     EXPECT_THAT(target.error().message, HasSubstr(what));
   }
   EXPECT_FALSE(made_with("10.0.0.1:2379", "yes").ok());
+}
+
+TEST(EtcdEndpoints, AcceptsUrlsAndHostNames) {
+  const auto target = made_with("http://localhost:2379/,https://[::1]:2379");
+  ASSERT_TRUE(target.ok()) << target.error().message;
+  EXPECT_EQ((*target)->running_nodes().at(0).address, "127.0.0.1");
+  EXPECT_EQ((*target)->running_nodes().at(1).address, "::1");
+}
+
+TEST(EtcdEndpoints, RefusesBadCredentialsWithoutQuotingASecret) {
+  const std::pair<TargetSettings, const char*> cases[] = {
+      {{{"user", "root:hunter2"}}, "user: expected a name alone"},
+      {{{"endpoints", "https://root:hunter2,@127.0.0.1:1"}}, "endpoints: expected addresses alone"},
+      {{{"user", "root"}, {"password-file", "hunter2"}}, "found no readable file"},
+      {{{"user", "root"}, {"password-file", "/dev/null"}}, "found an empty"},
+      {{{"password-file", "hunter2"}}, "user: expected a name"},
+      {{{"key", "-----BEGIN hunter2"}}, "key: expected a path"},
+      {{{"cacert", "/dev/null"}}, "etcd-endpoints.cacert: expected a PEM file"},
+      {{{"cert", "/absent"}}, "No such file"},
+      {{{"cacert", "ca.pem"}, {"endpoints", "http://127.0.0.1:1"}}, "expected https://"},
+  };
+  for (auto [settings, what] : cases) {
+    settings.emplace(settings.begin(), "endpoints", "127.0.0.1:1");
+    const auto target = etcd_endpoints_target().make(settings, 1);
+    ASSERT_FALSE(target.ok()) << what;
+    EXPECT_EQ(target.error().fault, Fault::kInput);
+    EXPECT_THAT(target.error().message, HasSubstr(what));
+    EXPECT_THAT(target.error().message, testing::Not(HasSubstr("hunter2")));
+  }
 }
 
 }  // namespace

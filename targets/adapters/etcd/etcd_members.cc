@@ -138,7 +138,8 @@ Result<Value> EtcdMembers::status_of(const std::string& node, const Answers& ans
   return Value::object(std::move(members));
 }
 
-void EtcdMembers::status(Loop& loop, const NodeInfo& node, Callback<Value> done) {
+void EtcdMembers::status(Loop& loop, const NodeInfo& node, Callback<Value> done,
+                         const std::shared_ptr<KvAccess>& access) {
   struct Asked {
     EtcdMembers members;  // a copy: it shares the names
     std::string node;
@@ -152,14 +153,19 @@ void EtcdMembers::status(Loop& loop, const NodeInfo& node, Callback<Value> done)
     }
   };
   auto asked = std::make_shared<Asked>(Asked{*this, node.name, std::move(done)});
-  ask_kv(loop, node, "POST", kStatus, "{}", [asked](Result<std::string> body) {
+  const auto take_status = [asked](Result<std::string> body) {
     asked->status = std::move(body);
     asked->answered();
-  });
+  };
+  ask_kv(loop, node, "POST", kStatus, "{}", [&loop, node, access, take_status](Result<std::string> body) {
+    if (body || body.error().message != "HTTP status 403") return take_status(std::move(body));
+    // Some versions tell only root their status. The header of any answer names the member.
+    ask_kv(loop, node, "POST", "/v3/cluster/member/list", "{}", take_status, access);
+  }, access);
   ask_kv(loop, node, "GET", kVars, "", [asked](Result<std::string> body) {
     if (body) asked->vars = std::move(*body);
     asked->answered();
-  });
+  }, access);
 }
 
 Value etcd_hash_of(std::string_view status, std::string_view hash, std::string_view vars) {

@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "targets/adapters/kv/kv_connection.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -31,7 +32,8 @@ class EtcdMembers {
   explicit EtcdMembers(EtcdMembersOptions options = {});
 
   // Target::status.
-  void status(Loop& loop, const NodeInfo& node, Callback<Value> done);
+  void status(Loop& loop, const NodeInfo& node, Callback<Value> done,
+              const std::shared_ptr<KvAccess>& access = nullptr);
   // Target::chain with one entry: the hash of the whole store after the applied index. Null where
   // no hash can be had that is certainly of that index. Not for a store that is being compacted:
   // members delete old revisions each at its own pace.

@@ -452,16 +452,15 @@ bool before_the_store(int status) {
   return status == 400 || status == 404 || status == 405 || status == 413 || status == 431;
 }
 
-Op error_completion(const Op& op, int status, const JsonNode* answer) {
-  const JsonNode* code = answer == nullptr ? nullptr : answer->find("code");
-  const JsonNode* message = answer == nullptr ? nullptr : answer->find("error");
-  if (code == nullptr || message == nullptr) {
+Op error_completion(const Op& op, int status, std::string_view body) {
+  const auto error = parse_gateway_error(body);
+  if (!error) {
     const std::string text = "HTTP status " + std::to_string(status);
     return before_the_store(status) ? failed(op, "invalid", text) : unknown(op, "unknown", text);
   }
-  const kv::ErrorMeaning& meaning = kv::meaning_of(static_cast<int>(code->integer), message->text);
-  return meaning.definite ? failed(op, meaning.cls, message->text)
-                          : unknown(op, meaning.cls, message->text);
+  const kv::ErrorMeaning& meaning = kv::meaning_of(error->code, error->message);
+  return meaning.definite ? failed(op, meaning.cls, error->message)
+                          : unknown(op, meaning.cls, error->message);
 }
 
 // --- The client ----------------------------------------------------------------------------------
@@ -491,7 +490,7 @@ class KvClient : public Client {
   }
 
  private:
-  void connect() { http_.emplace(context_, node_.address, node_.client_port); }
+  void connect() { http_.emplace(loop_, node_, options_.access); }
 
   void watch(const Op& op, std::function<void(Op)> done) {
     start_kv_watch(
@@ -523,7 +522,7 @@ class KvClient : public Client {
 
   void send_once(const Op& op, std::function<void(Op)> done) {
     const KvCall call = kv_call_of(op, options_);
-    http_->request("POST", call.target, call.body,
+    http_->request("POST", call.target, call.body, nullptr,
                    [op, options = options_, done = std::move(done)](HttpReply reply) {
                      done(kv_completion_of(op, std::move(reply), options));
                    });
@@ -533,7 +532,7 @@ class KvClient : public Client {
   boost::asio::io_context& context_;
   const NodeInfo node_;
   const KvClientOptions options_;
-  std::optional<HttpClient> http_;
+  std::optional<KvConnection> http_;
   ValueGuards values_;
   // Counts the first sendings and what has settled them; ends with this object.
   std::shared_ptr<uint64_t> turn_ = std::make_shared<uint64_t>(0);
@@ -546,6 +545,7 @@ Error no_sockets() {
 // --- Questions -----------------------------------------------------------------------------------
 
 Result<std::string> body_of(HttpReply reply) {
+  if (reply.cause != HttpReply::Cause::kNetwork) return environment_error(reply.error);
   if (reply.fate == HttpReply::Fate::kNotSent) return environment_error("refused");
   if (reply.fate == HttpReply::Fate::kLost) return environment_error("reset");
   if (reply.status != 200) {
@@ -553,18 +553,6 @@ Result<std::string> body_of(HttpReply reply) {
   }
   return std::move(reply.body);
 }
-
-// One request, and whoever waits for it. The timer owns it; the client's callback only looks.
-struct Question {
-  Question(boost::asio::io_context& context, const NodeInfo& node, Callback<std::string> d)
-      : client(context, node.address, node.client_port), done(std::move(d)) {}
-  HttpClient client;
-  Callback<std::string> done;
-
-  void answer(Result<std::string> body) {
-    if (auto first = std::exchange(done, nullptr)) first(std::move(body));
-  }
-};
 
 void ask_value(Loop& loop, const NodeInfo& node, std::string_view target, Callback<Value> done) {
   ask_kv(loop, node, "GET", target, "", [done = std::move(done)](const Result<std::string>& body) {
@@ -637,9 +625,9 @@ KvCall kv_call_of(const Op& op, const KvClientOptions& options) {
 Op kv_completion_of(const Op& op, HttpReply reply, const KvClientOptions& options) {
   if (reply.fate == HttpReply::Fate::kNotSent) return failed(op, "refused", reply.error);
   if (reply.fate == HttpReply::Fate::kLost) return unknown(op, "reset", reply.error);
+  if (reply.status != 200) return error_completion(op, reply.status, reply.body);
   const auto json = kv::parse_json(reply.body);
   const auto* answer = std::get_if<JsonNode>(&json);
-  if (reply.status != 200) return error_completion(op, reply.status, answer);
   if (answer == nullptr) return malformed(op);
   Op done = done_completion(op, *answer, options);
   return tokens_of_keys(options) ? without_revision_of_the_store(std::move(done)) : done;
@@ -661,15 +649,10 @@ void open_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options,
 }
 
 void ask_kv(Loop& loop, const NodeInfo& node, std::string_view method, std::string_view target,
-            std::string_view body, Callback<std::string> done) {
-  boost::asio::io_context* context = context_of(loop);
-  if (context == nullptr) return loop.post([done = std::move(done)] { done(no_sockets()); });
-  auto question = std::make_shared<Question>(*context, node, std::move(done));
-  question->client.request(method, target, body, [weak = std::weak_ptr(question)](HttpReply reply) {
-    if (const auto q = weak.lock()) q->answer(body_of(std::move(reply)));
-  });
-  loop.at(loop.now() + kQuestionDeadline,
-          [question] { question->answer(environment_error("timeout")); });
+            std::string_view body, Callback<std::string> done, std::shared_ptr<KvAccess> access) {
+  if (context_of(loop) == nullptr) return loop.post([done = std::move(done)] { done(no_sockets()); });
+  request_kv_once(loop, node, std::move(access), method, target, body, kQuestionDeadline,
+                  [done = std::move(done)](HttpReply reply) { done(body_of(std::move(reply))); });
 }
 
 void fetch_kv_status(Loop& loop, const NodeInfo& node, Callback<Value> done) {

@@ -15,7 +15,7 @@
 //   are not the store's revision, a completion says those that it made in extra `revisions`.
 // - watch: as watch_value.h says.
 // - compact: the value is the revision before which the store is to forget its history.
-// Nothing is ever sent twice, unless the options say so.
+// Nothing is ever sent twice, unless the options say so or a login has expired (kv_connection.h).
 #pragma once
 
 #include <memory>
@@ -23,7 +23,7 @@
 #include <string>
 #include <vector>
 
-#include "targets/stores/kv/http/http_client.h"
+#include "targets/adapters/kv/kv_connection.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -46,6 +46,7 @@ struct KvClientOptions {
   // Wrong on purpose: a request without an answer that says what became of it is sent again, once,
   // on a new connection, and the second answer is the operation's.
   bool resends = false;
+  std::shared_ptr<KvAccess> access;  // TLS and login for the client's node; null: neither
 };
 
 // The kinds of token that are sound, by the names that settings of targets take; the first is the
@@ -74,7 +75,8 @@ void fetch_kv_chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Va
 // One request on a connection of its own; the body of an answer with status 200. Gives up after a
 // second; errors as above.
 void ask_kv(Loop& loop, const NodeInfo& node, std::string_view method, std::string_view target,
-            std::string_view body, Callback<std::string> done);
+            std::string_view body, Callback<std::string> done,
+            std::shared_ptr<KvAccess> access = nullptr);
 
 // --- The pure parts ------------------------------------------------------------------------------
 

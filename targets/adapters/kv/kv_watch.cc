@@ -128,7 +128,7 @@ void WatchCollector::take(std::string_view line) {
   if (result == nullptr) {
     // The gateway's own words for a stream that broke behind it.
     over_ = true;
-    malformed_ = node == nullptr || node->find("error") == nullptr;
+    malformed_ = node == nullptr || (node->find("error") == nullptr && !parse_gateway_error(line));
     return;
   }
   const JsonNode* header = result->find("header");
@@ -205,7 +205,7 @@ namespace {
 
 class Watching : public std::enable_shared_from_this<Watching> {
  public:
-  Watching(HttpClient& client, const Op& op, const WatchWish& wish, const KvClientOptions& options,
+  Watching(KvConnection& client, const Op& op, const WatchWish& wish, const KvClientOptions& options,
            std::function<Op(HttpReply)> explain, std::function<void(Op)> done)
       : client_(client),
         op_(op),
@@ -216,7 +216,7 @@ class Watching : public std::enable_shared_from_this<Watching> {
 
   void start(Loop& loop, const KvClientOptions& options) {
     const auto self = shared_from_this();
-    client_.stream(
+    client_.request(
         "POST", "/v3/watch", kv_watch_body(wish_, options),
         [self](std::string_view piece) {
           if (!self->collector_.add(piece)) self->close(WatchEnd::kCut);
@@ -254,7 +254,7 @@ class Watching : public std::enable_shared_from_this<Watching> {
     return done;
   }
 
-  HttpClient& client_;
+  KvConnection& client_;
   const Op op_;
   const WatchWish wish_;
   WatchCollector collector_;
@@ -264,7 +264,7 @@ class Watching : public std::enable_shared_from_this<Watching> {
 
 }  // namespace
 
-void start_kv_watch(Loop& loop, HttpClient& client, const Op& op, const KvClientOptions& options,
+void start_kv_watch(Loop& loop, KvConnection& client, const Op& op, const KvClientOptions& options,
                     std::function<Op(HttpReply)> explain, std::function<void(Op)> done) {
   const auto wish = watch_wish(op.value);
   ASSAY_CHECK(wish, "a watch of %s", op.value.to_json().c_str());

@@ -7,7 +7,6 @@
 
 #include "checkers/history/op.h"
 #include "checkers/history/watch_value.h"
-#include "targets/stores/kv/http/http_client.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/api/loop.h"
 
@@ -16,7 +15,7 @@ namespace assay {
 // Sends it, and calls done once: when the time that it wishes for is over, after a thousand events,
 // or when the stream ends. `explain` says what an answer without a stream means. The client is busy
 // until then; destroying it abandons the watch.
-void start_kv_watch(Loop& loop, HttpClient& client, const Op& op, const KvClientOptions& options,
+void start_kv_watch(Loop& loop, KvConnection& client, const Op& op, const KvClientOptions& options,
                     std::function<Op(HttpReply)> explain, std::function<void(Op)> done);
 
 // --- The pure parts ------------------------------------------------------------------------------

@@ -37,8 +37,14 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
   using OnPiece = std::function<void(std::string_view)>;
   using Fate = HttpReply::Fate;
 
-  Connection(asio::io_context& io, std::string a, int p)
-      : context(io), address(std::move(a)), port(p) {}
+  Connection(asio::io_context& io, std::string a, int p, TlsSessionFactory t, const std::string& host)
+      : context(io), address(std::move(a)), port(p), make_tls(std::move(t)) {
+    authority = host.empty() ? address : host;
+    if (authority.find(':') != std::string::npos) authority = "[" + authority + "]";
+    authority += ":" + std::to_string(port);
+  }
+
+  std::string authorization;
 
   void request(std::string_view method, std::string_view target, std::string_view body,
                OnPiece piece, Done fn) {
@@ -47,7 +53,8 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
     on_piece = std::move(piece);
     output.clear();
     output.append(method).append(" ").append(target).append(" HTTP/1.1\r\nHost: ");
-    output.append(address).append(":").append(std::to_string(port));
+    output.append(authority);
+    if (!authorization.empty()) output.append("\r\nAuthorization: ").append(authorization);
     if (!body.empty()) output.append("\r\nContent-Type: application/json");
     output.append("\r\nContent-Length: ").append(std::to_string(body.size()));
     output.append("\r\n\r\n").append(body);
@@ -72,6 +79,7 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
     ++serial;
     open = writing = false;
     socket.reset();
+    tls.reset();
     parser.reset();
     input = {};
   }
@@ -89,13 +97,54 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
       ErrorCode ignored;
       self->socket->non_blocking(true, ignored);
       self->socket->set_option(tcp::no_delay(true), ignored);
-      self->open = true;
+      if (self->make_tls) self->tls = self->make_tls();
       self->read();
+      if (self->tls) return self->handshake("");
+      self->open = true;
       self->send();
     });
   }
 
+  // The last handshake messages leave with the request. A TLS 1.3 server rejects a client
+  // certificate only after them, and a second write could then fail and hide its alert.
+  void handshake(std::string_view received) {
+    if (const auto taken = tls->decrypt(received); !taken) return tls_failed(Fate::kNotSent, taken.error());
+    open = tls->established();
+    if (open) return send();
+    const auto messages = tls->encrypt("");
+    if (!messages) return tls_failed(Fate::kNotSent, messages.error());
+    ErrorCode error;  // never blocks: they fit into the send buffer of a new socket
+    asio::write(*socket, asio::buffer(*messages), error);
+    if (error) lose(Fate::kNotSent, error);
+  }
+
+  // `count` encrypted bytes lie in the input's room; their plaintext takes their place.
+  void decrypt(size_t count) {
+    const std::string received(static_cast<const char*>(input.room().data()), count);
+    if (!open) {
+      read();
+      return handshake(received);
+    }
+    const auto plaintext = tls->decrypt(received);
+    if (!plaintext) return done ? tls_failed(Fate::kLost, plaintext.error()) : drop();
+    for (asio::const_buffer rest = asio::buffer(*plaintext); rest.size() > 0;) {
+      const size_t copied = asio::buffer_copy(input.room(), rest);
+      input.filled(copied);
+      rest += copied;
+    }
+    plaintext->empty() ? read() : parse();
+  }
+
+  void tls_failed(Fate fate, const Error& error) {
+    answer_later({fate, 0, "", error.message, HttpReply::Cause::kTls});
+  }
+
   void send() {
+    if (tls) {
+      auto encrypted = tls->encrypt(output);
+      if (!encrypted) return tls_failed(Fate::kNotSent, encrypted.error());
+      output = std::move(*encrypted);
+    }
     parser.emplace(kHeaderBytesMax, kBodyBytesMax);
     ErrorCode error;
     const size_t sent = socket->write_some(asio::buffer(output), error);
@@ -119,6 +168,7 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
         input.room(), [self = shared_from_this(), of = serial](ErrorCode error, size_t count) {
           if (self->stale(of)) return;
           if (error) return self->read_failed(error);
+          if (self->tls) return self->decrypt(count);
           self->input.filled(count);
           self->parse();
         });
@@ -131,7 +181,7 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
       if (!incomplete && parser->is_done()) return pass_on() ? answer() : void();
     }
     if (!done) return drop();
-    lose(Fate::kLost, error);
+    lose(open ? Fate::kLost : Fate::kNotSent, error);
   }
 
   void parse() {
@@ -184,6 +234,9 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
   asio::io_context& context;
   const std::string address;
   const int port;
+  const TlsSessionFactory make_tls;
+  std::string authority;
+  std::unique_ptr<TlsSession> tls;
   std::optional<Socket> socket;
   bool open = false;
   bool writing = false;
@@ -195,8 +248,9 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
   Done done;
 };
 
-HttpClient::HttpClient(asio::io_context& context, std::string address, int port)
-    : connection_(std::make_shared<Connection>(context, std::move(address), port)) {}
+HttpClient::HttpClient(asio::io_context& context, std::string address, int port,
+                       TlsSessionFactory tls, const std::string& host)
+    : connection_(std::make_shared<Connection>(context, std::move(address), port, std::move(tls), host)) {}
 
 HttpClient::~HttpClient() { connection_->abandon(); }
 
@@ -210,6 +264,8 @@ void HttpClient::stream(std::string_view method, std::string_view target, std::s
                         std::function<void(HttpReply)> done) {
   connection_->request(method, target, body, std::move(on_piece), std::move(done));
 }
+
+void HttpClient::set_authorization(std::string value) { connection_->authorization = std::move(value); }
 
 void HttpClient::abandon() { connection_->abandon(); }
 

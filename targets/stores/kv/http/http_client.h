@@ -10,6 +10,8 @@
 #include <string>
 #include <string_view>
 
+#include "targets/stores/kv/http/tls_session.h"
+
 namespace boost::asio {
 class io_context;
 }
@@ -26,12 +28,15 @@ struct HttpReply {
   int status = 0;
   std::string body;
   std::string error;  // of kNotSent and kLost: "connection refused", "connection closed", …
+  enum class Cause { kNetwork, kTimeout, kTls, kLogin };
+  Cause cause = Cause::kNetwork;  // of the error
 };
 
 class HttpClient {
  public:
-  // A numeric address.
-  HttpClient(boost::asio::io_context& context, std::string address, int port);
+  // A numeric address. `host` is for the Host header; empty: the address.
+  HttpClient(boost::asio::io_context& context, std::string address, int port,
+             TlsSessionFactory tls = nullptr, const std::string& host = "");
   ~HttpClient();
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
@@ -46,6 +51,8 @@ class HttpClient {
               std::function<void(HttpReply)> done);
   // Closes the connection; what is under way ends without a call of done.
   void abandon();
+  // The Authorization header of later requests; empty: none.
+  void set_authorization(std::string value);
 
  private:
   struct Connection;
