@@ -61,7 +61,7 @@ std::string stamp_log_line(Nanos time, std::string_view line) {
 }
 
 Result<NodeLog> read_node_log(const std::string& path, std::string node, Nanos from, Nanos to,
-                              size_t max) {
+                              size_t max, LogPart part) {
   NodeLog log{std::move(node), {}, 0};
   std::error_code ignored;
   if (!std::filesystem::exists(path, ignored)) return log;
@@ -69,7 +69,7 @@ Result<NodeLog> read_node_log(const std::string& path, std::string node, Nanos f
   if (!file) {
     return input_error("cannot read " + path + ": " + std::generic_category().message(errno));
   }
-  const Nanos middle = from + (to - from) / 2;
+  const Nanos middle = part == LogPart::kEnd ? to : from + (to - from) / 2;
   Nanos time{-1};
   for (std::string line; std::getline(file, line);) {
     size_t skip = 0;

@@ -27,10 +27,12 @@ struct NodeLog {
 // "   13.902113 became leader in term 4\n": seconds of the run, a space, the line.
 std::string stamp_log_line(Nanos time, std::string_view line);
 
+enum class LogPart { kMiddle, kEnd };
+
 // The lines of the file at `path` that arrived in [from, to]; when there are more than `max`, those
-// nearest to the middle. Lines without a stamp belong to the stamped line above them. Reads the
+// nearest to `part`. Lines without a stamp belong to the stamped line above them. Reads the
 // file as a stream. A missing file is an empty log; one that cannot be read is an input error.
 Result<NodeLog> read_node_log(const std::string& path, std::string node, Nanos from, Nanos to,
-                              size_t max);
+                              size_t max, LogPart part = LogPart::kMiddle);
 
 }  // namespace assay

@@ -3,6 +3,8 @@
 // A node that ends by itself is a crash: invalid, whatever the clients saw. So is a log line that
 // speaks of a panic, a failed assertion, or damaged data. Other findings are shown, not judged.
 // A panic is a legitimate way to stop on a disk that the nemesis broke.
+#include "checkers/cluster/node_exits.h"
+
 #include <algorithm>
 #include <array>
 
@@ -98,7 +100,7 @@ class NodeExits : public Checker {
     for (const LogLine& log : logs) {
       if (log.finding.empty()) continue;
       ++findings;
-      if (is_grave(log.finding) && !is_fail_stop(history, faults, log)) {
+      if (is_fatal_finding(history, faults, log)) {
         (log.time < suspect_from ? witness.lines : unproven).push_back(said(log));
       } else if (verdict.facts.size() < kLinesMax) {
         verdict.facts.emplace_back("finding " + std::string(log.finding), said(log));
@@ -131,6 +133,11 @@ class NodeExits : public Checker {
 };
 
 }  // namespace
+
+bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& faults,
+                      const LogLine& log) {
+  return is_grave(log.finding) && !is_fail_stop(history, faults, log);
+}
 
 const Checker& node_exits_checker() {
   static const NodeExits checker;

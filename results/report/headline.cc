@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/facts.h"
+#include "results/report/crashes.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -260,7 +261,11 @@ std::pair<Nanos, Nanos> log_window(const History& history, const Verdict& verdic
       to = std::max(to, is_open(operation) ? operation.invoke_time() : operation.return_time());
     }
   }
-  if (from == kNever) return {std::max(Nanos{0}, end - kLogWindowMax / 2), end};
+  if (from == kNever) {
+    const std::vector<NodeCrash> crashes = find_crashes(history);
+    if (crashes.empty()) return {std::max(Nanos{0}, end - kLogWindowMax / 2), end};
+    from = to = crashes.front().time;
+  }
   from = std::max(Nanos{0}, from - kLogMargin);
   to = std::min(std::max(to, from) + kLogMargin, end);
   if (to - from > kLogWindowMax) from = to - kLogWindowMax;  // what came last tells most

@@ -55,7 +55,7 @@ std::vector<std::pair<std::string, std::string>> scope_of(const History& history
                                                           const RunInfo& info);
 
 // The time about which the logs of the nodes tell something: around the witness's operations, with
-// a margin; else the end of the run. For read_node_log.
+// a margin; else around the first crash; else the end of the run. For read_node_log.
 std::pair<Nanos, Nanos> log_window(const History& history, const Verdict& verdict);
 
 }  // namespace assay::report

@@ -87,8 +87,9 @@ std::string logs_card(const Report& report) {
     content =
         "No node logged anything from " + format_point(from) + " to " + format_point(to) + ".";
   }
-  return card(report.witness_operations.empty() ? "Node logs at the end of the run"
-                                                : "Node logs around the witness",
+  return card(!report.witness_operations.empty() ? "Node logs around the witness"
+              : report.crashes.empty()           ? "Node logs at the end of the run"
+                                                 : "Node logs around the crash",
               element("div", "logs", content));
 }
 
@@ -176,7 +177,9 @@ std::string headline_html(const Report& report) {
 }
 
 std::string first_screen_html(const Report& report, const Timeline& timeline) {
-  return "<div class=\"first\">\n" + element("div", "", left_html(report, timeline)) +
+  std::string left = left_html(report, timeline);
+  left.insert(report.witness_operations.empty() ? 0 : left.size(), crashes_html(report.crashes, report.info));
+  return "<div class=\"first\">\n" + element("div", "", left) +
          element("aside", "", right_html(report)) + "</div>\n";
 }
 

@@ -53,6 +53,9 @@ aside { display: grid; gap: 14px; }
   overflow-wrap: anywhere; }
 .card ul { margin: 0; padding-left: 16px; } .card li { margin: 0 0 4px; } .card li:last-child { margin: 0; }
 .card.rerun code { display: block; padding: 7px 9px; background: var(--paper); border: 1px solid var(--line); border-radius: 5px; user-select: all; }
+.crash { margin: 0 0 12px; } .crash h4 { margin: 0 0 4px; font-size: 14px; } .crash p { margin: 6px 0 0; } .crash a { color: inherit; }
+.crash .tail { display: flex; flex-direction: column-reverse; max-height: 400px; overflow: auto; margin-top: 6px; }
+.crash pre { margin: 0; font-size: 11.5px; line-height: 1.35; white-space: pre-wrap; overflow-wrap: anywhere; }
 .logs { max-height: 330px; overflow: auto; }
 .logs h4 { margin: 8px 0 2px; font-size: 12px; } .logs h4:first-child { margin-top: 0; }
 .logs ol { margin: 0; padding: 0; list-style: none; }
@@ -156,7 +159,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
   body { padding: 0; font-size: 11px; -webkit-print-color-adjust: exact; print-color-adjust: exact; }
   .first { display: block; }
   aside { grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); margin-top: 14px; }
-  .logs { max-height: none; }
+  .logs, .crash .tail { max-height: none; }
   figure, .card, tr { break-inside: avoid; } h2, h3, h4 { break-after: avoid; }
   details:not(.fold)::details-content { content-visibility: visible; display: block; }
 }

@@ -126,6 +126,7 @@ std::string markdown_report(const Report& report) {
   out += failures_markdown(run_failures(report.verdict, report.info));
   put_list(out, "Requirements", requirement_lines(report.requirements));
   put_witness(out, report);
+  out += report::crashes_markdown(report.crashes, report.info);
   put_checkers(out, report.verdict);
   const auto& evidence = report.evidence;
   put_list(out, "Assumptions", evidence.rests_on);

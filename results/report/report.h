@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "results/report/crashes.h"
 #include "results/report/digest.h"
 #include "results/report/headline.h"
 #include "results/requirement.h"
@@ -30,6 +31,7 @@ struct Report {
   const report::Found witness;
   const std::vector<Operation> witness_operations;  // those of the witness that are there
   const RequirementResults requirements = check_requirements(history);
+  const std::vector<report::NodeCrash> crashes = report::find_crashes(history);
 };
 
 }  // namespace assay

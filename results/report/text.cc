@@ -179,6 +179,7 @@ std::string text_report(const Report& report, const TextOptions& options) {
   Page page(options);
   put_headline(report, page);
   put_witness(report, page);
+  page.raw(report::crashes_text(report.crashes, report.info));
   for (const auto& [name, text] : report.scope) page.row(name, text);
   if (const std::string clauses = report::clauses_line(report); !clauses.empty())
     page.row("clauses", clauses);

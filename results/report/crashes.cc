@@ -1,0 +1,166 @@
+#include "results/report/crashes.h"
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+
+#include "checkers/cluster/node_exits.h"
+#include "checkers/history/formatting.h"
+#include "results/report/html_elements.h"
+#include "results/report/markup.h"
+
+namespace assay::report {
+namespace {
+
+constexpr size_t kCrashesShown = 3;
+constexpr size_t kCrashLogLines = 25;
+constexpr size_t kCrashLineMax = 1'000;
+constexpr Nanos kLogDelayMax = seconds(1);  // log files are polled, so lines can follow the exit
+
+Nanos log_end_after(const History& history, const NodeExit& exit) {
+  Nanos end = exit.time + kLogDelayMax;
+  for (const Observation& line : history.observations()) {
+    if (line.op.f == f::start && line.op.time > exit.time &&
+        line.op.value.text_or("node", "") == exit.node.text()) {
+      end = std::min(end, line.op.time);
+    }
+  }
+  return end;
+}
+
+// The evidence of a fault on several nodes reads "n1: ...; n2: ...".
+std::string fault_on_node(const FaultInterval& fault, const std::string& node) {
+  std::string text = fmt::format("{} at {}", fault.kind, format_point(fault.asked));
+  const std::string evidence = "; " + fault.evidence;
+  if (size_t at = evidence.find("; " + node + ": "); at != std::string::npos) {
+    at += node.size() + 2;
+    text += evidence.substr(at, evidence.find("; ", at) - at);
+  }
+  return shortened(text, kCrashLineMax);
+}
+
+std::vector<std::string> faults_before(const NodeCrash& crash,
+                                       const std::vector<FaultInterval>& faults) {
+  const FaultInterval* last = nullptr;
+  const FaultInterval* power_loss = nullptr;
+  for (const FaultInterval& fault : faults) {
+    if (fault.asked > crash.time || std::ranges::count(fault.victims, Symbol(crash.node)) == 0)
+      continue;
+    last = &fault;
+    if (fault.kind == "power-loss") power_loss = &fault;
+  }
+  std::vector<std::string> lines;
+  if (power_loss != nullptr) lines.push_back("after " + fault_on_node(*power_loss, crash.node));
+  if (last != power_loss) lines.push_back("after " + fault_on_node(*last, crash.node));
+  return lines;
+}
+
+std::string log_file_of(const std::string& node) { return fmt::format("nodes/{}/node.log", node); }
+
+std::string log_url(const NodeLog& log, const RunInfo& info) {
+  std::string url;
+  for (const unsigned char c :
+       (std::filesystem::path(info.link_base) / log_file_of(log.node)).string()) {
+    const bool safe = std::isalnum(c) || c == '/' || c == '.' || c == '-';
+    url += safe ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
+  }
+  return url;
+}
+
+// Every line begins with its time, so none can close a Markdown code block.
+std::string last_log_lines(const NodeCrash& crash, const RunInfo& info) {
+  const auto log = std::ranges::find(info.crash_logs, crash.node, &NodeLog::node);
+  if (log == info.crash_logs.end()) return "    (its log is not available)\n";
+  if (log->lines.empty()) return "    (it logged nothing)\n";
+  std::string out;
+  for (const StampedLine& line : log->lines) {
+    out += fmt::format("{:10.3f}  {}\n", to_seconds(line.time),
+                       printable(shortened(line.text, kCrashLineMax)));
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<NodeCrash> find_crashes(const History& history) {
+  std::vector<NodeCrash> crashes;
+  const auto is_first = [&](Symbol node) {
+    return std::ranges::count(crashes, node.text(), &NodeCrash::node) == 0;
+  };
+  for (const NodeExit& exit : node_exits(history)) {
+    if (exit.expected || !is_first(exit.node)) continue;
+    const std::string how =
+        exit.signal > 0 ? fmt::format("signal {}", exit.signal) : fmt::format("code {}", exit.code);
+    crashes.push_back(
+        {std::string(exit.node.text()), exit.time, log_end_after(history, exit),
+         fmt::format("{} crashed at {} ({})", exit.node.text(), format_point(exit.time), how)});
+  }
+  const std::vector<FaultInterval> faults = fault_intervals(history);
+  for (const LogLine& log : log_lines(history)) {
+    if (!is_first(log.node) || !is_fatal_finding(history, faults, log)) continue;
+    crashes.push_back({std::string(log.node.text()), log.time, log.time,
+                       fmt::format("{} logged an error at {} ({})", log.node.text(),
+                                   format_point(log.time), log.finding)});
+  }
+  std::ranges::sort(crashes, {}, [](const NodeCrash& crash) { return crash.time.count; });
+  if (crashes.size() > kCrashesShown) crashes.resize(kCrashesShown);
+  for (NodeCrash& crash : crashes) crash.faults = faults_before(crash, faults);
+  return crashes;
+}
+
+void read_crash_logs(const std::string& folder, const History& history, RunInfo& info) {
+  const std::vector<NodeCrash> crashes = find_crashes(history);
+  if (crashes.empty()) return;
+  for (const std::string& node : history.header().nodes) {
+    const std::string path = fmt::format("{}/{}", folder, log_file_of(node));
+    if (std::error_code ignored; !std::filesystem::exists(path, ignored)) continue;
+    const auto crash = std::ranges::find(crashes, node, &NodeCrash::node);
+    auto log = crash == crashes.end() ? Result(NodeLog{node})
+                                      : read_node_log(path, node, Nanos{}, crash->log_end,
+                                                      kCrashLogLines, LogPart::kEnd);
+    if (log) info.crash_logs.push_back(std::move(*log));
+  }
+}
+
+std::string crashes_text(const std::vector<NodeCrash>& crashes, const RunInfo& info) {
+  std::string out;
+  for (const NodeCrash& crash : crashes) {
+    out += fmt::format("  {}\n", printable(crash.title));
+    for (const std::string& fault : crash.faults) out += fmt::format("    {}\n", printable(fault));
+    if (std::ranges::count(info.crash_logs, crash.node, &NodeLog::node) == 0) continue;
+    out += fmt::format("    last lines in {}/{}:\n{}", printable(info.folder),
+                       printable(log_file_of(crash.node)), last_log_lines(crash, info));
+  }
+  return out;
+}
+
+std::string crashes_markdown(const std::vector<NodeCrash>& crashes, const RunInfo& info) {
+  std::string out;
+  for (const NodeCrash& crash : crashes) {
+    out += fmt::format("\n### {}\n\n", markdown_text(crash.title));
+    for (const std::string& fault : crash.faults)
+      out += fmt::format("- {}\n", markdown_text(fault));
+    out += fmt::format("\nLast log lines:\n\n```\n{}```\n", last_log_lines(crash, info));
+  }
+  std::string links;
+  for (const NodeLog& log : info.crash_logs)
+    links += fmt::format(" [{}]({})", markdown_text(log.node), log_url(log, info));
+  return links.empty() ? out : fmt::format("{}\nFull logs:{}\n", out, links);
+}
+
+std::string crashes_html(const std::vector<NodeCrash>& crashes, const RunInfo& info) {
+  std::string links;
+  for (const NodeLog& log : info.crash_logs)
+    links += fmt::format(R"( <a href="{}">{}</a>)", log_url(log, info), text_html(log.node));
+  if (!links.empty()) links = element("p", "", "Full logs:" + links);
+  std::string out;
+  for (const NodeCrash& crash : crashes) {
+    std::string content = element("h4", "", text_html(crash.title));
+    if (!crash.faults.empty()) content += list_html(crash.faults);
+    content += element("div", "tail", element("pre", "mono", escape(last_log_lines(crash, info))));
+    out += element("section", "card crash", content + links);
+  }
+  return out;
+}
+
+}  // namespace assay::report

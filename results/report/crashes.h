@@ -1,0 +1,32 @@
+// The part of a report that explains crashes: the faults before each, and the node's last log
+// lines.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/history/history.h"
+#include "results/run_info.h"
+
+namespace assay::report {
+
+struct NodeCrash {
+  std::string node;
+  Nanos time;
+  Nanos log_end;  // later lines of its log say nothing about this crash
+  std::string title;
+  std::vector<std::string> faults;  // the node's last power loss and last fault before it
+};
+
+// Each node's first unexpected exit, or else its first fatal log line. The earliest few, in order.
+std::vector<NodeCrash> find_crashes(const History& history);
+
+// Fills info.crash_logs from the run folder. An unreadable log is left out.
+void read_crash_logs(const std::string& folder, const History& history, RunInfo& info);
+
+// Empty without crashes.
+std::string crashes_text(const std::vector<NodeCrash>& crashes, const RunInfo& info);
+std::string crashes_markdown(const std::vector<NodeCrash>& crashes, const RunInfo& info);
+std::string crashes_html(const std::vector<NodeCrash>& crashes, const RunInfo& info);
+
+}  // namespace assay::report
