@@ -124,6 +124,8 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   }
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
+  if (read_claim(history.header()) == "sequential" && !run.find("sequential"))
+    run.facts.emplace_back(fact::kNotTested, "sequential reads: their order was not checked");
   if (!selection->unchecked.empty()) {
     Verdict unchecked{.name = "unchecked", .safety = Safety::kUnknown};
     unchecked.reason = listed(selection->unchecked);

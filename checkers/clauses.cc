@@ -38,7 +38,7 @@ std::vector<Clause> make_clauses() {
        "serve reads from its local copy.",
        {{"linearizable", {}}, {"version-order", {}}, {"revisions/header-revision", {}},
         {"snapshot-reads", {}}, {"dirty-reads", {}}, {"minority-silence/reads", {}},
-        {"lock", {"lock-with-timeout"}}},
+        {"lock", {"lock-with-timeout"}}, {"sequential", {}}},
        {"partition", "pause", "kill"},
        {}},
       {"H5", "Only a majority can acknowledge a write",

@@ -20,6 +20,7 @@
   X(bank)                 \
   X(unique_names)         \
   X(snapshot_reads)       \
+  X(sequential)           \
   X(minority_silence)     \
   X(convergence)          \
   X(stats)                \

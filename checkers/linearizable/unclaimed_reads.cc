@@ -90,12 +90,8 @@ void add_claims(std::string_view claim, const UnclaimedReads& reads, Verdict& ve
       "linearizable reads are not claimed: " +
           (reads.judged == 0 ? "no read succeeded"
                              : number + (reads.judged == 1 ? " read is" : " reads are") +
-                                   " checked only for unwritten values"));
-  if (claim == "sequential") {
-    verdict.facts.emplace_back(
-        fact::kNotTested,
-        "sequential reads: whether all processes observe writes in the same order is not checked");
-  }
+                                   (claim == "sequential" ? " left to the checker `sequential`"
+                                                          : " checked only for unwritten values")));
   verdict.facts.emplace_back(fact::kConvention,
                              "reads are " + std::string(claim) +
                                  ", as the target claims: only writes must be linearizable");

@@ -4,9 +4,7 @@
 //
 // What is judged of each is that its value is not out of thin air: it is the initial one, or an
 // operation that was invoked before the read returned, and is not a definite failure, would make
-// it. The order of one process's reads, which `sequential` speaks of, is not judged: it is known
-// only where every value is made once, and where a process is one session with the store, which no
-// history says.
+// it. The order of reads is left to the `sequential` checker.
 #pragma once
 
 #include <optional>

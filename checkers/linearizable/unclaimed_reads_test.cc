@@ -77,12 +77,6 @@ TEST(UnclaimedReads, StaleOnesAreAcceptedAndSaidNotToBeClaimed) {
                                            StartsWith("reads are stale, as the target claims"))));
 }
 
-TEST(UnclaimedReads, TheOrderThatSequentialClaimsIsSaidNotToBeTested) {
-  const Verdict verdict = judged(kStale, claiming("sequential"));
-  ASSERT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
-  EXPECT_THAT(fact_of(verdict, fact::kNotTested), HasSubstr("all processes"));
-}
-
 TEST(UnclaimedReads, AHistoryWithoutClaimsIsJudgedAsLinearizable) {
   EXPECT_EQ(judged(kStale, "").safety, Safety::kInvalid);
   EXPECT_EQ(fact_of(judged("0 invoke read k\n0 ok read k null\n", ""), fact::kNotClaimed), "");
