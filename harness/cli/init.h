@@ -1,0 +1,17 @@
+// assay init: writes a working description, client and stand-in store.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace assay {
+
+// Creates `folder`, whose last component names the store. Returns the exit code.
+int init_verb(const std::string& folder);
+
+// Names and texts of targets/adapters/examples/starter, embedded by the build.
+const std::vector<std::pair<std::string_view, std::string_view>>& starter_files();
+
+}  // namespace assay
