@@ -48,9 +48,6 @@ void Steps::odd_values() {
                                      "\u00fc\u20ac\U0001F600",
                                      0,
                                      -1,
-                                     int64_t{1} << 53,
-                                     INT64_MAX,
-                                     INT64_MIN,
                                      1.5,
                                      true,
                                      Value::array({}),
@@ -77,6 +74,20 @@ void Steps::odd_values() {
                "store values as JSON text and return them unchanged");
   }
   add(name, Grade::kFine, std::to_string(values.size()) + " were read back unchanged");
+}
+
+// JavaScript, Lua and jq round these. No workload writes them, so that is a limit and not a mistake.
+void Steps::wide_integers() {
+  const std::string name = "64-bit integers";
+  if (!serves(f::write)) return;
+  for (const int64_t value : {int64_t{1} << 53, INT64_MAX, INT64_MIN}) {
+    const Op write = ask(client_, op_of(f::write, "try-wide", value));
+    if (write.type == OpType::kOk && shows(client_, "try-wide", value, patience_of_reads())) continue;
+    return add(name, Grade::kNotTried,
+               std::to_string(value) + " does not come back unchanged. No workload needs that, but "
+                                       "version tokens of this size must be strings");
+  }
+  add(name, Grade::kFine, "read back unchanged");
 }
 
 void Steps::cas() {

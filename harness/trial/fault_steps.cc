@@ -3,7 +3,8 @@
 namespace assay::trial {
 namespace {
 
-const Symbol kRefused{"refused"};
+const Symbol kRefused{"refused"}, kUnavailable{"unavailable"};
+constexpr int kRoundTripsMax = 16;  // of one operation
 
 }  // namespace
 
@@ -13,46 +14,57 @@ void Steps::answer_lost() {
   if (!plan_.starts_nodes) return add(name, Grade::kNotTried, "Assay does not control the server");
   for (const Symbol what : {f::write, f::cas}) {
     if (!serves(what) || !serves(f::write)) continue;
-    const std::string step = name + ": " + std::string(what.text());
+    lose_each_response(name + ": " + std::string(what.text()), what);
+  }
+}
+
+// An operation may take several round trips, and those before the change may fail or be repeated.
+// So each response is lost in turn, up to the one that acknowledges the change.
+void Steps::lose_each_response(const std::string& step, Symbol what) {
+  const Value argument = what == f::cas ? Value::pair(1, 2) : Value(2);
+  std::optional<LostResponse> last;
+  for (int passed = 0; passed < kRoundTripsMax; ++passed) {
     relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
     NodeInfo behind = node();
     behind.address = "127.0.0.1";
     behind.client_port = relay_->port();
-    const std::string key = "try-lost-" + std::string(what.text());
+    const std::string key = "try-lost-" + std::string(what.text()) + std::to_string(passed);
     ask_until_ok(client_, op_of(f::write, key, 1));
     auto client = client_to(behind);
     if (!client) return;
     Asked warm_up = begin(*client, op_of(f::read, key));
-    if (finish(warm_up, client, kPatience).type != OpType::kOk) {  // an interpreter starts
-      add(step, Grade::kNotTried, "the client does not work through a proxy on 127.0.0.1");
-      continue;
-    }
+    if (finish(warm_up, client, kPatience).type != OpType::kOk)  // an interpreter starts
+      return add(step, Grade::kNotTried, "the client does not work through a proxy on 127.0.0.1");
     if (!client) client = client_to(behind);
     if (!client) return;
-    relay_->lose_next_answer();
-    const Value argument = what == f::cas ? Value::pair(1, 2) : Value(2);
+    relay_->lose_next_answer(passed);
     Asked waiting = begin(*client, op_of(what, key, argument));
     const Op done = finish(waiting, client);
-    note_error(step, done, waiting.ours);
-    if (lied(step, asked(done, argument))) continue;
-    judge_lost(step, key, done);
+    if (lied(step, asked(done, argument))) return;
+    if (!relay_->lost_one()) break;
+    if (what == f::write && last && !last->took_effect) reads_before_writing_ = true;
+    last = LostResponse{.done = done, .timed_out = waiting.ours, .connections = relay_->askers()};
+    last->took_effect = shows(client_, key, 2, patience_of_reads());
+    if (last->took_effect && done.type != OpType::kOk) break;
   }
+  if (!last) return add(step, Grade::kNotTried, "the proxy saw no response from the server");
+  note_error(step, last->done, last->timed_out);
+  judge_lost(step, *last);
 }
 
-void Steps::judge_lost(const std::string& step, const std::string& key, const Op& done) {
-  if (!relay_->lost_one())
-    return add(step, Grade::kNotTried, "the proxy saw no response from the server: " + words(done));
-  if (relay_->askers() > 1) {
-    const bool lie = done.type == OpType::kFail && shows(client_, key, 2, kEcho);
+void Steps::judge_lost(const std::string& step, const LostResponse& lost) {
+  const Op& done = lost.done;
+  const bool lie = done.type == OpType::kFail && lost.took_effect;
+  // With info, a second connection is a library that restores its session.
+  if (lost.connections > 1 && done.type != OpType::kInfo) {
     return add(step, Grade::kWrong,
-               "the request was sent " + std::to_string(relay_->askers()) +
+               "the request was sent " + std::to_string(lost.connections) +
                    " times, and the last result was " + words(done) +
                    (lie ? "; but a read finds the value, so the first attempt took effect" : ""),
                "hidden retry: disable retries in the client library and its connection pool. A retry can "
                "turn an indeterminate outcome into a wrong one");
   }
   if (done.type == OpType::kFail) {
-    const bool lie = shows(client_, key, 2, kEcho);
     return add(
         step, Grade::kWrong, words(done) + (lie ? "; but a read finds the value, so the write took effect" : ""),
         "if the connection breaks after the request was sent, the outcome is indeterminate: return info");
@@ -77,6 +89,7 @@ void Steps::stands_still() {
   if (lied(name, asked(done, 2))) return;
   if (done.type == OpType::kFail) {
     const bool lie = shows(client_, "try-still", 2, kEcho);
+    if (!lie && reads_before_writing_) return add(name, Grade::kFine, words(done) + ": no change was sent");
     return add(name, Grade::kWrong,
                words(done) + (lie ? "; but a later read finds the value, so the write took effect"
                                   : "; but the write may still take effect"),
@@ -102,7 +115,7 @@ void Steps::killed_in_the_middle() {
   const Op done = finish(waiting, client_);
   note_error(name, done, waiting.ours);
   if (lied(name, asked(done, 2))) return;
-  if (done.type == OpType::kFail)
+  if (done.type == OpType::kFail && !reads_before_writing_)
     return add(name, Grade::kWrong, words(done),
                "the request was sent and may have taken effect before the crash: return info");
   if (done.type == OpType::kOk)
@@ -140,7 +153,7 @@ void Steps::connection_refused() {
       add(step, Grade::kWeak, words(done) + ": nothing was sent",
           "return fail with the class refused, because nothing was sent. Each info result retires a process, "
           "and a run with kills has thousands of refused connections");
-    } else if (!done.error || done.error->cls != kRefused) {
+    } else if (!done.error || (done.error->cls != kRefused && done.error->cls != kUnavailable)) {
       add(step, Grade::kWeak, words(done), "use the error class refused");
     } else {
       add(step, Grade::kFine, words(done));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/watch_value.h"
 #include "harness/run/set_up.h"
 
 namespace assay::trial {
@@ -111,6 +112,13 @@ bool Rig::use(void (NodeCluster::*power)(int, Callback<Effect>)) {
   return !stopped();
 }
 
+Result<Value> Rig::query(const std::function<void(Callback<Value>)>& send) {
+  const auto answer = late<Value>();
+  send([answer](Result<Value> value) { *answer = std::move(value); });
+  await([&] { return answer->has_value(); }, kBringUp);
+  return answer->value_or(environment_error("timeout"));
+}
+
 const NodeInfo& Rig::node() const { return plan_.layout.nodes[kAsked]; }
 
 std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
@@ -129,7 +137,8 @@ Rig::Asked Rig::begin(Client& client, const Op& op) {
 }
 
 Op Rig::finish(Asked& asked, std::unique_ptr<Client>& client) {
-  return finish(asked, client, plan_.spec.op_timeout);
+  const auto wish = asked.op.f == f::watch ? watch_wish(asked.op.value) : std::nullopt;
+  return finish(asked, client, plan_.spec.op_timeout + (wish ? wish->span : Nanos{}));
 }
 Op Rig::finish(Asked& asked, std::unique_ptr<Client>& client, Nanos span) {
   await([&] { return asked.done->has_value(); }, span);

@@ -55,6 +55,9 @@ class Rig {
   // said of the clients then.
   bool use(void (NodeCluster::*power)(int, Callback<Effect>));
 
+  // Waits for the answer to Target::status or Target::chain.
+  Result<Value> query(const std::function<void(Callback<Value>)>& send);
+
   // --- Clients
 
   std::unique_ptr<Client> client_to(const NodeInfo& where);

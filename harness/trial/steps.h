@@ -23,8 +23,20 @@ class Steps : public Rig {
   void absent_key();
   void write_then_read();
   void odd_values();
+  void wide_integers();
   void cas();
   void guarded_write();
+  // The optional operations (operation_steps.cc).
+  void deletion();
+  void listing();
+  void transaction();
+  void watching();
+  void compaction(int64_t revision);
+  void node_status();
+  void node_hash();
+  // Records a wrong step unless the operation is ok.
+  bool succeeded(const std::string& name, const Op& done);
+  void expect(const std::string& name, const Value& wanted, const Value& found, const std::string& fix);
   // What it answers under faults (fault_steps.cc).
   void answer_lost();
   void stands_still();
@@ -35,7 +47,14 @@ class Steps : public Rig {
 
   // What certainly did nothing must be said to have failed.
   void mismatched(const std::string& name, const Op& done, Symbol cls);
-  void judge_lost(const std::string& step, const std::string& key, const Op& done);
+  struct LostResponse {
+    Op done;
+    bool timed_out = false;  // by our deadline
+    bool took_effect = false;
+    int connections = 0;
+  };
+  void lose_each_response(const std::string& step, Symbol what);
+  void judge_lost(const std::string& step, const LostResponse& lost);
 
   void add(const std::string& name, Grade grade, std::string seen, std::string mend = "");
   void note_error(const std::string& situation, const Op& completion, bool ours = false);
@@ -48,6 +67,7 @@ class Steps : public Rig {
   Console& console_;
   Value asked_value_;
   bool hopeless_ = false;
+  bool reads_before_writing_ = false;  // so a write to a silent server may definitely fail
   TrialResult result_;
 };
 

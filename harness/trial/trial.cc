@@ -20,12 +20,13 @@ TrialResult Steps::take_result() {
 }
 
 void Steps::try_all() {
-  void (Steps::*const steps[])() = {&Steps::absent_key,         &Steps::write_then_read,
-                                    &Steps::odd_values,         &Steps::cas,
-                                    &Steps::guarded_write,      &Steps::answer_lost,
-                                    &Steps::stands_still,       &Steps::killed_in_the_middle,
-                                    &Steps::connection_refused, &Steps::started_again,
-                                    &Steps::own_faults};
+  void (Steps::*const steps[])() = {
+      &Steps::absent_key,    &Steps::write_then_read,      &Steps::odd_values,
+      &Steps::wide_integers, &Steps::cas,                  &Steps::guarded_write,
+      &Steps::deletion,      &Steps::listing,              &Steps::transaction,
+      &Steps::watching,      &Steps::node_status,          &Steps::node_hash,
+      &Steps::answer_lost,   &Steps::stands_still,         &Steps::killed_in_the_middle,
+      &Steps::connection_refused, &Steps::started_again,   &Steps::own_faults};
   for (const auto step : steps) {
     if (stopped() || hopeless_) return;
     (this->*step)();
