@@ -182,14 +182,20 @@ class Sessions final : public Generator {
   uint64_t completions_ = 0;
 };
 
+// The operations that the workload can do without.
+struct WatchExtras {
+  bool compact;
+  bool txn;
+};
+
 // Every value is written once per run.
 class Writers final : public Generator {
  public:
   // `wanted`: Sessions::next_wanted().
-  Writers(Rng rng, int64_t keys, bool compacts, std::function<int64_t()> wanted)
+  Writers(Rng rng, int64_t keys, WatchExtras extras, std::function<int64_t()> wanted)
       : rng_(rng),
         keys_(keys > 0 ? keys : kWatchedKeys),
-        compacts_(compacts),
+        extras_(extras),
         wanted_(std::move(wanted)) {}
 
   Next next(const Context& context) override {
@@ -225,9 +231,9 @@ class Writers final : public Generator {
     if (std::exchange(boundary_due_, false)) return boundary_watch();
     const uint64_t what = rng_.below(100);
     Op op;
-    if (compacts_ && what == 0 && highest_ > compacted_ + 1) return compaction();
+    if (extras_.compact && what == 0 && highest_ > compacted_ + 1) return compaction();
     op.key = key();
-    if (what < 60) {
+    if (what < 60 || (what >= 80 && !extras_.txn)) {
       op.f = f::write;
       op.value = ++last_value_;
     } else if (what < 80) {
@@ -268,7 +274,7 @@ class Writers final : public Generator {
 
   Rng rng_;
   const int64_t keys_;
-  const bool compacts_;
+  const WatchExtras extras_;
   const std::function<int64_t()> wanted_;
   Op op_;
   bool drawn_ = false;
@@ -281,16 +287,16 @@ class Writers final : public Generator {
 
 class WatchRun final : public WorkloadRun {
  public:
-  WatchRun(const Workload& workload, const WorkloadOptions& options, bool compacts)
+  WatchRun(const Workload& workload, const WorkloadOptions& options, WatchExtras extras)
       : workload_(workload),
-        compacts_(compacts),
+        extras_(extras),
         options_(options),
         followers_(std::clamp(2 * nodes(), 1, options.concurrency / 2)),
         sessions_(options.rng.stream("sessions"), followers_,
                   [group = options.group_size, nodes = nodes()](Worker w) {
                     return node_of_worker(w, group, nodes);
                   }),
-        writers_(options.rng.stream("writers"), options.keys, compacts,
+        writers_(options.rng.stream("writers"), options.keys, extras,
                  [this] { return sessions_.next_wanted(); }) {}
 
   Gen load() override {
@@ -307,7 +313,8 @@ class WatchRun final : public WorkloadRun {
   }
   std::vector<Symbol> ops() const override {
     std::vector<Symbol> needed = workload_.ops();
-    if (!compacts_) std::erase(needed, f::compact);
+    if (!extras_.compact) std::erase(needed, f::compact);
+    if (!extras_.txn) std::erase(needed, f::txn);
     return needed;
   }
   bool guarded() const override { return false; }
@@ -316,7 +323,7 @@ class WatchRun final : public WorkloadRun {
   int nodes() const { return static_cast<int>(options_.nodes.size()); }
 
   const Workload& workload_;
-  const bool compacts_;
+  const WatchExtras extras_;
   const WorkloadOptions options_;
   const int followers_;
   Sessions sessions_;
@@ -337,7 +344,8 @@ class WatchWorkload final : public Workload {
   }
   Value header() const override { return Value::object({}); }
   std::vector<WorkloadOption> options() const override {
-    return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"}};
+    return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"},
+            {"txn", "true", "also change two keys in one transaction"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (options.concurrency < 2) {
@@ -348,9 +356,10 @@ class WatchWorkload final : public Workload {
     if (options.keys < 0)
       return input_error("keys: expected 0 or more, found " + std::to_string(options.keys));
     SettingsReader settings(*this, options);
-    const bool compacts = settings.one_of("compact", {"true", "false"}) == "true";
+    const WatchExtras extras{.compact = settings.one_of("compact", {"true", "false"}) == "true",
+                             .txn = settings.one_of("txn", {"true", "false"}) == "true"};
     if (settings.mistake()) return *settings.mistake();
-    return std::unique_ptr<WorkloadRun>(std::make_unique<WatchRun>(*this, options, compacts));
+    return std::unique_ptr<WorkloadRun>(std::make_unique<WatchRun>(*this, options, extras));
   }
 };
 

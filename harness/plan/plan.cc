@@ -229,14 +229,18 @@ std::string why_no_compaction(const Plan& plan) {
       plan.target->name());
 }
 
-// Turns a workload's compaction off on a shared cluster. An explicit setting is left for
-// check_vocabulary() to refuse.
-void skip_compaction_if_shared(Plan& plan, WorkloadOptions& options) {
-  const auto ops = plan.workload->ops();
-  if (!plan.target->claims().shared || std::find(ops.begin(), ops.end(), f::compact) == ops.end())
-    return;
-  options.settings.emplace("compact", "false");
-  plan.not_tested.push_back("compaction: skipped because " + why_no_compaction(plan));
+// A workload option named after an operation turns that operation off where the target lacks it.
+// An explicit setting is left for check_vocabulary() to refuse.
+void skip_optional_operations(Plan& plan, WorkloadOptions& options) {
+  const auto used = plan.workload->ops(), served = plan.target->ops();
+  for (const WorkloadOption& option : plan.workload->options()) {
+    const Symbol op(option.name);
+    if (std::ranges::count(used, op) == 0 || std::ranges::count(served, op) > 0) continue;
+    options.settings.emplace(option.name, "false");
+    plan.not_tested.push_back(op == f::compact && plan.target->claims().shared
+                                  ? "compaction: skipped because " + why_no_compaction(plan)
+                                  : fmt::format("{}: the target does not support it", op.text()));
+  }
 }
 
 Result<void> check_vocabulary(const Plan& plan) {
@@ -251,6 +255,10 @@ Result<void> check_vocabulary(const Plan& plan) {
     return input_error("the workload \"" + plan.spec.workload + "\" needs the operation \"" +
                        std::string(op.text()) + "\", which the target \"" + plan.spec.target +
                        "\" does not support");
+  }
+  if (plan.spec.workload == "watch" && !plan.target->claims().watch) {
+    return input_error("the workload \"watch\" requires resumable watches, but the target \"" +
+                       plan.spec.target + "\" does not claim them (claims.watch)");
   }
   // What is claimed of reads is the checkers' affair. A guarded write could not even be sent.
   if (plan.load->guarded() && !plan.target->claims().guarded_write) {
@@ -278,7 +286,7 @@ Result<void> plan_workload(Plan& plan) {
   auto settings = workload_settings_of(spec, *plan.workload);
   if (!settings) return settings.error();
   options.settings = std::move(*settings);
-  skip_compaction_if_shared(plan, options);
+  skip_optional_operations(plan, options);
   auto load = plan.workload->start(options);
   if (!load) return load.error();
   plan.load = std::move(*load);
@@ -455,6 +463,7 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
                                     "conflicts",     "dirty-reads", "watch"};
   const Claims claims = plan.target->claims();
   if (claims.guarded_write) extra.emplace_back("revisions");
+  if (claims.read == "sequential") extra.emplace_back("sequential");
   // durable takes arrays for append-only lists, and a script may write any value.
   if (claims.read == "linearizable" && plan.spec.script.is_null()) extra.emplace_back("durable");
   const std::vector<std::string> named = plan.checkers();

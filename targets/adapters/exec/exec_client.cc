@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "targets/adapters/exec/watch_stream.h"
 #include "targets/asio/asio_loop.h"
 
 namespace assay::exec {
@@ -28,7 +29,7 @@ class ExecClient : public Client {
         done(complete(op, OpType::kFail, {Symbol("refused"), why, {}, {}}));
       });
     }
-    pending_ = {op, std::move(done)};
+    pending_ = {op, std::move(done), ClientWatchStream(op.value.int_or("from", 0))};
     program_->write(request_line(++id_, op, options_.to));
   }
 
@@ -38,6 +39,7 @@ class ExecClient : public Client {
   struct Pending {
     Op op;
     std::function<void(Op)> done;
+    ClientWatchStream watch;
   };
 
   void heard(std::string_view line) {
@@ -50,11 +52,17 @@ class ExecClient : public Client {
                            : "answered" + of + " a second time");
     }
     if (answer->event) {
-      if (is_stream(pending_->op.f)) return;  // no workload asks for events yet
-      return lied("sent an event" + of + ", which is not a stream");
+      if (pending_->op.f != f::watch) return lied("sent an event" + of + ", which is not a stream");
+      if (auto added = pending_->watch.add(*answer->event); !added) lied(added.error().message);
+      return;
     }
     auto done = completion_of(pending_->op, *answer, *options_.errors);
     if (!done) return lied(done.error().message);
+    if (done->f == f::watch && done->type == OpType::kOk) {
+      auto seen = pending_->watch.finish(done->value);
+      if (!seen) return lied(seen.error().message);
+      done->value = std::move(*seen);
+    }
     finish(std::move(*done));
   }
 

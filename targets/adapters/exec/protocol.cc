@@ -1,7 +1,12 @@
 #include "targets/adapters/exec/protocol.h"
 
+#include <algorithm>
 #include <cmath>
 #include <nlohmann/json.hpp>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/history/watch_value.h"
 
 namespace assay::exec {
 namespace {
@@ -94,6 +99,8 @@ class AnswerReader {
     answer.id = id->get<int64_t>();
     answer.event = value("event");
     answer.value = value("value");
+    answer.revisions = value("revisions");
+    answer.deleted = value("deleted");
     if (const Json* type = find(json_, "type")) answer.type = type_of(*type);
     answer.revision = token(json_, "revision");
     answer.at = token(json_, "at");
@@ -149,8 +156,11 @@ class AnswerReader {
       expected("error", "object", json);
       return std::nullopt;
     }
+    Value extra;
+    if (const Json* key = find(json, "key"); key != nullptr && key->is_string())
+      extra = Value::object({{Symbol("key"), key->get<std::string>()}});
     return AnswerError{text(json, "code"), text(json, "class"), text(json, "text"),
-                       token(json, "current")};
+                       token(json, "current"), extra};
   }
 
   const Json& json_;
@@ -177,6 +187,14 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
     put_name(out, "expected");
     op.expected.to_value().append_json(out);
   }
+  if (const Value& guards = op.extra["guards"]; guards.is_array()) {
+    put_name(out, "guards");
+    guards.append_json(out);
+  }
+  if (const auto wish = op.f == f::watch ? watch_wish(op.value) : std::nullopt) {
+    put_name(out, "for_ms");
+    out += std::to_string(to_ms(wish->span));
+  }
   put_name(out, "node");
   append_json_string(out, to.node);
   put_name(out, "address");
@@ -186,8 +204,6 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
   return out += "}\n";
 }
 
-std::string cancel_line(int64_t id) { return "{\"cancel\":" + std::to_string(id) + "}\n"; }
-
 Result<Answer> parse_answer(std::string_view line) {
   const Json json = Json::parse(line, nullptr, false);
   if (json.is_discarded()) return lie("wrote a line that is not JSON: " + shown(line));
@@ -195,9 +211,37 @@ Result<Answer> parse_answer(std::string_view line) {
   return AnswerReader(json).read();
 }
 
-bool is_stream(Symbol f) {
-  static const Symbol lease("lease"), session("session");
-  return f == f::watch || f == lease || f == session;
+// [[key, ..., token], ...]
+static bool has_token_rows(const Value& rows, size_t columns) {
+  return rows.is_array() && std::ranges::all_of(rows.as_array(), [&](const Value& row) {
+           if (!row.is_array() || row.as_array().size() != columns) return false;
+           const Value& token = row.as_array().back();
+           return row.as_array()[0].is_string() && (token.is_int() || token.is_string() || token.is_null());
+         });
+}
+
+// Checks and adds what only some operations return.
+static Result<Op> with_results(Op done, const Answer& answer) {
+  const auto malformed = [&](const char* form, const Value& found) {
+    return lie(fmt::format("answered a {}: expected {}, found {}", done.f.text(), form,
+                           shown(std::string_view(found.to_json()))));
+  };
+  if (done.f == f::list) {
+    if (!has_token_rows(done.value, 3)) return malformed("[[key, value, token], ...]", done.value);
+    Value::Array rows = done.value.as_array();
+    std::ranges::sort(rows, {}, [](const Value& row) { return row.as_array()[0].as_text(); });
+    done.value = Value::array(std::move(rows));
+  } else if (done.f == kHashOp) {
+    if (done.value.int_or("index", -1) < 0 || done.value.text_or("hash", "").empty())
+      return malformed(R"({"index": integer, "hash": string})", done.value);
+  } else if (done.f == f::txn && answer.revisions && !answer.revisions->is_null()) {
+    if (!has_token_rows(*answer.revisions, 2))
+      return malformed("the revisions [[key, token], ...]", *answer.revisions);
+    done.extra = Value::object({{Symbol("revisions"), *answer.revisions}});
+  } else if (answer.deleted && answer.deleted->is_int()) {
+    done.extra = Value::object({{Symbol("deleted"), *answer.deleted}});
+  }
+  return done;
 }
 
 // Some answer a cas with the value that it set.
@@ -223,7 +267,7 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
     if (answer.value && !is_change(op.f)) done.value = *answer.value;
     done.revision = answer.revision;
     done.at = answer.at;
-    return done;
+    return with_results(std::move(done), answer);
   }
   OpType type = answer.type.value_or(OpType::kFail);
   OpError error{unknown, "", {}, {}};
@@ -238,6 +282,7 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
     if (!answer.error->cls.empty()) error.cls = Symbol(answer.error->cls);
     error.text += answer.error->text;
     error.current = answer.error->current;
+    error.extra = answer.error->extra;
   }
   Op done = complete(op, type, std::move(error));
   done.at = answer.at;

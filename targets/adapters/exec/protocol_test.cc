@@ -50,7 +50,6 @@ TEST(ExecProtocol, ARequestSaysWhatIsAskedOfWhom) {
        R"({"id":7,"f":"write","key":"k1","value":5,"expected":"v\"1",)"},
   };
   for (const auto& row : rows) EXPECT_EQ(request_line(7, row.op, kTo), row.begin + to);
-  EXPECT_EQ(cancel_line(9), "{\"cancel\":9}\n");
 }
 
 TEST(ExecProtocol, AnAnswerCompletesItsOperation) {
@@ -113,8 +112,27 @@ TEST(ExecProtocol, AnItemOfAStreamIsNoEnd) {
   const auto event = parse_answer(R"({"id":9,"event":{"key":"k"}})");
   ASSERT_TRUE(event.ok());
   EXPECT_TRUE(event->event.has_value());
-  EXPECT_TRUE(is_stream(f::watch));
-  EXPECT_FALSE(is_stream(f::read));
+}
+
+TEST(ExecProtocol, ATransactionCarriesItsGuardsAndTokens) {
+  Op txn = invocation(f::txn, R"([["w","a",1]])");
+  txn.extra = value(R"({"guards":[["a",4]]})");
+  EXPECT_THAT(request_line(7, txn, kTo), HasSubstr(R"("guards":[["a",4]])"));
+  EXPECT_EQ(completed(txn, R"({"id":7,"type":"ok","revisions":[["a","2.1"]]})")->extra,
+            value(R"({"revisions":[["a","2.1"]]})"));
+  EXPECT_EQ(completed(txn, R"({"id":7,"type":"fail","error":{"key":"a"}})")->error->extra["key"], Value("a"));
+  EXPECT_FALSE(completed(txn, R"({"id":7,"type":"ok","revisions":[3]})").ok());
+}
+
+TEST(ExecProtocol, ListsAreSortedAndMalformedResultsRejected) {
+  const auto answered = [](const char* name, const std::string& json) {
+    return completed(invocation(Symbol(name)), R"({"id":7,"type":"ok","value":)" + json + "}");
+  };
+  EXPECT_EQ(answered("list", R"([["b",1,2],["a",3,null]])")->value, value(R"([["a",3,null],["b",1,2]])"));
+  EXPECT_TRUE(answered("hash", R"({"index":3,"hash":"f"})").ok());
+  for (const char* name : {"list", "hash"})
+    for (const char* json : {"null", "[[]]", "[[1,2,3]]", R"([["a",1,[]]])", R"({"index":3})"})
+      EXPECT_FALSE(answered(name, json).ok()) << name << json;
 }
 
 TEST(ExecProtocol, AnAnswerToAWriteRepeatsItsArgumentOrNothing) {

@@ -1,0 +1,60 @@
+#include <gmock/gmock.h>
+
+#include <fstream>
+
+#include "checkers/history/vocabulary.h"
+#include "harness/plan/plan.h"
+#include "harness/suite/certify/records.h"
+#include "results/temp_folder.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay {
+namespace {
+
+// Each test case with its workload, faults, token type and checkers.
+std::vector<std::string> planned_cases(const std::string& target) {
+  CertifyRequest request{.target = target};
+  request.profile = *load_profile("quick");
+  const auto suite = make_suite(request, 0);
+  if (!suite) return {target + ": " + suite.error().message};
+  std::vector<std::string> cases = suite->not_claimed;
+  for (const SuiteCell& cell : suite->cells) {
+    const auto plan = make_plan(cell.cell.spec);
+    if (!plan) return {target + ": " + plan.error().message};
+    const Value header = plan->header();
+    std::string& line = cases.emplace_back(cell.cell.id);
+    for (const char* member :
+         {"workload", "faults", "sequences", "token", "token_kind", "checkers", "extra_checkers"})
+      line += " " + header[member].to_json();
+  }
+  return cases;
+}
+
+TEST(DescribedStore, TheEtcdExampleGetsTheTestCasesOfTheBuiltInTarget) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
+  EXPECT_THAT(planned_cases(ASSAY_SOURCE_DIR "/targets/adapters/examples/etcd/etcd.json"),
+              testing::ElementsAreArray(planned_cases("etcd")));
+}
+
+TEST(DescribedStore, ClaimsFollowOptionsAndWatchesNeedNoTransactions) {
+  TempFolder folder;
+  TestSpec spec;
+  spec.target = folder / "s.json";
+  spec.workload = "watch";
+  std::ofstream(spec.target) << R"({"name": "s", "start": ["true"], "client": ["true"],
+      "ops": ["read", "write", "delete", "list", "watch"], "claims": {"read": "linearizable"},
+      "options": {"mode": {"default": "a",
+                           "claims": {"b": {"read": "sequential", "watch": true}}}}})";
+  const auto unclaimed = make_plan(spec);
+  ASSERT_FALSE(unclaimed.ok());
+  EXPECT_THAT(unclaimed.error().message, testing::HasSubstr("claims.watch"));
+
+  spec.set["s.mode"] = "b";
+  const auto plan = make_plan(spec);
+  ASSERT_TRUE(plan.ok()) << plan.error().message;
+  EXPECT_THAT(plan->load->ops(), testing::ElementsAre(f::write, f::delete_, f::list, f::watch));
+  EXPECT_THAT(plan->header()["extra_checkers"].to_json(), testing::HasSubstr("sequential"));
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,33 @@
+#include "targets/adapters/exec/described_claims.h"
+
+namespace assay::exec {
+
+void override_claims(const Value& json, Claims& claims) {
+  if (json["read"].is_string()) claims.read = json["read"].as_text();
+  if (json["durable"].is_string()) claims.durable = json["durable"].as_text();
+  claims.quorum_reads = json.bool_or("quorum_reads", claims.quorum_reads);
+  claims.guarded_write = json.bool_or("guarded_write", claims.guarded_write);
+  claims.orderable = json.bool_or("orderable", claims.orderable);
+  claims.watch = json.bool_or("watch", claims.watch);
+  claims.compacts = json.bool_or("compacts", claims.compacts);
+}
+
+Claims claims_with_settings(Claims claims, const Value& options, const TargetSettings& settings) {
+  for (const auto& [name, value] : settings) {
+    const Value& by_value = options[name]["claims"];
+    override_claims(by_value[value], claims);
+    if (name == "token" && by_value.is_object()) claims.token_kind = value;
+  }
+  return claims;
+}
+
+std::vector<std::string> described_token_kinds(const Value& options) {
+  const Value& token = options["token"];
+  if (!token["claims"].is_object()) return {};
+  std::vector<std::string> kinds{std::string(token["default"].as_text())};
+  for (const auto& [kind, claims] : token["claims"].as_object())
+    if (kind.text() != kinds.front()) kinds.emplace_back(kind.text());
+  return kinds;
+}
+
+}  // namespace assay::exec

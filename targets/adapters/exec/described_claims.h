@@ -1,0 +1,18 @@
+// What a described store claims under given settings. JSON arguments have passed the
+// description's schema.
+#pragma once
+
+#include "targets/api/target.h"
+
+namespace assay::exec {
+
+// Overrides the claims that `json` names and that an option may change.
+void override_claims(const Value& json, Claims& claims);
+
+// `options` is the description's member of that name.
+Claims claims_with_settings(Claims claims, const Value& options, const TargetSettings& settings);
+
+// The values of the option "token", its default first; none unless it lists claims by value.
+std::vector<std::string> described_token_kinds(const Value& options);
+
+}  // namespace assay::exec
