@@ -12,11 +12,11 @@
 // Requests carry a numeric id and the word `do`; the reply carries the id and either "ok":true with
 // fields, or "error" (one line). Replies come in any order. Times are in milliseconds.
 //   beat                                          a sign of life; the reply is the agent's
-//   run     argv [env cwd stdin deadline_ms stdout_max stderr_max]
+//   run     argv [env cwd user stdin deadline_ms stdout_max stderr_max]
 //                                                 -> code | signal, timed_out, stdout, stderr,
 //                                                    stdout_cut, stderr_cut; what is left of the
 //                                                    command's process group is killed at its end
-//   remedy  name argv [env cwd]                   a command that undoes something; from now on the
+//   remedy  name argv [env cwd user]              a command that undoes something; from now on the
 //                                                 agent runs it when it ends, however it ends,
 //                                                 before it stops the daemons, if the name was not
 //                                                 forgotten. Replaces the one of that name
@@ -24,7 +24,7 @@
 //   undo                                          ends the commands under way and runs the remedies
 //                                                 now; -> ends {name: "" or why not}. Those that
 //                                                 did not succeed are run again at the agent's end
-//   start   name argv log [env cwd]               -> pid; a daemon in a session of its own
+//   start   name argv log [env cwd user]          -> pid; a daemon in a session of its own
 //   kill    name                                  -> running (was it), code | signal; once the
 //                                                    whole process group is gone
 //   stop    name [grace_ms]                       as kill, SIGTERM first; forced: it took SIGKILL

@@ -96,7 +96,8 @@ void Agent::do_beat(Request, const Responder& responder) { responder.ok(); }
 void Agent::do_run(Request request, const Responder& responder) {
   ChildSpec spec{.argv = request.at("argv"),
                  .env = request.value("env", StringMap()),
-                 .cwd = request.value("cwd", "")};
+                 .cwd = request.value("cwd", ""),
+                 .user = request.value("user", "")};
   const std::string input = request.value("stdin", "");
   if (!input.empty()) spec.in = text_file(input);
   const CommandLimits limits{milliseconds_of(request, "deadline_ms", 60'000),
@@ -118,7 +119,8 @@ void Agent::do_run(Request request, const Responder& responder) {
 void Agent::do_remedy(Request request, const Responder& responder) {
   remedies_[request.at("name")] = {.argv = request.at("argv"),
                                    .env = request.value("env", StringMap()),
-                                   .cwd = request.value("cwd", "")};
+                                   .cwd = request.value("cwd", ""),
+                                   .user = request.value("user", "")};
   responder.ok();
 }
 
@@ -135,7 +137,8 @@ void Agent::do_undo(Request, const Responder& responder) {
 void Agent::do_start(Request request, const Responder& responder) {
   const ChildSpec spec{.argv = request.at("argv"),
                        .env = request.value("env", StringMap()),
-                       .cwd = request.value("cwd", "")};
+                       .cwd = request.value("cwd", ""),
+                       .user = request.value("user", "")};
   daemons_.start(request.at("name"), spec, request.value("log", ""), responder);
 }
 

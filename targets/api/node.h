@@ -29,6 +29,7 @@ struct DaemonSpec {
   std::map<std::string, std::string> env;  // on top of the agent's, which carries the run's mark
   std::string cwd;                         // must exist; empty: the agent's
   std::string log_path;                    // stdout and stderr are appended; empty: they are lost
+  std::string user;                        // to run as; empty: the agent's
 };
 
 struct ProcessEnd {
@@ -91,6 +92,7 @@ struct CommandSpec {
   std::string cwd;
   std::string input;
   Nanos deadline = seconds(60);  // then SIGKILL
+  std::string user;              // to run as; empty: the agent's
 };
 
 struct CommandOutput {

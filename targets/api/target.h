@@ -33,6 +33,7 @@ struct NodeInfo {
   int peer_port = 0;
   std::string folder;   // its own folder on the node: data and logs
   std::string bin_dir;  // programs of ours on the node; empty: where Layout says
+  std::string local_folder;  // its folder on the driver's machine, if that is not `folder`
 };
 
 // As in URLs: "10.0.0.1:2379", "[fd00::1]:2379".
@@ -148,6 +149,8 @@ inline std::string program_on(const Layout& layout, const NodeInfo& node,
 // Option and value, as `--set target.option=value` says them.
 using TargetSettings = std::vector<std::pair<std::string, std::string>>;
 
+enum class Placement : uint8_t { kThisMachine, kHosts };
+
 class Target {
  public:
   virtual ~Target() = default;
@@ -173,6 +176,8 @@ class Target {
   virtual Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const = 0;
   // Commands that a node runs, in this order, before its daemon's first start; each must exit 0.
   virtual std::vector<CommandSpec> preparations(const Layout&, const NodeInfo&) const { return {}; }
+  // Runs on the first node once all daemons have been started, until it exits 0.
+  virtual std::optional<CommandSpec> bootstrap(const Layout&) const { return {}; }
   // Commands that ask its daemon to end, at the end of the run; SIGTERM follows.
   virtual std::vector<CommandSpec> farewells(const Layout&, const NodeInfo&) const { return {}; }
   // Faults of its own, and what a node runs for one of them.
@@ -190,6 +195,17 @@ class Target {
   virtual Nanos ready_within() const { return seconds(10); }
   // An input error where its settings do not fit so many nodes.
   virtual Result<void> fits(int /*nodes*/) const { return {}; }
+  // Says where its nodes will run. An error names what this machine lacks for that.
+  virtual Result<void> place(Placement) { return {}; }
+  // How many consecutive ports a node needs, from its client port on.
+  virtual int ports() const { return 2; }
+  // Files of this machine that are copied into NodeInfo::bin_dir of SSH hosts.
+  virtual std::vector<std::string> uploads() const { return {}; }
+  // Glob patterns, absolute or relative to the node's folder, of the files outside its data folder
+  // that a daemon may write. Any other one voids a power loss. Empty: this is not checked.
+  virtual std::vector<std::string> scratch_files(const Layout&, const NodeInfo&) const { return {}; }
+  // Prints the store's version on its first line; empty: there is none.
+  virtual std::vector<std::string> version_command() const { return {}; }
   // Files whose hashes name the version under test.
   virtual std::vector<std::string> binaries(const Layout& layout) const = 0;
 
@@ -224,6 +240,7 @@ struct TargetInfo {
   // The settings hold every option, with its default where nothing was set.
   using Settings = TargetSettings;
   std::function<Result<std::unique_ptr<Target>>(const Settings&, uint64_t seed)> make;
+  bool described = false;  // made from a description
 };
 
 // The targets, in the order in which they are shown (targets/registry.cc).

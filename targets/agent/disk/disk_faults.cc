@@ -4,10 +4,12 @@
 #include <stdlib.h>
 
 #include <filesystem>
+#include <optional>
 #include <utility>
 
 #include "targets/agent/disk/disk_mount.h"
 #include "targets/agent/disk/disk_program.h"
+#include "targets/agent/disk/stray_files.h"
 #include "targets/agent/node_fault.h"
 
 namespace assay::agent {
@@ -81,6 +83,7 @@ class PowerLoss : public DiskFault {
 
   void prepare(const Settings& settings, Done<Environment> done) override {
     folder_ = setting(settings, "folder", context_.data_folder.c_str());
+    scratch_ = setting(settings, "scratch", "");
     DiskFault::prepare(settings, [this, names = setting(settings, "names", "journal"),
                                   done = std::move(done)](Result<Environment> mounted) {
       if (!mounted) return done(std::move(mounted));
@@ -89,10 +92,15 @@ class PowerLoss : public DiskFault {
     });
   }
 
+  void started(const std::string&, pid_t) override {
+    if (!strays_ && !scratch_.empty()) strays_.emplace(folder_, scratch_);
+  }
+
   // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
   // torn writes show, and on a fast disk it would rarely happen by chance.
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
     folder_used_ = folder_used_ || holds_a_file(folder_);
+    if (strays_ && stray_.empty()) stray_ = strays_->find(context_.daemons.tree(daemon));
     const Nanos hang = milliseconds(strtoll(setting(settings, "hang_ms", "0").c_str(), nullptr, 10));
     if (hang == Nanos{} || skipped()) return cut_power(settings, daemon, Extinction(), done);
     if (const auto told = disk_->ask("hang"); !told) return done(told.error());
@@ -125,6 +133,11 @@ class PowerLoss : public DiskFault {
         return done(FaultSeen{.installed = true,
                               .evidence = "the store has no file in {folder}/data, the only directory "
                                           "that loses power"});
+      if (!stray_.empty())
+        return done(FaultSeen{.installed = true,
+                              .evidence = "the store writes outside {folder}/data, the only directory "
+                                          "that loses power: move " + stray_ +
+                                          " there, or list it in \"scratch\" if it holds no data"});
       lost_ = leader != 0;
       done(FaultSeen{.installed = true,
                      .bit = lost_,
@@ -139,7 +152,9 @@ class PowerLoss : public DiskFault {
   }
 
  private:
-  std::string folder_;
+  std::string folder_, scratch_;
+  std::optional<StrayFiles> strays_;
+  std::string stray_;  // the first one found
   bool folder_used_ = false;
   uint64_t losses_ = 0;
   bool lost_ = false;

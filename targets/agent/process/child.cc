@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <grp.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -14,6 +15,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
+#include <sstream>
 
 namespace assay::agent {
 namespace {
@@ -58,12 +61,35 @@ void reset_signals() {
   sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
+struct Account {
+  uid_t uid = 0;
+  std::vector<gid_t> groups;  // the primary one first
+};
+
+// Asks id(1): a static program cannot load the host's name services.
+Result<Account> find_account(const std::string& user) {
+  const auto ids = run_tool({"sh", "-c", R"(id -u -- "$0" && id -G -- "$0")", user});
+  Account account;
+  std::istringstream numbers(ids ? ids->out : "");
+  numbers >> account.uid;
+  for (gid_t group = 0; numbers >> group;) account.groups.push_back(group);
+  if (account.groups.empty()) return environment_error("cannot find the user " + user);
+  return account;
+}
+
+bool switch_to(const Account& account) {
+  return account.uid == geteuid() ||
+         (setgroups(account.groups.size(), account.groups.data()) == 0 &&
+          setgid(account.groups[0]) == 0 && setuid(account.uid) == 0);
+}
+
 struct Prepared {
   const ChildSpec& spec;
   std::string program;
   std::vector<char*> argv, env;
   int nothing, report;  // descriptors above 2
   pid_t parent;
+  std::optional<Account> account;
 };
 
 // Runs in the child. Says on `report` (closed by a successful exec) why it could not go on.
@@ -75,6 +101,7 @@ struct Prepared {
     _exit(127);
   };
   setsid();
+  if (child.account && !switch_to(*child.account)) give_up(child.report);  // clears PDEATHSIG
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != child.parent) _exit(127);  // it ended before the line above
   reset_signals();
@@ -136,6 +163,11 @@ Result<pid_t> spawn(const ChildSpec& spec) {
     if (child.program.empty())
       return environment_error("cannot run " + spec.argv[0] + ": not found in PATH");
   }
+  if (!spec.user.empty()) {
+    auto account = find_account(spec.user);
+    if (!account) return account.error();
+    child.account = std::move(*account);
+  }
   child.argv = pointers(spec.argv);
   child.env = pointers(env);
   child.parent = getpid();
@@ -156,7 +188,8 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   if (n == 0) return pid;
   while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
   }
-  const std::string what = spec.body ? "child" : child.program;
+  const std::string what =
+      (spec.body ? "child" : child.program) + (spec.user.empty() ? "" : " as " + spec.user);
   return system_error("cannot run " + what + (spec.cwd.empty() ? "" : " in " + spec.cwd), error);
 }
 

@@ -22,6 +22,7 @@ struct ChildSpec {
   std::string cwd;                         // empty: the caller's
   int in = -1, out = -1, err = -1;         // -1: nothing to read, and output goes nowhere
   std::function<int()> body;  // instead of argv: runs in the child; returns its exit code
+  std::string user;           // to run as, with its groups; empty: the caller's
 };
 
 // Returns after the program has been executed, or says why it could not be. The child's pid is

@@ -145,6 +145,7 @@ void AgentNode::start(const DaemonSpec& spec, Done<int> done) {
        {"argv", spec.argv},
        {"env", spec.env},
        {"cwd", spec.cwd},
+       {"user", spec.user},
        {"log", spec.log_path}},
       reading<int>(std::move(done), [](const Json& reply) { return reply.at("pid").get<int>(); }));
 }
@@ -277,6 +278,7 @@ void AgentNode::run(const CommandSpec& command, Done<CommandOutput> done) {
              {{"argv", command.argv},
               {"env", command.env},
               {"cwd", command.cwd},
+              {"user", command.user},
               {"stdin", command.input},
               {"deadline_ms", to_ms(command.deadline)}},
              reading<CommandOutput>(std::move(done), read_output));
@@ -284,7 +286,8 @@ void AgentNode::run(const CommandSpec& command, Done<CommandOutput> done) {
 
 void AgentNode::remedy(const std::string& name, const CommandSpec& command, Done<void> done) {
   link_->ask("remedy",
-             {{"name", name}, {"argv", command.argv}, {"env", command.env}, {"cwd", command.cwd}},
+             {{"name", name}, {"argv", command.argv}, {"env", command.env}, {"cwd", command.cwd},
+              {"user", command.user}},
              nothing(std::move(done)));
 }
 

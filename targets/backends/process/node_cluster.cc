@@ -13,6 +13,7 @@ namespace assay {
 namespace {
 
 constexpr Nanos kPoll = milliseconds(50);    // between two questions whether a daemon answers
+constexpr Nanos kBootstrapPause = milliseconds(250);  // between two attempts
 constexpr Nanos kGrace = seconds(2);         // of a daemon that is asked to end
 constexpr Nanos kOwnBegins = seconds(5);     // until a fault of the store's own is in force
 constexpr Nanos kOwnEnds = seconds(10);      // until it is not any more, once its daemon is ready
@@ -217,6 +218,8 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
     if (first == options.prepared.size()) return answer<void>(std::move(done), Result<void>());
     NodeFault fault = options.prepared[first];
     fault.settings["folder"] = layout.nodes[node].folder + "/data";
+    for (const std::string& pattern : target.scratch_files(layout, layout.nodes[node]))
+      fault.settings["scratch"] += pattern + "\n";
     members[node].hand->prepare_fault(
         fault, [self = shared_from_this(), node, first, done = std::move(done)](const auto& env) {
           if (!env) return done(env.error());
@@ -252,6 +255,25 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
             return done(environment_error(why));
           self->run(node, rest, done);
         });
+  }
+
+  // Repeated until it succeeds, because a daemon that runs may not be listening yet.
+  void bootstrap(const CommandSpec& command, Nanos limit, const Callback<void>& done) {
+    const auto again = [self = shared_from_this(), command, done](Nanos until) {
+      self->loop.at(self->loop.now() + kBootstrapPause,
+                    [self, command, until, done] { self->bootstrap(command, until, done); });
+    };
+    if (closing) return done(environment_error("bootstrap: the run has ended"));
+    for (const Member& member : members) {
+      if (member.running) continue;
+      if (member.starting) return again(loop.now() + options.ready_within);
+      return done(environment_error("bootstrap: " + member.hand->name() + " is not running"));
+    }
+    run(0, {command}, [self = shared_from_this(), limit, again, done](const Result<void>& ran) {
+      if (ran) return done(ran);
+      if (self->loop.now() < limit) return again(limit);
+      done(environment_error("bootstrap: " + ran.error().message));
+    });
   }
 
   // Asks for its status until it answers, it dies, or the time is up.
@@ -518,16 +540,29 @@ NodeCluster::NodeCluster(Loop& loop, Target& target, const Layout& layout,
 NodeCluster::~NodeCluster() { state_->closing = true; }
 
 void NodeCluster::set_up(Callback<void> done) {
-  const auto left = std::make_shared<size_t>(state_->members.size());
-  const auto problem = std::make_shared<std::optional<Error>>();
+  struct Progress {
+    size_t left;
+    std::optional<Error> failure, silence;  // a failure is the likely cause of a silent node
+  };
+  const auto bootstrap = state_->target.bootstrap(state_->layout);
+  const auto progress =
+      std::make_shared<Progress>(Progress{state_->members.size() + (bootstrap ? 1 : 0)});
+  const auto finish = [progress, done](const Result<void>& step) {
+    if (!step && !progress->failure) progress->failure = step.error();
+    if (--progress->left > 0) return;
+    const auto& problem = progress->failure ? progress->failure : progress->silence;
+    problem ? done(*problem) : done({});
+  };
   for (const NodeInfo& node : state_->layout.nodes) {
-    start(node.index, [left, problem, done](Result<Effect> effect) {
-      if (!effect && !*problem) *problem = effect.error();
-      if (effect && !effect->bit && !*problem) *problem = environment_error(effect->evidence);
-      if (--*left > 0) return;
-      *problem ? done(**problem) : done({});
+    start(node.index, [progress, finish](Result<Effect> effect) {
+      if (!effect) return finish(effect.error());
+      if (!effect->bit && !progress->silence) progress->silence = environment_error(effect->evidence);
+      finish({});
     });
   }
+  // Alongside the wait for answers: some stores answer only after it.
+  if (bootstrap)
+    state_->bootstrap(*bootstrap, state_->loop.now() + state_->options.ready_within, finish);
 }
 
 void NodeCluster::close(Hurry hurry, std::function<void()> done) {

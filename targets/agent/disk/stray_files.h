@@ -1,0 +1,35 @@
+// Finds data that a store keeps outside its data folder, where a power loss does not reach it.
+#pragma once
+
+#include <sys/types.h>
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace assay::agent {
+
+class StrayFiles {
+ public:
+  // `scratch`: glob patterns of files and folders that hold no data, one per line, absolute or
+  // relative to the node's folder, which is the parent of `data_folder`.
+  StrayFiles(const std::string& data_folder, const std::string& scratch);
+
+  // A non-empty file that has changed in the node's folder since construction, or that one of the
+  // processes has open or mapped for writing anywhere; empty if there is none.
+  std::string find(const std::vector<pid_t>& processes) const;
+
+ private:
+  using WriteTimes = std::map<std::filesystem::path, std::filesystem::file_time_type>;
+
+  bool is_exempt(const std::filesystem::path& path) const;
+  bool holds_data(const std::filesystem::path& path) const;
+  WriteTimes scan() const;
+
+  std::filesystem::path node_folder_;
+  std::vector<std::string> exempt_;
+  WriteTimes initial_;
+};
+
+}  // namespace assay::agent
