@@ -21,6 +21,11 @@ set(shared ${CMAKE_INSTALL_DATADIR}/assay)
 install(DIRECTORY targets/adapters/examples harness/suite/profiles DESTINATION ${shared}
         USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY checkers/models/example/ DESTINATION ${shared}/examples/counter PATTERN test.sh EXCLUDE)
+# assay looks for shipped descriptions relative to itself, in the build tree too.
+install(DIRECTORY targets/adapters/shipped/ DESTINATION share/assay/targets
+        USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/assay)
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/shipped ${PROJECT_BINARY_DIR}/share/assay/targets SYMBOLIC)
 install(PROGRAMS checkers/verify_proof.py DESTINATION ${shared})
 # Parts of these are linked into the programs or bundled with them.
 file(GLOB notices /usr/share/doc/lib*/copyright /usr/share/doc/nlohmann*/copyright /usr/share/doc/zlib*/copyright)
@@ -39,7 +44,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "iproute2, nftables, iptables")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libfaketime")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3, openssh-server, etcd-server, redis-server, redis-sentinel")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3, openssh-server, etcd-server, redis-server, redis-sentinel, zookeeper, python3-kazoo")
 if(PROJECT_IS_TOP_LEVEL)
   include(CPack)
 endif()

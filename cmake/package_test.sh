@@ -14,6 +14,7 @@ tar -C 'my tools' --strip-components=1 -xzf assay-*.tar.gz
 
 for prefix in deb/usr 'my tools'; do
   "$prefix/bin/assay" --version | grep '^assay [0-9]'
+  "$prefix/bin/assay" list targets | grep 'zookeeper.reads'
   grep -q certify "$prefix/share/man/man1/assay.1"
   bash -c '. "$0" && complete -p assay' "$prefix/share/bash-completion/completions/assay"
   test -f "$prefix/share/assay/examples/copies/copies.json"

@@ -23,6 +23,14 @@ bool is_word(std::string_view text) {
   });
 }
 
+std::optional<std::string> file_text(const std::string& file) {
+  std::ifstream stream(file);
+  std::ostringstream text;
+  std::error_code ignored;
+  if (!stream || fs::is_directory(file, ignored) || !(text << stream.rdbuf())) return std::nullopt;
+  return text.str();
+}
+
 // Reads a document that fits the schema; what a schema cannot say is judged here. Keeps the first
 // error.
 class Reader {
@@ -37,6 +45,7 @@ class Reader {
     word(d.name, {"name"}, false);
     d.summary = json.text_or("summary", "the store described in " + file_);
     options(json["options"], d);
+    deployment(json, d);
     d.start = command(json, {"start"});
     for (const auto& [name, value] : members(json["env"])) {
       d.env[std::string(name.text())] = value.as_text();
@@ -97,7 +106,7 @@ class Reader {
   void filled(const Value& text, const Path& path) {
     static const Layout layout{
         .nodes = {{0, "n1", "10.0.0.1", 1, 2, "/n1"}, {1, "n2", "10.0.0.2", 1, 2, "/n2"}}};
-    auto done = fill(text.as_text(), {layout, layout.nodes[0], file_, settings_});
+    auto done = fill(text.as_text(), {layout, layout.nodes[0], file_, settings_, ports_, paths_});
     if (!done) wrong(path, done.error().message);
   }
 
@@ -127,10 +136,71 @@ class Reader {
     return fallback;
   }
 
+  std::string text_with_placeholders(const Value& value, const Path& path) {
+    if (!value.is_string()) return "";
+    filled(value, path);
+    return std::string(value.as_text());
+  }
+
+  void deployment(const Value& json, Description& d) {
+    for (const auto& [name, file] : members(json["requires"]))
+      d.required.push_back(required_file(std::string(name.text()), file));
+    for (const RequiredFile& file : d.required) paths_.emplace_back(file.name, file.path);
+    for (const Value& port : items(json["ports"])) {
+      const Path path{"ports", std::to_string(ports_.size())};
+      word(port.as_text(), path, false);
+      if (std::find(ports_.begin(), ports_.end(), port.as_text()) != ports_.end())
+        wrong(path, "expected each name once, found a second " + port.to_json());
+      ports_.emplace_back(port.as_text());
+    }
+    d.ports = ports_;
+    for (const auto& daemon : members(json["daemons"])) {
+      const std::string name(daemon.first.text());
+      word(name, {"daemons", name}, true);
+      d.daemons.push_back({name, command(json, {"daemons", name})});
+    }
+    for (const auto& [name, content] : members(json["files"]))
+      d.files.push_back(config_file(std::string(name.text()), content, d.folder));
+    d.endpoints = text_with_placeholders(json["endpoints"], {"endpoints"});
+    d.user = text_with_placeholders(json["user"], {"user"});
+    d.scratch = command(json, {"scratch"});
+    d.bootstrap = command(json, {"bootstrap"});
+    d.store_version = command(json, {"store_version"});
+  }
+
+  RequiredFile required_file(const std::string& name, const Value& json) {
+    word(name, {"requires", name}, true);
+    RequiredFile file{name, text_with_placeholders(json["path"], {"requires", name, "path"}),
+                      std::string(json.text_or("hint", ""))};
+    if (json["where"] == Value("driver")) file.where = RequiredFile::Where::kDriver;
+    if (json["where"] == Value("upload")) file.where = RequiredFile::Where::kUpload;
+    return file;
+  }
+
+  ConfigFile config_file(const std::string& name, const Value& json, const std::string& folder) {
+    const fs::path path = fs::path(name).lexically_normal();
+    if (!path.has_filename() || path.is_absolute() || path == "." || *path.begin() == ".." ||
+        name.find('{') != std::string::npos)
+      wrong({"files", name},
+            "expected a plain path relative to the node's folder, found " + Value(name).to_json(), true);
+    ConfigFile file{.path = path};
+    size_t index = 0;
+    for (const Value& line : items(json))
+      file.text += text_with_placeholders(line, {"files", name, std::to_string(index++)}) + "\n";
+    if (json.is_array()) return file;
+    file.source = fs::path(folder) / json["template"].as_text();
+    const Path place{"files", name, "template"};
+    const auto text = file_text(file.source);
+    if (!text) wrong(place, "expected a readable template, found none at " + file.source);
+    file.text = text_with_placeholders(Value(text.value_or("")), place);
+    return file;
+  }
+
   void options(const Value& json, Description& d) {
     for (const auto& [name, option] : members(json)) {
       const std::string text(name.text());
       word(text, {"options", text}, true);
+      for (const Value& value : items(option["values"])) d.option_values[text].emplace_back(value.as_text());
       d.options.push_back({text, std::string(option["default"].as_text()),
                            std::string(option.text_or("summary", "")),
                            option.bool_or("canary", false)});
@@ -181,7 +251,8 @@ class Reader {
 
   std::string_view text_;
   const std::string& file_;
-  TargetInfo::Settings settings_;
+  TargetInfo::Settings settings_, paths_;
+  std::vector<std::string> ports_;
   std::optional<Error> error_;
 };
 
@@ -195,12 +266,9 @@ Result<Description> parse_description(std::string_view text, const std::string& 
 }
 
 Result<Description> read_description(const std::string& file) {
-  std::ifstream stream(file);
-  std::ostringstream text;
-  std::error_code ignored;
-  if (!stream || fs::is_directory(file, ignored) || !(text << stream.rdbuf()))
-    return input_error(file + ": expected a target description, found no readable file");
-  return parse_description(text.str(), file);
+  const auto text = file_text(file);
+  if (!text) return input_error(file + ": expected a target description, found no readable file");
+  return parse_description(*text, file);
 }
 
 }  // namespace assay::exec

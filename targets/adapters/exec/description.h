@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "targets/adapters/exec/daemon_group.h"
 #include "targets/adapters/exec/protocol.h"
 #include "targets/api/target.h"
 
@@ -33,6 +34,22 @@ struct DescribedFault {
   Nanos within = seconds(10);  // that each of them may take
 };
 
+// Written into the node's folder before the first start.
+struct ConfigFile {
+  std::string path;    // relative to that folder
+  std::string text;    // with placeholders
+  std::string source;  // the template file that held the text, if any
+};
+
+// A program or file that must exist: {path:NAME}.
+struct RequiredFile {
+  enum class Where : uint8_t { kNode, kDriver, kUpload };
+  std::string name;
+  std::string path;  // without a slash: a program in PATH
+  std::string hint;  // how to get it
+  Where where = Where::kNode;
+};
+
 struct Description {
   std::string name;
   std::string summary;
@@ -40,6 +57,15 @@ struct Description {
   std::string folder;  // of it, absolute: {bin}
 
   Command start;  // stays in the foreground; in the node's folder
+  std::vector<GroupMember> daemons;  // beside it
+  std::string endpoints;             // if not empty once filled, the cluster runs already
+  std::string user;
+  std::vector<std::string> ports;
+  std::vector<ConfigFile> files;
+  std::vector<RequiredFile> required;
+  std::vector<std::string> scratch;  // Target::scratch_files
+  std::map<std::string, std::vector<std::string>> option_values;  // of options that allow only some
+  Command bootstrap, store_version;
   std::map<std::string, std::string> env;
   Command install, wipe;  // before the first start: wipe, then install
   Command stop;           // at the end of the run; SIGTERM follows

@@ -13,6 +13,38 @@ std::string_view description_schema() {
     "name": {"type": "string"},
     "summary": {"type": "string"},
     "start": {"$ref": "#/$defs/command"},
+    "daemons": {"description": "further servers of each node, which start and stop with it", "type": "object", "additionalProperties": {"$ref": "#/$defs/command"}},
+    "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
+    "user": {"type": "string"},
+    "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
+    "files": {
+      "description": "files to write into the node's folder: their lines, or a template file",
+      "type": "object",
+      "additionalProperties": {
+        "type": ["array", "object"],
+        "items": {"type": "string"},
+        "required": ["template"],
+        "properties": {"template": {"type": "string"}},
+        "additionalProperties": false
+      }
+    },
+    "requires": {
+      "description": "programs and files for {path:NAME}",
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "required": ["path"],
+        "properties": {
+          "path": {"type": "string"},
+          "hint": {"description": "how to get it", "type": "string"},
+          "where": {"enum": ["node", "driver", "upload"]}
+        },
+        "additionalProperties": false
+      }
+    },
+    "scratch": {"description": "glob patterns of files outside {folder}/data that hold no data", "type": "array", "items": {"type": "string"}},
+    "bootstrap": {"$ref": "#/$defs/command"},
+    "store_version": {"$ref": "#/$defs/command"},
     "env": {"type": "object", "additionalProperties": {"type": "string"}},
     "install": {"$ref": "#/$defs/command"},
     "wipe": {"$ref": "#/$defs/command"},
@@ -68,6 +100,7 @@ std::string_view description_schema() {
         "required": ["default"],
         "properties": {
           "default": {"type": "string"},
+          "values": {"description": "the only values allowed", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "summary": {"type": "string"},
           "stress": {"description": "values that force rare paths, such as frequent snapshots; --stress picks one", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "canary": {"type": "boolean"}
@@ -92,7 +125,8 @@ std::string_view description_schema() {
     }
   },
   "additionalProperties": false,
-  "required": ["name", "start", "client", "claims"],
+  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}],
+  "required": ["name", "client", "claims"],
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},
     "duration": {"type": "string"}

@@ -9,19 +9,21 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <filesystem>
 #include <memory>
-#include <set>
 #include <utility>
 
 #include "checkers/history/json_text.h"
+#include "checkers/history/vocabulary.h"
 #include "targets/asio/asio_loop.h"
 #include "targets/adapters/exec/client_pool.h"
+#include "targets/adapters/exec/deployment.h"
 #include "targets/adapters/exec/exec_client.h"
-#include "targets/adapters/exec/placeholders.h"
+#include "targets/adapters/exec/running_cluster.h"
 
 namespace assay::exec {
 namespace {
 
 constexpr Nanos kQuestionDeadline = seconds(1);
+constexpr const char* kAllowCompaction = "allow-compaction";
 constexpr Nanos kDiagnosisMax = seconds(5);
 constexpr Nanos kStatusPatience = seconds(5);  // with a client program that does not answer
 
@@ -39,34 +41,39 @@ struct Question {
   }
 };
 
-class ExecTarget : public Target {
+class ExecTarget : public Deployment {
  public:
   ExecTarget(std::shared_ptr<const Description> description, TargetInfo::Settings settings)
-      : d_(std::move(description)),
-        settings_(std::move(settings)),
+      : Deployment(std::move(description), std::move(settings)),
         errors_(std::shared_ptr<const ErrorTable>(d_, &d_->errors)) {}
+
+  // Uses the cluster at its endpoints, if it has any, instead of starting one.
+  Result<void> attach() {
+    const std::string endpoints = filled_here(d_->endpoints);
+    if (endpoints.empty() && !d_->start.empty()) return {};
+    auto nodes = parse_endpoints(endpoints, d_->name + ".endpoints");
+    if (!nodes) return nodes.error();
+    running_ = std::move(*nodes);
+    key_prefix_ = fresh_prefix();
+    auto attached = std::make_shared<Description>(*d_);
+    attached->claims.election_timeout_min = {};  // the leader may not be among the endpoints
+    attached->claims.compacts = true;
+    const TargetSettings::value_type allowed{kAllowCompaction, "true"};
+    attached->claims.shared = std::find(settings_.begin(), settings_.end(), allowed) == settings_.end();
+    if (attached->claims.shared) std::erase(attached->ops, f::compact);
+    d_ = std::move(attached);
+    return {};
+  }
 
   std::string_view name() const override { return d_->name; }
   std::string protocol() const override { return "client programs, driven by JSON lines over pipes"; }
   bool has_client_programs() const override { return true; }
   Claims claims() const override { return d_->claims; }
   std::vector<Symbol> ops() const override { return d_->ops; }
-  bool has_daemons() const override { return true; }
-  std::string no_routes() const override { return ""; }
+  bool has_daemons() const override { return running_.empty(); }
+  std::vector<NodeInfo> running_nodes() const override { return running_; }
   Nanos ready_within() const override { return d_->ready.within; }
 
-  Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override {
-    DaemonSpec spec;
-    spec.name = d_->name;
-    spec.argv = filled(d_->start, layout, node);
-    spec.env = environment(layout, node);
-    spec.cwd = node.folder;
-    spec.log_path = node.folder + "/" + d_->name + ".log";
-    return spec;
-  }
-  std::vector<CommandSpec> preparations(const Layout& layout, const NodeInfo& node) const override {
-    return commands({&d_->wipe, &d_->install}, layout, node, seconds(60));
-  }
   std::vector<CommandSpec> farewells(const Layout& layout, const NodeInfo& node) const override {
     return commands({&d_->stop}, layout, node, seconds(2));
   }
@@ -87,7 +94,9 @@ class ExecTarget : public Target {
                                     [&](const DescribedFault& f) { return f.kind == kind; });
     ASSAY_CHECK(fault != d_->faults.end(), "no fault %s", kind.c_str());
     const auto make = [&](const Command& command) {
-      return commands({&command}, layout, node, fault->within).at(0);
+      CommandSpec spec = commands({&command}, layout, node, fault->within).at(0);
+      spec.user.clear();  // a fault may need the agent's privileges
+      return spec;
     };
     FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify)};
     if (!fault->end.empty()) made.end = make(fault->end);
@@ -95,19 +104,6 @@ class ExecTarget : public Target {
   }
   std::vector<std::string> logs(const Layout& layout, const NodeInfo& node) const override {
     return filled(d_->logs, layout, node);
-  }
-
-  // The description and the client are part of what a result rests on.
-  std::vector<std::string> binaries(const Layout& layout) const override {
-    std::vector<std::string> files{d_->file};
-    const auto add = [&](const std::string& file) {
-      if (file.find('/') != std::string::npos) files.push_back(file);
-    };
-    add(filled(d_->client, layout, layout.nodes.at(0))[0]);
-    add(filled(d_->start, layout, layout.nodes.at(0))[0]);
-    for (const std::string& file : filled(d_->binaries, layout, layout.nodes.at(0))) add(file);
-    const std::set<std::string> once(files.begin(), files.end());
-    return {once.begin(), once.end()};
   }
 
   void begin(const Layout& layout, Nanos op_timeout, int clients) override {
@@ -118,12 +114,18 @@ class ExecTarget : public Target {
     for (const NodeInfo& node : layout.nodes) {
       nodes_.emplace_back();
       nodes_.back().complaints = std::make_shared<Complaints>();
-      if (!node.folder.empty()) nodes_.back().complaints->path = node.folder + "/client.log";
+      if (!folder_here(node).empty()) nodes_.back().complaints->path = folder_here(node) + "/client.log";
     }
   }
 
   void open_client(Loop& loop, const NodeInfo& node,
                    Callback<std::unique_ptr<Client>> done) override {
+    if (!key_prefix_.empty()) {
+      done = [prefix = key_prefix_, opened = std::move(done)](Result<std::unique_ptr<Client>> client) {
+        if (client) *client = with_key_prefix(std::move(*client), prefix);
+        opened(std::move(client));
+      };
+    }
     const NodeInfo& ours = layout_.nodes[node.index];
     if (node.address == ours.address && node.client_port == ours.client_port)
       return pool(loop, node).take(std::move(done));
@@ -201,44 +203,17 @@ class ExecTarget : public Target {
     std::shared_ptr<Complaints> complaints;
   };
 
-  std::vector<std::string> filled(const std::vector<std::string>& texts, const Layout& layout,
-                                  const NodeInfo& node) const {
-    std::vector<std::string> out;
-    for (const std::string& text : texts) out.push_back(filled(text, layout, node));
-    return out;
-  }
-  std::string filled(const std::string& text, const Layout& layout, const NodeInfo& node) const {
-    auto done = fill(text, {layout, node, d_->folder, settings_});
-    ASSAY_CHECK(done.ok(), "%s", done.error().message.c_str());  // the description was judged
-    return *done;
-  }
-  std::map<std::string, std::string> environment(const Layout& layout, const NodeInfo& node) const {
-    std::map<std::string, std::string> env;
-    for (const auto& [name, text] : d_->env) env[name] = filled(text, layout, node);
-    return env;
-  }
-  std::vector<CommandSpec> commands(std::initializer_list<const Command*> templates,
-                                    const Layout& layout, const NodeInfo& node,
-                                    Nanos deadline) const {
-    std::vector<CommandSpec> out;
-    for (const Command* command : templates) {
-      if (command->empty()) continue;
-      CommandSpec spec;
-      spec.argv = filled(*command, layout, node);
-      spec.env = environment(layout, node);
-      spec.cwd = node.folder;
-      spec.deadline = deadline;
-      out.push_back(std::move(spec));
-    }
-    return out;
+  static const std::string& folder_here(const NodeInfo& node) {
+    return node.local_folder.empty() ? node.folder : node.local_folder;
   }
 
-  // In the node's folder, as its commands are, while that is on this machine.
-  ProgramSpec program(const Command& command, const NodeInfo& node) const {
+  // Runs on this machine, wherever the node is.
+  ProgramSpec program(const Command& command, NodeInfo node) const {
+    node.bin_dir.clear();
     ProgramSpec spec;
     spec.child.argv = filled(command, layout_, node);
     spec.child.env = environment(layout_, node);
-    spec.child.cwd = node.folder;
+    spec.child.cwd = folder_here(layout_.nodes[node.index]);
     spec.complaints = nodes_[node.index].complaints;
     return spec;
   }
@@ -328,7 +303,8 @@ class ExecTarget : public Target {
     if (!status.is_object())
       return environment_error("status: expected an object, found " + status.to_json());
     const Value& leader = status["leader"];
-    if (leader.is_null()) return Value::object({{Symbol("role"), status["role"]}});
+    // A cluster that runs already has its own node names, and other writers.
+    if (leader.is_null() || !has_daemons()) return Value::object({{Symbol("role"), status["role"]}});
     bool known = leader == Value("");
     for (const NodeInfo& node : layout_.nodes) known |= leader == Value(node.name);
     if (known) return status;
@@ -366,8 +342,8 @@ class ExecTarget : public Target {
     });
   }
 
-  std::shared_ptr<const Description> d_;
-  TargetInfo::Settings settings_;
+  std::vector<NodeInfo> running_;
+  std::string key_prefix_;
   std::shared_ptr<const ErrorTable> errors_;
   Layout layout_;
   Nanos op_timeout_ = seconds(1);
@@ -397,24 +373,49 @@ TargetInfo exec_target(Description description) {
   info.name = shared->name;
   info.summary = shared->summary;
   info.options = shared->options;
+  info.described = true;
+  if (!shared->endpoints.empty() && std::count(shared->ops.begin(), shared->ops.end(), f::compact) > 0)
+    info.options.push_back({kAllowCompaction, "false",
+                            "let workloads compact a running cluster, which affects ALL its keys"});
   info.make = [shared](const TargetInfo::Settings& settings,
                        uint64_t) -> Result<std::unique_ptr<Target>> {
+    auto target = std::make_unique<ExecTarget>(shared, settings);
+    if (auto valid = target->check_settings(); !valid) return valid.error();
+    if (auto attached = target->attach(); !attached) return attached.error();
+    if (auto found = target->check_required(RequiredFile::Where::kDriver); !found) return found.error();
     // What depends on the node is known only when there are nodes.
     const bool fixed =
         shared->client[0].find('{') == std::string::npos || shared->client[0].starts_with("{bin}/");
     if (fixed) {
-      Layout layout;
-      layout.nodes.push_back({.name = "n1"});
-      auto file = fill(shared->client[0], {layout, layout.nodes[0], shared->folder, settings});
-      if (!file) return file.error();
-      if (file->find('/') != std::string::npos && !file->starts_with('/'))
+      const std::string file = target->filled_here(shared->client[0]);
+      if (file.find('/') != std::string::npos && !file.starts_with('/'))
         return input_error(shared->file + ": client: expected a program in PATH, or {bin}/" +
-                           *file + ", found \"" + *file + "\"");
-      if (auto there = check_executable(*file, "the client program"); !there) return there.error();
+                           file + ", found \"" + file + "\"");
+      if (auto there = check_executable(file, "the client program"); !there) return there.error();
     }
-    return std::unique_ptr<Target>(std::make_unique<ExecTarget>(shared, settings));
+    return std::unique_ptr<Target>(std::move(target));
   };
   return info;
+}
+
+std::vector<TargetInfo> described_targets(const std::string& folder) {
+  std::vector<TargetInfo> targets;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
+    if (!entry.is_directory(ignored)) continue;
+    const std::string name = entry.path().filename();
+    auto description = read_description(entry.path() / (name + ".json"));
+    if (description) {
+      targets.push_back(exec_target(std::move(*description)));
+      continue;
+    }
+    const auto refuse = [error = description.error()](const TargetSettings&, uint64_t) {
+      return Result<std::unique_ptr<Target>>(error);
+    };
+    targets.push_back({.name = name, .summary = description.error().message, .make = refuse});
+  }
+  std::sort(targets.begin(), targets.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+  return targets;
 }
 
 }  // namespace assay::exec

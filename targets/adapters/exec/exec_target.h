@@ -12,4 +12,7 @@ namespace assay::exec {
 // fails where the client program is not there to be executed.
 TargetInfo exec_target(Description description);
 
+// One for each NAME/NAME.json in the folder, by name. A broken one fails only when it is made.
+std::vector<TargetInfo> described_targets(const std::string& folder);
+
 }  // namespace assay::exec

@@ -6,7 +6,8 @@ namespace assay::exec {
 namespace {
 
 Error expected(const std::string& what, std::string_view found) {
-  return input_error("expected " + what + ", found \"" + std::string(found) + "\"");
+  return input_error("expected " + what + ", found \"" +
+                     std::string(found.substr(0, found.find('\n'))) + "\"");
 }
 
 class Filler {
@@ -21,13 +22,19 @@ class Filler {
     std::string out;
     while (at_ < text_.size() && !(nested && text_[at_] == '}')) {
       const char c = text_[at_++];
-      if (c != '{' && c != '}') {
+      if (c == '$' && at_variable()) {
+        ++at_;
+        auto inner = text(node, true);
+        if (!inner) return inner;
+        if (at_++ == text_.size()) return expected("a } after ${", line());
+        out += "${" + *inner + "}";
+      } else if (c != '{' && c != '}') {
         out += c;
       } else if (at_ < text_.size() && text_[at_] == c) {
         out += c;
         ++at_;
       } else if (c == '}') {
-        return expected("}} for a brace", text_);
+        return expected("}} for a brace", line());
       } else {
         auto filled = placeholder(node, nested);
         if (!filled) return filled;
@@ -37,16 +44,30 @@ class Filler {
     return out;
   }
 
+  // From the start of the line that holds the last brace read.
+  std::string_view line() const {
+    return text_.substr(text_.rfind('\n', text_.find_last_of("{}", at_ - 1)) + 1);
+  }
+
+  // Every placeholder starts with a lower-case letter.
+  bool at_variable() const {
+    if (at_ + 1 >= text_.size() || text_[at_] != '{') return false;
+    const char first = text_[at_ + 1];
+    return first != '{' && (first < 'a' || first > 'z');
+  }
+
   // After its opening brace.
   Result<std::string> placeholder(const NodeInfo& node, bool nested) {
     const size_t start = at_;
     at_ = std::min(text_.find_first_of(":{}", at_), text_.size());
     const std::string_view name = text_.substr(start, at_ - start);
     const std::string_view kind = name.substr(0, name.find('|'));
-    if (at_ == text_.size() || text_[at_] == '{') return expected("a placeholder in braces", text_);
+    if (at_ == text_.size() || text_[at_] == '{') return expected("a placeholder in braces", line());
     if (text_[at_] == ':') {
       ++at_;
-      if (name == "option") return option();
+      if (name == "option") return named("option", here_.options);
+      if (name == "path") return named("path", here_.paths);
+      if (name == "port") return named("port", ports_of(node));
       if (!nested && (kind == "peers" || kind == "others")) return list(name);
       return unknown(name, nested);
     }
@@ -67,18 +88,27 @@ class Filler {
     return unknown(name, nested);
   }
 
-  Result<std::string> option() {
+  TargetSettings ports_of(const NodeInfo& node) const {
+    TargetSettings ports;
+    int port = node.peer_port;
+    for (const std::string& name : here_.ports) ports.emplace_back(name, std::to_string(++port));
+    return ports;
+  }
+
+  Result<std::string> named(const std::string& kind, const TargetSettings& values) {
     const size_t end = std::min(text_.find_first_of("{}", at_), text_.size());
     const std::string_view name = text_.substr(at_, end - at_);
-    if (end == text_.size() || text_[end] == '{') return expected("an option's name and }", text_);
+    if (end == text_.size() || text_[end] == '{')
+      return expected((kind == "option" ? "an " : "a ") + kind + "'s name and }", line());
     at_ = end + 1;
     std::string known;
-    for (const auto& [option, value] : here_.options) {
+    for (const auto& [option, value] : values) {
       if (option == name) return value;
       known += (known.empty() ? "" : ", ") + option;
     }
-    return expected(known.empty() ? "no {option:…}, since there are no options" : "one of " + known,
-                    "{option:" + std::string(name) + "}");
+    return expected(
+        known.empty() ? "no {" + kind + ":…}, since there are no " + kind + "s" : "one of " + known,
+        "{" + kind + ":" + std::string(name) + "}");
   }
 
   Result<std::string> list(std::string_view name) {
@@ -91,7 +121,7 @@ class Filler {
     // An unused one of this node finds the end of FORMAT, and its mistakes, also without others.
     if (auto tried = text(here_.node, true); !tried) return tried;
     const size_t end = at_;
-    if (end == text_.size()) return expected("a } after the format of {peers:…}", text_);
+    if (end == text_.size()) return expected("a } after the format of {peers:…}", line());
     for (const NodeInfo& node : here_.layout.nodes) {
       if (!all && node.index == here_.node.index) continue;
       at_ = format;
@@ -106,8 +136,8 @@ class Filler {
   static Error unknown(std::string_view name, bool nested) {
     return expected(
         std::string("one of {node}, {index}, {address}, {client_port}, {peer_port}, {folder}, "
-                    "{bin}, {nodes}, {option:NAME}") +
-            (nested ? "" : ", {peers:FORMAT}, {others:FORMAT}"),
+                    "{bin}, {nodes}, {option:NAME}, {port:NAME}, {path:NAME}") +
+            (nested ? "" : ", {peers:FORMAT}, {others:FORMAT}") + " or {{ for a brace",
         "{" + std::string(name) + "}");
   }
 

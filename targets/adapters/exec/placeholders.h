@@ -6,12 +6,15 @@
 //   {bin}                       the folder of the description file
 //   {nodes}                     how many nodes there are
 //   {option:NAME}               an option of the description, as --set or its default has it
+//   {port:NAME}                 a named port
+//   {path:NAME}                 a required file, where the command runs
 //   {peers:FORMAT}              FORMAT once for every node, itself among them, joined by commas;
 //   {others:FORMAT}             for every node but itself. In FORMAT the names of the first two
 //                               lines and {folder} are the peer's; its address and peer port are
 //                               those at which this very node reaches it.
 //   {peers|SEPARATOR:FORMAT}    joined by another text, which holds no colon and no brace
 //   {{ }}                       a brace (within a FORMAT only the opening one)
+//   ${VAR}                      stays as it is, unless VAR starts with a lower-case letter
 //
 //   "--cluster={peers:{node}=http://{address}:{peer_port}}"
 #pragma once
@@ -28,6 +31,8 @@ struct Surroundings {
   const NodeInfo& node;
   const std::string& bin;
   const TargetInfo::Settings& options;
+  std::vector<std::string> ports = {};  // names of those that follow the peer port
+  TargetSettings paths = {};
 };
 
 // The text with its placeholders replaced. The error says what was expected and found, without a

@@ -62,6 +62,12 @@ TEST_F(Placeholders, DoubledBracesAreBraces) {
   EXPECT_EQ(text("{others:{{{index}}"), "{2,{3");
 }
 
+TEST_F(Placeholders, ShellVariablesPassThrough) {
+  EXPECT_EQ(text("${HOME} ${1} ${ID:-{node}} ${{lower}} ${index} $"), "${HOME} ${1} ${ID:-n1} ${lower} $1 $");
+  EXPECT_EQ(text("{others:${A}{index}}"), "${A}2,${A}3");
+  EXPECT_THAT(text("${HOME"), HasSubstr("expected a } after ${"));
+}
+
 TEST_F(Placeholders, MistakesSayWhatWasExpected) {
   const struct {
     const char* text;

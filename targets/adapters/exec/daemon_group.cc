@@ -1,0 +1,49 @@
+#include "targets/adapters/exec/daemon_group.h"
+
+#include "checkers/history/formatting.h"
+
+namespace assay::exec {
+namespace {
+
+constexpr const char* kOtherScript = R"sh((
+  {}
+  echo "assay: {} exited with code $?: stopping the node"
+  kill -s KILL 0
+) &
+)sh";
+
+// Only the leader holds the pipe's write end, so the pipe closes however the leader exits.
+constexpr const char* kLeaderScript = R"sh((
+  read -r nothing <lifeline
+  echo "assay: {1} exited: stopping the node"
+  kill -s KILL 0
+) &
+exec 9>lifeline
+rm -f lifeline
+exec {0}
+)sh";
+
+}  // namespace
+
+std::vector<std::string> group_command(const GroupMember& leader,
+                                       const std::vector<GroupMember>& others) {
+  if (others.empty()) return leader.argv;
+  std::vector<std::string> argv{"sh", "-c", "", leader.name};
+  // Arguments are passed as positional parameters, so the shell never parses them.
+  const auto parameters = [&argv](const GroupMember& member) {
+    std::string text;
+    for (const std::string& word : member.argv) {
+      argv.push_back(word);
+      text += fmt::format("\"${{{}}}\" ", argv.size() - 4);
+    }
+    return text;
+  };
+  std::string script = "rm -f lifeline && mkfifo lifeline || exit 1\n";
+  for (const GroupMember& other : others)
+    script += fmt::format(kOtherScript, parameters(other), other.name);
+  script += fmt::format(kLeaderScript, parameters(leader), leader.name);
+  argv[2] = script;
+  return argv;
+}
+
+}  // namespace assay::exec

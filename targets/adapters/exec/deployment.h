@@ -1,0 +1,53 @@
+// A description with its settings applied: the commands and files that put the store on nodes.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "targets/adapters/exec/description.h"
+
+namespace assay::exec {
+
+// Implements the half of Target that needs no Loop.
+class Deployment : public Target {
+ public:
+  Deployment(std::shared_ptr<const Description> description, TargetSettings settings);
+
+  std::string no_routes() const override;
+  int ports() const override;
+  Result<void> place(Placement placement) override;
+  Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override;
+  std::vector<CommandSpec> preparations(const Layout& layout, const NodeInfo& node) const override;
+  std::optional<CommandSpec> bootstrap(const Layout& layout) const override;
+  std::vector<std::string> scratch_files(const Layout& layout, const NodeInfo& node) const override;
+  std::vector<std::string> uploads() const override;
+  std::vector<std::string> version_command() const override;
+  std::vector<std::string> binaries(const Layout& layout) const override;
+
+  // Fills a text for this machine before there are nodes.
+  std::string filled_here(const std::string& text) const;
+  Result<void> check_settings() const;
+  // An error with the hint of the first such file that this machine lacks.
+  Result<void> check_required(RequiredFile::Where where) const;
+
+ protected:
+  // A node with a bin_dir is on an SSH host, and gets that host's paths.
+  std::string filled(const std::string& text, const Layout& layout, const NodeInfo& node) const;
+  Command filled(const Command& texts, const Layout& layout, const NodeInfo& node) const;
+  std::map<std::string, std::string> environment(const Layout& layout, const NodeInfo& node) const;
+  // Leaves out the empty ones.
+  std::vector<CommandSpec> commands(std::initializer_list<const Command*> templates,
+                                    const Layout& layout, const NodeInfo& node,
+                                    Nanos deadline) const;
+
+  std::shared_ptr<const Description> d_;
+  TargetSettings settings_;
+
+ private:
+  std::vector<RequiredFile> required_;  // with filled paths
+  Placement placement_ = Placement::kThisMachine;
+};
+
+}  // namespace assay::exec

@@ -1,0 +1,138 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "checkers/history/json_text.h"
+#include "checkers/history/vocabulary.h"
+#include "targets/adapters/exec/exec_target.h"
+#include "targets/adapters/exec/running_cluster.h"
+#include "targets/agent/process/child.h"
+#include "targets/agent/test_support.h"
+
+namespace assay::exec {
+namespace {
+
+class DeploymentTest : public testing::Test {
+ protected:
+  Result<std::unique_ptr<Target>> make(const std::string& members,
+                                       const TargetSettings& settings = {}) {
+    auto description = parse_description(
+        R"({"name": "s", "client": ["true"], "claims": {"read": "stale"}, )" + members + "}",
+        folder_.path("s.json"));
+    if (!description) return description.error();
+    return exec_target(std::move(*description)).make(settings, 1);
+  }
+  std::string file(const std::string& name, const std::string& text = "x") {
+    std::ofstream(folder_.path(name)) << text;
+    return folder_.path(name);
+  }
+
+  agent::ScratchFolder folder_;
+  Layout layout_{
+      .nodes = {{0, "n1", "127.0.0.1", 10, 11, "/n1"}, {1, "n2", "127.0.0.1", 20, 21, "/n2"}}};
+};
+
+TEST_F(DeploymentTest, ATemplateIsFilledWithNamedPorts) {
+  file("conf.in", "{port:a} {peers:{port:b}}\n");
+  auto made =
+      make(R"("start": ["s"], "ports": ["a", "b"], "files": {"conf": {"template": "conf.in"}})");
+  ASSERT_TRUE(made) << made.error().message;
+  EXPECT_EQ((*made)->ports(), 4);
+  EXPECT_NE((*made)->no_routes(), "");
+  EXPECT_EQ((*made)->preparations(layout_, layout_.nodes[1]).at(0).input, "22 13,23\n");
+}
+
+TEST_F(DeploymentTest, AnUploadIsUsedFromTheHostsCache) {
+  const std::string server = file("server");
+  auto made = make(
+      R"("start": ["{path:s}"], "requires": {"s": {"path": "{bin}/server", "where": "upload"}})");
+  ASSERT_TRUE(made) << made.error().message;
+  EXPECT_THAT((*made)->uploads(), testing::ElementsAre(server));
+  layout_.nodes[1].bin_dir = "/cache";
+  EXPECT_EQ((*made)->daemon(layout_, layout_.nodes[0])->argv[0], server);
+  EXPECT_EQ((*made)->daemon(layout_, layout_.nodes[1])->argv[0], "/cache/server");
+}
+
+TEST_F(DeploymentTest, AMissingProgramComesWithItsHintWhereTheNodeRuns) {
+  auto made =
+      make(R"("start": ["s"], "requires": {"s": {"path": "no-such-store", "hint": "build it"}})");
+  ASSERT_TRUE(made) << made.error().message;
+  const auto here = (*made)->place(Placement::kThisMachine);
+  ASSERT_FALSE(here);
+  EXPECT_EQ(here.error().message, "s: no-such-store not found in PATH: build it");
+  ASSERT_TRUE((*made)->place(Placement::kHosts));
+  const auto there = agent::run_tool((*made)->preparations(layout_, layout_.nodes[0]).at(0).argv);
+  ASSERT_FALSE(there);
+  EXPECT_THAT(there.error().message, testing::EndsWith("not found in PATH: build it"));
+}
+
+TEST_F(DeploymentTest, EveryFileThatIsReferredToIsHashed) {
+  const std::vector<std::string> files{folder_.path("s.json"),
+                                       agent::find_tool("true"),
+                                       file("a.jar"),
+                                       file("b c.jar"),
+                                       file("key"),
+                                       file("conf.in", "key={bin}/key\n")};
+  file("log");
+  auto made = make(
+      R"("start": ["true", "--cp={bin}/a.jar:{bin}/b c.jar", "{bin}/log", "{folder}/etc/passwd"],
+      "logs": ["{bin}/log"], "files": {"conf": {"template": "conf.in"}})");
+  ASSERT_TRUE(made) << made.error().message;
+  EXPECT_THAT((*made)->binaries(layout_), testing::UnorderedElementsAreArray(files));
+}
+
+TEST_F(DeploymentTest, AnOptionTakesOnlyItsValues) {
+  const auto made = make(
+      R"("start": ["s"], "options": {"o": {"default": "a", "values": ["a", "b"]}})", {{"o", "c"}});
+  ASSERT_FALSE(made);
+  EXPECT_EQ(made.error().message, R"(s.o: expected one of a, b, found "c")");
+}
+
+TEST_F(DeploymentTest, EndpointsMakeItASharedRunningCluster) {
+  auto made = make(R"("endpoints": "127.0.0.1:1,[::1]:2")");
+  ASSERT_TRUE(made) << made.error().message;
+  EXPECT_FALSE((*made)->has_daemons());
+  EXPECT_TRUE((*made)->claims().shared);
+  EXPECT_EQ((*made)->running_nodes().at(1).address, "::1");
+  EXPECT_FALSE(make(R"("endpoints": "")"));
+  EXPECT_FALSE(make(R"("endpoints": "127.0.0.1")"));
+}
+
+TEST(DescribedTargets, EveryShippedOneIsValid) {
+  const auto targets = described_targets(ASSAY_BIN_DIR "/../share/assay/targets");
+  ASSERT_FALSE(targets.empty());
+  for (const TargetInfo& target : targets) EXPECT_TRUE(target.described) << target.summary;
+}
+
+TEST(KeyPrefix, IsSeenByTheStoreButNotInTheHistory) {
+  struct Echo : Client {
+    std::string sent;
+    void invoke(const Op& op, std::function<void(Op)> done) override {
+      sent = std::string(op.key.text()) + op.value.to_json() + op.extra.to_json();
+      done(op);
+    }
+  };
+  auto owned = std::make_unique<Echo>();
+  const Echo& store = *owned;
+  const auto client = with_key_prefix(std::move(owned), "p/");
+  const auto sent = [&](Symbol kind, const char* key, const char* value, const char* extra = "{}") {
+    const Op op{.f = kind,
+                .key = Symbol(key),
+                .value = *parse_json(value, ""),
+                .extra = *parse_json(extra, "")};
+    Op back;
+    client->invoke(op, [&back](Op done) { back = std::move(done); });
+    EXPECT_TRUE(back.key == op.key && back.value == op.value && back.extra == op.extra) << value;
+    return store.sent;
+  };
+  EXPECT_EQ(sent(f::write, "k", R"("v")"), R"(p/k"v"{})");
+  EXPECT_EQ(sent(f::list, "", R"([["k","v",1]])"), R"(p/[["p/k","v",1]]{})");
+  EXPECT_EQ(sent(f::txn, "", R"([["w","k","v"]])", R"({"guards":[["g",1]]})"),
+            R"([["w","p/k","v"]]{"guards":[["p/g",1]]})");
+  EXPECT_EQ(sent(f::watch, "", R"({"events":[[1,"k"]],"prefix":""})"),
+            R"({"events":[[1,"p/k"]],"prefix":"p/"}{})");
+}
+
+}  // namespace
+}  // namespace assay::exec
