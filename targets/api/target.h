@@ -149,7 +149,7 @@ inline std::string program_on(const Layout& layout, const NodeInfo& node,
 // Option and value, as `--set target.option=value` says them.
 using TargetSettings = std::vector<std::pair<std::string, std::string>>;
 
-enum class Placement : uint8_t { kThisMachine, kHosts };
+enum class NodePlacement : uint8_t { kThisMachine, kHosts };
 
 class Target {
  public:
@@ -196,7 +196,7 @@ class Target {
   // An input error where its settings do not fit so many nodes.
   virtual Result<void> fits(int /*nodes*/) const { return {}; }
   // Says where its nodes will run. An error names what this machine lacks for that.
-  virtual Result<void> place(Placement) { return {}; }
+  virtual Result<void> place(NodePlacement) { return {}; }
   // How many consecutive ports a node needs, from its client port on.
   virtual int ports() const { return 2; }
   // Files of this machine that are copied into NodeInfo::bin_dir of SSH hosts.

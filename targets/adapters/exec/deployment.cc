@@ -110,11 +110,11 @@ Result<void> Deployment::check_required(Where where) const {
   return {};
 }
 
-Result<void> Deployment::place(Placement placement) {
+Result<void> Deployment::place(NodePlacement placement) {
   placement_ = placement;
   if (!has_daemons()) return {};
   if (auto found = check_required(Where::kUpload); !found) return found;
-  if (placement == Placement::kThisMachine) return check_required(Where::kNode);
+  if (placement == NodePlacement::kThisMachine) return check_required(Where::kNode);
   std::set<std::string> names{"assay-agent"};
   for (const std::string& path : uploads()) {
     if (!names.insert(fs::path(path).filename()).second)
@@ -143,7 +143,7 @@ std::vector<CommandSpec> Deployment::preparations(const Layout& layout,
       steps.push_back(std::move(step));
   };
   for (const RequiredFile& file : required_) {
-    if (placement_ == Placement::kHosts && file.where == Where::kNode)
+    if (placement_ == NodePlacement::kHosts && file.where == Where::kNode)
       steps.push_back({.argv = {"sh", "-c", kCheckFile, "sh", file.path, not_found(file)}});
   }
   const std::string user = filled(d_->user, layout, node);
@@ -215,11 +215,11 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   // The server is named even if it is missing, so that the run records that.
   const std::string server = d_->start.empty() ? "" : filled_here(d_->start[0]);
   if (server.starts_with('/') && !server.starts_with(kNoFolder) &&
-      (placement_ == Placement::kThisMachine || is_hashable(server)))
+      (placement_ == NodePlacement::kThisMachine || is_hashable(server)))
     of_nodes.insert(server);
   // This machine's packages say nothing about those of other hosts.
   for (const std::string& file : of_nodes) {
-    if (has_daemons() && (placement_ == Placement::kThisMachine || file == server ||
+    if (has_daemons() && (placement_ == NodePlacement::kThisMachine || file == server ||
                           file.starts_with(d_->folder + "/")))
       files.insert(file);
   }

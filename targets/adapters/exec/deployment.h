@@ -17,7 +17,7 @@ class Deployment : public Target {
 
   std::string no_routes() const override;
   int ports() const override;
-  Result<void> place(Placement placement) override;
+  Result<void> place(NodePlacement placement) override;
   Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override;
   std::vector<CommandSpec> preparations(const Layout& layout, const NodeInfo& node) const override;
   std::optional<CommandSpec> bootstrap(const Layout& layout) const override;
@@ -47,7 +47,7 @@ class Deployment : public Target {
 
  private:
   std::vector<RequiredFile> required_;  // with filled paths
-  Placement placement_ = Placement::kThisMachine;
+  NodePlacement placement_ = NodePlacement::kThisMachine;
 };
 
 }  // namespace assay::exec

@@ -58,10 +58,10 @@ TEST_F(DeploymentTest, AMissingProgramComesWithItsHintWhereTheNodeRuns) {
   auto made =
       make(R"("start": ["s"], "requires": {"s": {"path": "no-such-store", "hint": "build it"}})");
   ASSERT_TRUE(made) << made.error().message;
-  const auto here = (*made)->place(Placement::kThisMachine);
+  const auto here = (*made)->place(NodePlacement::kThisMachine);
   ASSERT_FALSE(here);
   EXPECT_EQ(here.error().message, "s: no-such-store not found in PATH: build it");
-  ASSERT_TRUE((*made)->place(Placement::kHosts));
+  ASSERT_TRUE((*made)->place(NodePlacement::kHosts));
   const auto there = agent::run_tool((*made)->preparations(layout_, layout_.nodes[0]).at(0).argv);
   ASSERT_FALSE(there);
   EXPECT_THAT(there.error().message, testing::EndsWith("not found in PATH: build it"));
