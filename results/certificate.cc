@@ -198,6 +198,9 @@ Value certificate_to_value(const Certificate& certificate) {
     put(members, name, Value(*text));
   put(members, "seed", Value(static_cast<int64_t>(certificate.seed)));
   put(members, "settings", text_map_to_value(certificate.settings));
+  if (!certificate.store_version.empty()) put(members, "store_version", Value(certificate.store_version));
+  if (!certificate.default_settings.empty())
+    put(members, "default_settings", text_map_to_value(certificate.default_settings));
   Value::Array binaries;
   for (const auto& [name, hash] : certificate.binaries)
     binaries.push_back(Value::object({{Symbol("name"), Value(name)}, {Symbol("hash"), Value(hash)}}));
@@ -233,6 +236,8 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
     *text = text_in(value, member);
   certificate.seed = static_cast<uint64_t>(value.int_or("seed", 0));
   certificate.settings = text_map_from_value(value["settings"]);
+  certificate.store_version = text_in(value, "store_version");
+  certificate.default_settings = text_map_from_value(value["default_settings"]);
   if (value["binaries"].is_array())
     for (const Value& binary : value["binaries"].as_array())
       certificate.binaries.emplace_back(text_in(binary, "name"), text_in(binary, "hash"));

@@ -101,6 +101,8 @@ struct Certificate {
   std::string started;
   std::string host;
   std::vector<std::pair<std::string, std::string>> binaries;  // name, hash
+  std::string store_version;                            // empty: unknown
+  std::map<std::string, std::string> default_settings;  // of the options that are not in `settings`
   uint64_t seed = 0;
   std::string shard;  // "2/4"; empty: the whole
   std::string word;   // of the whole

@@ -396,6 +396,8 @@ constexpr std::string_view kCertificate = R"json({
     "started": {"type": "string"},
     "host": {"type": "string"},
     "shard": {"type": "string"},
+    "store_version": {"type": "string"},
+    "default_settings": {"type": "object", "additionalProperties": {"type": "string"}},
     "honest": {"title": "confidence bound", "type": "string"},
     "seed": {"type": "integer"},
     "settings": {"type": "object", "additionalProperties": {"type": "string"}},

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
+#include "harness/suite/certify/records.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -83,6 +84,56 @@ TEST_F(ExecRun, TheCommandsOfADescriptionAreRunInTheirPlaces) {
   }
   EXPECT_EQ(text_of_file(scratch_.path() + "/results/runs/latest/nodes/n3/diagnose.log"),
             "n3 says nothing new\n(sh exited with 4: n3 says nothing new)\n");
+}
+
+TEST_F(ExecRun, PowerLossProvesNothingOfAStoreThatSplitsItsData) {
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
+  describe(speaking("client"), R"(, "files": {"data/id": ["{index}"]},
+      "daemons": {"wal": ["sh", "-c", "while sleep 0.05; do echo x >>wal; done"]})");
+  const std::string file = scratch_.path() + "/mystore.json";
+  std::string text = text_of_file(file);
+  text.erase(text.find("/data/state"), 5);
+  text.replace(text.find(R"("process")"), 9, R"("sync")");
+  std::ofstream(file) << text;
+  const Ended ended = run({"--time-limit", "2s", "--nemesis", "power-loss:all"});
+  EXPECT_EQ(ended.code, 4) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("the store writes outside {folder}/data"));
+}
+
+TEST_F(ExecRun, TheBootstrapSucceedsOnceBeforeTheNodesAreReady) {
+  describe(speaking("client"), R"(, "files": {"etc/name": ["{node}"]},
+      "daemons": {"helper": ["sh", "-c", "cp etc/name new && mv new up && exec sleep 1000"]},
+      "bootstrap": ["sh", "-c", "cat up >>../formed"], "ready": {"command": ["test", "-s", "../formed"]})");
+  const Ended ended = run({"--time-limit", "2s", "--nemesis", "none"});
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_EQ(text_of_file(scratch_.path() + "/results/runs/latest/nodes/formed"), "n1\n");
+}
+
+TEST_F(ExecRun, AFailedBootstrapIsNamedInsteadOfTheSilentNodes) {
+  describe(speaking("client"), R"(, "bootstrap": ["sh", "-c", "echo no quorum >&2; exit 3"],
+      "ready": {"command": ["false"], "within": "500ms"})");
+  const Ended ended = run({"--time-limit", "2s"});
+  EXPECT_EQ(ended.code, 255);
+  EXPECT_THAT(ended.err, HasSubstr("bootstrap: sh exited with 3: no quorum"));
+}
+
+TEST_F(ExecRun, TheServerRunsAsItsUser) {
+  ASSAY_SKIP_IF(prerequisites::missing_root());
+  std::ofstream(scratch_.path() + "/mystore.json") << R"({"name": "mystore", "user": "nobody",
+      "start": ["sh", "-c", "id -un >data/me && cat data/me"], "client": ["true"], "claims": {"read": "stale"}})";
+  EXPECT_THAT(run({"--time-limit", "2s"}).err, HasSubstr("exited before it responded"));
+  EXPECT_EQ(text_of_file(scratch_.path() + "/results/runs/latest/nodes/n1/mystore.log"), "nobody\n");
+}
+
+TEST_F(ExecRun, ACertificateNamesTheStoresVersionAndDefaults) {
+  describe(speaking("client"), R"(, "store_version": ["echo", "mystore 1.2\nmore"], "options": {"level": {"default": "3"}})");
+  TestSpec spec;
+  spec.target = scratch_.path() + "/mystore.json";
+  Certificate certificate;
+  identify_store(spec, certificate);
+  EXPECT_EQ(certificate.store_version, "mystore 1.2");
+  EXPECT_EQ(certificate.default_settings["mystore.level"], "3");
+  EXPECT_EQ(certificate.binaries.size(), 2u);
 }
 
 TEST_F(ExecRun, AFailedPreparationIsOneClearLine) {

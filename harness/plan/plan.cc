@@ -517,6 +517,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
     plan.spec.set[spec.target + "." + option] = value;
 
   if (auto planned = plan_nodes(plan); !planned) return planned.error();
+  const NodePlacement placement = plan.hosts.empty() ? NodePlacement::kThisMachine : NodePlacement::kHosts;
+  if (auto placed = plan.target->place(placement); !placed) return placed.error();
   plan_workers(plan);
   note_what_nobody_asks_for(plan);
   return plan;

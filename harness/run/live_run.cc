@@ -78,6 +78,7 @@ class LiveRun::Impl {
       return play();
     }
     if (!plan_.starts_nodes) {
+      if (auto attached = attach_to_cluster(plan_, folder_); !attached) return fail(attached.error());
       observe(plan_.layout.nodes);
       observer_->start(kStatusInterval);
       return await_answers();
@@ -113,7 +114,7 @@ class LiveRun::Impl {
                                " does not answer"));
         return true;
       }
-      play();
+      try_clients();
       return true;
     });
   }

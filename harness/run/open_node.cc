@@ -38,6 +38,8 @@ void open_here(RealLoop& loop, const Plan& plan, const RunFolder& folder, const 
 std::vector<std::string> programs_of(const Plan& plan) {
   const std::string& ours = plan.layout.bin_dir;
   std::vector<std::string> programs{ours + "/assay-agent"};
+  for (const std::string& path : plan.target->uploads()) programs.push_back(path);
+  if (plan.target->has_client_programs()) return programs;  // a description names its uploads
   for (const std::string& path : plan.target->binaries(plan.layout))
     if (path.starts_with(ours + "/")) programs.push_back(path);
   return programs;

@@ -78,19 +78,19 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
   const bool host = !remote && !plan.in_private_net();
   int base = remote ? plan.spec.base_port.value_or(kClientPort) : kClientPort;
   if (host) {
-    auto found = free_ports(2 * static_cast<int>(plan.layout.nodes.size()), plan.spec.base_port);
+    auto found = free_ports(plan.target->ports() * static_cast<int>(plan.layout.nodes.size()), plan.spec.base_port);
     if (!found) return found.error();
     base = *found;
   }
   for (NodeInfo& node : plan.layout.nodes) {
     if (!remote) node.address = host ? "127.0.0.1" : node_address(node.index);
-    node.client_port = host ? base + 2 * node.index : base;
+    node.client_port = host ? base + plan.target->ports() * node.index : base;
     node.peer_port = node.client_port + 1;
     auto made = folder.make_node_folder(node.name);
     if (!made) return made.error();
-    if (remote) continue;
     std::error_code error;
-    node.folder = fs::absolute(*made, error);
+    (remote ? node.local_folder : node.folder) = fs::absolute(*made, error);
+    if (remote) continue;
     fs::create_directory(fs::path(node.folder) / "data", error);
     if (error) return environment_error("cannot create " + node.folder + "/data: " + error.message());
   }
@@ -203,6 +203,17 @@ struct Opening {
 };
 
 }  // namespace
+
+Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder) {
+  if (!plan.target->has_client_programs()) return {};
+  for (NodeInfo& node : plan.layout.nodes) {
+    auto made = folder.make_node_folder(node.name);  // for the logs of its clients
+    if (!made) return made.error();
+    node.folder = fs::absolute(*made);
+  }
+  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.clients());
+  return {};
+}
 
 void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
                     NodeClusterOptions::Hooks hooks, Callback<std::unique_ptr<NodeCluster>> done) {

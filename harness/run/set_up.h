@@ -15,4 +15,7 @@ class RealLoop;
 void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
                     NodeClusterOptions::Hooks hooks, Callback<std::unique_ptr<NodeCluster>> done);
 
+// Instead of the above, for a target whose nodes run already.
+Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder);
+
 }  // namespace assay

@@ -13,8 +13,9 @@ namespace assay {
 // An overloaded machine makes a correct store look unavailable. Only the bundled stores are known
 // to be light enough for `per_core`, and a described one needs a process per client besides.
 inline int default_jobs(const std::string& target, double per_core) {
+  const TargetInfo* known = find_target(target);
   if (target != "raft" && target != "memory" && !target.starts_with("naive-"))
-    per_core = std::min(per_core, find_target(target) != nullptr ? 1.0 : 0.5);
+    per_core = std::min(per_core, known != nullptr && !known->described ? 1.0 : 0.5);
   return std::max(1, static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
 }
 

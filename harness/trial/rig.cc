@@ -48,7 +48,11 @@ bool Rig::has_come(const Late<T>& late, Nanos span, const std::string& what) {
 }
 
 bool Rig::set_up() {
-  if (!plan_.starts_nodes) return true;
+  if (!plan_.starts_nodes) {
+    const auto attached = late<void>();
+    *attached = attach_to_cluster(plan_, folder_);
+    return has_come(attached, kBringUp, "attaching to the cluster");
+  }
   const auto cluster = late<std::unique_ptr<NodeCluster>>();
   set_up_cluster(
       loop_, plan_, folder_, hooks(),

@@ -180,9 +180,9 @@ std::string binaries_text(const Certificate& certificate) {
   return joined(told);
 }
 
-std::string settings_text(const Certificate& certificate) {
+std::string settings_text(const std::map<std::string, std::string>& settings) {
   std::vector<std::string> told;
-  for (const auto& [name, value] : certificate.settings) told.push_back(name + "=" + value);
+  for (const auto& [name, value] : settings) told.push_back(name + "=" + value);
   return joined(told);
 }
 
@@ -193,7 +193,9 @@ std::string scope_html(const Certificate& certificate) {
       list += "<div><dt>" + std::string(name) + "</dt><dd>" + text_html(text) + "</dd></div>";
   };
   item("target", certificate.target);
-  item("settings", settings_text(certificate));
+  item("version", certificate.store_version);
+  item("settings", settings_text(certificate.settings));
+  item("defaults", settings_text(certificate.default_settings));
   item("programs", binaries_text(certificate));
   item("contract", certificate.contract);
   item("profile", certificate.profile + (certificate.shard.empty() ? "" : ", shard " + certificate.shard));
@@ -342,7 +344,7 @@ std::string certificate_markdown(const Certificate& certificate) {
   text += failures_markdown(certificate.failures);
   if (certificate.without_known) text += safe(known_failures_note(certificate)) + "\n\n";
   for (const std::string& line : requirement_lines(certificate.requirements)) text += "- " + safe(line) + "\n";
-  if (!certificate.settings.empty()) text += "- settings: " + safe(settings_text(certificate)) + "\n";
+  if (!certificate.settings.empty()) text += "- settings: " + safe(settings_text(certificate.settings)) + "\n";
   for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
   text += "\n| clause | verdict | checker | required faults that took effect | note |\n|---|---|---|---|---|\n";
   for (const CertificateClause& clause : certificate.clauses)
@@ -375,6 +377,7 @@ std::string certificate_text(const Certificate& certificate) {
   const auto list = [&](const char* title, const std::vector<std::string>& lines) {
     if (!lines.empty()) text += fmt::format("{}:\n  {}\n", title, fmt::join(lines, "\n  "));
   };
+  if (!certificate.store_version.empty()) text += "store: " + report::printable(certificate.store_version) + "\n";
   list("evidence", evidence_lines(certificate));
   list("coverage", coverage_lines(certificate));
   std::vector<std::string> detected;  // the others are listed below, with their reasons

@@ -118,7 +118,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   certificate.assay_version = ASSAY_VERSION;
   certificate.started = utc_stamp(std::time(nullptr));
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
-  if (auto programs = programs_of(target_spec(request))) certificate.binaries = *programs;
+  identify_store(target_spec(request), certificate);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
   console.say(certificate_text(certificate) + (written ? folder->path + "/certificate.html" : ""));
@@ -221,6 +221,8 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   certificate.requirements = requirements_of_suite(*request, certificate);
   certificate.assay_version = versions.assay_version;
   certificate.binaries = versions.binaries;
+  certificate.store_version = versions.store_version;
+  certificate.default_settings = versions.default_settings;
   certificate.started = versions.started;
   certificate.host = versions.host;
   if (auto made = make_folders(to); !made) return failed(made.error(), console);

@@ -235,12 +235,15 @@ TEST(MakeCertificate, ItsFileGivesTheSameCertificate) {
   Certificate made = make_certificate(raft(), {}, {cell("a", "valid"), bad});
   made.binaries = {{"assay-raft", "sha256:1"}};
   made.settings = {{"raft.x", "1"}};
+  made.store_version = "store 1.2";
+  made.default_settings = {{"raft.y", "2"}};
   const Value value = certificate_to_value(made);
   auto read = certificate_from_value(value, "certificate.json");
   ASSERT_TRUE(read.ok()) << read.error().message;
   EXPECT_EQ(certificate_to_value(*read), value);
   const auto fits = validate_form(value, "certificate", value.to_json(), "certificate.json");
   EXPECT_TRUE(fits.ok()) << fits.error().message;
+  EXPECT_THAT(certificate_html(*read), testing::AllOf(HasSubstr("store 1.2"), HasSubstr("raft.y=2")));
   EXPECT_THAT(certificate_html(made), HasSubstr("&lt;tags&gt;"));
   EXPECT_THAT(certificate_junit(made), HasSubstr("<failure type=\"invalid\""));
   EXPECT_THAT(certificate_markdown(made), HasSubstr("## INVALID: raft"));

@@ -14,6 +14,7 @@
 #include "results/files.h"
 #include "results/fingerprint.h"
 #include "results/schema.h"
+#include "targets/agent/process/child.h"
 
 namespace assay {
 namespace {
@@ -91,6 +92,26 @@ Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestS
     programs.emplace_back(fs::path(path).filename(), *hash);
   }
   return programs;
+}
+
+void identify_store(const TestSpec& spec, Certificate& certificate) {
+  if (auto programs = programs_of(spec)) certificate.binaries = *programs;
+  const auto info = load_target(spec.target);
+  const auto plan = make_trial_plan(spec);
+  if (!info || !plan || !plan->starts_nodes) return;
+  for (const TargetOption& option : info->options) {
+    const std::string name = info->name + "." + option.name;
+    if (!option.fallback.empty() && !certificate.settings.contains(name))
+      certificate.default_settings[name] = option.fallback;
+  }
+  // SSH hosts may have another version than this machine, unless the store is uploaded.
+  const auto command = plan->target->version_command(), uploads = plan->target->uploads();
+  const bool uploaded =
+      std::find_first_of(command.begin(), command.end(), uploads.begin(), uploads.end()) != command.end();
+  if (command.empty() || (!plan->hosts.empty() && !uploaded)) return;
+  const auto ran = agent::run_tool(command);
+  const std::string text = !ran ? "unknown: " + ran.error().message : ran->out.empty() ? ran->err : ran->out;
+  certificate.store_version = text.substr(0, text.find('\n'));
 }
 
 Result<std::string> key_of(const SuiteCell& cell) {

@@ -13,6 +13,9 @@ namespace assay {
 // The programs under test of a target as it would be started here: name and hash.
 Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestSpec& spec);
 
+// Fills in the store's hashes, version and default settings, as far as this machine knows them.
+void identify_store(const TestSpec& spec, Certificate& certificate);
+
 // A hash of everything that makes a run what it is.
 Result<std::string> key_of(const SuiteCell& cell);
 

@@ -69,6 +69,7 @@ class EtcdTarget : public Target {
   std::vector<Symbol> ops() const override { return kv_client_ops(settings_.tokens); }
   bool has_daemons() const override { return true; }
   TargetSettings drawn() const override { return drawn_; }
+  std::vector<std::string> version_command() const override { return {settings_.program, "--version"}; }
   std::vector<std::string> binaries(const Layout&) const override {
     const std::string program = look_up(settings_.program);
     if (program.empty()) return {};

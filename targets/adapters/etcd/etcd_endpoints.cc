@@ -1,26 +1,16 @@
 #include "targets/adapters/etcd/etcd_endpoints.h"
 
 #include <algorithm>
-#include <charconv>
-#include <random>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/adapters/etcd/etcd_access.h"
 #include "targets/adapters/etcd/etcd_members.h"
+#include "targets/adapters/exec/running_cluster.h"
 
 namespace assay {
 namespace {
-
-// Under it lie the keys of this run alone: what an earlier run left there would be read as an
-// anomaly. So it must not be the seed's.
-std::string fresh_prefix() {
-  std::random_device random;
-  const uint64_t number = static_cast<uint64_t>(random()) << 32 | random();
-  char text[17];
-  return "assay/" + std::string(text, std::to_chars(text, std::end(text), number, 16).ptr) + "/";
-}
 
 enum class Compaction : uint8_t { kForbidden, kAllowed };
 
@@ -32,7 +22,7 @@ class EtcdEndpointsTarget : public Target {
         compaction_(compaction),
         token_kind_(std::move(token_kind)),
         options_{.serializable_reads = serializable_reads,
-                 .key_prefix = fresh_prefix(),
+                 .key_prefix = exec::fresh_prefix(),
                  .tokens = *find_sound_kv_tokens(token_kind_)},
         members_({.applied = false, .strangers = nodes_.size()}) {}
 

@@ -4,30 +4,12 @@
 #include <cstdio>
 
 #include "checkers/history/formatting.h"
+#include "targets/adapters/exec/daemon_group.h"
 
 namespace assay {
 namespace {
 
 constexpr int64_t kFirstDownAfterMs = 30'000;
-
-// Both guards are gone with the group when it is killed or asked to end. The pipe's other end is
-// held by redis-server alone: it closes when that ends, however it ends.
-constexpr const char* kScript = R"(
-rm -f lifeline && mkfifo lifeline || exit 1
-(
-  "$2" sentinel.conf
-  echo "assay: redis-sentinel exited with code $?: stopping the node"
-  kill -s KILL 0
-) &
-(
-  read -r nothing <lifeline
-  echo "assay: redis-server exited: stopping the node"
-  kill -s KILL 0
-) &
-exec 9>lifeline
-rm -f lifeline
-exec "$1" redis.conf
-)";
 
 std::string quoted(const std::string& text) {
   std::string out = "\"";
@@ -113,7 +95,8 @@ std::vector<std::string> sentinel_down_after_command(const SentinelTimes& times)
 }
 
 std::vector<std::string> redis_argv(const std::string& server, const std::string& sentinel) {
-  return {"sh", "-c", kScript, "redis", server, sentinel};
+  return exec::group_command({"redis-server", {server, "redis.conf"}},
+                             {{"redis-sentinel", {sentinel, "sentinel.conf"}}});
 }
 
 }  // namespace assay
