@@ -43,23 +43,20 @@ Prerequisite lab() {
 // Types of the user's own keys. A hosts file may name others.
 Prerequisite keys() {
   const char* home = std::getenv("HOME");
-  std::string usable, rsa;
+  std::string usable;
   std::error_code ignored;
   for (const auto& entry : fs::directory_iterator(fs::path(home ? home : "/") / ".ssh", ignored)) {
     if (entry.path().extension() != ".pub") continue;
     std::ifstream file(entry.path());
     std::string type;
     file >> type;
-    const bool works = type == "ssh-ed25519" || type.starts_with("ecdsa-sha2-nistp");
-    if (!works && type != "ssh-rsa") continue;
-    std::string& list = works ? usable : rsa;
-    list += (list.empty() ? "" : ", ") + entry.path().stem().string();
+    if (type != "ssh-ed25519" && type != "ssh-rsa" && !type.starts_with("ecdsa-sha2-nistp")) continue;
+    usable += (usable.empty() ? "" : ", ") + entry.path().stem().string();
   }
   if (!usable.empty()) return {.what = "SSH keys", .text = usable + " in ~/.ssh"};
   return {.what = "SSH keys",
           .outcome = Outcome::kNote,
-          .text = rsa.empty() ? "no ed25519 or ecdsa key in ~/.ssh"
-                              : rsa + " in ~/.ssh is RSA, and servers reject libssh2's RSA signatures",
+          .text = "no key in ~/.ssh",
           .remedy = "to use SSH hosts, run `ssh-keygen -t ed25519` or set a key in the hosts file"};
 }
 

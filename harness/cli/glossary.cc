@@ -445,7 +445,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "            "
        "{\"address\":\"10.0.0.3\",\"via\":[\"kubectl\",\"exec\",\"-i\",\"db-3\",\"--\"]}]}\n"
        "\"ssh\" names a host in your OpenSSH configuration, and \"via\" is a command prefix that\n"
-       "runs commands on the host. Keys must be ed25519 or ecdsa, and host keys must be\n"
+       "runs commands on the host. Assay uses ssh where libssh2 fails. Host keys must be\n"
        "known. Network and clock faults require root or passwordless sudo (\"sudo\":true).\n"
        "Programs are uploaded once to $HOME/.cache/assay, which `assay clean --hosts FILE`\n"
        "removes. Nothing else remains, even if the driver is killed.\n"

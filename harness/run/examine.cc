@@ -130,7 +130,7 @@ class HostExam : public std::enable_shared_from_this<HostExam> {
   }
 
   void begin() {
-    (host_.via.empty() ? open_ssh_shell : open_via_shell)(
+    open_shell(
         loop_.context(), loop_, host_,
         [self = shared_from_this()](Result<std::shared_ptr<RemoteShell>> shell) {
           if (!shell) return self->give_up("way in", shell.error());
@@ -139,8 +139,10 @@ class HostExam : public std::enable_shared_from_this<HostExam> {
                                                      : "via " + self->host_.via.front(),
                      .needed = true});
           self->shell_ = std::move(*shell);
+          const std::string& fallback = self->shell_->fallback_reason;
+          if (!fallback.empty()) self->add({.what = "transport", .text = "the ssh program, because " + fallback});
           // A command that leads there takes its own time, and nothing tells how much.
-          if (!self->host_.via.empty()) return self->start_agent();
+          if (!self->host_.via.empty() || !fallback.empty()) return self->start_agent();
           self->time_shell(kShellTries, kPatience, kPatience);
         });
   }
