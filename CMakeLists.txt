@@ -101,7 +101,7 @@ assay_module(targets/backends/process DIRS lab local proxy ssh
              DEPS targets_api targets_agent targets_asio_process nlohmann_json::nlohmann_json checkers_history
              ssh2 OpenSSL::Crypto
              TEST_NEEDS assay-agent assay-rehearsal)
-assay_module(targets/adapters/kv DEPS targets_api targets_stores_kv_http)
+assay_module(targets/adapters/kv DEPS targets_api OpenSSL::SSL fmt::fmt targets_stores_kv_http)
 assay_module(targets/adapters/exec DEPS targets_api targets_agent targets_asio nlohmann_json::nlohmann_json fmt::fmt
              TEST_NEEDS exec-rehearsal)
 assay_module(targets DIRS adapters adapters/etcd adapters/redis DEPS targets_adapters_kv targets_adapters_exec hiredis fmt::fmt
@@ -136,7 +136,7 @@ assay_embed(${PROJECT_BINARY_DIR}/index_scripts.cc results/index/page.h index_sc
 target_sources(results_index PRIVATE ${PROJECT_BINARY_DIR}/index_scripts.cc)
 assay_module(harness/cli DEPS harness results_index)
 assay_program(assay harness/cli DEPS harness_cli)
-assay_module(harness/e2e SERIAL SECOND_LANE "SlurmRun.*:RedisRun.*:ExecRun.*:ZooKeeperRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*:*/Designs.*:*/Policies.*"
+assay_module(harness/e2e SERIAL SECOND_LANE "SlurmRun.*:RedisRun.*:SecuredEtcd.*:ExecRun.*:ZooKeeperRun.*:Guide.*:Try.*:*/Mistakes.*:*/NaiveConvicted.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*:*/Designs.*:*/Policies.*"
              DEPS harness_cli TEST_NEEDS programs exec-rehearsal)
 
 # Most of a build is the optimizer's time. Checking and the Raft store's own code keep -O2; code that

@@ -6,7 +6,7 @@ if(Boost_VERSION VERSION_GREATER_EQUAL 1.86)  # from here on Boost.Process is a 
   list(PREPEND boost_process Boost::process)
 endif()
 find_package(fmt 9 REQUIRED)
-find_package(OpenSSL REQUIRED COMPONENTS Crypto)
+find_package(OpenSSL REQUIRED COMPONENTS Crypto SSL)
 # It brings no CMake config. The archive, where there is one: programs need no library at run time.
 find_path(HIREDIS_INCLUDE hiredis/hiredis.h REQUIRED)
 find_library(HIREDIS_LIBRARY NAMES libhiredis.a hiredis REQUIRED)

@@ -7,6 +7,7 @@ if(ASSAY_QUICK OR ASSAY_FUZZ)
     checkers/history/history_test.cc checkers/history/json_text_test.cc
     checkers/cluster/exposure_test.cc checkers/cluster/node_exits_test.cc checkers/cluster/stats_test.cc
     checkers/linearizable/explain/sensitivity_test.cc targets/adapters/etcd/etcd_test.cc
+    harness/e2e/secured_etcd_test.cc results/report/crashes_test.cc
     targets/adapters/etcd/etcd_endpoints_test.cc targets/adapters/redis/redis_test.cc
     targets/adapters/redis/redis_client_test.cc targets/adapters/raft_target_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -17,6 +17,7 @@ const std::vector<Form>& all_forms() {
 
 void collect_logs(const RunFolder& folder, const History& history, const Verdict& verdict,
                   RunInfo& info) {
+  report::read_crash_logs(folder.path(), history, info);
   const auto [from, to] = report::log_window(history, verdict);
   for (const std::string& node : history.header().nodes) {
     auto log = read_node_log(folder.node_log_path(node), node, from, to, kLogLinesPerNode);

@@ -41,6 +41,8 @@ struct RunInfo {
   std::optional<Nanos> check_time;
   std::vector<std::pair<std::string, Nanos>> timings;  // further steps, in order: "start", "load"
 
+  std::vector<NodeLog> crash_logs;  // after a crash: one per log file, with lines if its node crashed
+  std::string link_base;            // the run folder as links name it; empty: the report lies in it
   std::vector<NodeLog> logs;  // around the witness (node_log.h: logs_around)
 
   std::string expected;  // of --expect: "invalid"; empty: none was given

@@ -1,3 +1,4 @@
+#include <filesystem>
 #include <memory>
 #include <optional>
 
@@ -168,6 +169,7 @@ int check_verb(const CheckArgs& args) {
     info.rerun = "assay rerun " + info.folder;
     if (auto kept = keep_verdict(**folder, args, *checked, *signalled.flag()); !kept)
       std::fprintf(stderr, "assay: warning: %s\n", kept.error().message.c_str());
+    info.link_base = std::filesystem::absolute(info.folder);
     collect_logs(**folder, checked->history, checked->verdict, info);
   }
   info.assay_version = ASSAY_VERSION;
@@ -221,6 +223,7 @@ int report_verb(const ReportArgs& args) {
   take_spec(*spec, info);
   info.folder = folder->path();
   info.rerun = "assay rerun " + info.folder;
+  if (out) info.link_base = std::filesystem::absolute(info.folder);
   collect_logs(*folder, *history, *verdict, info);
   const Report report(*history, *verdict, info);
 

@@ -81,7 +81,11 @@ class LiveRun::Impl {
       if (auto attached = attach_to_cluster(plan_, folder_); !attached) return fail(attached.error());
       observe(plan_.layout.nodes);
       observer_->start(kStatusInterval);
-      return await_answers();
+      return plan_.target->check_access(loop_, [this](Result<void> checked) {
+        if (ending_) return;
+        if (!checked) return fail(checked.error());
+        return await_answers();
+      });
     }
     console_.detail("starting " + std::to_string(plan_.layout.nodes.size()) + " nodes");
     set_up_cluster(loop_, plan_, folder_, hooks(),

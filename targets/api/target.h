@@ -213,6 +213,10 @@ class Target {
   // many clients there will be at a time. After end() it holds nothing of the Loop.
   virtual void begin(const Layout&, Nanos /*op_timeout*/, int /*clients*/) {}
   virtual void end() {}
+  // Of a target that runs already, before its nodes are awaited: an error says why it denies access.
+  virtual void check_access(Loop& loop, Callback<void> done) {
+    loop.post([done = std::move(done)] { done({}); });
+  }
   // Once the daemons answer, before the load: an error says why no client could ever work.
   virtual void try_clients(Loop& loop, Callback<void> done) {
     loop.post([done = std::move(done)] { done({}); });

@@ -144,7 +144,8 @@ class PowerLoss : public DiskFault {
                      .evidence = "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
                                  std::to_string(number_in(*lost, "files")) + " files and " +
                                  std::to_string(number_in(*lost, "entries")) +
-                                 " directory entries were unsynced and discarded"});
+                                 " directory entries were unsynced and discarded" +
+                                 lost->substr(std::min(lost->find(':'), lost->size()))});
     });
   }
   void end(Done<FaultSeen> done) override {

@@ -317,6 +317,17 @@ std::string seen() {
   return "ok failed=" + std::to_string(g_trouble.failed) + " refused=" + std::to_string(g_trouble.refused);
 }
 
+// One line of ASCII without ";", which separates the nodes in a fault's evidence.
+std::string list_changes(const std::vector<std::string>& changes) {
+  constexpr size_t kListed = 8;
+  std::string list;
+  for (size_t i = 0; i < std::min(changes.size(), kListed); ++i) list += (i == 0 ? ": " : ", ") + changes[i];
+  if (changes.size() > kListed) list += " and " + std::to_string(changes.size() - kListed) + " more";
+  for (char& c : list)
+    if (c < ' ' || c > '~' || c == ';') c = '?';
+  return list;
+}
+
 std::string obey(const std::string& line) {
   std::istringstream words(line);
   std::string word;
@@ -326,7 +337,7 @@ std::string obey(const std::string& line) {
     const bool torn = static_cast<bool>(words >> seed);
     const LostAtPowerOff lost = g_unsynced->lose(seed, torn);
     return "ok files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
-           std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries);
+           std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) + list_changes(lost.changes);
   }
   if (word == "fail" && words >> g_trouble.op >> g_trouble.calls_left) {
     g_trouble.failed = 0;

@@ -220,6 +220,12 @@ const Script kJournalScripts[] = {
     {"AppendsSinceTheSyncGo", "create a one;fsync a;append a two;create b x;fsync b", "a=onetwo b=x", "a=one b=x"},
 };
 
+TEST_F(DiskProgram, NamesTheFilesThatAPowerLossChanged) {
+  play("mkdir d;create d/a one;create b x;fsync b;fsync d/a;append d/a more;rename b c");
+  EXPECT_EQ(ask("lose"), "ok files=1 bytes=4 torn=0 entries=1: d/a lost 4 bytes, rename of b to c undone");
+  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0");
+}
+
 TEST_F(DiskProgram, WithAJournalEverySyncMakesAllNamesDurable) { lose_after_each(kJournalScripts); }
 
 TEST_F(DiskProgram, ASyncThatHangsWhenThePowerFailsHasSyncedNothing) {

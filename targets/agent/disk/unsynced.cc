@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 
 namespace assay::agent {
 namespace {
@@ -28,6 +29,16 @@ ino_t folder_of(const std::string& path) {
   const size_t slash = path.rfind('/');
   struct stat info {};
   return stat(slash == std::string::npos ? "." : path.substr(0, slash).c_str(), &info) == 0 ? info.st_ino : 0;
+}
+
+// Relative to the working directory; empty if the file has no name there.
+std::string name_in_folder(int fd) {
+  struct stat info {};
+  if (fstat(fd, &info) != 0 || info.st_nlink == 0) return "";
+  std::error_code ignored;
+  const std::string name = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(fd), ignored)
+                               .lexically_relative(std::filesystem::read_symlink("/proc/self/cwd", ignored));
+  return name.starts_with("../") ? "" : name;
 }
 
 void remove_whole(const std::string& path) {
@@ -289,12 +300,18 @@ LostAtPowerOff Unsynced::lose(uint64_t seed, bool torn) {
     lost.bytes += bytes;
     lost.files += bytes > 0;
     lost.torn += kept;
+    if (const std::string name = name_in_folder(file.fd); bytes > 0 && !name.empty())
+      lost.changes.push_back(name + " lost " + std::to_string(bytes) + (kept ? " bytes (torn write)" : " bytes"));
     ::close(file.fd);
   }
   files_.clear();
   for (auto at = entries_.rbegin(); at != entries_.rend(); ++at) {
     undo(*at);
     ++lost.entries;
+    const std::string change = at->kind == Entry::kCreated   ? "creation of "
+                               : at->kind == Entry::kRemoved ? "removal of "
+                                                             : "rename of " + at->from + " to ";
+    lost.changes.push_back(change + at->path + " undone");
   }
   entries_.clear();
   return lost;

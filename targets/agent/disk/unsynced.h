@@ -22,6 +22,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace assay::agent {
 
@@ -30,6 +31,7 @@ struct LostAtPowerOff {
   uint64_t bytes = 0;    // that were overwritten, appended or cut off, and are not any more
   uint64_t torn = 0;     // files that kept a part of what was not synced
   uint64_t entries = 0;  // that were undone
+  std::vector<std::string> changes;  // for people: "wal/1 lost 512 bytes", "creation of tmp undone"
 };
 
 class Unsynced {
