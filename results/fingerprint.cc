@@ -53,6 +53,7 @@ constexpr Symptom kSymptoms[] = {
     {"revisions/header-revision", "stale-read", kWrongState, kWrongOrder},
     {"linearizable", "non-linearizable", kWrongState | kWrongOrder},
     {"version-order", "non-linearizable", kWrongState | kWrongOrder},
+    {"sequential", "sequential", kWrongState | kWrongOrder},
     {"watch/resumable", "watch/resumable", kNoDamage, kExtraEvents},
     {"watch/unique", "watch/unique", kWrongState, kExtraEvents},
     {"watch/bookmarkable", "watch/bookmarkable", kNoDamage, kMissedEvents},

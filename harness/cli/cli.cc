@@ -7,6 +7,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "harness/cli/command_info.h"
+#include "harness/cli/init.h"
 #include "harness/cli/shrink.h"
 #include "harness/cli/verbs.h"
 
@@ -228,6 +229,7 @@ class Cli {
         "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 blocked, 4 vacuous, 5 not as expected,\n"
         "130 interrupted, 254 bad input, 255 harness failure. See `assay explain exit-codes`.");
     define_run();
+    define_init();
     define_try();
     define_certify();
     define_compare();
@@ -323,6 +325,13 @@ class Cli {
     run_.voice = voice_;
     run_.command_line = joined(argc_, argv_);
     return run_verb(std::move(run_));
+  }
+
+  void define_init() {
+    define("init", "write a working store description and client to start from",
+           [this] { return init_verb(topic_); })
+        ->add_option("NAME", topic_, "name of the store, and the directory to create")
+        ->required();
   }
 
   void define_try() {

@@ -80,7 +80,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "claimed and does not affect the verdict. Reads declared stale or sequential are not\n"
        "checked for linearizability, but must return values that were written; writes, CAS\n"
        "and deletes must still be linearizable. Workloads that use conditional writes\n"
-       "require the claim guarded_write.\n"},
+       "require the claim guarded_write. For sequential reads see `assay explain sequential`.\n"},
       {"skipped",
        {"not asked for", "excluded"},
        "A fault or workload that was left out because the target or the machine does not\n"

@@ -89,8 +89,38 @@ TEST_F(Try, AGoodClientProgramConforms) {
   const Ended ended = try_target(folder() + "/etcd.json");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_GE(ended.json()["steps"].as_array().size(), 12u) << ended.out;
+  for (const char* step : {"delete |", "list |", "transaction |", "watch |", "after a compaction |", "status |", "hash |"})
+    EXPECT_NE(step_of(ended.json(), "fine", step), "") << step << ended.out;
   for (const char* fault : {"compact", "defragment", "no-space"})
     EXPECT_NE(step_of(ended.json(), "fine", std::string("the store's own fault ") + fault), "") << ended.out;
+}
+
+TEST_F(Try, TheStarterConformsAlsoWithTwoRequestsAndWithout64BitIntegers) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
+  ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);
+  for (const std::string& taken_or_bad : {folder(), folder() + " x"})
+    EXPECT_EQ(e2e::run(assay({"init", taken_or_bad})).code, 254);
+  const Ended plain = try_target(folder() + "/example.json");
+  EXPECT_EQ(plain.code, 0) << plain.out << plain.err;
+
+  std::string client = text_of_file(folder() + "/client.py");
+  client.insert(client.rfind("main()"), R"(
+def perform(connection, request, send=perform):
+    if type(request.get("value")) is int:
+        request["value"] = int(float(request["value"]))
+    try:
+        send(connection, {**request, "f": "read"})
+    except (OSError, ValueError):
+        return {"type": "fail", "error": {"class": "unavailable"}}
+    return send(connection, request)
+)");
+  // Without this, a connection that failed in the first request would be used again.
+  client.insert(client.find("        print(json"), "        if response['type'] != 'ok': connection = None\n");
+  std::ofstream(folder() + "/client.py") << client;
+  const Ended ended = try_target(folder() + "/example.json");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_NE(step_of(ended.json(), "fine", "before the answer: cas | info"), "") << ended.out;
+  EXPECT_NE(step_of(ended.json(), "not tried", "64-bit"), "") << ended.out;
 }
 
 struct Mistake {

@@ -4,6 +4,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
+#include <utility>
 #include <vector>
 
 namespace assay {
@@ -46,7 +47,8 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
             if (error) return self->reset();
             if (asking) {
               self->note_asking();
-            } else if (self->state->losing && self->round == self->state->round) {
+            } else if (self->state->losing && self->round == self->state->round &&
+                       std::exchange(self->awaits_response, false) && self->state->passed-- == 0) {
               self->state->losing = false;
               self->state->lost = true;
               return self->reset();
@@ -61,6 +63,7 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
     }
 
     void note_asking() {
+      awaits_response = true;
       if (round == state->round) return;
       round = state->round;
       ++state->askers;
@@ -83,6 +86,7 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
     std::shared_ptr<State> state;
     tcp::socket client, server;
     std::array<char, 16384> up, down;
+    bool awaits_response = false;
     int round = 0;
   };
 
@@ -105,6 +109,7 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
   std::vector<std::weak_ptr<Link>> links;
   int round = 0;
   int askers = 0;
+  int passed = 0;  // responses to let through before losing one
   bool losing = false;
   bool lost = false;
 };
@@ -123,7 +128,8 @@ Relay::~Relay() {
 }
 
 int Relay::port() const { return state_->own_port; }
-void Relay::lose_next_answer() {
+void Relay::lose_next_answer(int passed) {
+  state_->passed = passed;
   ++state_->round;
   state_->askers = 0;
   state_->losing = true;

@@ -21,8 +21,8 @@ class Relay {
 
   int port() const;
   // The next bytes that come from the server are not passed on: that connection is reset. Counting
-  // starts anew.
-  void lose_next_answer();
+  // starts anew. The first `passed` round trips still get their responses.
+  void lose_next_answer(int passed = 0);
   bool lost_one() const;
   // Connections on which a client has sent something since then. More than one: it asked again.
   int askers() const;

@@ -98,6 +98,14 @@ TEST_F(RelayTest, AnAnswerThatIsLostWasAskedForAndItsConnectionIsReset) {
   EXPECT_EQ(relay_.askers(), 2);
 }
 
+TEST_F(RelayTest, CanLoseALaterResponse) {
+  tcp::socket socket = connect();
+  char letter = 'a';
+  relay_.lose_next_answer(1);
+  EXPECT_FALSE(ask(socket, letter));
+  EXPECT_EQ(ask(socket, letter), boost::asio::error::connection_reset);
+}
+
 TEST_F(RelayTest, BeforeAServerThatIsNotThereConnectionsEnd) {
   Relay nowhere(loop_.context(), "127.0.0.1", 1);
   tcp::socket socket(loop_.context());

@@ -102,7 +102,7 @@ class SuitePlanner {
   bool needs_controls() const {
     return !request_.target.starts_with("naive-") && request_.contract == "strong";
   }
-  std::string token_option() const { return request_.target + ".token"; }
+  std::string token_option() const { return info_.name + ".token"; }
 
   // A target with a fixed workload is a client recipe on top of the bundled store.
   std::string target_for(const std::string& workload) const {

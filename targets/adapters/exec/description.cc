@@ -8,6 +8,7 @@
 
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
+#include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/placeholders.h"
 
 namespace assay::exec {
@@ -69,6 +70,7 @@ class Reader {
     d.diagnose = command(json, {"diagnose"});
     if (json["ops"].is_array()) d.ops.clear();
     for (const Value& op : items(json["ops"])) d.ops.push_back(op.as_symbol());
+    d.hashes = std::erase(d.ops, kHashOp) > 0;
     for (const auto& [code, meaning] : members(json["errors"])) {
       d.errors[std::string(code.text())] = {meaning["definite"].as_bool(),
                                             std::string(meaning.text_or("class", code.text()))};
@@ -213,14 +215,11 @@ class Reader {
   // What is not said is not claimed.
   void claims(const Value& json, Description& d) {
     const Value& claims = json["claims"];
-    d.claims.read = claims["read"].as_text();
-    d.claims.quorum_reads = claims.bool_or("quorum_reads", false);
-    d.claims.guarded_write = claims.bool_or("guarded_write", false);
-    d.claims.orderable = claims.bool_or("orderable", false);
-    d.claims.durable = claims.text_or("durable", "none");
-    if (claims.text_or("clock", "") == "libfaketime") d.claims.clock = "libfaketime";
+    d.claims = {.guarded_write = false, .orderable = false, .durable = "none"};
+    override_claims(claims, d.claims);
+    d.options_json = json["options"];
+    if (claims.text_or("clock", "none") != "none") d.claims.clock = claims["clock"].as_text();
     d.claims.election_timeout_min = duration(json, {"claims", "election_timeout_min"}, Nanos{});
-    d.claims.watch = claims.bool_or("watch", false);
     d.claims.value_bytes_max = claims.normalized().int_or("value_bytes_max", 0);
     const bool has_status = d.client_status || !d.status.empty();
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {

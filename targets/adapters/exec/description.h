@@ -85,8 +85,10 @@ struct Description {
   bool client_status = false;
   Command diagnose;  // at the end of the run; what it prints goes to diagnose.log of the node
   std::vector<Symbol> ops{f::read, f::write, f::cas};
+  bool hashes = false;  // the client supports kHashOp
   ErrorTable errors;
   Claims claims;
+  Value options_json;  // for the claims that depend on options (described_claims.h)
 
   std::vector<TargetOption> options;
   std::vector<DescribedFault> faults;

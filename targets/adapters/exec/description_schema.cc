@@ -66,7 +66,7 @@ std::string_view description_schema() {
     "diagnose": {"$ref": "#/$defs/command"},
     "ops": {
       "type": "array", "minItems": 1,
-      "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "txn", "watch"]}
+      "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash"]}
     },
     "errors": {
       "type": "object",
@@ -86,8 +86,9 @@ std::string_view description_schema() {
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
         "watch": {"type": "boolean"},
+        "compacts": {"description": "it discards old revisions without being asked", "type": "boolean"},
         "durable": {"enum": ["sync", "process", "none"]},
-        "clock": {"description": "how to skew the daemon's clock: libfaketime works for programs that read the time through the C library (Go programs do not)", "enum": ["libfaketime", "none"]},
+        "clock": {"description": "how to skew the daemon's clock: libfaketime works for programs that read the time through the C library (Go programs do not); hook for those that read ASSAY_CLOCK_FILE", "enum": ["libfaketime", "hook", "none"]},
         "value_bytes_max": {"description": "the largest value that it stores, in bytes of JSON text; --vary-values writes values up to this size", "type": "integer", "minimum": 16},
         "election_timeout_min": {"$ref": "#/$defs/duration"}
       },
@@ -103,6 +104,23 @@ std::string_view description_schema() {
           "values": {"description": "the only values allowed", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "summary": {"type": "string"},
           "stress": {"description": "values that force rare paths, such as frequent snapshots; --stress picks one", "type": "array", "minItems": 1, "items": {"type": "string"}},
+          "claims": {
+            "description": "for each value of the option, the claims that differ",
+            "type": "object",
+            "additionalProperties": {
+              "type": "object",
+              "properties": {
+                "read": {"enum": ["linearizable", "sequential", "stale"]},
+                "durable": {"enum": ["sync", "process", "none"]},
+                "quorum_reads": {"type": "boolean"},
+                "guarded_write": {"type": "boolean"},
+                "orderable": {"type": "boolean"},
+                "watch": {"type": "boolean"},
+                "compacts": {"type": "boolean"}
+              },
+              "additionalProperties": false
+            }
+          },
           "canary": {"type": "boolean"}
         },
         "additionalProperties": false

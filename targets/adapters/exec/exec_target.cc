@@ -16,7 +16,9 @@
 #include "targets/asio/asio_loop.h"
 #include "targets/adapters/exec/client_pool.h"
 #include "targets/adapters/exec/deployment.h"
+#include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/exec_client.h"
+#include "targets/adapters/exec/node_hash.h"
 #include "targets/adapters/exec/running_cluster.h"
 
 namespace assay::exec {
@@ -57,7 +59,6 @@ class ExecTarget : public Deployment {
     key_prefix_ = fresh_prefix();
     auto attached = std::make_shared<Description>(*d_);
     attached->claims.election_timeout_min = {};  // the leader may not be among the endpoints
-    attached->claims.compacts = true;
     const TargetSettings::value_type allowed{kAllowCompaction, "true"};
     attached->claims.shared = std::find(settings_.begin(), settings_.end(), allowed) == settings_.end();
     if (attached->claims.shared) std::erase(attached->ops, f::compact);
@@ -68,7 +69,11 @@ class ExecTarget : public Deployment {
   std::string_view name() const override { return d_->name; }
   std::string protocol() const override { return "client programs, driven by JSON lines over pipes"; }
   bool has_client_programs() const override { return true; }
-  Claims claims() const override { return d_->claims; }
+  Claims claims() const override {
+    Claims claims = claims_with_settings(d_->claims, d_->options_json, settings_);
+    claims.compacts |= !has_daemons();  // whatever an option says
+    return claims;
+  }
   std::vector<Symbol> ops() const override { return d_->ops; }
   bool has_daemons() const override { return running_.empty(); }
   std::vector<NodeInfo> running_nodes() const override { return running_; }
@@ -183,7 +188,10 @@ class ExecTarget : public Deployment {
         });
   }
 
-  void chain(Loop& loop, const NodeInfo&, int64_t, Callback<Value> done) override {
+  void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) override {
+    // A running cluster holds other data, and a lone node has nothing to be compared with.
+    if (d_->hashes && count > 0 && has_daemons() && nodes_.size() > 1)
+      return fetch_node_hash(loop, pool(loop, node), op_timeout_ + kStatusPatience, std::move(done));
     loop.post([done = std::move(done)] { done(Value()); });
   }
 
@@ -373,6 +381,7 @@ TargetInfo exec_target(Description description) {
   info.name = shared->name;
   info.summary = shared->summary;
   info.options = shared->options;
+  info.token_kinds = described_token_kinds(shared->options_json);
   info.described = true;
   if (!shared->endpoints.empty() && std::count(shared->ops.begin(), shared->ops.end(), f::compact) > 0)
     info.options.push_back({kAllowCompaction, "false",
