@@ -167,6 +167,7 @@ std::optional<CommandSpec> Deployment::bootstrap(const Layout& layout) const {
 
 std::vector<std::string> Deployment::scratch_files(const Layout& layout,
                                                    const NodeInfo& node) const {
+  if (!d_->declares_scratch) return {};  // older descriptions could not exempt their harmless files
   std::vector<std::string> patterns = filled(d_->scratch, layout, node);
   for (const std::string& log : filled(d_->logs, layout, node)) patterns.push_back(log);
   patterns.push_back(d_->name + ".log");

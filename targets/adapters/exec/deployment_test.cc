@@ -89,6 +89,13 @@ TEST_F(DeploymentTest, AnOptionTakesOnlyItsValues) {
   EXPECT_EQ(made.error().message, R"(s.o: expected one of a, b, found "c")");
 }
 
+TEST_F(DeploymentTest, StrayFilesAreSoughtOnlyIfScratchIsDeclared) {
+  const Layout one{.nodes = {{.name = "n1", .folder = "/n1"}}};
+  EXPECT_TRUE((*make(R"("start": ["true"])"))->scratch_files(one, one.nodes[0]).empty());
+  EXPECT_FALSE(
+      (*make(R"("start": ["true"], "scratch": [])"))->scratch_files(one, one.nodes[0]).empty());
+}
+
 TEST_F(DeploymentTest, EndpointsMakeItASharedRunningCluster) {
   auto made = make(R"("endpoints": "127.0.0.1:1,[::1]:2")");
   ASSERT_TRUE(made) << made.error().message;

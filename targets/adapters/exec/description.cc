@@ -166,6 +166,7 @@ class Reader {
     d.endpoints = text_with_placeholders(json["endpoints"], {"endpoints"});
     d.user = text_with_placeholders(json["user"], {"user"});
     d.scratch = command(json, {"scratch"});
+    d.declares_scratch = json["scratch"].is_array();
     d.bootstrap = command(json, {"bootstrap"});
     d.store_version = command(json, {"store_version"});
   }
