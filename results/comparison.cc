@@ -113,9 +113,13 @@ void add_target_notes(const ComparedTarget& target, std::vector<std::string>& no
 }
 
 ComparedGuarantee::Cell guarantee_cell(const ComparedTarget& target, const std::string& clause) {
+  const auto claimed = [&](const ComparedRun& run) {
+    return clause != "H4" || run.header["claims"].text_or("read", "linearizable") == "linearizable";
+  };
   for (const std::string_view verdict : {"invalid", "blocked", "unknown", "valid"})
     for (const ComparedRun& run : target.runs)
-      if (run.clauses.contains(clause) && run.clauses.at(clause).word == verdict)
+      if (run.clauses.contains(clause) && run.clauses.at(clause).word == verdict &&
+          (verdict != "valid" || claimed(run)))
         return {std::string(verdict), verdict == "valid" ? "" : run.folder};
   return {};
 }

@@ -26,6 +26,8 @@ std::vector<ClauseVerdict> spoken_of(const Report& report) {
     if (!verdict.exercised.empty() &&
         (word_of(verdict) != "valid" || report.verdict.safety != Safety::kVacuous))
       spoken.push_back(std::move(verdict));
+  if (read_claim(report.history.header()) != "linearizable")
+    std::erase_if(spoken, [](const ClauseVerdict& v) { return v.clause->id == "H4" && word_of(v) == "valid"; });
   return spoken;
 }
 

@@ -82,6 +82,10 @@ class Maker {
       for (const CertificateCell& cell : certificate_.cells) take(cell, out);
     }
     ask_for_threats(out);
+    if (out.id == "H4" && out.word == "valid" && !suite_.weaker_reads.empty()) {
+      out.word = "not claimed";
+      out.reason = fmt::format("the target claims only {} reads, and that claim held", suite_.weaker_reads);
+    }
     return out;
   }
 

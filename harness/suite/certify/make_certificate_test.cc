@@ -49,6 +49,15 @@ TEST(MakeCertificate, EveryClauseThatIsClaimedHoldsUnderEveryThreat) {
   EXPECT_THAT(made.honest, HasSubstr("0 of 2 runs were invalid: a bug that appears in at least 77.6%"));
 }
 
+TEST(MakeCertificate, WeakerReadsAreNotCertifiedAsLinearizable) {
+  const Suite suite{.weaker_reads = "sequential"};
+  const Certificate held = make_certificate(raft(), suite, {cell("a", "valid")});
+  EXPECT_EQ(held.word, "valid");
+  EXPECT_EQ(clause_of(held, "H4").word, "not claimed");
+  const Certificate broken = make_certificate(raft(), suite, {cell("a", "invalid")});
+  EXPECT_EQ(clause_of(broken, "H4").word, "invalid");
+}
+
 TEST(MakeCertificate, OneInvalidRunBreaksItsClauseWhateverTheOthersSay) {
   CertificateCell bad = cell("bad", "valid");
   bad.word = "invalid";

@@ -130,6 +130,9 @@ class SuitePlanner {
       spec.workload = workload->name();
       if (make_plan(spec)) break;
     }
+    if (const std::string reads = plan->target->claims().read;
+        reads != "linearizable" && !profile_.is_legacy())
+      suite_.weaker_reads = reads;
     note_required_faults(spec, plan->target->claims());
     return {};
   }

@@ -46,6 +46,7 @@ struct Suite {
   std::vector<std::string> not_claimed;         // clauses
   std::vector<std::string> token_kinds;         // that are compared, that of the request first
   std::vector<std::string> untested_claims;     // their faults are not possible here
+  std::string weaker_reads;                     // what it claims instead of linearizable reads
   bool requires_power_loss = false;             // the target claims to survive it
 };
 
