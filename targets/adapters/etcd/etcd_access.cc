@@ -1,18 +1,12 @@
 #include "targets/adapters/etcd/etcd_access.h"
 
-#include <arpa/inet.h>
-#include <netdb.h>
-
-#include <algorithm>
 #include <array>
-#include <cctype>
-#include <charconv>
 #include <cstdlib>
 #include <fstream>
 #include <map>
-#include <sstream>
 
 #include "checkers/history/formatting.h"
+#include "targets/adapters/exec/endpoints.h"
 #include "targets/adapters/kv/tls_client.h"
 #include "targets/encoding/base64.h"
 
@@ -25,64 +19,6 @@ Error bad_access_setting(std::string_view option, std::string_view expected,
                          std::string_view found) {
   return input_error(
       fmt::format("etcd-endpoints.{}: expected {}, found {}", option, expected, found));
-}
-
-Error bad_endpoint(std::string_view expected, std::string_view text) {
-  return bad_access_setting("endpoints", expected, fmt::format("{:?}", text));
-}
-
-struct MemberUrl {
-  bool tls = false;
-  std::string host;
-  uint16_t port = 0;
-};
-
-bool is_dns_name(std::string_view host) {
-  const auto allowed = [](unsigned char c) {
-    return std::isalnum(c) || c == '-' || c == '.' || c == '_';
-  };
-  return std::ranges::all_of(host, allowed) && !host.starts_with('.') &&
-         host.find_first_not_of("0123456789.") != std::string_view::npos;
-}
-
-// [http://|https://]HOST:PORT[/], with an IPv6 address in brackets.
-std::optional<MemberUrl> parse_member_url(std::string_view text, bool tls_by_default) {
-  MemberUrl url{.tls = tls_by_default};
-  if (text.starts_with("http://") || text.starts_with("https://")) {
-    url.tls = text.starts_with("https");
-    text.remove_prefix(text.find('/') + 2);
-    if (text.ends_with('/')) text.remove_suffix(1);
-  }
-  const size_t colon = text.rfind(':');
-  if (colon == std::string_view::npos) return std::nullopt;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, url.port);
-  if (error != std::errc() || stop != end || url.port == 0) return std::nullopt;
-  url.host = text.substr(0, colon);
-  const bool bracketed = url.host.starts_with('[') && url.host.ends_with(']');
-  if (bracketed) url.host = url.host.substr(1, url.host.size() - 2);
-  in6_addr ignored;
-  const bool numeric = ::inet_pton(bracketed ? AF_INET6 : AF_INET, url.host.c_str(), &ignored) == 1;
-  return numeric || (!bracketed && is_dns_name(url.host)) ? std::optional(url) : std::nullopt;
-}
-
-// One address, so that a client stays with one member; IPv4 if there is a choice.
-Result<std::string> resolve_member(const std::string& host) {
-  if (!is_dns_name(host)) return host;
-  int error = 0;
-  for (const int family : {AF_INET, AF_INET6}) {
-    const addrinfo hints{.ai_family = family, .ai_socktype = SOCK_STREAM};
-    addrinfo* found = nullptr;
-    error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found);
-    if (error != 0) continue;
-    std::array<char, NI_MAXHOST> text{};
-    error = ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0,
-                          NI_NUMERICHOST);
-    ::freeaddrinfo(found);
-    if (error == 0) return std::string(text.data());
-  }
-  return bad_access_setting("endpoints", "a host name that resolves",
-                            fmt::format("{:?} ({})", host, ::gai_strerror(error)));
 }
 
 Result<std::string> read_etcd_password(const std::string& user, const std::string& path) {
@@ -160,28 +96,20 @@ Result<std::vector<EtcdEndpoint>> read_etcd_endpoints(const TargetSettings& sett
   const TlsFiles files{given["cacert"], given["cert"], given["key"]};
   const bool has_files = !files.cacert.empty() || !files.cert.empty() || !files.key.empty();
 
-  const std::string addresses = fmt::format("addresses such as {}", kEtcdEndpointsExample);
+  const auto parsed =
+      exec::parse_endpoints(list, "etcd-endpoints.endpoints", kEtcdEndpointsExample);
+  if (!parsed) return parsed.error();
   std::vector<EtcdEndpoint> members;
-  std::istringstream stream(list);
-  for (std::string text; std::getline(stream, text, ',');) {
-    const auto url = parse_member_url(text, has_files);
-    if (!url) return bad_endpoint(addresses, text);
-    if (has_files && !url->tls)
-      return bad_endpoint("https:// when cacert, cert or key is set", text);
-    const auto address = resolve_member(url->host);
-    if (!address) return address.error();
-    for (const EtcdEndpoint& other : members) {
-      if (other.node.address == *address && other.node.client_port == url->port)
-        return bad_endpoint("each address once", text);
-    }
-    auto tls = url->tls ? tls_client(files, url->host) : Result(TlsSessionFactory());
+  for (const auto& [node, text, host, scheme] : *parsed) {
+    if (has_files && scheme == exec::UrlScheme::kHttp)
+      return bad_access_setting("endpoints", "https:// when cacert, cert or key is set",
+                                fmt::format("{:?}", text));
+    auto tls = has_files || scheme == exec::UrlScheme::kHttps ? tls_client(files, host)
+                                                              : Result(TlsSessionFactory());
     if (!tls) return Error{"etcd-endpoints." + tls.error().message, tls.error().fault};
-    const int index = static_cast<int>(members.size());
-    members.push_back({{index, fmt::format("n{}", index + 1), *address, url->port},
-                       std::make_shared<KvAccess>(
-                           KvAccess{url->host, std::move(*tls), given["user"], *password})});
+    members.push_back({node, std::make_shared<KvAccess>(
+                                 KvAccess{host, std::move(*tls), given["user"], *password})});
   }
-  if (members.empty() || members.size() > 64) return bad_endpoint("1 to 64 " + addresses, list);
   return members;
 }
 

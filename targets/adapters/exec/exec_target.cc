@@ -17,6 +17,7 @@
 #include "targets/adapters/exec/client_pool.h"
 #include "targets/adapters/exec/deployment.h"
 #include "targets/adapters/exec/described_claims.h"
+#include "targets/adapters/exec/endpoints.h"
 #include "targets/adapters/exec/exec_client.h"
 #include "targets/adapters/exec/node_hash.h"
 #include "targets/adapters/exec/running_cluster.h"
@@ -53,9 +54,14 @@ class ExecTarget : public Deployment {
   Result<void> attach() {
     const std::string endpoints = filled_here(d_->endpoints);
     if (endpoints.empty() && !d_->start.empty()) return {};
-    auto nodes = parse_endpoints(endpoints, d_->name + ".endpoints");
-    if (!nodes) return nodes.error();
-    running_ = std::move(*nodes);
+    const auto members = parse_endpoints(endpoints, d_->name + ".endpoints", "10.0.0.1:7000,db2:7000");
+    if (!members) return members.error();
+    for (const MemberUrl& member : *members) {
+      // Client programs get only an address, so "https://" would promise what they do not do.
+      if (member.scheme != UrlScheme::kNone)
+        return input_error(d_->name + ".endpoints: expected HOST:PORT, found " + Value(member.text).to_json());
+      running_.push_back(member.node);
+    }
     key_prefix_ = fresh_prefix();
     auto attached = std::make_shared<Description>(*d_);
     attached->claims.election_timeout_min = {};  // the leader may not be among the endpoints

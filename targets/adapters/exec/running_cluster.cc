@@ -1,40 +1,12 @@
 #include "targets/adapters/exec/running_cluster.h"
 
-#include <arpa/inet.h>
-
-#include <charconv>
 #include <random>
-#include <sstream>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::exec {
 namespace {
-
-bool is_numeric_address(const std::string& host) {
-  in_addr v4;
-  in6_addr v6;
-  return ::inet_pton(AF_INET, host.c_str(), &v4) == 1 ||
-         ::inet_pton(AF_INET6, host.c_str(), &v6) == 1;
-}
-
-// "10.0.0.1:2379" or "[fd00::1]:2379".
-std::optional<NodeInfo> parse_endpoint(const std::string& text) {
-  const size_t colon = text.rfind(':');
-  if (colon == std::string::npos) return std::nullopt;
-  NodeInfo node;
-  node.address = text.substr(0, colon);
-  const bool bracketed = node.address.starts_with('[') && node.address.ends_with(']');
-  if (bracketed) node.address = node.address.substr(1, node.address.size() - 2);
-  if (bracketed != (node.address.find(':') != std::string::npos)) return std::nullopt;
-  if (!is_numeric_address(node.address)) return std::nullopt;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data() + colon + 1, end, node.client_port);
-  if (error != std::errc() || stop != end) return std::nullopt;
-  if (node.client_port < 1 || node.client_port > 65535) return std::nullopt;
-  return node;
-}
 
 using RenameKey = std::function<Symbol(std::string_view)>;
 
@@ -69,6 +41,7 @@ Op with_renamed_keys(Op op, const RenameKey& rename) {
   }
   in_member(op.extra, "guards", 0);
   in_member(op.extra, "revisions", 0);
+  if (op.error) in_member(op.error->extra, "key", 0);
   return op;
 }
 
@@ -94,29 +67,6 @@ class KeyPrefixClient : public Client {
 };
 
 }  // namespace
-
-Result<std::vector<NodeInfo>> parse_endpoints(const std::string& list, const std::string& setting) {
-  const auto wrong = [&setting](const std::string& what, const std::string& found) {
-    return input_error(
-        fmt::format("{}: expected {}, found {}", setting, what, Value(found).to_json()));
-  };
-  const std::string such_as = " addresses such as 10.0.0.1:2379,10.0.0.2:2379";
-  std::vector<NodeInfo> nodes;
-  std::stringstream stream(list);
-  for (std::string text; std::getline(stream, text, ',');) {
-    auto node = parse_endpoint(text);
-    if (!node) return wrong("numeric" + such_as, text);
-    for (const NodeInfo& other : nodes) {
-      if (other.address == node->address && other.client_port == node->client_port)
-        return wrong("each address once", text);
-    }
-    node->index = static_cast<int>(nodes.size());
-    node->name = fmt::format("n{}", nodes.size() + 1);
-    nodes.push_back(std::move(*node));
-  }
-  if (nodes.empty() || nodes.size() > 64) return wrong("1 to 64" + such_as, list);
-  return nodes;
-}
 
 std::string fresh_prefix() {
   std::random_device random;
