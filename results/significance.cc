@@ -3,22 +3,33 @@
 #include <algorithm>
 #include <boost/math/distributions/students_t.hpp>
 #include <cmath>
+#include <numeric>
 
 namespace assay {
 namespace {
 
 constexpr double kSignificanceLevel = 0.01;
+constexpr int kSamplesPerTrimmed = 6;
 constexpr double kSmallestRatio = 1.1;
 constexpr double kSmallestNoise = 0.02;  // a few rounded samples can be equal by chance
 
+// Yuen's trimmed mean: one stall of the machine must not hide a difference.
 struct LogMean {
-  LogMean(const Samples& samples, double resolution) : count(std::ssize(samples)) {
-    for (const Measurement& sample : samples) mean += std::log(sample.value + resolution) / count;
-    for (const Measurement& sample : samples)
-      variance += std::pow(std::log(sample.value + resolution) - mean, 2) / (count - 1);
+  LogMean(const Samples& samples, double resolution) {
+    std::vector<double> logs(samples.size());
+    std::ranges::transform(samples, logs.begin(), [=](const Measurement& sample) {
+      return std::log(sample.value + resolution);
+    });
+    std::ranges::sort(logs);
+    const ptrdiff_t size = std::ssize(logs), trimmed = size / kSamplesPerTrimmed;
+    count = size - 2 * trimmed;
+    mean = std::reduce(logs.begin() + trimmed, logs.end() - trimmed) / count;
+    for (double& value : logs) value = std::clamp(value, logs[trimmed], logs[size - 1 - trimmed]);
+    const double winsorized_mean = std::reduce(logs.begin(), logs.end()) / size;
+    for (const double value : logs) variance += std::pow(value - winsorized_mean, 2) / (count - 1);
     variance = std::max(variance, kSmallestNoise * kSmallestNoise) / count;
   }
-  double count;
+  double count = 0;
   double mean = 0;
   double variance = 0;  // of the mean
 };

@@ -12,7 +12,7 @@ enum class Difference {
   kHigher,
 };
 
-// Of `other` against `baseline`: Welch's t-test on logarithms at the 1% level, and at least 10%.
+// Of `other` against `baseline`: Yuen's t-test on logarithms at the 1% level, and at least 10%.
 // `resolution` is added to every sample, so that zeros have a logarithm.
 Difference test_difference(const Samples& baseline, const Samples& other, double resolution);
 

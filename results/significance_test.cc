@@ -41,6 +41,13 @@ TEST(Significance, ADoubledElectionTimeoutIsAlwaysReported) {
   }
 }
 
+TEST(Significance, OneStallDoesNotHideADifference) {
+  Rng rng(3);
+  Samples baseline = failovers(rng, 9, 300);
+  baseline[4].value = 8;
+  EXPECT_EQ(test_difference(baseline, failovers(rng, 9, 600), 0.025), Difference::kHigher);
+}
+
 TEST(Significance, ASmallSteadyShiftAndZerosAreNoise) {
   EXPECT_EQ(test_difference(Samples(20, {100}), Samples(20, {105}), 1), Difference::kWithinNoise);
   EXPECT_EQ(test_difference(Samples(4), Samples(4), 1), Difference::kWithinNoise);

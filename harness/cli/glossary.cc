@@ -254,7 +254,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "How long a value had certainly been overwritten when a read that returned it began.\n"},
       {"within-noise",
        {"noise"},
-       "`assay compare` reports a difference only if it is at least 10% and Welch's t-test\n"
+       "`assay compare` reports a difference only if it is at least 10% and Yuen's t-test\n"
        "finds it at the 1% level. Anything less is within noise, which does not mean equal.\n"
        "Next: more --repetitions.\n"},
       {"requirement",
