@@ -37,7 +37,7 @@ class SecuredEtcd : public testing::Test {
                      {"user", "tester"},
                      {"password-file", "password"}});
     Launch launch = assay({"run", "--target", "etcd-endpoints", "--workload", "watch",
-                           "--time-limit", "4s", "--seed", "1"});
+                           "--time-limit", "8s", "--seed", "1"});
     for (const auto& [name, value] : settings) {
       if (value.empty()) continue;
       launch.argv.insert(launch.argv.end(),

@@ -18,7 +18,8 @@ TEST(GatewayErrors, MeanTheSameInEveryVersionAndInStreams) {
            R"({"error":{"code":14,"message":"etcdserver: no leader"}})",
        }) {
     const Op done =
-        kv_completion_of(op_of("0 invoke write k 1"), {HttpReply::Fate::kAnswered, 503, body});
+        kv_completion_of(Op{.f = Symbol("write"), .key = Symbol("k"), .value = Value(1)},
+                         {HttpReply::Fate::kAnswered, 503, body});
     EXPECT_EQ(done.type, OpType::kFail) << body;
     EXPECT_TRUE(done.error && done.error->cls.text() == "unavailable") << body;
   }
