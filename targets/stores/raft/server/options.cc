@@ -245,6 +245,9 @@ NodeId ServerOptions::id() const {
   return kNobody;
 }
 
+// Hasher(seed).add(id) would XOR the two, and so cancel an id that is part of the seed.
+uint64_t election_seed(uint64_t seed, NodeId id) { return kv::Hasher().add(seed).add(id.value).value(); }
+
 uint64_t ServerOptions::cluster_id() const {
   kv::Hasher hasher;
   for (const MemberAddress& member : cluster) hasher.add(member.name);

@@ -52,6 +52,9 @@ struct ServerOptions {
   uint64_t cluster_id() const;
 };
 
+// Differs between members, whether they were given the same seed or consecutive ones.
+uint64_t election_seed(uint64_t seed, NodeId id);
+
 // The arguments without the program's name. They are "--name value" or "--name=value".
 std::variant<ServerOptions, HelpWanted, BadOption> parse_options(
     const std::vector<std::string>& arguments);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
 #include <sstream>
 
 namespace assay::raft {
@@ -24,6 +25,13 @@ std::string refused(const std::string& text) {
   const auto options = parse_options(words(text));
   const auto* bad = std::get_if<BadOption>(&options);
   return bad == nullptr ? "" : bad->message;
+}
+
+TEST(ElectionSeed, DiffersForEverySeedAndMember) {
+  std::set<uint64_t> seeds;
+  for (uint64_t seed = 1; seed <= 200; ++seed)
+    for (uint32_t id = 1; id <= 5; ++id) seeds.insert(election_seed(seed, NodeId{id}));
+  EXPECT_EQ(seeds.size(), 1000U);
 }
 
 TEST(ServerOptions, MembersAreNumberedByName) {

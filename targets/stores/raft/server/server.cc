@@ -12,7 +12,6 @@
 #include <cstdio>
 #include <optional>
 
-#include "targets/stores/kv/service/hash.h"
 #include "targets/stores/raft/server/api.h"
 #include "targets/stores/raft/server/data_folder.h"
 #include "targets/stores/raft/server/file_disk.h"
@@ -57,7 +56,7 @@ ReplicaOptions replica_options(const ServerOptions& options) {
   replica.raft.election_ticks_min = options.election_ms_min / tick;
   replica.raft.election_ticks_max = options.election_ms_max / tick;
   const uint64_t seed = options.seed != 0 ? options.seed : random_number();
-  replica.raft.seed = kv::Hasher(seed).add(options.id().value).value();
+  replica.raft.seed = election_seed(seed, options.id());
   replica.incarnation = random_number();
   replica.segment_bytes = options.segment_bytes;
   replica.snapshot_entries = options.snapshot_entries;
