@@ -112,15 +112,29 @@ void add_target_notes(const ComparedTarget& target, std::vector<std::string>& no
   if (target.repetitions().size() == 1) note("one repetition cannot tell a difference from noise");
 }
 
-ComparedGuarantee::Cell guarantee_cell(const ComparedTarget& target, const std::string& clause) {
-  const auto claimed = [&](const ComparedRun& run) {
-    return clause != "H4" || run.header["claims"].text_or("read", "linearizable") == "linearizable";
-  };
-  for (const std::string_view verdict : {"invalid", "blocked", "unknown", "valid"})
+// As in a certificate, a clause is valid only if its required faults took effect.
+bool held_under_its_faults(const ComparedTarget& target, const Clause& clause) {
+  std::set<std::string_view> missing(clause.threats.begin(), clause.threats.end());
+  bool held = false;
+  for (const ComparedRun& run : target.runs) {
+    const auto said = run.clauses.find(std::string(clause.id));
+    if (said == run.clauses.end() || said->second.word != "valid" || !run.performance) continue;
+    held |=
+        clause.id != "H4" || run.header["claims"].text_or("read", "linearizable") == "linearizable";
+    for (const FaultInterval& fault : run.performance->faults)
+      if (fault.bit) missing.erase(fault.kind);
+  }
+  return held && missing.empty();
+}
+
+ComparedGuarantee::Cell guarantee_cell(const ComparedTarget& target, const Clause& clause) {
+  const std::string id(clause.id);
+  for (const std::string_view verdict : {"invalid", "blocked", "unknown"})
     for (const ComparedRun& run : target.runs)
-      if (run.clauses.contains(clause) && run.clauses.at(clause).word == verdict &&
-          (verdict != "valid" || claimed(run)))
-        return {std::string(verdict), verdict == "valid" ? "" : run.folder};
+      if (run.clauses.contains(id) && run.clauses.at(id).word == verdict)
+        return {std::string(verdict), run.folder};
+  if (target.certified.contains(id)) return {.verdict = target.certified.at(id)};
+  if (held_under_its_faults(target, clause)) return {.verdict = "valid"};
   return {};
 }
 
@@ -227,7 +241,7 @@ TargetComparison make_comparison(std::vector<ComparedTarget> targets,
     ComparedGuarantee& row = comparison.guarantees.emplace_back();
     row.clause = clause.id;
     for (const ComparedTarget& target : targets)
-      row.cells.push_back(guarantee_cell(target, row.clause));
+      row.cells.push_back(guarantee_cell(target, clause));
   }
   for (const FigureId& id : figures_to_compare(targets))
     comparison.figures.push_back(compare_figure(id, targets));

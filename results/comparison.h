@@ -29,6 +29,7 @@ struct ComparedTarget {
   std::vector<std::string> skipped;  // "partition: why"
   std::vector<ComparedRun> runs;
   RequirementResults requirements;
+  std::map<std::string, std::string> certified;  // clause -> verdict, if read from a certificate
 
   // The Nth holds the Nth measured run of each scenario. Points into `runs`.
   std::vector<Repetition> repetitions() const;

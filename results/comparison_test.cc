@@ -32,6 +32,22 @@ TEST(ComparisonForms, OneRepetitionClaimsNothingEvenWithSeveralFaults) {
     EXPECT_EQ(figure.cells[1].difference, Difference::kUndetermined) << figure.id.name();
 }
 
+TEST(ComparisonForms, AClauseIsValidOnlyUnderItsFaultsAndNeverAgainstItsCertificate) {
+  const auto h4_after = [](const std::vector<std::string>& faults, const char* certified) {
+    Performance measured;
+    for (const std::string& kind : faults) measured.faults.push_back({.kind = kind, .bit = true});
+    ComparedTarget target{.name = "a", .verdict = "valid"};
+    target.runs.push_back({.verdict = "valid", .performance = measured});
+    target.runs[0].clauses["H4"].word = "valid";
+    if (certified != nullptr) target.certified["H4"] = certified;
+    const TargetComparison made = make_comparison({target, target}, {});
+    return made.guarantees.at(3).cells[0].verdict;
+  };
+  EXPECT_EQ(h4_after({"partition", "pause", "kill"}, nullptr), "valid");
+  EXPECT_EQ(h4_after({"kill"}, nullptr), "not tested");
+  EXPECT_EQ(h4_after({"partition", "pause", "kill"}, "vacuous"), "vacuous");
+}
+
 TEST(ComparisonForms, ShowTheViolationBesideTheSpeed) {
   for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
     const std::string text = render(sample::comparison());

@@ -42,7 +42,7 @@ ComparisonCell compared_figure_cell(const TargetComparison& comparison,
 
 ComparisonCell compared_verdict_cell(const std::string& verdict, const std::string& folder) {
   ComparisonCell cell{.text = verdict, .link = run_report_url(folder)};
-  if (verdict == ComparedGuarantee::Cell().verdict) return cell;
+  if (verdict == ComparedGuarantee::Cell().verdict || verdict == "not claimed") return cell;
   cell.tone = verdict;
   for (char& c : cell.text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   return cell;

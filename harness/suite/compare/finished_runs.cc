@@ -20,6 +20,8 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
   const auto certificate = read_certificate(folder / "certificate.json");
   if (!certificate) return certificate.error();
   ComparedTarget target{.verdict = certificate->word, .skipped = certificate->exclusions};
+  for (const CertificateClause& clause : certificate->clauses)
+    target.certified[clause.id] = clause.word;
   for (const CertificateCell& cell : certificate->cells) {
     if (!cell.canary_of.empty() || !parse_outcome(cell.word)) continue;
     ComparedRun run{.verdict = cell.word, .witness = cell.witness, .clauses = cell.clauses};
@@ -66,12 +68,12 @@ Result<ComparedTarget> runs_of_folder(const std::filesystem::path& folder) {
 }  // namespace
 
 Result<void> read_finished_run(ComparedRun& run) {
-  if (run.folder.empty() || run.verdict == word_of(kExitHarness)) return {};
+  if (run.folder.empty()) return {};
   const auto folder = RunFolder::open(run.folder, "");
-  if (!folder) return folder.error();
-  const auto spec = folder->read_spec();
+  const auto spec = folder ? folder->read_spec() : folder.error();
+  if (spec) run.spec = *spec;
+  if (run.verdict == word_of(kExitHarness)) return {};
   if (!spec) return spec.error();
-  run.spec = *spec;
   if (const auto verdict = folder->read_verdict()) {
     CertificateCell record;
     record.workload = spec->text_or("workload", "");
