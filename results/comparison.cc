@@ -70,8 +70,8 @@ std::string bottleneck_note(const CpuLoad& cpu) {
         100 * cpu.driver);
   if (cpu.client_programs > cpu.servers && (machine_busy || cpu.client_programs > 0.85))
     return fmt::format(
-        "the client programs were the bottleneck ({:.1f} cores against the servers' {:.1f}), so "
-        "the store may be faster",
+        "the client programs may have been the bottleneck ({:.1f} cores against the servers' "
+        "{:.1f})",
         cpu.client_programs, cpu.servers);
   if (machine_busy && harness > cpu.servers / 4)
     return fmt::format(
@@ -87,15 +87,21 @@ void add_target_notes(const ComparedTarget& target, std::vector<std::string>& no
   RequestStats healthy;
   std::string bottleneck;
   size_t unmeasured = 0;
+  int64_t leaderless = 0;
   bool saturated = false, fixed_rate = false;
   for (const ComparedRun& run : target.runs) {
     unmeasured += !run.performance;
     if (!run.performance) continue;
+    leaderless += std::ranges::count_if(run.performance->faults, missed_its_leader);
     healthy.merge(run.performance->healthy);
     (run.performance->saturated ? saturated : fixed_rate) = true;
     if (bottleneck.empty() && run.performance->cpu)
       bottleneck = bottleneck_note(*run.performance->cpu);
   }
+  if (leaderless > 0)
+    note(report::counted(leaderless, "fault", "faults") +
+         " hit a random node because no leader was known, and gave no write gap; report the leader "
+         "in `status`, or name victims as in --nemesis kill:one");
   if (!bottleneck.empty()) note(bottleneck);
   if (fixed_rate && !saturated)
     note("no run used --rate max, so throughput shows the offered rate and not the capacity");

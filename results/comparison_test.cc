@@ -48,6 +48,15 @@ TEST(ComparisonForms, AClauseIsValidOnlyUnderItsFaultsAndNeverAgainstItsCertific
   EXPECT_EQ(h4_after({"partition", "pause", "kill"}, "vacuous"), "vacuous");
 }
 
+TEST(ComparisonForms, SayWhenAFaultMissedTheLeader) {
+  Performance measured;
+  measured.faults.push_back({.kind = "kill", .shape = "leader", .evidence = "no leader was known"});
+  ComparedTarget target{.name = "a", .verdict = "valid"};
+  target.runs.push_back({.verdict = "valid", .performance = measured});
+  EXPECT_THAT(make_comparison({target, target}, {}).notes,
+              testing::Contains(HasSubstr("1 fault hit a random node")));
+}
+
 TEST(ComparisonForms, ShowTheViolationBesideTheSpeed) {
   for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
     const std::string text = render(sample::comparison());

@@ -15,6 +15,11 @@ namespace assay {
 inline constexpr std::string_view kProbeKeyPrefix = "probe-";
 inline bool is_probe(const Operation& op) { return op.key().text().starts_with(kProbeKeyPrefix); }
 
+// A fault that was meant for the leader hit a random node.
+inline bool missed_its_leader(const FaultInterval& fault) {
+  return fault.shape == "leader" && fault.evidence.starts_with("no leader was known");
+}
+
 // Latencies in buckets 1% wide. The bins of report::LatencyHistogram are too coarse to compare.
 class LatencyDistribution {
  public:

@@ -11,6 +11,7 @@ namespace {
 constexpr double kSignificanceLevel = 0.01;
 constexpr int kSamplesPerTrimmed = 6;
 constexpr double kSmallestRatio = 1.1;
+constexpr double kLargestNoise = 2;      // an unproven ratio above this asks for more samples
 constexpr double kSmallestNoise = 0.02;  // a few rounded samples can be equal by chance
 
 // Yuen's trimmed mean: one stall of the machine must not hide a difference.
@@ -59,7 +60,8 @@ Difference test_difference(const Samples& baseline, const Samples& other, double
   if (differs) return higher ? Difference::kHigher : Difference::kLower;
   const bool may_be_larger =
       has_bound(low, ValueBound::kAtMost) || has_bound(high, ValueBound::kAtLeast);
-  return may_be_larger ? Difference::kUndetermined : Difference::kWithinNoise;
+  return may_be_larger || effect >= std::log(kLargestNoise) ? Difference::kUndetermined
+                                                            : Difference::kWithinNoise;
 }
 
 Spread spread_of(Samples samples) {

@@ -48,6 +48,11 @@ TEST(Significance, OneStallDoesNotHideADifference) {
   EXPECT_EQ(test_difference(baseline, failovers(rng, 9, 600), 0.025), Difference::kHigher);
 }
 
+TEST(Significance, ALargeButUnprovenDifferenceIsNotNoise) {
+  const Samples fast{Measurement{0.8}, Measurement{1.3}}, slow{Measurement{6.2}, Measurement{6.3}};
+  EXPECT_EQ(test_difference(fast, slow, 0), Difference::kUndetermined);
+}
+
 TEST(Significance, ASmallSteadyShiftAndZerosAreNoise) {
   EXPECT_EQ(test_difference(Samples(20, {100}), Samples(20, {105}), 1), Difference::kWithinNoise);
   EXPECT_EQ(test_difference(Samples(4), Samples(4), 1), Difference::kWithinNoise);

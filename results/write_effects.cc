@@ -104,7 +104,7 @@ std::vector<WriteGap> measure_write_gaps(const History& history, Nanos load_end)
   bool single_leader = false;
   for (FaultInterval fault : faults) {
     fault.end = std::min(fault.end, load_end);
-    if (!fault.bit || fault.begin >= fault.end) continue;
+    if (!fault.bit || fault.begin >= fault.end || missed_its_leader(fault)) continue;
     const auto majority = connected_majority(history.header(), faults, fault.begin, fault.end);
     const auto leaders = leaders_before(samples, fault.asked);
     single_leader |= leaders.size() == 1;

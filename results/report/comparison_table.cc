@@ -28,6 +28,8 @@ ComparisonCell compared_figure_cell(const TargetComparison& comparison,
     cell.spread = fmt::format("({} to {})", measurement_text(spread.min, unit),
                               measurement_text(spread.max, unit));
   if (difference == Difference::kWithinNoise) cell.difference = "within noise";
+  if (difference == Difference::kUndetermined && target > 0 && samples.size() > 1)
+    cell.difference = "inconclusive";
   if (difference != Difference::kHigher && difference != Difference::kLower) return cell;
 
   const bool higher = difference == Difference::kHigher;
