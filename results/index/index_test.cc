@@ -46,6 +46,20 @@ TEST_F(IndexScan, ReadsAReleasedRunOnce) {
               ElementsAre(406, 1133, 553'000));
 }
 
+TEST_F(IndexScan, AVersionDoesNotDependOnTheOrderOfItsFiles) {
+  for (const std::string hashes : {"ab", "ba", "ca"}) {
+    const std::string path = add_run(hashes).spec_path();
+    std::string text = *read_file(path);
+    text.insert(text.find('[', text.find("binaries")) + 1,
+                fmt::format(R"({{"name":"x","hash":"{}"}},{{"name":"y","hash":"{}"}},)", hashes[0],
+                            hashes[1]));
+    ASSERT_TRUE(write_file(path, text).ok());
+  }
+  const ResultIndex index = scan();
+  EXPECT_EQ(index.runs.at(0).version, index.runs.at(1).version);
+  EXPECT_NE(index.runs.at(0).version, index.runs.at(2).version);
+}
+
 TEST_F(IndexScan, ListsDamagedAndUnfinishedFolders) {
   std::filesystem::resize_file(add_run("torn").verdict_path(), 500);
   std::filesystem::remove(add_run("no-history").history_path());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <boost/crc.hpp>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -52,6 +53,15 @@ bool is_run_folder(const fs::path& path) {
           !time_in_name(path.filename().string()).empty());
 }
 
+// The hash of a single program, or one checksum of several in any order.
+std::string version_of(std::vector<std::string_view> hashes) {
+  if (hashes.size() == 1) return std::string(hashes.front());
+  std::sort(hashes.begin(), hashes.end());
+  boost::crc_32_type checksum;
+  for (const std::string_view hash : hashes) checksum.process_bytes(hash.data(), hash.size());
+  return fmt::format("{:08x}", checksum.checksum());
+}
+
 void take_identity(const Value& document, const Value& binaries, IndexEntry& entry) {
   // A description's directory differs between checkouts.
   entry.store = fs::path(document.text_or("target", "")).filename();
@@ -63,7 +73,7 @@ void take_identity(const Value& document, const Value& binaries, IndexEntry& ent
       hashes.push_back(hash.starts_with("sha256:") ? hash.substr(7, 8) : hash);
     }
   }
-  entry.version = hashes.empty() ? "not recorded" : fmt::format("{}", fmt::join(hashes, " "));
+  entry.version = hashes.empty() ? "not recorded" : version_of(std::move(hashes));
 }
 
 std::optional<int64_t> count_in(const Verdict& verdict, std::string_view checker,
