@@ -295,6 +295,9 @@ std::string certificate_junit(const Certificate& certificate) {
   int tests = 0;
   std::map<std::string, int> elements;
   std::string cases;
+  std::string known = "known failure";
+  for (const FailureGroup& group : certificate.failures)
+    if (group.status == FailureStatus::kKnown) known += "; " + escape(group.entry.fingerprint + ": " + group.entry.reason);
   // `word` is the verdict apart from known failures. GitLab shows an element's body, not its message.
   const auto add = [&](const std::string& title, const std::string& word, bool changed, const std::string& reason,
                        const std::string& output = "") {
@@ -302,7 +305,7 @@ std::string certificate_junit(const Certificate& certificate) {
     cases += fmt::format(R"(  <testcase classname="{}" name="{}">)", escape(classname), escape(title));
     if (word == "not played" || (word == "valid" && changed)) {
       ++elements["skipped"];
-      cases += fmt::format(R"(<skipped message="{0}">{0}</skipped>)", changed ? "known failure" : "not run");
+      cases += fmt::format(R"(<skipped message="{0}">{0}</skipped>)", changed ? known : "not run");
     } else if (word != "valid") {
       const char* name = word == "invalid" || word == "blocked" || word == "missed" ? "failure" : "error";
       ++elements[name];
