@@ -89,7 +89,9 @@ TEST(Triage, AKnownFailurePassesCiButTheCertificateStaysInvalid) {
   EXPECT_EQ(made.for_ci().word, "valid");
   EXPECT_THAT(certificate_junit(made), HasSubstr("failures=\"0\" errors=\"0\""));
   EXPECT_THAT(certificate_html(made), HasSubstr("&lt;ticket&gt;"));
-  for (const auto render : {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+  EXPECT_THAT(certificate_html(made), HasSubstr("<td>stale-read</td><td>known</td>"));
+  EXPECT_THAT(certificate_junit(made), HasSubstr("stale-read: &lt;ticket&gt;</skipped>"));
+  for (const auto render : {certificate_junit, certificate_markdown, certificate_text})
     EXPECT_THAT(render(made), HasSubstr("known: stale-read"));
 }
 
