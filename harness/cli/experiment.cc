@@ -1,9 +1,11 @@
 #include <algorithm>
+#include <deque>
 #include <filesystem>
 #include <random>
 
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
+#include "harness/plan/plan.h"
 #include "harness/suite/experiment/play_experiments.h"
 
 namespace assay {
@@ -15,17 +17,33 @@ static Error unknown_experiment(const std::string& name) {
   return input_error("unknown experiment \"" + name + "\": expected one of " + known);
 }
 
+// Some targets need programs that no Debian package has.
+static std::optional<Error> missing_program(const Experiment& experiment) {
+  const auto runs = plan_experiment(experiment, 1, own_folder());
+  if (!runs) return std::nullopt;  // reported when it is run
+  for (const PlannedRun& run : *runs) {
+    const auto plan = make_trial_plan(run.cell.spec);
+    if (!plan && exit_code(plan.error()) == kExitHarness) return plan.error();
+  }
+  return std::nullopt;
+}
+
 int experiment_verb(const ExperimentArgs& args) {
   if (args.all != args.names.empty())
     return fail(input_error("experiment: expected either names or --all"));
   std::vector<const Experiment*> chosen;
-  for (const Experiment& experiment : all_experiments())
-    if (args.all) chosen.push_back(&experiment);
+  std::deque<Experiment> catalogue;
+  if (args.all) catalogue.assign(all_experiments().begin(), all_experiments().end());
+  for (Experiment& experiment : catalogue) {
+    if (const auto missing = missing_program(experiment)) experiment.pending = missing->message;
+    chosen.push_back(&experiment);
+  }
   for (const std::string& name : args.names) {
     const Experiment* found = find_experiment(name);
     if (!found) return fail(unknown_experiment(name));
     if (!found->pending.empty())
       return fail(input_error("the experiment \"" + name + "\" cannot be run yet: " + found->pending));
+    if (const auto missing = missing_program(*found)) return fail(*missing);
     if (std::find(chosen.begin(), chosen.end(), found) == chosen.end()) chosen.push_back(found);
   }
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity,
