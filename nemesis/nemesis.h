@@ -40,6 +40,7 @@ struct NemesisOptions {
 struct FaultPattern {
   std::vector<std::string> shapes;
   Nanos duration = kNever;  // kNever: until its effect has been observed
+  int count_min = 0;        // it is incomplete with fewer faults
 };
 
 // One fault kind in one run. On the Loop's thread.

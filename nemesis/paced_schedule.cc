@@ -58,6 +58,9 @@ class PacedSchedule final : public Generator {
     const PacedFault* fault;
     Deck<std::string> shapes;
     int tries_owed = kOwedTriesMax;  // 0 once it has been exercised
+    int begun = 0;
+
+    int owed() const { return std::max(tries_owed > 0 ? 1 : 0, fault->pattern.count_min - begun); }
   };
 
   static std::vector<Card> cards(const PacedOptions& options) {
@@ -106,8 +109,9 @@ class PacedSchedule final : public Generator {
       // Testing each kind first could leave no room for the chosen sequences.
       if (completed_ < options_.min_faults) return begin_card(deck_.draw());
     }
-    const auto is_owed = [](const FaultKind& kind) { return kind.tries_owed > 0; };
-    const int64_t owed = std::ranges::count_if(kinds_, is_owed);
+    const auto is_owed = [](const FaultKind& kind) { return kind.owed() > 0; };
+    int64_t owed = 0;
+    for (const FaultKind& kind : kinds_) owed += kind.owed();
     const Nanos usual =
         completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
     const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
@@ -117,7 +121,7 @@ class PacedSchedule final : public Generator {
 
   void begin_card(const Card& card) {
     if (card.sequence == nullptr)
-      return begin_single(*kinds_[card.kind].fault, kinds_[card.kind].shapes.draw());
+      return begin_single(kinds_[card.kind], kinds_[card.kind].shapes.draw());
     begin(card.sequence->name, [sequence = card.sequence](Steps& s) {
       if (s.means().has_leader) s.await_leader(s.all_but({}));
       s.then(sequence->write);
@@ -127,20 +131,23 @@ class PacedSchedule final : public Generator {
   // Clients are surest to notice a fault of the leader, and a majority to survive one of a
   // follower.
   void begin_owed(FaultKind& kind) {
+    if (kind.tries_owed == 0) return begin_single(kind, kind.shapes.draw());
     const PacedFault& fault = *kind.fault;
     const bool first = kind.tries_owed-- == kOwedTriesMax;
     if (fault.pattern.shapes.size() == 1 || fault.pattern.duration != kNever) kind.tries_owed = 0;
     if (!first && fault.takes_nodes && options_.means.can(fault.kind)) {
       const auto& nodes = shared_.cluster.nodes();
       const size_t follower = std::max(shared_.cluster.leader(), 0) + 1 + kind.tries_owed;
-      return begin_single(fault, nodes[follower % nodes.size()].name);
+      return begin_single(kind, nodes[follower % nodes.size()].name);
     }
     const std::string wanted = first ? "leader" : "one";
     const bool allowed = std::ranges::count(fault.pattern.shapes, wanted) > 0;
-    begin_single(fault, allowed ? wanted : kind.shapes.draw());
+    begin_single(kind, allowed ? wanted : kind.shapes.draw());
   }
 
-  void begin_single(const PacedFault& fault, const std::string& shape) {
+  void begin_single(FaultKind& kind, const std::string& shape) {
+    const PacedFault& fault = *kind.fault;
+    ++kind.begun;
     begin(fault.kind, [&fault, shape](Steps& s) {
       s.add(step::Start{fault.kind, Value::object({{Symbol("shape"), Value(shape)}})});
       if (fault.pattern.duration == kNever) return s.add(step::Await{step::Condition::kExercised});

@@ -21,7 +21,9 @@
   X(crash_loop_nemesis)  \
   X(starve_nemesis)      \
   X(memory_limit_nemesis)      \
-  X(clock_nemesis)
+  X(clock_nemesis)      \
+  X(membership_nemesis) \
+  X(upgrade_nemesis)
 
 namespace assay {
 

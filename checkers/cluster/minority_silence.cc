@@ -2,9 +2,10 @@
 //
 // A node is silent-bound at a time when fault intervals that are certain there (installed, seen to
 // bite, from the completion of the start to the invocation of the heal) leave it so few links that
-// what it sends reaches at most half of all nodes, itself counted, or at most half reach it, over
+// what it sends reaches at most half of the voters, itself counted, or at most half reach it, over
 // however many others. No change, and no read of the latest state, that was invoked on it inside such
-// a span is answered ok before the span ends. All nodes of the header count as voters.
+// a span is answered ok before the span ends. The voters are the header's nodes, less those that a
+// membership change has removed; one whose membership is in doubt counts where that excuses the store.
 //
 // Changes and reads are parts of their own. Reads are judged where the store claims that each asks a
 // majority: a leader with a lease may rightly answer one just after it was cut off, and whether an answer
@@ -57,15 +58,50 @@ std::vector<FaultInterval> certain_cuts(const History& history) {
   return cuts;
 }
 
+// As bit masks over the nodes of the header.
+struct Voters {
+  uint64_t certain;
+  uint64_t possible;
+
+  bool lack_majority(uint64_t nodes) const {
+    const uint64_t voters = certain | (possible & nodes);
+    return 2 * std::popcount(nodes & voters) <= std::popcount(voters);
+  }
+};
+
+std::vector<FaultInterval> membership_changes(const History& history) {
+  if (is_own_fault(history.header(), kMembershipFault)) return {};
+  std::vector<FaultInterval> changes = fault_intervals(history);
+  std::erase_if(changes, [](const FaultInterval& fault) { return fault.kind != kMembershipFault; });
+  return changes;
+}
+
+Voters voters_during(const Span& span, const std::vector<FaultInterval>& changes,
+                     const std::map<Symbol, size_t>& number) {
+  const auto mask_of = [&](const std::vector<Symbol>& nodes) {
+    uint64_t mask = 0;
+    for (const Symbol node : nodes)
+      if (number.contains(node)) mask |= 1ull << number.at(node);
+    return mask;
+  };
+  const uint64_t all = ~0ull >> (64 - number.size());
+  Voters voters{all, all};
+  for (const FaultInterval& change : changes) {
+    if (change.asked >= span.end || change.healed_at <= span.begin) continue;
+    if (change.knows_members(span.begin, span.end)) return {mask_of(change.members), mask_of(change.members)};
+    voters.certain &= change.completed ? ~mask_of(change.victims) : 0;
+  }
+  return voters;
+}
+
 // Links between the nodes of the header, by number, without those that are cut.
 class Links {
  public:
   explicit Links(size_t nodes) : out_(nodes, nodes >= 64 ? ~0ull : (1ull << nodes) - 1) {}
   void cut(size_t from, size_t to) { out_[from] &= ~(1ull << to); }
-  // At most half of all nodes get what it sends, or at most half reach it.
-  bool minority(size_t node) const {
-    return 2 * std::popcount(reached(node)) <= static_cast<int>(out_.size()) ||
-           2 * std::popcount(reaching(node)) <= static_cast<int>(out_.size());
+  // At most half of the voters get what it sends, or at most half reach it.
+  bool minority(size_t node, const Voters& voters) const {
+    return voters.lack_majority(reached(node)) || voters.lack_majority(reaching(node));
   }
 
  private:
@@ -88,14 +124,17 @@ class Links {
 };
 
 // The spans in which each node is bound to be silent.
-std::map<Symbol, std::vector<Span>> silent_spans(const HistoryHeader& header,
-                                                 const std::vector<FaultInterval>& cuts) {
+std::map<Symbol, std::vector<Span>> silent_spans(const History& history) {
+  const HistoryHeader& header = history.header();
+  const std::vector<FaultInterval> cuts = certain_cuts(history), changes = membership_changes(history);
   std::map<Symbol, std::vector<Span>> silent;
   std::map<Symbol, size_t> number;
   for (const std::string& node : header.nodes) number.emplace(Symbol(node), number.size());
   if (number.empty() || number.size() > 64) return silent;
   std::set<Nanos> bounds;
   for (const FaultInterval& cut : cuts) bounds.insert({cut.begin, cut.end});
+  for (const FaultInterval& change : changes)
+    bounds.insert({change.asked, change.begin, change.end, change.healed_at});
   for (auto at = bounds.begin(); at != bounds.end() && std::next(at) != bounds.end(); ++at) {
     const Span span{*at, *std::next(at)};
     Links links(number.size());
@@ -104,8 +143,9 @@ std::map<Symbol, std::vector<Span>> silent_spans(const HistoryHeader& header,
       for (const auto& [from, to] : cut.cut)
         if (number.contains(from) && number.contains(to)) links.cut(number[from], number[to]);
     }
+    const Voters voters = voters_during(span, changes, number);
     for (const auto& [node, i] : number) {
-      if (!links.minority(i)) continue;
+      if (!links.minority(i, voters)) continue;
       auto& spans = silent[node];
       if (!spans.empty() && spans.back().end == span.begin) {
         spans.back().end = span.end;
@@ -124,12 +164,12 @@ class MinoritySilence : public Checker {
     return "no operation succeeds on a node that is isolated from every majority";
   }
   bool applies(const History& history) const override {
-    return !silent_spans(history.header(), certain_cuts(history)).empty();
+    return !silent_spans(history).empty();
   }
   Verdict check(const History& history, const Budget& budget) const override {
     Verdict verdict{.name = "minority-silence"};
     Verdict changes{.name = "changes"}, latest{.name = "reads"};
-    const auto silent = silent_spans(history.header(), certain_cuts(history));
+    const auto silent = silent_spans(history);
     const bool reads_latest = read_claim(history.header()) == "linearizable";
     const bool reads_ask = claims_quorum_reads(history.header());
     std::map<std::pair<Symbol, bool>, size_t> told;

@@ -141,6 +141,7 @@ class Audit {
     const int64_t after_needed = threshold("ok_after_heal", 20);
     int64_t started = 0, installed = 0, bit = 0, healed = 0, felt = 0;
     Effect best;
+    std::set<Symbol> covered;
     for (const FaultInterval& fault : faults_) {
       if (fault.kind != kind) continue;
       ++started;
@@ -148,6 +149,7 @@ class Audit {
       bit += fault.installed && fault.bit;
       healed += fault.installed && fault.healed;
       if (!fault.installed || !fault.bit || !fault.healed) continue;
+      covered.insert(fault.victims.begin(), fault.victims.end());
       const Effect effect = effect_of(fault);
       felt += effect.felt;
       best.majority |= effect.majority;
@@ -185,6 +187,11 @@ class Audit {
       return miss(kind + ": " + std::to_string(installed - healed) + " of " +
                       std::to_string(installed) + " never healed" + because(kind, false),
                   "check custom faults with `assay try`; for other faults, see the agent logs");
+    }
+    if (kind == kUpgradeFault && !own && covered.size() < header_.nodes.size()) {
+      return miss(kind + ": " + std::to_string(covered.size()) + " of " +
+                      std::to_string(header_.nodes.size()) + " nodes were upgraded",
+                  longer);
     }
     if (felt < bitten_needed && !own) {
       return miss(kind + ": no operation or status sample was affected", deeper);

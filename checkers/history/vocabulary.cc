@@ -49,6 +49,9 @@ FaultInterval started(std::string_view kind, const NemesisOp& op) {
   if (value["victims"].is_array()) {
     for (const Value& node : value["victims"].as_array()) fault.victims.push_back(text_of(node));
   }
+  if (value["members"].is_array()) {
+    for (const Value& node : value["members"].as_array()) fault.members.push_back(text_of(node));
+  }
   fault.cut = links_of(value["cut"]);
   fault.delayed = links_of(value["delayed"]);
   fault.faulty = links_of(value["faulty"]);
@@ -362,9 +365,16 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
   uint64_t live = everyone;
   std::vector<uint64_t> links(count, everyone);
   for (size_t i = 0; i < count; ++i) links[i] &= ~(uint64_t{1} << i);
+  size_t voters = header.nodes.size();
   for (const FaultInterval& fault : faults) {
     if (!overlaps(fault, from, to)) continue;
     if (!fault.completed) return {};
+    if (fault.knows_members(from, to)) {
+      voters = fault.members.size();
+      for (const auto& [node, i] : index) {
+        if (!contains(fault.members, node)) live &= ~(uint64_t{1} << i);
+      }
+    }
     if (!fault.of_links()) {
       for (Symbol victim : fault.victims) {
         const auto at = index.find(victim);
@@ -383,7 +393,7 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
   }
   const uint64_t clique = Clique(links).largest(live);
   std::vector<Symbol> members;
-  if (2 * static_cast<size_t>(std::popcount(clique)) <= header.nodes.size()) return members;
+  if (2 * static_cast<size_t>(std::popcount(clique)) <= voters) return members;
   for (size_t i = 0; i < count; ++i) {
     if (clique >> i & 1) members.emplace_back(header.nodes[i]);
   }
@@ -398,6 +408,9 @@ std::vector<MajoritySpan> majority_spans(const HistoryHeader& header,
     if (fault.healed_at < end) bounds.insert(fault.healed_at);
     for (const auto& [node, at] : fault.back) {
       if (at < end) bounds.insert(at);
+    }
+    for (const Nanos at : {fault.begin, fault.end}) {
+      if (!fault.members.empty() && at < end) bounds.insert(at);
     }
   }
   std::vector<MajoritySpan> spans;

@@ -10,7 +10,8 @@
 //   completion value   {"shape", "victims": [node …], "cut": [[from, to] …] (directed),
 //                       "delayed": [[from, to] …] (directed), "faulty": [[from, to] …] (directed),
 //                       "installed": bool, "bit": bool, "healed": bool (of a stop),
-//                       "evidence": "text for people", "error": "why not"}
+//                       "evidence": "text for people", "error": "why not",
+//                       "members": [node …] (of a membership change: the voters from now on)}
 // The certain interval of a fault: from the completion of its start to the invocation of its stop.
 //
 // Observer lines (process "observer", type info), value:
@@ -71,6 +72,8 @@ inline const Symbol chain{"chain"}, start{"start"}, phase{"phase"}, proof{"proof
 inline const Symbol list{"list"}, compact{"compact"}, usage{"usage"};
 }  // namespace f
 
+inline constexpr std::string_view kMembershipFault = "membership", kUpgradeFault = "upgrade";
+
 // "partition" for start-partition; empty when f is not of that form.
 std::string_view started_fault(Symbol f);
 std::string_view stopped_fault(Symbol f);
@@ -99,6 +102,12 @@ struct FaultInterval {
   std::vector<std::pair<Symbol, Nanos>> back;
   // From when on it no longer holds this victim; healed_at unless it was back earlier.
   Nanos healed_at_of(Symbol victim) const;
+  // Of a membership change: the voters during its certain interval; empty: not known. In the rest
+  // of [asked, healed_at] a victim may or may not vote. At all other times every node does.
+  std::vector<Symbol> members;
+  bool knows_members(Nanos from, Nanos to) const {
+    return !members.empty() && begin <= from && to <= end;
+  }
 };
 std::vector<FaultInterval> fault_intervals(const History& history);
 
@@ -198,7 +207,7 @@ struct HostStall {
 };
 std::vector<HostStall> host_stalls(const History& history, Nanos longer_than);
 
-// Nodes that stand in a clique of mutual, live, unpaused links of more than half of all nodes
+// Nodes that stand in a clique of mutual, live, unpaused links of more than half of the voters
 // during all of [from, to], in the header's order; empty when there is none. Conservative: a link
 // with a delay or another fault may be too slow for a leader, and is taken for none; a fault counts
 // from its asking to the completion of its heal (of a killed or paused node: its own heal),

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "checkers/history/formats/compressed.h"
+#include "harness/plan/upgrade.h"
 #include "harness/run/value_sizes.h"
 
 namespace assay {
@@ -127,7 +128,7 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
   info.assay_version = ASSAY_VERSION;
   info.started = utc_time(now);
   info.faults = plan.faults_name();
-  for (const std::string& path : plan.target->binaries(plan.layout)) {
+  for (const std::string& path : binaries_of(plan)) {
     auto hash = hash_file(path);
     info.binaries.push_back({last_part(path), hash ? *hash : "unreadable"});
   }

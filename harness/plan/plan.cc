@@ -8,7 +8,9 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/swarm.h"
+#include "harness/plan/upgrade.h"
 #include "nemesis/own.h"
+#include "nemesis/registry.h"
 #include "nemesis/victims.h"
 
 namespace assay {
@@ -102,7 +104,8 @@ Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spe
   for (const auto& [path, value] : spec.set) {
     if (!path.starts_with(prefix)) continue;
     const std::string name = path.substr(prefix.size());
-    if (std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
+    if (&nemesis != &upgrade_nemesis() &&  // its options are the target's: plan_upgrade
+        std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
       return unknown(
           "setting", path,
           known.empty() ? "the target's options (the nemesis has none)"
@@ -111,6 +114,13 @@ Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spe
   }
   if (auto accepted = nemesis.accepts(settings); !accepted) return accepted.error();
   return settings;
+}
+
+std::string why_no_membership(const Plan& plan) {
+  if (plan.target->membership() == nullptr)
+    return fmt::format("the target {} has no way to change its members", plan.target->name());
+  if (plan.layout.nodes.size() < 3) return "it needs at least three nodes";
+  return plan.has_proxies() ? "with --net loopback, a member has a different address for each peer" : "";
 }
 
 Powers powers_of(const Plan& plan) {
@@ -122,6 +132,11 @@ Powers powers_of(const Plan& plan) {
   if (clock.starts_with("no: "))
     powers.absent["clock"] =
         "the clock of " + plan.spec.target + " cannot be skewed: " + clock.substr(4);
+  if (std::string why = why_no_membership(plan); !why.empty())
+    powers.absent[std::string(kMembershipFault)] = std::move(why);
+  if (!plan.upgraded)
+    powers.absent[std::string(kUpgradeFault)] =
+        "it needs a new value for an option of the target, such as --set upgrade.program=FILE";
   if (!links) return powers;
   for (const char* kind : kProxyFaults) powers.absent[kind] = "it needs --net loopback";
   for (const char* kind : kPacketFaults)
@@ -137,7 +152,12 @@ Powers powers_of(const Plan& plan) {
 
 Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
   std::vector<const Nemesis*> known = all_nemeses();
-  for (const auto& own : plan.own_faults) known.push_back(own.get());
+  for (const auto& own : plan.own_faults) {
+    // Descriptions may have used these names before they were built in.
+    if (own->kind() == kMembershipFault || own->kind() == kUpgradeFault)
+      std::erase(known, find_nemesis(own->kind()));
+    known.push_back(own.get());
+  }
   const auto found = std::find_if(known.begin(), known.end(),
                                   [&](const Nemesis* n) { return n->kind() == fault.kind; });
   if (found == known.end()) {
@@ -433,7 +453,7 @@ void note_what_is_not_tested(Plan& plan) {
   if (!names("clock")) plan.not_tested.push_back("clocks: the nodes share one clock");
   if (!names("disk-full") && !names("disk-error"))
     plan.not_tested.push_back("disks: no full or failing disk (--nemesis disk-full,disk-error)");
-  plan.not_tested.push_back("membership: the members do not change");
+  if (!names("membership")) plan.not_tested.push_back("membership: the members do not change");
 }
 
 Value list_of(const auto& items) {
@@ -519,6 +539,7 @@ Result<Plan> plan_target(const TestSpec& spec) {
   if (auto planned = plan_nodes(plan); !planned) return planned.error();
   const NodePlacement placement = plan.hosts.empty() ? NodePlacement::kThisMachine : NodePlacement::kHosts;
   if (auto placed = plan.target->place(placement); !placed) return placed.error();
+  if (auto planned = plan_upgrade(plan, *info); !planned) return planned.error();
   plan_workers(plan);
   note_what_nobody_asks_for(plan);
   return plan;

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "harness/plan/upgrade.h"
 #include "harness/run/real_loop.h"
 #include "harness/run_id.h"
 #include "targets/backends/process/local/local_node.h"
@@ -38,9 +39,9 @@ void open_here(RealLoop& loop, const Plan& plan, const RunFolder& folder, const 
 std::vector<std::string> programs_of(const Plan& plan) {
   const std::string& ours = plan.layout.bin_dir;
   std::vector<std::string> programs{ours + "/assay-agent"};
-  for (const std::string& path : plan.target->uploads()) programs.push_back(path);
+  for (const std::string& path : uploads_of(plan)) programs.push_back(path);
   if (plan.target->has_client_programs()) return programs;  // a description names its uploads
-  for (const std::string& path : plan.target->binaries(plan.layout))
+  for (const std::string& path : binaries_of(plan))
     if (path.starts_with(ours + "/")) programs.push_back(path);
   return programs;
 }

@@ -189,6 +189,7 @@ std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, const RunF
   }
   options.links = std::move(proxies);
   if (plan.has_packets()) options.links = std::make_unique<AgentLinks>(loop, nodes);
+  options.upgraded = plan.upgraded.get();
   options.ready_within = plan.target->ready_within();
   return std::make_unique<NodeCluster>(loop, *plan.target, plan.layout, std::move(nodes),
                                        std::move(options));

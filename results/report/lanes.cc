@@ -111,7 +111,8 @@ std::string_view fault_class(std::string_view kind) {
       {"stall", "delay"},         {"loss", "loss"},           {"rate", "loss"},
       {"reset", "reset"},         {"disconnect", "reset"},    {"starve", "starve"},
       {"clock", "clock"},         {"memory-limit", "memory"}, {"power-loss", "power"},
-      {"disk-error", "disk"},     {"disk-full", "disk"}};
+      {"disk-error", "disk"},     {"disk-full", "disk"},      {"membership", "kill"},
+      {"upgrade", "kill"}};
   for (const auto& [known, cls] : kClasses) {
     if (kind == known) return cls;
   }

@@ -151,6 +151,8 @@ using TargetSettings = std::vector<std::pair<std::string, std::string>>;
 
 enum class NodePlacement : uint8_t { kThisMachine, kHosts };
 
+class Membership;
+
 class Target {
  public:
   virtual ~Target() = default;
@@ -180,6 +182,8 @@ class Target {
   virtual std::optional<CommandSpec> bootstrap(const Layout&) const { return {}; }
   // Commands that ask its daemon to end, at the end of the run; SIGTERM follows.
   virtual std::vector<CommandSpec> farewells(const Layout&, const NodeInfo&) const { return {}; }
+  // Null if its members cannot change (membership.h). Owned by the target.
+  virtual Membership* membership() { return nullptr; }
   // Faults of its own, and what a node runs for one of them.
   virtual std::vector<OwnFault> faults() const { return {}; }
   virtual FaultCommands fault_commands(const std::string& /*kind*/, const Layout&,

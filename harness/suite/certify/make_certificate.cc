@@ -110,6 +110,7 @@ class Maker {
     if (!contains(out.checks, check)) out.checks.push_back(check);
     for (const auto& [fault, bit] : cell.bit) {
       out.faults_bit += bit;
+      if (fault == "membership" && bit > 0) std::erase(out.not_exercised, "member replacement");
       for (CertificateThreat& threat : out.threats)
         if (threat.fault == fault) threat.bit += bit;
     }

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/suite.h"
 
@@ -19,7 +20,7 @@ constexpr std::pair<const char*, const char*> kRequiredFaults[] = {
 // Why the target's claims rule a fault out; empty if they do not.
 std::string beyond_claims(const Claims& claims, std::string_view fault) {
   static const std::set<std::string_view> crashes = {"kill", "crash-loop", "memory-limit",
-                                                     "disk-error", "disk-full"};
+                                                     "disk-error", "disk-full", kUpgradeFault};
   if (fault == "power-loss" && claims.durable != "sync")
     return "the target does not claim to survive power loss";
   if (crashes.contains(fault) && claims.durable == "none")
@@ -117,7 +118,10 @@ class SuitePlanner {
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
     for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
-    for (const OwnFault& fault : plan->target->faults()) known_faults_.push_back(fault.kind);
+    for (const OwnFault& fault : plan->target->faults())
+      if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
+    // Otherwise a mistake in them would only skip the upgrade.
+    if (auto upgraded = make_trial_plan(with_upgrade_settings(spec)); !upgraded) return upgraded.error();
     choose_token_kinds();
     if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
         !profile_.is_legacy())
@@ -158,10 +162,17 @@ class SuitePlanner {
     if (chosen != kinds.end()) std::rotate(kinds.begin(), chosen, chosen + 1);
   }
 
+  TestSpec with_upgrade_settings(TestSpec spec) const {
+    for (const auto& [name, value] : request_.settings)
+      if (name.starts_with(fmt::format("{}.", kUpgradeFault))) spec.set[name] = value;
+    return spec;
+  }
+
   // Why a fault cannot be used; empty if it can.
   std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims) const {
     if (std::string why = beyond_claims(claims, fault); !why.empty() && !profile_.is_legacy())
       return why;
+    if (fault == kUpgradeFault) minimal = with_upgrade_settings(std::move(minimal));
     minimal.nemesis = std::vector<FaultSpec>{{fault}};
     if (const auto plan = make_plan(minimal); !plan) return plan.error().message;
     const auto unavailable = request_.unavailable_faults.find(fault);

@@ -119,9 +119,24 @@ TEST_F(PlanSuiteTest, ReleaseAndNightlyUseEveryPossibleFault) {
     for (const SuiteCell& cell : suite->cells)
       for (const FaultSpec& fault : cell.cell.spec.nemesis.value_or(std::vector<FaultSpec>{}))
         unused.erase(fault.kind);
-    // The description does not allow clock skew, and stall needs --net loopback.
-    EXPECT_THAT(unused, ElementsAre("clock", "stall")) << name;
+    // The description allows neither clock skew nor membership changes, stall needs
+    // --net loopback, and upgrade a setting.
+    EXPECT_THAT(unused, ElementsAre("clock", "membership", "stall", "upgrade")) << name;
   }
+}
+
+TEST_F(PlanSuiteTest, AnUpgradeSettingAddsATestCaseAndAWrongOneIsRefused) {
+  request_.profile = *load_profile("release");
+  request_.target = "etcd";
+  request_.settings = {{"etcd.program", "/bin/true"}, {"upgrade.program", "/bin/false"}};
+  const auto suite = make_suite(request_, 0);
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  std::vector<std::string> upgrading;
+  for (const SuiteCell& cell : suite->cells)
+    if (cell.cell.spec.set.contains("upgrade.program")) upgrading.push_back(cell.cell.id);
+  EXPECT_THAT(upgrading, ElementsAre("fault.upgrade"));
+  request_.settings["upgrade.porgram"] = "x";
+  EXPECT_FALSE(make_suite(request_, 0).ok());
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "checkers/history/json_text.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
+#include "harness/plan/upgrade.h"
 #include "results/files.h"
 #include "results/fingerprint.h"
 #include "results/schema.h"
@@ -86,7 +87,7 @@ Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestS
   auto plan = spec.workload.empty() ? make_trial_plan(spec) : make_plan(spec);
   if (!plan) return plan.error();
   std::vector<std::pair<std::string, std::string>> programs;
-  for (const std::string& path : plan->target->binaries(plan->layout)) {
+  for (const std::string& path : binaries_of(*plan)) {
     auto hash = hash_program(path);
     if (!hash) return hash.error();
     programs.emplace_back(fs::path(path).filename(), *hash);

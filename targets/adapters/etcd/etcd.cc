@@ -8,6 +8,7 @@
 #include "checkers/history/rng.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/adapters/etcd/etcd_members.h"
+#include "targets/adapters/etcd/etcd_membership.h"
 #include "targets/adapters/look_up.h"
 
 namespace assay {
@@ -15,6 +16,7 @@ namespace {
 
 constexpr const char* kDrawn = "drawn";
 constexpr const char* kCompactionOff = "off";
+constexpr const char* kEtcdDefault = "default";
 constexpr int64_t kElectionMsMax = 50'000;  // etcd's own limits
 constexpr int64_t kHeartbeatsPerElection = 5;
 constexpr int64_t kValueBytesMax = 1535 * 1024;  // a request may have 1536 KiB, key included
@@ -25,7 +27,9 @@ struct Settings {
   int64_t heartbeat_ms = 0;
   int64_t election_ms = 0;
   std::string compaction;  // "off", "periodic:10s", "revision:1000"
+  int64_t compaction_batch = 0;  // 0: etcd's default
   bool serializable_reads = false;
+  bool progress_requests = false;
   std::string token_kind;
   KvTokens tokens = KvTokens::kRevision;
 };
@@ -46,7 +50,7 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
     {R"("level":"fatal")", "fatal"},
 };
 
-class EtcdTarget : public Target {
+class EtcdTarget : public Target, private EtcdMembership {
  public:
   EtcdTarget(Settings settings, TargetSettings drawn)
       : settings_(std::move(settings)), drawn_(std::move(drawn)) {}
@@ -103,6 +107,8 @@ class EtcdTarget : public Target {
                       "--election-timeout=" + std::to_string(settings_.election_ms),
                       "--snapshot-count=" + std::to_string(settings_.snapshot_count),
                       "--logger=zap", "--log-outputs=stderr"});
+    if (settings_.compaction_batch > 0)
+      spec.argv.push_back("--experimental-compaction-batch-limit=" + std::to_string(settings_.compaction_batch));
     if (settings_.compaction != kCompactionOff) {
       const size_t colon = settings_.compaction.find(':');
       spec.argv.push_back("--auto-compaction-mode=" + settings_.compaction.substr(0, colon));
@@ -111,19 +117,28 @@ class EtcdTarget : public Target {
     return spec;
   }
 
+  Membership* membership() override { return this; }
+  Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const override {
+    auto spec = daemon(layout, node);
+    if (spec)
+      std::ranges::replace(spec->argv, std::string("--initial-cluster-state=new"),
+                           std::string("--initial-cluster-state=existing"));
+    return spec;
+  }
+
   void open_client(Loop& loop, const NodeInfo& node,
                    Callback<std::unique_ptr<Client>> done) override {
     open_kv_client(
         loop, node,
         {.serializable_reads = settings_.serializable_reads, .compacted = compacted_,
-         .tokens = settings_.tokens},
+         .tokens = settings_.tokens, .requests_progress = settings_.progress_requests},
         std::move(done));
   }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
     members_.status(loop, node, std::move(done));
   }
   void chain(Loop& loop, const NodeInfo& node, int64_t, Callback<Value> done) override {
-    const bool whole = settings_.compaction == kCompactionOff && !*compacted_;
+    const bool whole = settings_.compaction == kCompactionOff && !*compacted_ && members_.are_original();
     if (whole) return members_.hash(loop, node, std::move(done));
     members_.contents(loop, node, std::move(done));
   }
@@ -204,9 +219,17 @@ class Maker {
   Result<std::unique_ptr<Target>> make() {
     settings_.program = text("program");
     if (settings_.program.empty()) return expected("program", "a program", "");
-    if (text("serializable-reads") != "true" && text("serializable-reads") != "false")
-      return expected("serializable-reads", "true or false", text("serializable-reads"));
+    for (const char* option : {"serializable-reads", "progress-requests"})
+      if (text(option) != "true" && text(option) != "false")
+        return expected(option, "true or false", text(option));
     settings_.serializable_reads = text("serializable-reads") == "true";
+    settings_.progress_requests = text("progress-requests") == "true";
+    if (text("compaction-batch") != kEtcdDefault) {
+      settings_.compaction_batch = number(text("compaction-batch")).value_or(0);
+      if (settings_.compaction_batch < 1 || settings_.compaction_batch > 1'000'000)
+        return expected("compaction-batch", "default, or a whole number from 1 to 1000000",
+                        text("compaction-batch"));
+    }
     settings_.token_kind = text("token");
     const auto tokens = find_sound_kv_tokens(settings_.token_kind);
     if (!tokens) return expected("token", "revision or key-version", settings_.token_kind);
@@ -314,6 +337,8 @@ TargetInfo etcd_target() {
               {"compaction", kDrawn, "auto-compaction: off, periodic:TIME or revision:N (drawn: "
                                      "random)", false, {},
                {"periodic:1s", "periodic:2s"}, kCompactionOff},
+              {"compaction-batch", kEtcdDefault, "revisions that a compaction deletes per commit"},
+              {"progress-requests", "false", "each watch requests a progress notification as it starts"},
               kv_token_option(),
               {"serializable-reads", "false", "any member serves reads from its local state", true},
           },

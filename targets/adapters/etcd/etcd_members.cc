@@ -1,6 +1,7 @@
 #include "targets/adapters/etcd/etcd_members.h"
 
 #include <charconv>
+#include <set>
 
 #include "targets/stores/kv/http/json_node.h"
 #include "targets/adapters/kv/kv_client.h"
@@ -80,6 +81,7 @@ struct MaintenanceView {
   uint64_t member = 0;
   uint64_t leader = 0;
   int64_t applied = 0;
+  std::string version;
 };
 
 std::optional<MaintenanceView> maintenance_view_of(std::string_view status) {
@@ -90,7 +92,8 @@ std::optional<MaintenanceView> maintenance_view_of(std::string_view status) {
   const auto leader = number_in<uint64_t>(*answer, "leader");
   const auto applied = number_in<int64_t>(*answer, "raftAppliedIndex");
   if (!member || *member == 0 || !leader || !applied) return std::nullopt;
-  return MaintenanceView{*member, *leader, *applied};
+  const JsonNode* version = answer->find("version");
+  return MaintenanceView{*member, *leader, *applied, version ? version->text : ""};
 }
 
 std::string hex(uint64_t id) {
@@ -103,16 +106,24 @@ std::string hex(uint64_t id) {
 // Which node is which member, as far as they have said.
 struct EtcdMembers::Names {
   std::map<uint64_t, std::string> nodes;
+  std::set<std::string> versions;
 };
 
 EtcdMembers::EtcdMembers(EtcdMembersOptions options)
     : options_(options), names_(std::make_shared<Names>()) {}
+
+bool EtcdMembers::are_original() const {
+  std::set<std::string> distinct;
+  for (const auto& [id, node] : names_->nodes) distinct.insert(node);
+  return distinct.size() == names_->nodes.size() && names_->versions.size() <= 1;
+}
 
 Result<Value> EtcdMembers::status_of(const std::string& node, const Answers& answers) {
   const auto said = maintenance_view_of(answers.status);
   if (!said) return environment_error("malformed response");
   const auto [own, is_new] = names_->nodes.try_emplace(said->member, node);
   if (own->second != node) return environment_error("same member ID as " + own->second);
+  names_->versions.insert(said->version);
   const auto raft = raft_view_of(answers.vars);
 
   Value::Object members;

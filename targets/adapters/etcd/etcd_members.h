@@ -39,6 +39,9 @@ class EtcdMembers {
   // members delete old revisions each at its own pace.
   void hash(Loop& loop, const NodeInfo& node, Callback<Value> done);
 
+  // No member has been replaced or upgraded. Otherwise hash() covers metadata that may differ.
+  bool are_original() const;
+
   // The same for a store that is being compacted: the hash of the live keys, by the revision.
   void contents(Loop& loop, const NodeInfo& node, Callback<Value> done);
 

@@ -125,10 +125,15 @@ Result<void> Deployment::place(NodePlacement placement) {
 }
 
 Result<DaemonSpec> Deployment::daemon(const Layout& layout, const NodeInfo& node) const {
+  return daemon_started_by(d_->start, layout, node);
+}
+
+DaemonSpec Deployment::daemon_started_by(const Command& start, const Layout& layout,
+                                         const NodeInfo& node) const {
   std::vector<GroupMember> others = d_->daemons;
   for (GroupMember& other : others) other.argv = filled(other.argv, layout, node);
   return DaemonSpec{.name = d_->name,
-                    .argv = group_command({d_->name, filled(d_->start, layout, node)}, others),
+                    .argv = group_command({d_->name, filled(start, layout, node)}, others),
                     .env = environment(layout, node),
                     .cwd = node.folder,
                     .log_path = fmt::format("{}/{}.log", node.folder, d_->name),
@@ -206,6 +211,9 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   for (const DescribedFault& fault : d_->faults)
     for (const Command* command : {&fault.begin, &fault.end, &fault.verify})
       add(*command, of_nodes);
+  if (const auto& changes = d_->membership)
+    for (const Command* command : {&changes->list, &changes->remove, &changes->add, &changes->start})
+      add(*command, of_nodes);
   for (const auto& variable : d_->env) add_files_named_in(filled_here(variable.second), of_nodes);
   for (const ConfigFile& file : d_->files) {
     add_files_named_in(file.source, files);
@@ -233,12 +241,12 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
 
 std::string Deployment::filled_here(const std::string& text) const {
   const Layout layout{.nodes = {{.name = "n1", .folder = kNoFolder}}};
-  return filled(text, layout, layout.nodes[0]);
+  return filled(text, layout, layout.nodes[0], layout.nodes.data());
 }
 
 std::string Deployment::filled(const std::string& text, const Layout& layout,
-                               const NodeInfo& node) const {
-  Surroundings here{layout, node, d_->folder, settings_, d_->ports};
+                               const NodeInfo& node, const NodeInfo* member) const {
+  Surroundings here{layout, node, d_->folder, settings_, d_->ports, {}, member};
   if (text.find("{path:") != std::string::npos)
     for (const RequiredFile& file : required_)
       here.paths.emplace_back(file.name, path_on(node, file));
@@ -264,15 +272,20 @@ std::vector<CommandSpec> Deployment::commands(std::initializer_list<const Comman
                                               const Layout& layout, const NodeInfo& node,
                                               Nanos deadline) const {
   std::vector<CommandSpec> out;
-  for (const Command* command : templates) {
-    if (command->empty()) continue;
-    out.push_back({.argv = filled(*command, layout, node),
-                   .env = environment(layout, node),
+  for (const Command* command : templates)
+    if (!command->empty()) out.push_back(command_about(nullptr, *command, layout, node, deadline));
+  return out;
+}
+
+CommandSpec Deployment::command_about(const NodeInfo* member, const Command& command,
+                                      const Layout& layout, const NodeInfo& node,
+                                      Nanos deadline) const {
+  CommandSpec spec{.env = environment(layout, node),
                    .cwd = node.folder,
                    .deadline = deadline,
-                   .user = filled(d_->user, layout, node)});
-  }
-  return out;
+                   .user = filled(d_->user, layout, node)};
+  for (const std::string& word : command) spec.argv.push_back(filled(word, layout, node, member));
+  return spec;
 }
 
 }  // namespace assay::exec

@@ -26,6 +26,10 @@ class Deployment : public Target {
   std::vector<std::string> version_command() const override;
   std::vector<std::string> binaries(const Layout& layout) const override;
 
+  DaemonSpec daemon_started_by(const Command& start, const Layout& layout, const NodeInfo& node) const;
+  // A command for `node`. `member`, which may be null, is for {member:FORMAT}.
+  CommandSpec command_about(const NodeInfo* member, const Command& command, const Layout& layout,
+                            const NodeInfo& node, Nanos deadline) const;
   // Fills a text for this machine before there are nodes.
   std::string filled_here(const std::string& text) const;
   Result<void> check_settings() const;
@@ -34,7 +38,8 @@ class Deployment : public Target {
 
  protected:
   // A node with a bin_dir is on an SSH host, and gets that host's paths.
-  std::string filled(const std::string& text, const Layout& layout, const NodeInfo& node) const;
+  std::string filled(const std::string& text, const Layout& layout, const NodeInfo& node,
+                     const NodeInfo* member = nullptr) const;
   Command filled(const Command& texts, const Layout& layout, const NodeInfo& node) const;
   std::map<std::string, std::string> environment(const Layout& layout, const NodeInfo& node) const;
   // Leaves out the empty ones.

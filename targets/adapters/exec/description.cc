@@ -77,6 +77,7 @@ class Reader {
     }
     claims(json, d);
     faults(json, d);
+    if (json["membership"].is_object()) d.membership = membership(json);
     if (error_) return *error_;
     return d;
   }
@@ -108,7 +109,10 @@ class Reader {
   void filled(const Value& text, const Path& path) {
     static const Layout layout{
         .nodes = {{0, "n1", "10.0.0.1", 1, 2, "/n1"}, {1, "n2", "10.0.0.2", 1, 2, "/n2"}}};
-    auto done = fill(text.as_text(), {layout, layout.nodes[0], file_, settings_, ports_, paths_});
+    const bool changes_member =
+        path.size() > 1 && path[0] == "membership" && (path[1] == "add" || path[1] == "remove");
+    auto done = fill(text.as_text(), {layout, layout.nodes[0], file_, settings_, ports_, paths_,
+                                      changes_member ? &layout.nodes[1] : nullptr});
     if (!done) wrong(path, done.error().message);
   }
 
@@ -247,6 +251,21 @@ class Reader {
         wrong({"faults", kind, "within"}, "expected at most " + format_duration(kFaultMax) +
                                               ", found " + format_duration(own.within));
     }
+  }
+
+  MembershipCommands membership(const Value& json) {
+    if (!json["faults"]["membership"].is_null())
+      wrong({"faults", "membership"}, "expected a name that no built-in fault uses", true);
+    MembershipCommands made{.list = command(json, {"membership", "list"}),
+                            .remove = command(json, {"membership", "remove"}),
+                            .add = command(json, {"membership", "add"}),
+                            .start = command(json, {"membership", "start"})};
+    if (json["membership"]["order"] == Value("start-first")) made.order = JoinOrder::kStartFirst;
+    made.within = duration(json, {"membership", "within"}, made.within);
+    if (made.within > kFaultMax)
+      wrong({"membership", "within"},
+            "expected at most " + format_duration(kFaultMax) + ", found " + format_duration(made.within));
+    return made;
   }
 
   std::string_view text_;

@@ -14,12 +14,14 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "targets/adapters/exec/daemon_group.h"
 #include "targets/adapters/exec/protocol.h"
+#include "targets/api/membership.h"
 #include "targets/api/target.h"
 
 namespace assay::exec {
@@ -32,6 +34,14 @@ struct DescribedFault {
   std::string summary;
   Command begin, end, verify;  // end is empty where the fault does not last
   Nanos within = seconds(10);  // that each of them may take
+};
+
+// `list`, `remove` and `add` run on a member that stays; {member:FORMAT} names the other.
+struct MembershipCommands {
+  Command list, remove, add;
+  Command start;  // of a node that joins; empty: the usual one
+  JoinOrder order = JoinOrder::kAddFirst;
+  Nanos within = seconds(10);
 };
 
 // Written into the node's folder before the first start.
@@ -93,6 +103,7 @@ struct Description {
 
   std::vector<TargetOption> options;
   std::vector<DescribedFault> faults;
+  std::optional<MembershipCommands> membership;
 };
 
 // Input errors name the place: "mystore.json:3:14: claims.read: expected …, found …".

@@ -126,6 +126,20 @@ std::string_view description_schema() {
         "additionalProperties": false
       }
     },
+    "membership": {
+      "description": "commands for the membership fault",
+      "type": "object",
+      "required": ["list", "remove", "add"],
+      "properties": {
+        "list": {"$ref": "#/$defs/command"},
+        "remove": {"$ref": "#/$defs/command"},
+        "add": {"$ref": "#/$defs/command"},
+        "start": {"$ref": "#/$defs/command"},
+        "order": {"enum": ["add-first", "start-first"]},
+        "within": {"$ref": "#/$defs/duration"}
+      },
+      "additionalProperties": false
+    },
     "faults": {
       "type": "object",
       "additionalProperties": {

@@ -39,6 +39,7 @@ constexpr const char* kWhole = R"({
   "claims": {"read": "sequential", "guarded_write": true, "orderable": true, "watch": true,
              "durable": "sync", "election_timeout_min": "300ms"},
   "options": {"level": {"default": "3", "summary": "how much", "canary": true}},
+  "membership": {"list": ["l"], "remove": ["r", "{member:{node}}"], "add": ["a"], "order": "start-first"},
   "faults": {"slow-disk": {"summary": "s", "begin": ["a"], "end": ["b"], "verify": ["c"]}}
 })";
 

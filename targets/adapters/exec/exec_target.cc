@@ -17,6 +17,7 @@
 #include "targets/adapters/exec/client_pool.h"
 #include "targets/adapters/exec/deployment.h"
 #include "targets/adapters/exec/described_claims.h"
+#include "targets/adapters/exec/described_membership.h"
 #include "targets/adapters/exec/endpoints.h"
 #include "targets/adapters/exec/exec_client.h"
 #include "targets/adapters/exec/node_hash.h"
@@ -48,7 +49,9 @@ class ExecTarget : public Deployment {
  public:
   ExecTarget(std::shared_ptr<const Description> description, TargetInfo::Settings settings)
       : Deployment(std::move(description), std::move(settings)),
-        errors_(std::shared_ptr<const ErrorTable>(d_, &d_->errors)) {}
+        errors_(std::shared_ptr<const ErrorTable>(d_, &d_->errors)) {
+    if (d_->membership) membership_ = std::make_unique<DescribedMembership>(*this, *d_->membership);
+  }
 
   // Uses the cluster at its endpoints, if it has any, instead of starting one.
   Result<void> attach() {
@@ -93,6 +96,7 @@ class ExecTarget : public Deployment {
     if (made.empty()) return std::nullopt;
     return std::move(made[0]);
   }
+  Membership* membership() override { return membership_.get(); }
   std::vector<OwnFault> faults() const override {
     std::vector<OwnFault> faults;
     for (const DescribedFault& fault : d_->faults)
@@ -359,6 +363,7 @@ class ExecTarget : public Deployment {
   std::vector<NodeInfo> running_;
   std::string key_prefix_;
   std::shared_ptr<const ErrorTable> errors_;
+  std::unique_ptr<DescribedMembership> membership_;
   Layout layout_;
   Nanos op_timeout_ = seconds(1);
   int clients_ = 0;

@@ -69,6 +69,7 @@ class Filler {
       if (name == "path") return named("path", here_.paths);
       if (name == "port") return named("port", ports_of(node));
       if (!nested && (kind == "peers" || kind == "others")) return list(name);
+      if (!nested && name == "member") return member();
       return unknown(name, nested);
     }
     ++at_;
@@ -131,6 +132,14 @@ class Filler {
     }
     at_ = end + 1;
     return out;
+  }
+
+  Result<std::string> member() {
+    if (here_.member == nullptr)
+      return expected("{member:FORMAT} only in membership.add and membership.remove", line());
+    auto filled = text(*here_.member, true);
+    if (filled && at_++ == text_.size()) return expected("a } after the format of {member:…}", line());
+    return filled;
   }
 
   static Error unknown(std::string_view name, bool nested) {

@@ -13,6 +13,7 @@
 //                               lines and {folder} are the peer's; its address and peer port are
 //                               those at which this very node reaches it.
 //   {peers|SEPARATOR:FORMAT}    joined by another text, which holds no colon and no brace
+//   {member:FORMAT}             FORMAT for the node that a membership command removes or adds
 //   {{ }}                       a brace (within a FORMAT only the opening one)
 //   ${VAR}                      stays as it is, unless VAR starts with a lower-case letter
 //
@@ -33,6 +34,7 @@ struct Surroundings {
   const TargetInfo::Settings& options;
   std::vector<std::string> ports = {};  // names of those that follow the peer port
   TargetSettings paths = {};
+  const NodeInfo* member = nullptr;
 };
 
 // The text with its placeholders replaced. The error says what was expected and found, without a

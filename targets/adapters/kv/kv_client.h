@@ -47,6 +47,7 @@ struct KvClientOptions {
   // on a new connection, and the second answer is the operation's.
   bool resends = false;
   std::shared_ptr<KvAccess> access;  // TLS and login for the client's node; null: neither
+  bool requests_progress = false;    // a watch also asks for a progress notification
 };
 
 // The kinds of token that are sound, by the names that settings of targets take; the first is the

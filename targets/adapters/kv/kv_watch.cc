@@ -99,7 +99,9 @@ std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options)
   out += ',';
   append_field(out, "range_end", behind_prefix(prefix));
   if (wish.from > 0) out += R"(,"start_revision":")" + std::to_string(wish.from) + '"';
-  return out += R"(,"progress_notify":true,"prev_kv":true}})";
+  out += R"(,"progress_notify":true,"prev_kv":true}})";
+  // The gateway reads the body as a stream of messages.
+  return options.requests_progress ? out + R"({"progress_request":{}})" : out;
 }
 
 // --- Taking it in --------------------------------------------------------------------------------

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "targets/backends/process/member_changes.h"
 #include "targets/backends/process/own_fault.h"
 
 namespace assay {
@@ -15,6 +16,7 @@ namespace {
 constexpr Nanos kPoll = milliseconds(50);    // between two questions whether a daemon answers
 constexpr Nanos kBootstrapPause = milliseconds(250);  // between two attempts
 constexpr Nanos kGrace = seconds(2);         // of a daemon that is asked to end
+constexpr Nanos kUpgradeGrace = seconds(10);  // of a daemon that is shut down for an upgrade
 constexpr Nanos kOwnBegins = seconds(5);     // until a fault of the store's own is in force
 constexpr Nanos kOwnEnds = seconds(10);      // until it is not any more, once its daemon is ready
 constexpr Nanos kClockLook = seconds(1);     // between two looks at a daemon's clock
@@ -56,12 +58,14 @@ class NoLinks : public LinkControl {
 }  // namespace
 
 // Shared with callbacks that may outlive the cluster.
-struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
+struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluster::State> {
   State(Loop& loop, Target& target, const Layout& layout, std::vector<std::unique_ptr<Node>> hands,
         NodeClusterOptions options)
       : loop(loop), target(target), layout(layout), options(std::move(options)) {
     for (auto& hand : hands) members.push_back({std::move(hand)});
     if (!this->options.links) this->options.links = std::make_unique<NoLinks>(loop);
+    if (Membership* membership = target.membership())
+      changes = std::make_unique<MemberChanges>(loop, this->layout, *membership);
   }
 
   struct Member {
@@ -70,6 +74,8 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
     bool running = false;
     bool paused = false;
     bool prepared = false;
+    bool wiped = false;  // it has lost the data of its first start
+    bool upgraded = false;
     std::map<std::string, std::string> env;   // of its daemon, for faults that were prepared
     std::set<std::string> own_faults;         // that were begun, and not yet seen to have ended
     std::map<std::string, NodeFault> faults;  // of the node; likewise
@@ -108,9 +114,39 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
   const Layout layout;
   NodeClusterOptions options;
   std::vector<Member> members;
+  std::unique_ptr<MemberChanges> changes;  // null if the target's members cannot change
   bool closing = false;
 
   const std::string& name(int node) const { return layout.nodes[node].name; }
+  Target& version_of(int node) const { return members[node].upgraded ? *options.upgraded : target; }
+  bool is_out(int node) const { return changes && changes->is_out(node); }
+
+  bool is_closing() const override { return closing; }
+  bool has_process(int node) const override { return members[node].running; }
+  Node& agent(int node) override { return *members[node].hand; }
+
+  void wipe(int node, Callback<void> done) override {
+    // A start that is under way would write into the folder.
+    if (members[node].starting && !members[node].running)
+      return answer<void>(std::move(done), environment_error(name(node) + " is starting"));
+    members[node].wiped = true;
+    kill(node, [self = shared_from_this(), node, done](const Result<Effect>& killed) {
+      if (!killed) return done(killed.error());
+      const NodeInfo& info = self->layout.nodes[node];
+      // The data folder itself may be a mount point.
+      std::vector<CommandSpec> commands{
+          {.argv = {"sh", "-c", "find data/ -mindepth 1 -delete && sync data"}, .cwd = info.folder}};
+      for (CommandSpec& command : self->version_of(node).preparations(self->layout, info))
+        commands.push_back(std::move(command));
+      self->run(node, std::move(commands), done);
+    });
+  }
+
+  void start_joining(int node, Callback<Effect> done) override {
+    if (members[node].has(&NodeFault::ends_daemon))
+      return answer(std::move(done), Effect{false, false, name(node) + " is under another fault"});
+    launch_once(node, std::move(done));
+  }
 
   void listen(int node) {
     NodeEvents events;
@@ -121,7 +157,7 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
       Member& member = state->members[node];
       member.running = member.paused = false;
       member.asked = asked;
-      const bool falls = member.falls(end);
+      const bool falls = member.falls(end) || state->is_out(node);
       const bool late =
           !falls && member.falls_late(end, state->loop.now(), state->options.aftermath);
       member.fell |= (falls || late) && !asked;
@@ -173,9 +209,14 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
   void start(int node, Callback<Effect> done) {
     Member& member = members[node];
     if (member.running) return answer(std::move(done), Effect{true, true, ""});
-    if (member.has(&NodeFault::ends_daemon))
+    if (member.has(&NodeFault::ends_daemon) || is_out(node))
       return answer(std::move(done),
                     Effect{true, true, name(node) + " will start when the fault on its node ends"});
+    launch_once(node, std::move(done));
+  }
+
+  void launch_once(int node, Callback<Effect> done) {
+    Member& member = members[node];
     member.others.push_back(std::move(done));
     if (std::exchange(member.starting, true)) return;
     launch(node, [self = shared_from_this(), node](const Result<Effect>& started) {
@@ -188,7 +229,9 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
   void launch(int node, Callback<Effect> done) {
     Member& member = members[node];
     if (!member.prepared) return prepare(node, std::move(done));
-    auto spec = target.daemon(layout, layout.nodes[node]);
+    Target& version = version_of(node);
+    auto spec = member.wiped ? version.membership()->joining_daemon(layout, layout.nodes[node])
+                             : version.daemon(layout, layout.nodes[node]);
     if (!spec) return answer(std::move(done), spec.error());
     member.daemon = spec->name;
     for (const auto& [variable, value] : member.env) spec->env[variable] = value;
@@ -299,18 +342,21 @@ struct NodeCluster::State : std::enable_shared_from_this<NodeCluster::State> {
         });
   }
 
-  void kill(int node, Callback<Effect> done) {
+  // With a grace period, SIGTERM comes first.
+  void kill(int node, Callback<Effect> done, Nanos grace = {}) {
     Member& member = members[node];
     if (!member.running)
       return answer(std::move(done), Effect{true, false, name(node) + " was not running"});
-    member.hand->kill(member.daemon, [self = shared_from_this(), node,
-                                      done = std::move(done)](Result<KillReport> report) {
+    const auto ended = [self = shared_from_this(), node,
+                        done = std::move(done)](Result<KillReport> report) {
       if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
       self->members[node].running = self->members[node].paused = false;
       if (!report->was_running)
         return done(Effect{true, false, self->name(node) + " was not running"});
       self->confirm_down(node, self->name(node) + " exited with " + describe(report->end), done);
-    });
+    };
+    grace > Nanos{} ? member.hand->stop(member.daemon, grace, ended)
+                    : member.hand->kill(member.daemon, ended);
   }
 
   void confirm_down(int node, const std::string& how, Callback<Effect> done) {
@@ -591,7 +637,8 @@ int NodeCluster::leader() const { return state_->options.hooks.leader(); }
 int NodeCluster::candidate() const { return state_->options.hooks.candidate(); }
 Node& NodeCluster::node(int index) const { return *state_->members[index].hand; }
 bool NodeCluster::runs(int node) const {
-  return state_->members[node].running && !state_->members[node].stands_still();
+  return state_->members[node].running && !state_->members[node].stands_still() &&
+         !state_->is_out(node);
 }
 void NodeCluster::kill(int node, Callback<Effect> done) { state_->kill(node, std::move(done)); }
 void NodeCluster::start(int node, Callback<Effect> done) { state_->start(node, std::move(done)); }
@@ -630,6 +677,19 @@ void NodeCluster::begin_own(const std::string& kind, int node, Callback<Effect> 
 }
 void NodeCluster::end_own(const std::string& kind, int node, Callback<Effect> done) {
   state_->end_own(kind, node, std::move(done));
+}
+void NodeCluster::remove_member(int node, Callback<Effect> done) {
+  state_->changes->remove(state_, node, std::move(done));
+}
+void NodeCluster::lose_data(int node, Callback<Effect> done) {
+  state_->changes->lose_data(state_, node, std::move(done));
+}
+void NodeCluster::rejoin(int node, Callback<Effect> done) {
+  state_->changes->rejoin(state_, node, std::move(done));
+}
+void NodeCluster::upgrade(int node, Callback<Effect> done) {
+  state_->members[node].upgraded = true;
+  state_->kill(node, std::move(done), kUpgradeGrace);
 }
 
 }  // namespace assay

@@ -34,6 +34,7 @@ struct NodeClusterOptions {
   } hooks;
   std::vector<NodeFault> prepared;     // before a daemon's first start: see Node::prepare_fault
   std::unique_ptr<LinkControl> links;  // none: there are no links that can be cut or slow
+  Target* upgraded = nullptr;          // what Cluster::upgrade turns a node into
   Nanos ready_within = seconds(10);    // a started daemon must answer by then
   Nanos aftermath = seconds(2);  // after a node's fault has ended, a daemon may still end of it
 };
@@ -73,6 +74,10 @@ class NodeCluster : public Cluster {
   void mend_links(const std::string& kind, Callback<Effect> done) override;
   void begin_own(const std::string& kind, int node, Callback<Effect> done) override;
   void end_own(const std::string& kind, int node, Callback<Effect> done) override;
+  void remove_member(int node, Callback<Effect> done) override;
+  void lose_data(int node, Callback<Effect> done) override;
+  void rejoin(int node, Callback<Effect> done) override;
+  void upgrade(int node, Callback<Effect> done) override;
 
  private:
   struct State;

@@ -26,6 +26,7 @@ class ScriptedAgent : public AgentCarrier {
     std::map<std::string, Json> answers;               // by request, where they are to differ
     std::vector<std::pair<Nanos, std::string>> asked;  // when, for what
     bool runs = false;                                 // its daemon
+    Json last_start;                                   // the request
 
     std::vector<Nanos> times_of(const std::string& word) const {
       std::vector<Nanos> times;
@@ -83,7 +84,12 @@ class ScriptedAgent : public AgentCarrier {
                   {"evidence", "seen"},
                   {"env", Json::object()},
                   {"threads", 1}};
-    if (word == "start") script_->runs = true;
+    if (word == "start") {
+      script_->runs = true;
+      script_->last_start = request;
+    }
+    if (word == "run")
+      reply.update({{"timed_out", false}, {"stdout", ""}, {"stderr", ""}, {"stdout_cut", false}, {"stderr_cut", false}});
     if (word == "kill" || word == "stop") {
       reply["running"] = script_->runs;
       reply["signal"] = SIGKILL;

@@ -18,14 +18,17 @@ namespace assay {
 class ScriptedStore : public Target {
  public:
   std::vector<std::shared_ptr<ScriptedAgent::Script>> agents;  // by node
+  Membership* members = nullptr;
+  std::string program = "d";
 
   std::string_view name() const override { return "scripted"; }
   Claims claims() const override { return {}; }
   std::vector<Symbol> ops() const override { return {}; }
   bool has_daemons() const override { return true; }
   Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override {
-    return DaemonSpec{.name = "d", .argv = {"d"}};
+    return DaemonSpec{.name = "d", .argv = {program}};
   }
+  Membership* membership() override { return members; }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   void open_client(Loop&, const NodeInfo&, Callback<std::unique_ptr<Client>>) override {}
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
@@ -38,7 +41,9 @@ class ScriptedStore : public Target {
 };
 
 struct ScriptedCluster {
-  explicit ScriptedCluster(int count) {
+  explicit ScriptedCluster(int count, Membership* membership = nullptr) {
+    store.members = upgraded.members = membership;
+    upgraded.program = "d2";
     std::vector<std::unique_ptr<Node>> nodes;
     for (int i = 0; i < count; ++i) {
       const std::string name = "n" + std::to_string(i + 1);
@@ -51,6 +56,7 @@ struct ScriptedCluster {
     }
     run_for(milliseconds(10));
     NodeClusterOptions options;
+    options.upgraded = &upgraded;
     options.hooks = {
         .started = [this](int node) { events.push_back("start " + layout.nodes[node].name); },
         .exited =
@@ -75,7 +81,7 @@ struct ScriptedCluster {
   void run_for(Nanos time) { loop.run(loop.now() + time); }
 
   VirtualLoop loop;
-  ScriptedStore store;
+  ScriptedStore store, upgraded;
   Layout layout;
   std::vector<std::string> events, lost;  // what the cluster told
   int leader = -1;

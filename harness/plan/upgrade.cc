@@ -1,0 +1,93 @@
+#include "harness/plan/upgrade.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+
+namespace assay {
+namespace {
+
+void add_new_paths(std::vector<std::string>& paths, const std::vector<std::string>& more) {
+  for (const std::string& path : more)
+    if (std::ranges::count(paths, path) == 0) paths.push_back(path);
+}
+
+// Applies one `upgrade.OPTION=VALUE`.
+Result<void> apply_upgrade_setting(const std::string& option, const std::string& value,
+                                   TargetSettings& settings) {
+  const auto found = std::ranges::find(settings, option, &TargetSettings::value_type::first);
+  if (found != settings.end()) {
+    found->second = value;
+    return {};
+  }
+  std::vector<std::string> known;
+  for (const auto& other : settings) known.push_back("upgrade." + other.first);
+  return input_error(fmt::format("unknown setting {:?}: expected an option of the target{}{}",
+                                 "upgrade." + option, known.empty() ? ", which has none" : ": ",
+                                 fmt::join(known, ", ")));
+}
+
+Result<bool> start_alike(const Target& one, const Target& other, const Layout& layout) {
+  const auto a = one.daemon(layout, layout.nodes.front());
+  if (!a) return a.error();
+  const auto b = other.daemon(layout, layout.nodes.front());
+  if (!b) return b.error();
+  return a->argv == b->argv && a->env == b->env;
+}
+
+// A host keeps all uploads in one folder.
+Result<void> check_upload_names(const Plan& plan) {
+  std::map<std::string, std::string> by_name;
+  for (const std::string& path : uploads_of(plan)) {
+    const auto [first, added] = by_name.emplace(std::filesystem::path(path).filename(), path);
+    if (!added)
+      return input_error(
+          fmt::format("upgrade: expected uploads with distinct file names, found {} and {}",
+                      first->second, path));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
+  if (!plan.starts_nodes) return {};
+  const std::string prefix = fmt::format("{}.", kUpgradeFault);
+  TargetSettings settings = plan.settings;
+  // One at a time, so that none is ignored silently.
+  for (const auto& [path, value] : plan.spec.set) {
+    if (!path.starts_with(prefix)) continue;
+    if (auto set = apply_upgrade_setting(path.substr(prefix.size()), value, settings); !set)
+      return set;
+    auto next = info.make(settings, plan.seed);
+    if (!next) return next.error();
+    const auto alike =
+        start_alike(plan.upgraded ? *plan.upgraded : *plan.target, **next, plan.layout);
+    if (!alike) return alike.error();
+    if (*alike)
+      return input_error(fmt::format(
+          "{}: expected a value that changes a node's start command or environment, found {:?}",
+          path, value));
+    plan.upgraded = std::move(*next);
+  }
+  if (!plan.upgraded) return {};
+  if (plan.hosts.empty()) return plan.upgraded->place(NodePlacement::kThisMachine);
+  if (auto placed = plan.upgraded->place(NodePlacement::kHosts); !placed) return placed;
+  return check_upload_names(plan);
+}
+
+std::vector<std::string> binaries_of(const Plan& plan) {
+  std::vector<std::string> paths = plan.target->binaries(plan.layout);
+  if (plan.upgraded) add_new_paths(paths, plan.upgraded->binaries(plan.layout));
+  return paths;
+}
+
+std::vector<std::string> uploads_of(const Plan& plan) {
+  std::vector<std::string> paths = plan.target->uploads();
+  if (plan.upgraded) add_new_paths(paths, plan.upgraded->uploads());
+  return paths;
+}
+
+}  // namespace assay

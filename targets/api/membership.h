@@ -1,0 +1,36 @@
+// Membership: the optional ability of a target to remove and add members while it runs.
+//
+// On the Loop's thread. `done` runs exactly once, never inside the call. After an error the change
+// may still take effect, so callers repeat it until list() shows the result.
+#pragma once
+
+#include <cstdint>
+#include <set>
+
+#include "targets/api/target.h"
+
+namespace assay {
+
+// The member that receives a request.
+struct Contact {
+  Loop& loop;
+  const Layout& layout;
+  const NodeInfo& info;
+  Node& node;
+};
+
+enum class JoinOrder : uint8_t { kAddFirst, kStartFirst };
+
+class Membership {
+ public:
+  virtual ~Membership() = default;
+  // The node indexes of the voting members, as the contact knows them.
+  virtual void list(const Contact& contact, Callback<std::set<int>> done) = 0;
+  virtual void remove(const Contact& contact, const NodeInfo& member, Callback<void> done) = 0;
+  virtual void add(const Contact& contact, const NodeInfo& member, Callback<void> done) = 0;
+  // Replaces Target::daemon for a node that has lost its data, also in later restarts.
+  virtual Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const = 0;
+  virtual JoinOrder join_order() const { return JoinOrder::kAddFirst; }
+};
+
+}  // namespace assay

@@ -1,0 +1,60 @@
+// Takes one node at a time out of a cluster and brings it back as a new, empty member.
+//
+// On the Loop's thread. Every step is repeated until the other members confirm it, because other
+// faults may be active. A change that runs out of time is resumed by the next rejoin().
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "targets/api/cluster.h"
+#include "targets/api/membership.h"
+
+namespace assay {
+
+// What member changes need from the nodes.
+class MemberHosts {
+ public:
+  virtual ~MemberHosts() = default;
+  virtual bool is_closing() const = 0;
+  virtual bool has_process(int node) const = 0;  // also a paused one
+  virtual Node& agent(int node) = 0;
+  // Kills the node's processes and leaves its folder as before the first start.
+  virtual void wipe(int node, Callback<void> done) = 0;
+  // `bit`: it answers.
+  virtual void start_joining(int node, Callback<Effect> done) = 0;
+};
+
+class MemberChanges {
+ public:
+  // The arguments must outlive it. It belongs to the hosts, which a change keeps alive.
+  MemberChanges(Loop& loop, const Layout& layout, Membership& membership)
+      : loop_(loop), layout_(layout), membership_(membership) {}
+
+  // While this holds, the node may exit, and nobody else may start it.
+  bool is_out(int node) const { return progress_.contains(node); }
+
+  // As in Cluster.
+  void remove(std::shared_ptr<MemberHosts> hosts, int node, Callback<Effect> done);
+  void lose_data(const std::shared_ptr<MemberHosts>& hosts, int node, Callback<Effect> done);
+  void rejoin(std::shared_ptr<MemberHosts> hosts, int node, Callback<Effect> done);
+
+ private:
+  enum class Stage : uint8_t { kLeaving, kRemoved, kWiped, kAdded, kJoined };
+  struct Progress {
+    Stage stage = Stage::kLeaving;
+    std::set<int> confirmed;  // members that have seen the change of this stage
+  };
+  class Change;
+
+  Loop& loop_;
+  const Layout& layout_;
+  Membership& membership_;
+  std::map<int, Progress> progress_;  // of the nodes that are out
+};
+
+}  // namespace assay

@@ -1,0 +1,114 @@
+#include "targets/backends/process/member_changes.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "targets/backends/process/scripted_cluster.h"
+
+namespace assay {
+namespace {
+
+// A change reaches every member at once, except those in `lagging`.
+class ScriptedMembership : public Membership {
+ public:
+  void list(const Contact& contact, Callback<std::set<int>> done) override {
+    const auto stale = lagging.find(contact.info.index);
+    contact.loop.post(
+        [done, seen = stale == lagging.end() ? members : stale->second] { done(seen); });
+  }
+  void remove(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
+    members.erase(member.index);
+    answer(contact, "remove " + member.name, done);
+  }
+  void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
+    members.insert(member.index);
+    answer(contact, "add " + member.name, done);
+  }
+  Result<DaemonSpec> joining_daemon(const Layout&, const NodeInfo&) const override {
+    return DaemonSpec{.name = "d", .argv = {"join"}};
+  }
+
+  std::set<int> members{0, 1, 2};
+  std::map<int, std::set<int>> lagging;
+  bool loses_answers = false;
+  std::vector<std::string> requests;
+
+ private:
+  void answer(const Contact& contact, std::string request, const Callback<void>& done) {
+    requests.push_back(std::move(request));
+    contact.loop.post(
+        [this, done] { loses_answers ? done(environment_error("timeout")) : done({}); });
+  }
+};
+
+class MemberChangesTest : public testing::Test {
+ protected:
+  Effect outcome(void (Cluster::*change)(int, Callback<Effect>)) {
+    Result<Effect> seen = environment_error("no answer");
+    ((*it_.cluster).*change)(2, [&](Result<Effect> effect) { seen = std::move(effect); });
+    it_.run_for(seconds(100));
+    EXPECT_TRUE(seen.ok()) << seen.error().message;
+    return seen ? *seen : Effect{};
+  }
+  std::string program() { return it_.agents()[2]->last_start["argv"][0]; }
+
+  ScriptedMembership store_;
+  ScriptedCluster it_{3, &store_};
+};
+
+TEST_F(MemberChangesTest, ARemovedMemberMayExitAndOnlyItsRejoinStartsIt) {
+  EXPECT_TRUE(outcome(&Cluster::remove_member).installed);
+  EXPECT_FALSE(it_.cluster->runs(2));
+  it_.agents()[2]->fall(SIGTERM);
+  it_.run_for(seconds(1));
+  outcome(&Cluster::start);
+  EXPECT_THAT(it_.events, testing::ElementsAre("end n3"));
+  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_TRUE(it_.cluster->runs(2));
+  EXPECT_EQ(program(), "join");
+  it_.agents()[2]->fall(SIGABRT);
+  it_.run_for(seconds(1));
+  EXPECT_THAT(it_.events, testing::ElementsAre("end n3", "start n3", "crash n3"));
+}
+
+TEST_F(MemberChangesTest, AMemberThatLostItsDataIsRemovedBeforeItStartsAgain) {
+  EXPECT_TRUE(outcome(&Cluster::lose_data).installed);
+  EXPECT_THAT(store_.requests, testing::IsEmpty());
+  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "add n3"));
+}
+
+TEST_F(MemberChangesTest, AChangeWhoseAnswerWasLostIsNotSentAgain) {
+  store_.loses_answers = true;
+  EXPECT_TRUE(outcome(&Cluster::remove_member).installed);
+  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "add n3"));
+}
+
+TEST_F(MemberChangesTest, ARemovalCountsOnlyOnceEveryMemberHasSeenItAndResumesLater) {
+  store_.lagging[1] = store_.members;
+  const Effect unconfirmed = outcome(&Cluster::remove_member);
+  EXPECT_FALSE(unconfirmed.installed);
+  EXPECT_EQ(unconfirmed.evidence, "n3 was not removed: n2 still lists it");
+  EXPECT_FALSE(outcome(&Cluster::rejoin).installed);
+  store_.lagging.clear();
+  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+}
+
+TEST_F(MemberChangesTest, AnEmptyListConfirmsNothing) {
+  store_.lagging = {{0, {}}, {1, {}}};
+  EXPECT_FALSE(outcome(&Cluster::remove_member).installed);
+}
+
+TEST_F(MemberChangesTest, AnUpgradedNodeStaysUpgradedAcrossRestarts) {
+  EXPECT_TRUE(outcome(&Cluster::upgrade).bit);
+  EXPECT_EQ(it_.agents()[2]->times_of("stop").size(), 1U);
+  for (int restarts = 0; restarts < 2; ++restarts) {
+    outcome(&Cluster::start);
+    EXPECT_EQ(program(), "d2");
+    outcome(&Cluster::kill);
+  }
+}
+
+}  // namespace
+}  // namespace assay
