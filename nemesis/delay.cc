@@ -43,6 +43,9 @@ class DelayRun : public NemesisRun {
       if (op.value["by"].is_int())  // a sequence scales it to the store's election timeout
         slow.back().how.delay = slow.back().how.jitter = Nanos{op.value["by"].as_int()};
       slow.back().how.seed = seeds_.next();
+      // Without a seed, so that a link whose delay stays the same keeps the packets that it holds.
+      if (const Value& delays = op.value["delays"]; delays.is_array())
+        slow.back().how = {.delay = Nanos{delays.as_array()[slow.size() - 1].as_int()}};
       late.insert(link.to);
     }
     cluster_.delay(slow, [this, op, shape, leader, links, late,

@@ -43,6 +43,8 @@ Episode::Episode(EpisodeContext& shared, std::function<void(Steps&)> write)
 Next Episode::next(const Context& context) {
   while (true) {
     if (steps_.empty() && stage_ == Stage::kHealing) break;
+    // What is in force is known only once every start has completed.
+    if (steps_.empty() && starts_open_ > 0) return Next::pending();
     if (steps_.empty()) begin_healing(context.now);
     if (current_.began == kNever) {
       current_.began = context.now;
@@ -58,7 +60,10 @@ Next Episode::next(const Context& context) {
   return Next::done();
 }
 
-void Episode::taken(const Context&, const Next&) { current_.invoked = true; }
+void Episode::taken(const Context&, const Next& next) {
+  current_.invoked = true;
+  starts_open_ += !started_fault(next.op.f).empty();
+}
 
 void Episode::update(const Context& context, Worker, const Op& completion) {
   const bool started = !started_fault(completion.f).empty();
@@ -68,6 +73,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     in_force_.push_back(in_force_by(completion));
     result_.reached &= in_force_.back().bit;
     ++faults_started_;
+    --starts_open_;
   }
   find_majority();
   const bool leader_lost = faults_started_ == 1 && clean_split_ && leader_before_ >= 0 &&
@@ -80,6 +86,7 @@ void Episode::begin_healing(Nanos now) {
   stage_ = Stage::kHealing;
   healing_began_ = now;
   shared_.traffic.set_level(LoadLevel::kNormal);
+  shared_.traffic.spare({});
   for (const FaultInterval& fault : in_force_) {
     const step::Stop stop{fault.kind, fault.of_links()};
     steps_.insert(fault.of_links() ? steps_.begin() : steps_.end(), stop);
@@ -128,7 +135,7 @@ Next Episode::invoke(const std::string& kind, Op op, bool wait, const Context& c
 }
 
 Next Episode::run(const step::Start& start, const Context& context) {
-  return invoke(start.kind, {.f = start_of(start.kind), .value = start.value}, true, context);
+  return invoke(start.kind, {.f = start_of(start.kind), .value = start.value}, start.wait, context);
 }
 
 Next Episode::run(const step::Stop& stop, const Context& context) {
@@ -148,6 +155,11 @@ Next Episode::run(const step::SetLoad& load, const Context&) {
 
 Next Episode::run(const step::AimReads& reads, const Context&) {
   shared_.traffic.aim_reads(reads.nodes);
+  return Next::done();
+}
+
+Next Episode::run(const step::Spare& spare, const Context&) {
+  shared_.traffic.spare(spare.nodes);
   return Next::done();
 }
 
@@ -219,6 +231,8 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
   switch (await.condition) {
     case Condition::kWrites:
       return served.writes_ok >= await.count;
+    case Condition::kCompacted:
+      return served.compactions > 0;
     case Condition::kServing:
       return std::ranges::all_of(await.nodes,
                                  [&](int node) { return shared_.traffic.tally(node).answered; });

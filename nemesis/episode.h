@@ -63,6 +63,7 @@ class Episode final : public Generator {
   Next run(const step::Hold& hold, const Context& context);
   Next run(const step::SetLoad& load, const Context& context);
   Next run(const step::AimReads& reads, const Context& context);
+  Next run(const step::Spare& spare, const Context& context);
   Next run(const step::Then& then, const Context& context);
   Next invoke(const std::string& kind, Op op, bool wait, const Context& context) const;
 
@@ -85,6 +86,7 @@ class Episode final : public Generator {
   bool clean_split_ = true;  // nothing outside the majority can disturb it
   bool slowed_ = false;      // every link is delayed
   int faults_started_ = 0;
+  int starts_open_ = 0;
   int64_t errors_before_;
   int leader_before_;
   Nanos leader_lost_ = kNever;

@@ -244,7 +244,12 @@ TEST(PacedSchedule, EverySequenceReachesItsSituationAndHeals) {
   for (const FaultSequence& sequence : all_sequences()) {
     for (const int nodes : {3, 4, 5}) {
       SCOPED_TRACE(testing::Message() << sequence.name << " on " << nodes);
-      PacedRun paced(nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error"});
+      PacedRun paced(nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error",
+                             "membership"});
+      if (std::ranges::count(sequence.needs, SequenceNeeds::kCompaction) > 0) {
+        paced.load = gen::map([count = 0](Op& op) mutable { op.f = ++count % 3 ? f::write : f::compact; },
+                              std::move(paced.load));
+      }
       paced.options.sequences = {&sequence};
       paced.options.single_faults = false;
       paced.options.latest = paced.options.time_limit = seconds(4);
@@ -276,6 +281,27 @@ TEST(PacedSchedule, ASituationIsNotReachedByFaultsWithoutEffectOrWithoutFailover
     EXPECT_FALSE(paced.reported[0].result.reached);
     EXPECT_TRUE(paced.is_whole());
   }
+}
+
+TEST(PacedSchedule, UpgradesEveryNodeHoweverShortTheRun) {
+  PacedRun paced(5, {"upgrade"});
+  paced.options.time_limit = seconds(1);
+  std::set<std::string> upgraded;
+  for (const auto& [op, worker] : paced.run().events)
+    if (op.f == start_of("upgrade") && op.value["victims"].is_array())
+      upgraded.insert(op.value["victims"].to_json());
+  EXPECT_EQ(upgraded.size(), 5U);
+  EXPECT_TRUE(paced.is_whole());
+}
+
+TEST(Traffic, SendsNoLoadToSparedNodes) {
+  Traffic traffic({.rate = 100, .workers = 4, .nodes = 2, .node_of_worker = {0, 1, 0, 1}}, Rng(1),
+                  gen::always({.f = f::write, .key = Symbol("k")}));
+  traffic.spare({0});
+  std::set<Worker> used;
+  for (const auto& [op, worker] : simulate(traffic, {.clients = 4, .until = seconds(1)}).events)
+    used.insert(worker);
+  EXPECT_THAT(used, testing::ElementsAre(1, 3));
 }
 
 TEST(Traffic, AimsReadsOfWrittenKeysAndChangesItsRate) {

@@ -298,6 +298,72 @@ void cluster_restart(Steps& s) {
   }
 }
 
+// A follower repeats a read request whose answer is slow. The repetition and the follower's old
+// acknowledgements then reach the leader long after it was deposed, behind a new read.
+void late_acknowledgements(Steps& s) {
+  constexpr Nanos kOutlastsRetry = milliseconds(650);  // stores commonly retry after 500 ms
+  const int leader = s.leader();
+  const NodeSet slow = s.pick(s.means().nodes / 2, {leader});  // with the leader, a majority
+  const Nanos late = kOutlastsRetry + s.tick() * 4;            // outlasts an election
+  std::vector<SlowLink> delayed;
+  for (const int follower : slow) delayed.push_back({leader, follower, {.delay = kOutlastsRetry}});
+  s.aim_reads(slow);
+  s.delay(delayed);
+  s.spare({leader});  // a read that it received before the pause would block the new one
+  s.hold(kOutlastsRetry * 2);
+  s.hold_up_to(kOutlastsRetry);
+  s.strike("pause", {leader});
+  std::vector<Cut> others;
+  for (const int other : s.all_but(plus(slow, {leader})))
+    others.insert(others.end(), {{leader, other}, {other, leader}});
+  s.cut(others);  // first: a change of firewall rules would drop the delayed packets
+  for (const int follower : slow) delayed.push_back({follower, leader, {.delay = late}});
+  s.delay(delayed);
+  s.hold(late - s.tick() / 8);
+  s.stop("pause");
+  s.aim_reads({leader});
+  s.hold(s.tick() / 8 + kOutlastsRetry * 3 / 2);
+}
+
+// Stores keep thousands of log entries for slow followers, whatever their snapshot interval.
+void follower_needs_snapshot(Steps& s) {
+  constexpr int kBatches = 22;
+  const NodeSet follower = s.pick(1, {s.leader()});
+  s.isolate(follower);
+  s.spare(follower);
+  s.load(LoadLevel::kBurst);
+  for (int batch = 0; batch < kBatches; ++batch) s.await_writes(kFarBehind);
+  s.load(LoadLevel::kNormal);
+  s.spare({});
+  s.heal();
+  s.await_serving(follower);
+}
+
+// No later write may hide what an unfinished compaction leaves behind.
+void crash_during_compaction(Steps& s) {
+  const NodeSet everyone = s.all_but({});
+  for (int crashes = 0; crashes < 4; ++crashes) {
+    s.add(step::Await{step::Condition::kCompacted});
+    s.spare(everyone);
+    s.hold_up_to(milliseconds(200));
+    s.stop(s.crash(everyone));
+    s.spare({});
+  }
+}
+
+void partition_during_reconfiguration(Steps& s) {
+  const char* shape = s.rng().chance(2, 3) ? "remove" : "replace";
+  s.add(step::Start{"membership", Value::object({{Symbol("shape"), Value(shape)}})});
+  s.await_writes(10);
+  for (const bool rejoining : {false, true}) {
+    if (rejoining) s.add(step::Stop{"membership", false});
+    s.hold_up_to(s.tick());
+    s.isolate(s.pick(s.means().nodes / 2, {}));
+    s.hold(s.tick() * 3);
+    s.heal();
+  }
+}
+
 void load_burst(Steps& s) {
   s.aim_reads(s.all_but({}));
   fall_behind(s);
@@ -322,6 +388,10 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {means.can("delay"), "delay"};
     case SequenceNeeds::kDiskError:
       return {means.can("disk-error"), "disk-error"};
+    case SequenceNeeds::kMembership:
+      return {means.can("membership"), "membership"};
+    case SequenceNeeds::kCompaction:
+      return {means.compacts, "a workload that compacts"};
     case SequenceNeeds::kProbes:
       break;
   }
@@ -412,6 +482,23 @@ const std::vector<FaultSequence>& all_sequences() {
        "all nodes crash at once under load, once or twice",
        {kCrash},
        cluster_restart},
+      {"late-acknowledgements",
+       "a deposed leader receives a read, then old messages from a follower",
+       {kLeader, kPartition, kPause, kDelay, kProbes},
+       late_acknowledgements},
+      {"follower-needs-snapshot",
+       "a cut-off follower misses 5,500 writes (runs only if named)",
+       {kLeader, kPartition},
+       follower_needs_snapshot,
+       true},
+      {"crash-during-compaction",
+       "the load stops, and all nodes crash just after a compaction, four times",
+       {kCrash, kCompaction},
+       crash_during_compaction},
+      {"partition-during-reconfiguration",
+       "partitions while a member is out, and while it rejoins",
+       {kLeader, kPartition, kMembership},
+       partition_during_reconfiguration},
       {"load-burst", "the load rises to six times its rate", {}, load_burst},
   };
   return sequences;

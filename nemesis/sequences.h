@@ -17,6 +17,8 @@ enum class SequenceNeeds : uint8_t {
   kPause,
   kDelay,
   kDiskError,
+  kMembership,
+  kCompaction,
   kProbes,
 };
 
@@ -25,6 +27,7 @@ struct FaultSequence {
   std::string_view summary;
   std::vector<SequenceNeeds> needs;
   void (*write)(Steps&);  // whatever it leaves in force is healed afterwards
+  bool on_request = false;  // too long to run unless it is named
 
   bool possible(const SequenceMeans& means) const;
   std::string needs_text() const;

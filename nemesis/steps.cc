@@ -61,6 +61,18 @@ void Steps::slow_network(Nanos by) {
   add(step::Start{"delay", Value::object(std::move(value))});
 }
 
+void Steps::delay(const std::vector<SlowLink>& links) {
+  std::vector<Cut> pairs;
+  Value::Array delays;
+  for (const SlowLink& link : links) {
+    pairs.push_back({link.from, link.to});
+    delays.emplace_back(milliseconds(to_ms(link.how.delay)).count);
+  }
+  Value::Object value = on_links(pairs);
+  value.emplace_back(Symbol("delays"), Value::array(std::move(delays)));
+  add(step::Start{"delay", Value::object(std::move(value)), false});
+}
+
 void Steps::strike(const std::string& kind, const NodeSet& victims) {
   std::string names;
   for (const int node : victims) names += (names.empty() ? "" : "+") + cluster_.nodes()[node].name;

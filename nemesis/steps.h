@@ -19,6 +19,7 @@ namespace step {
 struct Start {
   std::string kind;
   Value value;  // of the operation
+  bool wait = true;  // until its effect is verified
 };
 struct Stop {
   std::string kind;
@@ -26,6 +27,7 @@ struct Stop {
 };
 enum class Condition : uint8_t {
   kWrites,     // the majority has acknowledged `count` writes
+  kCompacted,  // a client's compaction has been acknowledged
   kServing,    // each of `nodes` has answered
   kLeader,     // one of `nodes` reports that it leads
   kCandidate,  // one of `nodes` stands for election, or has already won
@@ -48,6 +50,9 @@ struct SetLoad {
 struct AimReads {
   NodeSet nodes;
 };
+struct Spare {
+  NodeSet nodes;
+};
 // Steps that depend on what is observed by then.
 struct Then {
   std::function<void(Steps&)> write;
@@ -56,7 +61,7 @@ struct Then {
 }  // namespace step
 
 using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::Hold, step::SetLoad,
-                               step::AimReads, step::Then>;
+                               step::AimReads, step::Spare, step::Then>;
 
 // What sequences have to work with in one run.
 struct SequenceMeans {
@@ -64,6 +69,7 @@ struct SequenceMeans {
   bool has_leader = false;
   bool has_probes = false;
   std::set<std::string, std::less<>> faults;  // kinds whose victims the user left open
+  bool compacts = false;                      // the workload does
 
   bool can(std::string_view kind) const { return faults.contains(kind); }
   bool can_crash() const { return can("kill") || can("power-loss"); }
@@ -92,6 +98,9 @@ class Steps {
   void heal() { stop("partition"); }
   // Delays every link by `by` to twice that, where the run has the fault.
   void slow_network(Nanos by);
+  // Delays each link by exactly its `how.delay`. Replaces the delays in force, and goes on without
+  // waiting for the first late packet.
+  void delay(const std::vector<SlowLink>& links);
   void strike(const std::string& kind, const NodeSet& victims);
   // Power loss or SIGKILL, whichever the run has. Returns the kind, for stop().
   std::string crash(const NodeSet& victims);
@@ -107,6 +116,7 @@ class Steps {
   void hold_up_to(Nanos span) { hold(Nanos{rng_.between(0, span.count)}); }
   void load(LoadLevel level) { add(step::SetLoad{level}); }
   void aim_reads(const NodeSet& nodes) { add(step::AimReads{nodes}); }
+  void spare(const NodeSet& nodes) { add(step::Spare{nodes}); }
   void then(std::function<void(Steps&)> write) { add(step::Then{std::move(write)}); }
 
   void add(FaultStep step);

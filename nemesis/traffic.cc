@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
 
 namespace assay {
@@ -52,9 +53,18 @@ void Traffic::set_level(LoadLevel level) {
 Next Traffic::next(const Context& context) {
   Next probe = next_probe(context);
   if (probe.kind == Next::Kind::kOp) return probe;
-  Next next = paced_->next(context.within(0, options_.workers));
+  Next next = next_load(context.within(0, options_.workers));
   next.wake = std::min(next.wake, probe.wake);
   return next;
+}
+
+Next Traffic::next_load(const Context& context) {
+  if (spared_.empty()) return paced_->next(context);
+  Workers available = *context.workers;
+  for (Worker worker = context.begin; worker < context.end; ++worker)
+    if (available.is_free(worker) && std::ranges::count(spared_, options_.node_of_worker[worker]) > 0)
+      available.occupy(worker);
+  return paced_->next({context.now, &available, context.begin, context.end});
 }
 
 Next Traffic::next_probe(const Context& context) const {
@@ -105,6 +115,7 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   tally.write_answered |= working && is_write(completion.f);
   tally.ok += ok;
   tally.writes_ok += ok && is_write(completion.f);
+  tally.compactions += ok && completion.f == f::compact;
 }
 
 void Traffic::remember_key(Symbol key) {
@@ -131,6 +142,7 @@ Tally Traffic::tally(const NodeSet& nodes) const {
     sum.write_answered |= tallies_[node].write_answered;
     sum.ok += tallies_[node].ok;
     sum.writes_ok += tallies_[node].writes_ok;
+    sum.compactions += tallies_[node].compactions;
   }
   return sum;
 }

@@ -33,6 +33,7 @@ struct Tally {
   bool write_answered = false;
   int ok = 0;
   int writes_ok = 0;
+  int compactions = 0;
 };
 
 class Traffic final : public Generator {
@@ -47,6 +48,8 @@ class Traffic final : public Generator {
   // The probes of these nodes read the most recently written keys until they are aimed elsewhere.
   // They have their own workers because the workload's are often stuck during a fault.
   void aim_reads(NodeSet nodes) { aimed_ = std::move(nodes); }
+  // The workload sends nothing to these nodes until others are named. Probes still do.
+  void spare(NodeSet nodes) { spared_ = std::move(nodes); }
 
   void restart_tally();
   const Tally& tally(int node) const { return tallies_[node]; }
@@ -62,6 +65,7 @@ class Traffic final : public Generator {
     Nanos invoked;
   };
 
+  Next next_load(const Context& context);
   Next next_probe(const Context& context) const;
   void remember_key(Symbol key);
 
@@ -69,7 +73,7 @@ class Traffic final : public Generator {
   Rng rng_;
   Gen load_;
   Gen paced_;  // borrows load_
-  NodeSet aimed_;
+  NodeSet aimed_, spared_;
   std::deque<Symbol> written_;  // newest first
   size_t key_choice_ = 0;
   std::vector<Slot> slots_;

@@ -7,7 +7,7 @@
 // node goes on with it. There is one session more than workers for them, so somebody always has
 // waited for a while. Every few watches a session ends and a new one lists. Now and then a writer
 // compacts the store: to a revision that most sessions have left behind, to the very one from which
-// a session is to go on (nothing that it wants is forgotten then), or to the last.
+// a session is to go on (nothing that it wants is forgotten then), to the last, or to a deletion.
 //
 // Source: client-go's tools/cache/reflector.go.
 #include <algorithm>
@@ -27,8 +27,9 @@ namespace {
 
 const Symbol kSession{"session"}, kPrefix{"w/"};
 constexpr int64_t kWatchedKeys = 8;
-// A watch of two seconds is told of less than a thousand changes then.
-constexpr Nanos kWriteInterval = milliseconds(5);
+// Long enough for a store that serves old revisions from a timer: etcd's fires every 100 ms.
+constexpr Nanos kBoundarySpan = milliseconds(300);
+constexpr Nanos kRecoverySpan = seconds(2);  // a phase ends only when its watches have
 constexpr Nanos kRest = milliseconds(200);  // of a worker whose operation was refused
 
 struct Session {
@@ -45,8 +46,8 @@ struct Session {
 // Over the workers that follow.
 class Sessions final : public Generator {
  public:
-  Sessions(Rng rng, int workers, std::function<int(Worker)> node_of)
-      : rng_(rng), node_of_(std::move(node_of)), sessions_(static_cast<size_t>(workers) + 1) {
+  Sessions(Rng rng, int workers, Nanos span_max, std::function<int(Worker)> node_of)
+      : rng_(rng), span_max_(span_max), node_of_(std::move(node_of)), sessions_(static_cast<size_t>(workers) + 1) {
     for (Session& session : sessions_) begin(session);
   }
 
@@ -122,7 +123,7 @@ class Sessions final : public Generator {
     session.watches_left = static_cast<int>(rng_.between(2, 5));
     session.span = drawn_span();
   }
-  Nanos drawn_span() { return milliseconds(rng_.between(1000, 2000)); }
+  Nanos drawn_span() { return milliseconds(rng_.between(to_ms(span_max_) / 2, to_ms(span_max_))); }
 
   // What completes between two phases of a run is told to nobody: where that watch has come to is
   // not known here, and its session ends.
@@ -173,6 +174,7 @@ class Sessions final : public Generator {
   }
 
   Rng rng_;
+  const Nanos span_max_;
   const std::function<int(Worker)> node_of_;
   std::vector<Session> sessions_;
   std::vector<Session*> running_;  // by worker
@@ -182,10 +184,12 @@ class Sessions final : public Generator {
   uint64_t completions_ = 0;
 };
 
-// The operations that the workload can do without.
 struct WatchExtras {
-  bool compact;
+  bool compact;  // this and txn: operations that the workload can do without
   bool txn;
+  int64_t compact_every;
+  Nanos span;
+  Nanos write_interval;
 };
 
 // Every value is written once per run.
@@ -201,20 +205,44 @@ class Writers final : public Generator {
   Next next(const Context& context) override {
     const Worker worker = context.idlest();
     if (worker == kNoWorker) return Next::pending();
-    if (!drawn_) op_ = draw();
+    if (!drawn_) op_ = draw(context.now);
     drawn_ = true;
     Op op = op_;
     op.time = context.now;
     op.process = context.workers->process(worker);
     return Next::ready(std::move(op), worker);
   }
-  void taken(const Context&, const Next&) override { drawn_ = false; }
-  void update(const Context&, Worker, const Op& completion) override {
+  void taken(const Context& context, const Next& next) override {
+    drawn_ = false;
+    if (next.op.f == f::watch) boundary_due_ = false;
+    if (next.op.f == f::compact) compacted_ = next.op.value.as_int();
+    if (next.op.f == f::compact || next.op.f == f::watch) no_compaction_until_ = context.now + kBoundarySpan;
+  }
+  void update(const Context& context, Worker, const Op& completion) override {
     if (completion.at.is_number()) highest_ = std::max(highest_, completion.at.number());
-    if (completion.f == f::compact && completion.type == OpType::kOk) boundary_due_ = true;
+    if (completion.type != OpType::kOk) return;
+    if (completion.f == f::compact) {
+      boundary_due_ = true;
+      drawn_ = false;
+    }
+    // A store that drops tombstones loses the very revision that it was to keep.
+    const bool deleted = completion.f == f::delete_ && completion.extra.int_or("deleted", 1) > 0;
+    if (deleted && completion.at.is_number() && completion.at.number() > compacted_ &&
+        compaction_due(context.now, kDeletionWeight)) {
+      op_ = compaction_to(completion.at.number());
+      drawn_ = true;
+    }
   }
 
  private:
+  static constexpr uint64_t kDeletionWeight = 8;  // about every other compaction is of this kind
+
+  // A compaction would cancel the watch that tests the one before.
+  bool compaction_due(Nanos now, uint64_t weight) {
+    return extras_.compact && !boundary_due_ && now >= no_compaction_until_ &&
+           rng_.below(extras_.compact_every) < weight;
+  }
+
   // A short watch from the oldest revision that is kept, or the one before: off-by-one errors of
   // compaction show nowhere else.
   Op boundary_watch() {
@@ -222,16 +250,16 @@ class Writers final : public Generator {
     Op op;
     op.f = f::watch;
     op.key = kPrefix;
-    op.value = to_value(WatchWish{kPrefix, from, milliseconds(100)});
+    op.value = to_value(WatchWish{kPrefix, from, kBoundarySpan});
     op.extra = Value::object({{kSession, Value("b" + std::to_string(++boundary_watches_))}});
     return op;
   }
 
-  Op draw() {
-    if (std::exchange(boundary_due_, false)) return boundary_watch();
+  Op draw(Nanos now) {
+    if (boundary_due_) return boundary_watch();
+    if (highest_ > compacted_ + 1 && compaction_due(now, 1)) return compaction();
     const uint64_t what = rng_.below(100);
     Op op;
-    if (extras_.compact && what == 0 && highest_ > compacted_ + 1) return compaction();
     op.key = key();
     if (what < 60 || (what >= 80 && !extras_.txn)) {
       op.f = f::write;
@@ -265,10 +293,12 @@ class Writers final : public Generator {
     int64_t to = highest_;
     if (where == 1) to -= rng_.between(0, 300);
     if (where == 2 && wanted_() > 0) to = wanted_();
-    compacted_ = std::clamp(to, compacted_ + 1, highest_);
+    return compaction_to(std::clamp(to, compacted_ + 1, highest_));
+  }
+  static Op compaction_to(int64_t revision) {
     Op op;
     op.f = f::compact;
-    op.value = compacted_;
+    op.value = revision;
     return op;
   }
 
@@ -279,11 +309,19 @@ class Writers final : public Generator {
   Op op_;
   bool drawn_ = false;
   bool boundary_due_ = false;
+  Nanos no_compaction_until_;
   int64_t boundary_watches_ = 0;
   int64_t last_value_ = 0;
   int64_t highest_ = 0;    // revision that was seen
   int64_t compacted_ = 0;  // that was asked for
 };
+
+void shorten_watch(Op& op) {
+  auto wish = op.f == f::watch ? watch_wish(op.value) : std::nullopt;
+  if (!wish || wish->span <= kRecoverySpan) return;
+  wish->span = kRecoverySpan;
+  op.value = to_value(*wish);
+}
 
 class WatchRun final : public WorkloadRun {
  public:
@@ -292,7 +330,7 @@ class WatchRun final : public WorkloadRun {
         extras_(extras),
         options_(options),
         followers_(std::clamp(2 * nodes(), 1, options.concurrency / 2)),
-        sessions_(options.rng.stream("sessions"), followers_,
+        sessions_(options.rng.stream("sessions"), followers_, extras.span,
                   [group = options.group_size, nodes = nodes()](Worker w) {
                     return node_of_worker(w, group, nodes);
                   }),
@@ -300,10 +338,12 @@ class WatchRun final : public WorkloadRun {
                  [this] { return sessions_.next_wanted(); }) {}
 
   Gen load() override {
-    Gen writes = gen::stagger(kWriteInterval, options_.rng.stream("pace"), gen::borrow(writers_));
+    Gen writes = gen::stagger(extras_.write_interval, options_.rng.stream("pace"), gen::borrow(writers_));
+    Gen watches = gen::borrow(sessions_);
+    if (std::exchange(loaded_, true)) watches = gen::map(shorten_watch, std::move(watches));
     return gen::on_workers(
         0, options_.concurrency,
-        gen::reserve(gen::reserved(followers_, gen::borrow(sessions_)), std::move(writes)));
+        gen::reserve(gen::reserved(followers_, std::move(watches)), std::move(writes)));
   }
   Gen final_reads() override {
     Op list;
@@ -328,6 +368,7 @@ class WatchRun final : public WorkloadRun {
   const int followers_;
   Sessions sessions_;
   Writers writers_;
+  bool loaded_ = false;
 };
 
 class WatchWorkload final : public Workload {
@@ -345,7 +386,10 @@ class WatchWorkload final : public Workload {
   Value header() const override { return Value::object({}); }
   std::vector<WorkloadOption> options() const override {
     return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"},
-            {"txn", "true", "also change two keys in one transaction"}};
+            {"txn", "true", "also change two keys in one transaction"},
+            {"compact-every", "100", "writes per compaction, roughly"},
+            {"span", "2s", "the longest that a watch stays open; it also ends after 1,000 events"},
+            {"write-interval", "5ms", "mean time between writes"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (options.concurrency < 2) {
@@ -357,8 +401,15 @@ class WatchWorkload final : public Workload {
       return input_error("keys: expected 0 or more, found " + std::to_string(options.keys));
     SettingsReader settings(*this, options);
     const WatchExtras extras{.compact = settings.one_of("compact", {"true", "false"}) == "true",
-                             .txn = settings.one_of("txn", {"true", "false"}) == "true"};
+                             .txn = settings.one_of("txn", {"true", "false"}) == "true",
+                             .compact_every = settings.number("compact-every", 1, 1'000'000),
+                             .span = settings.duration("span"),
+                             .write_interval = settings.duration("write-interval")};
     if (settings.mistake()) return *settings.mistake();
+    if (extras.span < milliseconds(100) || extras.span > seconds(60))
+      return input_error("watch.span: expected 100ms to 60s, found " + format_duration(extras.span));
+    if (extras.write_interval <= Nanos{})
+      return input_error("watch.write-interval: expected a positive duration, found 0");
     return std::unique_ptr<WorkloadRun>(std::make_unique<WatchRun>(*this, options, extras));
   }
 };

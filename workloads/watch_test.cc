@@ -185,6 +185,21 @@ TEST(WatchWorkload, MostCompactionsAreFollowedByAWatchFromTheirRevision) {
   EXPECT_GT(watched.size(), compacted.size() / 2);
 }
 
+TEST(WatchWorkload, ManyCompactionsAreAtADeletion) {
+  std::set<int64_t> deletions;
+  int compactions = 0, at_deletions = 0;
+  for (const SimulatedEvent& event : run_watch(1).events) {
+    const Op& op = event.op;
+    if (op.type != OpType::kOk) continue;
+    if (op.f == f::delete_ && op.extra.int_or("deleted", 0) == 1) deletions.insert(op.at.number());
+    if (op.f != f::compact) continue;
+    ++compactions;
+    at_deletions += deletions.contains(op.value.as_int());
+  }
+  EXPECT_GT(at_deletions, compactions / 3);
+  EXPECT_LT(at_deletions, compactions);
+}
+
 TEST(WatchWorkload, AWatchThatWasCutGoesOnOnAnotherNode) {
   std::map<Process, std::string> open;
   std::map<std::string, std::pair<int, bool>> last;  // node, and whether it went well

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
 
 namespace assay {
@@ -20,12 +21,15 @@ bool needs_fixed_timing(const Plan& plan) {
 SequenceMeans sequence_means(const Plan& plan) {
   SequenceMeans means{.nodes = static_cast<int>(plan.layout.nodes.size()),
                       .has_leader = plan.target->claims().election_timeout_min > Nanos{},
-                      .has_probes = std::ranges::count(plan.load->ops(), f::read) > 0};
+                      .has_probes = std::ranges::count(plan.load->ops(), f::read) > 0,
+                      .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0};
   for (const PlannedFault& fault : plan.faults) {
     // A sequence would override these choices of the user.
     const bool fixed = !fault.shapes.empty() || fault.settings.contains("restart_after") ||
                        fault.settings.contains("by") || fault.settings.contains("jitter");
-    if (!fixed) means.faults.emplace(fault.nemesis->kind());
+    const Nemesis* built_in = find_nemesis(fault.nemesis->kind());
+    const bool shadows = built_in != nullptr && built_in != fault.nemesis;
+    if (!fixed && !shadows) means.faults.emplace(fault.nemesis->kind());
   }
   return means;
 }
@@ -58,7 +62,7 @@ Result<void> plan_pacing(Plan& plan) {
     }
   } else if (!pacing.means.faults.empty()) {
     for (const FaultSequence& sequence : all_sequences())
-      if (sequence.possible(pacing.means)) pacing.sequences.push_back(&sequence);
+      if (!sequence.on_request && sequence.possible(pacing.means)) pacing.sequences.push_back(&sequence);
   }
   if (pacing.means.has_probes && !pacing.sequences.empty()) pacing.probes = pacing.means.nodes;
   if (paced && !pacing.means.has_leader)

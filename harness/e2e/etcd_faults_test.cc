@@ -1,0 +1,87 @@
+// Membership changes and upgrades on real etcd, and the published bugs of docs/findings.md.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay::e2e {
+namespace {
+
+class EtcdFaults : public testing::Test {
+ protected:
+  void SetUp() override { ASSAY_SKIP_IF(prerequisites::missing_program("etcd")); }
+
+  Ended run_on(const std::string& target, std::vector<std::string> arguments) const {
+    arguments.insert(arguments.begin(), {"run", "--target", target, "--nodes", "3", "--rate", "300",
+                                         "--seed", "1", "--out", scratch_.path()});
+    return e2e::run(assay(std::move(arguments)));
+  }
+  std::string of_run(const std::string& file) const {
+    return text_of_file(scratch_.path() + "/latest/" + file);
+  }
+  void expect_valid_with_a_new_member(const Ended& ended) const {
+    EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+    EXPECT_THAT(of_run("history.jsonl"), testing::HasSubstr("joined with no data"));
+  }
+
+  ScratchFolder scratch_;
+};
+
+TEST_F(EtcdFaults, TheLeaderIsRemovedAndJoinsAgain) {
+  expect_valid_with_a_new_member(
+      run_on("etcd", {"--nemesis", "membership:remove-leader", "--time-limit", "2s"}));
+  EXPECT_THAT(of_run("history.jsonl"), testing::ContainsRegex(R"("members":\["n.","n."\])"));
+}
+
+TEST_F(EtcdFaults, ADescriptionChangesMembersUnderPartitions) {
+  expect_valid_with_a_new_member(
+      run_on(ASSAY_SOURCE_DIR "/targets/adapters/examples/etcd/etcd.json",
+             {"--nemesis", "membership,partition", "--sequences",
+              "partition-during-reconfiguration", "--min-faults", "3", "--time-limit", "5s"}));
+}
+
+TEST_F(EtcdFaults, AnUpgradeRestartsEveryNodeWithTheNewSetting) {
+  const Ended ended = run_on("etcd", {"--nemesis", "upgrade", "--set",
+                                      "upgrade.snapshot-count=4321", "--time-limit", "2s"});
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  for (const char* log : {"nodes/n1/node.log", "nodes/n2/node.log", "nodes/n3/node.log"})
+    EXPECT_THAT(of_run(log), testing::HasSubstr(R"("snapshot-count":4321)")) << log;
+}
+
+class EtcdFindings : public EtcdFaults {
+ protected:
+  void SetUp() override {
+    ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
+    if (!e2e::run({.argv = {"/bin/sh", "-c", "etcd --version"}})
+             .out.starts_with("etcd Version: 3.4.23"))
+      GTEST_SKIP() << "requires etcd 3.4.23, which has all of these bugs";
+  }
+  static void expect_finding(const Ended& ended, const std::string& symptom) {
+    EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
+    EXPECT_THAT(ended.out, testing::ContainsRegex(symptom));
+  }
+};
+
+TEST_F(EtcdFindings, AWatchFromACompactedDeletionLosesIt) {
+  expect_finding(run_on("etcd", {"--workload", "watch", "--nemesis", "none", "--set",
+                                 "etcd.compaction=off", "--time-limit", "12s"}),
+                 "missing: revision [0-9]+ delete");
+}
+
+TEST_F(EtcdFindings, ARequestedProgressNotificationOvertakesEvents) {
+  expect_finding(run_on("etcd", {"--workload", "watch", "--nemesis", "none", "--set",
+                                 "etcd.progress-requests=true", "--set", "watch.compact=false",
+                                 "--set", "etcd.compaction=off", "--time-limit", "3s"}),
+                 "watch/(bookmarkable|reliable)");
+}
+
+TEST_F(EtcdFindings, LateAcknowledgementsReleaseAStaleRead) {
+  expect_finding(run_on("etcd", {"--workload", "register", "--nemesis", "partition,pause,delay",
+                                 "--sequences", "late-acknowledgements", "--min-faults", "25",
+                                 "--set", "etcd.election-timeout-ms=800", "--fail-fast"}),
+                 "Stale read");
+}
+
+}  // namespace
+}  // namespace assay::e2e
