@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "checkers/history/vocabulary.h"
+#include "nemesis/node_fault.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedule.h"
 #include "nemesis/victims.h"
@@ -10,10 +11,24 @@
 namespace assay {
 namespace {
 
+// Stores refuse changes for a while after a partition: etcd for five seconds.
+constexpr const char* kDefaultChangeTimeout = "60s";
+
+Result<Nanos> change_timeout(const std::map<std::string, std::string>& settings) {
+  const std::string text =
+      settings.contains("timeout") ? settings.at("timeout") : kDefaultChangeTimeout;
+  const auto timeout = parse_duration(text);
+  if (timeout && *timeout > Nanos{}) return *timeout;
+  return wrong_option(kMembershipFault, "timeout", "a duration such as 60s", text);
+}
+
 class MembershipRun : public NemesisRun {
  public:
   MembershipRun(Cluster& cluster, NemesisOptions options)
-      : cluster_(cluster), options_(std::move(options)), rng_(options_.rng.stream("victims")) {}
+      : cluster_(cluster),
+        options_(std::move(options)),
+        timeout_(*change_timeout(options_.settings)),
+        rng_(options_.rng.stream("victims")) {}
 
   Gen schedule() override { return fault_schedule(kMembershipFault, options_.shapes, options_); }
   FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
@@ -36,12 +51,12 @@ class MembershipRun : public NemesisRun {
       if (!seen || !seen->installed) return done(started);
       done(with_members(started, removes ? std::optional(node) : std::nullopt));
     };
-    removes ? cluster_.remove_member(node, finish) : cluster_.lose_data(node, finish);
+    removes ? cluster_.remove_member(node, timeout_, finish) : cluster_.lose_data(node, finish);
   }
 
   void bring_back(const Op& op, const std::function<void(Op)>& done) {
     if (!out_) return done(fault_stopped(op, Effect{true, false, ""}, false));
-    cluster_.rejoin(*out_, [this, op, done](const Result<Effect>& seen) {
+    cluster_.rejoin(*out_, timeout_, [this, op, done](const Result<Effect>& seen) {
       const Op stopped = fault_stopped(op, seen, false);
       if (!seen || !seen->installed) {
         failed_rejoin_ = seen;
@@ -64,6 +79,7 @@ class MembershipRun : public NemesisRun {
 
   Cluster& cluster_;
   const NemesisOptions options_;
+  const Nanos timeout_;
   Rng rng_;
   std::optional<int> out_;
   Result<Effect> failed_rejoin_ = Effect{};  // why `out_` is still out
@@ -77,6 +93,13 @@ class MembershipNemesis : public Nemesis {
   }
   std::vector<std::string_view> shapes() const override {
     return {"remove", "remove-leader", "replace", "replace-leader"};
+  }
+  std::vector<NemesisOption> options() const override {
+    return {{"timeout", kDefaultChangeTimeout, "how long a removal or a rejoin is repeated"}};
+  }
+  Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
+    const auto timeout = change_timeout(settings);
+    return timeout ? Result<void>() : timeout.error();
   }
   bool available(const Powers& powers) const override {
     return powers.kill && !powers.absent.contains(std::string(kind()));

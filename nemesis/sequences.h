@@ -26,7 +26,7 @@ struct FaultSequence {
   std::string_view name;
   std::string_view summary;
   std::vector<SequenceNeeds> needs;
-  void (*write)(Steps&);  // whatever it leaves in force is healed afterwards
+  void (*write)(Steps&);    // whatever it leaves in force is healed afterwards
   bool on_request = false;  // too long to run unless it is named
 
   bool possible(const SequenceMeans& means) const;

@@ -18,7 +18,7 @@ namespace step {
 
 struct Start {
   std::string kind;
-  Value value;  // of the operation
+  Value value;       // of the operation
   bool wait = true;  // until its effect is verified
 };
 struct Stop {

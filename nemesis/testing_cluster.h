@@ -92,9 +92,11 @@ class FakeCluster : public Cluster {
     own.erase({kind, node});
     answer(done);
   }
-  void remove_member(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
+  void remove_member(int node, Nanos, Callback<Effect> done) override {
+    kill(node, std::move(done));
+  }
   void lose_data(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
-  void rejoin(int node, Callback<Effect> done) override { start(node, std::move(done)); }
+  void rejoin(int node, Nanos, Callback<Effect> done) override { start(node, std::move(done)); }
   void upgrade(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
 
   int leader_ = -1;

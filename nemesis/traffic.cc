@@ -62,7 +62,8 @@ Next Traffic::next_load(const Context& context) {
   if (spared_.empty()) return paced_->next(context);
   Workers available = *context.workers;
   for (Worker worker = context.begin; worker < context.end; ++worker)
-    if (available.is_free(worker) && std::ranges::count(spared_, options_.node_of_worker[worker]) > 0)
+    if (available.is_free(worker) &&
+        std::ranges::count(spared_, options_.node_of_worker[worker]) > 0)
       available.occupy(worker);
   return paced_->next({context.now, &available, context.begin, context.end});
 }

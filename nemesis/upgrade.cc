@@ -38,7 +38,8 @@ class UpgradeRun : public NemesisRun {
       change.append(" ").append(option).append("=").append(value);
     cluster_.upgrade(
         node, [this, op, node, change, led = cluster_.leader() >= 0, done](Result<Effect> seen) {
-          if (seen) seen->evidence += "; " + change;
+          if (seen)
+            seen->evidence = cluster_.nodes()[node].name + ": " + change + "; " + seen->evidence;
           done(fault_started(op, cluster_, {node}, {},
                              aimed(op.value.text_or("shape", ""), led, seen)));
         });

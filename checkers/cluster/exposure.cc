@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "checkers/facts.h"
@@ -95,6 +96,7 @@ class Exposure : public Checker {
                       {"leader changes", static_cast<int64_t>(elections.changes.size())},
                       {"elections under load", under_load}};
     add_faults(history, faults, verdict);
+    add_reconfigurations(history.header(), faults, verdict);
     const bool claimed = !history.header().faults.empty();
     // Reads that may be stale show nothing there that would be held against the target.
     if (read_claim(history.header()) == "linearizable") {
@@ -155,6 +157,26 @@ class Exposure : public Checker {
       }
     }
     return low < history.size() && history[low].invoke_time() <= at + kNear;
+  }
+  static void add_reconfigurations(const HistoryHeader& header, const std::vector<FaultInterval>& faults,
+                                   Verdict& verdict) {
+    std::set<std::string> changes, upgraded;
+    for (const FaultInterval& fault : faults) {
+      if (!fault.bit || !fault.healed || fault.victims.empty() || is_own_fault(header, fault.kind)) continue;
+      const std::string node(fault.victims.front().text());
+      if (fault.kind == kMembershipFault) changes.insert(node + " (" + fault.shape + ")");
+      if (fault.kind == kUpgradeFault) upgraded.insert(node);
+    }
+    if (!changes.empty())
+      verdict.facts.emplace_back(fact::kCouldHaveBeenCaught,
+                                 "rejoined with no data: " + listed({changes.begin(), changes.end()}));
+    if (upgraded.empty()) return;
+    std::string text = "upgraded " + listed({upgraded.begin(), upgraded.end()});
+    if (const Value& settings = header.raw["spec"]["set"]; settings.is_object())
+      for (const auto& [name, value] : settings.as_object())
+        if (name.text().starts_with("upgrade.") && value.is_string())
+          text.append(", ").append(name.text()).append("=").append(value.as_text());
+    verdict.facts.emplace_back(fact::kCouldHaveBeenCaught, text);
   }
   static void add_faults(const History& history, const std::vector<FaultInterval>& faults,
                          Verdict& verdict) {

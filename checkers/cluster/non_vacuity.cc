@@ -166,6 +166,8 @@ class Audit {
     const std::string more = "more faults: `--min-faults 20`";
     const std::string longer =
         own && started > 0 ? by_hand
+        : kind == kMembershipFault && started > 0
+            ? "check the target's membership commands; under other faults, `--set membership.timeout=3m`"
         : paced_           ? more
                            : "a longer run: `--time-limit 60s`, or more frequent faults: "
                              "`--nemesis-interval 5s`";
@@ -182,7 +184,7 @@ class Audit {
     }
     if (bit < bitten_needed)
       return miss(kind + ": took effect " + of(bit) + because(kind, true), deeper);
-    if (healed < bitten_needed) return miss(kind + ": healed " + of(healed), longer);
+    if (healed < bitten_needed) return miss(kind + ": healed " + of(healed) + because(kind, false), longer);
     if (healed < installed && ended_early(history_).empty()) {
       return miss(kind + ": " + std::to_string(installed - healed) + " of " +
                       std::to_string(installed) + " never healed" + because(kind, false),
@@ -191,7 +193,7 @@ class Audit {
     if (kind == kUpgradeFault && !own && covered.size() < header_.nodes.size()) {
       return miss(kind + ": " + std::to_string(covered.size()) + " of " +
                       std::to_string(header_.nodes.size()) + " nodes were upgraded",
-                  longer);
+                  paced_ ? "one fault for each node: no `--max-faults`, or a longer `--deadline`" : longer);
     }
     if (felt < bitten_needed && !own) {
       return miss(kind + ": no operation or status sample was affected", deeper);

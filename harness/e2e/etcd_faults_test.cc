@@ -57,30 +57,29 @@ class EtcdFindings : public EtcdFaults {
              .out.starts_with("etcd Version: 3.4.23"))
       GTEST_SKIP() << "requires etcd 3.4.23, which has all of these bugs";
   }
-  static void expect_finding(const Ended& ended, const std::string& symptom) {
+  void expect_finding(const std::string& spec, const std::string& symptom) const {
+    const Ended ended =
+        e2e::run(assay({"run", ASSAY_SOURCE_DIR "/targets/adapters/examples/findings/" + spec,
+                        "--seed", "1", "--out", scratch_.path()}));
     EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-    EXPECT_THAT(ended.out, testing::ContainsRegex(symptom));
+    EXPECT_THAT(of_run("verdict.json"), testing::ContainsRegex(symptom));
   }
 };
 
 TEST_F(EtcdFindings, AWatchFromACompactedDeletionLosesIt) {
-  expect_finding(run_on("etcd", {"--workload", "watch", "--nemesis", "none", "--set",
-                                 "etcd.compaction=off", "--time-limit", "12s"}),
-                 "missing: revision [0-9]+ delete");
+  expect_finding("etcd-compacted-deletion.json", "missing: revision [0-9]+ delete");
 }
 
 TEST_F(EtcdFindings, ARequestedProgressNotificationOvertakesEvents) {
-  expect_finding(run_on("etcd", {"--workload", "watch", "--nemesis", "none", "--set",
-                                 "etcd.progress-requests=true", "--set", "watch.compact=false",
-                                 "--set", "etcd.compaction=off", "--time-limit", "3s"}),
-                 "watch/(bookmarkable|reliable)");
+  expect_finding("etcd-progress-request.json", "premature progress notification");
+}
+
+TEST_F(EtcdFindings, ASnapshotRepeatsWatchEvents) {
+  expect_finding("etcd-watch-snapshot.json", "duplicate watch event");
 }
 
 TEST_F(EtcdFindings, LateAcknowledgementsReleaseAStaleRead) {
-  expect_finding(run_on("etcd", {"--workload", "register", "--nemesis", "partition,pause,delay",
-                                 "--sequences", "late-acknowledgements", "--min-faults", "25",
-                                 "--set", "etcd.election-timeout-ms=800", "--fail-fast"}),
-                 "Stale read");
+  expect_finding("etcd-late-acknowledgements.json", "stale read");
 }
 
 }  // namespace

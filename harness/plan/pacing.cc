@@ -62,7 +62,8 @@ Result<void> plan_pacing(Plan& plan) {
     }
   } else if (!pacing.means.faults.empty()) {
     for (const FaultSequence& sequence : all_sequences())
-      if (!sequence.on_request && sequence.possible(pacing.means)) pacing.sequences.push_back(&sequence);
+      if (!sequence.on_request && sequence.possible(pacing.means))
+        pacing.sequences.push_back(&sequence);
   }
   if (pacing.means.has_probes && !pacing.sequences.empty()) pacing.probes = pacing.means.nodes;
   if (paced && !pacing.means.has_leader)

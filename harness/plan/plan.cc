@@ -118,7 +118,7 @@ Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spe
 
 std::string why_no_membership(const Plan& plan) {
   if (plan.target->membership() == nullptr)
-    return fmt::format("the target {} has no way to change its members", plan.target->name());
+    return fmt::format("the target {} cannot change its members (a description needs \"membership\" commands)", plan.target->name());
   if (plan.layout.nodes.size() < 3) return "it needs at least three nodes";
   return plan.has_proxies() ? "with --net loopback, a member has a different address for each peer" : "";
 }

@@ -29,11 +29,15 @@ Result<void> apply_upgrade_setting(const std::string& option, const std::string&
                                  fmt::join(known, ", ")));
 }
 
+Error of_new_version(const Error& error) {
+  return {"upgrade: the new version: " + error.message, error.fault};
+}
+
 Result<bool> start_alike(const Target& one, const Target& other, const Layout& layout) {
   const auto a = one.daemon(layout, layout.nodes.front());
   if (!a) return a.error();
   const auto b = other.daemon(layout, layout.nodes.front());
-  if (!b) return b.error();
+  if (!b) return of_new_version(b.error());
   return a->argv == b->argv && a->env == b->env;
 }
 
@@ -62,7 +66,7 @@ Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
     if (auto set = apply_upgrade_setting(path.substr(prefix.size()), value, settings); !set)
       return set;
     auto next = info.make(settings, plan.seed);
-    if (!next) return next.error();
+    if (!next) return of_new_version(next.error());
     const auto alike =
         start_alike(plan.upgraded ? *plan.upgraded : *plan.target, **next, plan.layout);
     if (!alike) return alike.error();
@@ -73,9 +77,12 @@ Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
     plan.upgraded = std::move(*next);
   }
   if (!plan.upgraded) return {};
-  if (plan.hosts.empty()) return plan.upgraded->place(NodePlacement::kThisMachine);
-  if (auto placed = plan.upgraded->place(NodePlacement::kHosts); !placed) return placed;
-  return check_upload_names(plan);
+  const bool local = plan.hosts.empty();
+  if (auto placed =
+          plan.upgraded->place(local ? NodePlacement::kThisMachine : NodePlacement::kHosts);
+      !placed)
+    return of_new_version(placed.error());
+  return local ? Result<void>() : check_upload_names(plan);
 }
 
 std::vector<std::string> binaries_of(const Plan& plan) {

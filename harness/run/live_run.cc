@@ -13,6 +13,7 @@
 #include "harness/run/story.h"
 #include "harness/run/usage_monitor.h"
 #include "harness/run/value_sizes.h"
+#include "nemesis/registry.h"
 #include "nemesis/script.h"
 
 namespace assay {
@@ -141,7 +142,15 @@ class LiveRun::Impl {
   void try_clients() {
     plan_.target->try_clients(loop_, [this](Result<void> tried) {
       if (!tried) return fail(tried.error());
-      if (!ending_) play();
+      if (!ending_) try_membership();
+    });
+  }
+
+  void try_membership() {
+    if (std::ranges::count(plan_.faults, &membership_nemesis(), &PlannedFault::nemesis) == 0) return play();
+    cluster_->check_member_list([this](Result<void> checked) {
+      if (ending_) return;
+      checked ? play() : fail(checked.error());
     });
   }
 

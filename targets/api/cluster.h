@@ -77,11 +77,11 @@ class Cluster {
   virtual void end_own(const std::string& kind, int node, Callback<Effect> done) = 0;
   // Membership changes, of one node at a time. After the first two, only rejoin() starts the node.
   // Installed: no other member lists it any more. Its process is left alone.
-  virtual void remove_member(int node, Callback<Effect> done) = 0;
+  virtual void remove_member(int node, Nanos timeout, Callback<Effect> done) = 0;
   // Kills it and deletes its data; it stays a member.
   virtual void lose_data(int node, Callback<Effect> done) = 0;
   // Removes and wipes it where that is still due, and adds it. Installed: every member lists it.
-  virtual void rejoin(int node, Callback<Effect> done) = 0;
+  virtual void rejoin(int node, Nanos timeout, Callback<Effect> done) = 0;
   // Shuts the node down in order; every later start is of the upgraded target.
   virtual void upgrade(int node, Callback<Effect> done) = 0;
 };

@@ -19,8 +19,8 @@ constexpr std::pair<const char*, const char*> kRequiredFaults[] = {
 
 // Why the target's claims rule a fault out; empty if they do not.
 std::string beyond_claims(const Claims& claims, std::string_view fault) {
-  static const std::set<std::string_view> crashes = {"kill", "crash-loop", "memory-limit",
-                                                     "disk-error", "disk-full", kUpgradeFault};
+  static const std::set<std::string_view> crashes = {"kill",       "crash-loop", "memory-limit",
+                                                     "disk-error", "disk-full",  kUpgradeFault};
   if (fault == "power-loss" && claims.durable != "sync")
     return "the target does not claim to survive power loss";
   if (crashes.contains(fault) && claims.durable == "none")
@@ -121,7 +121,8 @@ class SuitePlanner {
     for (const OwnFault& fault : plan->target->faults())
       if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
     // Otherwise a mistake in them would only skip the upgrade.
-    if (auto upgraded = make_trial_plan(with_upgrade_settings(spec)); !upgraded) return upgraded.error();
+    if (auto upgraded = make_trial_plan(with_upgrade_settings(spec)); !upgraded)
+      return upgraded.error();
     choose_token_kinds();
     if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
         !profile_.is_legacy())

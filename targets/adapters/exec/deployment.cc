@@ -212,7 +212,8 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
     for (const Command* command : {&fault.begin, &fault.end, &fault.verify})
       add(*command, of_nodes);
   if (const auto& changes = d_->membership)
-    for (const Command* command : {&changes->list, &changes->remove, &changes->add, &changes->start})
+    for (const Command* command :
+         {&changes->list, &changes->remove, &changes->add, &changes->start})
       add(*command, of_nodes);
   for (const auto& variable : d_->env) add_files_named_in(filled_here(variable.second), of_nodes);
   for (const ConfigFile& file : d_->files) {
@@ -244,8 +245,8 @@ std::string Deployment::filled_here(const std::string& text) const {
   return filled(text, layout, layout.nodes[0], layout.nodes.data());
 }
 
-std::string Deployment::filled(const std::string& text, const Layout& layout,
-                               const NodeInfo& node, const NodeInfo* member) const {
+std::string Deployment::filled(const std::string& text, const Layout& layout, const NodeInfo& node,
+                               const NodeInfo* member) const {
   Surroundings here{layout, node, d_->folder, settings_, d_->ports, {}, member};
   if (text.find("{path:") != std::string::npos)
     for (const RequiredFile& file : required_)

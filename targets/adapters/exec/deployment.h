@@ -26,7 +26,8 @@ class Deployment : public Target {
   std::vector<std::string> version_command() const override;
   std::vector<std::string> binaries(const Layout& layout) const override;
 
-  DaemonSpec daemon_started_by(const Command& start, const Layout& layout, const NodeInfo& node) const;
+  DaemonSpec daemon_started_by(const Command& start, const Layout& layout,
+                               const NodeInfo& node) const;
   // A command for `node`. `member`, which may be null, is for {member:FORMAT}.
   CommandSpec command_about(const NodeInfo* member, const Command& command, const Layout& layout,
                             const NodeInfo& node, Nanos deadline) const;

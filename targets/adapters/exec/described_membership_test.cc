@@ -14,7 +14,7 @@ Layout two_members() {
 
 Result<Description> with_membership(const std::string& list, const std::string& add) {
   return parse_description(R"({"name": "s", "start": ["d"], "client": ["true"],
-      "claims": {"read": "stale"}, "membership": {"remove": ["r"], "list": [")" +
+      "claims": {"read": "stale"}, "membership": {"remove": ["{member:{node}}"], "list": [")" +
                                list + R"("], "add": ["a", ")" + add + R"("]}})",
                            "s.json");
 }

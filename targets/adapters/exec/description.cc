@@ -260,6 +260,8 @@ class Reader {
                             .remove = command(json, {"membership", "remove"}),
                             .add = command(json, {"membership", "add"}),
                             .start = command(json, {"membership", "start"})};
+    if (std::ranges::none_of(made.remove, [](const auto& word) { return word.find("{member:") != word.npos; }))
+      wrong({"membership", "remove"}, "expected {member:FORMAT} to name the node to remove, found none");
     if (json["membership"]["order"] == Value("start-first")) made.order = JoinOrder::kStartFirst;
     made.within = duration(json, {"membership", "within"}, made.within);
     if (made.within > kFaultMax)

@@ -142,11 +142,12 @@ class Filler {
     return filled;
   }
 
-  static Error unknown(std::string_view name, bool nested) {
+  Error unknown(std::string_view name, bool nested) const {
     return expected(
         std::string("one of {node}, {index}, {address}, {client_port}, {peer_port}, {folder}, "
                     "{bin}, {nodes}, {option:NAME}, {port:NAME}, {path:NAME}") +
-            (nested ? "" : ", {peers:FORMAT}, {others:FORMAT}") + " or {{ for a brace",
+            (nested ? "" : ", {peers:FORMAT}, {others:FORMAT}") +
+            (!nested && here_.member != nullptr ? ", {member:FORMAT}" : "") + " or {{ for a brace",
         "{" + std::string(name) + "}");
   }
 

@@ -8,9 +8,6 @@ namespace assay {
 namespace {
 
 constexpr Nanos kChangeRetry = milliseconds(200);
-// Stores refuse changes for a while after a partition: etcd for five seconds.
-constexpr Nanos kRemovalMax = seconds(30);
-constexpr Nanos kRejoinMax = seconds(90);
 
 }  // namespace
 
@@ -18,13 +15,13 @@ constexpr Nanos kRejoinMax = seconds(90);
 class MemberChanges::Change : public std::enable_shared_from_this<Change> {
  public:
   Change(MemberChanges& changes, std::shared_ptr<MemberHosts> hosts, int node, Stage goal,
-         Callback<Effect> done)
+         Nanos timeout, Callback<Effect> done)
       : changes_(changes),
         hosts_(std::move(hosts)),
         member_(changes.layout_.nodes[node]),
         progress_(changes.progress_[node]),
         goal_(goal),
-        limit_(changes.loop_.now() + (goal == Stage::kJoined ? kRejoinMax : kRemovalMax)),
+        limit_(changes.loop_.now() + timeout),
         done_(std::move(done)) {}
 
   void step_after(Nanos pause) {
@@ -55,7 +52,8 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
       if (!progress_.confirmed.empty()) return retry(contact.info.name + " still lists it");
       changes_.membership_.remove(
           contact, member_, [self = shared_from_this(), by = contact.info.name](const auto& sent) {
-            sent ? self->step_after(Nanos{}) : self->retry(by + ": " + sent.error().message);
+            self->retry(by + (sent ? " accepted the removal, but still lists it"
+                                   : ": " + sent.error().message));
           });
     });
   }
@@ -160,8 +158,25 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   std::string last_obstacle_ = "the run has ended";
 };
 
-void MemberChanges::remove(std::shared_ptr<MemberHosts> hosts, int node, Callback<Effect> done) {
-  std::make_shared<Change>(*this, std::move(hosts), node, Stage::kRemoved, std::move(done))
+void MemberChanges::check_list(const std::shared_ptr<MemberHosts>& hosts, Callback<void> done,
+                               int tries) {
+  const Contact contact{loop_, layout_, layout_.nodes.front(), hosts->agent(0)};
+  membership_.list(contact, [this, hosts, tries, done = std::move(done)](const auto& members) {
+    const size_t all = layout_.nodes.size();
+    if (members && members->size() == all) return done({});
+    if (tries > 1 && !hosts->is_closing())
+      return loop_.at(loop_.now() + seconds(1),
+                      [this, hosts, done, tries] { check_list(hosts, done, tries - 1); });
+    done(environment_error(
+        fmt::format("cannot list the members on {}: {}", layout_.nodes.front().name,
+                    members ? fmt::format("expected {}, found {}", all, members->size())
+                            : members.error().message)));
+  });
+}
+
+void MemberChanges::remove(std::shared_ptr<MemberHosts> hosts, int node, Nanos timeout,
+                           Callback<Effect> done) {
+  std::make_shared<Change>(*this, std::move(hosts), node, Stage::kRemoved, timeout, std::move(done))
       ->step_after(Nanos{});
 }
 
@@ -174,9 +189,10 @@ void MemberChanges::lose_data(const std::shared_ptr<MemberHosts>& hosts, int nod
   });
 }
 
-void MemberChanges::rejoin(std::shared_ptr<MemberHosts> hosts, int node, Callback<Effect> done) {
+void MemberChanges::rejoin(std::shared_ptr<MemberHosts> hosts, int node, Nanos timeout,
+                           Callback<Effect> done) {
   if (!is_out(node)) return loop_.post([done = std::move(done)] { done(Effect{true, false, ""}); });
-  std::make_shared<Change>(*this, std::move(hosts), node, Stage::kJoined, std::move(done))
+  std::make_shared<Change>(*this, std::move(hosts), node, Stage::kJoined, timeout, std::move(done))
       ->step_after(Nanos{});
 }
 

@@ -38,10 +38,13 @@ class MemberChanges {
   // While this holds, the node may exit, and nobody else may start it.
   bool is_out(int node) const { return progress_.contains(node); }
 
+  // As NodeCluster::check_member_list. A cluster that has just formed gets several tries.
+  void check_list(const std::shared_ptr<MemberHosts>& hosts, Callback<void> done, int tries = 5);
+
   // As in Cluster.
-  void remove(std::shared_ptr<MemberHosts> hosts, int node, Callback<Effect> done);
+  void remove(std::shared_ptr<MemberHosts> hosts, int node, Nanos timeout, Callback<Effect> done);
   void lose_data(const std::shared_ptr<MemberHosts>& hosts, int node, Callback<Effect> done);
-  void rejoin(std::shared_ptr<MemberHosts> hosts, int node, Callback<Effect> done);
+  void rejoin(std::shared_ptr<MemberHosts> hosts, int node, Nanos timeout, Callback<Effect> done);
 
  private:
   enum class Stage : uint8_t { kLeaving, kRemoved, kWiped, kAdded, kJoined };

@@ -43,12 +43,19 @@ class ScriptedMembership : public Membership {
 
 class MemberChangesTest : public testing::Test {
  protected:
-  Effect outcome(void (Cluster::*change)(int, Callback<Effect>)) {
+  Effect await(const std::function<void(Callback<Effect>)>& change) {
     Result<Effect> seen = environment_error("no answer");
-    ((*it_.cluster).*change)(2, [&](Result<Effect> effect) { seen = std::move(effect); });
+    change([&](Result<Effect> effect) { seen = std::move(effect); });
     it_.run_for(seconds(100));
     EXPECT_TRUE(seen.ok()) << seen.error().message;
     return seen ? *seen : Effect{};
+  }
+  Effect outcome(void (Cluster::*change)(int, Nanos, Callback<Effect>)) {
+    return await(
+        [&](Callback<Effect> done) { ((*it_.cluster).*change)(2, seconds(60), std::move(done)); });
+  }
+  Effect outcome(void (Cluster::*change)(int, Callback<Effect>)) {
+    return await([&](Callback<Effect> done) { ((*it_.cluster).*change)(2, std::move(done)); });
   }
   std::string program() { return it_.agents()[2]->last_start["argv"][0]; }
 
@@ -98,6 +105,25 @@ TEST_F(MemberChangesTest, ARemovalCountsOnlyOnceEveryMemberHasSeenItAndResumesLa
 TEST_F(MemberChangesTest, AnEmptyListConfirmsNothing) {
   store_.lagging = {{0, {}}, {1, {}}};
   EXPECT_FALSE(outcome(&Cluster::remove_member).installed);
+}
+
+TEST_F(MemberChangesTest, AWrongListIsFoundBeforeAnyChange) {
+  const auto checked = [&] {
+    std::string why = "no answer";
+    it_.cluster->check_member_list(
+        [&](const Result<void>& seen) { why = seen ? "" : seen.error().message; });
+    it_.run_for(seconds(10));
+    return why;
+  };
+  EXPECT_EQ(checked(), "");
+  store_.members = {0};
+  EXPECT_EQ(checked(), "cannot list the members on n1: expected 3, found 1");
+}
+
+TEST_F(MemberChangesTest, ARemovalThatDoesNothingIsNamed) {
+  store_.lagging = {{0, store_.members}, {1, store_.members}};
+  EXPECT_THAT(outcome(&Cluster::remove_member).evidence,
+              testing::HasSubstr("accepted the removal, but still lists it"));
 }
 
 TEST_F(MemberChangesTest, AnUpgradedNodeStaysUpgradedAcrossRestarts) {

@@ -611,6 +611,10 @@ void NodeCluster::set_up(Callback<void> done) {
     state_->bootstrap(*bootstrap, state_->loop.now() + state_->options.ready_within, finish);
 }
 
+void NodeCluster::check_member_list(Callback<void> done) {
+  state_->changes->check_list(state_, std::move(done));
+}
+
 void NodeCluster::close(Hurry hurry, std::function<void()> done) {
   state_->closing = true;
   const auto left = std::make_shared<size_t>(state_->members.size());
@@ -678,14 +682,14 @@ void NodeCluster::begin_own(const std::string& kind, int node, Callback<Effect> 
 void NodeCluster::end_own(const std::string& kind, int node, Callback<Effect> done) {
   state_->end_own(kind, node, std::move(done));
 }
-void NodeCluster::remove_member(int node, Callback<Effect> done) {
-  state_->changes->remove(state_, node, std::move(done));
+void NodeCluster::remove_member(int node, Nanos timeout, Callback<Effect> done) {
+  state_->changes->remove(state_, node, timeout, std::move(done));
 }
 void NodeCluster::lose_data(int node, Callback<Effect> done) {
   state_->changes->lose_data(state_, node, std::move(done));
 }
-void NodeCluster::rejoin(int node, Callback<Effect> done) {
-  state_->changes->rejoin(state_, node, std::move(done));
+void NodeCluster::rejoin(int node, Nanos timeout, Callback<Effect> done) {
+  state_->changes->rejoin(state_, node, timeout, std::move(done));
 }
 void NodeCluster::upgrade(int node, Callback<Effect> done) {
   state_->members[node].upgraded = true;

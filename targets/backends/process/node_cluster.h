@@ -48,6 +48,8 @@ class NodeCluster : public Cluster {
 
   // Starts the daemon on every node, and is done when every one answers its status.
   void set_up(Callback<void> done);
+  // Before a membership fault: an error says why the first node does not list every node.
+  void check_member_list(Callback<void> done);
   // Heals, stops every daemon, and ends the agents. Once. In a hurry: within a few seconds, with no
   // diagnosis, and little grace.
   void close(Hurry hurry, std::function<void()> done);
@@ -74,9 +76,9 @@ class NodeCluster : public Cluster {
   void mend_links(const std::string& kind, Callback<Effect> done) override;
   void begin_own(const std::string& kind, int node, Callback<Effect> done) override;
   void end_own(const std::string& kind, int node, Callback<Effect> done) override;
-  void remove_member(int node, Callback<Effect> done) override;
+  void remove_member(int node, Nanos timeout, Callback<Effect> done) override;
   void lose_data(int node, Callback<Effect> done) override;
-  void rejoin(int node, Callback<Effect> done) override;
+  void rejoin(int node, Nanos timeout, Callback<Effect> done) override;
   void upgrade(int node, Callback<Effect> done) override;
 
  private:

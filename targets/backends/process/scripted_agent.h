@@ -89,7 +89,11 @@ class ScriptedAgent : public AgentCarrier {
       script_->last_start = request;
     }
     if (word == "run")
-      reply.update({{"timed_out", false}, {"stdout", ""}, {"stderr", ""}, {"stdout_cut", false}, {"stderr_cut", false}});
+      reply.update({{"timed_out", false},
+                    {"stdout", ""},
+                    {"stderr", ""},
+                    {"stdout_cut", false},
+                    {"stderr_cut", false}});
     if (word == "kill" || word == "stop") {
       reply["running"] = script_->runs;
       reply["signal"] = SIGKILL;
