@@ -106,6 +106,12 @@ std::string mask_numbers(std::string_view word) {
 std::string normalised_log_line(std::string line) {
   if (const auto json = parse_json(line, ""); json && json->is_object())
     line = std::string(json->text_or("msg", json->text_or("message", line)));
+  // The history cuts a long line short, such as one with a stack trace.
+  constexpr std::string_view kMessage = R"("msg":")";
+  if (const size_t at = line.find(kMessage); line.starts_with('{') && at != std::string::npos) {
+    line.erase(0, at + kMessage.size());
+    line.resize(std::min(line.size(), line.find('"')));
+  }
   std::istringstream stream(report::printable(line));
   std::vector<std::string> words;
   for (std::string word; stream >> word;) {

@@ -54,6 +54,9 @@ TEST(Fingerprint, OfACrashIsItsLogLineWithoutWhatVaries) {
   EXPECT_EQ(
       fingerprint_of_exits({R"(n2 logged at 1 s: {"ts":5,"msg":"tocommit(7) is out of range"})"}),
       "crash: tocommit(#) is out of range");
+  EXPECT_EQ(
+      fingerprint_of_exits({R"(n2 logged at 1 s: {"ts":5,"msg":"no local ID","stack":"go.et)"}),
+      "crash: no local ID");
 }
 
 TEST(Fingerprint, AViolationDoesNotHideThatTheCheckWasIncomplete) {
