@@ -330,11 +330,9 @@ void follower_needs_snapshot(Steps& s) {
   constexpr int kBatches = 22;
   const NodeSet follower = s.pick(1, {s.leader()});
   s.isolate(follower);
-  s.spare(follower);
   s.load(LoadLevel::kBurst);
   for (int batch = 0; batch < kBatches; ++batch) s.await_writes(kFarBehind);
   s.load(LoadLevel::kNormal);
-  s.spare({});
   s.heal();
   s.await_serving(follower);
 }
