@@ -34,7 +34,7 @@ TLS.verify_mode = ssl.CERT_NONE
 class Unsuccessful(Exception):
     def __init__(self, outcome: str, error_class: str, text: str) -> None:
         super().__init__(text)
-        self.response = {"type": outcome, "error": {"class": error_class, "text": text}}
+        self.response: Json = {"type": outcome, "error": {"class": error_class, "text": text}}
 
 
 def name_of(key: str) -> str:
@@ -127,7 +127,7 @@ class Session:
             self.connection, self.started = None, False
             self.connection = self.connect()
         self.connection.sock.settimeout(self.time_left())
-        self.connection.request(method, path, body and json.dumps(body).encode(), HEADERS)
+        self.connection.request(method, path, json.dumps(body).encode() if body else None, HEADERS)
         response = self.connection.getresponse()
         return response.status, response.read()
 
@@ -183,8 +183,8 @@ class Session:
         return {"revision": version_of(stored), "at": version_of(stored)}
 
     def change(self, request: Json) -> Json:
-        key, value = request["key"], request.get("value")
-        old, new = value if request["f"] == "cas" else (None, value)
+        key = request["key"]
+        old, new = request["value"] if request["f"] == "cas" else (None, request.get("value"))
         if "expected" in request:
             return self.store(key, new, request["expected"])
         version: Optional[int] = None
@@ -256,7 +256,7 @@ class Session:
             "read": self.read, "list": self.list_keys, "watch": self.watch, "status": self.status,
             "write": self.change, "cas": self.change, "delete": self.change}
         try:
-            response = {"type": "ok", **operations[request["f"]](request)}
+            response: Json = {"type": "ok", **operations[request["f"]](request)}
         except Unsuccessful as error:
             response = error.response
         except (OSError, http.client.HTTPException, ValueError) as error:
