@@ -8,6 +8,8 @@
 namespace assay::e2e {
 namespace {
 
+constexpr const char* kFindingSpecs = ASSAY_SOURCE_DIR "/targets/adapters/examples/findings/";
+
 class EtcdFaults : public testing::Test {
  protected:
   void SetUp() override { ASSAY_SKIP_IF(prerequisites::missing_program("etcd")); }
@@ -15,6 +17,9 @@ class EtcdFaults : public testing::Test {
   Ended run_on(const std::string& target, std::vector<std::string> arguments) const {
     arguments.insert(arguments.begin(), {"run", "--target", target, "--nodes", "3", "--rate", "300",
                                          "--seed", "1", "--out", scratch_.path()});
+    // A member sometimes panics as it is removed (etcd-io/etcd#21966).
+    arguments.insert(arguments.end(), {"--known-failures", std::string(kFindingSpecs) +
+                                                               "etcd-removed-member.known.json"});
     return e2e::run(assay(std::move(arguments)));
   }
   std::string of_run(const std::string& file) const {
@@ -59,8 +64,7 @@ class EtcdFindings : public EtcdFaults {
   }
   void expect_finding(const std::string& spec, const std::string& symptom) const {
     const Ended ended =
-        e2e::run(assay({"run", ASSAY_SOURCE_DIR "/targets/adapters/examples/findings/" + spec,
-                        "--seed", "1", "--out", scratch_.path()}));
+        e2e::run(assay({"run", kFindingSpecs + spec, "--seed", "1", "--out", scratch_.path()}));
     EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
     EXPECT_THAT(of_run("verdict.json"), testing::ContainsRegex(symptom));
   }
