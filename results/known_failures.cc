@@ -37,7 +37,7 @@ bool KnownFailures::covers(const std::vector<std::string>& fingerprints) const {
 
 Result<KnownFailures> parse_known_failures(const std::string& text, const std::string& file,
                                            std::time_t now) {
-  const auto json = parse_json(text, file);
+  const auto json = parse_config(text, file);
   if (!json) return json.error();
   if (auto valid = validate_form(*json, "known-failures", text, file); !valid) return valid.error();
   KnownFailures known;

@@ -21,6 +21,7 @@ enum class Fault { kInput, kEnvironment };
 struct Error {
   std::string message;  // one line, without a final stop: "file:line:column: expected x, found y"
   Fault fault = Fault::kEnvironment;
+  bool over_memory_limit = false;  // the input may be fine, and readable with a higher limit
 };
 
 inline Error input_error(std::string message) { return {std::move(message), Fault::kInput}; }

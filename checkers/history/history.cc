@@ -286,6 +286,13 @@ Position History::events() const { return store_->events; }
 Nanos History::end_time() const { return store_->end_time; }
 const std::vector<std::string>& History::warnings() const { return store_->warnings; }
 
+const std::vector<Symbol>& History::operation_names() const { return store_->fs; }
+bool History::times_decrease() const { return store_->times_decrease; }
+
+void History::rename_operations(Symbol from, Symbol to) {
+  std::replace(store_->fs.begin(), store_->fs.end(), from, to);
+}
+
 const std::string& History::source() const { return store_->source; }
 std::optional<Place> History::place_of(Position position) const {
   return store_->place_of(position);
@@ -377,6 +384,18 @@ void put_error(const Operation& operation, Op& op) {
 
 }  // namespace
 
+Op Operation::invocation() const {
+  Op op = invocation_of(*this);
+  if (return_position() == kOpen) put_error(*this, op);
+  return op;
+}
+
+Op Operation::completion() const {
+  Op op = completion_of(*this);
+  put_error(*this, op);
+  return op;
+}
+
 void History::for_each_line(const std::function<void(const Op&)>& fn) const {
   // What stands at each position: an operation's id, or one of the other lines.
   enum class Line : uint8_t { kNone, kInvocation, kCompletion, kNemesis, kNemesisEnd, kObserved };
@@ -399,20 +418,12 @@ void History::for_each_line(const std::function<void(const Op&)>& fn) const {
     switch (line) {
       case Line::kNone:
         break;
-      case Line::kInvocation: {
-        const Operation operation = (*this)[ordinal];
-        Op op = invocation_of(operation);
-        if (operation.return_position() == kOpen) put_error(operation, op);
-        fn(op);
+      case Line::kInvocation:
+        fn((*this)[ordinal].invocation());
         break;
-      }
-      case Line::kCompletion: {
-        const Operation operation = (*this)[ordinal];
-        Op op = completion_of(operation);
-        put_error(operation, op);
-        fn(op);
+      case Line::kCompletion:
+        fn((*this)[ordinal].completion());
         break;
-      }
       case Line::kNemesis:
         fn(nemesis()[ordinal].invocation);
         break;
@@ -469,6 +480,7 @@ struct HistoryBuilder::Pairing {
   int64_t index_delta = 0;
   Nanos last_time{-1};
   size_t times_back = 0;
+  bool any_time_order = false;
   std::string first_time_back;
 
   uint32_t& open_of(Process process) {
@@ -522,12 +534,15 @@ Result<void> HistoryBuilder::Pairing::check_order(const Op& line) {
                                        std::to_string(line.index));
   if (line.index >= 0 && line.index <= last_index)
     return input_error("expected an index above " + std::to_string(last_index) + ", found " +
-                       std::to_string(line.index));
+                       std::to_string(line.index) + "; for joined files use --order time");
   if (line.time.count >= 0 && line.time < last_time) {
+    store.times_decrease = true;
+    if (any_time_order) return {};
     const std::string text =
         std::to_string(line.time.count) + " after " + std::to_string(last_time.count);
-    if (store.header.present)
-      return input_error("expected non-decreasing times, found " + text);
+    if (store.header.present && store.header.origin == HistoryOrigin::kAssay)
+      return input_error("expected non-decreasing times, found " + text +
+                         "; --order time sorts the lines");
     if (times_back++ == 0)
       first_time_back = "first at event " + std::to_string(store.events) + " (" + text + ")";
   }
@@ -792,6 +807,8 @@ void HistoryBuilder::set_header(HistoryHeader header) { store_->header = std::mo
 
 void HistoryBuilder::set_source(std::string file) { store_->source = std::move(file); }
 
+void HistoryBuilder::allow_decreasing_times() { pairing_->any_time_order = true; }
+
 Result<void> HistoryBuilder::add(const Op& line) { return add(line, std::nullopt); }
 
 Result<void> HistoryBuilder::add(const Op& line, std::optional<Place> place) {
@@ -824,7 +841,8 @@ size_t HistoryBuilder::memory_bytes() const {
 History HistoryBuilder::build() {
   if (pairing_->times_back > 0)
     warn("time decreases on " + std::to_string(pairing_->times_back) +
-         (pairing_->times_back == 1 ? " line, " : " lines, ") + pairing_->first_time_back);
+         (pairing_->times_back == 1 ? " line, " : " lines, ") + pairing_->first_time_back +
+         "; --order time sorts the lines");
   History history;
   std::swap(history.store_, store_);
   pairing_ = std::make_unique<Pairing>(*store_);

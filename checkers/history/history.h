@@ -73,6 +73,10 @@ class Operation {
   Value invoke_extra() const;         // further fields of the lines, objects or null
   Value return_extra() const;
 
+  // Its lines, as History::for_each_line gives them. Only a completed operation has a completion.
+  Op invocation() const;
+  Op completion() const;
+
  private:
   friend class History;
   Operation(const History& history, size_t id) : history_(&history), id_(id) {}
@@ -94,6 +98,9 @@ struct Observation {
   Position position = 0;
 };
 
+// The tool whose conventions a history follows.
+enum class HistoryOrigin : uint8_t { kAssay, kJepsen };
+
 // What the first line of the file says; every field has the default of a file without one.
 struct HistoryHeader {
   bool present = false;
@@ -109,6 +116,7 @@ struct HistoryHeader {
   std::vector<std::string> faults;   // claimed kinds: "partition", "pause", "kill"
   uint64_t seed = 0;
   Value raw;                         // the whole line as an object, unknown fields included
+  HistoryOrigin origin = HistoryOrigin::kAssay;  // "origin": "jepsen"
 
   // The initial value of a key: initial itself, or its member of that name when it is an object.
   Value initial_of(Symbol key) const;
@@ -125,7 +133,12 @@ class History {
   HistoryHeader& mutable_header();  // `assay check` puts what its options say over it
   void warn(std::string warning);   // … and adds what it notices
 
+  void rename_operations(Symbol from, Symbol to);  // changes the f of client operations
+
   size_t size() const;              // client operations
+  // The first 65,535 distinct values of their f. After a renaming, a name may occur twice.
+  const std::vector<Symbol>& operation_names() const;
+  bool times_decrease() const;      // some line has an earlier time than the line before it
   Operation operator[](size_t id) const { return Operation(*this, id); }
   const std::vector<NemesisOp>& nemesis() const;
   const std::vector<Observation>& observations() const;
@@ -168,6 +181,7 @@ class HistoryBuilder {
   // The same of a line that begins there in the file that set_source() names.
   Result<void> add(const Op& line, std::optional<Place> place);
   void set_source(std::string file);
+  void allow_decreasing_times();  // without an error or a warning: the caller sorts the history
   void warn(std::string warning);
   size_t memory_bytes() const;  // so far, about; without the symbols
   // Open operations become info. The builder is empty afterwards.

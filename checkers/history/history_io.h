@@ -2,12 +2,14 @@
 // 1). As EDN: history_export.h.
 //
 //   jsonl            our own, below
+//   json             the same objects in one array, or each spread over several lines
+//   csv              a row of field names, then one row per line of jsonl or per operation
 //   edn              Jepsen's history.edn: maps or tagged records, each for itself or in one vector
 //   porcupine-etcd   Porcupine's logs of Jepsen's etcd tests; history.txt of Jepsen
 //   porcupine-kv     Porcupine's logs of a key-value store: EDN with get, put, append and :key;
 //   what
 //                    was never put is ""
-// gzip and zstd are unpacked, by their first bytes. Errors carry file:line:column (from 1, columns
+// gzip and zstd are unpacked and UTF-16 is decoded, by their first bytes. Errors carry file:line:column (from 1, columns
 // in bytes), what was expected and what was found, and Fault::kInput. A last line that is cut off
 // is dropped with the warning "torn_tail: …"; any other damage is an error.
 //
@@ -15,7 +17,8 @@
 // double would lose digits and make two values one); doubles are finite; at most 128 levels of
 // nesting. Laxer than the format, for the histories of others: blank lines and CRLF are skipped,
 // the last newline may be missing, fields may come in any order, null is as good as absent, a key
-// may be an integer (its digits are its name), ":nemesis" is the nemesis.
+// may be an integer (its digits are its name), ":nemesis" is the nemesis. Files without a header may
+// use further spellings (formats/foreign_fields.h).
 #pragma once
 
 #include <cstdint>
@@ -30,10 +33,12 @@
 
 namespace assay {
 
-enum class HistoryFormat { kGuess, kJsonl, kEdn, kPorcupineEtcd, kPorcupineKv };
+enum class HistoryFormat { kGuess, kJsonl, kEdn, kPorcupineEtcd, kPorcupineKv, kJson, kCsv };
 // By its name as above; and the names.
 std::optional<HistoryFormat> history_format(std::string_view name);
 std::vector<std::string> history_format_names();
+
+enum class EventOrder : uint8_t { kLines, kTime };
 
 struct ReadOptions {
   // Parse every line with the JSON library instead of the scanner for the canonical field order.
@@ -44,9 +49,10 @@ struct ReadOptions {
   // more.
   uint64_t memory_bytes_max = 0;
   HistoryFormat format = HistoryFormat::kGuess;  // kGuess: by the first bytes
-  // Are the values [key value], the tuples of Jepsen's independent tests? Nothing: of EDN it shows
-  // (independent_keys.h), of jsonl they are not.
+  // Are the values [key value], the tuples of Jepsen's independent tests? Nothing: it shows
+  // (independent_keys.h); under our header they are not.
   std::optional<bool> independent = std::nullopt;
+  EventOrder order = EventOrder::kLines;  // records with call and return times are always sorted
 };
 
 // path "-" is standard input. Streams: memory is that of the history, not of the file.

@@ -91,6 +91,7 @@ struct History::Store {
   std::vector<std::string> warnings;
   Position events = 0;
   Nanos end_time{0};
+  bool times_decrease = false;
 
   std::vector<Symbol> fs;
   std::vector<std::pair<Symbol, Symbol>> errors{{}};  // class and text; the first is none

@@ -148,7 +148,7 @@ TEST(History, RefusesWhatCannotBePaired) {
 TEST(History, RefusesAnIndexThatDoesNotIncrease) {
   for (bool with_header : {false, true}) {
     EXPECT_EQ(refusal("0 invoke read k index=5\n0 ok read k index=5", with_header),
-              "expected an index above 5, found 5");
+              "expected an index above 5, found 5; for joined files use --order time");
     EXPECT_NE(refusal("0 invoke read k index=5\n0 ok read k index=4", with_header), "");
   }
 }
@@ -159,11 +159,13 @@ TEST(History, ATimeThatGoesBackIsRefusedUnderOurHeaderAndWarnedOfWithout) {
       1 invoke read k time=4ms
       0 ok read k time=4ms
       1 ok read k time=3ms)";
-  EXPECT_EQ(refusal(script), "expected non-decreasing times, found 4000000 after 5000000");
+  EXPECT_EQ(refusal(script), "expected non-decreasing times, found 4000000 after 5000000; "
+                             "--order time sorts the lines");
   EXPECT_EQ(refusal("0 invoke read k time=5ms\n0 ok read k time=5ms"), "");
   const History history = history_of(script);
   EXPECT_THAT(history.warnings(),
-              ElementsAre("time decreases on 2 lines, first at event 1 (4000000 after 5000000)"));
+              ElementsAre("time decreases on 2 lines, first at event 1 (4000000 after 5000000); "
+                          "--order time sorts the lines"));
   EXPECT_EQ(history[0].return_time(), milliseconds(4)) << "before its invocation, but kept";
 }
 

@@ -27,9 +27,20 @@ Symbol key_named(const Value& key) {
   return key.is_string() ? key.as_symbol() : Symbol(key.to_json());
 }
 
+std::optional<bool> IndependentKeys::told_by(const Op& op) {
+  has_add_ = has_add_ || op.f == f::add;
+  const std::optional<bool> told = tells(op);
+  if (!has_add_ || op.f != f::read || told == false) return told;
+  if (op.type != OpType::kOk || op.value.is_null()) return std::nullopt;
+  if (is_tuple(op.value)) return true;
+  collector_.warn("the adds look like [key element], but the result of the first read is not "
+                  "[key elements]: each pair is read as one element");
+  return false;
+}
+
 Result<void> IndependentKeys::add(Op op, Place place) {
   if (decided_) return pass(std::move(op), place);
-  const std::optional<bool> told = tells(op);
+  const std::optional<bool> told = told_by(op);
   waiting_bytes_ += sizeof(Waiting) + op.value.heap_bytes() + op.extra.heap_bytes();
   waiting_.push_back({std::move(op), place});
   if (told) {
@@ -68,6 +79,8 @@ Result<void> IndependentKeys::pass(Op op, Place place) {
     const Value tuple = std::move(op.value);
     op.key = key_named(tuple.as_array()[0]);
     op.value = tuple.as_array()[1];
+    if (auto mixed = key_types_.note(op, tuple.as_array()[0].is_int()))
+      return collector_.error(place, *mixed);
   }
   return collector_.add(op, place);
 }

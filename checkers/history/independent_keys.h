@@ -7,6 +7,7 @@
 //   - It tells against them where its value is anything but such a pair, or it has a :key.
 //   - A write of [k v] or a cas of [a b] tells nothing and waits for the next that does. Where none
 //     comes the values stay as they are, with a warning.
+//   - After an add, a read of [k nil] waits for its result, which may be the set itself.
 // Once they are keys every client operation must have one; a completion may be nil. Private to the
 // readers of histories.
 #pragma once
@@ -14,6 +15,7 @@
 #include <optional>
 #include <vector>
 
+#include "checkers/history/formats/field_audit.h"
 #include "checkers/history/formats/history_collector.h"
 
 namespace assay {
@@ -29,10 +31,14 @@ class IndependentKeys {
 
   // In the order of the file. May keep the operation until it is known what its value is.
   Result<void> add(Op op, Place place);
+  // True once add() passes every operation on unchanged.
+  bool is_transparent() const { return decided_ && !*decided_; }
+  void set_asked(bool keyed) { decided_ = decided_.value_or(keyed); }  // before the first add()
   // At the end of the file.
   Result<void> finish();
 
  private:
+  std::optional<bool> told_by(const Op& op);
   Result<void> decide(bool keyed);
   Result<void> pass(Op op, Place place);
   Error misfit(const Op& op, Place place) const;
@@ -40,6 +46,8 @@ class IndependentKeys {
   HistoryCollector& collector_;
   std::optional<bool> decided_;
   bool was_asked_;
+  bool has_add_ = false;
+  KeyTypes key_types_;
   size_t decided_at_ = 0;  // line
   struct Waiting {
     Op op;

@@ -102,6 +102,29 @@ class Walker {
   size_t at_ = 0;
 };
 
+// Replaces comments and trailing commas with spaces, so that positions stay as they are.
+std::string without_comments(std::string_view original) {
+  std::string text(original);
+  size_t comma = text.npos;  // the last token, if it is a comma after a value
+  char previous = 0;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const std::string_view rest = original.substr(at);
+    size_t length = 0;
+    if (rest.starts_with("//") || rest[0] == '#') length = std::min(rest.find('\n'), rest.size());
+    if (const size_t end = rest.starts_with("/*") ? rest.find("*/", 2) : rest.npos; end != rest.npos)
+      length = end + 2;
+    for (size_t i = at; i < at + length; ++i) text[i] = text[i] == '\n' ? '\n' : ' ';
+    if (length > 0) at += length - 1;
+    const char c = text[at];
+    if (std::string_view(" \t\r\n").find(c) != text.npos) continue;
+    if ((c == '}' || c == ']') && comma != text.npos) text[comma] = ' ';
+    comma = c == ',' && previous != '{' && previous != '[' ? at : text.npos;
+    previous = c;
+    while (c == '"' && ++at < text.size() && text[at] != '"') at += text[at] == '\\';
+  }
+  return text;
+}
+
 constexpr size_t kLineMax = 90;
 
 void append_pretty(std::string& out, const Value& value, size_t indent) {
@@ -144,8 +167,16 @@ Result<Value> parse_json(std::string_view text, const std::string& name) {
                      (error->syntax ? ": not JSON: " : ": ") + error->message());
 }
 
+Result<Value> parse_config(std::string_view text, const std::string& name) {
+  Result<Value> config = parse_json(without_comments(text), name);
+  if (!config || !(*config)["$schema"].is_string()) return config;
+  Value::Object members = config->as_object();
+  std::erase_if(members, [](const auto& member) { return member.first.text() == "$schema"; });
+  return Value::object(std::move(members));
+}
+
 std::string locate_json(std::string_view text, const std::vector<std::string>& path, bool of_name) {
-  return position(text, Walker(text).find(path, of_name));
+  return position(text, Walker(without_comments(text)).find(path, of_name));
 }
 
 std::string pretty_json(const Value& value) {

@@ -15,6 +15,10 @@ namespace assay {
 // Refused besides bad syntax: an integer beyond 64 bits with sign, a member that occurs twice.
 Result<Value> parse_json(std::string_view text, const std::string& name);
 
+// A file that people write: a spec, hosts file, target description or profile. As parse_json, but
+// comments (//, /* */ and #) and trailing commas are allowed, and a top-level "$schema" is dropped.
+Result<Value> parse_config(std::string_view text, const std::string& name);
+
 // "line:column" (from 1) of the value that the path of member names and indexes leads to in a text
 // that parsed, or of its name; of the innermost value that is there, when the path leads on.
 std::string locate_json(std::string_view text, const std::vector<std::string>& path, bool of_name);

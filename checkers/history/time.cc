@@ -56,7 +56,8 @@ struct Unit {
   int64_t size;
 };
 constexpr Unit kUnits[] = {{"ns", 1},      {"us", kMicro},      {"ms", kMilli},
-                           {"s", kSecond}, {"m", 60 * kSecond}, {"h", 3600 * kSecond}};
+                           {"s", kSecond}, {"m", 60 * kSecond}, {"h", 3600 * kSecond},
+                           {"sec", kSecond}, {"min", 60 * kSecond}, {"d", 86400 * kSecond}};
 
 // Takes the decimal digits at the start of text off it.
 std::string_view take_digits(std::string_view& text) {
@@ -86,8 +87,8 @@ bool scale(std::string_view whole, std::string_view fraction, int64_t size, int6
 
 }  // namespace
 
-Result<Nanos> parse_duration(std::string_view text) {
-  std::string_view rest = text;
+// Takes one number and its unit off the text; false unless the unit is smaller than `unit`.
+static bool take_span(std::string_view& rest, int64_t& unit, int64_t& count) {
   const std::string_view whole = take_digits(rest);
   std::string_view fraction;
   const bool point = rest.starts_with('.');
@@ -95,12 +96,21 @@ Result<Nanos> parse_duration(std::string_view text) {
     rest.remove_prefix(1);
     fraction = take_digits(rest);
   }
-  for (const Unit& unit : kUnits) {
-    Nanos span;
-    if (rest == unit.name && !whole.empty() && point == !fraction.empty() &&
-        scale(whole, fraction, unit.size, span.count)) {
-      return span;
-    }
+  const std::string_view name = rest.substr(0, rest.find_first_of("0123456789"));
+  rest.remove_prefix(name.size());
+  const auto found = std::ranges::find(kUnits, name, &Unit::name);
+  if (found == std::end(kUnits) || found->size >= unit) return false;
+  unit = found->size;
+  return !whole.empty() && point == !fraction.empty() && scale(whole, fraction, unit, count);
+}
+
+Result<Nanos> parse_duration(std::string_view text) {
+  std::string_view rest = text;
+  Nanos span;
+  for (int64_t unit = INT64_MAX, count = 0;
+       take_span(rest, unit, count) && count < INT64_MAX - span.count;) {
+    span.count += count;
+    if (rest.empty()) return span;
   }
   std::string found;
   append_json_string(found, text);

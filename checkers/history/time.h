@@ -49,7 +49,8 @@ std::string format_duration(Nanos t);
 std::string format_point(Nanos t);
 
 // A span as options write it: a number, with a decimal fraction if need be, and a unit (ns, us, ms,
-// s, m, h), without a space: "30s", "500ms", "1.5h". Anything else is an input error.
+// s, m, h, d), without a space: "30s", "500ms", "1.5h"; or several with decreasing units: "1h30m".
+// Anything else is an input error.
 Result<Nanos> parse_duration(std::string_view text);
 
 }  // namespace assay

@@ -315,7 +315,7 @@ class Reader {
   explicit Reader(TestSpec& spec) : spec_(spec) {}
 
   Result<void> read(const std::string& text, const std::string& file) {
-    auto json = parse_json(text, file);
+    auto json = parse_config(text, file);
     if (!json) return json.error();
     if (!json->is_object())
       return input_error(file + ":1:1: expected an object, found " + json->to_json());

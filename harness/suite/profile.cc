@@ -24,6 +24,7 @@ constexpr std::string_view kProfileSchema = R"json({
   "type": "object",
   "required": ["cases"],
   "properties": {
+    "$schema": {"type": "string"},
     "format": {"const": "assay-profile"},
     "version": {"const": 1},
     "description": {"type": "string"},
@@ -68,7 +69,7 @@ class ProfileReader {
   }
 
   Result<Profile> read() {
-    const auto json = parse_json(profile_.text, file_);
+    const auto json = parse_config(profile_.text, file_);
     if (!json) return json.error();
     auto done = validate(*json, kProfileSchema, profile_.text, file_);
     if (done) done = read_limits(*json);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/independent_keys.h"
 
@@ -32,8 +33,8 @@ std::pair<Symbol, Value> own_member(Symbol name, const Value& value) {
   if ((text == "index" || text == "time") && value.is_int() && value.as_int() < 0)
     return {name, Value()};
   if (text == "error") return {name, edn_error_of(value)};
-  if (text == "key" && value.is_scalar() && !value.is_null()) return {name, key_named(value)};
-  const bool is_token = text == "revision" || text == "at" || text == "expected" || text == "key";
+  if (text == "key" && !value.is_null() && !value.is_int()) return {name, key_named(value)};
+  const bool is_token = text == "revision" || text == "at" || text == "expected";
   const bool is_node = text == "node";
   const bool is_time = text == "scheduled";
   const bool fits = (!is_token || is_token_or_none(value)) &&
@@ -57,7 +58,8 @@ void split_tuple(Value::Object& members) {
       continue;
     const Value tuple = tag->second;
     value = tuple.as_array()[1];
-    members.emplace_back(key, key_named(tuple.as_array()[0]));
+    const Value& first = tuple.as_array()[0];
+    members.emplace_back(key, first.is_int() ? first : Value(key_named(first)));
     return;
   }
 }
@@ -135,27 +137,34 @@ Value edn_error_of(const Value& form) {
   return Value::object(std::move(error));
 }
 
-std::optional<EdnError> read_edn_op(EdnParser& parser, Op& op) {
-  Value form = parser.take_value();
+bool read_usual_edn_op(const Value& form, Op& op) {
+  return form.is_object() && read_usual(form.as_object(), op);
+}
+
+Value edn_record_of(Value form, const EdnParser& parser, JsonColumns& columns) {
   if (const auto* tag = tagged(form); tag != nullptr && tag->second.is_object()) {
     const Value inside = tag->second;
     form = inside;
   }
-  if (!form.is_object()) {
-    std::string found = form.to_json();
-    if (found.size() > 60) found = found.substr(0, 60) + "…";
-    return EdnError{parser.place(), "an operation map", found};
-  }
-  if (read_usual(form.as_object(), op)) return std::nullopt;
-  // The columns are ordinals of the parser's members.
-  JsonColumns columns;
+  if (!form.is_object()) return form;
   for (size_t i = 0; i < parser.members().size(); ++i)
     columns.members.push_back({Symbol(), parser.members()[i].name, i + 2});
-  const auto wrong = read_op(own_object(form), columns, op);
+  return own_object(form);
+}
+
+Place edn_place_of(const EdnParser& parser, size_t column) {
+  const bool has_place = column >= 2 && column - 2 < parser.members().size();
+  return has_place ? parser.members()[column - 2].place : parser.place();
+}
+
+std::optional<EdnError> read_edn_op(EdnParser& parser, Op& op) {
+  JsonColumns columns;
+  const Value record = edn_record_of(parser.take_value(), parser, columns);
+  if (!record.is_object())
+    return EdnError{parser.place(), "an operation map", edn_quoted(record.to_json())};
+  const auto wrong = read_op(record, columns, op);
   if (!wrong) return std::nullopt;
-  const bool has_place = wrong->column >= 2 && wrong->column - 2 < parser.members().size();
-  return EdnError{has_place ? parser.members()[wrong->column - 2].place : parser.place(),
-                  wrong->expected, wrong->found};
+  return EdnError{edn_place_of(parser, wrong->column), wrong->expected, wrong->found};
 }
 
 }  // namespace assay

@@ -31,6 +31,7 @@ EdnParser::Got EdnParser::next() {
   stack_.clear();
   collections_ = 0;
   done_ = false;
+  holds_second_operation_ = false;
   while (!done_) {
     if (stack_.empty()) {
       blanks();
@@ -65,7 +66,13 @@ bool EdnParser::blanks() {
   while (true) {
     const int c = input_.peek();
     if (c == ';') {
-      while (input_.peek() != '\n' && input_.peek() != TextInput::kEnd) input_.skip();
+      constexpr std::string_view kSign = ":process ";
+      for (size_t matched = 0; input_.peek() != '\n' && input_.peek() != TextInput::kEnd;) {
+        matched = input_.next() == kSign[matched] ? matched + 1 : 0;
+        if (matched < kSign.size()) continue;
+        commented_operation_ = input_.place().line;
+        matched = 0;
+      }
     } else if (!is_edn_blank(c)) {
       return true;
     } else {
@@ -237,6 +244,8 @@ bool EdnParser::put(Value value, bool is_keyword) {
     const bool is_dropped = top.kind == Frame::Kind::kDiscard;
     const std::string name = std::move(top.name);
     stack_.pop_back();
+    if (is_dropped && name == "^" && operations_ && stack_.empty() && !value["process"].is_null())
+      return fail(place_, "an operation", "'^' before it, which makes it metadata");
     if (is_dropped) return true;
     if (name != "inst" && name != "uuid")
       value = Value::object({{Symbol("#" + name), std::move(value)}});
@@ -263,6 +272,8 @@ bool EdnParser::put_in_map(Frame& frame, Value value, bool is_keyword) {
       frame.key = Symbol(frame.name + "/" + std::string(key));
     }
   }
+  static const Symbol kProcess("process");
+  if (frame.key == kProcess && collections_ > 1) holds_second_operation_ = true;
   constexpr size_t kFew = 16;
   bool is_new;
   if (frame.members.size() < kFew) {

@@ -58,6 +58,11 @@ class EdnParser {
   // Of kError. Nothing when the source failed, or a form is too long.
   const EdnError& error() const { return error_; }
   bool is_too_long() const { return is_too_long_; }
+  // Of kError at the end of the text: the unfinished form has taken in what looks like another
+  // operation.
+  bool holds_second_operation() const { return holds_second_operation_; }
+  // The line of the last comment that holds an operation; 0 if there is none.
+  size_t commented_operation() const { return commented_operation_; }
 
  private:
   struct Frame {
@@ -115,6 +120,8 @@ class EdnParser {
   std::string text_;  // of the token that is being read
   EdnError error_;
   bool is_too_long_ = false;
+  bool holds_second_operation_ = false;
+  size_t commented_operation_ = 0;
 };
 
 // Integers first, by size, then the rest by their JSON: equal sets become equal arrays.

@@ -290,11 +290,11 @@ TEST(EdnOp, ErrorsNameFileLineAndColumn) {
        "h:1:20: expected \"invoke\", \"ok\", \"fail\" or \"info\" as \"type\", found \"invoked\""},
       {"[{:process 0\n  :type :invoke\n  :f nil}]", "h:3:6: expected an operation name as \"f\", found "
                                                     "none"},
-      {"{:process :client, :type :ok, :f :read}",
+      {"{:process [1], :type :ok, :f :read}",
        "h:1:11: expected a non-negative integer, \"nemesis\" or \"observer\" as \"process\", "
-       "found \"client\""},
+       "found [1]"},
       {"{:process 0, :type :ok, :f :read, :time \"now\"}",
-       "h:1:41: expected a non-negative integer as \"time\", found \"now\""},
+       "h:1:41: expected a number or an ISO 8601 timestamp as the time, found \"now\""},
       {"{:process 0, :type :ok, :f :read}",
        "h:1:1: expected an invocation of process 0 before its completion, found ok of \"read\" "
        "alone"},

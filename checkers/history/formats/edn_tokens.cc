@@ -88,6 +88,8 @@ bool EdnParser::string(Place place) {
   bool has_newline = false;
   while (true) {
     const int c = input_.next();
+    if (c == '"' || c == TextInput::kEnd)
+      holds_second_operation_ = holds_second_operation_ || text_.find(":process") != text_.npos;
     if (c == '"') return true;
     if (c == TextInput::kEnd) {
       // A text over several lines that never ends is a missing quote, not a cut-off line.

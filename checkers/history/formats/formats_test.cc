@@ -66,7 +66,10 @@ TEST(Formats, AreGuessedFromTheFirstBytes) {
       {"hello", HistoryFormat::kJsonl},
       {"{}", HistoryFormat::kJsonl},
       {"{'a", HistoryFormat::kJsonl},
-      {"[{\"process\":0", HistoryFormat::kJsonl},
+      {"[{\"process\":0", HistoryFormat::kJson},
+      {"{\n  \"process\": 0", HistoryFormat::kJson},
+      {"process,f,call\n0,read,1", HistoryFormat::kCsv},
+      {"# a comment\n{\"process\":0", HistoryFormat::kJsonl},
       {"[1,2]", HistoryFormat::kJsonl},
       {"\xef\xbb\xbf{\"process\":0", HistoryFormat::kJsonl},
       {" \n{ \"process\" : 0", HistoryFormat::kJsonl},
@@ -80,7 +83,7 @@ TEST(Formats, AreGuessedFromTheFirstBytes) {
       {"[#jepsen.history.Op{:index 0", HistoryFormat::kEdn},
       {"[]", HistoryFormat::kEdn},
       {";; assay-history\n{:f :get, :key \"0\"}", HistoryFormat::kEdn},
-      {"{:process 0, :type :invoke, :f :get, :key \"0\", :value nil}", HistoryFormat::kPorcupineKv},
+      {"{:process 0, :type :invoke, :f :get, :key \"0\", :value nil}", HistoryFormat::kEdn},
       {"{:process 0, :type :invoke, :f :get, :value nil}", HistoryFormat::kEdn},
       {"INFO  jepsen.util - 2 :invoke :cas [3 4]", HistoryFormat::kPorcupineEtcd},
       {"2024-05-01 INFO [main] jepsen.core - Up\n2024-05-01 INFO [w] jepsen.util - 0 :invoke",
@@ -94,7 +97,7 @@ TEST(Formats, AreGuessedFromTheFirstBytes) {
 
 TEST(Formats, HaveNames) {
   EXPECT_THAT(history_format_names(),
-              ElementsAre("jsonl", "edn", "porcupine-etcd", "porcupine-kv"));
+              ElementsAre("jsonl", "json", "csv", "edn", "porcupine-etcd", "porcupine-kv"));
   for (const std::string& name : history_format_names()) EXPECT_TRUE(history_format(name)) << name;
   EXPECT_FALSE(history_format("xml"));
 }
@@ -150,7 +153,7 @@ TEST(PorcupineEtcd, ErrorsNameLineAndColumn) {
       {"INFO  jepsen.util - 2 :invoke :read\n",
        "h:1:36: expected process, :type, :f and value, found 3 of them"},
       {"INFO  jepsen.util - 2 :invoke :read nil nil 7\n",
-       "h:1:45: expected the end of the line, found a sixth column"},
+       "h:1:41: expected an error or the end of the line after the value, found \"nil 7\""},
       {"INFO  jepsen.util - 2 :ok :read 4\n",
        "h:1:21: expected an invocation of process 2 before its completion, found ok of \"read\" "
        "alone"},
@@ -189,15 +192,6 @@ TEST(PorcupineKv, HasKeysAndBeginsWithNothing) {
   EXPECT_EQ(history.header().initial, Value(""));
   EXPECT_EQ(history[1].key().text(), "7");
   EXPECT_EQ(history[1].result(), Value(""));
-  EXPECT_EQ(refused("{:process 0, :type :invoke, :f :del, :key \"0\", :value nil}",
-                    {.format = HistoryFormat::kPorcupineKv}),
-            "h:1:1: expected :get, :put or :append as :f, found :del");
-  EXPECT_EQ(refused("{:process 0, :type :invoke, :f :get, :value nil}",
-                    {.format = HistoryFormat::kPorcupineKv}),
-            "h:1:1: expected a string as :key, found none");
-  EXPECT_EQ(refused("{:process 0, :type :invoke, :f :put, :key \"0\", :value 1}",
-                    {.format = HistoryFormat::kPorcupineKv}),
-            "h:1:1: expected a string or nil as :value, found 1");
   for (const char* nothing : {"", "\n", "{:process 0, :ty"}) {
     EXPECT_THAT(refused(nothing, {.format = HistoryFormat::kPorcupineKv}), HasSubstr(": expected "))
         << nothing;

@@ -20,16 +20,22 @@ Result<void> HistoryCollector::check_memory(Place place, uint64_t more_bytes) {
   const uint64_t symbols = symbol_bytes_with(soon) - symbol_bytes_at_start_;
   const uint64_t needed = builder_.memory_bytes() + symbols + more_bytes;
   if (needed <= options_.memory_bytes_max) return {};
-  return error(place, "expected a history that fits in " +
-                          std::to_string(options_.memory_bytes_max) +
-                          " bytes of memory, found a larger one");
+  return over_limit(place, "expected a history that fits in " +
+                               std::to_string(options_.memory_bytes_max) +
+                               " bytes of memory, found a larger one");
 }
 
 Error HistoryCollector::too_long(Place place, const char* what) const {
-  return error(place, "expected " + std::string(what) + " of at most " +
-                          std::to_string(text_bytes_max()) + " bytes (the memory limit is " +
-                          std::to_string(options_.memory_bytes_max) +
-                          " bytes), found a longer one");
+  return over_limit(place, "expected " + std::string(what) + " of at most " +
+                               std::to_string(text_bytes_max()) + " bytes (the memory limit is " +
+                               std::to_string(options_.memory_bytes_max) +
+                               " bytes), found a longer one");
+}
+
+Error HistoryCollector::over_limit(Place place, const std::string& what) const {
+  Error over = error(place, what);
+  over.over_memory_limit = true;
+  return over;
 }
 
 void HistoryCollector::warn_torn(size_t line, const std::string& what) {

@@ -28,6 +28,7 @@ class HistoryCollector {
   // What a format says of all its histories: the file itself may still hold nothing.
   void assume_header(HistoryHeader header) { builder_.set_header(std::move(header)); }
   void warn(std::string warning) { builder_.warn(std::move(warning)); }
+  void allow_decreasing_times() { builder_.allow_decreasing_times(); }
   bool has_content() const { return has_content_; }
 
   // Called with the bytes of text that came in since the last time: now and then it looks.
@@ -54,6 +55,8 @@ class HistoryCollector {
   Result<History> finish(Place place, const char* what = "a header or an operation");
 
  private:
+  Error over_limit(Place place, const std::string& what) const;
+
   std::string name_;
   const ReadOptions& options_;
   uint64_t symbol_bytes_at_start_;

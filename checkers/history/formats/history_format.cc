@@ -23,13 +23,16 @@ std::string_view first_form(std::string_view text) {
   return text;
 }
 
-// The first map of EDN is an operation of Porcupine's key-value logs.
-bool is_kv(std::string_view form) {
-  const std::string_view map = form.substr(0, form.find('}'));
-  if (map.find(":key \"") == map.npos) return false;
-  for (const std::string_view word : {":f :get", ":f :put", ":f :append"})
-    if (map.find(word) != map.npos) return true;
-  return false;
+// Past lines that start with "# " or "//". A tag of EDN has no space after its "#".
+std::string_view without_comment_lines(std::string_view text) {
+  const auto is_comment = [](std::string_view line) {
+    return line.starts_with("//") ||
+           (line.starts_with('#') && (line.size() == 1 || line[1] == ' ' || line[1] == '#' ||
+                                      line.find_first_of("{[(") == line.npos));
+  };
+  while (is_comment(text.substr(0, text.find('\n'))))
+    text = without_blanks(text.substr(std::min(text.find('\n'), text.size())));
+  return text;
 }
 
 }  // namespace
@@ -48,20 +51,22 @@ HistoryFormat format_that_fits(std::string_view head) {
   if (head.starts_with("\xef\xbb\xbf")) head.remove_prefix(3);
   if (head.starts_with(kEdnMark)) return HistoryFormat::kEdn;
   const std::string_view text = without_blanks(head);
-  if (text.empty()) return HistoryFormat::kJsonl;
+  if (text.empty() || without_comment_lines(text).starts_with("{\"")) return HistoryFormat::kJsonl;
+  std::string_view line = text.substr(0, text.find_first_of("\r\n"));
   std::string_view form = first_form(text);
   const bool is_row = form.starts_with('[') || form.starts_with('(');
   if (is_row) form = first_form(form.substr(1));
   if (form.starts_with('{')) {
     const std::string_view inside = first_form(form.substr(1));
-    const bool is_edn = inside.starts_with(':') || inside.starts_with('#');
-    if (!is_edn) return HistoryFormat::kJsonl;
-    return is_kv(form) ? HistoryFormat::kPorcupineKv : HistoryFormat::kEdn;
+    if (inside.starts_with(':') || inside.starts_with('#')) return HistoryFormat::kEdn;
+    const bool is_spread = without_blanks(line.substr(1)).empty() && line.size() < text.size();
+    return is_row || is_spread ? HistoryFormat::kJson : HistoryFormat::kJsonl;
   }
   if (text[0] == ';' || text[0] == '#' || text[0] == '(') return HistoryFormat::kEdn;
   if (is_row && (form.starts_with('#') || form.starts_with(']'))) return HistoryFormat::kEdn;
-  if (starts_with_columns(text) || head.find("jepsen.util") != head.npos)
-    return HistoryFormat::kPorcupineEtcd;
+  if (starts_with_columns(text)) return HistoryFormat::kPorcupineEtcd;
+  if (csv_separator(line)) return HistoryFormat::kCsv;
+  if (head.find("jepsen.") != head.npos) return HistoryFormat::kPorcupineEtcd;
   return HistoryFormat::kJsonl;
 }
 

@@ -6,6 +6,7 @@
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_io_json.h"
 #include "checkers/history/formats/history_readers.h"
+#include "checkers/history/formats/text_encoding.h"
 
 namespace assay {
 namespace {
@@ -20,17 +21,36 @@ struct FormatInfo {
 
 constexpr FormatInfo kFormats[] = {
     {"jsonl", HistoryFormat::kJsonl, read_jsonl},
+    {"json", HistoryFormat::kJson, read_json},
+    {"csv", HistoryFormat::kCsv, read_csv},
     {"edn", HistoryFormat::kEdn, read_edn},
     {"porcupine-etcd", HistoryFormat::kPorcupineEtcd, read_porcupine_etcd},
     {"porcupine-kv", HistoryFormat::kPorcupineKv, read_porcupine_kv},
 };
+
+// The name of an archive or compression format that is not read; empty for anything else.
+std::string_view archive_format(std::string_view head) {
+  struct Magic {
+    std::string_view name, bytes;
+    size_t offset = 0;
+  };
+  constexpr Magic kMagics[] = {{"zip", "PK\x03\x04"},       {"xz", "\xfd" "7zXZ"},
+                               {"bzip2", "BZh"},            {"7z", "7z\xbc\xaf"},
+                               {"lz4", "\x04\x22\x4d\x18"}, {"rar", "Rar!"},
+                               {"tar", {"ustar\0", 6}, 257}, {"tar", {"ustar  \0", 8}, 257}};
+  for (const Magic& magic : kMagics)
+    if (head.size() > magic.offset && head.substr(magic.offset).starts_with(magic.bytes))
+      return magic.name;
+  return {};
+}
 
 Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string& name,
                           const ReadOptions& options) {
   constexpr size_t kHeadBytes = 1 << 16;
   auto source = unpacked(std::move(packed));
   if (!source) return source.error();
-  auto head = read_head(**source, kHeadBytes);
+  source = as_utf8(std::move(*source));
+  auto head = source ? read_head(**source, kHeadBytes) : source.error();
   if (!head) {
     if (head.error().fault != Fault::kInput) return head.error();
     return input_error(name + ":1:1: " + head.error().message);
@@ -41,6 +61,9 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
                        std::string(kHowToExportJepsen));
   if (head->starts_with("\x1f\x8b") || head->starts_with("\x28\xb5\x2f\xfd"))
     return input_error(name + ":1:1: expected a history, found doubly compressed data");
+  if (const std::string_view archive = archive_format(*head); !archive.empty())
+    return input_error(name + ":1:1: expected a history, plain or compressed with gzip or zstd, found " +
+                       std::string(archive) + " data: unpack it first");
   const HistoryFormat format =
       options.format == HistoryFormat::kGuess ? format_that_fits(*head) : options.format;
   const std::unique_ptr<ByteSource> whole = put_back(std::move(*head), std::move(*source));

@@ -241,6 +241,7 @@ std::optional<JsonError> read_header(const Value& line, const JsonColumns& colum
   fields.choice("null_read", "value", "unknown", header.null_read_is_value);
   if (line["token"] != Value("none"))  // a store without tokens
     fields.choice("token", "orderable", "opaque", header.token_orderable);
+  if (line["origin"] == Value("jepsen")) header.origin = HistoryOrigin::kJepsen;
   fields.texts("nodes", header.nodes);
   fields.texts("faults", header.faults);
   const Value& claims = line["claims"];

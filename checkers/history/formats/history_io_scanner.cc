@@ -28,6 +28,7 @@ enum LineScanner::Field : uint32_t {
   kExpected = 1 << 10,
   kError = 1 << 11,
   kScheduled = 1 << 12,
+  kNumericKey = 1 << 13,
 };
 
 namespace {
@@ -167,6 +168,9 @@ bool LineScanner::scan(std::string_view line, Op& op) {
   return true;
 }
 
+bool LineScanner::had_value() const { return (seen_ & kValue) != 0; }
+bool LineScanner::had_numeric_key() const { return (seen_ & kNumericKey) != 0; }
+
 // One "name":value.
 bool LineScanner::field(Op& op) {
   spaces();
@@ -275,6 +279,7 @@ bool LineScanner::key(Symbol& key) {
   int64_t number;
   if (!integer(number)) return false;
   key = Symbol(std::string_view(start, at_ - start));
+  seen_ |= kNumericKey;
   return true;
 }
 

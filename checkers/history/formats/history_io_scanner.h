@@ -17,6 +17,9 @@ class LineScanner {
  public:
   // False: not taken, and op holds nothing of use.
   bool scan(std::string_view line, Op& op);
+  // Of the line that was taken last.
+  bool had_value() const;
+  bool had_numeric_key() const;
 
  private:
   enum Field : uint32_t;

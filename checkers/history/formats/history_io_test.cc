@@ -173,7 +173,7 @@ TEST(HistoryIo, ProcessesAreNumbersNemesisOrObserver) {
   EXPECT_EQ(process("\"nemesis\""), kNemesis);
   EXPECT_EQ(process("\":nemesis\""), kNemesis);
   EXPECT_EQ(process("\"observer\""), kObserver);
-  for (const char* word : {"-1", "1.0", "\"1\"", "\"client\"", "null", "true", "[1]"}) {
+  for (const char* word : {"-1", "1.0", "\"\"", "null", "true", "[1]"}) {
     EXPECT_EQ(refusal(std::string("{\"process\":") + word + ",\"type\":\"info\",\"f\":\"read\"}\n"),
               std::string("h:1:12: expected a non-negative integer, \"nemesis\" or \"observer\" "
                           "as \"process\", found ") +
@@ -336,20 +336,12 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
        R"(10: expected a non-negative integer as "index", found 1.0)"},
       {R"({"time":-1,"process":0,"type":"ok","f":"read"})",
        R"(9: expected a non-negative integer as "time", found -1)"},
-      {R"({"time":"0","process":0,"type":"ok","f":"read"})",
-       R"(9: expected a non-negative integer as "time", found "0")"},
-      {R"({"process":0,"type":"ok","f":"read","key":["k"]})",
-       R"(43: expected a string as "key", found ["k"])"},
-      {R"({"process":0,"type":"ok","f":"read","node":1})",
-       R"(44: expected a string as "node", found 1)"},
+      {R"({"time":"noon","process":0,"type":"ok","f":"read"})",
+       R"(9: expected a number or an ISO 8601 timestamp as the time, found "noon")"},
       {R"({"process":0,"type":"ok","f":"read","revision":1.5})",
        R"(48: expected an integer or a string as "revision", found 1.5)"},
       {R"({"process":0,"type":"ok","f":"read","scheduled":true})",
        R"(49: expected a non-negative integer as "scheduled", found true)"},
-      {R"({"process":0,"type":"ok","f":"read","error":[1]})",
-       R"(45: expected an object or a string as "error", found [1])"},
-      {R"({"process":0,"type":"ok","f":"read","error":{"class": 1}})",
-       R"(55: expected a string as "error.class", found 1)"},
       {R"({"process":0,"type":"ok","f":"read","error":{"class":"c","current":{}}})",
        R"(68: expected an integer or a string as "error.current", found {})"},
       {R"({"process":0,"type":"ok","f":"read","f":"read"})",

@@ -5,12 +5,16 @@
 #include <string_view>
 
 #include "checkers/history/formats/byte_source.h"
+#include "checkers/history/formats/history_collector.h"
+#include "checkers/history/formats/line_feed.h"
 #include "checkers/history/history_io.h"
 
 namespace assay {
 
 // `name` stands for the file in messages.
 Result<History> read_jsonl(ByteSource& source, const std::string& name, const ReadOptions& options);
+Result<History> read_json(ByteSource& source, const std::string& name, const ReadOptions& options);
+Result<History> read_csv(ByteSource& source, const std::string& name, const ReadOptions& options);
 Result<History> read_edn(ByteSource& source, const std::string& name, const ReadOptions& options);
 Result<History> read_porcupine_kv(ByteSource& source, const std::string& name,
                                   const ReadOptions& options);
@@ -23,6 +27,24 @@ HistoryFormat format_that_fits(std::string_view head);
 
 // "0	:invoke	:read	nil": the columns of Jepsen's history.txt.
 bool starts_with_columns(std::string_view line);
+
+// The separator of a line that looks like the field names of a CSV file.
+std::optional<char> csv_separator(std::string_view line);
+
+// Calls `take` with each line, without its line ending, until the end or the first error.
+template <typename Take>
+Result<void> for_each_text_line(LineFeed& feed, HistoryCollector& collector, const Take& take) {
+  LineFeed::Got got;
+  while ((got = feed.next()) == LineFeed::Got::kLine) {
+    std::string_view text = feed.text();
+    if (text.ends_with('\r')) text.remove_suffix(1);
+    if (auto fits = collector.took(text.size(), {feed.number(), 1}); !fits) return fits;
+    if (auto taken = take(text); !taken) return taken;
+  }
+  if (got == LineFeed::Got::kTooLong) return collector.too_long({feed.number(), 1}, "a line");
+  if (got == LineFeed::Got::kFailed) return collector.failure({feed.number(), 1}, feed.failure());
+  return {};
+}
 
 // The first line of what we write as EDN; after it the header as JSON, where there is one.
 inline constexpr std::string_view kEdnMark = ";; assay-history";

@@ -1,4 +1,4 @@
-// Reads the bytes as Porcupine's logs and as what they look like: an error must name its place.
+// Reads the bytes as Porcupine's logs, as JSON, as CSV and as what they look like: an error must name its place.
 // Seeds: testdata/porcupine_fuzz.
 #include <cstdint>
 #include <string_view>
@@ -10,7 +10,8 @@ namespace {
 
 void check(std::string_view bytes) {
   for (const HistoryFormat format :
-       {HistoryFormat::kPorcupineEtcd, HistoryFormat::kPorcupineKv, HistoryFormat::kGuess}) {
+       {HistoryFormat::kPorcupineEtcd, HistoryFormat::kPorcupineKv, HistoryFormat::kJson,
+        HistoryFormat::kCsv, HistoryFormat::kGuess}) {
     const Result<History> history =
         parse_history(bytes, "h", {.memory_bytes_max = 256 << 20, .format = format});
     if (history.ok()) continue;

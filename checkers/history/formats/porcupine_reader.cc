@@ -1,6 +1,8 @@
 // The logs of Jepsen's etcd tests that Porcupine carries, and history.txt of a Jepsen run, which
 // has the same four columns: `INFO  jepsen.util - 2 :invoke :cas [3 4]`, `2	:invoke	:cas	[3
-// 4]`.
+// 4]`. A fifth column is the error: free text, which may run over several lines.
+//
+// Lines that are not operations are skipped, but never one that may be a damaged operation.
 #include <algorithm>
 #include <string>
 #include <string_view>
@@ -10,149 +12,212 @@
 #include "checkers/history/formats/edn_op.h"
 #include "checkers/history/formats/edn_parser.h"
 #include "checkers/history/formats/edn_text.h"
-#include "checkers/history/formats/history_collector.h"
-#include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_readers.h"
-#include "checkers/history/independent_keys.h"
+#include "checkers/history/formats/intake.h"
 #include "checkers/history/formats/line_feed.h"
+#include "checkers/history/formatting.h"
 
 namespace assay {
 namespace {
 
-constexpr std::string_view kLogger = "jepsen.util";
+constexpr size_t kColumnsBeforeError = 4;
 
-// Where the columns of an operation begin; npos where the line is another logger's.
-size_t start_of_columns(std::string_view line) {
-  size_t at = line.find(kLogger);
-  if (at == line.npos) {
-    const size_t first = line.find_first_not_of(" \t");
-    return starts_with_columns(line.substr(first)) ? first : line.npos;
+// Where the message of Jepsen's operation logger begins; npos in other lines.
+size_t after_logger(std::string_view line) {
+  for (const std::string_view logger : {"jepsen.util", "jepsen.print"}) {
+    size_t at = line.find(logger);
+    if (at == line.npos) continue;
+    at += logger.size();
+    if (at < line.size() && line[at] == ':') ++at;
+    at = std::min(line.find_first_not_of(" \t", at), line.size());
+    if (at < line.size() && line[at] == '-') ++at;
+    return std::min(line.find_first_not_of(" \t", at), line.size());
   }
-  at += kLogger.size();
-  if (at < line.size() && line[at] == ':') ++at;
-  at = std::min(line.find_first_not_of(" \t", at), line.size());
-  if (at < line.size() && line[at] == '-') ++at;
-  return std::min(line.find_first_not_of(" \t", at), line.size());
+  return line.npos;
+}
+
+// Whether the text has the type column of an operation, followed by its f.
+bool has_type_column(std::string_view text) {
+  for (const std::string_view type : {":invoke", ":ok", ":fail", ":info"}) {
+    for (size_t at = text.find(type); at != text.npos; at = text.find(type, at + 1)) {
+      const size_t end = at + type.size(), next = text.find_first_not_of(" \t", end);
+      const bool is_map_value = text.substr(0, at).ends_with(":type ");
+      if (!is_map_value && next != text.npos && next > end && text[next] == ':') return true;
+    }
+  }
+  return false;
+}
+
+bool starts_with_process(std::string_view line) {
+  const std::string_view first = line.substr(0, line.find('\t'));
+  return starts_with_columns(line) || first == ":nemesis" ||
+         (first.size() < line.size() && !first.empty() &&
+          first.find_first_not_of("0123456789") == first.npos);
+}
+
+// A complete line of another logger, or the indented rest of its message.
+bool is_other_message(std::string_view line, bool follows_skipped) {
+  if (line[0] == ' ' || line[0] == '\t') return follows_skipped;
+  return line.find("jepsen.util") == line.npos && line.find("jepsen.print") == line.npos &&
+         (line.find(" - ") != line.npos || line.find(": ") != line.npos);
+}
+
+// The error column: one EDN form, or else text.
+Value error_column(std::string_view text) {
+  TextInput input(text);
+  EdnParser parser(input, 0);
+  if (parser.next() == EdnParser::Got::kForm) {
+    const Value form = parser.take_value();
+    if (parser.next() == EdnParser::Got::kEnd) return edn_error_of(form);
+  }
+  return Value::object({{Symbol("class"), "other"}, {Symbol("text"), text}});
 }
 
 class LogReader {
  public:
   LogReader(ByteSource& source, const std::string& name, const ReadOptions& options)
-      : collector_(name, options),
-        feed_(source, collector_.text_bytes_max()),
-        keys_(collector_, options.independent) {}
+      : intake_(name, options, HistoryOrigin::kJepsen),
+        feed_(source, intake_.collector().text_bytes_max()) {}
 
   Result<History> read();
 
  private:
+  struct Open {
+    Value argument;
+    size_t line = 0;
+  };
   Result<void> line(std::string_view text);
-  Result<void> operation(const std::vector<Value>& columns, const std::vector<Place>& places);
-  void skipped() {
-    if (foreign_++ > 0) return;
-    first_foreign_ = feed_.number();
-    foreign_text_ = edn_quoted(feed_.text());
-  }
-  Error no_operation() const {
-    return collector_.error(
-        {first_foreign_, 1},
-        "expected at least one jepsen.util operation, found " + foreign_text_);
-  }
+  Result<void> columns(std::string_view text, size_t start);
+  Result<void> operation(std::vector<Value> columns, const std::vector<Place>& places);
+  Result<void> skip(std::string_view text);
+  Result<void> account_for_skipped();
   Place place(size_t column) const { return {feed_.number(), column}; }
+  Error error(Place at, const std::string& what) { return intake_.collector().error(at, what); }
 
-  HistoryCollector collector_;
+  Intake intake_;
   LineFeed feed_;
-  IndependentKeys keys_;
-  std::unordered_map<int64_t, Value> arguments_;  // of open operations, by process
-  size_t operations_ = 0;
+  std::unordered_map<int64_t, Open> open_;  // by process
   bool is_parsed_ = false;  // the line is an operation, whatever the history makes of it
+  bool is_log_ = false;     // some operation followed a logger's name
+  bool in_error_ = false;   // the last operation has an error column
   size_t foreign_ = 0;
   size_t first_foreign_ = 0;
   std::string foreign_text_;  // the start of that line, quoted
+  size_t last_skipped_ = 0;
+  size_t last_odd_ = 0;       // the last skipped line that is not known to be harmless
+  size_t odd_between_ = 0;    // the last such line with an operation after it
 };
 
 Result<History> LogReader::read() {
-  while (true) {
-    const LineFeed::Got got = feed_.next();
-    if (got == LineFeed::Got::kEnd) break;
-    if (got == LineFeed::Got::kTooLong) return collector_.too_long(place(1), "a line");
-    if (got == LineFeed::Got::kFailed) return collector_.failure(place(1), feed_.failure());
-    std::string_view text = feed_.text();
-    if (text.ends_with('\r')) text.remove_suffix(1);
-    if (auto fits = collector_.took(text.size(), place(1)); !fits) return fits.error();
+  Result<void> read = for_each_text_line(feed_, intake_.collector(), [this](std::string_view text) {
     is_parsed_ = false;
-    auto taken = line(text);
-    if (taken) continue;
-    const bool is_torn = !feed_.is_whole() && operations_ > 0 && !is_parsed_;
-    if (!is_torn) return taken.error();
-    collector_.warn_torn(feed_.number(), "is truncated and was dropped");
-  }
-  if (foreign_ > 0 && operations_ == 0) return no_operation();
+    Result<void> taken = line(text);
+    if (taken || feed_.is_whole() || !intake_.has_content() || is_parsed_) return taken;
+    intake_.collector().warn_torn(feed_.number(), "is truncated and was dropped");
+    return Result<void>();
+  });
+  if (read) read = account_for_skipped();
+  return intake_.finish(read, {feed_.number() + 1, 1}, "a jepsen.util operation");
+}
+
+// A lost invocation breaks the pairing. A lost completion only leaves its operation open.
+Result<void> LogReader::account_for_skipped() {
+  if (foreign_ > 0 && !intake_.has_content())
+    return error({first_foreign_, 1},
+                 "expected at least one jepsen.util operation, found " + foreign_text_);
+  size_t first_open = SIZE_MAX;
+  for (const auto& [process, open] : open_) first_open = std::min(first_open, open.line);
+  if (first_open < odd_between_)
+    return error({odd_between_, 1},
+                 fmt::format("expected an operation, found other text that may be the missing "
+                             "completion of line {}; repair or remove the line", first_open));
   if (foreign_ > 0)
-    collector_.warn(std::to_string(foreign_) + " log lines are not operations; the first is line " +
-                    std::to_string(first_foreign_));
-  if (auto passed = keys_.finish(); !passed) return passed.error();
-  return collector_.finish({feed_.number() + 1, 1}, "a jepsen.util operation");
+    intake_.collector().warn(std::to_string(foreign_) +
+                             " log lines are not operations; the first is line " +
+                             std::to_string(first_foreign_));
+  return {};
 }
 
 Result<void> LogReader::line(std::string_view text) {
-  if (text.find_first_not_of(" \t") == text.npos) return {};
-  const size_t start = start_of_columns(text);
-  if (start == text.npos) return skipped(), Result<void>();
+  const size_t first = text.find_first_not_of(" \t");
+  if (first == text.npos) return {};
+  const bool is_bare = starts_with_process(text.substr(first)) && (!is_log_ || has_type_column(text));
+  const size_t start = is_bare ? first : after_logger(text);
+  // Others speak through this logger too.
+  if (start == text.npos || !(is_bare || starts_with_process(text.substr(start)))) return skip(text);
+  is_log_ = is_log_ || !is_bare;
+  return columns(text, start);
+}
+
+Result<void> LogReader::skip(std::string_view text) {
+  const bool in_history_txt = intake_.has_content() && !is_log_;
+  if (has_type_column(text) || (in_history_txt && !in_error_))
+    return error(place(1), "expected process, :type, :f and value, found " + edn_quoted(text));
+  const bool follows_skipped = std::exchange(last_skipped_, feed_.number()) + 1 == feed_.number();
+  if (in_history_txt || !is_other_message(text, follows_skipped)) last_odd_ = feed_.number();
+  if (in_history_txt || foreign_++ > 0) return {};
+  first_foreign_ = feed_.number();
+  foreign_text_ = edn_quoted(text);
+  return {};
+}
+
+Result<void> LogReader::columns(std::string_view text, size_t start) {
   TextInput input(text.substr(start), place(start + 1));
   EdnParser parser(input, 0);
   std::vector<Value> columns;
   std::vector<Place> places;
-  EdnParser::Got got;
-  while ((got = parser.next()) == EdnParser::Got::kForm) {
+  while (columns.size() < kColumnsBeforeError) {
+    const EdnParser::Got got = parser.next();
+    if (got == EdnParser::Got::kError) return error(parser.error().place, parser.error().message());
+    if (got == EdnParser::Got::kEnd)
+      return error(place(text.size() + 1), "expected process, :type, :f and value, found " +
+                                               std::to_string(columns.size()) + " of them");
     columns.push_back(parser.take_value());
     places.push_back(parser.place());
-    // Others speak through this logger too.
-    const bool is_process = columns[0].is_int() || columns[0] == Value("nemesis");
-    if (!is_process) return skipped(), Result<void>();
   }
-  if (got == EdnParser::Got::kError)
-    return collector_.error(parser.error().place, parser.error().message());
-  if (columns.empty()) return skipped(), Result<void>();
-  places.push_back(place(text.size() + 1));
-  if (columns.size() < 4)
-    return collector_.error(places.back(), "expected process, :type, :f and value, found " +
-                                               std::to_string(columns.size()) + " of them");
-  if (columns.size() > 5)
-    return collector_.error(places[5], "expected the end of the line, found a sixth column");
-  return operation(columns, places);
+  const size_t end = start + input.offset(), rest = text.find_first_not_of(" \t", end);
+  in_error_ = rest != text.npos;
+  if (!in_error_) return operation(std::move(columns), places);
+
+  const bool has_error = columns[1] == Value("fail") || columns[1] == Value("info");
+  const bool after_tab = text.substr(end, rest - end).find('\t') != text.npos;
+  is_parsed_ = true;  // a line that is too long was not torn
+  if (has_type_column(text.substr(end)) || rest == end || !(has_error || after_tab))
+    return error(place(rest + 1), "expected an error or the end of the line after the value, found " +
+                                      edn_quoted(text.substr(rest)));
+  columns.push_back(error_column(text.substr(rest)));
+  places.push_back(place(rest + 1));
+  return operation(std::move(columns), places);
 }
 
-Result<void> LogReader::operation(const std::vector<Value>& columns,
-                                  const std::vector<Place>& places) {
+Result<void> LogReader::operation(std::vector<Value> columns, const std::vector<Place>& places) {
   static const Symbol kNames[] = {Symbol("process"), Symbol("type"), Symbol("f"), Symbol("value"),
                                   Symbol("error")};
+  const Value value = columns[3];
+  if (columns[0].is_int() && columns[1] == Value("invoke")) {
+    open_[columns[0].as_int()] = {value, feed_.number()};
+  } else if (columns[0].is_int()) {
+    // What became of it is not known, or it did not happen: the word says why, and the argument is
+    // that of the invocation.
+    const auto open = open_.extract(columns[0].as_int());
+    if (value.is_string() && columns[1] != Value("ok") && columns.size() == kColumnsBeforeError) {
+      columns[3] = open ? open.mapped().argument : Value();
+      columns.push_back(value);
+    } else if (!feed_.is_whole() && value.is_int() && !in_error_) {
+      intake_.collector().warn("the last line has no newline: its value may be truncated");
+    }
+  }
   Value::Object line;
   JsonColumns at;
   for (size_t i = 0; i < columns.size(); ++i) {
-    line.emplace_back(kNames[i], i == 4 ? edn_error_of(columns[i]) : columns[i]);
-    at.members.push_back({Symbol(), kNames[i], places[i].column});
+    line.emplace_back(kNames[i], std::move(columns[i]));
+    if (i < places.size()) at.members.push_back({Symbol(), kNames[i], places[i].column});
   }
-  Op op;
-  if (const auto wrong = read_op(Value::object(line), at, op))
-    return collector_.error(place(wrong->column), wrong->message());
-  ++operations_;
   is_parsed_ = true;
-  if (!op.process.is_client()) return keys_.add(std::move(op), places[0]);
-  if (op.type == OpType::kInvoke) {
-    arguments_[op.process.id] = op.value;
-    return keys_.add(std::move(op), places[0]);
-  }
-  // What became of it is not known, or it did not happen: the word says why, and the argument is
-  // that of the invocation.
-  auto argument = arguments_.extract(op.process.id);
-  const bool is_reason = op.value.is_string() && op.type != OpType::kOk && !op.error;
-  if (is_reason) {
-    op.error = OpError{op.value.as_symbol(), "", Token(), Value()};
-    op.value = argument ? argument.mapped() : Value();
-  }
-  if (!feed_.is_whole() && op.value.is_int())
-    collector_.warn("the last line has no newline: its value may be truncated");
-  return keys_.add(std::move(op), places[0]);
+  odd_between_ = last_odd_;
+  return intake_.add_record(Value::object(std::move(line)), at, [&](size_t column) {
+    return column == 1 ? places[0] : place(column);
+  });
 }
 
 }  // namespace

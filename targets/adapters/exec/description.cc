@@ -280,7 +280,7 @@ class Reader {
 }  // namespace
 
 Result<Description> parse_description(std::string_view text, const std::string& file) {
-  const auto json = parse_json(text, file);
+  const auto json = parse_config(text, file);
   if (!json) return json.error();
   if (auto valid = validate(*json, description_schema(), text, file); !valid) return valid.error();
   return Reader(text, file).read(*json);

@@ -8,6 +8,7 @@ std::string_view description_schema() {
   "title": "target description: how to run a store on nodes, and the guarantees it claims",
   "type": "object",
   "properties": {
+    "$schema": {"type": "string"},
     "format": {"const": "assay-target"},
     "version": {"const": 1},
     "name": {"type": "string"},

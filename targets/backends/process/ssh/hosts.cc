@@ -223,7 +223,7 @@ Result<std::vector<Host>> read_hosts(const std::string& path) {
   if (!file || fs::is_directory(path) || !(text << file.rdbuf()))
     return input_error(path + ": cannot be read");
   const std::string content = text.str();
-  auto json = parse_json(content, path);
+  auto json = parse_config(content, path);
   if (!json) return json.error();
   if (auto valid = validate(*json, hosts_schema(), content, path); !valid) return valid.error();
   return Reader(content, path).read(*json);

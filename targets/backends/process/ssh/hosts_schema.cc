@@ -9,6 +9,7 @@ std::string_view hosts_schema() {
   "type": "object",
   "required": ["hosts"],
   "properties": {
+    "$schema": {"type": "string"},
     "format": {"const": "assay-hosts"},
     "version": {"const": 1},
     "defaults": {

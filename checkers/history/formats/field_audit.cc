@@ -1,0 +1,106 @@
+#include "checkers/history/formats/field_audit.h"
+
+#include <algorithm>
+#include <span>
+
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+constexpr std::string_view kValueNames[] = {"v",   "val",   "result", "res",  "ret",      "output",
+                                            "out", "input", "arg",    "args", "argument", "retval"};
+constexpr std::string_view kKeyNames[] = {"k",    "register", "reg",      "object", "obj",
+                                          "path", "keyname",  "key_name", "key_id"};
+
+bool differs_by_one_letter(std::string_view a, std::string_view b) {
+  while (!a.empty() && !b.empty() && a.front() == b.front()) a.remove_prefix(1), b.remove_prefix(1);
+  while (!a.empty() && !b.empty() && a.back() == b.back()) a.remove_suffix(1), b.remove_suffix(1);
+  return a.size() <= 1 && b.size() <= 1;
+}
+
+bool resembles(Symbol field, std::string_view ours, std::span<const std::string_view> synonyms) {
+  std::string name(field.text());
+  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return differs_by_one_letter(name, ours) || std::ranges::find(synonyms, name) != synonyms.end();
+}
+
+bool needs_argument(Symbol f) {
+  static const Symbol kPut("put"), kSet("set");
+  return f == f::write || f == kPut || f == kSet || f == f::append || f == f::add;
+}
+
+std::string missing_value(const Op& op, Symbol found) {
+  return fmt::format(R"(expected "value" in this {} of {}, found {})",
+                     op.type == OpType::kInvoke ? "invocation" : "completion",
+                     Value(op.f).to_json(),
+                     found.empty() ? "none; write null as \"value\":null"
+                                   : Value(found).to_json() + "; rename it if it holds the value");
+}
+
+}  // namespace
+
+bool is_read_name(Symbol f) {
+  static const Symbol kGet("get"), kShort("r");
+  return f == f::read || f == kGet || f == kShort;
+}
+
+std::optional<std::string> KeyTypes::note(const Op& op, bool numeric) {
+  if (op.type != OpType::kInvoke || op.key.empty()) return std::nullopt;
+  const std::string_view key = op.key.text();
+  if (key[0] != '-' && (key[0] < '0' || key[0] > '9')) return std::nullopt;
+  if (numeric_.try_emplace(op.key, numeric).first->second == numeric) return std::nullopt;
+  return fmt::format("expected keys of one type, found both the number {} and the string {}", key,
+                     Value(op.key).to_json());
+}
+
+std::optional<std::string> FieldAudit::note(const Op& op, const LineSpelling& spelling,
+                                            Place place) {
+  spells_out_null_ = spells_out_null_ || (spelling.has_value && op.value.is_null());
+  if (op.type == OpType::kOk && is_read_name(op.f))
+    return note_value(op, spelling.has_value, place, reads_);
+  if (op.type != OpType::kInvoke) return std::nullopt;
+  if (needs_argument(op.f))
+    if (auto wrong = note_value(op, spelling.has_value, place, writes_)) return wrong;
+  if (!op.key.empty()) return key_types_.note(op, spelling.numeric_key);
+  return op.extra.is_object() ? note_key(op) : std::nullopt;
+}
+
+std::optional<std::string> FieldAudit::note_value(const Op& op, bool has_value, Place place,
+                                                  Values& values) {
+  values.any = values.any || has_value;
+  if (!op.value.is_null()) return std::nullopt;
+  Symbol other;
+  if (op.extra.is_object()) {
+    for (const auto& [name, value] : op.extra.as_object()) {
+      if (!value.is_null() && resembles(name, "value", kValueNames)) return missing_value(op, name);
+      other = name;
+    }
+  }
+  if (has_value) return std::nullopt;
+  if (spells_out_null_ && values.any && !other.empty()) return missing_value(op, other);
+  // Assay's own writer leaves null out, and numbers its lines.
+  // Until something is written, a read without a value is what one would expect.
+  const bool is_odd = &values == &writes_ || writes_.any || !other.empty();
+  if (!values.first_without && op.index < 0 && is_odd)
+    values.first_without = Problem{place, missing_value(op, other)};
+  return std::nullopt;
+}
+
+std::optional<std::string> FieldAudit::note_key(const Op& op) {
+  for (const auto& [name, value] : op.extra.as_object()) {
+    if (!resembles(name, "key", kKeyNames)) continue;
+    if (first_keys_.try_emplace(name, value).first->second == value) continue;
+    return fmt::format(
+        R"(expected "key", found {} with several values; rename it if it is the key)",
+        Value(name).to_json());
+  }
+  return std::nullopt;
+}
+
+std::optional<FieldAudit::Problem> FieldAudit::finish() const {
+  if (!writes_.any && writes_.first_without) return writes_.first_without;
+  return reads_.any ? std::nullopt : reads_.first_without;
+}
+
+}  // namespace assay

@@ -1,0 +1,57 @@
+// Refuses files whose values or keys are in fields that Assay would ignore. Checking such a file
+// would treat every value as null, or all keys as one. Private to the readers of histories.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <unordered_map>
+
+#include "checkers/history/op.h"
+#include "checkers/history/place.h"
+
+namespace assay {
+
+// What an Op does not keep of its line.
+struct LineSpelling {
+  bool has_value = true;  // there is a field for it, even if it holds null
+  bool numeric_key = false;
+  double time_fraction = 0;  // the part of the time after its decimal point
+};
+
+bool is_read_name(Symbol f);
+
+// Keys are stored as text, so the number 1 and the string "1" would be one key.
+class KeyTypes {
+ public:
+  // A message if an earlier invocation had the same key with the other type.
+  std::optional<std::string> note(const Op& op, bool numeric);
+
+ private:
+  std::unordered_map<Symbol, bool> numeric_;
+};
+
+class FieldAudit {
+ public:
+  struct Problem {
+    Place place;
+    std::string message;
+  };
+  // For each line of a client, in file order.
+  std::optional<std::string> note(const Op& op, const LineSpelling& spelling, Place place);
+  std::optional<Problem> finish() const;
+
+ private:
+  struct Values {
+    bool any = false;  // some line has the field
+    std::optional<Problem> first_without;
+  };
+  std::optional<std::string> note_value(const Op& op, bool has_value, Place place, Values& values);
+  std::optional<std::string> note_key(const Op& op);
+
+  KeyTypes key_types_;
+  Values reads_, writes_;
+  bool spells_out_null_ = false;
+  std::unordered_map<Symbol, Value> first_keys_;  // by field name
+};
+
+}  // namespace assay

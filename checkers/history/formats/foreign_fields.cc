@@ -1,0 +1,324 @@
+#include "checkers/history/formats/foreign_fields.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <span>
+
+#include "checkers/history/formats/edn_op.h"
+#include "checkers/history/formats/history_io_fields.h"
+#include "checkers/history/formats/timestamp.h"
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+using Names = std::span<const std::string_view>;
+
+constexpr std::string_view kOperationNames[] = {
+    "read", "write",   "cas",     "delete", "get",    "put",      "set", "append", "add", "remove",
+    "txn",  "acquire", "release", "lock",   "unlock", "transfer", "del", "r",      "w"};
+// Fields of a whole operation, without "_", "-" and a final "time".
+constexpr std::string_view kCallNames[] = {"call", "start", "invoke", "begin"};
+constexpr std::string_view kReturnNames[] = {"return", "end", "complete", "finish"};
+constexpr std::string_view kProcessNames[] = {"process", "client", "clientid", "thread"};
+constexpr std::string_view kFunctionNames[] = {"f", "op", "operation"};
+constexpr std::string_view kOutcomeNames[] = {"type", "status", "outcome", "ok", "success"};
+constexpr std::string_view kArgumentNames[] = {"input", "argument"};
+constexpr std::string_view kResultNames[] = {"output", "result"};
+
+std::string plain_word(std::string_view text) {
+  if (text.starts_with(':')) text.remove_prefix(1);
+  std::string word(text);
+  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return word;
+}
+
+Value plain_word(const Value& value) {
+  return value.is_string() ? Value(plain_word(value.as_text())) : value;
+}
+
+Value* member_named(Value::Object& members, std::string_view name) {
+  for (auto& [field, value] : members)
+    if (field.text() == name) return &value;
+  return nullptr;
+}
+
+// "Key" and ":key" become "key", unless the record has that field too.
+void respell_fields(Value::Object& members) {
+  for (auto& member : members) {
+    if (is_op_field(member.first)) continue;
+    const Symbol plain(plain_word(member.first.text()));
+    const bool side_field = member.first.text().starts_with(':') && plain.text() != "process" &&
+                            member_named(members, "process") != nullptr;  // see edn_op.h
+    if (is_op_field(plain) && !side_field && member_named(members, plain.text()) == nullptr)
+      member.first = plain;
+  }
+}
+
+auto find_field(Value::Object& members, Names names) {
+  return std::ranges::find_if(members, [&](const auto& member) {
+    std::string word = plain_word(member.first.text());
+    std::erase_if(word, [](char c) { return c == '_' || c == '-'; });
+    if (word.ends_with("time")) word.resize(word.size() - 4);
+    return std::ranges::find(names, word) != names.end();
+  });
+}
+
+std::optional<Value> take_field(Value::Object& members, Names names) {
+  const auto found = find_field(members, names);
+  if (found == members.end()) return std::nullopt;
+  Value value = std::move(found->second);
+  members.erase(found);
+  return value;
+}
+
+std::optional<Value> take_field(Value::Object& members, std::string_view name) {
+  return take_field(members, Names(&name, 1));
+}
+
+bool is_whole_operation(Value::Object& members) {
+  const Value* type = member_named(members, "type");
+  if (type != nullptr && plain_word(*type) == Value("invoke")) return false;
+  return find_field(members, kCallNames) != members.end() &&
+         (type == nullptr || find_field(members, kReturnNames) != members.end());
+}
+
+// Splits a record with call and return times into the members of its two lines.
+class WholeOperation {
+ public:
+  explicit WholeOperation(Value::Object members) : rest_(std::move(members)) {}
+
+  std::optional<JsonError> split(Value::Object& invocation, Value::Object& completion) {
+    const Value call = take_field(rest_, kCallNames).value_or(Value());
+    Value returned = take_field(rest_, kReturnNames).value_or(Value());
+    if (returned == Value(-1) || returned == Value(INT64_MAX)) returned = Value();
+    const Value process = take_field(rest_, kProcessNames).value_or(0);
+    const Value f = plain_word(take_field(rest_, kFunctionNames).value_or(Value()));
+    std::erase_if(rest_, [](const auto& member) {
+      return member.first.text() == "index" || member.first.text() == "time";
+    });
+    if (call.is_null()) return JsonError{1, "a call time", "none"};
+    const std::optional<Value> error = take_field(rest_, "error");
+    if (auto wrong = take_outcome(returned, error.value_or(Value()))) return wrong;
+    if (auto wrong = take_values(f)) return wrong;
+
+    const auto line = [&](const Value& type, const Value& time, const std::optional<Value>& value) {
+      Value::Object members = rest_;
+      members.insert(members.end(), {{Symbol("process"), process},
+                                     {Symbol("type"), type},
+                                     {Symbol("f"), f},
+                                     {Symbol("time"), time}});
+      if (value) members.emplace_back(Symbol("value"), *value);
+      return members;
+    };
+    if (auto left = leftover()) return left;
+    invocation = line("invoke", call, argument_);
+    completion = line(type_, returned, result_);
+    if (error) completion.emplace_back(Symbol("error"), *error);
+    return std::nullopt;
+  }
+
+ private:
+  std::optional<JsonError> take_outcome(const Value& returned, const Value& error) {
+    const Value outcome = plain_word(take_field(rest_, kOutcomeNames).value_or(Value()));
+    const bool failed = !error.is_null() && error != Value("") && error != Value(false);
+    if (outcome == Value("ok") || outcome == Value("success") || outcome == Value(true)) {
+      type_ = "ok";
+    } else if (outcome == Value("fail")) {
+      type_ = "fail";
+    } else if (outcome == Value("info") || outcome == Value("unknown") ||
+               outcome == Value("timeout") || (outcome.is_null() && returned.is_null())) {
+      type_ = "info";
+    } else if (outcome.is_null() && !failed) {
+      type_ = "ok";
+    } else {  // "error" or false does not say whether the operation may have happened
+      return JsonError{1, R"("ok", "fail" (had no effect) or "info" (may have had one) as "type")",
+                       outcome.is_null() ? "only an error" : outcome.to_json()};
+    }
+    if (returned.is_null() && type_ != Value("info")) return JsonError{1, "a return time", "none"};
+    return std::nullopt;
+  }
+
+  std::optional<JsonError> take_values(const Value& f) {
+    const std::optional<Value> value = take_field(rest_, "value");
+    argument_ = take_field(rest_, kArgumentNames);
+    result_ = take_field(rest_, kResultNames);
+    if (f.is_string() && is_read_name(f.as_symbol())) {
+      if (!result_ || (result_->is_null() && value)) result_ = value;
+      return std::nullopt;
+    }
+    if (!argument_) argument_ = value;
+    if (f == Value("txn")) {
+      if (!result_) result_ = argument_;
+      return std::nullopt;
+    }
+    const Value said = plain_word(std::exchange(result_, argument_).value_or(Value()));
+    if (type_ != Value("ok")) return std::nullopt;
+    if (said == Value(false) && (f == Value("cas") || f == Value("acquire"))) {
+      type_ = "fail";
+    } else if (!said.is_null() && said != Value(true) && said != Value("ok") && said != Value("") &&
+               said != plain_word(argument_.value_or(Value()))) {
+      return JsonError{1, fmt::format("null, true or \"ok\" as the result of {}", f.to_json()),
+                       said.to_json()};
+    }
+    return std::nullopt;
+  }
+
+  // A second field with the same meaning would be ignored.
+  std::optional<JsonError> leftover() {
+    static constexpr std::string_view kValue[] = {"value"};
+    for (const Names names : {Names(kProcessNames), Names(kFunctionNames), Names(kOutcomeNames),
+                              Names(kValue), Names(kCallNames), Names(kReturnNames)}) {
+      if (const auto found = find_field(rest_, names); found != rest_.end())
+        return JsonError{1, fmt::format("only one of the fields {}", fmt::join(names, ", ")),
+                         "also " + Value(found->first).to_json()};
+    }
+    return std::nullopt;
+  }
+
+  Value::Object rest_;
+  Value type_;
+  std::optional<Value> argument_, result_;
+};
+
+// The number at the end of "client-3"; -1 if there is none.
+int64_t final_number(std::string_view name) {
+  const std::string_view digits = name.substr(name.find_last_not_of("0123456789") + 1);
+  int64_t number = -1;
+  if (digits.size() <= 6) std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  return number;
+}
+
+}  // namespace
+
+std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColumns& columns,
+                                             std::vector<ForeignLine>& lines) {
+  if (!record.is_object()) return read_op(record, columns, lines.emplace_back().op);
+  Value::Object members = record.as_object();
+  respell_fields(members);
+  if (!is_whole_operation(members))
+    return read_line(std::move(members), columns, lines.emplace_back());
+  Value::Object invocation, completion;
+  if (auto wrong = WholeOperation(std::move(members)).split(invocation, completion)) return wrong;
+  if (auto wrong = read_line(std::move(invocation), columns, lines.emplace_back())) return wrong;
+  return read_line(std::move(completion), columns, lines.emplace_back());
+}
+
+std::optional<JsonError> ForeignFields::read_line(Value::Object members, const JsonColumns& columns,
+                                                  ForeignLine& line) {
+  line.spelling.has_value = member_named(members, "value") != nullptr;
+  for (auto& [field, value] : members) {
+    const std::string_view name = field.text();
+    if (value.is_null()) continue;
+    if (name == "type") {
+      if (const Value word = plain_word(value); word == Value("invoke") || word == Value("ok") ||
+                                                word == Value("fail") || word == Value("info"))
+        value = word;
+    } else if (name == "f" && value.is_string()) {
+      value = operation_name(value.as_symbol());
+    } else if (name == "process") {
+      value = process_number(value);
+    } else if (name == "error" && !(value.is_object() && value["class"].is_string())) {
+      value = edn_error_of(value);
+    } else if ((name == "node" || name == "key") && !value.is_string()) {
+      if (name == "key") line.spelling.numeric_key = true;
+      value = value.normalized().to_json();
+    } else if (name == "time" && !read_time(value, line.spelling)) {
+      return JsonError{columns.of("", "time"), "a number or an ISO 8601 timestamp as the time",
+                       value.to_json()};
+    }
+  }
+  return read_op(Value::object(std::move(members)), columns, line.op);
+}
+
+bool ForeignFields::read_time(Value& time, LineSpelling& spelling) {
+  if (time.is_string()) {
+    if (const std::optional<Nanos> stamp = parse_timestamp(time.as_text())) {
+      time = stamp->count;
+      has_timestamps_ = true;
+      return true;
+    }
+    Value number;  // some writers quote 64-bit numbers
+    if (parse_json(time.as_text(), number, nullptr) || !(number.is_int() || number.is_double()))
+      return false;
+    time = number;
+  }
+  if (time.is_double() && time.as_double() >= 0 && time.as_double() < 9e18) {
+    double whole = 0;
+    spelling.time_fraction = std::modf(time.as_double(), &whole);
+    time = static_cast<int64_t>(whole);
+  }
+  return true;
+}
+
+bool ForeignFields::respell(Op& op) {
+  if (op.extra.is_object()) {
+    for (const auto& member : op.extra.as_object()) {
+      const std::string word = plain_word(member.first.text());
+      if (word != member.first.text() && is_op_field(Symbol(word))) return false;
+    }
+    Value::Object members = op.extra.as_object();
+    if (op.type != OpType::kInvoke && find_field(members, kCallNames) != members.end() &&
+        find_field(members, kReturnNames) != members.end())
+      return false;
+  }
+  op.f = operation_name(op.f);
+  if (!op.process.is_client()) return true;
+  if (process_numbers_.empty()) {
+    largest_plain_process_ = std::max(largest_plain_process_, op.process.id);
+  } else {
+    op.process.id = process_number(op.process.id).as_int();
+  }
+  return true;
+}
+
+Symbol ForeignFields::operation_name(Symbol f) {
+  for (const auto& [spelled, name] : operation_names_)
+    if (spelled == f) return name;
+  const std::string word = plain_word(f.text());
+  const Symbol name =
+      std::ranges::find(kOperationNames, word) != std::end(kOperationNames) ? Symbol(word) : f;
+  if (operation_names_.size() < 32) operation_names_.emplace_back(f, name);
+  return name;
+}
+
+Value ForeignFields::process_number(const Value& process) {
+  if (process.is_string() && !process.as_text().empty()) {
+    const Value word = plain_word(process);
+    if (word == Value("nemesis") || word == Value("observer")) return word;
+    return process_number(final_number(process.as_text()), Symbol(process.to_json()));
+  }
+  if (!process.is_int() || process.as_int() < 0) return process;
+  if (process_numbers_.empty())
+    largest_plain_process_ = std::max(largest_plain_process_, process.as_int());
+  if (process.as_int() <= largest_plain_process_) return process;
+  return process_number(process.as_int(), Symbol(process.to_json()));
+}
+
+int64_t ForeignFields::process_number(int64_t wanted, Symbol name) {
+  const auto [known, fresh] = process_numbers_.try_emplace(name, wanted);
+  if (!fresh) return known->second;
+  if (wanted <= largest_plain_process_ || !assigned_.insert(wanted).second) {
+    next_process_ = std::max(next_process_, std::min(largest_plain_process_, INT64_MAX / 2) + 1);
+    while (!assigned_.insert(next_process_).second) ++next_process_;
+    known->second = next_process_;
+  }
+  if (named_processes_.size() < 10) named_processes_.emplace_back(name, known->second);
+  return known->second;
+}
+
+std::string ForeignFields::process_legend() const {
+  std::vector<std::string> entries;
+  bool renumbered = false;
+  for (const auto& [name, number] : named_processes_) {
+    entries.push_back(fmt::format("p{} is {}", number, name.text().substr(0, 60)));
+    renumbered =
+        renumbered || final_number(name.text().substr(0, name.text().rfind('"'))) != number;
+  }
+  if (!renumbered) return "";
+  if (process_numbers_.size() > entries.size()) entries.emplace_back("and so on");
+  return fmt::format("processes were numbered: {}", fmt::join(entries, ", "));
+}
+
+}  // namespace assay

@@ -1,0 +1,57 @@
+// Turns a record that another tool wrote into lines of our format. Private to the readers of
+// histories.
+//
+//   - Field names, types and known operation names may have any letter case and a leading colon.
+//   - A process may be any text, and a node, key or error any value.
+//   - A time may be an ISO 8601 timestamp, or a number with a fraction.
+//   - A record with call and return times is a whole operation. Its fields may have the names that
+//     docs/histories.md lists.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+#include "checkers/history/formats/field_audit.h"
+#include "checkers/history/formats/history_io_json.h"
+#include "checkers/history/op.h"
+
+namespace assay {
+
+struct ForeignLine {
+  Op op;
+  LineSpelling spelling;
+};
+
+class ForeignFields {
+ public:
+  // Appends one line, or two for a whole operation.
+  std::optional<JsonError> read(const Value& record, const JsonColumns& columns,
+                                std::vector<ForeignLine>& lines);
+  // For a line that is already an Op. False if it must go through read() instead.
+  bool respell(Op& op);
+
+  bool has_timestamps() const { return has_timestamps_; }
+  // Which number each named process got; empty if all were numbers.
+  std::string process_legend() const;
+
+ private:
+  std::optional<JsonError> read_line(Value::Object members, const JsonColumns& columns,
+                                     ForeignLine& line);
+  bool read_time(Value& time, LineSpelling& spelling);  // makes it an integer
+  Symbol operation_name(Symbol f);
+  Value process_number(const Value& process);
+  int64_t process_number(int64_t wanted, Symbol name);
+
+  std::vector<std::pair<Symbol, Symbol>> operation_names_;
+  std::vector<std::pair<Symbol, int64_t>> named_processes_;  // the first few
+  std::unordered_map<Symbol, int64_t> process_numbers_;
+  std::unordered_set<int64_t> assigned_;
+  int64_t largest_plain_process_ = -1;  // before the first name
+  int64_t next_process_ = 0;
+  bool has_timestamps_ = false;
+};
+
+}  // namespace assay

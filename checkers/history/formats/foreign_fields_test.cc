@@ -1,0 +1,148 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
+#include "checkers/history/json_text.h"
+
+namespace assay {
+namespace {
+
+using testing::HasSubstr;
+
+// Each event as "process type f value", or the error.
+std::string events_in(const std::string& text, const ReadOptions& options = {}) {
+  const Result<History> history = parse_history(text, "h", options);
+  if (!history) return history.error().message;
+  std::vector<std::string> events;
+  history->for_each_line([&](const Op& op) {
+    events.push_back(fmt::format("{} {} {} {}", op.process.id, to_string(op.type), op.f.text(),
+                                 op.value.to_json()));
+  });
+  return fmt::format("{}", fmt::join(events, "; "));
+}
+
+std::vector<int64_t> call_times_of(const std::vector<std::string>& times) {
+  std::string text;
+  for (size_t i = 0; i < times.size(); ++i)
+    text +=
+        fmt::format(R"({{"process":{},"type":"invoke","f":"read","time":{}}})", i, times[i]) + "\n";
+  const Result<History> history = parse_history(text);
+  std::vector<int64_t> read;
+  for (size_t id = 0; history && id < history->size(); ++id)
+    read.push_back((*history)[id].invoke_time().count);
+  return read;
+}
+
+TEST(ForeignFields, TimesHaveOneUnitPerFileAndStartAtZero) {
+  using testing::ElementsAre;
+  EXPECT_THAT(call_times_of({"1", "1.5", "3"}), ElementsAre(0, 500'000'000, 2'000'000'000));
+  EXPECT_THAT(call_times_of({"1700000000000.5", "1700000000002"}), ElementsAre(0, 1'500'000));
+  EXPECT_THAT(call_times_of({R"("2024-02-03T09:00:00Z")", R"("2024-02-03 10:00:01,25+01:00")"}),
+              ElementsAre(0, 1'250'000'000));
+  EXPECT_THAT(call_times_of({"5", R"("7")"}), ElementsAre(5, 7));
+}
+
+TEST(ForeignFields, DistinctProcessesStayDistinct) {
+  std::string text;
+  for (const char* process : {"1", R"("a1")", R"("b1")", "2", R"("1")", R"("c7")"})
+    text += fmt::format(R"({{"Process":{},"TYPE":"Invoke","f":":READ"}})", process) + "\n";
+  EXPECT_EQ(events_in(text),
+            "1 invoke read null; 2 invoke read null; 3 invoke read null; 4 invoke read null; "
+            "5 invoke read null; 7 invoke read null");
+}
+
+TEST(ForeignFields, WholeOperationsAreSortedByTheirTimes) {
+  EXPECT_EQ(
+      events_in("client;op;input;output;start_time;end_time\r\n"
+                "1;get;;5;4;6\r\n0;put;5;ok;1;5\r\n2;cas;\"[1,2]\";false;7;8\r\n3;put;6;;9;\r\n"),
+      "0 invoke put 5; 1 invoke get null; 0 ok put 5; 1 ok get 5; 2 invoke cas [1,2]; "
+      "2 fail cas [1,2]; 3 invoke put 6");
+}
+
+TEST(ForeignFields, EqualTimesOrderOnlyTheOperationsOfOneProcess) {
+  const std::string head = "process,f,value,call,return\n0,write,1,1,2\n";
+  EXPECT_EQ(events_in(head + "1,read,,2,3\n"),
+            "0 invoke write 1; 1 invoke read null; 0 ok write 1; 1 ok read null");
+  EXPECT_EQ(events_in(head + "0,read,,2,3\n"),
+            "0 invoke write 1; 0 ok write 1; 0 invoke read null; 0 ok read null");
+  // Keeping both in order would put the write of one before the read of the other.
+  EXPECT_EQ(events_in(head + "0,read,,2,3\n1,write,2,1,2\n1,read,,2,3\n"),
+            "0 invoke write 1; 1 invoke write 2; 2 invoke read null; 0 ok write 1; "
+            "0 invoke read null; 1 ok write 2; 0 ok read null; 2 ok read null");
+}
+
+TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
+  const std::string invoke = R"({"process":0,"type":"invoke","f":"read"})"
+                             "\n";
+  const std::pair<std::string, std::string> cases[] = {
+      {invoke + R"({"process":0,"type":"ok","f":"read","result":1})", R"(found "result")"},
+      {invoke + R"({"process":0,"type":"ok","f":"read","value":null,"out":1})", R"(found "out")"},
+      {invoke + R"({"process":0,"type":"ok","f":"read","got":1})", R"(found "got")"},
+      {R"({"process":1,"type":"invoke","f":"write","value":1})"
+       "\n" +
+           invoke + R"({"process":0,"type":"ok","f":"read"})",
+       R"(write null as "value":null)"},
+      {invoke + R"({"process":1,"f":"read","value":1,"call":1,"return":2})",
+       "as in the records before"},
+      {invoke + R"(// {"process":0,"type":"ok","f":"read","value":1})",
+       "a comment that may hold one"},
+      {"process,type,f,k\n0,invoke,read,a\n1,invoke,read,b\n", R"(expected "key", found "k")"},
+      {"f,value,call,return,status\nwrite,1,1,2,error\n", R"("info" (may have had one))"},
+      {"f,value,call,return,error\nwrite,1,1,2,timeout\n", "found only an error"},
+      {"f,value,call,return,status\nwrite,1,1,,ok\n", "expected a return time"},
+      {"f,value,call,return\nwrite,1,2,1\n", "h:2:1: expected a return time at or after"},
+      {"f,value,call,return\nwrite,1,1\n", "expected 4 cells"},
+      {"[{\"process\":0,\n\"type\":7}]", "h:2:8: expected \"invoke\""},
+      {std::string("\xff\xfe{\0\0\xd8}\0", 8), "half a surrogate pair"},
+      {"\xfd"
+       "7zXZ",
+       "found xz data"}};
+  for (const auto& [text, message] : cases)
+    EXPECT_THAT(events_in(text), HasSubstr(message)) << text;
+}
+
+TEST(ForeignFields, JoinedFilesCanBeSortedDespiteTheirIndexes) {
+  const std::string joined =
+      "index,time,process,type,f,value\n0,5,0,invoke,read,\n1,6,0,ok,read,1\n"
+      "0,1,0,invoke,write,1\n1,2,0,ok,write,1\n";
+  EXPECT_THAT(events_in(joined), HasSubstr("--order time"));
+  EXPECT_EQ(events_in(joined, {.order = EventOrder::kTime}),
+            "0 invoke write 1; 0 ok write 1; 0 invoke read null; 0 ok read 1");
+}
+
+TEST(ForeignFields, OnlyTheLastRecordMayBeTorn) {
+  const std::string first = R"({"process":0,"type":"invoke","f":"read"})";
+  for (const std::string& text : {"[" + first + ",\n{\"process\":0,\"ty", "[" + first + ",",
+                                  "{\n" + first.substr(1) + "\n{\n\"pro",
+                                  std::string("process,type,f\n0,invoke,read\n0,o")}) {
+    EXPECT_EQ(events_in(text), "0 invoke read null") << text;
+    EXPECT_THAT(parse_history(text)->warnings(), testing::ElementsAre(HasSubstr("torn_tail")));
+  }
+}
+
+TEST(ForeignFields, TheErrorInHistoryTxtIsFreeText) {
+  const auto history = parse_history(
+      "0\t:invoke\t:write\t1\n0\t:info\t:write\t1\tindeterminate: can't \"connect (\n"
+      "\tat Client.write(Client.java:7)\nCaused by: "
+      "refused\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t1\n");
+  ASSERT_TRUE(history) << history.error().message;
+  EXPECT_EQ(history->size(), 2U);
+  EXPECT_EQ((*history)[0].error_text(), "indeterminate: can't \"connect (");
+}
+
+TEST(ConfigFiles, MayHaveCommentsTrailingCommasAndASchema) {
+  const std::string text =
+      "// first\n{\"$schema\": \"s.json\", # second\n /* \"a\": 0,\n */ \"a\": \"// /* # "
+      ",]\\\"\",\n"
+      " \"b\": [1, 2, /**/], }";
+  const Result<Value> config = parse_config(text, "c");
+  ASSERT_TRUE(config) << config.error().message;
+  EXPECT_EQ(config->to_json(), R"({"a":"// /* # ,]\"","b":[1,2]})");
+  EXPECT_EQ(locate_json(text, {"b", "1"}, false), "5:11");
+  for (const char* wrong : {"{,}", "[1,,]", "{} /* open"})
+    EXPECT_FALSE(parse_config(wrong, "c")) << wrong;
+}
+
+}  // namespace
+}  // namespace assay

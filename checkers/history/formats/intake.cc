@@ -1,0 +1,158 @@
+#include "checkers/history/formats/intake.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "checkers/history/formats/history_io_fields.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/time_order.h"
+
+namespace assay {
+namespace {
+
+constexpr size_t kHeldLinesMax = 256;
+
+// Seconds, unless the number is too large for that: then it counts smaller units since 1970.
+int64_t unit_of_fractional_time(int64_t whole) {
+  int64_t unit = seconds(1).count;
+  while (unit > 1 && whole > INT64_MAX / unit / 2) unit /= 1000;
+  return unit;
+}
+
+// Jepsen's conventions go into the header's line only where they can change a verdict, so that
+// `assay convert` keeps them and otherwise adds nothing.
+void apply_jepsen_conventions(History& history) {
+  HistoryHeader& header = history.mutable_header();
+  header.origin = HistoryOrigin::kJepsen;
+  header.failed_cas_observes = false;
+  bool matters = false;
+  for (size_t id = 0; id < history.size() && !matters; ++id) {
+    const Operation op = history[id];
+    matters = op.f() == f::add || (op.f() == f::cas && op.type() == OpType::kFail);
+  }
+  if (!matters) return;
+  header.present = true;
+  header.raw = *parse_value(R"({"format":"assay-history","version":1,"time_unit":"ns",)"
+                            R"("origin":"jepsen","failed_cas":"ignore"})");
+}
+
+}  // namespace
+
+Intake::Intake(const std::string& name, const ReadOptions& options, HistoryOrigin origin)
+    : options_(options),
+      origin_(origin),
+      collector_(name, options),
+      keys_(collector_, options.independent) {
+  if (options.order == EventOrder::kTime) collector_.allow_decreasing_times();
+}
+
+void Intake::trust_spelling() {
+  trusted_ = true;
+  time_unit_ns_ = 1;
+  keys_.set_asked(false);
+}
+
+Result<void> Intake::set_header(const Value& object, const JsonColumns& columns,
+                                const PlaceOfColumn& place) {
+  if (has_content_) return collector_.error(place(1), "expected an operation, found a header");
+  HistoryHeader header;
+  if (const auto wrong = read_header(object, columns, header))
+    return collector_.error(place(wrong->column), wrong->message());
+  collector_.set_header(std::move(header));
+  has_content_ = true;
+  trust_spelling();
+  return {};
+}
+
+Result<void> Intake::add_record(const Value& record, const JsonColumns& columns,
+                                const PlaceOfColumn& place) {
+  if (is_header(record)) return set_header(record, columns, place);
+  lines_.clear();
+  const auto wrong = trusted_ ? read_op(record, columns, lines_.emplace_back().op)
+                              : fields_.read(record, columns, lines_);
+  if (wrong) return collector_.error(place(wrong->column), wrong->message());
+  if (lines_.size() == 1) return add(lines_[0].op, lines_[0].spelling, place(1));
+  if (auto same = expect_shape(Shape::kOperations, place(1)); !same) return same;
+  shape_ = Shape::kLines;  // of the two halves
+  auto added = add(lines_[0].op, lines_[0].spelling, place(1));
+  if (added) added = add(lines_[1].op, lines_[1].spelling, place(1));
+  shape_ = Shape::kOperations;
+  return added;
+}
+
+Result<void> Intake::expect_shape(Shape shape, Place place) {
+  if (shape_ == Shape::kUndecided && shape == Shape::kOperations)
+    collector_.allow_decreasing_times();
+  if (shape_ == Shape::kUndecided) shape_ = shape;
+  if (shape_ == shape) return {};
+  return collector_.error(place, shape == Shape::kLines
+                                     ? "expected call and return times, as in the records before, "
+                                       "found an invocation or a completion"
+                                     : "expected an invocation or a completion, as in the records "
+                                       "before, found call and return times");
+}
+
+Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
+  has_content_ = true;
+  if (!trusted_ && op.process.is_client()) {
+    if (shape_ != Shape::kLines)
+      if (auto same = expect_shape(Shape::kLines, place); !same) return same;
+    if (const auto wrong = audit_.note(op, spelling, place)) return collector_.error(place, *wrong);
+  }
+  if (time_unit_ns_ != 0 || (op.time.count < 0 && held_.empty()))
+    return pass(op, spelling.time_fraction, place);
+  if (spelling.time_fraction > 0) time_unit_ns_ = unit_of_fractional_time(op.time.count);
+  held_.push_back({{std::move(op), spelling}, place});
+  return time_unit_ns_ != 0 || held_.size() == kHeldLinesMax ? release_held() : Result<void>();
+}
+
+Result<void> Intake::release_held() {
+  time_unit_ns_ = std::max<int64_t>(time_unit_ns_, 1);
+  for (HeldLine& held : std::exchange(held_, {})) {
+    auto passed = pass(held.line.op, held.line.spelling.time_fraction, held.place);
+    if (!passed) return passed;
+  }
+  return {};
+}
+
+Result<void> Intake::pass(Op& op, double time_fraction, Place place) {
+  if (time_unit_ns_ > 1 && op.time.count >= 0) {
+    if (op.time.count >= INT64_MAX / time_unit_ns_ - 1)
+      return collector_.error(place, fmt::format("expected a time in the unit of the lines before, "
+                                                 "found {}",
+                                                 op.time.count));
+    op.time = op.time * time_unit_ns_ +
+              Nanos{std::llround(time_fraction * static_cast<double>(time_unit_ns_))};
+  }
+  if (options_.order == EventOrder::kTime) op.index = -1;
+  return keys_.is_transparent() ? collector_.add(op, place) : keys_.add(std::move(op), place);
+}
+
+Result<History> Intake::finish(const Result<void>& read, Place end, const char* expected) {
+  // An error in a held line comes before the reader's.
+  if (auto released = release_held(); !released) return released.error();
+  if (!read) return read.error();
+  if (auto passed = keys_.finish(); !passed) return passed.error();
+  if (const auto problem = audit_.finish())
+    return collector_.error(problem->place, problem->message);
+  if (std::string legend = fields_.process_legend(); !legend.empty())
+    collector_.warn(std::move(legend));
+  Result<History> history = collector_.finish(end, expected);
+  if (!history) return history;
+  const bool sorts = shape_ == Shape::kOperations || options_.order == EventOrder::kTime;
+  if (origin_ == HistoryOrigin::kJepsen && !trusted_ && shape_ != Shape::kOperations)
+    apply_jepsen_conventions(*history);
+  if (time_unit_ns_ > 1 || fields_.has_timestamps()) history = starting_at_zero(*history);
+  if (sorts) return sorted_by_time(*history);
+  return history;
+}
+
+bool holds_second_record(std::string_view text) {
+  const auto occurs_twice = [text](std::string_view word) {
+    const size_t first = text.find(word);
+    return first != std::string_view::npos && text.rfind(word) != first;
+  };
+  return occurs_twice("\"process\"") || occurs_twice("\"f\"") || occurs_twice("\"value\"");
+}
+
+}  // namespace assay

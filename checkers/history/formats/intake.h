@@ -1,0 +1,68 @@
+// The path from a reader's records to a History, shared by all formats: spellings, the field audit,
+// independent keys, the unit of time, and sorting. Private to the readers of histories.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "checkers/history/formats/foreign_fields.h"
+#include "checkers/history/formats/history_collector.h"
+#include "checkers/history/independent_keys.h"
+
+namespace assay {
+
+class Intake {
+ public:
+  using PlaceOfColumn = std::function<Place(size_t)>;
+
+  // `options` must outlive it.
+  Intake(const std::string& name, const ReadOptions& options, HistoryOrigin origin);
+
+  HistoryCollector& collector() { return collector_; }
+  bool has_content() const { return has_content_; }
+  // The file is Assay's own: its lines are taken as they are.
+  void trust_spelling();
+  Result<void> set_header(const Value& object, const JsonColumns& columns,
+                          const PlaceOfColumn& place);
+
+  // For readers that parse usual lines themselves. False if the line must go to add_record().
+  bool respell(Op& op) { return trusted_ || fields_.respell(op); }
+  Result<void> add(Op& op, const LineSpelling& spelling, Place place);  // may move from `op`
+  // A header, a line or a whole operation.
+  Result<void> add_record(const Value& record, const JsonColumns& columns,
+                          const PlaceOfColumn& place);
+
+  // `read` is the reader's result. `expected` names what an empty file lacks.
+  Result<History> finish(const Result<void>& read, Place end, const char* expected);
+
+ private:
+  enum class Shape : uint8_t { kUndecided, kLines, kOperations };
+  struct HeldLine {
+    ForeignLine line;
+    Place place;
+  };
+  Result<void> expect_shape(Shape shape, Place place);
+  Result<void> release_held();
+  Result<void> pass(Op& op, double time_fraction, Place place);
+
+  const ReadOptions& options_;
+  HistoryOrigin origin_;
+  HistoryCollector collector_;
+  IndependentKeys keys_;
+  ForeignFields fields_;
+  FieldAudit audit_;
+  Shape shape_ = Shape::kUndecided;
+  bool trusted_ = false;
+  bool has_content_ = false;
+  // Many writers print 2.0 as 2, so the first lines wait until a fraction shows the unit.
+  std::vector<HeldLine> held_;
+  int64_t time_unit_ns_ = 0;  // 0: not known yet
+  std::vector<ForeignLine> lines_;
+};
+
+// Whether the text of an unfinished record holds the start of another. It is then damage in the
+// middle of a file, not a torn final record.
+bool holds_second_record(std::string_view text);
+
+}  // namespace assay

@@ -1,0 +1,137 @@
+// JSON that is not one object per line: an array of objects, as elle-cli takes it, or objects that
+// are each spread over several lines.
+#include <algorithm>
+
+#include "checkers/history/formats/edn_text.h"
+#include "checkers/history/formats/history_io_scanner.h"
+#include "checkers/history/formats/history_readers.h"
+#include "checkers/history/formats/intake.h"
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+constexpr std::array<bool, 256> kJsonFiller = [] {
+  std::array<bool, 256> filler{};
+  filler.fill(true);
+  for (const unsigned char c : {'"', '\\', '{', '}', '[', ']', '\n'}) filler[c] = false;
+  return filler;
+}();
+
+class JsonReader {
+ public:
+  JsonReader(TextInput& input, Intake& intake, bool library_only)
+      : input_(input), intake_(intake), library_only_(library_only) {}
+
+  Result<void> read_objects() {
+    while (!torn_ && next_token() != TextInput::kEnd)
+      if (auto taken = record(); !taken) return taken;
+    return source_status();
+  }
+
+  Result<void> read_array() {
+    input_.skip();
+    for (bool first = true; next_token() != ']' || !first; first = false) {
+      if (next_token() == TextInput::kEnd) return cut_off("an object");
+      if (auto taken = record(); !taken || torn_) return taken;
+      if (next_token() == ']') break;
+      if (input_.peek() == TextInput::kEnd) return cut_off("',' or ']'");
+      if (input_.peek() != ',') return unexpected("',' or ']'");
+      input_.skip();
+    }
+    input_.skip();
+    return next_token() == TextInput::kEnd ? source_status()
+                                           : unexpected("the end of the file after the array");
+  }
+
+  int next_token() {
+    while (input_.peek() != ',' && is_edn_blank(input_.peek())) input_.skip();
+    return input_.peek();
+  }
+
+ private:
+  Result<void> source_status() {
+    if (!input_.failure()) return {};
+    return intake_.collector().failure(input_.place(), *input_.failure());
+  }
+  Error unexpected(const char* expected) {
+    return intake_.collector().error(
+        input_.place(), fmt::format("expected {}, found {}", expected, shown_byte(input_.peek())));
+  }
+  Result<void> cut_off(const char* expected) {
+    if (auto status = source_status(); !status) return status;
+    if (!intake_.has_content()) return unexpected(expected);
+    intake_.collector().warn_torn(input_.place().line, "is truncated: the array is not closed");
+    return {};
+  }
+
+  // Takes the text up to the bracket that closes the object; false if it is too long.
+  bool take_object() {
+    text_.clear();
+    const uint64_t bytes_max = intake_.collector().text_bytes_max();
+    bool in_string = false;
+    for (size_t depth = 0; bytes_max == 0 || text_.size() <= bytes_max;) {
+      if (input_.take_while(kJsonFiller, text_) > 0) continue;
+      const int c = input_.next();
+      if (c == TextInput::kEnd) return true;
+      text_ += static_cast<char>(c);
+      if (c == '\\' && input_.peek() != TextInput::kEnd) text_ += static_cast<char>(input_.next());
+      if (c == '"') in_string = !in_string;
+      if (in_string && c == '\n') return true;  // a missing quote: the parser says where
+      if (in_string) continue;
+      if (c == '{' || c == '[') ++depth;
+      if ((c == '}' || c == ']') && --depth == 0) return true;
+    }
+    return false;
+  }
+
+  Result<void> record() {
+    const Place start = input_.place();
+    HistoryCollector& collector = intake_.collector();
+    if (input_.peek() != '{') return unexpected("an object");
+    if (!take_object()) return collector.too_long(start, "an object");
+    if (auto status = source_status(); !status) return status;
+    if (auto fits = collector.took(text_.size(), start); !fits) return fits;
+    if (!library_only_ && scanner_.scan(text_, op_) && intake_.respell(op_))
+      return intake_.add(op_, {scanner_.had_value(), scanner_.had_numeric_key()}, start);
+
+    const auto place = [&](size_t column) {
+      TextInput before(std::string_view(text_).substr(0, column - 1), start);
+      while (before.peek() != TextInput::kEnd) before.skip();
+      return before.place();
+    };
+    Value value;
+    JsonColumns columns;
+    const auto wrong = parse_json(text_, value, &columns);
+    if (!wrong) return intake_.add_record(value, columns, place);
+    if (wrong->at_end && holds_second_record(text_))
+      return collector.error(start, "expected the end of this object, found the next operation");
+    if (!wrong->at_end || input_.peek() != TextInput::kEnd || !intake_.has_content())
+      return collector.error(place(wrong->column), wrong->message());
+    collector.warn_torn(input_.place().line, "is truncated and its object was dropped");
+    torn_ = true;
+    return {};
+  }
+
+  TextInput& input_;
+  Intake& intake_;
+  bool library_only_;
+  LineScanner scanner_;
+  Op op_;
+  std::string text_;
+  bool torn_ = false;
+};
+
+}  // namespace
+
+Result<History> read_json(ByteSource& source, const std::string& name, const ReadOptions& options) {
+  TextInput input(source);
+  while (input.peek() != ',' && is_edn_blank(input.peek())) input.skip();
+  const bool is_array = input.peek() == '[';
+  Intake intake(name, options, is_array ? HistoryOrigin::kJepsen : HistoryOrigin::kAssay);
+  JsonReader reader(input, intake, options.library_only);
+  const Result<void> read = is_array ? reader.read_array() : reader.read_objects();
+  return intake.finish(read, input.place(), "an operation");
+}
+
+}  // namespace assay

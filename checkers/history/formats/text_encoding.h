@@ -1,0 +1,14 @@
+// Text encodings of history files. Private to the readers of histories.
+#pragma once
+
+#include <memory>
+
+#include "checkers/history/formats/byte_source.h"
+
+namespace assay {
+
+// The source as UTF-8 without a byte order mark. UTF-16 is recognized by its mark, or by the zero
+// bytes of its first two characters. Malformed UTF-16 is an input error of the reads.
+Result<std::unique_ptr<ByteSource>> as_utf8(std::unique_ptr<ByteSource> source);
+
+}  // namespace assay

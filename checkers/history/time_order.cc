@@ -1,0 +1,183 @@
+#include "checkers/history/time_order.h"
+
+#include <algorithm>
+#include <span>
+#include <tuple>
+#include <unordered_map>
+#include <unordered_set>
+
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+enum class EventKind : uint8_t { kInvocation, kOther, kCompletion };  // the order of ties
+
+struct TimedEvent {
+  Nanos time;
+  EventKind kind;
+  uint32_t id;  // of the client operation, or an index into the other lines
+};
+
+using OtherLines = std::vector<std::pair<Position, const Op*>>;
+
+OtherLines other_lines(const History& history) {
+  OtherLines lines;
+  for (const NemesisOp& op : history.nemesis()) {
+    lines.emplace_back(op.invoke_position, &op.invocation);
+    if (op.return_position != kOpen) lines.emplace_back(op.return_position, &op.completion);
+  }
+  for (const Observation& seen : history.observations())
+    lines.emplace_back(seen.position, &seen.op);
+  std::sort(lines.begin(), lines.end());
+  return lines;
+}
+
+Result<std::vector<TimedEvent>> client_events(const History& history) {
+  std::vector<TimedEvent> events;
+  events.reserve(history.events());
+  for (uint32_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    const Nanos start = op.invoke_time(), end = op.return_time();
+    if (start.count < 0) return history.error_at(op, "expected a time to sort by, found none");
+    events.push_back({start, EventKind::kInvocation, id});
+    if (op.type() == OpType::kInfo && (end == kNever || end.count < 0)) continue;
+    if (end.count < 0) return history.error_at_answer(op, "expected a time to sort by, found none");
+    if (end < start)
+      return history.error_at_answer(op,
+                                     "expected a return time at or after the call time, found "
+                                     "an earlier one");
+    events.push_back({end, EventKind::kCompletion, id});
+  }
+  return events;
+}
+
+// Among events of one instant, puts those of the first process that both ends an operation and
+// starts another between the other invocations and the other completions.
+void keep_one_process_in_order(const History& history, std::span<TimedEvent> tied) {
+  std::unordered_map<int64_t, uint32_t> last_started;
+  std::optional<Process> kept;
+  for (const TimedEvent& event : tied) {
+    if (event.kind == EventKind::kOther || kept) continue;
+    const Process process = history[event.id].process();
+    if (event.kind == EventKind::kInvocation) last_started[process.id] = event.id;
+    const auto started = last_started.find(process.id);
+    if (started != last_started.end() && started->second != event.id) kept = process;
+  }
+  if (!kept) return;
+  const auto rank = [&](const TimedEvent& event) {
+    if (event.kind == EventKind::kOther || history[event.id].process() != *kept)
+      return std::tuple(event.kind, Nanos{-1}, event.id, event.kind);
+    return std::tuple(EventKind::kOther, history[event.id].invoke_time(), event.id, event.kind);
+  };
+  std::ranges::sort(tied, {}, rank);
+}
+
+void sort_events(const History& history, std::vector<TimedEvent>& events) {
+  std::ranges::sort(events, {},
+                    [](const TimedEvent& e) { return std::tuple(e.time, e.kind, e.id); });
+  for (auto first = events.begin(); first != events.end();) {
+    const auto last = std::find_if(first, events.end(),
+                                   [&](const TimedEvent& e) { return e.time != first->time; });
+    if (last - first > 1) keep_one_process_in_order(history, {first, last});
+    first = last;
+  }
+}
+
+// Gives each open operation a process that has no other.
+class ProcessLanes {
+ public:
+  explicit ProcessLanes(const History& history) {
+    for (size_t id = 0; id < history.size(); ++id) taken_.insert(history[id].process().id);
+  }
+  Process start(const Operation& op) {
+    if (busy_.insert(op.process().id).second) return op.process();
+    ++moved_;
+    if (spare_.empty()) {
+      while (taken_.contains(next_)) ++next_;
+      spare_.push_back({next_++});
+    }
+    const Process lane = lanes_[op.id()] = spare_.back();
+    spare_.pop_back();
+    return lane;
+  }
+  Process end(const Operation& op) {
+    if (const auto lane = lanes_.extract(op.id())) return spare_.emplace_back(lane.mapped());
+    busy_.erase(op.process().id);
+    return op.process();
+  }
+  size_t moved() const { return moved_; }
+
+ private:
+  std::unordered_set<int64_t> taken_, busy_;
+  std::unordered_map<size_t, Process> lanes_;  // by operation
+  std::vector<Process> spare_;
+  int64_t next_ = 0;
+  size_t moved_ = 0;
+};
+
+void copy_description(const History& history, HistoryBuilder& builder) {
+  builder.set_header(history.header());
+  builder.set_source(history.source());
+  builder.allow_decreasing_times();
+  for (const std::string& warning : history.warnings()) builder.warn(warning);
+}
+
+}  // namespace
+
+Result<History> sorted_by_time(const History& history) {
+  auto events = client_events(history);
+  if (!events) return events.error();
+  const OtherLines others = other_lines(history);
+  for (uint32_t i = 0; i < others.size(); ++i)
+    events->push_back({others[i].second->time, EventKind::kOther, i});
+  sort_events(history, *events);
+
+  HistoryBuilder builder;
+  copy_description(history, builder);
+  ProcessLanes lanes(history);
+  for (const TimedEvent& event : *events) {
+    Op line;
+    Position position = 0;
+    if (event.kind == EventKind::kOther) {
+      line = *others[event.id].second;
+      position = others[event.id].first;
+    } else if (const Operation op = history[event.id]; event.kind == EventKind::kInvocation) {
+      line = op.invocation();
+      line.process = lanes.start(op);
+      position = op.invoke_position();
+    } else {
+      line = op.completion();
+      line.process = lanes.end(op);
+      position = op.return_position();
+    }
+    line.index = -1;
+    if (auto added = builder.add(line, history.place_of(position)); !added)
+      return input_error(
+          fmt::format("{}: after sorting by time: {}", history.source(), added.error().message));
+  }
+  if (lanes.moved() > 0)
+    builder.warn(
+        fmt::format("operations that overlap another of their process got a new process "
+                    "number: {}",
+                    lanes.moved()));
+  return builder.build();
+}
+
+History starting_at_zero(const History& history) {
+  Nanos earliest = kNever;
+  history.for_each_line([&](const Op& line) {
+    if (line.time.count >= 0) earliest = std::min(earliest, line.time);
+  });
+  HistoryBuilder builder;
+  copy_description(history, builder);
+  Position position = 0;
+  history.for_each_line([&](Op line) {
+    if (line.time.count >= 0) line.time -= earliest;
+    const auto added = builder.add(line, history.place_of(position++));
+    ASSAY_CHECK(added.ok(), "%s", added.ok() ? "" : added.error().message.c_str());
+  });
+  return builder.build();
+}
+
+}  // namespace assay
