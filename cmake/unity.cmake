@@ -35,7 +35,7 @@ if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
   set_source_files_properties(
     targets/stores/raft/sim/sim_cluster_test.cc targets/stores/raft/sim/sim_oracle_test.cc
     checkers/linearizable/register/search_test.cc checkers/linearizable/register/unique_test.cc
-    checkers/linearizable/generic/general_search_test.cc
+    checkers/linearizable/generic/general_search_test.cc checkers/linearizable/direct/direct_test.cc
     checkers/versions/versioned_brute_force_test.cc checkers/versions/watch_brute_force_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS -O2)
   # Two precompiled headers for the whole house: the standard library's, and the tests' besides.

@@ -5,6 +5,8 @@
 
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
+#include "checkers/findings.h"
+#include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
 #include "checkers/key_events.h"
 #include "checkers/linearizable/register/judge.h"
@@ -21,9 +23,6 @@
 
 namespace assay::linearizable {
 namespace {
-
-constexpr size_t kWitnessesMax = 5;  // keys whose anomaly is told
-constexpr size_t kChildrenMax = 20;  // keys shown
 
 // What is found of the keys, by the number of their group.
 class Keys {
@@ -175,19 +174,15 @@ void add_invalid_keys(const History& history, const Keys& keys, const std::vecto
   const Surroundings surroundings(history);
   std::vector<Told> told;
   for (size_t i : invalid) {
-    if (told.size() == kWitnessesMax) break;
-    told.push_back(tell_invalid(history, keys.groups[i], keys.results[i], surroundings, limits));
+    if (told.size() == kKeysExplained) break;
+    told.push_back(tell_invalid(history, keys.groups[i], keys.results[i], surroundings,
+                                limits_for_key(limits, told.size())));
   }
   // First what no error mapping can explain away, then the one that is understood most easily.
   std::stable_sort(told.begin(), told.end(), [](const Told& a, const Told& b) {
     return std::tuple(a.rests, a.operations, a.last) < std::tuple(b.rests, b.operations, b.last);
   });
   for (Told& t : told) verdict.add(std::move(t.verdict));
-  for (size_t i = kWitnessesMax; i < std::min(invalid.size(), kChildrenMax); ++i) {
-    Verdict child{.name = key_name(keys.groups[invalid[i]].key), .safety = Safety::kInvalid};
-    child.reason = "non-linearizable history" + of_key(keys.groups[invalid[i]].key);
-    verdict.add(std::move(child));
-  }
   if (invalid.size() > 1) {
     verdict.facts.emplace_back("invalid keys", std::to_string(invalid.size()) + " of " +
                                                    std::to_string(keys.groups.size()));
@@ -250,8 +245,7 @@ std::string_view to_string(Model model) {
 }
 
 Result<Model> model_of(const History& history) {
-  bool any_cas = false;
-  for (size_t id = 0; id < history.size() && !any_cas; ++id) any_cas = history[id].f() == f::cas;
+  const bool any_cas = std::ranges::count(history.operation_names(), f::cas) > 0;
   const std::string& name = history.header().model;
   if (name == "cas-register" || (name.empty() && any_cas)) return Model::kCasRegister;
   if (name == "register" && any_cas) {
@@ -270,21 +264,24 @@ Verdict check_linearizable(const History& history, const Budget& budget,
   Verdict verdict{.name = "linearizable"};
   const auto model = model_of(history);
   ASSAY_CHECK(model.ok(), "%s", model.ok() ? "" : model.error().message.c_str());
+  budget.on_phase(CheckPhase::kDeciding);
   Keys keys(history, budget, options);
   keys.judge();
+  const std::vector<size_t> invalid = keys.with(Outcome::kInvalid);
+  budget.on_phase(invalid.empty() ? CheckPhase::kDecided : CheckPhase::kRefuted);
+  if (!invalid.empty() && !budget.explains) return {.name = verdict.name, .safety = Safety::kInvalid};
   add_counts(history, keys, verdict);
   add_conventions(history, *model, verdict);
   const std::string_view claim = read_claim(history.header());
   const UnclaimedReads reads = unclaimed_reads(keys);
   if (claim != "linearizable") add_claims(claim, reads, verdict);
 
-  const std::vector<size_t> invalid = keys.with(Outcome::kInvalid);
   const std::vector<size_t> unknown = keys.with(Outcome::kUnknown);
   ShrinkLimits limits = options.shrink;
   limits.exhausted = budget.exhausted;
   if (!invalid.empty()) add_invalid_keys(history, keys, invalid, limits, verdict);
   add_weaker_promises(history, keys, invalid, unknown.size(), budget, verdict);
-  for (size_t i = 0; i < std::min(unknown.size(), kChildrenMax); ++i) {
+  for (size_t i = 0; i < std::min(unknown.size(), kKeysExplained); ++i) {
     verdict.add(tell_unknown(history, keys.groups[unknown[i]], keys.results[unknown[i]]));
   }
   if (!invalid.empty() || !unknown.empty()) return verdict;
@@ -297,7 +294,7 @@ Verdict check_linearizable(const History& history, const Budget& budget,
   }
   verdict.reason = claim == "linearizable" ? one_order_sentence(history.size(), keys.groups.size())
                                            : changes_sentence(reads, keys.groups.size());
-  add_sensitivity(history, keys, budget, options, verdict);
+  if (budget.explains) add_sensitivity(history, keys, budget, options, verdict);
   return verdict;
 }
 
@@ -328,6 +325,7 @@ class Linearizable : public Checker {
     return "each key's operations have a linearization: an order that satisfies the model and "
            "respects real time";
   }
+  bool applies(const History& history) const override { return !invariant_model_of(history); }
   Result<void> accepts(const History& history) const override {
     const auto general = general_model_of(history);
     if (!general) return general.error();
@@ -340,6 +338,7 @@ class Linearizable : public Checker {
     }
     if (auto model = model_of(history); !*general && !model) return model.error();
     const auto fit = *general ? assay::can_judge(history, **general) : can_judge(history);
+    if (!fit && !*general && history.header().model.empty()) return no_model_fits(history);
     return fit ? keys_fit(history, *general) : fit;
   }
   Verdict check(const History& history, const Budget& budget) const override {

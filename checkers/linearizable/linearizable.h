@@ -33,7 +33,7 @@ struct LinearizableOptions {
   SearchOptions search;
   ShrinkLimits shrink;
   SensitivityOptions sensitivity;
-  Judge judge = search_any;  // of the copies of the sensitivity test
+  Judge judge;               // of the copies of the sensitivity test
   Proof* proof = nullptr;    // where the order of each valid key goes, replayed
 
   static SearchResult search_any(const Problem& problem, const SearchOptions& options);

@@ -100,7 +100,7 @@ TEST(Linearizable, OperationsThatARegisterDoesNotHaveAreInputErrors) {
   const Checker& checker = linearizable_checker();
   const auto txn = checker.accepts(history_of("0 invoke read k\n0 ok read k 1\n0 invoke txn []\n"));
   ASSERT_FALSE(txn);
-  EXPECT_THAT(txn.error().message, HasSubstr("not txn"));
+  EXPECT_THAT(txn.error().message, HasSubstr("no model fits"));
   EXPECT_THAT(txn.error().message, StartsWith("operation 2"));
   const auto cas = checker.accepts(history_of("0 invoke cas k 5\n"));
   ASSERT_FALSE(cas);

@@ -7,6 +7,9 @@
 namespace assay {
 
 Result<Proof> prove(const History& history, const Budget& budget) {
+  if (!linearizable_checker().applies(history))
+    return input_error("--proof: expected a model that is checked for linearizability, found one "
+                       "that is checked against invariants");
   if (auto accepted = linearizable_checker().accepts(history); !accepted) return accepted.error();
   Proof proof;
   if (const Model* model = *general_model_of(history)) {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <functional>
-#include <unordered_map>
 
+#include "checkers/linearizable/direct/direct.h"
 #include "checkers/linearizable/generic/general_search.h"
 #include "checkers/linearizable/register/judge.h"
 
@@ -73,6 +73,36 @@ bool is_at(const Operation& operation, Position position) {
   return operation.invoke_position() == position || operation.return_position() == position;
 }
 
+std::optional<std::vector<uint32_t>> order_before(const History& history, const assay::Model& model,
+                                                  const PartGroup& group, Position last,
+                                                  const ShrinkLimits& limits) {
+  const GeneralOptions view{.unknown = {}, .end = last};
+  const auto options = within<GeneralSearchOptions>(limits);
+  if (auto direct = check_directly(history, model, group, view, options)) {
+    if (direct->found.outcome != Outcome::kValid) return std::nullopt;
+    return std::move(direct->order);
+  }
+  const GeneralProblem problem = prepare(history, model, group, view);
+  const SearchResult found = general_search(problem, options);
+  if (found.outcome != Outcome::kValid) return std::nullopt;
+  return linear_order(problem, found.placements);
+}
+
+// Observers are skipped: they change nothing, and their results may be large.
+StateId state_after(const History& history, const assay::Model& model, ModelStates& states,
+                    StateId state, uint32_t id, Position last) {
+  const Operation operation = history[id];
+  for (const ModelCall& call : model.calls())
+    if (call.f == operation.f().text() && call.effect == CallEffect::kObserves) return state;
+  ModelOp op{operation.f(), operation.key(), operation.argument(), Value(), operation.type()};
+  if (operation.return_position() >= last && op.type != OpType::kFail) op.type = OpType::kInfo;
+  if (op.type == OpType::kOk) op.result = operation.result();
+  (void)model.role(history.header(), operation, op);
+  const StateId next = states.step(state, op);
+  ASSAY_CHECK(next != kNoState, "operation %u does not fit its linearization", id);
+  return next;
+}
+
 }  // namespace
 
 std::optional<LastOrder> last_order(const History& history, const KeyHistory& key, Position last,
@@ -110,18 +140,14 @@ std::optional<LastOrder> first_break(const History& history, const KeyHistory& k
 std::optional<LastOrder> last_order(const History& history, const assay::Model& model,
                                     const PartGroup& group, Position last,
                                     const ShrinkLimits& limits) {
-  const GeneralProblem problem = prepare(history, model, group, {.unknown = {}, .end = last});
-  if (problem.ops.size() > kGeneralMax) return std::nullopt;
-  const SearchResult found = general_search(problem, within<GeneralSearchOptions>(limits));
-  if (found.outcome != Outcome::kValid) return std::nullopt;
-  const std::vector<uint32_t> order = linear_order(problem, found.placements);
-  std::unordered_map<uint32_t, uint32_t> class_of;  // by id
-  for (const GeneralOp& op : problem.ops) class_of[op.id] = op.cls;
+  const auto is_before = [&](uint32_t id) { return history[id].invoke_position() < last; };
+  if (static_cast<size_t>(std::ranges::count_if(group.ids, is_before)) > kGeneralMax) return std::nullopt;
+  const auto found = order_before(history, model, group, last, limits);
+  if (!found) return std::nullopt;
+  const std::vector<uint32_t>& order = *found;
   const auto states = model.states();
   std::vector<StateId> after = {states->initial(group.part)};
-  for (uint32_t id : order) {
-    after.push_back(states->step(after.back(), problem.classes[class_of.at(id)].op));
-  }
+  for (uint32_t id : order) after.push_back(state_after(history, model, *states, after.back(), id, last));
   LastOrder tail = tail_of(
       order.size(), [&](size_t i) { return order[i]; },
       [&](size_t steps) { return states->describe(after[steps]); });

@@ -1,9 +1,11 @@
 #include "checkers/linearizable/explain/sensitivity.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "checkers/history/vocabulary.h"
+#include "checkers/linearizable/register/judge.h"
 
 namespace assay::linearizable {
 namespace {
@@ -39,12 +41,12 @@ std::optional<uint32_t> proof_against(const KeyHistory& key, const Scalar& v, co
 // Values that were current at some time before a position, as far as one can tell.
 std::vector<Scalar> values_before(const KeyHistory& key, Position position) {
   std::vector<Scalar> values{key.conventions.initial};
+  Interner numbers;
+  numbers.id(values[0]);
   for (const KeyOp& op : key.ops) {
     if (op.call >= position) break;
     if (op.type != OpType::kOk || op.f == Call::kRead || op.ret >= position) continue;
-    if (std::find(values.begin(), values.end(), op.produced()) == values.end()) {
-      values.push_back(op.produced());
-    }
+    if (numbers.id(op.produced()) == values.size()) values.push_back(op.produced());
   }
   return values;
 }
@@ -179,10 +181,17 @@ class DrawnKeys {
       : history_(history), groups_(groups), operations_max_(operations_max) {
     for (const KeyGroup& group : groups) ends_.push_back(total_ += group.ids.size());
   }
-  KeyHistory draw(Rng& rng) const {
+  const KeyHistory& draw(Rng& rng) {
     const uint64_t at = rng.below(total_);
     const size_t g =
         static_cast<size_t>(std::upper_bound(ends_.begin(), ends_.end(), at) - ends_.begin());
+    const auto known = read_.find(g);
+    return known != read_.end() ? known->second : read_[g] = read_key(g);
+  }
+  size_t total() const { return total_; }
+
+ private:
+  KeyHistory read_key(size_t g) const {
     KeyGroup part{groups_[g].key, {}};
     const auto& ids = groups_[g].ids;
     part.ids.assign(ids.begin(), ids.begin() + static_cast<std::ptrdiff_t>(
@@ -191,9 +200,8 @@ class DrawnKeys {
     if (part.ids.size() == ids.size()) return key;
     return cut_at(key, history_[ids[part.ids.size()]].invoke_position());
   }
-  size_t total() const { return total_; }
 
- private:
+  std::map<size_t, KeyHistory> read_;
   const History& history_;
   const std::vector<KeyGroup>& groups_;
   const size_t operations_max_;
@@ -231,7 +239,7 @@ Sensitivity measure_sensitivity(const History& history, const std::vector<KeyGro
                                 Rng rng, const SensitivityOptions& options, const Judge& judge) {
   Sensitivity result;
   result.reads = read_claim(history.header()) == "linearizable";
-  const DrawnKeys keys(history, groups, options.operations_max);
+  DrawnKeys keys(history, groups, options.operations_max);
   if (keys.total() == 0) return result;
   uint64_t work_left = options.work_max;
   auto try_edit = [&](Edit kind) {
@@ -241,7 +249,8 @@ Sensitivity measure_sensitivity(const History& history, const std::vector<KeyGro
       SearchOptions search_options;
       search_options.work_max = work_left;
       search_options.exhausted = options.exhausted;
-      const SearchResult found = judge(prepare(edited.history), search_options);
+      const SearchResult found = judge ? judge(prepare(edited.history), search_options)
+                                       : judge_key(edited.history, {.search = search_options}).found;
       work_left -= std::min(work_left, found.counters.work + edited.history.ops.size());
       if (found.outcome == Outcome::kUnknown) break;
       Sensitivity::Kind& count = result.kinds[static_cast<int>(kind)];

@@ -54,7 +54,7 @@ bool make_edit(const KeyHistory& key, Edit kind, Rng& rng, EditedKey& out);
 // reads say nothing.
 KeyHistory cut_at(const KeyHistory& key, Position position);
 
-// How a copy is judged; another one in tests, to see the number fall.
+// How a copy is judged; another one in tests, to see the number fall. Empty: as the key was.
 using Judge = std::function<SearchResult(const Problem&, const SearchOptions&)>;
 
 // `groups` in order of size; draws keys in proportion to their operations.

@@ -27,6 +27,12 @@ struct ShrinkLimits {
   std::function<bool()> exhausted;
 };
 
+// The limits for the n-th key of a history to be explained: the first few get most of the work.
+inline ShrinkLimits limits_for_key(ShrinkLimits limits, size_t n) {
+  if (n >= 5) limits.work_max /= 10, limits.work_max_once /= 10;
+  return limits;
+}
+
 // `event` is that of a SearchResult which proved the problem invalid.
 Core shrink(const Problem& problem, uint32_t event, const ShrinkLimits& limits = {});
 

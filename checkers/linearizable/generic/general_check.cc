@@ -2,7 +2,9 @@
 
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
+#include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/linearizable/direct/direct.h"
 #include "checkers/linearizable/generic/general_story.h"
 #include "checkers/linearizable/explain/last_order.h"
 #include "checkers/linearizable/linearizable.h"
@@ -14,14 +16,8 @@
 namespace assay::linearizable {
 namespace {
 
-constexpr size_t kPartsTold = 5;    // whose anomaly is told
-constexpr size_t kPartsShown = 20;
-
-struct PartResult {
-  SearchResult found;
-  size_t events = 0;
-  size_t unknown = 0;     // optional operations
-  bool observed = false;  // something in it need not have fitted
+struct PartResult : DirectResult {
+  bool is_direct = false;  // else the general search found it, and `found.event` counts its events
 };
 
 // What is found of the parts, by the number of their group.
@@ -56,12 +52,21 @@ class Parts {
   PartResult judge_part(size_t i) const {
     PartResult result;
     if (budget_.exhausted()) return result;
-    const GeneralProblem problem = prepare(history_, model_, groups[i]);
     GeneralSearchOptions options;
     options.exhausted = budget_.exhausted;
     options.memory_bytes_max =
         budget_.memory_bytes / 4 / static_cast<uint64_t>(std::max(1, budget_.jobs));
     options.want_order = kProveByDefault || proof_ != nullptr;
+    if (auto direct = check_directly(history_, model_, groups[i], {}, options)) {
+      result = {std::move(*direct), true};
+    } else if (!budget_.exhausted()) {
+      search(groups[i], options, result);
+    }
+    if (options.want_order) take_order(i, result.found.outcome, std::move(result.order));
+    return result;
+  }
+  void search(const PartGroup& group, const GeneralSearchOptions& options, PartResult& result) const {
+    const GeneralProblem problem = prepare(history_, model_, group);
     result.found = general_search(problem, options);
     result.events = problem.events.size();
     for (const GeneralOp& op : problem.ops) {
@@ -69,14 +74,13 @@ class Parts {
       result.observed =
           result.observed || (!op.optional && model_.tells(problem.classes[op.cls].op));
     }
-    if (options.want_order) take_order(i, problem, result.found);
+    if (options.want_order && result.found.outcome == Outcome::kValid)
+      result.order = linear_order(problem, result.found.placements);
     result.found.placements = {};
-    return result;
   }
-  void take_order(size_t i, const GeneralProblem& problem, const SearchResult& found) const {
-    if (proof_) proof_->parts[i].safety = safety_of(found.outcome);
-    if (found.outcome != Outcome::kValid) return;
-    std::vector<uint32_t> order = linear_order(problem, found.placements);
+  void take_order(size_t i, Outcome outcome, std::vector<uint32_t> order) const {
+    if (proof_) proof_->parts[i].safety = safety_of(outcome);
+    if (outcome != Outcome::kValid) return;
     const std::string wrong = replay(history_, model_, groups[i], order);
     ASSAY_CHECK(wrong.empty(), "the linearization is invalid: %s", wrong.c_str());
     if (proof_) proof_->parts[i].order = std::move(order);
@@ -101,9 +105,24 @@ std::string on_part(const ModelPart& part) {
   return name.empty() ? "" : " on " + name;
 }
 
+GeneralCore core_of(const History& history, const assay::Model& model, const PartGroup& group,
+                    const PartResult& result, const ShrinkLimits& limits) {
+  if (!result.witness.empty()) return {.ops = result.witness, .last = result.last, .cause = result.cause};
+  uint32_t event = result.found.event;
+  if (result.is_direct) {
+    const GeneralProblem problem = prepare(history, model, group);
+    const auto is_before = [&](uint32_t what) {
+      const Operation operation = history[problem.ops[what / 2].id];
+      return (what & 1 ? operation.return_position() : operation.invoke_position()) < result.last;
+    };
+    event = static_cast<uint32_t>(std::ranges::count_if(problem.events, is_before));
+  }
+  return shrink(history, model, group, event, limits);
+}
+
 Verdict tell_part(const History& history, const assay::Model& model, const PartGroup& group,
                   const PartResult& result, const ShrinkLimits& limits) {
-  const GeneralCore core = shrink(history, model, group, result.found.event, limits);
+  const GeneralCore core = core_of(history, model, group, result, limits);
   Verdict verdict{.name = named_part(model, group.part), .safety = Safety::kInvalid};
   Story story = tell(history, model, group, core);
   verdict.reason = story.anomaly + on_part(group.part);
@@ -188,9 +207,10 @@ void add_invalid_parts(const History& history, const assay::Model& model, const 
   ShrinkLimits limits{.work_max = 10'000'000, .work_max_once = 2'000'000, .exhausted = {}};
   limits.exhausted = budget.exhausted;
   std::vector<Verdict> told;
-  for (size_t i = 0; i < std::min(invalid.size(), kPartsTold); ++i) {
+  for (size_t i = 0; i < std::min(invalid.size(), kKeysExplained); ++i) {
     const size_t part = invalid[i];
-    told.push_back(tell_part(history, model, parts.groups[part], parts.results[part], limits));
+    told.push_back(tell_part(history, model, parts.groups[part], parts.results[part],
+                             limits_for_key(limits, i)));
   }
   // First what no error mapping can explain away, then what is understood most easily.
   std::stable_sort(told.begin(), told.end(), [](const Verdict& a, const Verdict& b) {
@@ -200,12 +220,6 @@ void add_invalid_parts(const History& history, const assay::Model& model, const 
     return rank(a) < rank(b);
   });
   for (Verdict& t : told) verdict.add(std::move(t));
-  for (size_t i = kPartsTold; i < std::min(invalid.size(), kPartsShown); ++i) {
-    const ModelPart& part = parts.groups[invalid[i]].part;
-    Verdict child{.name = named_part(model, part), .safety = Safety::kInvalid};
-    child.reason = "non-linearizable history" + on_part(part);
-    verdict.add(std::move(child));
-  }
   if (invalid.size() > 1) {
     verdict.facts.emplace_back("invalid keys", std::to_string(invalid.size()) + " of " +
                                                    std::to_string(parts.groups.size()));
@@ -235,14 +249,17 @@ Verdict check_model(const History& history, const Model& model, const Budget& bu
                     Proof* proof) {
   using namespace linearizable;
   Verdict verdict{.name = "linearizable"};
+  budget.on_phase(CheckPhase::kDeciding);
   Parts parts(history, model, budget, proof);
   parts.judge();
+  const std::vector<size_t> invalid = parts.with(Outcome::kInvalid);
+  budget.on_phase(invalid.empty() ? CheckPhase::kDecided : CheckPhase::kRefuted);
+  if (!invalid.empty() && !budget.explains) return {.name = verdict.name, .safety = Safety::kInvalid};
   count_parts(history, parts, verdict);
   say_conventions(history, model, verdict);
-  const std::vector<size_t> invalid = parts.with(Outcome::kInvalid);
   const std::vector<size_t> unknown = parts.with(Outcome::kUnknown);
   if (!invalid.empty()) add_invalid_parts(history, model, parts, invalid, budget, verdict);
-  for (size_t i = 0; i < std::min(unknown.size(), kPartsShown); ++i) {
+  for (size_t i = 0; i < std::min(unknown.size(), kKeysExplained); ++i) {
     verdict.add(
         unknown_part(history, model, parts.groups[unknown[i]], parts.results[unknown[i]]));
   }

@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "checkers/history/vocabulary.h"
+#include "checkers/models/registry.h"
 
 namespace assay::linearizable {
 namespace {
@@ -159,9 +160,21 @@ class Builder {
   std::vector<std::pair<Position, uint32_t>> events_;
 };
 
+// For models whose operations touch only their own key.
+std::vector<PartGroup> parts_by_key(const History& history) {
+  std::vector<PartGroup> parts;
+  for (KeyGroup& group : group_by_key(history)) {
+    const Value initial = history.header().initial_of(group.key);
+    parts.push_back({{{group.key}, initial, {initial}}, std::move(group.ids)});
+  }
+  return parts;
+}
+
 }  // namespace
 
 std::vector<PartGroup> group_by_part(const History& history, const assay::Model& model) {
+  if (&model == &set_model() || &model == &kv_model() || &model == &mutex_model())
+    return parts_by_key(history);
   Connected connected;
   std::vector<size_t> first(history.size());
   for (size_t id = 0; id < history.size(); ++id) {

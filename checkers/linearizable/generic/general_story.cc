@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/linearizable/direct/direct.h"
 #include "checkers/words.h"
 
 namespace assay::linearizable {
@@ -14,7 +15,11 @@ constexpr size_t kTextMax = 120;  // of one operation, or of one state
 std::string shortened(const std::string& text) {
   if (text.size() <= kTextMax) return text;
   constexpr size_t kHalf = kTextMax / 2 - 3;
-  return text.substr(0, kHalf) + " ... " + text.substr(text.size() - kHalf);
+  const auto boundary = [&](size_t at) {
+    while ((text[at] & 0xc0) == 0x80) --at;
+    return at;
+  };
+  return text.substr(0, boundary(kHalf)) + " ... " + text.substr(boundary(text.size() - kHalf));
 }
 
 class GeneralTeller {
@@ -95,8 +100,11 @@ class GeneralTeller {
   }
   std::string headline(const Operation& last) const {
     const std::string text = did(last);
-    if (core_.ops.size() == 1) return alone(last);
-    if (core_.ops.size() > 2 && core_.ops.size() <= kFew) return together();
+    const bool has_cause = !core_.cause.empty();
+    const std::string cause = ": " + (has_cause ? core_.cause : "no linearization explains this");
+    if (core_.ops.size() == 1) return has_cause ? text + cause : alone(last);
+    if (core_.ops.size() > 2 && core_.ops.size() <= kFew)
+      return together() + (has_cause ? "; " + core_.cause : "");
     const Operation* newest = nullptr;
     std::vector<Operation> others;
     for (uint32_t id : core_.ops) {
@@ -106,8 +114,9 @@ class GeneralTeller {
       if (other.return_position() > last.invoke_position()) continue;
       if (!newest || other.return_position() > newest->return_position()) newest = &other;
     }
-    if (newest) return text + after(*newest, last) + did(*newest) + ": no linearization explains this";
-    return text + " while " + did(others.back()) + ": no linearization explains this";
+    if (newest) return text + after(*newest, last) + did(*newest) + cause;
+    const bool is_later = others.back().invoke_position() > last.return_position();
+    return text + (is_later ? " before " : " while ") + did(others.back()) + cause;
   }
   // Of several that only together are impossible.
   std::string together() const {
@@ -221,6 +230,8 @@ class GeneralWord {
     options.work_max = work_max;
     options.exhausted = limits_.exhausted;
     const GeneralOptions weaker{.unknown = std::move(failures), .end = last_ + 1};
+    if (const auto direct = check_directly(history_, model_, group_, weaker, options))
+      return direct->found.outcome;
     return general_search(prepare(history_, model_, group_, weaker), options).outcome;
   }
 

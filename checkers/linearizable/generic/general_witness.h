@@ -24,6 +24,7 @@ struct GeneralCore {
   std::vector<std::string> states;
   Position last = 0;    // what makes it impossible; later events are not needed
   bool minimal = true;  // false: the budget ended first
+  std::string cause;    // what is wrong with the operations, where that is known
 };
 
 // `event` is that of a SearchResult which proved the problem invalid.

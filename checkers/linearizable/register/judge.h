@@ -27,6 +27,7 @@ struct KeyResult {
   // Invalid without a search: positions in the history of events of operations on the values that
   // show it (UniqueResult::suspects).
   std::vector<Position> suspects;
+  std::vector<Position> conflict;  // UniqueResult::conflict
   std::vector<uint32_t> order;  // wanted, of a valid key: positions in KeyHistory::ops
 };
 

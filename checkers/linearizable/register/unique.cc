@@ -186,12 +186,12 @@ bool Unique::sweep(const Fn& fn) const {
   std::partial_sum(until.begin(), until.end(), until.begin());
   std::vector<ValueId> by_chunk(heads_.size());
   for (ValueId head : heads_) by_chunk[until[begin(head) >> kChunkBits]++] = head;
-  std::vector<ValueId> at(1 << kChunkBits);
+  std::vector<ValueId> at(std::clamp<size_t>(std::bit_ceil(span), 64, 1 << kChunkBits));
   std::vector<uint64_t> taken(at.size() / 64);
   uint32_t i = 0;
   for (size_t chunk = 0; i < by_chunk.size(); ++chunk) {
     for (; i < until[chunk]; ++i) {
-      const Tick offset = begin(by_chunk[i]) % at.size();
+      const Tick offset = begin(by_chunk[i]) & (at.size() - 1);
       at[offset] = by_chunk[i];
       taken[offset / 64] |= uint64_t{1} << offset % 64;
     }
@@ -381,7 +381,11 @@ void Unique::suspect_producer(ValueId v) {
 
 // The clues are of values in their order on one chain.
 bool Unique::fail(std::vector<Clue> clues) {
-  for (const Clue& clue : clues) suspect(clue.tick);
+  for (const Clue& clue : clues) {
+    suspect(clue.tick);
+    if (clue.tick >= kFirstTick && clue.tick != kNever32)
+      result_.conflict.push_back(clue.tick - kFirstTick);
+  }
   suspect_path(clues.front().value, clues.back().value);
   return false;
 }

@@ -35,6 +35,9 @@ struct UniqueResult {
   // Invalid: history positions of events of operations that are impossible together, where a cas
   // among them whose expected value none of them makes, though somebody does, is taken for a write.
   std::vector<Position> suspects;
+  // The few of them whose real-time order is the contradiction, if it is one of order. In one
+  // block, they are a call and a return that came before it but belongs after it.
+  std::vector<Position> conflict;
   // Failed cas that observed: all of them; those that fit always; those that narrowed an interval
   // or could not be; those left to the order tried.
   uint64_t mismatches = 0, always = 0, forced = 0, left = 0;

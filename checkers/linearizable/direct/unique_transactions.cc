@@ -1,0 +1,307 @@
+// Transactions on registers where no value is written twice to one register. The problem stays
+// NP-complete, but each read names the version that it saw, which makes a depth-first search cheap:
+//
+//   - A version can be overwritten only after all its readers, so the set of placed transactions
+//     determines every version that still matters (Biswas and Enea, OOPSLA 2019). Failed sets are
+//     remembered.
+//   - A transaction whose writes nobody reads is placed as soon as it fits. Moving it forward in a
+//     linearization changes no read, so this never needs to be undone for another choice.
+#include <algorithm>
+#include <span>
+#include <unordered_set>
+
+#include "checkers/linearizable/direct/direct_part.h"
+#include "checkers/linearizable/value_numbers.h"
+
+namespace assay::linearizable {
+namespace {
+
+struct Access {
+  uint32_t reg;
+  uint32_t version;
+  uint32_t replaced = 0;    // of a placed write
+  bool also_reads = false;  // of a write: the transaction first reads the register
+};
+
+struct Txn {
+  uint32_t id;
+  Position call, ret;
+  uint32_t first_read, first_write, end;  // in the list of accesses
+  Position due = 0;                       // its first return, or that of a reader of its writes
+  bool is_read_from = false;
+};
+
+struct Transactions {
+  std::vector<Txn> txns;  // in order of invocation
+  std::vector<Access> accesses;
+  std::vector<uint32_t> initial;  // the first version of each register
+  std::vector<uint32_t> readers;  // by version
+  bool observed = false;
+};
+
+class TransactionReader {
+ public:
+  explicit TransactionReader(const DirectPart& part) : part_(part) {}
+
+  std::optional<Transactions> read() {
+    all_.txns.reserve(part_.key.ops.size());
+    all_.accesses.reserve(3 * part_.key.ops.size());
+    for (size_t i = 0; i < part_.key.ops.size(); ++i)
+      if (!take(part_.key.ops[i], part_.operation(i))) return std::nullopt;
+    link_readers();
+    std::erase_if(all_.txns, [](const Txn& txn) {
+      return txn.first_read == txn.end || (txn.ret == kOpen && !txn.is_read_from);
+    });
+    return std::move(all_);
+  }
+
+ private:
+  static constexpr uint32_t kNobody = UINT32_MAX, kInitially = UINT32_MAX - 1;
+  struct Register {
+    ValueNumbers values;
+    std::vector<uint32_t> versions;  // by value
+  };
+
+  bool take(const KeyOp& op, const Operation& operation) {
+    const auto first = static_cast<uint32_t>(all_.accesses.size());
+    writes_.clear();
+    const bool ok = op.type == OpType::kOk;
+    if (operation.f() != f::txn) {
+      const bool is_read = op.f == Call::kRead;
+      if (!step(is_read, operation.key(), is_read ? operation.result() : operation.argument(),
+                first))
+        return false;
+    } else {
+      const Value result = ok ? operation.result() : Value();
+      const Value steps = result.is_null() ? operation.argument() : result;
+      for (const Value& each : steps.as_array()) {
+        const Value::Array& parts = each.as_array();
+        const bool is_read = parts[0].as_text()[0] == 'r';
+        if (is_read && (!ok || (parts[2].is_null() && !null_is_value_))) continue;
+        if (!step(is_read, parts[1], parts[2], first)) return false;
+      }
+    }
+    if (writes_.empty() && !reads_claimed_) all_.accesses.resize(first);
+    const auto first_write = static_cast<uint32_t>(all_.accesses.size());
+    all_.observed = all_.observed || first_write > first;
+    all_.accesses.insert(all_.accesses.end(), writes_.begin(), writes_.end());
+    all_.txns.push_back({op.id, op.call, op.ret, first, first_write,
+                         static_cast<uint32_t>(all_.accesses.size()), op.ret});
+    return true;
+  }
+
+  // False for what is left to the general search: a repeated value, or a transaction that
+  // contradicts itself.
+  bool step(bool is_read, const Value& name, const Value& value, uint32_t first_read) {
+    const std::optional<uint32_t> reg = register_of(name);
+    if (!reg) return false;
+    const uint32_t version = version_of(*reg, value);
+    const auto reads = std::span(all_.accesses).subspan(first_read);
+    const auto read = std::ranges::find(reads, *reg, &Access::reg);
+    const auto written = std::ranges::find(writes_, *reg, &Access::reg);
+    if (is_read) {
+      if (written != writes_.end()) return written->version == version && (all_.observed = true);
+      if (read != reads.end()) return read->version == version;
+      all_.accesses.push_back({*reg, version});
+      return true;
+    }
+    if (writers_[version] != kNobody) return false;
+    writers_[version] = static_cast<uint32_t>(all_.txns.size());
+    if (written != writes_.end()) {
+      written->version = version;  // no other transaction can read the earlier one
+    } else {
+      writes_.push_back({.reg = *reg, .version = version, .also_reads = read != reads.end()});
+    }
+    return true;
+  }
+
+  std::optional<uint32_t> register_of(const Value& name) {
+    const uint32_t reg = names_.id(name);
+    if (reg < registers_.size()) return reg;
+    const Symbol text = name.is_string() ? name.as_symbol() : Symbol(name.normalized().to_json());
+    if (!texts_.insert(text).second) return std::nullopt;  // 1 and "1" are one register
+    registers_.emplace_back();
+    all_.initial.push_back(version_of(reg, part_.history.header().initial_of(text)));
+    writers_[all_.initial.back()] = kInitially;
+    return reg;
+  }
+
+  uint32_t version_of(uint32_t reg, const Value& value) {
+    Register& known = registers_[reg];
+    const ValueId number = known.values.id(value);
+    if (number == known.versions.size()) {
+      known.versions.push_back(static_cast<uint32_t>(writers_.size()));
+      writers_.push_back(kNobody);
+    }
+    return known.versions[number];
+  }
+
+  void link_readers() {
+    all_.readers.resize(writers_.size());
+    for (const Txn& reader : all_.txns) {
+      for (uint32_t i = reader.first_read; i < reader.first_write; ++i) {
+        const uint32_t version = all_.accesses[i].version;
+        ++all_.readers[version];
+        if (writers_[version] >= kInitially) continue;
+        Txn& writer = all_.txns[writers_[version]];
+        writer.is_read_from = true;
+        writer.due = std::min(writer.due, reader.ret);
+      }
+    }
+  }
+
+  const DirectPart& part_;
+  const bool null_is_value_ = part_.history.header().null_read_is_value;
+  const bool reads_claimed_ = judges_reads(part_.history);
+  Transactions all_;
+  ValueNumbers names_;
+  std::unordered_set<Symbol> texts_;
+  std::vector<Register> registers_;
+  std::vector<uint32_t> writers_;  // by version
+  std::vector<Access> writes_;     // of the current transaction
+};
+
+class TransactionSearch {
+ public:
+  TransactionSearch(Transactions all, const SearchOptions& options)
+      : all_(std::move(all)),
+        options_(options),
+        size_(static_cast<uint32_t>(all_.txns.size())),
+        current_(all_.initial),
+        next_(size_ + 1),
+        previous_(size_ + 1) {
+    for (uint32_t t = 0; t <= size_; ++t) {
+      next_[t] = t == size_ ? 0 : t + 1;
+      previous_[t] = t == 0 ? size_ : t - 1;
+    }
+    path_.reserve(size_);
+  }
+
+  std::optional<DirectResult> run() {
+    // Far more than valid histories need; the general search copes better with the rest.
+    const uint64_t nodes_max = std::min(options_.work_max, 400 * uint64_t{size_} + 100'000);
+    DirectResult result{.found = {.stage = Stage::kFull}, .observed = all_.observed};
+    for (uint64_t& nodes = result.found.counters.nodes; path_.size() < size_;) {
+      if (++nodes > nodes_max || failed_bytes_ > options_.memory_bytes_max) return std::nullopt;
+      if (nodes % 4096 == 0 && options_.exhausted && options_.exhausted()) return std::nullopt;
+      result.last = std::max(result.last, find_pending());
+      if (advance() || backtrack()) continue;
+      result.found.outcome = Outcome::kInvalid;
+      return result;
+    }
+    result.found.outcome = Outcome::kValid;
+    if (options_.want_order)
+      for (const Step& step : path_) result.order.push_back(all_.txns[step.txn].id);
+    return result;
+  }
+
+ private:
+  struct Step {
+    uint32_t txn;
+    bool is_choice;
+  };
+  struct SetHash {
+    size_t operator()(const std::vector<uint32_t>& set) const { return state_hash(set); }
+  };
+
+  std::span<Access> accesses(uint32_t from, uint32_t to) {
+    return std::span(all_.accesses).subspan(from, to - from);
+  }
+
+  // Collects the unplaced transactions that were invoked before the first return of one of them,
+  // and gives that return. They identify the set of placed transactions.
+  Position find_pending() {
+    pending_.clear();
+    Position deadline = kOpen;
+    for (uint32_t t = next_[size_]; t != size_ && all_.txns[t].call < deadline; t = next_[t]) {
+      pending_.push_back(t);
+      deadline = std::min(deadline, all_.txns[t].ret);
+    }
+    return deadline;
+  }
+
+  bool fits(const Txn& txn) {
+    for (const Access& read : accesses(txn.first_read, txn.first_write))
+      if (current_[read.reg] != read.version) return false;
+    for (const Access& write : accesses(txn.first_write, txn.end))
+      if (all_.readers[current_[write.reg]] != uint32_t{write.also_reads}) return false;
+    return true;
+  }
+
+  bool advance() {
+    for (const uint32_t t : pending_) {
+      if (all_.txns[t].is_read_from || !fits(all_.txns[t])) continue;
+      place({t, false});
+      return true;
+    }
+    return !failed_.contains(pending_) && choose_after(std::nullopt);
+  }
+
+  // Places the most urgent transaction that fits, among those less urgent than `tried`.
+  bool choose_after(std::optional<uint32_t> tried) {
+    const auto urgency = [this](uint32_t t) { return std::pair(all_.txns[t].due, t); };
+    std::optional<uint32_t> best;
+    for (const uint32_t t : pending_) {
+      if ((tried && urgency(t) <= urgency(*tried)) || (best && urgency(*best) < urgency(t)))
+        continue;
+      if (fits(all_.txns[t])) best = t;
+    }
+    if (best) place({*best, true});
+    return best.has_value();
+  }
+
+  bool backtrack() {
+    while (!path_.empty()) {
+      const Step step = unplace();
+      if (!step.is_choice) continue;
+      find_pending();
+      if (choose_after(step.txn)) return true;
+      failed_.insert(pending_);
+      failed_bytes_ += 96 + 4 * pending_.size();
+    }
+    return false;
+  }
+
+  void place(Step step) {
+    const Txn& txn = all_.txns[step.txn];
+    for (const Access& read : accesses(txn.first_read, txn.first_write))
+      --all_.readers[read.version];
+    for (Access& write : accesses(txn.first_write, txn.end))
+      write.replaced = std::exchange(current_[write.reg], write.version);
+    next_[previous_[step.txn]] = next_[step.txn];
+    previous_[next_[step.txn]] = previous_[step.txn];
+    path_.push_back(step);
+  }
+
+  Step unplace() {
+    const Step step = path_.back();
+    path_.pop_back();
+    const Txn& txn = all_.txns[step.txn];
+    for (const Access& read : accesses(txn.first_read, txn.first_write))
+      ++all_.readers[read.version];
+    for (const Access& write : accesses(txn.first_write, txn.end))
+      current_[write.reg] = write.replaced;
+    next_[previous_[step.txn]] = previous_[next_[step.txn]] = step.txn;
+    return step;
+  }
+
+  Transactions all_;  // `readers` counts the unplaced ones
+  const SearchOptions& options_;
+  const uint32_t size_;
+  std::vector<uint32_t> current_;          // the version of each register
+  std::vector<uint32_t> next_, previous_;  // a ring of the unplaced transactions, through size_
+  std::vector<Step> path_;
+  std::vector<uint32_t> pending_;
+  std::unordered_set<std::vector<uint32_t>, SetHash> failed_;
+  uint64_t failed_bytes_ = 0;
+};
+
+}  // namespace
+
+std::optional<DirectResult> check_unique_transactions(DirectPart& part) {
+  std::optional<Transactions> all = TransactionReader(part).read();
+  if (!all) return std::nullopt;
+  return TransactionSearch(std::move(*all), part.options).run();
+}
+
+}  // namespace assay::linearizable
