@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "checkers/linearizable/register/key_history.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
 
@@ -15,6 +16,10 @@ bool has_call(const Model& model, Symbol f) {
                      [&](const ModelCall& call) { return call.f == f.text(); });
 }
 
+bool has_calls(const Model& model, const std::vector<Symbol>& fs) {
+  return std::all_of(fs.begin(), fs.end(), [&](Symbol f) { return has_call(model, f); });
+}
+
 bool is_register(const Model* model) {
   return model == &register_model() || model == &cas_register_model();
 }
@@ -23,15 +28,6 @@ std::string quoted(Symbol name) {
   std::string out;
   append_json_string(out, name.text());
   return out;
-}
-
-std::vector<Symbol> calls_of(const History& history) {
-  std::vector<Symbol> fs;
-  for (size_t id = 0; id < history.size(); ++id) {
-    const Symbol f = history[id].f();
-    if (std::find(fs.begin(), fs.end(), f) == fs.end()) fs.push_back(f);
-  }
-  return fs;
 }
 
 Result<void> initial_fits(const HistoryHeader& header, const Model& model) {
@@ -56,15 +52,15 @@ Result<void> operations_fit(const History& history, const Model& model) {
   }
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation operation = history[id];
-    const std::string f(operation.f().text());
+    const auto f = [&] { return std::string(operation.f().text()); };
     if (std::find(known.begin(), known.end(), operation.f()) == known.end()) {
       return history.error_at(operation, "the model " + std::string(model.name()) + " supports " +
-                                             listed(words) + ", not " + f);
+                                             listed(words) + ", not " + f());
     }
     if (const std::string wrong = model.wrong(operation); !wrong.empty())
-      return history.error_at(operation, f + " " + wrong);
+      return history.error_at(operation, f() + " " + wrong);
     if (const std::string wrong = model.wrong_answer(operation); !wrong.empty())
-      return history.error_at_answer(operation, f + " " + wrong);
+      return history.error_at_answer(operation, f() + " " + wrong);
   }
   return {};
 }
@@ -114,6 +110,57 @@ Result<std::vector<Symbol>> initials_of_nothing(const History& history, const Mo
       quoted(missing[0]));
 }
 
+void use_model_names(History& history) {
+  using Renaming = std::pair<std::string_view, std::string_view>;
+  constexpr Renaming kSynonyms[] = {{"get", "read"},   {"r", "read"},      {"put", "write"},
+                                    {"set", "write"},  {"w", "write"},     {"del", "delete"},
+                                    {"read", "get"},   {"r", "get"},       {"write", "put"},
+                                    {"set", "put"},    {"w", "put"},       {"lock", "acquire"},
+                                    {"unlock", "release"}};
+  if (!history.header().checkers.empty()) return;
+  const std::string& named = history.header().model;
+  std::vector<const Model*> models = all_models();
+  if (!named.empty()) std::erase_if(models, [&](const Model* m) { return m != find_model(named); });
+  const std::vector<Symbol> fs = history.operation_names();
+  if (std::ranges::any_of(models, [&](const Model* m) { return has_calls(*m, fs); })) return;
+  for (const Model* model : models) {
+    std::vector<Symbol> renamed = fs;
+    for (const auto& [from, to] : kSynonyms) {
+      if (has_call(*model, Symbol(to))) std::ranges::replace(renamed, Symbol(from), Symbol(to));
+    }
+    if (!has_calls(*model, renamed)) continue;
+    for (size_t i = 0; i < fs.size(); ++i) history.rename_operations(fs[i], renamed[i]);
+    return;
+  }
+}
+
+Error no_model_fits(const History& history) {
+  std::string hint = "; name one with --model (" + model_names() + ")";
+  std::vector<std::string> names;
+  std::vector<Symbol> seen;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Symbol f = history[id].f();
+    if (std::ranges::count(seen, f) > 0) continue;
+    seen.push_back(f);
+    names.push_back(quoted(f).substr(0, 60));
+    if (std::ranges::any_of(all_models(), [&](const Model* m) { return has_calls(*m, seen); })) continue;
+    return history.error_at(history[id], "no model fits: none has the operation" +
+                                             std::string(names.size() > 1 ? "s " : " ") +
+                                             listed(names) + hint);
+  }
+  if (auto fit = linearizable::can_judge(history); !fit && has_calls(cas_register_model(), seen))
+    return fit.error();
+  for (const Model* model : all_models()) {
+    if (!has_calls(*model, seen)) continue;
+    Result<void> fit = operations_fit(history, *model);
+    if (fit) continue;
+    fit.error().message += ", so the model " + std::string(model->name()) +
+                           " does not apply, and no model fits" + hint;
+    return fit.error();
+  }
+  return input_error("no model fits" + hint);
+}
+
 Result<const Model*> general_model_of(const History& history) {
   const std::string& name = history.header().model;
   if (!name.empty()) {
@@ -123,12 +170,9 @@ Result<const Model*> general_model_of(const History& history) {
     }
     return is_register(model) ? nullptr : model;
   }
-  const std::vector<Symbol> fs = calls_of(history);
   std::vector<const Model*> able;
   for (const Model* model : all_models()) {
-    const bool all = std::all_of(fs.begin(), fs.end(),
-                                 [&](Symbol f) { return has_call(*model, f); });
-    if (!all) continue;
+    if (!has_calls(*model, history.operation_names())) continue;
     if (is_register(model)) return nullptr;
     if (operations_fit(history, *model)) able.push_back(model);
   }

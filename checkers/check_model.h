@@ -35,6 +35,13 @@ Result<void> keys_fit(const History& history, const Model* model);
 // nullptr: the names are the keys.
 Result<std::vector<Symbol>> initials_of_nothing(const History& history, const Model* model);
 
+// Renames operations to the words of a model, if that makes one fit where none did: `get` and `put`
+// beside `cas` become `read` and `write`.
+void use_model_names(History& history);
+
+// The input error for a history that names no model, when none has its operations.
+Error no_model_fits(const History& history);
+
 // The model that the header names, or that the operations can only belong to; nullptr for those of
 // registers, which have a check of their own, and where no model has them.
 Result<const Model*> general_model_of(const History& history);

@@ -110,18 +110,18 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
     run.add({.name = "end", .safety = Safety::kUnknown, .reason = why});
   }
   std::vector<Verdict> verdicts;
-  for (const Checker* checker : selection->required) {
-    verdicts.push_back(proof ? checker->check_and_prove(history, budget, *proof)
-                             : checker->check(history, budget));
-  }
-  for (const Checker* checker : selection->extra) {
-    Verdict verdict = checker->check(history, budget);
-    if (verdict.word() == Word::kVacuous) {
+  const auto take = [&](Verdict verdict, bool may_be_vacuous) {
+    if (may_be_vacuous && verdict.word() == Word::kVacuous) {
       run.facts.emplace_back(fact::kNotTested, verdict.name + ": " + verdict.reason);
     } else {
       verdicts.push_back(std::move(verdict));
     }
+  };
+  for (const Checker* checker : selection->required) {
+    take(proof ? checker->check_and_prove(history, budget, *proof) : checker->check(history, budget),
+         std::ranges::count(selection->optional, checker) > 0);
   }
+  for (const Checker* checker : selection->extra) take(checker->check(history, budget), true);
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
   if (read_claim(history.header()) == "sequential" && !run.find("sequential"))

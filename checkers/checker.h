@@ -65,12 +65,18 @@ struct Verdict {
   const Verdict* worst() const;  // the deepest node that decides the word; itself for valid
 };
 
+// The search for a verdict, as opposed to the validation before it and the explanation after it.
+enum class CheckPhase : uint8_t { kDeciding, kDecided, kRefuted };
+
 struct Budget {
   // True when the time is up or the user has interrupted; polled often, from any of the checker's
   // threads at once. The clock is the caller's.
   std::function<bool()> exhausted = [] { return false; };
   uint64_t memory_bytes = 4ull << 30;
   int jobs = 1;  // threads that a checker may use
+  bool explains = true;  // false: only the verdict is wanted, and witnesses may be left out
+  // Called by the checker of the history's model, on the caller's thread.
+  std::function<void(CheckPhase)> on_phase = [](CheckPhase) {};
 };
 
 struct Proof;  // checkers/linearizable/proof.h

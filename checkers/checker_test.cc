@@ -96,7 +96,7 @@ TEST(CheckHistory, NamesThatAreNotThereAndOperationsNotJudgedAreInputErrors) {
   ASSERT_FALSE(unknown);
   EXPECT_EQ(unknown.error().fault, Fault::kInput);
   EXPECT_THAT(unknown.error().message, HasSubstr("there is no checker linearisable"));
-  EXPECT_THAT(unknown.error().message, HasSubstr("linearizable, version-order, one-history"));
+  EXPECT_THAT(unknown.error().message, HasSubstr("linearizable, counter, set-elements, version-order"));
   const auto txn = check_history(history, {}, Budget{});
   ASSERT_FALSE(txn);
   EXPECT_EQ(txn.error().fault, Fault::kInput);
@@ -159,7 +159,11 @@ class EveryChecker : public testing::TestWithParam<const Checker*> {
     const Checker& checker = *GetParam();
     Verdict verdict{.name = std::string(checker.name())};
     // What it does not accept never reaches it.
-    if (checker.accepts(history)) verdict = checker.check(history, Budget{});
+    if (const auto accepted = checker.accepts(history)) {
+      verdict = checker.check(history, Budget{});
+    } else {
+      verdict.reason = accepted.error().message;
+    }
     EXPECT_EQ(verdict.name, checker.name());
     return verdict;
   }

@@ -22,6 +22,8 @@ inline constexpr std::string_view kMissing = "missing";
 inline constexpr std::string_view kRemedy = "remedy";
 // An assumption about the history ("an ok read of null is a value").
 inline constexpr std::string_view kConvention = "convention";
+// Of an invalid verdict: the options of `assay check` with which it is valid ("--initial 0").
+inline constexpr std::string_view kValidWith = "valid with";
 // Of an invalid verdict: on whose word it rests ("independent of your error mapping").
 inline constexpr std::string_view kRestsOn = "rests on";
 // … and which weaker promises the history keeps all the same, or breaks too ("monotonic reads hold:

@@ -7,8 +7,6 @@
 namespace assay {
 namespace {
 
-constexpr size_t kTold = 5;
-
 std::string whose_word(const History& history, const std::vector<KeyEvent>& events) {
   const auto refused = std::find_if(events.begin(), events.end(), [](const KeyEvent& event) {
     return event.type == OpType::kFail;
@@ -22,11 +20,11 @@ std::string whose_word(const History& history, const std::vector<KeyEvent>& even
 }  // namespace
 
 void Findings::add(Symbol key, Finding finding) {
-  if (++count_ > kTold) {
+  if (++count_ > kKeysExplained) {
     verdict_.safety = std::max(verdict_.safety, Safety::kInvalid);
     return;
   }
-  Verdict child{.name = key.empty() ? "register" : std::string(key.text()),
+  Verdict child{.name = key.empty() ? unkeyed_ : std::string(key.text()),
                 .safety = Safety::kInvalid};
   child.reason = finding.anomaly + (key.empty() ? "" : " on " + std::string(key.text()));
   Witness witness;
@@ -40,7 +38,12 @@ void Findings::add(Symbol key, Finding finding) {
     witness.lines.push_back(sentence_of(history_, event));
   }
   for (std::string& line : finding.more) witness.lines.push_back(std::move(line));
-  const std::string word = whose_word(history_, finding.events);
+  std::sort(finding.operations.begin(), finding.operations.end());
+  witness.operations.insert(witness.operations.end(), finding.operations.begin(),
+                            finding.operations.end());
+  const std::string word = finding.assumes_failures
+                               ? "assumes that failed operations had no effect"
+                               : whose_word(history_, finding.events);
   witness.lines.push_back(word);
   child.facts.emplace_back(fact::kRestsOn, word);
   child.witness = std::move(witness);
@@ -69,8 +72,7 @@ std::string author_text(const Operation& operation) {
 }
 
 bool changes_in_other_words(const History& history) {
-  for (size_t id = 0; id < history.size(); ++id) {
-    const Symbol f = history[id].f();
+  for (const Symbol f : history.operation_names()) {
     if (!has_key_events(f) && !leaves_keys_alone(f)) return true;
   }
   return false;

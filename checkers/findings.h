@@ -11,18 +11,25 @@
 
 namespace assay {
 
+// A checker's verdict lists this many invalid keys, each with a witness, and counts the rest.
+inline constexpr size_t kKeysExplained = 20;
+
 // An anomaly of one key (or account, name, node): the events that show it.
 struct Finding {
   std::string anomaly;   // "lost update"
   std::string headline;  // the first line of the witness: says it all
   std::vector<KeyEvent> events;
   std::vector<std::string> more;  // further lines of the witness
+  std::vector<uint32_t> operations;  // of the witness, where key events cannot describe them
+  bool assumes_failures = false;     // it holds only if failed operations had no effect
 };
 
 // Adds a child per invalid key to the verdict; the first few are told.
 class Findings {
  public:
-  Findings(const History& history, Verdict& verdict) : history_(history), verdict_(verdict) {}
+  // `unkeyed` names the child of a history without keys.
+  Findings(const History& history, Verdict& verdict, std::string unkeyed = "register")
+      : history_(history), verdict_(verdict), unkeyed_(std::move(unkeyed)) {}
   void add(Symbol key, Finding finding);
   // After the last: how many keys are invalid.
   void conclude();
@@ -31,6 +38,7 @@ class Findings {
  private:
   const History& history_;
   Verdict& verdict_;
+  std::string unkeyed_;
   size_t count_ = 0;
 };
 

@@ -6,6 +6,8 @@
 
 #define ASSAY_CHECKERS(X) \
   X(linearizable)         \
+  X(counter)              \
+  X(set_elements)         \
   X(version_order)        \
   X(one_history)          \
   X(update_chain)         \

@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/invariants/invariant_model.h"
 #include "checkers/key_events.h"
 #include "checkers/words.h"
 
@@ -91,6 +92,12 @@ Result<CheckerSelection> select_checkers(const History& history,
     if (auto accepted = checker->accepts(history); !accepted) return accepted.error();
   }
   if (!names.empty()) return selection;
+  // Without a workload, only the check of the model says whether anything was tested.
+  if (named.empty() && header.workload.empty() && !invariant_model_of(history)) {
+    selection.optional = selection.required;
+    std::erase(selection.optional, find_checker("linearizable"));
+    std::erase(selection.optional, find_checker("non-vacuity"));
+  }
 
   const auto extra_names = extra_checker_names(header);
   if (!extra_names) return extra_names.error();

@@ -15,7 +15,8 @@ namespace assay {
 struct CheckerSelection {
   std::vector<const Checker*> required;
   std::vector<const Checker*> extra;
-  std::vector<std::string> unchecked;  // one sentence for each gap in what they check
+  std::vector<const Checker*> optional;  // those of `required` that nobody asked for by name
+  std::vector<std::string> unchecked;    // one sentence for each gap in what they check
 };
 
 // Only checkers that apply are selected. Non-empty `names` replace both lists of the header. An

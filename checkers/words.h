@@ -12,7 +12,7 @@ namespace assay {
 inline std::string grouped(int64_t n) {
   std::string digits = std::to_string(n);
   const size_t first = digits[0] == '-' ? 1 : 0;
-  for (size_t i = digits.size(); i > first + 3;) digits.insert(i -= 3, ",");
+  for (size_t i = digits.size(); i > first + 3;) digits.insert(i -= 3, 1, ',');
   return digits;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <unordered_map>
 
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -71,13 +72,16 @@ class Stats : public Checker {
     Table by_f, by_node;
     std::map<std::string, int64_t> errors;
     int64_t ok = 0;
+    std::unordered_map<Symbol, Outcomes> of_f, of_node;
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
-      by_f[std::string(operation.f().text())].add(operation);
-      if (!operation.node().empty()) by_node[std::string(operation.node().text())].add(operation);
+      of_f[operation.f()].add(operation);
+      if (!operation.node().empty()) of_node[operation.node()].add(operation);
       if (!operation.error_class().empty()) ++errors[std::string(operation.error_class().text())];
       ok += operation.type() == OpType::kOk;
     }
+    for (auto& [name, outcomes] : of_f) by_f.emplace(name.text(), std::move(outcomes));
+    for (auto& [name, outcomes] : of_node) by_node.emplace(name.text(), std::move(outcomes));
     verdict.reason = counted(history.size(), "operation", "operations") + ", " +
                      std::to_string(ok) + " of them ok";
     for (const auto& [name, outcomes] : by_f) {

@@ -13,6 +13,7 @@
 
 #include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/invariants/invariant_model.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
@@ -129,10 +130,14 @@ class Bank : public Checker {
     return "every read of all accounts returns the same total balance";
   }
   bool applies(const History& history) const override {
-    return history.header().raw["total"].is_int();
+    const auto model = invariant_model_of(history);
+    return model ? model == InvariantModel::kBank : history.header().raw["total"].is_int();
   }
-  Result<void> accepts(const History& history) const override { return key_events_fit(history); }
+  Result<void> accepts(const History& history) const override {
+    return has_transfers(history) ? transfers_fit(history) : key_events_fit(history);
+  }
   Verdict check(const History& history, const Budget& budget) const override {
+    if (has_transfers(history)) return check_transfers(history, budget);
     Verdict verdict{.name = "bank"};
     const Accounts accounts(history.header());
     SetUp set_up(history);
@@ -170,6 +175,9 @@ class Bank : public Checker {
   }
 
  private:
+  static bool has_transfers(const History& history) {
+    return invariant_model_of(history) == InvariantModel::kBank;
+  }
   static void tell(const History& history, const Operation& op, int64_t sum, const Accounts& accounts,
                    Verdict& verdict) {
     verdict.safety = Safety::kInvalid;

@@ -192,7 +192,7 @@ TEST(Models, EachAcceptsWhatItShouldAndRejectsWhatItMust) {
        "0 invoke put k \"a\"\n0 ok put k \"a\"\n0 invoke append k \"b\"\n0 ok append k \"b\"\n"
        "1 invoke get k\n1 ok get k \"a\"\n",
        "non-linearizable get on k",
-       "p1 got \"a\", 1 ms after p0 appended \"b\", but no operation changed the state from \"ab\""},
+       "p0 appended \"b\" and p1 got \"a\"; the value lacks \"b\""},
       {"mutex",
        "0 invoke acquire\n0 ok acquire\n0 invoke release\n1 invoke acquire\n1 ok acquire\n"
        "0 info release\n",
@@ -204,7 +204,7 @@ TEST(Models, EachAcceptsWhatItShouldAndRejectsWhatItMust) {
       {"set", "0 invoke add 1\n0 ok add 1\n1 invoke add 2\n0 invoke read\n0 ok read [2,1]\n", "", ""},
       {"set", "0 invoke add 1\n0 ok add 1\n0 invoke read\n0 ok read []\n",
        "non-linearizable set read",
-       "p0 read [], 1 ms after p0 added 1, but no operation changed the state from [1]"},
+       "p0 read [], 1 ms after p0 added 1: the result lacks 1"},
       {"multi-register",
        "0 invoke txn [[\"write\",\"x\",1],[\"write\",\"y\",1]]\n"
        "1 invoke txn [[\"read\",\"y\",null],[\"read\",\"x\",null]]\n"

@@ -1,5 +1,7 @@
 #include "checkers/models/registry.h"
 
+#include "checkers/invariants/invariant_model.h"
+
 namespace assay {
 
 // register and cas-register have a search of their own (checkers/linearizable/register/search.h); the tests
@@ -14,6 +16,7 @@ const std::vector<const Model*>& all_models() {
 }
 
 const Model* find_model(std::string_view name) {
+  if (name == "linearizable-set") return &set_model();  // `set` differs in Jepsen's files
   for (const Model* model : all_models()) {
     if (model->name() == name) return model;
   }
@@ -25,6 +28,8 @@ std::string model_names() {
   for (const Model* model : all_models()) {
     names += (names.empty() ? "" : ", ") + std::string(model->name());
   }
+  names += ", linearizable-set";
+  for (const InvariantModelInfo& model : invariant_models()) names += ", " + std::string(model.name);
   return names;
 }
 

@@ -14,6 +14,8 @@
 
 #include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/linearizable/interner.h"
+#include "checkers/linearizable/register/key_history.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
@@ -127,6 +129,48 @@ std::unordered_map<Symbol, std::vector<KeyEvent>> shown_by_watches(const History
   return shown;
 }
 
+// Whether each read of a register certainly has an origin. Far cheaper than key events.
+bool is_clean(const History& history, const linearizable::KeyGroup& group, int64_t& seen,
+              int64_t& failed) {
+  linearizable::Interner values(group.ids.size());
+  std::vector<Position> first_call;  // by value
+  std::vector<std::pair<Scalar, Position>> early;  // reads of values that had no write yet
+  for (const uint32_t id : group.ids) {
+    const linearizable::KeyOp op = linearizable::key_op(history[id]);
+    if (op.may_produce()) {
+      if (values.id(op.produced()) == first_call.size()) first_call.push_back(op.call);
+    } else if (op.f != linearizable::Call::kRead) {
+      ++failed;
+      if (!history[id].revision().none()) return false;
+    } else if (op.value != Scalar{}) {
+      ++seen;
+      if (values.find(op.value) == values.kNone) early.emplace_back(op.value, op.ret);
+    }
+  }
+  return std::ranges::all_of(early, [&](const auto& read) {
+    const auto value = values.find(read.first);
+    return value != values.kNone && first_call[value] < read.second;
+  });
+}
+
+// The events of the keys that need a closer look; the counts of the others are added.
+KeyEvents suspect_keys(const History& history, const Budget& budget, int64_t& seen,
+                       int64_t& failed) {
+  if (!linearizable::can_judge(history)) return KeyEvents(history);
+  std::unordered_set<Symbol> keys;
+  for (const linearizable::KeyGroup& group : linearizable::group_by_key(history)) {
+    int64_t key_seen = 0, key_failed = 0;
+    if (!budget.exhausted() && is_clean(history, group, key_seen, key_failed)) {
+      seen += key_seen;
+      failed += key_failed;
+    } else {
+      keys.insert(group.key);
+    }
+  }
+  static const History kEmpty;
+  return {keys.empty() ? kEmpty : history, keys};
+}
+
 class DirtyReads : public Checker {
  public:
   std::string_view name() const override { return "dirty-reads"; }
@@ -150,7 +194,7 @@ class DirtyReads : public Checker {
     Findings findings(history, verdict);
     int64_t seen = 0, failed = 0;
     auto shown = shown_by_watches(history);
-    each_key(KeyEvents(history), budget, verdict, [&](const KeyTrack& track) {
+    each_key(suspect_keys(history, budget, seen, failed), budget, verdict, [&](const KeyTrack& track) {
       const Key key(history, track);
       std::optional<Finding> found;
       const auto look = [&](const KeyEvent& event) {

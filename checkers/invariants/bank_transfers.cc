@@ -1,0 +1,110 @@
+// Jepsen's bank workload: `transfer` operations, and reads that return each account's balance. A
+// history does not hold the test's parameters. The total is the header's `total`, or else that of
+// the first read; the accounts are those of the first read and of the transfers.
+#include <algorithm>
+#include <unordered_set>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/independent_keys.h"
+#include "checkers/invariants/invariant_model.h"
+
+namespace assay {
+namespace {
+
+const Value::Object& balances_in(const Value& result) {
+  static const Value::Object kNone;
+  return result.is_object() ? result.as_object() : kNone;
+}
+
+class Ledger {
+ public:
+  Ledger(const History& history, const linearizable::KeyGroup& key)
+      : allows_negative_(history.header().raw.bool_or("negative_balances", false)) {
+    for (const uint32_t id : key.ids) {
+      const Operation op = history[id];
+      if (is_observation(history, op)) reads.push_back(op);
+      if (op.f() == f::read) continue;
+      const Value transfer = op.argument();
+      for (const char* side : {"from", "to"}) accounts_.insert(key_named(transfer[side]));
+    }
+    if (reads.empty()) return;
+    std::ranges::sort(reads, {}, &Operation::return_position);
+    const Value first = reads[0].result();
+    for (const auto& [account, balance] : balances_in(first)) accounts_.insert(account);
+    const Value& total = history.header().raw["total"];
+    total_is_given_ = total.is_int();
+    total_ = total_is_given_ ? total.as_int() : sum_of(first);
+  }
+
+  std::optional<Finding> check(const Operation& read) const {
+    const Value result = read.result();
+    const auto finding = [&](const char* anomaly, const std::string& what) {
+      return Finding{.anomaly = anomaly,
+                     .headline = fmt::format("{} read {}", who(read), what),
+                     .operations = {static_cast<uint32_t>(read.id())}};
+    };
+    for (const auto& [account, balance] : balances_in(result)) {
+      if (!accounts_.contains(account))
+        return finding("unexpected account",
+                       fmt::format("account {}, which is in neither the first read nor a transfer",
+                                   account.text()));
+      if (balance.is_null())
+        return finding("missing balance", fmt::format("null for account {}", account.text()));
+    }
+    if (const __int128 sum = sum_of(result); sum != total_) {
+      Finding wrong =
+          finding("wrong total", fmt::format("a total of {} instead of {}", sum, total_));
+      if (!total_is_given_) wrong.operations.push_back(static_cast<uint32_t>(reads[0].id()));
+      return wrong;
+    }
+    for (const auto& [account, balance] : balances_in(result))
+      if (balance.as_int() < 0 && !allows_negative_)
+        return finding("negative balance",
+                       fmt::format("{} for account {}", balance.as_int(), account.text()));
+    return std::nullopt;
+  }
+
+  std::vector<Operation> reads;  // in order of completion
+
+ private:
+  static __int128 sum_of(const Value& result) {
+    __int128 sum = 0;
+    for (const auto& [account, balance] : balances_in(result))
+      if (balance.is_int()) sum += balance.as_int();
+    return sum;
+  }
+
+  bool allows_negative_;
+  bool total_is_given_ = false;
+  __int128 total_ = 0;
+  std::unordered_set<Symbol> accounts_;
+};
+
+}  // namespace
+
+Result<void> transfers_fit(const History& history) {
+  return fits_invariant_model(
+      history, InvariantModel::kBank, [](const Value& transfer) { return transfer.is_object(); },
+      [](const Value& result) {
+        return result.is_object() && std::ranges::all_of(result.as_object(), [](const auto& entry) {
+                 return entry.second.is_int() || entry.second.is_null();
+               });
+      });
+}
+
+Verdict check_transfers(const History& history, const Budget& budget) {
+  Verdict verdict = check_invariant(
+      "bank", history, InvariantModel::kBank, budget, "the balances always had the same total",
+      [&](const linearizable::KeyGroup& key, std::optional<Finding>& violation) {
+        const Ledger ledger(history, key);
+        for (const Operation& read : ledger.reads)
+          if (!violation) violation = ledger.check(read);
+        return ledger.reads.size();
+      });
+  if (!history.header().raw["total"].is_int())
+    verdict.facts.emplace_back(fact::kConvention,
+                               "the total is that of the first read; `--total-amount` sets it");
+  return verdict;
+}
+
+}  // namespace assay

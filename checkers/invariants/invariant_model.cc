@@ -1,0 +1,145 @@
+#include "checkers/invariants/invariant_model.h"
+
+#include <algorithm>
+
+#include "checkers/check_model.h"
+#include "checkers/history/formatting.h"
+#include "checkers/words.h"
+
+namespace assay {
+namespace {
+
+constexpr InvariantModelInfo kInvariantModels[] = {
+    {InvariantModel::kCounter, "counter",
+     "each read lies between the acknowledged and the attempted sum", "add", "an integer",
+     "an integer"},
+    {InvariantModel::kSetFinal, "set-final",
+     "the last read has all acknowledged elements and no others", "add", "an element",
+     "an array of elements"},
+    {InvariantModel::kSetFull, "set-full", "no element is lost after it was acknowledged or read",
+     "add", "an element", "an array of elements"},
+    {InvariantModel::kBank, "bank", "each read has the same total and no negative balance",
+     "transfer", "an object with from, to and amount", "an object of integer balances"}};
+
+const InvariantModelInfo& info_of(InvariantModel model) {
+  return *std::ranges::find(kInvariantModels, model, &InvariantModelInfo::model);
+}
+
+bool has_only_read_and(const History& history, std::string_view change) {
+  return std::ranges::all_of(history.operation_names(),
+                             [&](Symbol f) { return f == f::read || f.text() == change; });
+}
+
+bool has_operation(const History& history, std::string_view name) {
+  return std::ranges::count(history.operation_names(), name, &Symbol::text) > 0;
+}
+
+std::optional<InvariantModel> inferred_model(const History& history) {
+  const bool from_jepsen = history.header().origin == HistoryOrigin::kJepsen;
+  const bool has_add = has_operation(history, "add");
+  if (!has_only_read_and(history, has_add ? "add" : "transfer")) return std::nullopt;
+  if (has_operation(history, "transfer")) return InvariantModel::kBank;
+  size_t reads = 0;
+  Value result;  // the first that is not null
+  for (size_t id = 0; id < history.size(); ++id) {
+    if (history[id].f() != f::read || history[id].type() != OpType::kOk) continue;
+    ++reads;
+    if (result.is_null()) result = history[id].result();
+  }
+  if (!has_add)
+    return from_jepsen && result.is_object() ? std::optional(InvariantModel::kBank) : std::nullopt;
+  if (result.is_int()) return InvariantModel::kCounter;
+  if (!from_jepsen) return std::nullopt;
+  return reads > 1 ? InvariantModel::kSetFull : InvariantModel::kSetFinal;
+}
+
+}  // namespace
+
+std::span<const InvariantModelInfo> invariant_models() { return kInvariantModels; }
+
+std::optional<InvariantModel> invariant_model_of(const History& history) {
+  const HistoryHeader& header = history.header();
+  for (const InvariantModelInfo& info : kInvariantModels)
+    if (header.model == info.name) return info.model;
+  if (header.model == "set" && header.origin == HistoryOrigin::kJepsen &&
+      has_only_read_and(history, "add"))
+    return InvariantModel::kSetFinal;
+  if (!header.model.empty() || !header.checkers.empty()) return std::nullopt;
+  return inferred_model(history);
+}
+
+Result<void> fits_invariant_model(const History& history, InvariantModel model,
+                                  bool (*is_argument)(const Value&),
+                                  bool (*is_result)(const Value&)) {
+  const InvariantModelInfo& info = info_of(model);
+  const auto needs = [&](std::string_view what, std::string_view shape, const Value& found) {
+    return fmt::format("expected {} as the {} in the model {}, found {:.60}", shape, what,
+                       info.name, found.to_json());
+  };
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    if (op.f() == f::read) {
+      if (op.type() == OpType::kOk && !op.result().is_null() && !is_result(op.result()))
+        return history.error_at_answer(op, needs("result of read", info.result, op.result()));
+    } else if (op.f().text() != info.change) {
+      return history.error_at(op,
+                              needs("operation", fmt::format("{} or read", info.change), op.f()));
+    } else if (!is_argument(op.argument())) {
+      return history.error_at(op, needs("argument", info.argument, op.argument()));
+    }
+  }
+  const Value& initial = history.header().initial;
+  const auto is_initial = [&](const Value& value) { return value.is_null() || is_result(value); };
+  const bool by_key = initial.is_object() && std::ranges::all_of(initial.as_object(), is_initial,
+                                                                 &std::pair<Symbol, Value>::second);
+  if (!by_key && !is_initial(initial))
+    return input_error(needs("initial value", info.result, initial));
+  return keys_fit(history, nullptr);
+}
+
+Verdict check_invariant(std::string name, const History& history, InvariantModel model,
+                        const Budget& budget, std::string_view holds, const KeyCheck& check) {
+  Verdict verdict{.name = std::move(name)};
+  Findings findings(history, verdict, verdict.name);
+  budget.on_phase(CheckPhase::kDeciding);
+  const std::vector<linearizable::KeyGroup> keys = linearizable::group_by_key(history);
+  size_t reads = 0, unread_keys = 0;
+  for (const linearizable::KeyGroup& key : keys) {
+    if (budget.exhausted()) {
+      verdict.add({.name = "remaining keys",
+                   .safety = Safety::kUnknown,
+                   .reason = "not decided within the time budget"});
+      break;
+    }
+    std::optional<Finding> violation;
+    const size_t checked = check(key, violation);
+    reads += checked;
+    unread_keys += checked == 0;
+    if (violation) findings.add(key.key, std::move(*violation));
+  }
+  budget.on_phase(findings.size() > 0 ? CheckPhase::kRefuted : CheckPhase::kDecided);
+  findings.conclude();
+  verdict.counts = {{"keys", static_cast<int64_t>(keys.size())},
+                    {"reads checked", static_cast<int64_t>(reads)}};
+  const InvariantModelInfo& info = info_of(model);
+  verdict.facts.emplace_back(
+      fact::kConvention,
+      fmt::format("the model is {}{}: {}", info.name,
+                  history.header().model.empty() ? " (inferred)" : "", info.summary));
+  if (reads == 0)
+    nothing_judged("no successful read shows the effect of the changes", "successful reads",
+                   "read after the last change", verdict);
+  if (reads > 0 && unread_keys > 0)
+    verdict.facts.emplace_back(fact::kNotTested,
+                               counted(unread_keys, "key", "keys") + " without a read to check");
+  if (verdict.reason.empty())
+    verdict.reason = fmt::format("{} ({})", holds, counted(reads, "read", "reads"));
+  return verdict;
+}
+
+bool is_observation(const History& history, const Operation& operation) {
+  return operation.f() == f::read && operation.type() == OpType::kOk &&
+         (history.header().null_read_is_value || !operation.result().is_null());
+}
+
+}  // namespace assay
