@@ -5,10 +5,13 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <cmath>
 #include <thread>
 
 #include "checkers/check_model.h"
 #include "checkers/history/history_io.h"
+#include "checkers/invariants/invariant_model.h"
+#include "harness/rechecks.h"
 
 namespace assay {
 namespace {
@@ -25,38 +28,8 @@ void apply(const Conventions& conventions, HistoryHeader& header) {
   if (conventions.failed_cas_observes)
     header.failed_cas_observes = *conventions.failed_cas_observes;
   if (conventions.null_read_is_value) header.null_read_is_value = *conventions.null_read_is_value;
-}
-
-Op invocation_of(const Operation& operation) {
-  Op op;
-  op.index = operation.invoke_index();
-  op.time = operation.invoke_time();
-  op.process = operation.process();
-  op.f = operation.f();
-  op.key = operation.key();
-  op.value = operation.argument();
-  op.node = operation.node();
-  op.expected = operation.expected();
-  op.scheduled = operation.scheduled();
-  op.extra = operation.invoke_extra();
-  return op;
-}
-
-Op completion_of(const Operation& operation) {
-  Op op = complete(invocation_of(operation), operation.type());
-  op.index = operation.return_index();
-  op.time = operation.return_time();
-  op.value = operation.result();
-  op.revision = operation.revision();
-  op.at = operation.at();
-  op.expected = Token();
-  op.scheduled = Nanos{-1};
-  op.extra = operation.return_extra();
-  if (!operation.error_class().empty()) {
-    op.error = OpError{operation.error_class(), std::string(operation.error_text()),
-                       operation.error_current()};
-  }
-  return op;
+  if (conventions.total_amount) set_header_member(header, "total", *conventions.total_amount);
+  if (conventions.negative_balances) set_header_member(header, "negative_balances", true);
 }
 
 // The operations on one key, and everything that is not a client's.
@@ -65,12 +38,13 @@ Result<History> only_key(const History& history, Symbol key) {
   HistoryBuilder builder;
   builder.set_header(history.header());
   builder.set_source(history.source());
+  builder.allow_decreasing_times();  // its warning is copied below
   for (size_t i = 0; i < history.size(); ++i) {
     const Operation operation = history[i];
     if (operation.key() != key) continue;
-    lines.emplace_back(operation.invoke_position(), invocation_of(operation));
+    lines.emplace_back(operation.invoke_position(), operation.invocation());
     if (operation.return_position() != kOpen)
-      lines.emplace_back(operation.return_position(), completion_of(operation));
+      lines.emplace_back(operation.return_position(), operation.completion());
   }
   if (lines.empty())
     return input_error("the history has no operation on the key \"" + std::string(key.text()) +
@@ -98,7 +72,7 @@ Error about_file(const History& history, const Error& error) {
 
 // Initial values of keys that do not occur. What no model can judge is left to the checkers.
 Result<void> warn_of_initials(History& history) {
-  if (!history.header().initial.is_object()) return {};
+  if (!history.header().initial.is_object() || invariant_model_of(history)) return {};
   const auto model = general_model_of(history);
   if (!model || (*model && !can_judge(history, **model))) return {};
   const auto missing = initials_of_nothing(history, *model);
@@ -131,15 +105,20 @@ uint64_t most_of_memory() {
 }
 
 Result<uint64_t> parse_size(const std::string& text) {
-  uint64_t number = 0;
+  double number = 0;
   const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  const std::string_view unit(stop, end);
+  const auto [stop, error] = std::from_chars(text.data(), end, number, std::chars_format::fixed);
+  std::string unit;
+  for (const char c : std::string_view(stop, end)) unit += static_cast<char>(std::toupper(c));
+  if (unit.starts_with(' ')) unit.erase(0, 1);
+  if (unit.ends_with('B')) unit.resize(unit.size() - (unit.size() == 3 && unit[1] == 'I' ? 2 : 1));
   const std::pair<std::string_view, int> units[] = {
       {"", 0}, {"K", 10}, {"M", 20}, {"G", 30}, {"T", 40}};
   for (const auto& [name, shift] : units) {
-    if (error == std::errc() && number > 0 && unit == name && number <= (UINT64_MAX >> shift))
-      return number << shift;
+    const double bytes = std::ldexp(number, shift);
+    const bool is_whole = shift > 0 || bytes == std::floor(bytes);
+    if (error == std::errc() && unit == name && is_whole && bytes >= 1 && bytes < 0x1p63)
+      return static_cast<uint64_t>(bytes);
   }
   return input_error("--memory: expected a size such as 8G or 512M, found \"" + text + "\"");
 }
@@ -151,9 +130,11 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   Budget budget = memory_and_jobs(limits);
   auto history = read_history(path, {.memory_bytes_max = budget.memory_bytes,
                                      .format = conventions.format,
-                                     .independent = conventions.independent});
+                                     .independent = conventions.independent,
+                                     .order = conventions.order.value_or(EventOrder::kLines)});
   if (!history) return history.error();
   apply(conventions, history->mutable_header());
+  use_model_names(*history);
   if (auto meant = warn_of_initials(*history); !meant) return about_file(*history, meant.error());
   if (conventions.key) {
     history = only_key(*history, Symbol(*conventions.key));
@@ -164,11 +145,28 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   if (limits.has_read) limits.has_read();
 
   const auto read = Clock::now();
-  budget.exhausted = exhausted_from(read, limits);
+  budget.exhausted = exhausted_from(limits.time_includes_reading ? start : read, limits);
+  const bool order_in_doubt = checked.history.times_decrease() && !conventions.order;
+  Clock::time_point deciding;
+  budget.on_phase = [&](CheckPhase phase) {
+    if (phase == CheckPhase::kDeciding) return void(deciding = Clock::now());
+    checked.decide_time = since(deciding);
+    if (phase == CheckPhase::kRefuted && !order_in_doubt && limits.refuted) limits.refuted();
+  };
   Proof* proof = conventions.prove ? &checked.proof : nullptr;
   auto verdict = check_history(checked.history, conventions.checkers, budget, proof);
   if (!verdict) return about_file(checked.history, verdict.error());
   checked.verdict = std::move(*verdict);
+  if (order_in_doubt)
+    confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
+  if (checked.verdict.safety == Safety::kInvalid && checked.history.header().workload.empty()) {
+    if (limits.refuted) limits.refuted();
+    // Advice must not take much longer than the check did.
+    const Nanos advice_ends = since(read) * 2 + seconds(1);
+    Budget advice = budget;
+    advice.exhausted = [&] { return budget.exhausted() || since(read) > advice_ends; };
+    name_clearing_options(checked.history, conventions.checkers, advice, checked.verdict);
+  }
   if (proof && proof->model.empty()) {  // no checker that was asked for finds orders
     auto orders = prove(checked.history, budget);
     if (!orders) return about_file(checked.history, orders.error());

@@ -24,15 +24,20 @@ struct Conventions {
   std::vector<std::string> checkers;  // empty: the header's, else all that apply
   HistoryFormat format = HistoryFormat::kGuess;
   std::optional<bool> independent;    // are values [key value]? as in ReadOptions
+  std::optional<EventOrder> order;    // none: lines, but unknown if the times give another verdict
+  std::optional<int64_t> total_amount;  // of a bank
+  bool negative_balances = false;       // a bank allows them
   bool prove = false;                 // keep the orders behind what is valid
 };
 
 struct CheckLimits {
   Nanos time = seconds(60);
+  bool time_includes_reading = false;
   uint64_t memory_bytes = 0;  // 0: 80 % of RAM
   int jobs = 0;               // 0: as many as CPUs
   const std::atomic<bool>* interrupted = nullptr;
   std::function<void()> has_read;  // called between reading and checking
+  std::function<void()> refuted;   // called once the history is known to be invalid
 };
 
 struct Checked {
@@ -41,6 +46,7 @@ struct Checked {
   Proof proof;  // where one was asked for
   Nanos read_time;
   Nanos check_time;
+  std::optional<Nanos> decide_time;  // the part of check_time between the model's CheckPhases
 };
 
 // Reads the file ("-": standard input) and checks it. Errors are those of the file (254).
@@ -50,7 +56,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
 // 80 % of the memory of this machine.
 uint64_t most_of_memory();
 
-// "8G", "512M", "100000": bytes.
+// "8G", "1.5 GB", "512MiB", "100000": bytes. Units are powers of 1,024, in any letter case.
 Result<uint64_t> parse_size(const std::string& text);
 
 }  // namespace assay

@@ -106,6 +106,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   if (judged.checked) {
     info.read_time = judged.checked->read_time;
     info.check_time = judged.checked->check_time;
+    info.decide_time = judged.checked->decide_time;
   }
   std::string mismatch;
   ExitCode code = expected_exit_code(verdict, expectations(plan.spec), &mismatch);

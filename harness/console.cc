@@ -4,6 +4,8 @@
 
 #include <ctime>
 
+#include "results/report/markup.h"
+
 namespace assay {
 
 Console::Console(ConsoleOptions options) : options_(options), terminal_(::isatty(STDERR_FILENO)) {}
@@ -21,7 +23,7 @@ void Console::log_to(const std::string& path) {
 void Console::say(std::string_view text) {
   clear_progress();
   std::FILE* out = options_.json ? stderr : stdout;
-  std::fprintf(out, "%.*s\n", static_cast<int>(text.size()), text.data());
+  std::fprintf(out, "%s\n", report::log_safe(text).c_str());
   std::fflush(out);
   log(text);
 }
@@ -29,21 +31,21 @@ void Console::say(std::string_view text) {
 void Console::note(std::string_view line) {
   if (options_.verbosity >= 0) {
     clear_progress();
-    std::fprintf(stderr, "%.*s\n", static_cast<int>(line.size()), line.data());
+    std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
   }
   log(line);
 }
 
 void Console::error(std::string_view line) {
   clear_progress();
-  std::fprintf(stderr, "assay: %.*s\n", static_cast<int>(line.size()), line.data());
+  std::fprintf(stderr, "assay: %s\n", report::log_safe(line).c_str());
   log(line);
 }
 
 void Console::detail(std::string_view line) {
   if (options_.verbosity >= 1) {
     clear_progress();
-    std::fprintf(stderr, "%.*s\n", static_cast<int>(line.size()), line.data());
+    std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
   }
   log(line);
 }

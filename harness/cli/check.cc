@@ -1,3 +1,5 @@
+#include <unistd.h>
+
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -6,6 +8,7 @@
 #include "checkers/history/output_file.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
+#include "harness/cli/watchdog.h"
 #include "harness/console.h"
 #include "harness/render.h"
 #include "harness/signal_exit.h"
@@ -13,6 +16,7 @@
 #include "results/files.h"
 #include "results/proof_file.h"
 #include "results/report/html.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {
@@ -25,6 +29,10 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
   conventions.checkers = args.checkers;
   conventions.format = history_format(args.read.from).value_or(HistoryFormat::kGuess);
   if (!args.read.independent.empty()) conventions.independent = args.read.independent == "yes";
+  if (!args.read.order.empty())
+    conventions.order = args.read.order == "time" ? EventOrder::kTime : EventOrder::kLines;
+  conventions.total_amount = args.total_amount;
+  conventions.negative_balances = args.negative_balances;
   conventions.prove = args.proof.has_value();
   if (args.failed_cas) conventions.failed_cas_observes = *args.failed_cas == "observe";
   if (args.null_read) conventions.null_read_is_value = *args.null_read == "value";
@@ -40,9 +48,14 @@ Result<CheckLimits> limits_of(const CheckArgs& args, const SignalFlag& signalled
   CheckLimits limits;
   limits.jobs = args.jobs;
   limits.interrupted = signalled.flag();
-  auto time = parse_duration(args.budget);
-  if (!time) return input_error("--budget: " + time.error().message);
-  limits.time = *time;
+  if (args.budget) {
+    const bool is_number = args.budget->find_first_not_of("0123456789.") == std::string::npos;
+    auto time = parse_duration(*args.budget);
+    if (const auto in_seconds = parse_duration(*args.budget + "s"); is_number && in_seconds) time = in_seconds;
+    if (!time) return input_error("--budget: " + time.error().message);
+    limits.time = *time;
+    limits.time_includes_reading = true;
+  }
   if (args.read.memory) {
     auto size = parse_size(*args.read.memory);
     if (!size) return size.error();
@@ -93,15 +106,53 @@ Result<void> write_whole(OutputFile& file, const std::string& text) {
 }
 
 // The page says how it comes again, where there is no run that could.
-Result<void> write_page(OutputFile& file, const CheckArgs& args, const Checked& checked,
-                        RunInfo info) {
+std::string page_of(const CheckArgs& args, const Checked& checked, RunInfo info) {
   if (info.rerun.empty() && args.path != "-") info.rerun = "assay check " + args.path;
-  return write_whole(file, html_report(Report(checked.history, checked.verdict, info)));
+  return html_report(Report(checked.history, checked.verdict, info));
 }
 
-Result<void> write_proof(OutputFile& file, const Checked& checked, Console& console) {
-  if (const std::string none = unproven_sentence(checked.proof); !none.empty()) console.say(none);
-  return write_whole(file, proof_to_jsonl(checked.proof, checked.history));
+Console console_for(const CheckArgs& args) {
+  const bool taken = args.out == "-" || args.proof == "-";  // standard output
+  return Console({.json = args.voice.json || taken,
+                  .verbosity = args.voice.verbosity,
+                  .color = args.voice.color});
+}
+
+// Reports a check that a limit cut short. `refuted`: only the witness was still missing.
+ExitCode report_limit(const CheckArgs& args, const TestSpec& expectations, Limit limit, bool refuted,
+                      const std::string& detail = "") {
+  const std::string name = limit == Limit::kTime ? "time budget" : "memory limit";
+  const std::string remedy = limit == Limit::kTime ? "--budget" : "--memory";
+  Verdict verdict{.name = "run", .safety = refuted ? Safety::kInvalid : Safety::kUnknown};
+  verdict.reason = (refuted ? "the history violates its model, but no witness was ready within the "
+                            : "not decided within the ") +
+                   name + "; raise " + remedy + detail;
+  const History none;
+  const RunInfo info;
+  const Report report(none, verdict, info);
+  console_for(args).say(report.headline.word + ": " + report::printable(report.headline.sentence));
+  if (args.voice.json) std::fputs(json_report(report).c_str(), stdout);
+  std::fflush(stdout);
+  // Nothing is known of single checkers.
+  const bool expects_of_run = expectations.expect.size() == 1 && expectations.expect.begin()->first.empty();
+  std::string mismatch;
+  if (expectations.expect.empty() || expects_of_run)
+    return expected_exit_code(verdict, {expectations.expect.begin(), expectations.expect.end()}, &mismatch);
+  return kExitUnknown;
+}
+
+// The hard limits leave the checkers a margin to stop by themselves and say how far they got.
+std::unique_ptr<Watchdog> enforce(const CheckLimits& limits, const Outputs& outputs,
+                                  std::function<ExitCode(Limit)> report) {
+  std::optional<Nanos> time;
+  if (limits.time_includes_reading && limits.time < kNever / 2)
+    time = std::max(limits.time + limits.time / 12, milliseconds(20));
+  const uint64_t memory = limits.memory_bytes != 0 ? limits.memory_bytes : most_of_memory();
+  return std::make_unique<Watchdog>(time, memory + memory / 20, [&outputs, report](Limit limit) {
+    for (const auto* output : {&outputs.page, &outputs.proof})
+      if (*output && !(*output)->part().empty()) ::unlink((*output)->part().c_str());
+    ::_exit(report(limit));
+  });
 }
 
 // As the run's own verdict, unless the check was of a part of it or otherwise than recorded, or says
@@ -127,7 +178,6 @@ int check_verb(const CheckArgs& args) {
   const SignalFlag signalled;
   auto limits = limits_of(args, signalled);
   if (!limits) return fail(limits.error());
-  const bool taken = args.out == "-" || args.proof == "-";  // standard output
   if (args.voice.json + (args.out == "-") + (args.proof == "-") > 1) {
     return fail(input_error("only one of --json, -o - and --proof - can write to standard output"));
   }
@@ -155,8 +205,16 @@ int check_verb(const CheckArgs& args) {
     if (*output && !(*output)->part().empty()) while_reading->removes((*output)->part());
   }
   limits->has_read = [&] { while_reading.reset(); };
+  std::atomic<bool> refuted = false;
+  limits->refuted = [&] { refuted = true; };
+  auto watchdog = enforce(*limits, *outputs,
+                          [&](Limit limit) { return report_limit(args, expectations, limit, refuted); });
   auto checked = check_file(file, *conventions, *limits);
-  if (!checked) return fail(checked.error());
+  if (!checked) {
+    watchdog.reset();
+    if (!checked.error().over_memory_limit) return fail(checked.error());
+    return report_limit(args, expectations, Limit::kMemory, false, " (" + checked.error().message + ")");
+  }
 
   RunInfo info;
   if (*folder) {
@@ -167,14 +225,13 @@ int check_verb(const CheckArgs& args) {
     }
     info.folder = (*folder)->path();
     info.rerun = "assay rerun " + info.folder;
-    if (auto kept = keep_verdict(**folder, args, *checked, *signalled.flag()); !kept)
-      std::fprintf(stderr, "assay: warning: %s\n", kept.error().message.c_str());
     info.link_base = std::filesystem::absolute(info.folder);
     collect_logs(**folder, checked->history, checked->verdict, info);
   }
   info.assay_version = ASSAY_VERSION;
   info.read_time = checked->read_time;
   info.check_time = checked->check_time;
+  info.decide_time = checked->decide_time;
   info.interrupted = *signalled.flag();
   std::string mismatch;
   ExitCode code = expected_exit_code(
@@ -184,21 +241,28 @@ int check_verb(const CheckArgs& args) {
   if (args.expect) info.expected = *args.expect;
 
   const Report report(checked->history, checked->verdict, info);
-  Console console({.json = args.voice.json || taken,
-                   .verbosity = args.voice.verbosity,
-                   .color = args.voice.color});
+  const std::string page = outputs->page ? page_of(args, *checked, info) : "";
+  const std::string proof = outputs->proof ? proof_to_jsonl(checked->proof, checked->history) : "";
+  watchdog.reset();  // only output remains, which must not be cut off
+
+  if (*folder) {
+    if (auto kept = keep_verdict(**folder, args, *checked, *signalled.flag()); !kept)
+      std::fprintf(stderr, "assay: warning: %s\n", kept.error().message.c_str());
+  }
+  Console console = console_for(args);
   for (const std::string& warning : checked->history.warnings())
-    console.note("warning: " + warning);
+    console.note("warning: " + report::printable(warning));
   console.say(console.brief() ? text_line(report, {.color = console.color()})
                               : text_report(report, {.color = console.color()}));
   if (!mismatch.empty()) console.say(mismatch);
   if (args.voice.json) std::fputs(json_report(report).c_str(), stdout);
   if (outputs->page) {
-    auto written = write_page(*outputs->page, args, *checked, info);
+    auto written = write_whole(*outputs->page, page);
     if (!written) code = worse(code, static_cast<ExitCode>(fail(written.error())));
   }
   if (outputs->proof) {
-    auto written = write_proof(*outputs->proof, *checked, console);
+    if (const std::string none = unproven_sentence(checked->proof); !none.empty()) console.say(none);
+    auto written = write_whole(*outputs->proof, proof);
     if (!written) code = worse(code, static_cast<ExitCode>(fail(written.error())));
   }
   return code;

@@ -10,6 +10,7 @@
 #include "harness/cli/init.h"
 #include "harness/cli/shrink.h"
 #include "harness/cli/verbs.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {
@@ -159,7 +160,7 @@ std::string joined(int argc, char** argv) {
 
 void add_read(CLI::App& app, ReadArgs& read) {
   app.add_option("--from", read.from,
-                 "input format: jsonl, edn, porcupine-etcd, porcupine-kv (default: detected from the content)")
+                 "input format: jsonl, json, csv, edn, porcupine-etcd, porcupine-kv (default: detected from the content)")
       ->type_name("FORMAT")
       ->check(CLI::IsMember(history_format_names()));
   app.add_option("--independent", read.independent,
@@ -167,6 +168,11 @@ void add_read(CLI::App& app, ReadArgs& read) {
                  "tuple tags or from invocations such as a read of [k nil])")
       ->type_name("yes|no")
       ->check(CLI::IsMember({"yes", "no"}));
+  app.add_option("--order", read.order,
+                 "order events by lines or by time (default: lines; the verdict is unknown if the times "
+                 "give another)")
+      ->type_name("lines|time")
+      ->check(CLI::IsMember({"lines", "time"}));
   app.add_option("--memory", read.memory, "memory limit, such as 8G (default 80% of RAM)")
       ->type_name("SIZE");
 }
@@ -228,6 +234,11 @@ class Cli {
     app_.footer(
         "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 blocked, 4 vacuous, 5 not as expected,\n"
         "130 interrupted, 254 bad input, 255 harness failure. See `assay explain exit-codes`.");
+    // Defining every command takes longer than checking a small history.
+    if (argc > 1 && std::string_view(argv[1]) == "check") {
+      define_check();
+      return;
+    }
     define_run();
     define_init();
     define_try();
@@ -595,21 +606,25 @@ class Cli {
       return check_verb(check_);
     });
     sub->add_option("PATH", check_.path,
-                    "history file (JSON Lines, Jepsen EDN or Porcupine log, optionally gzip or zstd), Assay "
+                    "history file (JSON, CSV, Jepsen EDN or text, or Porcupine log, optionally gzip or zstd), Assay "
                     "or Jepsen run folder, or - for standard input")
         ->required();
     add_read(*sub, check_.read);
     sub->add_option("--model", check_.model,
-                    "sequential model (default: from the history header, otherwise inferred)");
+                    "model of the data (see `assay list models`; default: from the history header, otherwise inferred)");
     sub->add_option("--initial", check_.initial,
                     "initial value of every key, or an object mapping keys to values (default null)")
         ->type_name("JSON");
     sub->add_option("--failed-cas", check_.failed_cas,
-                    "whether a failed CAS shows that the value differed (default observe)")
+                    "whether a failed CAS shows that the value differed (default: observe; ignore in Jepsen's formats)")
         ->check(CLI::IsMember({"observe", "ignore"}));
     sub->add_option("--null-read", check_.null_read,
                     "whether null in a successful read is a value or an unknown result (default value)")
         ->check(CLI::IsMember({"value", "unknown"}));
+    sub->add_option("--total-amount", check_.total_amount,
+                    "bank model: the sum of all balances (default: that of the first read)")
+        ->type_name("N");
+    sub->add_flag("--allow-negative-balances", check_.negative_balances, "bank model: accept balances below zero");
     sub->add_option("--key", check_.key, "check only this key");
     sub->add_option("--checker", check_.checkers,
                     "run only this checker (repeatable; default: from the history header)");
@@ -617,7 +632,7 @@ class Cli {
         ->type_name("VERDICT[:CHECKER]");
     sub->add_option("--jobs", check_.jobs, "number of threads (default: one per CPU)")->check(CLI::Range(1, 1024));
     sub->add_option("--budget", check_.budget,
-                    "time limit for checking, after which the verdict is unknown (default 60s)")
+                    "time limit for the whole command, after which the verdict is unknown (default: 60s after reading)")
         ->type_name("TIME");
     auto* html = sub->add_flag("--html", check_.html, "also write an HTML report with a diagram of the "
                                                       "witness (requires -o)");
@@ -793,7 +808,9 @@ class Cli {
 }  // namespace
 
 int fail(const Error& error) {
-  std::fprintf(stderr, "assay: %s\n", error.message.c_str());
+  // An input error is one line, whatever it quotes.
+  const std::string text = error.fault == Fault::kInput ? report::printable(error.message) : error.message;
+  std::fprintf(stderr, "assay: %s\n", report::log_safe(text).c_str());
   return exit_code(error);
 }
 

@@ -8,6 +8,7 @@
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/signal_exit.h"
+#include "results/report/markup.h"
 #include "results/store.h"
 
 namespace assay {
@@ -48,6 +49,7 @@ Result<ReadOptions> options_of(const ReadArgs& args) {
   }
   options.format = history_format(args.from).value_or(HistoryFormat::kGuess);
   if (!args.independent.empty()) options.independent = args.independent == "yes";
+  if (args.order == "time") options.order = EventOrder::kTime;
   return options;
 }
 
@@ -103,7 +105,7 @@ int convert_verb(const ConvertArgs& args) {
   auto history = read_history(*file, *options);
   if (!history) return fail(history.error());
   for (const std::string& warning : history->warnings())
-    std::fprintf(stderr, "assay: warning: %s\n", warning.c_str());
+    std::fprintf(stderr, "assay: warning: %s\n", report::log_safe(report::printable(warning)).c_str());
   if (auto written = write_history(*history, std::move(*out), *format); !written)
     return fail(written.error());
   return kExitValid;

@@ -4,6 +4,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/clauses.h"
+#include "checkers/invariants/invariant_model.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
 #include "harness/cli/verbs.h"
@@ -89,6 +90,12 @@ Table models() {
     for (const ModelCall& call : model->calls()) {
       table.push_back({"  " + std::string(call.f), "", std::string(call.shape)});
     }
+  }
+  table.push_back({"linearizable-set", "set, also in a file from Jepsen, where set means set-final", ""});
+  for (const InvariantModelInfo& model : invariant_models()) {
+    table.push_back({std::string(model.name), std::string(model.summary), ""});
+    table.push_back({"  " + std::string(model.change), "", std::string(model.argument)});
+    table.push_back({"  read", "", "returns " + std::string(model.result)});
   }
   return table;
 }

@@ -57,6 +57,7 @@ int rerun_verb(const RerunArgs& args);
 struct ReadArgs {
   std::string from;                   // a format's name; empty: guessed
   std::string independent;            // yes | no; empty: it shows
+  std::string order;                  // lines | time; empty: not chosen
   std::optional<std::string> memory;  // "8G"; none: 80 % of RAM
 };
 
@@ -121,7 +122,9 @@ struct CheckArgs {
   std::optional<std::string> key;
   std::vector<std::string> checkers;
   std::optional<std::string> expect;
-  std::string budget = "60s";
+  std::optional<int64_t> total_amount;
+  bool negative_balances = false;
+  std::optional<std::string> budget;
   int jobs = 0;                      // 0: as many as CPUs
   bool html = false;                 // a page, to `out`
   std::optional<std::string> out;    // "-": standard output
@@ -130,7 +133,8 @@ struct CheckArgs {
 
   // Not of the whole history as it says itself that it is to be judged.
   bool is_partial() const {
-    return key || !checkers.empty() || model || initial || failed_cas || null_read;
+    return key || !checkers.empty() || model || initial || failed_cas || null_read ||
+           total_amount || negative_balances || read.order == "time";
   }
 };
 int check_verb(const CheckArgs& args);

@@ -165,14 +165,14 @@ TEST_F(BadInput, AnOperationThatDoesNotFitTheModelIsNamedByItsPlace) {
   expect_refused({"check", "--model", "kv", file("kv", head + put + lines("append", "5", "5"))},
                  {"kv:5:1: append needs a string, found 5"});
   expect_refused({"check", "--model", "set", file("f", put)}, {"f:1:1: the model set supports"});
-  expect_refused({"check", "--model", "register", file("r", head + put)},
+  expect_refused({"check", "--model", "register", file("r", head + lines("append", "1", "1"))},
                  {"r:3:1: the register model supports"});
   expect_refused({"check", file("cas", lines("read", "null", "1") + lines("cas", "1", "1"))},
                  {"cas:3:1: a cas needs [expected, new]"});
   const std::string read = lines("read", "null", "1");
   expect_refused({"check", "--model", "set", file("answer", lines("add", "1", "1") + read)},
                  {"answer:4:1: read needs an array of elements as its result, found 1"});
-  expect_refused({"check", "--key", "k", "--model", "kv", file("key", "\n" + read)}, {"key:2:1: "});
+  expect_refused({"check", "--key", "k", "--model", "mutex", file("key", "\n" + read)}, {"key:2:1: "});
   expect_refused({"check", "--model", "mutex",
                   file("form.edn",
                        ";; none\n{:process 0, :type :invoke, :f :acquire}  "

@@ -46,7 +46,7 @@ TEST_F(Check, APageOfAHistoryDrawsTheWitnessAndTheLastLegalOrder) {
   EXPECT_THAT(page, StartsWith("<!doctype html>"));
   EXPECT_THAT(page, HasSubstr("Longest linearizable prefix"));
   EXPECT_THAT(page, HasSubstr("assay check " + in("invalid.jsonl")));
-  EXPECT_THAT(page, Not(HasSubstr("<script")));
+  EXPECT_THAT(page, HasSubstr("<h2>History</h2>"));
   const Ended to_output = check({in("invalid.jsonl"), "--html", "-o", "-"});
   EXPECT_THAT(to_output.out, StartsWith("<!doctype html>"));
   EXPECT_THAT(to_output.err, HasSubstr("INVALID"));

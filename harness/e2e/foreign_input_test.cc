@@ -1,0 +1,160 @@
+// `assay check` on files that other people and tools write.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <fstream>
+#include <regex>
+
+#include "checkers/history/formatting.h"
+#include "checkers/testing/testing_manifest.h"
+#include "harness/e2e/program.h"
+
+namespace assay::e2e {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+struct InputCase {
+  std::string file;  // in testdata/inputs
+  int exit_code;
+  std::string says;
+  std::vector<std::string> options;
+};
+
+std::string input_path(const std::string& file) {
+  return std::string(ASSAY_SOURCE_DIR) + "/harness/e2e/testdata/inputs/" + file;
+}
+
+Ended check_with(const std::string& path, std::vector<std::string> options = {}) {
+  options.insert(options.begin(), {"check", path});
+  return run(assay(std::move(options)));
+}
+
+void expect_safe_for_logs(const Ended& ended) {
+  const std::string text = "\n" + ended.out + "\n" + ended.err;
+  EXPECT_FALSE(std::regex_search(text, std::regex("\n *::|##\\[|[\x01-\x09\x0b-\x1f\x7f]")))
+      << text;
+  EXPECT_THAT(text, Not(HasSubstr("\xc2\x9b")));
+}
+
+TEST(ForeignInput, EachKindOfFileGetsItsResult) {
+  const InputCase cases[] = {
+      {"edn-unclosed-midfile.edn", 254, ":7:1: expected ']'"},
+      {"txt-damaged-line.txt", 1, "Stale read"},
+      {"value-field-missing.jsonl", 254, R"(found "val")"},
+      {"unsorted-false-valid.jsonl", 2, "--order time"},
+      {"unsorted-false-valid.jsonl", 1, "Stale read", {"--order", "time"}},
+      {"unsorted-false-valid.jsonl", 0, "time decreases", {"--order", "lines"}},
+      {"unsorted-false-invalid.jsonl", 2, "--order time"},
+      {"unsorted-false-invalid.jsonl", 0, "VALID", {"--order", "time"}},
+      {"jepsen-failed-cas.edn", 0, "a failed CAS is ignored"},
+      {"jepsen-failed-cas.edn", 1, "with --failed-cas ignore", {"--failed-cas", "observe"}},
+      {"jepsen-nil-read.edn", 1, "with --null-read unknown"},
+      {"initial-zero.edn", 1, "with --initial 0", {"-q"}},
+      {"json-independent.jsonl", 0, "2 keys"},
+      {"edn-kv-nil.edn", 0, "the initial value is null"},
+      {"edn-kv-number.edn", 0, "the model is kv"},
+      {"field-misnamed.jsonl", 0, "2 keys"},
+      {"key-type-merged.jsonl", 254, R"(the number 1 and the string "1")"},
+      {"cas-null-reads-vacuous.jsonl", 0, "All 4 operations"},
+      {"txt-error-words.txt", 0, "3 ok, 0 fail, 1 info"},
+      {"txt-bom.txt", 0, "All 3 operations"},
+      {"json-array.json", 0, "All 3 operations"},
+      {"utf16.jsonl", 0, "All 3 operations"},
+      {"process-text.jsonl", 0, "All 3 operations"},
+      {"word-spelling.jsonl", 0, "All 3 operations"},
+      {"time-forms.jsonl", 0, "in 5 s"},
+      {"side-field-number.jsonl", 0, "All 3 operations"},
+      {"comment-line.jsonl", 0, "All 3 operations"},
+      {"interval-records.jsonl", 0, "All 2 operations"},
+      {"no-model-message.edn", 254, "no model fits; name one with --model"},
+      {"op-synonyms.jsonl", 0, "cas-register"},
+      {"log-without-operations.log", 254, "at least one jepsen.util operation"},
+      {"other-archive.zip", 254, "found zip data"},
+      {"flag-units.jsonl", 0, "VALID", {"--budget", "1h30m", "--memory", "2GB"}},
+      {"flag-units.jsonl", 0, "VALID", {"--budget", "30", "--memory", "1.5g"}},
+      {"raw-text-in-refusal.jsonl", 254, "no model fits"},
+      {"raw-text-in-refusal.jsonl", 254, "peek", {"--model", "kv"}},
+      {"wrapped-command.jsonl", 1, "::error::made-up"},
+      {"large.jsonl.zst", 2, "memory limit", {"--memory", "30M"}},
+      {"large.jsonl.zst", 2, "memory limit", {"--memory", "5M"}},
+      {"large.jsonl.zst", 2, "time budget", {"--budget", "1ms"}}};
+  for (const InputCase& input : cases) {
+    SCOPED_TRACE(fmt::format("{} {}", input.file, fmt::join(input.options, " ")));
+    const Ended ended = check_with(input_path(input.file), input.options);
+    EXPECT_EQ(ended.code, input.exit_code) << ended.out << ended.err;
+    EXPECT_THAT(ended.out + ended.err, HasSubstr(input.says));
+    expect_safe_for_logs(ended);
+  }
+}
+
+TEST(ForeignInput, TheBudgetEndsAReadThatBlocksAndLeavesNoPartialPage) {
+  const ScratchFolder scratch;
+  const std::string pipe = scratch.path() + "/pipe";
+  ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
+  const Ended ended = check_with(
+      pipe, {"--budget", "50ms", "--json", "--html", "-o", scratch.path() + "/page.html"});
+  EXPECT_EQ(ended.code, 2) << ended.err;
+  EXPECT_EQ(ended.json()["verdict"], Value("unknown"));
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(scratch.path()), {}), 1);
+}
+
+TEST(ForeignInput, NoFieldReachesALogAsAControlCharacterOrCommand) {
+  const ScratchFolder scratch;
+  const std::string path = scratch.path() + "/h.jsonl";
+  for (const char* text : {"::error::x", R"(\u001b[2J\n::error::x\r\u009b\u007f ##[error]x)"}) {
+    std::ofstream file(path);
+    for (const char* step :
+         {R"("write","value":"a)", R"("write","value":"b)", R"("read","value":"a)"})
+      for (const char* type : {"invoke", "ok"})
+        file << fmt::format(
+                    R"({{"process":"{0}","key":"{0}","node":"{0}","type":"{1}","f":{2}{0}"}})",
+                    text, type, step)
+             << "\n";
+    file.close();
+    for (const char* voice : {"-v", "-q", "--json"}) {
+      const Ended ended = check_with(path, {voice});
+      EXPECT_EQ(ended.code, 1) << ended.err;
+      expect_safe_for_logs(ended);
+    }
+    expect_safe_for_logs(run(assay({"convert", path, "-o", scratch.path() + "/out.edn"})));
+  }
+}
+
+TEST(ForeignInput, ConvertingKeepsJepsensConventions) {
+  const ScratchFolder scratch;
+  const std::string converted = scratch.path() + "/h.jsonl";
+  ASSERT_EQ(run(assay({"convert", input_path("jepsen-failed-cas.edn"), "-o", converted})).code, 0);
+  EXPECT_EQ(check_with(converted).code, 0);
+}
+
+TEST(ForeignInput, JsonSeparatesDecidingFromChecking) {
+  const Value json = check_with(input_path("initial-zero.edn"), {"--json"}).json();
+  EXPECT_EQ(json["valid_with"], Value("--initial 0"));
+  ASSERT_TRUE(json["decide_ms"].is_double());
+  EXPECT_LE(json["decide_ms"].as_double(), json["check_ms"].as_double());
+}
+
+TEST(ForeignInput, ElleCliFilesGetTheirVerdictsUnconverted) {
+  const std::string folder = histories_folder() + "elle-cli/";
+  std::ifstream manifest(folder + "MANIFEST.tsv");
+  std::string line;
+  if (!std::getline(manifest, line)) GTEST_SKIP() << "no corpus under " << folder;
+  size_t checked = 0;
+  while (std::getline(manifest, line)) {
+    const std::vector<std::string> row = cells_of(line);
+    if (row[0].starts_with("elle/") || row[1] == "long-fork") continue;
+    // The counter files have no read, which Jepsen calls valid.
+    const int expected = row[1] == "counter" ? 4 : row[3] == "valid" ? 0 : 1;
+    EXPECT_EQ(check_with(folder + row[0], {"--model", row[1]}).code, expected) << line;
+    EXPECT_EQ(check_with(folder + row[0]).code, expected) << line;
+    ++checked;
+  }
+  EXPECT_GE(checked, 19U);
+}
+
+}  // namespace
+}  // namespace assay::e2e

@@ -1,0 +1,173 @@
+#include "harness/rechecks.h"
+
+#include <algorithm>
+
+#include "checkers/facts.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/time_order.h"
+#include "checkers/invariants/invariant_model.h"
+
+namespace assay {
+namespace {
+
+Word word_only(const History& history, const std::vector<std::string>& checkers, Budget& budget) {
+  budget.explains = false;
+  budget.on_phase = [](CheckPhase) {};
+  const Result<Verdict> verdict = check_history(history, checkers, budget);
+  return verdict ? verdict->word() : Word::kUnknown;
+}
+
+struct Alternative {
+  std::string option;
+  std::function<void(HistoryHeader&)> apply;
+};
+
+// What the operation found, if it is a successful read, cas or transaction.
+std::optional<Value> observed_by(const Operation& op) {
+  if (op.type() != OpType::kOk) return std::nullopt;
+  const Value result = op.result();
+  if (op.f() == f::read || op.f().text() == "get") return result;
+  if (op.f() == f::cas && op.argument().is_array()) return op.argument().as_array()[0];
+  if (op.f() != f::txn || !result.is_array()) return std::nullopt;
+  for (const Value& step : result.as_array()) {
+    if (!step.is_array() || step.as_array().size() != 3) break;
+    if (step.as_array()[0] == Value("r") || step.as_array()[0] == Value("read"))
+      return step.as_array()[2];
+  }
+  return std::nullopt;
+}
+
+struct Alternatives {
+  std::vector<Alternative> conventions;
+  std::vector<Alternative> initials;
+};
+
+Alternative initial_alternative(const Value& value) {
+  const std::string json = value.to_json();
+  return {value.is_string() ? fmt::format("--initial '{}'", json) : "--initial " + json,
+          [value](HistoryHeader& header) { header.initial = value; }};
+}
+
+bool is_plain(const Value& value) {
+  return value.is_string()
+             ? value.as_text().size() <= 40 && value.as_text().find('\'') == std::string::npos
+             : value.is_scalar();
+}
+
+Alternatives alternatives_for(const History& history) {
+  const HistoryHeader& header = history.header();
+  bool failed_cas = false, null_read = false, zero_read = false, empty_read = false;
+  std::optional<Value> first;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    failed_cas = failed_cas || (op.f() == f::cas && op.type() == OpType::kFail);
+    const std::optional<Value> seen = observed_by(op);
+    if (!seen) continue;
+    null_read = null_read || seen->is_null() || op.f() == f::txn;
+    zero_read = zero_read || *seen == Value(0);
+    empty_read = empty_read || *seen == Value(Symbol());
+    if (!first && (!seen->is_null() || !header.initial.is_null())) first = seen;
+  }
+  Alternatives all;
+  if (failed_cas && header.failed_cas_observes)
+    all.conventions.push_back(
+        {"--failed-cas ignore", [](auto& h) { h.failed_cas_observes = false; }});
+  if (null_read && header.null_read_is_value)
+    all.conventions.push_back(
+        {"--null-read unknown", [](auto& h) { h.null_read_is_value = false; }});
+  const auto invariant = invariant_model_of(history);
+  if (invariant == InvariantModel::kBank)
+    all.conventions.push_back({"--allow-negative-balances",
+                               [](auto& h) { set_header_member(h, "negative_balances", true); }});
+  if (!invariant && header.model.empty() &&
+      std::ranges::count(history.operation_names(), f::add) > 0)
+    all.conventions.push_back({"--model set-full", [](auto& h) { h.model = "set-full"; }});
+
+  std::vector<Value> initials;
+  if (first && is_plain(*first)) initials.push_back(*first);
+  if (zero_read && first != Value(0)) initials.emplace_back(0);
+  if (empty_read && first != Value(Symbol())) initials.emplace_back(Symbol());
+  if (std::ranges::count(history.operation_names(), Symbol("release")) > 0)
+    initials.emplace_back("held");
+  for (const Value& initial : initials)
+    if (initial != header.initial) all.initials.push_back(initial_alternative(initial));
+  return all;
+}
+
+// Single options first, then pairs, then all conventions together.
+std::vector<std::vector<Alternative>> combinations_of(const Alternatives& all) {
+  std::vector<std::vector<Alternative>> plain, combined;
+  for (const Alternative& convention : all.conventions) plain.push_back({convention});
+  if (all.conventions.size() > 1) plain.push_back(all.conventions);
+  for (const Alternative& initial : all.initials) combined.push_back({initial});
+  for (const auto& conventions : plain) {
+    combined.push_back(conventions);
+    for (const Alternative& initial : all.initials)
+      combined.emplace_back(conventions).push_back(initial);
+  }
+  std::ranges::stable_sort(combined, {}, &std::vector<Alternative>::size);
+  return combined;
+}
+
+// Without keys, a field that is ignored may be what the writer meant as the key.
+void name_ignored_fields(const History& history, Verdict& verdict) {
+  if (history.size() == 0 || !history[0].key().empty()) return;
+  const Value extra = history[0].invoke_extra();
+  if (!extra.is_object()) return;
+  std::vector<std::string> names;
+  for (const auto& member : extra.as_object()) names.push_back(Value(member.first).to_json());
+  verdict.facts.emplace_back(
+      fact::kConvention,
+      fmt::format(R"(no operation has a "key", so all are on one object; ignored: {})",
+                  fmt::join(names, ", ")));
+}
+
+}  // namespace
+
+void confirm_in_time_order(const History& history, const std::vector<std::string>& checkers,
+                           Budget budget, Verdict& verdict) {
+  if (verdict.word() == Word::kUnknown) return;
+  const Result<History> sorted = sorted_by_time(history);
+  if (!sorted) return;  // the times give no order
+  const Word by_lines = verdict.word(), by_time = word_only(*sorted, checkers, budget);
+  if (by_lines == by_time) return;
+  verdict = {.name = verdict.name};
+  verdict.add({.name = "event-order",
+               .safety = Safety::kUnknown,
+               .reason = fmt::format("the times contradict the line order: the history is {} in "
+                                     "line order and {} in time order; choose --order time or "
+                                     "--order lines",
+                                     to_string(by_lines), to_string(by_time)),
+               .facts = {{std::string(fact::kRemedy),
+                          "if all times come from one clock, sort by them: `--order time`"},
+                         {std::string(fact::kRemedy),
+                          "if the lines were written as the events happened: `--order lines`"}}});
+}
+
+void name_clearing_options(History& history, const std::vector<std::string>& checkers,
+                           Budget budget, Verdict& verdict) {
+  name_ignored_fields(history, verdict);
+  const HistoryHeader original = history.header();
+  for (const std::vector<Alternative>& combination : combinations_of(alternatives_for(history))) {
+    if (budget.exhausted()) return;
+    std::vector<std::string> options;
+    for (const Alternative& alternative : combination) {
+      alternative.apply(history.mutable_header());
+      options.push_back(alternative.option);
+    }
+    const Word word = word_only(history, checkers, budget);
+    history.mutable_header() = original;
+    if (word != Word::kValid && word != Word::kVacuous) continue;
+    verdict.facts.emplace_back(fact::kValidWith, fmt::format("{}", fmt::join(options, " ")));
+    return;
+  }
+}
+
+void set_header_member(HistoryHeader& header, std::string_view name, Value value) {
+  Value::Object members = header.raw.is_object() ? header.raw.as_object() : Value::Object();
+  std::erase_if(members, [&](const auto& member) { return member.first.text() == name; });
+  members.emplace_back(Symbol(name), std::move(value));
+  header.raw = Value::object(std::move(members));
+}
+
+}  // namespace assay
