@@ -74,7 +74,7 @@ endif()
 # The house, from the ground up.
 assay_module(checkers/history DIRS formats DEPS nlohmann_json::nlohmann_json assay::compression)
 assay_module(checkers DIRS cluster invariants versions models
-             linearizable linearizable/explain linearizable/generic linearizable/register DEPS checkers_history)
+             linearizable linearizable/direct linearizable/explain linearizable/generic linearizable/register DEPS checkers_history)
 include(cmake/library.cmake)
 if(NOT ASSAY_PROGRAMS)
   return()
@@ -118,6 +118,10 @@ assay_module(results DIRS report DEPS checkers Boost::headers fmt::fmt nlohmann_
 assay_module(harness DIRS plan run trial suite suite/certify suite/compare suite/calibrate suite/shrink suite/experiment
              DEPS nemesis workloads results targets targets_backends_process OpenSSL::Crypto fmt::fmt)
 include(cmake/embed.cmake)
+assay_embed(${PROJECT_BINARY_DIR}/report_scripts.cc results/report/history_browser.h report_scripts
+            ${PROJECT_SOURCE_DIR}/results/report/history_browser.js)
+set_source_files_properties(${PROJECT_BINARY_DIR}/report_scripts.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_sources(results PRIVATE ${PROJECT_BINARY_DIR}/report_scripts.cc)
 file(GLOB experiments CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/suite/experiment/definitions/*.json)
 assay_embed(${PROJECT_BINARY_DIR}/experiments_data.cc harness/suite/experiment/experiments_data.h experiment_files ${experiments})
 file(GLOB profiles CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/harness/suite/profiles/*.json)

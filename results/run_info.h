@@ -39,6 +39,7 @@ struct RunInfo {
 
   std::optional<Nanos> read_time;  // of the history
   std::optional<Nanos> check_time;
+  std::optional<Nanos> decide_time;  // the part of check_time that found the model's verdict
   std::vector<std::pair<std::string, Nanos>> timings;  // further steps, in order: "start", "load"
 
   std::vector<NodeLog> crash_logs;  // after a crash: one per log file, with lines if its node crashed

@@ -187,6 +187,11 @@ Headline headline_of(const Verdict& verdict, const RunInfo& info) {
   }
   headline.sentence = sentence(capitalised(reason));
   if (headline.outcome == Outcome::kInvalid) {
+    for (const auto& [name, options] : verdict.facts) {
+      if (name != fact::kValidWith) continue;
+      headline.valid_with = options;
+      headline.note = "No violation remains with " + options + ".";
+    }
     if (!info.failure.empty())
       headline.note = sentence("The harness also failed: " + info.failure);
     if (info.interrupted) headline.note = "The run was interrupted by a signal.";

@@ -1,6 +1,7 @@
 #include "results/report/html.h"
 
 #include "results/report/drawings.h"
+#include "results/report/history_browser.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
 #include "results/report/html_style.h"
@@ -16,6 +17,7 @@ using report::text_html;
 using report::Timeline;
 
 constexpr size_t kColumns = 240;  // of the plots
+constexpr size_t kBrowserBytesMax = 2'000'000;  // about 35,000 operations
 constexpr double kPlotWidth = 1232;
 
 std::string plots_html(const Report& report, const Timeline& timeline, bool strip) {
@@ -68,6 +70,7 @@ class Page {
     }
     out_ += section;
   }
+  size_t room() const { return kHtmlBytesMax - std::min(kHtmlBytesMax, out_.size() + 2'000); }
   std::string finish(std::string_view end) {
     if (left_out_) {
       out_ +=
@@ -94,12 +97,13 @@ std::string html_report(const Report& report) {
       "\n</head>\n<body>\n" + report::svg_definitions());
   page.add(report::headline_html(report));
   page.add(report::first_screen_html(report, timeline));
-  page.add(report::clauses_html(report));
-  page.add(report::tree_html(report));
-  page.add(plots_html(report, timeline, invalid));
-  page.add(report::operations_html(report));
-  page.add(report::counts_html(report, timeline));
-  page.add(report::settings_html(report));
+  const std::string rest[] = {report::clauses_html(report),          report::tree_html(report),
+                              plots_html(report, timeline, invalid), report::operations_html(report),
+                              report::counts_html(report, timeline), report::settings_html(report)};
+  size_t room = page.room();
+  for (const std::string& section : rest) room -= std::min(room, section.size());
+  page.add(report::history_browser_html(report, std::min(room, kBrowserBytesMax)));
+  for (const std::string& section : rest) page.add(section);
   page.add(footer_html(report));
   return page.finish("</body>\n</html>\n");
 }

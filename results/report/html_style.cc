@@ -86,6 +86,14 @@ tr.gap td { color: var(--faint); text-align: center; }
 .tables { display: flex; flex-wrap: wrap; gap: 12px 56px; align-items: flex-start; }
 .settings { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); gap: 8px 40px; }
 .settings td:first-child { color: var(--faint); white-space: nowrap; }
+#browser .controls { display: flex; flex-wrap: wrap; gap: 6px 16px; align-items: center; margin: 0 0 6px; }
+#browser select { max-width: min(26em, 60vw); } #browser select, #browser button { font: inherit; }
+#browser .status { color: var(--soft); font-size: 12.5px; margin: 4px 0; }
+#browser .canvas { max-height: 70vh; overflow-y: auto; border: 1px solid var(--line); border-radius: 6px; }
+#browser svg { display: block; width: 100%; cursor: grab; touch-action: pan-y; user-select: none; }
+#browser rect[class^="o-"] { stroke-width: 1; } #browser rect.anomalous { stroke: var(--bad); stroke-width: 3; stroke-dasharray: none; }
+#browser .tip { position: fixed; z-index: 1; max-width: 420px; padding: 6px 9px; pointer-events: none; white-space: pre-line; overflow-wrap: anywhere;
+  font-size: 12.5px; background: var(--panel); border: 1px solid var(--faint); border-radius: 5px; }
 footer { margin-top: 34px; padding-top: 10px; border-top: 1px solid var(--line); color: var(--faint); font-size: 12px; }
 
 svg text { font: 11px system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, "DejaVu Sans", sans-serif; fill: var(--ink); }
@@ -157,7 +165,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
   td { overflow-wrap: anywhere; } .clauses td:first-child { white-space: nowrap; }
   :root { --paper: #ffffff; --panel: #f6f7f9; --line: #d5dade; --ink: #000000; --soft: #333a41; --faint: #545d66; }
   body { padding: 0; font-size: 11px; -webkit-print-color-adjust: exact; print-color-adjust: exact; }
-  .first { display: block; }
+  .first { display: block; } #browser .controls { display: none; } #browser .canvas { max-height: none; }
   aside { grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); margin-top: 14px; }
   .logs, .crash .tail { max-height: none; }
   figure, .card, tr { break-inside: avoid; } h2, h3, h4 { break-after: avoid; }

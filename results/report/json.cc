@@ -1,6 +1,7 @@
 #include "results/report/json.h"
 
 #include "checkers/history/json_text.h"
+#include "results/report/markup.h"
 #include "results/report/run_failures.h"
 
 namespace assay {
@@ -114,15 +115,19 @@ std::string json_report(const Report& report) {
   if (!failures.empty()) out.put("failures", failures_to_value(failures));
   const auto& weaker = report.evidence.weaker;
   if (!weaker.empty()) out.put("weaker", Value::array({weaker.begin(), weaker.end()}));
+  if (!report.headline.valid_with.empty()) out.put("valid_with", report.headline.valid_with);
+  if (const auto& warnings = report.history.warnings(); !warnings.empty())
+    out.put("warnings", Value::array({warnings.begin(), warnings.end()}));
   out.put("operations", operations_value(report.digest));
   out.put("faults", faults_value(report.digest));
   out.put("read_ms", milliseconds_value(info.read_time));
   out.put("check_ms", milliseconds_value(info.check_time));
+  out.put("decide_ms", milliseconds_value(info.decide_time));
   out.put("run_folder", text_or_null(info.folder));
   out.put("seed", info.seed ? Value(static_cast<int64_t>(*info.seed)) : Value());
   out.put("target", report.history.header().target);
   out.put("workload", report.history.header().workload);
-  return pretty_json(out.take());
+  return report::json_for_logs(pretty_json(out.take()));
 }
 
 }  // namespace assay

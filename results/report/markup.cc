@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "checkers/history/formatting.h"
 #include "checkers/words.h"
 
 namespace assay::report {
@@ -90,6 +91,52 @@ std::string printable(std::string_view text) {
       out += text.substr(0, length);
     }
     text.remove_prefix(length == 0 ? 1 : length);
+  }
+  return out;
+}
+
+// The length of a color code of ours, such as ESC[1;31m, at the start of the text; else 0.
+static size_t color_code_length(std::string_view text) {
+  if (text.starts_with("\033[0m")) return 4;
+  return text.starts_with("\033[1;3") && text.size() >= 7 && text[6] == 'm' ? 7 : 0;
+}
+
+static bool starts_log_command(std::string_view text) {
+  return text.starts_with("##[") || text.starts_with("##vso[") || text.starts_with("##teamcity[");
+}
+
+std::string log_safe(std::string_view text) {
+  std::string clean;
+  while (!text.empty()) {
+    const size_t end = std::min(text.find_first_of("\n\033"), text.size());
+    clean += printable(text.substr(0, end));
+    text.remove_prefix(end);
+    const size_t kept = text.starts_with('\n') ? 1 : color_code_length(text);
+    clean += kept > 0 || text.empty() ? text.substr(0, kept) : " ";
+    text.remove_prefix(std::min(std::max<size_t>(kept, 1), text.size()));
+  }
+  std::string out;
+  bool line_start = true;  // so far only what a CI runner may trim as white space
+  for (size_t i = 0; i < clean.size(); ++i) {
+    const std::string_view rest = std::string_view(clean).substr(i);
+    if (line_start && rest.starts_with("::")) out += '\\';
+    out += rest[0];
+    if (starts_log_command(rest)) out += '\\';
+    line_start = rest[0] == '\n' || (line_start && (rest[0] == ' ' || (rest[0] & 0x80) != 0));
+  }
+  return out;
+}
+
+std::string json_for_logs(std::string_view json) {
+  std::string out;
+  for (size_t i = 0; i < json.size(); ++i) {
+    const auto byte = [&](size_t at) { return static_cast<unsigned char>(json[at]); };
+    const bool c1 = byte(i) == 0xC2 && i + 1 < json.size() && byte(i + 1) < 0xA0;
+    if (c1 || byte(i) == 0x7F || starts_log_command(json.substr(i))) {
+      out += fmt::format("\\u{:04x}", byte(c1 ? ++i : i));
+    } else {
+      out += json[i];
+    }
   }
   return out;
 }

@@ -16,6 +16,12 @@ std::string escape(std::string_view text);
 // bytes that are not UTF-8 become U+FFFD.
 std::string printable(std::string_view text);
 
+// Several lines, safe for a CI log: as printable(), but newlines and color codes stay, and nothing
+// reads as a command of a CI system ("::error" at the start of a line, "##[error]").
+std::string log_safe(std::string_view text);
+// The same for JSON, by escapes that leave its value as it is.
+std::string json_for_logs(std::string_view json);
+
 // For Markdown: not taken for markup, on one line.
 std::string markdown_text(std::string_view text);
 

@@ -68,5 +68,11 @@ TEST(Markup, NumbersReadAsPeopleWriteThem) {
   EXPECT_EQ(capitalised("éa"), "éa");
 }
 
+TEST(Markup, LogSafeTextHasNoCommandsAndKeepsOurColors) {
+  EXPECT_EQ(log_safe("a::b\n  ::error::x\r\033[2J ##[error]"), "a::b\n  \\::error::x  [2J #\\#[error]");
+  EXPECT_EQ(log_safe("\033[1;31mINVALID\033[0m"), "\033[1;31mINVALID\033[0m");
+  EXPECT_EQ(json_for_logs("\"##[a\x7f\xc2\x9b\xc2\xa0\""), "\"\\u0023#[a\\u007f\\u009b\xc2\xa0\"");
+}
+
 }  // namespace
 }  // namespace assay::report

@@ -57,7 +57,8 @@ class Page {
       const size_t space = std::min(rest.find(' '), rest.size());
       const std::string_view word = rest.substr(0, space);
       rest.remove_prefix(std::min(rest.size(), space + 1));
-      if (!first && at + 1 + columns(word) > options_.width) {
+      // At the start of a line, "::" would be a command of GitHub Actions.
+      if (!first && !word.starts_with("::") && at + 1 + columns(word) > options_.width) {
         out_.append("\n").append(indent, ' ');
         at = indent;
       } else if (!first) {
@@ -216,7 +217,7 @@ std::string text_line(const Report& report, const TextOptions& options) {
   line.append(12 - std::min<size_t>(11, headline.word.size()), ' ');
   if (report.info.seed) line += "seed " + std::to_string(*report.info.seed) + "  ";
   line += report::outcomes_text(report.digest.all) + "  ";
-  return line + printable(headline.sentence);
+  return line + printable(headline.sentence) + (headline.valid_with.empty() ? "" : " " + printable(headline.note));
 }
 
 }  // namespace assay

@@ -27,6 +27,8 @@ class WellFormed {
         skip_past(">");
       } else if (starts("<!--")) {
         skip_past("-->");
+      } else if (starts("<script>")) {  // raw text in HTML
+        skip_past("</script>");
       } else if (starts("</")) {
         close();
       } else if (text_[at_] == '<') {
