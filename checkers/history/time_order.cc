@@ -1,6 +1,7 @@
 #include "checkers/history/time_order.h"
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <tuple>
 #include <unordered_map>
@@ -52,25 +53,41 @@ Result<std::vector<TimedEvent>> client_events(const History& history) {
   return events;
 }
 
-// Among events of one instant, puts those of the first process that both ends an operation and
-// starts another between the other invocations and the other completions.
-void keep_one_process_in_order(const History& history, std::span<TimedEvent> tied) {
-  std::unordered_map<int64_t, uint32_t> last_started;
-  std::optional<Process> kept;
-  for (const TimedEvent& event : tied) {
-    if (event.kind == EventKind::kOther || kept) continue;
-    const Process process = history[event.id].process();
-    if (event.kind == EventKind::kInvocation) last_started[process.id] = event.id;
-    const auto started = last_started.find(process.id);
-    if (started != last_started.end() && started->second != event.id) kept = process;
-  }
-  if (!kept) return;
-  const auto rank = [&](const TimedEvent& event) {
-    if (event.kind == EventKind::kOther || history[event.id].process() != *kept)
-      return std::tuple(event.kind, Nanos{-1}, event.id, event.kind);
-    return std::tuple(EventKind::kOther, history[event.id].invoke_time(), event.id, event.kind);
+// Among events of one instant, puts those of a process that both ends an operation and starts
+// another between the other invocations and the other completions. Doing so for two processes
+// invents an order between them, which is harmless only if they share no key and no revisions.
+void keep_processes_in_order(const History& history, std::span<TimedEvent> tied) {
+  struct Chain {
+    std::optional<uint32_t> last_started;
+    bool is_needed = false, is_kept = false, has_revisions = false;
+    std::vector<Symbol> keys;
   };
-  std::ranges::sort(tied, {}, rank);
+  std::map<int64_t, Chain> chains;  // by process
+  for (const TimedEvent& event : tied) {
+    if (event.kind == EventKind::kOther) continue;
+    const Operation op = history[event.id];
+    Chain& chain = chains[op.process().id];
+    if (event.kind == EventKind::kInvocation) chain.last_started = event.id;
+    chain.is_needed = chain.is_needed || chain.last_started.value_or(event.id) != event.id;
+    chain.has_revisions = chain.has_revisions || !op.revision().none();
+    chain.keys.push_back(op.key());
+  }
+  std::unordered_set<Symbol> taken;
+  for (auto& [process, chain] : chains) {
+    if (!chain.is_needed || (chain.has_revisions && !taken.empty()) ||
+        std::ranges::any_of(chain.keys, [&](Symbol key) { return taken.contains(key); }))
+      continue;
+    chain.is_kept = true;
+    taken.insert(chain.keys.begin(), chain.keys.end());
+    if (chain.has_revisions) break;
+  }
+  const auto rank = [&](const TimedEvent& event) {
+    if (event.kind == EventKind::kOther || !chains[history[event.id].process().id].is_kept)
+      return std::tuple(event.kind, int64_t{-1}, Nanos{-1}, event.id, event.kind);
+    const Operation op = history[event.id];
+    return std::tuple(EventKind::kOther, op.process().id, op.invoke_time(), event.id, event.kind);
+  };
+  if (!taken.empty()) std::ranges::sort(tied, {}, rank);
 }
 
 void sort_events(const History& history, std::vector<TimedEvent>& events) {
@@ -79,7 +96,7 @@ void sort_events(const History& history, std::vector<TimedEvent>& events) {
   for (auto first = events.begin(); first != events.end();) {
     const auto last = std::find_if(first, events.end(),
                                    [&](const TimedEvent& e) { return e.time != first->time; });
-    if (last - first > 1) keep_one_process_in_order(history, {first, last});
+    if (last - first > 1) keep_processes_in_order(history, {first, last});
     first = last;
   }
 }
@@ -158,8 +175,8 @@ Result<History> sorted_by_time(const History& history) {
   }
   if (lanes.moved() > 0)
     builder.warn(
-        fmt::format("operations that overlap another of their process got a new process "
-                    "number: {}",
+        fmt::format("operations that overlap or touch another of their process got a new "
+                    "process number and count as concurrent with it: {}",
                     lanes.moved()));
   return builder.build();
 }

@@ -1,7 +1,8 @@
 // Jepsen's bank workload: `transfer` operations, and reads that return each account's balance. A
-// history does not hold the test's parameters. The total is the header's `total`, or else that of
-// the first read; the accounts are those of the first read and of the transfers.
+// history does not hold the test's parameters. The total is the header's `total`, or else the most
+// frequent one; the accounts are those of the first read and of the transfers.
 #include <algorithm>
+#include <map>
 #include <unordered_set>
 
 #include "checkers/history/formatting.h"
@@ -33,8 +34,11 @@ class Ledger {
     for (const auto& [account, balance] : balances_in(first)) accounts_.insert(account);
     const Value& total = history.header().raw["total"];
     total_is_given_ = total.is_int();
-    total_ = total_is_given_ ? total.as_int() : sum_of(first);
+    total_ = total_is_given_ ? total.as_int() : most_frequent_total();
   }
+
+  // A single read that sets the total is compared with nothing.
+  size_t reads_compared() const { return total_is_given_ || reads.size() > 1 ? reads.size() : 0; }
 
   std::optional<Finding> check(const Operation& read) const {
     const Value result = read.result();
@@ -54,7 +58,7 @@ class Ledger {
     if (const __int128 sum = sum_of(result); sum != total_) {
       Finding wrong =
           finding("wrong total", fmt::format("a total of {} instead of {}", sum, total_));
-      if (!total_is_given_) wrong.operations.push_back(static_cast<uint32_t>(reads[0].id()));
+      if (!total_is_given_) wrong.operations.push_back(reference_);
       return wrong;
     }
     for (const auto& [account, balance] : balances_in(result))
@@ -67,6 +71,19 @@ class Ledger {
   std::vector<Operation> reads;  // in order of completion
 
  private:
+  __int128 most_frequent_total() {
+    std::map<__int128, size_t> counts;
+    size_t most = 0;
+    for (const Operation& read : reads) {
+      const size_t count = ++counts[sum_of(read.result())];
+      if (count <= most) continue;
+      most = count;
+      total_ = sum_of(read.result());
+      reference_ = static_cast<uint32_t>(read.id());
+    }
+    return total_;
+  }
+
   static __int128 sum_of(const Value& result) {
     __int128 sum = 0;
     for (const auto& [account, balance] : balances_in(result))
@@ -77,6 +94,7 @@ class Ledger {
   bool allows_negative_;
   bool total_is_given_ = false;
   __int128 total_ = 0;
+  uint32_t reference_ = 0;  // a read with that total
   std::unordered_set<Symbol> accounts_;
 };
 
@@ -99,11 +117,11 @@ Verdict check_transfers(const History& history, const Budget& budget) {
         const Ledger ledger(history, key);
         for (const Operation& read : ledger.reads)
           if (!violation) violation = ledger.check(read);
-        return ledger.reads.size();
+        return ledger.reads_compared();
       });
   if (!history.header().raw["total"].is_int())
-    verdict.facts.emplace_back(fact::kConvention,
-                               "the total is that of the first read; `--total-amount` sets it");
+    verdict.facts.emplace_back(
+        fact::kConvention, "the total is the one that most reads have; `--total-amount` sets it");
   return verdict;
 }
 

@@ -48,13 +48,24 @@ std::optional<JsonError> split_row(std::string_view line, char separator,
   return std::nullopt;
 }
 
+// A cell of its own cannot tell "1" from 1, so a cell's elements must not either.
+Value with_plain_numbers(const Value& value) {
+  Value number;
+  if (value.is_string() && !parse_json(value.as_text(), number, nullptr) && number.is_int())
+    return number;
+  if (!value.is_array()) return value;
+  Value::Array elements;
+  for (const Value& element : value.as_array()) elements.push_back(with_plain_numbers(element));
+  return Value::array(std::move(elements));
+}
+
 Value cell_value(Symbol field, const std::string& text) {
   if (text.empty()) return {};
   if (field.text() == "key") return text;
   if (text == "nil" || text == "None" || text == "NULL") return {};
   if (text == "True" || text == "TRUE" || text == "False" || text == "FALSE") return text[0] == 'T';
   Value value;
-  return parse_json(text, value, nullptr) ? Value(text) : value;
+  return parse_json(text, value, nullptr) ? Value(text) : with_plain_numbers(value);
 }
 
 class CsvReader {
@@ -69,6 +80,11 @@ class CsvReader {
     if (!wrong && cells_.size() != fields_.size())
       wrong = JsonError{1, fmt::format("{} cells, as in the first row", fields_.size()),
                         std::to_string(cells_.size()), cells_.size() < fields_.size()};
+    if (!wrong && std::ranges::equal(cells_, fields_, {}, &CsvCell::text, &Symbol::text))
+      return {};  // files joined with `cat`
+    if (!wrong && !feed_.is_whole() && !text.ends_with('"'))
+      intake_.collector().warn(fmt::format(
+          "line {} has no line break at its end, so its last cell may be cut off", feed_.number()));
     if (!wrong) return take_record();
     if (!wrong->at_end || feed_.is_whole() || !intake_.has_content())
       return intake_.collector().error(place(wrong->column), wrong->message());

@@ -1,5 +1,6 @@
-// Refuses files whose values or keys are in fields that Assay would ignore. Checking such a file
-// would treat every value as null, or all keys as one. Private to the readers of histories.
+// Refuses files whose values, keys, times or outcomes are in fields that Assay would ignore.
+// Checking such a file would treat every value as null, all keys as one, line order as real time or
+// errors as successes. Private to the readers of histories.
 #pragma once
 
 #include <optional>
@@ -15,7 +16,8 @@ namespace assay {
 struct LineSpelling {
   bool has_value = true;  // there is a field for it, even if it holds null
   bool numeric_key = false;
-  double time_fraction = 0;  // the part of the time after its decimal point
+  double time_fraction = 0;    // the part of the time after its decimal point
+  bool is_assumed_ok = false;  // the record has no outcome
 };
 
 bool is_read_name(Symbol f);
@@ -47,11 +49,13 @@ class FieldAudit {
   };
   std::optional<std::string> note_value(const Op& op, bool has_value, Place place, Values& values);
   std::optional<std::string> note_key(const Op& op);
+  std::optional<std::string> note_time(const Op& op);
+  std::optional<std::string> note_outcome(const Op& op);
 
   KeyTypes key_types_;
   Values reads_, writes_;
   bool spells_out_null_ = false;
-  std::unordered_map<Symbol, Value> first_keys_;  // by field name
+  std::unordered_map<Symbol, Value> first_keys_, last_times_, first_flags_;  // by field name
 };
 
 }  // namespace assay

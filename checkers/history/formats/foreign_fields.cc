@@ -18,9 +18,12 @@ using Names = std::span<const std::string_view>;
 constexpr std::string_view kOperationNames[] = {
     "read", "write",   "cas",     "delete", "get",    "put",      "set", "append", "add", "remove",
     "txn",  "acquire", "release", "lock",   "unlock", "transfer", "del", "r",      "w"};
-// Fields of a whole operation, without "_", "-" and a final "time".
-constexpr std::string_view kCallNames[] = {"call", "start", "invoke", "begin"};
-constexpr std::string_view kReturnNames[] = {"return", "end", "complete", "finish"};
+// Fields of a whole operation, without "_", "-" and the endings of times.
+constexpr std::string_view kTimeEndings[] = {"ns", "us", "ms", "ts", "at", "time"};
+constexpr std::string_view kCallNames[] = {"call",    "called", "start", "started",
+                                           "invoked", "invoke", "begin"};
+constexpr std::string_view kReturnNames[] = {"return",   "returned",  "end",    "ended",
+                                             "complete", "completed", "finish", "finished"};
 constexpr std::string_view kProcessNames[] = {"process", "client", "clientid", "thread"};
 constexpr std::string_view kFunctionNames[] = {"f", "op", "operation"};
 constexpr std::string_view kOutcomeNames[] = {"type", "status", "outcome", "ok", "success"};
@@ -60,9 +63,25 @@ auto find_field(Value::Object& members, Names names) {
   return std::ranges::find_if(members, [&](const auto& member) {
     std::string word = plain_word(member.first.text());
     std::erase_if(word, [](char c) { return c == '_' || c == '-'; });
-    if (word.ends_with("time")) word.resize(word.size() - 4);
+    if (names.data() == kCallNames || names.data() == kReturnNames) {
+      for (const std::string_view ending : kTimeEndings)
+        if (word.ends_with(ending)) word.resize(word.size() - ending.size());
+    }
     return std::ranges::find(names, word) != names.end();
   });
+}
+
+std::string field_names(const Value::Object& members) {
+  std::vector<std::string> names;
+  for (size_t i = 0; i < std::min<size_t>(members.size(), 8); ++i)
+    names.push_back(Value(members[i].first.text().substr(0, 30)).to_json());
+  return names.empty() ? "no field" : fmt::format("the fields {}", fmt::join(names, ", "));
+}
+
+// What programs write for a call that never returned; the text is Go's zero time.
+bool means_never(const Value& time) {
+  return time == Value(-1) || time == Value(INT64_MAX) ||
+         (time.is_string() && time.as_text().starts_with("0001-01-01"));
 }
 
 std::optional<Value> take_field(Value::Object& members, Names names) {
@@ -92,9 +111,10 @@ class WholeOperation {
   std::optional<JsonError> split(Value::Object& invocation, Value::Object& completion) {
     const Value call = take_field(rest_, kCallNames).value_or(Value());
     Value returned = take_field(rest_, kReturnNames).value_or(Value());
-    if (returned == Value(-1) || returned == Value(INT64_MAX)) returned = Value();
+    if (means_never(returned)) returned = Value();
     const Value process = take_field(rest_, kProcessNames).value_or(0);
     const Value f = plain_word(take_field(rest_, kFunctionNames).value_or(Value()));
+    if (f.is_null()) return JsonError{1, R"(the operation's name as "f")", field_names(rest_)};
     std::erase_if(rest_, [](const auto& member) {
       return member.first.text() == "index" || member.first.text() == "time";
     });
@@ -119,8 +139,12 @@ class WholeOperation {
     return std::nullopt;
   }
 
+  bool is_assumed_ok() const { return is_assumed_ok_; }
+
  private:
   std::optional<JsonError> take_outcome(const Value& returned, const Value& error) {
+    const auto field = find_field(rest_, kOutcomeNames);
+    const Value name = field == rest_.end() ? Value("type") : Value(field->first);
     const Value outcome = plain_word(take_field(rest_, kOutcomeNames).value_or(Value()));
     const bool failed = !error.is_null() && error != Value("") && error != Value(false);
     if (outcome == Value("ok") || outcome == Value("success") || outcome == Value(true)) {
@@ -132,9 +156,11 @@ class WholeOperation {
       type_ = "info";
     } else if (outcome.is_null() && !failed) {
       type_ = "ok";
+      is_assumed_ok_ = true;
     } else {  // "error" or false does not say whether the operation may have happened
-      return JsonError{1, R"("ok", "fail" (had no effect) or "info" (may have had one) as "type")",
-                       outcome.is_null() ? "only an error" : outcome.to_json()};
+      return JsonError{
+          1, R"("ok", "fail" (had no effect) or "info" (may have had one) as )" + name.to_json(),
+          outcome.is_null() ? "only an error" : outcome.to_json()};
     }
     if (returned.is_null() && type_ != Value("info")) return JsonError{1, "a return time", "none"};
     return std::nullopt;
@@ -179,6 +205,7 @@ class WholeOperation {
 
   Value::Object rest_;
   Value type_;
+  bool is_assumed_ok_ = false;
   std::optional<Value> argument_, result_;
 };
 
@@ -197,12 +224,18 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
   if (!record.is_object()) return read_op(record, columns, lines.emplace_back().op);
   Value::Object members = record.as_object();
   respell_fields(members);
-  if (!is_whole_operation(members))
+  if (!is_whole_operation(members)) {
+    if (member_named(members, "type") == nullptr && member_named(members, "process") == nullptr)
+      return JsonError{1, R"("process" and "type", or "call" and "return")", field_names(members)};
     return read_line(std::move(members), columns, lines.emplace_back());
+  }
+  has_return_field_ = has_return_field_ || find_field(members, kReturnNames) != members.end();
   Value::Object invocation, completion;
-  if (auto wrong = WholeOperation(std::move(members)).split(invocation, completion)) return wrong;
+  WholeOperation whole(std::move(members));
+  if (auto wrong = whole.split(invocation, completion)) return wrong;
   if (auto wrong = read_line(std::move(invocation), columns, lines.emplace_back())) return wrong;
-  return read_line(std::move(completion), columns, lines.emplace_back());
+  lines.emplace_back().spelling.is_assumed_ok = whole.is_assumed_ok();
+  return read_line(std::move(completion), columns, lines.back());
 }
 
 std::optional<JsonError> ForeignFields::read_line(Value::Object members, const JsonColumns& columns,

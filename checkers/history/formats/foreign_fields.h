@@ -34,6 +34,7 @@ class ForeignFields {
   bool respell(Op& op);
 
   bool has_timestamps() const { return has_timestamps_; }
+  bool has_return_field() const { return has_return_field_; }  // in some whole operation
   // Which number each named process got; empty if all were numbers.
   std::string process_legend() const;
 
@@ -52,6 +53,7 @@ class ForeignFields {
   int64_t largest_plain_process_ = -1;  // before the first name
   int64_t next_process_ = 0;
   bool has_timestamps_ = false;
+  bool has_return_field_ = false;
 };
 
 }  // namespace assay

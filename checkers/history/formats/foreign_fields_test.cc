@@ -70,6 +70,24 @@ TEST(ForeignFields, EqualTimesOrderOnlyTheOperationsOfOneProcess) {
   EXPECT_EQ(events_in(head + "0,read,,2,3\n1,write,2,1,2\n1,read,,2,3\n"),
             "0 invoke write 1; 1 invoke write 2; 2 invoke read null; 0 ok write 1; "
             "0 invoke read null; 1 ok write 2; 0 ok read null; 2 ok read null");
+  EXPECT_EQ(events_in("process,f,key,value,call,return\n0,write,x,1,1,2\n0,read,x,,2,3\n"
+                      "1,write,y,2,1,2\n1,read,y,,2,3\n"),
+            "0 invoke write 1; 1 invoke write 2; 0 ok write 1; 0 invoke read null; "
+            "1 ok write 2; 1 invoke read null; 0 ok read null; 1 ok read null");
+}
+
+TEST(ForeignFields, ReadsWhatGoAndJoinedCsvFilesContain) {
+  const std::string head = "f,value,started_at,end_ns\n";
+  EXPECT_EQ(events_in(head + "write,1,2024-01-01 10:00:00.1 +0000 UTC,0001-01-01T00:00:00Z\n"),
+            "0 invoke write 1");
+  EXPECT_EQ(events_in(head + "write,a,1,2\n" + head +
+                      R"(cas,"[""a"",""1""]",3,4)"
+                      "\n"),
+            R"(0 invoke write "a"; 0 ok write "a"; 0 invoke cas ["a",1]; 0 ok cas ["a",1])");
+}
+
+TEST(ForeignFields, AReadOrWriteOfStepsIsATransaction) {
+  EXPECT_EQ(events_in("0 :invoke :write [[:w :x 1]]\n"), R"(0 invoke txn [["w","x",1]])");
 }
 
 TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
@@ -90,6 +108,13 @@ TEST(ForeignFields, WhatIsAmbiguousIsRefusedWithItsCause) {
       {"process,type,f,k\n0,invoke,read,a\n1,invoke,read,b\n", R"(expected "key", found "k")"},
       {"f,value,call,return,status\nwrite,1,1,2,error\n", R"("info" (may have had one))"},
       {"f,value,call,return,error\nwrite,1,1,2,timeout\n", "found only an error"},
+      {"f,value,call,return,Err\nwrite,1,1,2,timeout\n", R"(found only "Err")"},
+      {"f,value,call,return,swapped\ncas,\"[1,2]\",1,2,false\n", R"(found only "swapped")"},
+      {"f,value,call,return,hit\nwrite,1,1,2,true\nwrite,2,3,4,false\n", R"(found only "hit")"},
+      {"f,value,call,return,ok\nwrite,1,1,2,false\n", R"(as "ok", found false)"},
+      {"f,value,start,duration\nwrite,1,1,2\n", R"(expected a field "return")"},
+      {"ts,process,type,f\n2,0,invoke,read\n1,1,invoke,read\n", R"(expected "time", found "ts")"},
+      {R"({"history":[]})", R"(found the fields "history")"},
       {"f,value,call,return,status\nwrite,1,1,,ok\n", "expected a return time"},
       {"f,value,call,return\nwrite,1,2,1\n", "h:2:1: expected a return time at or after"},
       {"f,value,call,return\nwrite,1,1\n", "expected 4 cells"},

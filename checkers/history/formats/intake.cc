@@ -19,6 +19,17 @@ int64_t unit_of_fractional_time(int64_t whole) {
   return unit;
 }
 
+// Jepsen's multi-register tests call a transaction `read` or `write` if all its steps are.
+bool is_list_of_steps(const Value& value) {
+  return value.is_array() && !value.as_array().empty() &&
+         std::ranges::all_of(value.as_array(), [](const Value& step) {
+           if (!step.is_array() || step.as_array().size() != 3) return false;
+           const Value& kind = step.as_array()[0];
+           return kind == Value("r") || kind == Value("w") || kind == Value("read") ||
+                  kind == Value("write");
+         });
+}
+
 // Jepsen's conventions go into the header's line only where they can change a verdict, so that
 // `assay convert` keeps them and otherwise adds nothing.
 void apply_jepsen_conventions(History& history) {
@@ -97,6 +108,7 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
   if (!trusted_ && op.process.is_client()) {
     if (shape_ != Shape::kLines)
       if (auto same = expect_shape(Shape::kLines, place); !same) return same;
+    if ((op.f == f::read || op.f == f::write) && is_list_of_steps(op.value)) op.f = f::txn;
     if (const auto wrong = audit_.note(op, spelling, place)) return collector_.error(place, *wrong);
   }
   if (time_unit_ns_ != 0 || (op.time.count < 0 && held_.empty()))
@@ -135,6 +147,9 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   if (auto passed = keys_.finish(); !passed) return passed.error();
   if (const auto problem = audit_.finish())
     return collector_.error(problem->place, problem->message);
+  if (shape_ == Shape::kOperations && !fields_.has_return_field())
+    return collector_.error(end,
+                            R"(expected a field "return" or "end" in some record, found none)");
   if (std::string legend = fields_.process_legend(); !legend.empty())
     collector_.warn(std::move(legend));
   Result<History> history = collector_.finish(end, expected);

@@ -18,8 +18,9 @@ std::optional<Nanos> parse_timestamp(std::string_view text) {
     for (Nanos digit = milliseconds(100); *++rest >= '0' && *rest <= '9'; digit = digit / 10)
       fraction += digit * (*rest - '0');
   }
-  if (*rest != '\0') rest = ::strptime(rest, "%z", &zone);
-  if (rest == nullptr || *rest != '\0') return std::nullopt;
+  if (*rest != '\0') rest = ::strptime(rest, " %z", &zone);
+  // Go prints the zone's name after its offset.
+  if (rest == nullptr || (*rest != '\0' && *rest != ' ')) return std::nullopt;
   const int64_t whole = ::timegm(&parts) - zone.tm_gmtoff;
   if (whole < 0 || whole >= kNever / seconds(1)) return std::nullopt;
   return seconds(whole) + fraction;
