@@ -73,7 +73,7 @@ endif()
 
 # The house, from the ground up.
 assay_module(checkers/history DIRS formats DEPS nlohmann_json::nlohmann_json assay::compression)
-assay_module(checkers DIRS cluster invariants versions models
+assay_module(checkers DIRS cluster invariants txn versions models
              linearizable linearizable/direct linearizable/explain linearizable/generic linearizable/register DEPS checkers_history)
 include(cmake/library.cmake)
 if(NOT ASSAY_PROGRAMS)

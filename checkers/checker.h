@@ -41,11 +41,18 @@ struct LastOrder {
   std::optional<size_t> breaks;  // id in the history
 };
 
+// One edge of a cycle of transactions.
+struct Dependency {
+  size_t from = 0, to = 0;  // ids in the history
+  std::string label;        // "rw on key 3", "realtime"
+};
+
 // The smallest set of operations that shows an anomaly.
 struct Witness {
   std::vector<size_t> operations;  // ids in the history, in order of invocation
   std::vector<std::string> lines;  // the story in words, a sentence each; the first says it all
   std::optional<LastOrder> order;  // where one was found
+  std::vector<Dependency> cycle;   // each edge starts where the one before it ends
 };
 
 struct Verdict {

@@ -92,6 +92,11 @@ std::vector<Clause> make_clauses() {
        {{"watch", {}}},
        {"partition", "kill"},
        {}},
+      {"isolation", "Transactions have the claimed isolation level",
+       "Concurrent transactions show no anomaly that the claimed consistency model forbids.",
+       {{"isolation", {}}},
+       {"kill"},
+       {"predicate reads"}},
   };
 }
 
@@ -148,6 +153,7 @@ std::string_view clause_name(std::string_view id) {
       {"V5", "retry after conflict"},
       {"V6", "token independence"},
       {"watch", "resumable watches"},
+      {"isolation", "transaction isolation"},
   };
   for (const auto& [clause, name] : kNames) {
     if (clause == id) return name;

@@ -29,5 +29,9 @@ inline constexpr std::string_view kRestsOn = "rests on";
 // … and which weaker promises the history keeps all the same, or breaks too ("monotonic reads hold:
 // …").
 inline constexpr std::string_view kWeaker = "weaker promises";
+// Of the checker `isolation`: names of consistency models, separated by ", ", or "none".
+inline constexpr std::string_view kStrongestModels = "strongest models that hold";
+inline constexpr std::string_view kWeakestViolated = "weakest models that fail";
+inline constexpr std::string_view kUndecidedModels = "weakest undecided models";
 
 }  // namespace assay::fact

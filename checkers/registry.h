@@ -6,6 +6,7 @@
 
 #define ASSAY_CHECKERS(X) \
   X(linearizable)         \
+  X(isolation)            \
   X(counter)              \
   X(set_elements)         \
   X(version_order)        \

@@ -62,6 +62,7 @@ bool checks_results_of(const CheckerSelection& selection, const HistoryHeader& h
   if (operation == f::compact) return true;  // it has no result
   // The weak contract asks of watches only that their values were written.
   if (operation == f::watch) return runs(shares_revisions(header) ? "watch" : "dirty-reads");
+  if (is_multi_step(operation)) return runs("isolation");
   if (runs("linearizable")) return true;
   return has_key_events(operation) &&
          (runs("version-order") || runs("dirty-reads") || runs("snapshot-reads"));
@@ -96,6 +97,7 @@ Result<CheckerSelection> select_checkers(const History& history,
   if (named.empty() && header.workload.empty() && !invariant_model_of(history)) {
     selection.optional = selection.required;
     std::erase(selection.optional, find_checker("linearizable"));
+    std::erase(selection.optional, find_checker("isolation"));
     std::erase(selection.optional, find_checker("non-vacuity"));
   }
 

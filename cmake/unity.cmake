@@ -22,7 +22,7 @@ if(ASSAY_QUICK OR ASSAY_FUZZ)
     results/report/*.cc targets/adapters/redis/*.cc targets/backends/process/links.cc
     targets/agent/process/commands.cc workloads/bank.cc workloads/field_ownership.cc workloads/lock.cc)
   assay_unit(third
-    checkers/cluster/*.cc checkers/history/json_text.cc checkers/linearizable/generic/general_story.cc
+    checkers/cluster/*.cc checkers/txn/*.cc checkers/history/json_text.cc checkers/linearizable/generic/general_story.cc
     results/report/run_strip.cc results/report/series.cc results/report/text.cc results/run_info.cc
     targets/adapters/etcd/etcd.cc)
   assay_unit(fourth
@@ -36,6 +36,7 @@ if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
     targets/stores/raft/sim/sim_cluster_test.cc targets/stores/raft/sim/sim_oracle_test.cc
     checkers/linearizable/register/search_test.cc checkers/linearizable/register/unique_test.cc
     checkers/linearizable/generic/general_search_test.cc checkers/linearizable/direct/direct_test.cc
+    checkers/txn/oracle_test.cc
     checkers/versions/versioned_brute_force_test.cc checkers/versions/watch_brute_force_test.cc
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS -O2)
   # Two precompiled headers for the whole house: the standard library's, and the tests' besides.

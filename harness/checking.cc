@@ -11,6 +11,7 @@
 #include "checkers/check_model.h"
 #include "checkers/history/history_io.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/txn/isolation.h"
 #include "harness/rechecks.h"
 
 namespace assay {
@@ -28,6 +29,8 @@ void apply(const Conventions& conventions, HistoryHeader& header) {
   if (conventions.failed_cas_observes)
     header.failed_cas_observes = *conventions.failed_cas_observes;
   if (conventions.null_read_is_value) header.null_read_is_value = *conventions.null_read_is_value;
+  if (const auto& names = conventions.consistency_models; !names.empty())
+    set_header_member(header, "consistency_models", Value::array({names.begin(), names.end()}));
   if (conventions.total_amount) set_header_member(header, "total", *conventions.total_amount);
   if (conventions.negative_balances) set_header_member(header, "negative_balances", true);
 }
@@ -72,7 +75,8 @@ Error about_file(const History& history, const Error& error) {
 
 // Initial values of keys that do not occur. What no model can judge is left to the checkers.
 Result<void> warn_of_initials(History& history) {
-  if (!history.header().initial.is_object() || invariant_model_of(history)) return {};
+  if (!history.header().initial.is_object() || invariant_model_of(history) || txn_model_of(history))
+    return {};
   const auto model = general_model_of(history);
   if (!model || (*model && !can_judge(history, **model))) return {};
   const auto missing = initials_of_nothing(history, *model);
@@ -80,6 +84,15 @@ Result<void> warn_of_initials(History& history) {
   for (Symbol name : *missing)
     history.warn("the initial value of \"" + std::string(name.text()) +
                  "\" is not used: no operation has that key");
+  return {};
+}
+
+Result<void> options_fit_transactions(const History& history, const Conventions& conventions) {
+  const std::optional<TxnModel> model = txn_model_of(history);
+  if (!model && !conventions.consistency_models.empty())
+    return input_error("--consistency-models: expected the model list-append or rw-register, found another");
+  if (model && conventions.key)
+    return input_error("--key: expected a model that is checked key by key, found " + std::string(to_string(*model)));
   return {};
 }
 
@@ -134,6 +147,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
                                      .order = conventions.order.value_or(EventOrder::kLines)});
   if (!history) return history.error();
   apply(conventions, history->mutable_header());
+  if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
   use_model_names(*history);
   if (auto meant = warn_of_initials(*history); !meant) return about_file(*history, meant.error());
   if (conventions.key) {

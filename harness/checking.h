@@ -25,6 +25,7 @@ struct Conventions {
   HistoryFormat format = HistoryFormat::kGuess;
   std::optional<bool> independent;    // are values [key value]? as in ReadOptions
   std::optional<EventOrder> order;    // none: lines, but unknown if the times give another verdict
+  std::vector<std::string> consistency_models;  // of transactions
   std::optional<int64_t> total_amount;  // of a bank
   bool negative_balances = false;       // a bank allows them
   bool prove = false;                 // keep the orders behind what is valid

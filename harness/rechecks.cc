@@ -6,6 +6,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/time_order.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/txn/isolation.h"
 
 namespace assay {
 namespace {
@@ -72,7 +73,7 @@ Alternatives alternatives_for(const History& history) {
   if (failed_cas && header.failed_cas_observes)
     all.conventions.push_back(
         {"--failed-cas ignore", [](auto& h) { h.failed_cas_observes = false; }});
-  if (null_read && header.null_read_is_value)
+  if (null_read && header.null_read_is_value && !txn_model_of(history))
     all.conventions.push_back(
         {"--null-read unknown", [](auto& h) { h.null_read_is_value = false; }});
   const auto invariant = invariant_model_of(history);
@@ -146,7 +147,8 @@ void confirm_in_time_order(const History& history, const std::vector<std::string
 
 void name_clearing_options(History& history, const std::vector<std::string>& checkers,
                            Budget budget, Verdict& verdict) {
-  name_ignored_fields(history, verdict);
+  if (txn_model_of(history) == TxnModel::kListAppend) return;  // lists have no conventions
+  if (!txn_model_of(history)) name_ignored_fields(history, verdict);
   const HistoryHeader original = history.header();
   for (const std::vector<Alternative>& combination : combinations_of(alternatives_for(history))) {
     if (budget.exhausted()) return;

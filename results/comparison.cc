@@ -229,8 +229,10 @@ std::string ComparedTarget::claims() const {
   const Value& claims = first_header(*this)["claims"];
   if (!claims.is_object()) return "not recorded";
   const std::string_view durable = claims.text_or("durable", "none");
-  return fmt::format("{} reads{}{}", claims.text_or("read", "linearizable"),
+  const std::string_view isolation = claims.text_or("isolation", "");
+  return fmt::format("{} reads{}{}{}", claims.text_or("read", "linearizable"),
                      claims.bool_or("guarded-write", false) ? ", conditional writes" : "",
+                     isolation.empty() ? "" : fmt::format(", {} transactions", isolation),
                      durable == "sync"      ? ", survives power loss"
                      : durable == "process" ? ", survives crashes"
                                             : "");

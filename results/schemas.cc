@@ -123,6 +123,17 @@ constexpr std::string_view kVerdict = R"json({
                 "type": "array", "minItems": 2, "maxItems": 2, "items": {"type": "integer"}
               }
             },
+            "cycle": {
+              "title": "dependencies between transactions, numbered as in witness.operations",
+              "type": "array", "items": {
+                "type": "object", "required": ["from", "to", "label"], "additionalProperties": false,
+                "properties": {
+                  "from": {"type": "integer", "minimum": 0},
+                  "to": {"type": "integer", "minimum": 0},
+                  "label": {"type": "string"}
+                }
+              }
+            },
             "last_order": {
               "title": "the last steps of a linearization of the longest linearizable prefix",
               "type": "object",
@@ -352,6 +363,10 @@ constexpr std::string_view kResult = R"json({
         }
       }
     }]},
+    "isolation": {
+      "title": "for transactions: the strongest consistency models that hold, and the weakest that fail or are undecided",
+      "type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}}
+    },
     "weaker": {
       "title": "for an invalid history: the weaker guarantees that it satisfies or violates",
       "type": "array", "items": {"type": "string"}

@@ -75,6 +75,12 @@ Value witness_value(const Witness& witness, const History* history) {
     members.emplace_back(Symbol("indexes"), Value::array(std::move(indexes)));
   }
   if (witness.order) members.emplace_back(Symbol("last_order"), order_value(*witness.order));
+  Value::Array cycle;
+  for (const auto& [from, to, label] : witness.cycle)
+    cycle.push_back(Value::object({{Symbol("from"), static_cast<int64_t>(from)},
+                                   {Symbol("to"), static_cast<int64_t>(to)},
+                                   {Symbol("label"), label}}));
+  if (!cycle.empty()) members.emplace_back(Symbol("cycle"), Value::array(std::move(cycle)));
   return Value::object(std::move(members));
 }
 
@@ -128,6 +134,11 @@ Witness witness_from(const Value& value) {
   }
   witness.lines = texts(value["text"]);
   if (!value["last_order"].is_null()) witness.order = order_from(value["last_order"]);
+  if (value["cycle"].is_null()) return witness;
+  for (const Value& edge : value["cycle"].as_array()) {
+    witness.cycle.push_back({static_cast<size_t>(edge["from"].as_int()), static_cast<size_t>(edge["to"].as_int()),
+                             std::string(edge["label"].as_text())});
+  }
   return witness;
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/history/txn_steps.h"
+
 namespace assay {
 namespace {
 
@@ -10,6 +12,7 @@ bool sets_register(Symbol what) { return what == f::write || what == f::cas || w
 
 bool is_acknowledged_write(const Operation& op) {
   const Symbol what = op.f();
+  if (is_multi_step(what)) return op.type() == OpType::kOk && has_write_step(op.argument());
   return op.type() == OpType::kOk &&
          (sets_register(what) || what == f::txn || what == f::add || what == f::append);
 }

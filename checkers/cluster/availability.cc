@@ -20,6 +20,7 @@
 #include <set>
 
 #include "checkers/facts.h"
+#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/registry.h"
@@ -44,6 +45,7 @@ struct Gap {
 // A write that a follower turned away was never offered to a node that could take it.
 bool is_offered_write(const Operation& operation) {
   const Symbol what = operation.f();
+  if (is_multi_step(what)) return has_write_step(operation.argument()) && operation.error_class() != kNotLeader;
   return (what == f::write || what == f::cas || what == f::delete_ || what == f::txn ||
           what == f::add || what == f::append) &&
          operation.error_class() != kNotLeader;

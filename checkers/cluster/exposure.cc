@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
+#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -81,7 +82,9 @@ class Exposure : public Checker {
     int64_t cut_off = 0, deposed = 0, unknown = 0;
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
-      if (operation.f() != f::read) {
+      const bool only_reads = operation.f() == f::read ||
+                              (is_multi_step(operation.f()) && !has_write_step(operation.argument()));
+      if (!only_reads) {
         unknown += operation.type() == OpType::kInfo;
       } else if (operation.type() == OpType::kOk && !operation.node().empty()) {
         cut_off += was_cut_off(cuts, operation);

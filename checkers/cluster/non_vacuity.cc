@@ -21,6 +21,7 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/clock_offsets.h"
+#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -294,6 +295,7 @@ class Audit {
 
   static bool changes_state(const Operation& operation) {
     const Symbol what = operation.f();
+    if (is_multi_step(what)) return has_write_step(operation.argument());
     return what != f::read && what != f::watch && what != f::list && what != f::compact;
   }
 

@@ -6,6 +6,7 @@
 #include <unordered_set>
 
 #include "checkers/history/history_store.h"
+#include "checkers/history/txn_steps.h"
 
 namespace assay {
 namespace {
@@ -24,27 +25,14 @@ Slot second_slot(const Record& record) {
 
 // False for a composite.
 bool scalar_slot(const Value& value, Slot& slot) {
-  if (value.is_null()) {
-    slot = {};
-  } else if (value.is_bool()) {
-    slot = {SlotKind::kBool, value.as_bool()};
-  } else if (value.is_int()) {
-    slot = {SlotKind::kInt, value.as_int()};
-  } else if (value.is_double()) {
-    const auto whole = whole_number(value.as_double());
-    slot = whole ? Slot{SlotKind::kInt, *whole}
-                 : Slot{SlotKind::kDouble, std::bit_cast<int64_t>(value.as_double())};
-  } else if (value.is_string()) {
-    slot = {SlotKind::kString, value.as_symbol().id()};
-  } else {
-    return false;
-  }
-  return true;
+  const std::optional<Scalar> scalar = plain_scalar(value);
+  if (scalar) slot = {static_cast<SlotKind>(scalar->kind), scalar->bits};
+  return scalar.has_value();
 }
 
-Scalar scalar_of(Slot slot) {
-  ASSAY_CHECK(slot.kind != SlotKind::kArgument, "the [a,b] of a cas: use argument_pair");
-  return {static_cast<uint8_t>(slot.kind), slot.bits};
+// Packed steps have no ordinal; 64 bits of hash stand for one.
+Scalar scalar_of_steps(const Value& steps) {
+  return {static_cast<uint8_t>(SlotKind::kSteps), static_cast<int64_t>(steps.hash())};
 }
 
 bool is_pair(const Value& value) { return value.is_array() && value.as_array().size() == 2; }
@@ -103,24 +91,21 @@ Token History::Store::token(size_t id, Column column) const {
 }
 
 Value History::Store::value_of(Slot slot) const {
-  switch (slot.kind) {
-    case SlotKind::kNull:
-      return {};
-    case SlotKind::kBool:
-      return slot.bits != 0;
-    case SlotKind::kInt:
-      return slot.bits;
-    case SlotKind::kDouble:
-      return std::bit_cast<double>(slot.bits);
-    case SlotKind::kString:
-      return Symbol::from_id(static_cast<uint32_t>(slot.bits));
-    case SlotKind::kComposite:
-      return composites[slot.bits];
-    case SlotKind::kArgument:
-      break;
-  }
-  ASSAY_CHECK(false, "a slot of kind %d has no value of its own", static_cast<int>(slot.kind));
-  return {};
+  if (slot.kind == SlotKind::kComposite) return composites[slot.bits];
+  if (slot.kind == SlotKind::kSteps) return unpack_steps(packed(slot));
+  return plain_value({static_cast<uint8_t>(slot.kind), slot.bits});
+}
+
+Scalar History::Store::scalar_of(Slot slot) const {
+  ASSAY_CHECK(slot.kind != SlotKind::kArgument, "the [a,b] of a cas: use argument_pair");
+  if (slot.kind == SlotKind::kSteps) return scalar_of_steps(value_of(slot));
+  return {static_cast<uint8_t>(slot.kind), slot.bits};
+}
+
+bool History::Store::steps_of(Slot slot, TxnSteps& steps) const {
+  if (slot.kind == SlotKind::kComposite) return flatten_steps(composites[slot.bits], steps);
+  if (slot.kind == SlotKind::kSteps) unpack_steps(packed(slot), steps);
+  return slot.kind == SlotKind::kSteps;
 }
 
 const std::pair<Symbol, Symbol>& History::Store::error(size_t id) const {
@@ -201,12 +186,21 @@ Value Operation::result() const {
 Scalar Operation::argument_scalar() const {
   const Record& record = history_->store_->record(id_);
   ASSAY_CHECK(!record.argument_is_pair, "the [a,b] of a cas: use argument_pair");
-  return scalar_of(first_slot(record));
+  return history_->store_->scalar_of(first_slot(record));
 }
 
 Scalar Operation::result_scalar() const {
   const Record& record = history_->store_->record(id_);
-  return scalar_of({record.result_kind, record.result});
+  return history_->store_->scalar_of({record.result_kind, record.result});
+}
+
+bool Operation::argument_steps(TxnSteps& steps) const {
+  return history_->store_->steps_of(first_slot(history_->store_->record(id_)), steps);
+}
+
+bool Operation::result_steps(TxnSteps& steps) const {
+  const Record& record = history_->store_->record(id_);
+  return history_->store_->steps_of({record.result_kind, record.result}, steps);
 }
 
 bool Operation::argument_pair(Scalar& first, Scalar& second) const {
@@ -225,8 +219,8 @@ bool Operation::argument_pair(Scalar& first, Scalar& second) const {
       scalar_slot(value.as_array()[0], slots[0]);
     }
   }
-  first = scalar_of(slots[0]);
-  second = scalar_of(slots[1]);
+  first = store.scalar_of(slots[0]);
+  second = store.scalar_of(slots[1]);
   return true;
 }
 
@@ -287,6 +281,7 @@ Nanos History::end_time() const { return store_->end_time; }
 const std::vector<std::string>& History::warnings() const { return store_->warnings; }
 
 const std::vector<Symbol>& History::operation_names() const { return store_->fs; }
+bool History::has_append_steps() const { return store_->has_append_steps; }
 bool History::times_decrease() const { return store_->times_decrease; }
 
 void History::rename_operations(Symbol from, Symbol to) {
@@ -325,10 +320,11 @@ Scalar History::scalar_of(const Value& value) const {
   Slot slot;
   if (!scalar_slot(value, slot)) {
     const auto found = std::find(store_->composites.begin() + 1, store_->composites.end(), value);
+    if (found == store_->composites.end() && is_list_of_steps(value)) return scalar_of_steps(value);
     slot = {SlotKind::kComposite,
             found == store_->composites.end() ? -1 : found - store_->composites.begin()};
   }
-  return ::assay::scalar_of(slot);
+  return store_->scalar_of(slot);
 }
 
 size_t History::bytes_per_operation() const {
@@ -514,9 +510,10 @@ struct HistoryBuilder::Pairing {
   void set_token(uint32_t id, Column column, Token token);
   void set_scheduled(uint32_t id, Nanos scheduled);
   void set_argument(uint32_t id, const Op& line);
-  void set_result(uint32_t id, const Value& value);
+  void set_result(uint32_t id, const Op& line);
   uint32_t composite(const Value& value);
   Slot slot_of(const Value& value);
+  Slot slot_of_line(const Op& line);
 };
 
 // Whose answer carries what was asked for, or nothing.
@@ -662,7 +659,7 @@ void HistoryBuilder::Pairing::finish(uint32_t id, const Op& line) {
   }
   if (record.key == 0) record.key = line.key.id();
   if (!line.node.empty()) record.node = line.node.id();
-  set_result(id, line.value);
+  set_result(id, line);
   set_token(id, kRevision, line.revision);
   set_token(id, kAt, line.at);
   if ((record.token_kinds >> (2 * kExpected) & 3) == 0) set_token(id, kExpected, line.expected);
@@ -750,7 +747,7 @@ void HistoryBuilder::Pairing::set_argument(uint32_t id, const Op& line) {
                               scalar_slot(line.value.as_array()[0], first) &&
                               scalar_slot(line.value.as_array()[1], second);
     if (!record.argument_is_pair) {
-      first = slot_of(line.value);
+      first = slot_of_line(line);
       second = {};
     }
   }
@@ -759,7 +756,8 @@ void HistoryBuilder::Pairing::set_argument(uint32_t id, const Op& line) {
   record.argument_kinds = kinds(first, second);
 }
 
-void HistoryBuilder::Pairing::set_result(uint32_t id, const Value& value) {
+void HistoryBuilder::Pairing::set_result(uint32_t id, const Op& line) {
+  const Value& value = line.value;
   Record& record = store.record(id);
   if (record.argument_is_pair && is_pair(value)) {
     Slot first;
@@ -770,7 +768,7 @@ void HistoryBuilder::Pairing::set_result(uint32_t id, const Value& value) {
       return;
     }
   }
-  const Slot slot = slot_of(value);
+  const Slot slot = slot_of_line(line);
   record.result_kind = slot.kind;
   record.result = slot.bits;
 }
@@ -796,6 +794,21 @@ Slot HistoryBuilder::Pairing::slot_of(const Value& value) {
   Slot slot;
   if (!scalar_slot(value, slot)) slot = {SlotKind::kComposite, composite(value)};
   return slot;
+}
+
+Slot HistoryBuilder::Pairing::slot_of_line(const Op& line) {
+  if ((line.f != f::txn && line.f != f::list_txn) || !line.value.is_array()) return slot_of(line.value);
+  store.has_append_steps =
+      store.has_append_steps || std::ranges::count(line.value.as_array(), StepKind::kAppend, step_kind) > 0;
+  if (!store.has_append_steps) return slot_of(line.value);
+  constexpr size_t kBlockBytes = 1 << 18;
+  if (store.packed_steps.empty() || store.packed_steps.back().size() > kBlockBytes - 1024)
+    store.packed_steps.emplace_back().reserve(kBlockBytes);
+  std::string& block = store.packed_steps.back();
+  const size_t offset = block.size();
+  if (!pack_steps(line.value, block)) return slot_of(line.value);
+  store.composite_bytes += block.size() - offset;
+  return {SlotKind::kSteps, static_cast<int64_t>((store.packed_steps.size() - 1) << 32 | offset)};
 }
 
 HistoryBuilder::HistoryBuilder()

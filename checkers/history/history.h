@@ -22,6 +22,7 @@
 namespace assay {
 
 class History;
+struct TxnSteps;  // checkers/history/txn_steps.h
 
 using Position = uint32_t;
 inline constexpr Position kOpen = UINT32_MAX;  // no completion: after every position
@@ -58,6 +59,10 @@ class Operation {
   Scalar result_scalar() const;
   // Of a two-element array argument, such as that of a cas; false when the argument is not one.
   bool argument_pair(Scalar& first, Scalar& second) const;
+  // Of a transaction; false when the value is not a list of steps. In a history with append steps,
+  // argument() and result() build such a list anew on each call, and argument_pair() is false.
+  bool argument_steps(TxnSteps& steps) const;
+  bool result_steps(TxnSteps& steps) const;
 
   // A field that both lines may carry: the completion's, else the invocation's; of key and
   // expected the invocation's, else the completion's.
@@ -138,6 +143,7 @@ class History {
   size_t size() const;              // client operations
   // The first 65,535 distinct values of their f. After a renaming, a name may occur twice.
   const std::vector<Symbol>& operation_names() const;
+  bool has_append_steps() const;    // some transaction appends to a list
   bool times_decrease() const;      // some line has an earlier time than the line before it
   Operation operator[](size_t id) const { return Operation(*this, id); }
   const std::vector<NemesisOp>& nemesis() const;

@@ -29,6 +29,7 @@ enum class SlotKind : uint8_t {
   kString,     // bits: symbol
   kComposite,  // bits: ordinal in Store::composites
   kArgument,   // of a result: the same as the inline pair of the argument
+  kSteps,      // bits: block in Store::packed_steps, and below it 32 bits of offset
 };
 
 // A value in a record: scalar, or a number that stands for a composite.
@@ -92,6 +93,7 @@ struct History::Store {
   Position events = 0;
   Nanos end_time{0};
   bool times_decrease = false;
+  bool has_append_steps = false;  // from the first one on, lists of steps are packed
 
   std::vector<Symbol> fs;
   std::vector<std::pair<Symbol, Symbol>> errors{{}};  // class and text; the first is none
@@ -101,7 +103,8 @@ struct History::Store {
   std::unordered_map<uint32_t, Rare> rares;  // by id of the operation
   // Index of a line = its position + the second of the last run that starts at or before it.
   std::vector<std::pair<Position, int64_t>> index_runs;
-  size_t composite_bytes = 0;  // what the composites hold on the heap
+  std::vector<std::string> packed_steps;  // blocks
+  size_t composite_bytes = 0;  // what the composites and packed steps hold on the heap
   // Line of the file = position + ahead, of the last run that starts at or before it.
   struct PlaceRun {
     Position from = 0;
@@ -123,6 +126,11 @@ struct History::Store {
   void note_place(Place place);  // of the next line
   Token token(size_t id, Column column) const;
   Value value_of(Slot slot) const;
+  Scalar scalar_of(Slot slot) const;
+  bool steps_of(Slot slot, TxnSteps& steps) const;
+  const char* packed(Slot slot) const {
+    return packed_steps[slot.bits >> 32].data() + (slot.bits & UINT32_MAX);
+  }
   Slot argument_slot(const Record& record) const;
   Slot result_slot(const Record& record) const;
   const std::pair<Symbol, Symbol>& error(size_t id) const;

@@ -83,8 +83,11 @@ struct Op {
 namespace f {
 inline const Symbol read{"read"}, write{"write"}, cas{"cas"}, delete_{"delete"}, add{"add"},
     append{"append"}, txn{"txn"}, watch{"watch"};
+inline const Symbol list_txn{"list-txn"}, register_txn{"register-txn"};  // see vocabulary.h
 inline const Symbol status{"status"}, exit{"exit"}, log{"log"}, clock{"clock"}, host{"host"};  // the observer's
 }  // namespace f
+
+inline bool is_multi_step(Symbol what) { return what == f::list_txn || what == f::register_txn; }
 
 // The invocation as completed: same process, f, key, value and node.
 Op complete(const Op& invocation, OpType type);

@@ -391,6 +391,8 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
       }
     }
   }
+  if (count > 0 && !header.raw["claims"].bool_or("failover", true))
+    live = (live & 1) != 0 ? live & (links[0] | 1) : 0;
   const uint64_t clique = Clique(links).largest(live);
   std::vector<Symbol> members;
   if (2 * static_cast<size_t>(std::popcount(clique)) <= voters) return members;

@@ -37,6 +37,9 @@
 //   txn   value [["w", key, value] ...] (null: delete), all or none; extra "guards" [[key, token] ...]
 //         (token 0: absent) that must all hold. ok: `revision` = `at` = revision of the change; where
 //         each key has a token of its own, extra "revisions" [[key, token] ...] instead
+//   list-txn      value [["append", key, element] or ["r", key, null] ...], in one transaction at the
+//                 claimed isolation level; ok value: the same, with the list that each read found
+//   register-txn  the same with ["w", key, value], and the value or null that each read found
 // Further extra fields of client operations:
 //   intent   a name, unique in the run: all operations of one read-decide-write loop carry it
 //   sets     of an object write: the field that its author means to change
@@ -50,7 +53,7 @@
 //   open_loop   true: late operations were sent late instead of being skipped
 //   token_kind  what the tokens are, in the target's word: "revision", "key-version"
 //   claims      {"read":"linearizable|sequential|stale","quorum-reads":true,"guarded-write":true,
-//               "durable":"sync", …}
+//               "durable":"sync","isolation":"serializable","failover":false, …}
 //   thresholds  K17's counters by name -> number, where the spec sets its own
 //   own_faults  kinds that are the store's own: seen by commands of the store, and what they do to
 //               operations is the store's matter
@@ -211,7 +214,7 @@ std::vector<HostStall> host_stalls(const History& history, Nanos longer_than);
 // during all of [from, to], in the header's order; empty when there is none. Conservative: a link
 // with a delay or another fault may be too slow for a leader, and is taken for none; a fault counts
 // from its asking to the completion of its heal (of a killed or paused node: its own heal),
-// and one without completion may be anything.
+// and one without completion may be anything. Without claims.failover, the first node must be in it.
 std::vector<Symbol> connected_majority(const HistoryHeader& header,
                                        const std::vector<FaultInterval>& faults, Nanos from,
                                        Nanos to);

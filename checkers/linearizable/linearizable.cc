@@ -19,6 +19,7 @@
 #include "checkers/linearizable/explain/weaker.h"
 #include "checkers/models/registry.h"
 #include "checkers/registry.h"
+#include "checkers/txn/isolation.h"
 #include "checkers/words.h"
 
 namespace assay::linearizable {
@@ -325,7 +326,9 @@ class Linearizable : public Checker {
     return "each key's operations have a linearization: an order that satisfies the model and "
            "respects real time";
   }
-  bool applies(const History& history) const override { return !invariant_model_of(history); }
+  bool applies(const History& history) const override {
+    return !invariant_model_of(history) && !txn_model_of(history);
+  }
   Result<void> accepts(const History& history) const override {
     const auto general = general_model_of(history);
     if (!general) return general.error();

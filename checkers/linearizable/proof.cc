@@ -9,7 +9,7 @@ namespace assay {
 Result<Proof> prove(const History& history, const Budget& budget) {
   if (!linearizable_checker().applies(history))
     return input_error("--proof: expected a model that is checked for linearizability, found one "
-                       "that is checked against invariants");
+                       "that is checked against invariants or for isolation");
   if (auto accepted = linearizable_checker().accepts(history); !accepted) return accepted.error();
   Proof proof;
   if (const Model* model = *general_model_of(history)) {

@@ -28,7 +28,7 @@ std::string model_names() {
   for (const Model* model : all_models()) {
     names += (names.empty() ? "" : ", ") + std::string(model->name());
   }
-  names += ", linearizable-set";
+  names += ", linearizable-set, list-append, rw-register";
   for (const InvariantModelInfo& model : invariant_models()) names += ", " + std::string(model.name);
   return names;
 }

@@ -6,6 +6,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/output_file.h"
+#include "checkers/txn/isolation.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/cli/watchdog.h"
@@ -31,6 +32,11 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
   if (!args.read.independent.empty()) conventions.independent = args.read.independent == "yes";
   if (!args.read.order.empty())
     conventions.order = args.read.order == "time" ? EventOrder::kTime : EventOrder::kLines;
+  for (const std::string& name : args.consistency_models) {
+    if (const auto model = parse_consistency_model(name); !model)
+      return input_error("--consistency-models: " + model.error().message);
+  }
+  conventions.consistency_models = args.consistency_models;
   conventions.total_amount = args.total_amount;
   conventions.negative_balances = args.negative_balances;
   conventions.prove = args.proof.has_value();

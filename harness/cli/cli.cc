@@ -621,8 +621,17 @@ class Cli {
     sub->add_option("--null-read", check_.null_read,
                     "whether null in a successful read is a value or an unknown result (default value)")
         ->check(CLI::IsMember({"value", "unknown"}));
+    sub->add_option("--consistency-models", check_.consistency_models,
+                    "transactions: the models that must hold, such as serializable or snapshot-isolation "
+                    "(default: the history's claim, otherwise strict-serializable)")
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->type_name("MODEL,...");
+    // elle-cli's limits and plots have no counterpart, but its command lines should work.
+    for (const char* name : {"--cycle-search-timeout", "--plot-format", "--plot-timeout", "--max-plot-bytes"})
+      sub->add_option(name)->group("");
     sub->add_option("--total-amount", check_.total_amount,
-                    "bank model: the sum of all balances (default: that of the first read)")
+                    "bank model: the sum of all balances (default: what most reads have)")
         ->type_name("N");
     sub->add_flag("--allow-negative-balances", check_.negative_balances, "bank model: accept balances below zero");
     sub->add_option("--key", check_.key, "check only this key");
@@ -785,7 +794,7 @@ class Cli {
   GivenFlags flags_;
   RunArgs run_;
   TryArgs try_;
-  int try_nodes_ = 3;
+  std::optional<int> try_nodes_;
   std::string try_target_, try_net_, try_timeout_;
   std::vector<std::string> try_settings_;
   CertifyArgs certify_;

@@ -92,6 +92,10 @@ Table models() {
     }
   }
   table.push_back({"linearizable-set", "set, also in a file from Jepsen, where set means set-final", ""});
+  table.push_back({"list-append", "isolation of transactions that read and append to lists", ""});
+  table.push_back({"  txn", "", R"([["append", key, element], ["r", key, [elements]], ...])"});
+  table.push_back({"rw-register", "isolation of transactions that read and write registers", ""});
+  table.push_back({"  txn", "", R"([["w", key, value], ["r", key, value], ...])"});
   for (const InvariantModelInfo& model : invariant_models()) {
     table.push_back({std::string(model.name), std::string(model.summary), ""});
     table.push_back({"  " + std::string(model.change), "", std::string(model.argument)});

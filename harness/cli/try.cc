@@ -15,7 +15,13 @@ int try_verb(TryArgs args) {
   TestSpec& spec = args.spec;
   if (spec.bin_dir.empty()) spec.bin_dir = own_folder();
   spec.bin_dir = std::filesystem::absolute(spec.bin_dir).lexically_normal().string();
+  const bool chose_nodes = spec.nodes.has_value();
+  spec.nodes = spec.nodes.value_or(3);
   auto plan = make_trial_plan(spec);
+  if (!plan && !chose_nodes) {  // the target may not have three
+    spec.nodes.reset();
+    plan = make_trial_plan(spec);
+  }
   if (!plan) return fail(plan.error());
   Console console(
       {.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});

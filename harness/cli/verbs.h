@@ -122,6 +122,7 @@ struct CheckArgs {
   std::optional<std::string> key;
   std::vector<std::string> checkers;
   std::optional<std::string> expect;
+  std::vector<std::string> consistency_models;
   std::optional<int64_t> total_amount;
   bool negative_balances = false;
   std::optional<std::string> budget;
@@ -134,7 +135,7 @@ struct CheckArgs {
   // Not of the whole history as it says itself that it is to be judged.
   bool is_partial() const {
     return key || !checkers.empty() || model || initial || failed_cas || null_read ||
-           total_amount || negative_balances || read.order == "time";
+           total_amount || negative_balances || !consistency_models.empty() || read.order == "time";
   }
 };
 int check_verb(const CheckArgs& args);

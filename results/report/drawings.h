@@ -13,6 +13,10 @@ namespace assay::report {
 // the steps of that order and where it breaks. Empty when there is no witness.
 std::string witness_drawing(const Report& report, double width);
 
+// The transactions of the witness's cycle, each with its steps and the dependency on the next. Empty
+// when there is no cycle.
+std::string cycle_drawing(const Report& report, double width);
+
 // The whole run as one strip: faults, a lane per node with leader, term and faults, operations per
 // second, phases, stalls of the host. Empty without times.
 std::string run_strip(const Report& report, const Timeline& timeline, double width);

@@ -34,6 +34,8 @@ std::vector<std::string>* place_of(Evidence& evidence, std::string_view name) {
 void gather(const Verdict& verdict, Evidence& evidence) {
   for (const auto& [name, text] : verdict.facts) {
     if (auto* place = place_of(evidence, name)) add_once(*place, text);
+    if (name == fact::kStrongestModels || name == fact::kWeakestViolated || name == fact::kUndecidedModels)
+      evidence.isolation.push_back(name + ": " + text);
   }
   for (const Verdict& child : verdict.children) gather(child, evidence);
 }

@@ -111,7 +111,10 @@ std::string witness_caption(const Report& report) {
 std::string left_html(const Report& report, const Timeline& timeline) {
   const bool invalid = report.headline.outcome == Outcome::kInvalid;
   if (invalid && !report.witness_operations.empty()) {
-    return figure(witness_caption(report), witness_drawing(report, kWidth)) + story_html(report);
+    const std::string drawing = figure(witness_caption(report), witness_drawing(report, kWidth));
+    const std::string cycle = cycle_drawing(report, kWidth);
+    if (cycle.empty()) return drawing + story_html(report);
+    return figure("The cycle of dependencies", cycle) + story_html(report) + drawing;
   }
   const bool nothing = report.history.size() == 0 && report.digest.samples.empty();
   const std::string strip = nothing ? ""
@@ -130,12 +133,14 @@ std::string right_html(const Report& report) {
   std::string out;
   switch (report.headline.outcome) {
     case Outcome::kValid:
-      out = list_card("Exposure: what this run could detect", evidence.could_have_been_caught) +
+      out = list_card("Isolation", evidence.isolation) +
+            list_card("Exposure: what this run could detect", evidence.could_have_been_caught) +
             list_card("What is not claimed", evidence.not_claimed) +
             list_card("What was not tested", evidence.not_tested) + rerun_card(report);
       break;
     case Outcome::kInvalid:
-      out = rerun_card(report) + list_card("Assumptions", evidence.rests_on) +
+      out = rerun_card(report) + list_card("Isolation", evidence.isolation) +
+            list_card("Assumptions", evidence.rests_on) +
             list_card("Weaker guarantees", evidence.weaker) + logs_card(report) +
             list_card("Conventions", evidence.conventions);
       break;
@@ -146,7 +151,7 @@ std::string right_html(const Report& report) {
             logs_card(report) + rerun_card(report);
       break;
     default:
-      out = list_card("What was missing", evidence.missing) +
+      out = list_card("What was missing", evidence.missing) + list_card("Isolation", evidence.isolation) +
             list_card("What to try", evidence.remedies) + rerun_card(report) +
             logs_card(report);
   }

@@ -1,5 +1,6 @@
 #include "results/report/json.h"
 
+#include "checkers/facts.h"
 #include "checkers/history/json_text.h"
 #include "results/report/markup.h"
 #include "results/report/run_failures.h"
@@ -72,6 +73,23 @@ Value witness_value(const Report& report) {
   return out.take();
 }
 
+Value isolation_value(const Verdict& verdict) {
+  Members out;
+  for (const auto& [member, name] : {std::pair("holds", fact::kStrongestModels), {"fails", fact::kWeakestViolated},
+                                     {"undecided", fact::kUndecidedModels}}) {
+    Value::Array models;
+    for (const auto& [fact, text] : verdict.facts) {
+      for (size_t at = 0; fact == name && text != "none" && at < text.size();) {
+        const size_t end = std::min(text.find(',', at), text.size());
+        models.emplace_back(text.substr(at, end - at));
+        at = end + 2;
+      }
+    }
+    out.put(member, Value::array(std::move(models)));
+  }
+  return out.take();
+}
+
 Value operations_value(const report::Digest& digest) {
   return Members()
       .put("ok", digest.all.ok)
@@ -113,6 +131,7 @@ std::string json_report(const Report& report) {
   if (!found.empty()) out.put("fingerprints", Value::array({found.begin(), found.end()}));
   const FailureSummary failures = run_failures(report.verdict, info);
   if (!failures.empty()) out.put("failures", failures_to_value(failures));
+  if (const Verdict* isolation = report.verdict.find("isolation")) out.put("isolation", isolation_value(*isolation));
   const auto& weaker = report.evidence.weaker;
   if (!weaker.empty()) out.put("weaker", Value::array({weaker.begin(), weaker.end()}));
   if (!report.headline.valid_with.empty()) out.put("valid_with", report.headline.valid_with);

@@ -187,6 +187,7 @@ std::string text_report(const Report& report, const TextOptions& options) {
   put_checkers(report, page);
   const auto& evidence = report.evidence;
   const bool valid = report.headline.outcome == Outcome::kValid;
+  page.list("isolation", evidence.isolation);
   page.list("assumptions", evidence.rests_on);
   page.list("weaker guarantees", evidence.weaker);
   if (valid) page.list("exposure (what this run could detect)", evidence.could_have_been_caught);

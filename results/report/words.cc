@@ -1,5 +1,6 @@
 #include "results/report/words.h"
 
+#include "checkers/history/txn_steps.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
@@ -9,7 +10,35 @@ std::string value_text(const Value& value, size_t max) {
   return shortened(bare ? std::string(value.as_text()) : value.to_json(), max);
 }
 
+static std::string steps_text(const Operation& operation, size_t value_max) {
+  const bool ok = operation.type() == OpType::kOk && is_list_of_steps(operation.result());
+  const Value steps = ok ? operation.result() : operation.argument();
+  if (!is_list_of_steps(steps)) return "";
+  const auto name = [&](const Value& key) {
+    return key.is_string() ? shortened(key.as_text(), value_max) : value_text(key, value_max);
+  };
+  constexpr size_t kStepsMax = 8, kElementsMax = 3;
+  std::string out;
+  for (size_t i = 0; i < steps.as_array().size(); ++i) {
+    if (i == kStepsMax) return out + ", …";
+    const Value& step = steps.as_array()[i];
+    const Value& value = step.as_array()[2];
+    out += (i == 0 ? "" : ", ") + name(step.as_array()[0]) + " " + name(step.as_array()[1]);
+    if (step_kind(step) == StepKind::kRead && !ok) continue;
+    if (!value.is_array() || value.as_array().size() <= kElementsMax) {
+      out += " " + value_text(value, value_max);
+    } else {  // the newest elements of a list matter most
+      const Value::Array& list = value.as_array();
+      out += " […," + value_text(Value::array({list.end() - kElementsMax, list.end()}), value_max).substr(1);
+    }
+  }
+  return out;
+}
+
 std::string operation_text(const Operation& operation, size_t value_max) {
+  if (is_multi_step(operation.f()) || (operation.f() == f::txn && operation.invoke_extra()["guards"].is_null())) {
+    if (const std::string steps = steps_text(operation, value_max); !steps.empty()) return "txn " + steps;
+  }
   const std::string_view f = operation.f().text();
   std::string out(f);
   const Value argument = operation.argument();

@@ -9,6 +9,7 @@
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/timestamp.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/txn_steps.h"
 
 namespace assay {
 namespace {
@@ -241,6 +242,11 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
 std::optional<JsonError> ForeignFields::read_line(Value::Object members, const JsonColumns& columns,
                                                   ForeignLine& line) {
   line.spelling.has_value = member_named(members, "value") != nullptr;
+  if (member_named(members, "f") == nullptr) {  // Elle needs none
+    const Value* value = member_named(members, "value");
+    omits_f_ = omits_f_ || (value != nullptr && is_list_of_steps(*value));
+    if (omits_f_) members.emplace_back(Symbol("f"), f::txn);
+  }
   for (auto& [field, value] : members) {
     const std::string_view name = field.text();
     if (value.is_null()) continue;

@@ -54,6 +54,7 @@ class ForeignFields {
   int64_t next_process_ = 0;
   bool has_timestamps_ = false;
   bool has_return_field_ = false;
+  bool omits_f_ = false;
 };
 
 }  // namespace assay

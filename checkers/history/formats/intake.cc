@@ -6,6 +6,7 @@
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/time_order.h"
+#include "checkers/history/txn_steps.h"
 
 namespace assay {
 namespace {
@@ -17,17 +18,6 @@ int64_t unit_of_fractional_time(int64_t whole) {
   int64_t unit = seconds(1).count;
   while (unit > 1 && whole > INT64_MAX / unit / 2) unit /= 1000;
   return unit;
-}
-
-// Jepsen's multi-register tests call a transaction `read` or `write` if all its steps are.
-bool is_list_of_steps(const Value& value) {
-  return value.is_array() && !value.as_array().empty() &&
-         std::ranges::all_of(value.as_array(), [](const Value& step) {
-           if (!step.is_array() || step.as_array().size() != 3) return false;
-           const Value& kind = step.as_array()[0];
-           return kind == Value("r") || kind == Value("w") || kind == Value("read") ||
-                  kind == Value("write");
-         });
 }
 
 // Jepsen's conventions go into the header's line only where they can change a verdict, so that
@@ -108,7 +98,7 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
   if (!trusted_ && op.process.is_client()) {
     if (shape_ != Shape::kLines)
       if (auto same = expect_shape(Shape::kLines, place); !same) return same;
-    if ((op.f == f::read || op.f == f::write) && is_list_of_steps(op.value)) op.f = f::txn;
+    if (op.f != f::txn) name_transaction(op);
     if (const auto wrong = audit_.note(op, spelling, place)) return collector_.error(place, *wrong);
   }
   if (time_unit_ns_ != 0 || (op.time.count < 0 && held_.empty()))
@@ -116,6 +106,19 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
   if (spelling.time_fraction > 0) time_unit_ns_ = unit_of_fractional_time(op.time.count);
   held_.push_back({{std::move(op), spelling}, place});
   return time_unit_ns_ != 0 || held_.size() == kHeldLinesMax ? release_held() : Result<void>();
+}
+
+// Jepsen's tests give transactions various names, such as `read` for one whose steps all read.
+void Intake::name_transaction(Op& op) {
+  if (op.type == OpType::kInvoke) {
+    if (!is_list_of_steps(op.value)) return;
+    renamed_[op.process.id] = op.f;
+  } else {
+    const auto open = renamed_.empty() ? renamed_.end() : renamed_.find(op.process.id);
+    if (open == renamed_.end() || open->second != op.f) return;
+    renamed_.erase(open);
+  }
+  op.f = f::txn;
 }
 
 Result<void> Intake::release_held() {

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "checkers/history/formats/foreign_fields.h"
@@ -43,6 +44,7 @@ class Intake {
     Place place;
   };
   Result<void> expect_shape(Shape shape, Place place);
+  void name_transaction(Op& op);
   Result<void> release_held();
   Result<void> pass(Op& op, double time_fraction, Place place);
 
@@ -59,6 +61,7 @@ class Intake {
   std::vector<HeldLine> held_;
   int64_t time_unit_ns_ = 0;  // 0: not known yet
   std::vector<ForeignLine> lines_;
+  std::unordered_map<int64_t, Symbol> renamed_;  // the f of open transactions, by process
 };
 
 // Whether the text of an unfinished record holds the start of another. It is then damage in the

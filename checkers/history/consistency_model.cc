@@ -1,0 +1,39 @@
+#include "checkers/history/consistency_model.h"
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/value.h"
+
+namespace assay {
+
+const std::array<ConsistencyModel, 12>& consistency_models() {
+  static const auto models = [] {
+    std::array<ConsistencyModel, 12> all;
+    for (size_t i = 0; i < all.size(); ++i)
+      all[i] = {static_cast<IsolationLevel>(i / 3), static_cast<TxnOrder>(i % 3)};
+    return all;
+  }();
+  return models;
+}
+
+std::string to_string(ConsistencyModel model) {
+  constexpr std::string_view kOrders[] = {"", "strong-session-", "strong-"};
+  constexpr std::string_view kLevels[] = {"read-uncommitted", "read-committed",
+                                          "snapshot-isolation", "serializable"};
+  if (model == ConsistencyModel()) return "strict-serializable";
+  return fmt::format("{}{}", kOrders[static_cast<size_t>(model.order)],
+                     kLevels[static_cast<size_t>(model.level)]);
+}
+
+Result<ConsistencyModel> parse_consistency_model(std::string_view name) {
+  if (name == "strong-serializable") return ConsistencyModel();
+  // Without predicates, Adya's repeatable read forbids what serializability does.
+  if (name == "repeatable-read") return ConsistencyModel{.order = TxnOrder::kAny};
+  for (const ConsistencyModel model : consistency_models())
+    if (name == to_string(model)) return model;
+  return input_error(fmt::format(
+      "expected read-uncommitted, read-committed, snapshot-isolation or serializable, each also "
+      "after strong-session- or strong-, or repeatable-read or strict-serializable, found {:.60}",
+      Value(name).to_json()));
+}
+
+}  // namespace assay

@@ -1,0 +1,32 @@
+// The consistency models of transactions, under Elle's names.
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/error.h"
+
+namespace assay {
+
+enum class IsolationLevel : uint8_t { kReadUncommitted, kReadCommitted, kSnapshot, kSerializable };
+// What the order of commits must also respect. Real time implies the order of each process.
+enum class TxnOrder : uint8_t { kAny, kSession, kRealTime };
+
+struct ConsistencyModel {
+  IsolationLevel level = IsolationLevel::kSerializable;
+  TxnOrder order = TxnOrder::kRealTime;
+
+  bool implies(ConsistencyModel weaker) const {
+    return level >= weaker.level && order >= weaker.order;
+  }
+  friend auto operator<=>(const ConsistencyModel&, const ConsistencyModel&) = default;
+};
+
+// Each comes after all that it implies.
+const std::array<ConsistencyModel, 12>& consistency_models();
+std::string to_string(ConsistencyModel model);  // "strong-session-snapshot-isolation"
+// The error says what was expected and found.
+Result<ConsistencyModel> parse_consistency_model(std::string_view name);
+
+}  // namespace assay

@@ -1,0 +1,97 @@
+#include "checkers/txn/analysis.h"
+
+#include <algorithm>
+#include <ranges>
+
+namespace assay::txn {
+namespace {
+
+Graph graph_from(Evidence& evidence, TxnModel model) {
+  (model == TxnModel::kListAppend ? infer_from_lists : infer_from_registers)(evidence);
+  return {evidence.history, evidence.committed, evidence.nodes, std::move(evidence.edges)};
+}
+
+}  // namespace
+
+Analysis::Analysis(const History& history, const Writes& writes, TxnModel model,
+                   const Budget& budget)
+    : model_(model),
+      budget_(budget),
+      evidence_(history, writes),
+      graph_(graph_from(evidence_, model)) {}
+
+// Stronger models go first: real time prunes their search, and what holds for them holds below.
+Outcome Analysis::decide(ConsistencyModel model) {
+  for (const ConsistencyModel stronger : std::views::reverse(consistency_models())) {
+    if (!stronger.implies(model)) continue;
+    if (!outcomes_.contains(stronger)) outcomes_[stronger] = decide_alone(stronger);
+    if (outcomes_[stronger] == Outcome::kHolds) return Outcome::kHolds;
+  }
+  if (outcomes_[model] == Outcome::kFails) return Outcome::kFails;
+  for (const ConsistencyModel weaker : consistency_models()) {
+    if (!model.implies(weaker)) continue;
+    if (!outcomes_.contains(weaker)) outcomes_[weaker] = decide_alone(weaker);
+    if (outcomes_[weaker] == Outcome::kFails) return Outcome::kFails;
+  }
+  return Outcome::kUndecided;
+}
+
+Outcome Analysis::decide_alone(ConsistencyModel model) {
+  for (const auto& [kind, sighting] : evidence_.anomalies)
+    if (level_forbidding(kind) <= model.level) return Outcome::kFails;
+  if (budget_.exhausted()) return Outcome::kUndecided;
+  const View view(graph_, model);
+  if (find_components(view).count > 0) return Outcome::kFails;
+  // A topological order gives unread appends an order, but under snapshot isolation they may
+  // overlap.
+  const bool needs_search =
+      model.level == IsolationLevel::kSnapshot ||
+      (model.level == IsolationLevel::kSerializable && model_ == TxnModel::kRwRegister);
+  if (!needs_search) return Outcome::kHolds;
+  Refutation refutation;
+  const Outcome outcome = search_version_orders(view, evidence_, budget_, refutation);
+  if (outcome == Outcome::kFails) refutations_[model] = std::move(refutation);
+  return outcome;
+}
+
+std::vector<Anomaly> Analysis::anomalies() {
+  std::vector<Anomaly> anomalies;
+  for (const auto& [kind, sighting] : evidence_.anomalies)
+    anomalies.push_back(anomaly_of(kind, sighting));
+  for (const ConsistencyModel model : consistency_models()) {
+    if (model.order == TxnOrder::kAny) add_cycles(model.level, anomalies);
+    const auto explains = [&](const Anomaly& known) { return model.implies(known.forbidden_by); };
+    if (decide(model) == Outcome::kFails && refutations_.contains(model) &&
+        std::ranges::none_of(anomalies, explains))
+      anomalies.push_back(anomaly_of(refutations_[model], model, evidence_, model_));
+  }
+  std::ranges::stable_sort(anomalies, {}, &Anomaly::forbidden_by);
+  return anomalies;
+}
+
+// Cycles without process and real-time edges are preferred: they violate more models.
+void Analysis::add_cycles(IsolationLevel level, std::vector<Anomaly>& anomalies) {
+  constexpr size_t kComponentsMax = 1000;
+  for (const TxnOrder order : {TxnOrder::kAny, TxnOrder::kSession, TxnOrder::kRealTime}) {
+    if (decide({level, order}) != Outcome::kFails) continue;
+    const View view(graph_, {level, order});
+    std::vector<Cycle> cycles = short_cycles(view, find_components(view), kComponentsMax);
+    std::ranges::stable_sort(cycles, {}, &Cycle::size);
+    const size_t from_weaker_levels = anomalies.size();
+    for (const Cycle& cycle : cycles) {
+      Anomaly anomaly = classify(cycle);
+      const auto known = std::ranges::find_if(anomalies, [&](const Anomaly& other) {
+        return other.name == anomaly.name && anomaly.forbidden_by.implies(other.forbidden_by);
+      });
+      if (known == anomalies.end()) {
+        anomaly.witness = cycle_witness(cycle, evidence_, model_);
+        anomalies.push_back(std::move(anomaly));
+      } else if (static_cast<size_t>(known - anomalies.begin()) >= from_weaker_levels) {
+        ++known->count;
+      }
+    }
+    if (!cycles.empty()) return;
+  }
+}
+
+}  // namespace assay::txn

@@ -1,0 +1,167 @@
+// isolation: the transactions satisfy the claimed consistency models.
+#include <algorithm>
+
+#include "checkers/findings.h"
+#include "checkers/history/formatting.h"
+#include "checkers/registry.h"
+#include "checkers/txn/analysis.h"
+#include "checkers/words.h"
+
+namespace assay::txn {
+namespace {
+
+using Models = std::vector<ConsistencyModel>;
+
+std::string names_of(const Models& models) {
+  std::vector<std::string> names;
+  for (const ConsistencyModel model : models) names.push_back(to_string(model));
+  return names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
+}
+
+// The strongest models that hold, or the weakest with another outcome.
+Models boundary(Analysis& analysis, Outcome outcome) {
+  Models all, outermost;
+  for (const ConsistencyModel model : consistency_models())
+    if (analysis.decide(model) == outcome) all.push_back(model);
+  for (const ConsistencyModel model : all) {
+    const auto is_beyond = [&](ConsistencyModel other) {
+      return other != model &&
+             (outcome == Outcome::kHolds ? other.implies(model) : model.implies(other));
+    };
+    if (std::ranges::none_of(all, is_beyond)) outermost.push_back(model);
+  }
+  return outermost;
+}
+
+Outcome worst_outcome(Analysis& analysis, const Models& claimed) {
+  Outcome worst = Outcome::kHolds;
+  for (const ConsistencyModel model : claimed) worst = std::max(worst, analysis.decide(model));
+  return worst;
+}
+
+Verdict verdict_of(Anomaly anomaly, ConsistencyModel violated) {
+  if (!anomaly.witness)
+    return {.name = anomaly.name,
+            .safety = Safety::kUnknown,
+            .reason =
+                "the history does not confirm a cycle that the checker found; please report "
+                "this as a bug in Assay"};
+  Verdict verdict{.name = anomaly.name, .safety = Safety::kInvalid};
+  verdict.reason = fmt::format("anomaly {} violates {}", anomaly.name, to_string(violated));
+  verdict.facts.emplace_back(fact::kRestsOn, anomaly.assumes_failures
+                                                 ? "assumes that failed transactions had no effect"
+                                                 : "independent of your error mapping: based on "
+                                                   "acknowledged transactions and their reads");
+  verdict.witness = std::move(anomaly.witness);
+  return verdict;
+}
+
+void add_anomalies(Analysis& analysis, const Models& claimed, Verdict& verdict) {
+  std::vector<std::string> allowed;
+  for (Anomaly& anomaly : analysis.anomalies()) {
+    if (std::ranges::none_of(verdict.counts, [&](auto& c) { return c.first == anomaly.name; }))
+      verdict.counts.emplace_back(anomaly.name, anomaly.count);
+    const auto violated = std::ranges::find_if(
+        claimed, [&](ConsistencyModel model) { return model.implies(anomaly.forbidden_by); });
+    if (violated == claimed.end()) {
+      allowed.push_back(anomaly.name);
+    } else if (verdict.find(anomaly.name) == nullptr) {
+      verdict.add(verdict_of(std::move(anomaly), *violated));
+    }
+  }
+  if (!allowed.empty())
+    verdict.facts.emplace_back(
+        fact::kNotClaimed,
+        fmt::format("found, but allowed by {}: {}", names_of(claimed), fmt::join(allowed, ", ")));
+}
+
+void add_models(Analysis& analysis, Verdict& verdict) {
+  const std::string holds = names_of(boundary(analysis, Outcome::kHolds));
+  const std::string fails = names_of(boundary(analysis, Outcome::kFails));
+  verdict.facts.emplace_back(fact::kStrongestModels, holds);
+  verdict.facts.emplace_back(fact::kWeakestViolated, fails);
+  if (const Models open = boundary(analysis, Outcome::kUndecided); !open.empty())
+    verdict.facts.emplace_back(fact::kUndecidedModels, names_of(open));
+}
+
+class Isolation : public Checker {
+ public:
+  std::string_view name() const override { return "isolation"; }
+  std::string_view summary() const override {
+    return "transactions on lists or registers satisfy the claimed consistency model";
+  }
+  bool applies(const History& history) const override { return txn_model_of(history).has_value(); }
+  Result<void> accepts(const History& history) const override {
+    if (const auto claimed = claimed_models(history.header()); !claimed) return claimed.error();
+    if (const auto writes = Writes::of(history, model_of(history)); !writes) return writes.error();
+    return {};
+  }
+
+  Verdict check(const History& history, const Budget& budget) const override {
+    const Models claimed = *claimed_models(history.header());
+    const TxnModel model = model_of(history);
+    budget.on_phase(CheckPhase::kDeciding);
+    const Result<Writes> writes = Writes::of(history, model);
+    Analysis analysis(history, *writes, model, budget);
+    const Outcome outcome = worst_outcome(analysis, claimed);
+    budget.on_phase(outcome == Outcome::kFails ? CheckPhase::kRefuted : CheckPhase::kDecided);
+
+    size_t acknowledged = 0;
+    for (size_t id = 0; id < history.size(); ++id)
+      acknowledged += history[id].type() == OpType::kOk;
+    Verdict verdict{.name = "isolation"};
+    verdict.counts = {{"acknowledged transactions", static_cast<int64_t>(acknowledged)},
+                      {"keys", writes->keys()},
+                      {"reads checked", static_cast<int64_t>(analysis.reads())}};
+    verdict.facts.emplace_back(fact::kConvention, fmt::format("the model is {}, checked for {}",
+                                                              to_string(model), names_of(claimed)));
+    if (analysis.reads() == 0) {
+      nothing_judged("no acknowledged transaction read anything", "acknowledged reads",
+                     "read every key after the last write", verdict);
+      return verdict;
+    }
+    add_anomalies(analysis, claimed, verdict);
+    add_models(analysis, verdict);
+    if (outcome != Outcome::kHolds && verdict.safety == Safety::kValid) give_up(budget, verdict);
+    if (verdict.reason.empty())
+      verdict.reason = fmt::format("{} holds for {}", names_of(claimed),
+                                   counted(acknowledged, "transaction", "transactions"));
+    return verdict;
+  }
+
+  // Later lines only add evidence, or turn an info that was read into an aborted read.
+  bool refutes(const History& prefix, const Budget& budget) const override {
+    const TxnModel model = model_of(prefix);
+    const Result<Writes> writes = Writes::of(prefix, model);
+    Analysis analysis(prefix, *writes, model, budget);
+    return worst_outcome(analysis, *claimed_models(prefix.header())) == Outcome::kFails;
+  }
+
+ private:
+  static TxnModel model_of(const History& history) {
+    return txn_model_of(history).value_or(TxnModel::kListAppend);
+  }
+
+  static void give_up(const Budget& budget, Verdict& verdict) {
+    verdict.safety = Safety::kUnknown;
+    verdict.reason = budget.exhausted() ? "not decided within the time budget"
+                                        : "no anomaly was found, but the search for an order of "
+                                          "the writes that no read shows reached its limit";
+    verdict.facts.emplace_back(
+        fact::kRemedy, budget.exhausted() ? "more time: `--budget 10m`"
+                                          : "read each key before writing it, or use lists and "
+                                            "read every key at the end");
+  }
+};
+
+}  // namespace
+}  // namespace assay::txn
+
+namespace assay {
+
+const Checker& isolation_checker() {
+  static const txn::Isolation checker;
+  return checker;
+}
+
+}  // namespace assay

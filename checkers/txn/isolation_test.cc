@@ -1,0 +1,185 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "checkers/checker.h"
+#include "checkers/facts.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
+#include "checkers/txn/testing_histories.h"
+
+namespace assay::txn {
+namespace {
+
+using testing::HasSubstr;
+
+struct Line {
+  std::string steps;  // in EDN, as completed
+  std::string type = "ok";
+  int process = -1;  // -1: one of its own
+};
+
+// Each transaction completes before the next is invoked.
+std::string edn_of(const std::vector<Line>& lines) {
+  std::string text;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const int process = lines[i].process < 0 ? static_cast<int>(i) + 10 : lines[i].process;
+    for (const std::string& type : {std::string("invoke"), lines[i].type})
+      text += fmt::format("{{:process {} :type :{} :value [{}]}}\n", process, type, lines[i].steps);
+  }
+  return text;
+}
+
+Result<Verdict> check_isolation(History& history, const std::string& claimed) {
+  history.mutable_header().raw = Value::object({{Symbol("consistency_models"), claimed}});
+  const Result<Verdict> run = check_history(history, {"isolation"}, Budget());
+  return run ? Result<Verdict>(*run->find("isolation")) : run;
+}
+
+Result<Verdict> check_isolation(const std::vector<Line>& lines, const std::string& claimed) {
+  Result<History> history = parse_history(edn_of(lines), "h");
+  return history ? check_isolation(*history, claimed) : history.error();
+}
+
+std::string fact_of(const Verdict& verdict, std::string_view name) {
+  const auto found =
+      std::ranges::find(verdict.facts, name, &std::pair<std::string, std::string>::first);
+  return found == verdict.facts.end() ? "" : found->second;
+}
+
+TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
+  struct Case {
+    std::string anomaly, weakest;
+    std::vector<Line> lines;
+  };
+  const std::string ru = "read-uncommitted", rc = "read-committed", si = "snapshot-isolation";
+  const Case cases[] = {
+      {"duplicate-elements", ru, {{"[:append :x 1]"}, {"[:r :x [1 1]]"}}},
+      {"garbage-read", ru, {{"[:append :x 1]"}, {"[:r :x [1 2]]"}}},
+      {"garbage-read", ru, {{"[:w :x 1]"}, {"[:r :x 2]"}}},
+      {"G0",
+       ru,
+       {{"[:append :x 1] [:append :y 1]"},
+        {"[:append :x 2] [:append :y 2]"},
+        {"[:r :x [1 2]] [:r :y [2 1]]"}}},
+      {"G0-realtime", "strong-" + ru, {{"[:append :x 1]"}, {"[:append :x 2]"}, {"[:r :x [2 1]]"}}},
+      {"G1a", rc, {{"[:append :x 1]", "fail"}, {"[:r :x [1]]"}}},
+      {"G1a", rc, {{"[:w :x 1]", "fail"}, {"[:r :x 1]"}}},
+      {"dirty-update", rc, {{"[:append :x 1]", "fail"}, {"[:append :x 2]"}, {"[:r :x [1 2]]"}}},
+      {"G1b", rc, {{"[:append :x 1] [:append :x 2]"}, {"[:r :x [1]]"}}},
+      {"G1b", rc, {{"[:w :x 1] [:w :x 2]"}, {"[:r :x 1]"}}},
+      {"G1c", rc, {{"[:w :x 1] [:r :y 1]"}, {"[:w :y 1] [:r :x 1]"}}},
+      {"incompatible-order",
+       rc,
+       {{"[:append :x 1]"}, {"[:append :x 2]"}, {"[:r :x [1]]"}, {"[:r :x [2]]"}}},
+      {"torn-append", rc, {{"[:append :x 1] [:append :x 2] [:append :x 3]"}, {"[:r :x [2 1 3]]"}}},
+      {"future-read", rc, {{"[:r :x [1]] [:append :x 1]"}}},
+      {"internal", rc, {{"[:append :x 1] [:r :x []]"}}},
+      {"internal", rc, {{"[:w :x 1] [:r :x nil]"}}},
+      {"non-repeatable-read", si, {{"[:append :x 1]"}, {"[:r :x []] [:r :x [1]]"}}},
+      {"lost-update", si, {{"[:r :x []] [:append :x 1]"}, {"[:r :x []] [:append :x 2]"}}},
+      {"G-single-item", si, {{"[:append :x 1] [:append :y 1]"}, {"[:r :x []] [:r :y [1]]"}}},
+      {"G-nonadjacent-item",
+       si,
+       {{"[:append :x 1]"},
+        {"[:append :y 1]"},
+        {"[:r :x [1]] [:r :y []]"},
+        {"[:r :x []] [:r :y [1]]"}}},
+      {"G2-item", "serializable", {{"[:r :x []] [:append :y 1]"}, {"[:r :y []] [:append :x 1]"}}},
+      {"G-single-item-process",
+       "strong-session-" + si,
+       {{"[:append :x 1]", "ok", 0}, {"[:r :x []]", "ok", 0}}},
+      {"G-single-item-realtime", "strong-" + si, {{"[:w :x 1]"}, {"[:w :x 2]"}, {"[:r :x 1]"}}},
+      // Nobody reads z, but its two writers must not overlap.
+      {"G-single-item",
+       si,
+       {{"[:r :x []] [:append :y 1] [:append :z 1]"},
+        {"[:r :y []] [:append :x 1] [:append :z 2]"}}}};
+  for (const Case& c : cases) {
+    const Result<Verdict> verdict = check_isolation(c.lines, c.weakest);
+    ASSERT_TRUE(verdict.ok()) << verdict.error().message;
+    const Verdict* anomaly = verdict->find(c.anomaly);
+    ASSERT_NE(anomaly, nullptr) << c.anomaly << ": " << verdict->reason;
+    EXPECT_EQ(anomaly->safety, Safety::kInvalid) << c.anomaly;
+    EXPECT_THAT(", " + fact_of(*verdict, fact::kWeakestViolated), HasSubstr(", " + c.weakest))
+        << c.anomaly;
+  }
+}
+
+TEST(Isolation, AWitnessHasASentencePerEdgeAndTheModelsAreListed) {
+  const std::vector<Line> skew = {{"[:r :x []] [:append :y 1]"}, {"[:r :y []] [:append :x 5]"}};
+  const Verdict verdict = *check_isolation(skew, "serializable");
+  ASSERT_TRUE(verdict.worst()->witness);
+  const Witness witness = verdict.worst()->witness.value_or(Witness());
+  EXPECT_THAT(witness.lines, testing::ElementsAre(
+                                 HasSubstr("T0 → T2 → T0"),
+                                 R"(T0 read key "x" as [], so it precedes T2, which appended 5)",
+                                 R"(T2 read key "y" as [], so it precedes T0, which appended 1)"));
+  EXPECT_EQ(witness.cycle.size(), 2U);
+  EXPECT_EQ(fact_of(verdict, fact::kStrongestModels),
+            "strong-read-committed, strong-session-snapshot-isolation");
+  EXPECT_EQ(fact_of(verdict, fact::kWeakestViolated), "strong-snapshot-isolation, serializable");
+  const Verdict allowed = *check_isolation(skew, "snapshot-isolation");
+  EXPECT_EQ(allowed.safety, Safety::kValid);
+  EXPECT_THAT(fact_of(allowed, fact::kNotClaimed), HasSubstr("G2-item"));
+}
+
+TEST(Isolation, NothingReadIsVacuousAndNoTimeIsUnknown) {
+  EXPECT_EQ(check_isolation({{"[:append :x 1]"}, {"[:r :x nil]", "info"}}, "serializable")->safety,
+            Safety::kVacuous);
+  const History history =
+      history_of(serial_run(100, TxnModel::kListAppend, Rng(1)), TxnModel::kListAppend);
+  Budget none;
+  none.exhausted = [] { return true; };
+  EXPECT_EQ(find_checker("isolation")->check(history, none).safety, Safety::kUnknown);
+}
+
+TEST(Isolation, BadStepsAreRefusedWithTheirPosition) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"[:append :x 1]",
+       R"(h:3:1: expected each value once per key, found 1 for key "x" also in operation 0)"},
+      {"[:r :x []] [:w :x 2]",
+       R"(h:3:1: expected ["append",key,element] or ["r",key,[elements]] as step 2)"},
+      {"[:r :x 1]", R"(found ["r","x",1])"},
+      {"[:append :x nil]", R"(found ["append","x",null])"},
+      {"[:append :x]", R"(found ["append","x"])"},
+      {"[:append [1 2] 2]", R"(found ["append",[1,2],2])"},
+      {"[:inc :x 2]", R"(found ["inc","x",2])"},
+      {"7", "as step 1"}};
+  for (const auto& [steps, message] : cases) {
+    const Result<Verdict> verdict = check_isolation({{"[:append :x 1]"}, {steps}}, "serializable");
+    ASSERT_FALSE(verdict.ok()) << steps;
+    EXPECT_THAT(verdict.error().message, HasSubstr(message));
+  }
+  Result<History> changed = parse_history(
+      "{:process 0 :type :invoke :value [[:append :x 1]]}\n{:process 0 :type :ok :value [[:append "
+      ":x 2]]}\n",
+      "h");
+  EXPECT_THAT(check_isolation(*changed, "serializable").error().message,
+              HasSubstr("h:2:1: expected the invoked steps"));
+}
+
+TEST(Isolation, DecidesLongRunsWithBlindWrites) {
+  for (const TxnModel model : {TxnModel::kListAppend, TxnModel::kRwRegister}) {
+    History history = history_of(serial_run(20'000, model, Rng(1)), model);
+    const Verdict verdict = *check_isolation(history, "strict-serializable");
+    EXPECT_EQ(verdict.safety, Safety::kValid) << verdict.reason;
+  }
+}
+
+// One key with a long chain of writers, and many readers of its end before many unread appends.
+TEST(Isolation, LongChainsNeedNoRecursionAndNoQuadraticEdges) {
+  constexpr int kCount = 60'000;
+  std::vector<TestTxn> transactions;
+  for (int i = 0; i < kCount; ++i)
+    transactions.push_back(
+        {0, int64_t{2} * i, int64_t{2} * i + 1, OpType::kOk, {{0, i < kCount / 2 ? 0 : i, {}}}});
+  transactions.back().steps.push_back({1, 1, {}});
+  transactions.front().steps.push_back({1, 0, {1}});
+  History history = history_of(transactions, TxnModel::kListAppend);
+  const Verdict verdict = *check_isolation(history, "serializable");
+  EXPECT_EQ(verdict.safety, Safety::kInvalid);
+  EXPECT_EQ(verdict.worst()->witness.value_or(Witness()).cycle.size(), 2U);
+}
+
+}  // namespace
+}  // namespace assay::txn

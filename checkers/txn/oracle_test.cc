@@ -1,0 +1,209 @@
+// Compares the checker with a brute-force search that knows no graph: it tries every subset of the
+// infos and every order of commits, and replays them.
+#include <gtest/gtest.h>
+
+#include "checkers/txn/analysis.h"
+#include "checkers/txn/testing_histories.h"
+
+namespace assay::txn {
+namespace {
+
+class Oracle {
+ public:
+  Oracle(const std::vector<TestTxn>& transactions, TxnModel model, ConsistencyModel claimed)
+      : transactions_(transactions), model_(model), claimed_(claimed), states_(1) {}
+
+  bool holds() {
+    const auto is_missing = [&](const TestTxn& txn) {
+      return txn.type == OpType::kOk && !is_placed(txn);
+    };
+    if (std::ranges::none_of(transactions_, is_missing)) return true;
+    for (const TestTxn& txn : transactions_) {
+      const auto blocks = [&](const TestTxn& other) {
+        return !is_placed(other) && must_precede(other, txn);
+      };
+      if (txn.type == OpType::kFail || is_placed(txn) || std::ranges::any_of(transactions_, blocks))
+        continue;
+      if (!can_commit_next(txn)) continue;
+      order_.push_back(&txn);
+      TestState next = states_.back();
+      for (const TestStep& step : txn.steps)
+        if (step.written != 0) apply_write(step, model_, next);
+      states_.push_back(std::move(next));
+      if (holds()) return true;
+      order_.pop_back();
+      states_.pop_back();
+    }
+    return false;
+  }
+
+ private:
+  bool is_placed(const TestTxn& txn) const { return std::ranges::count(order_, &txn) > 0; }
+
+  bool must_precede(const TestTxn& a, const TestTxn& b) const {
+    if (a.type != OpType::kOk || a.end > b.start || claimed_.order == TxnOrder::kAny) return false;
+    return claimed_.order == TxnOrder::kRealTime || a.process == b.process;
+  }
+
+  static bool share_a_written_key(const TestTxn& a, const TestTxn& b) {
+    return std::ranges::any_of(a.steps, [&](const TestStep& x) {
+      return std::ranges::any_of(b.steps, [&](const TestStep& y) {
+        return x.written != 0 && y.written != 0 && x.key == y.key;
+      });
+    });
+  }
+
+  bool reads_from(const TestTxn& txn, TestState state) const {
+    for (const TestStep& step : txn.steps) {
+      if (step.written != 0) apply_write(step, model_, state);
+      if (step.written == 0 && step.read != state[step.key]) return false;
+    }
+    return true;
+  }
+
+  // Each read may see any earlier state, except that an own write locks the key.
+  bool reads_committed(const TestTxn& txn) {
+    TestState latest = states_.back();
+    std::map<int, bool> is_written;
+    for (const TestStep& step : txn.steps) {
+      const auto shows = [&](TestState& state) { return state[step.key] == step.read; };
+      if (step.written != 0) {
+        apply_write(step, model_, latest);
+        is_written[step.key] = true;
+      } else if (is_written[step.key] ? !shows(latest) : std::ranges::none_of(states_, shows)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  bool can_commit_next(const TestTxn& txn) {
+    if (txn.type == OpType::kInfo) return true;
+    if (claimed_.level == IsolationLevel::kReadCommitted) return reads_committed(txn);
+    for (size_t seen = order_.size();; --seen) {
+      if (reads_from(txn, states_[seen])) return true;
+      if (seen == 0 || claimed_.level == IsolationLevel::kSerializable) return false;
+      const TestTxn& hidden = *order_[seen - 1];
+      if (must_precede(hidden, txn) || share_a_written_key(hidden, txn)) return false;
+    }
+  }
+
+  const std::vector<TestTxn>& transactions_;
+  TxnModel model_;
+  ConsistencyModel claimed_;
+  std::vector<const TestTxn*> order_;
+  std::vector<TestState> states_;  // before each of them, and after the last
+};
+
+void damage(std::vector<int>& read, TxnModel model, int values, Rng& rng) {
+  const auto at = read.begin() + static_cast<ptrdiff_t>(rng.below(read.size() + 1));
+  if (at != read.end() && rng.chance(1, 2)) {
+    read.erase(at);
+  } else if (read.size() > 1 && rng.chance(1, 2)) {
+    rng.shuffle(read);
+  } else {
+    read.insert(at, static_cast<int>(rng.between(1, values + 1)));
+    if (model == TxnModel::kRwRegister) read.resize(1);
+  }
+}
+
+void assign_times(std::vector<TestTxn>& transactions, Rng& rng) {
+  const int64_t spread = rng.between(0, 6);
+  int64_t instant = 10;
+  for (TestTxn& txn : transactions) {
+    const int64_t middle = rng.chance(1, 10) ? rng.between(10, 20) : instant;
+    txn.start = (middle - rng.between(0, spread)) * 100 + instant;
+    txn.end = (middle + rng.between(0, spread)) * 100 + 50 + instant;
+    txn.process = static_cast<int>(instant++);
+  }
+  for (TestTxn& txn : transactions) {
+    const int wanted = static_cast<int>(rng.below(2));
+    const auto overlaps = [&](const TestTxn& other) {
+      return other.process == wanted && other.start < txn.end && txn.start < other.end;
+    };
+    if (std::ranges::none_of(transactions, overlaps)) txn.process = wanted;
+  }
+}
+
+// A run with stale snapshots, false outcomes and damaged reads.
+std::vector<TestTxn> faulty_run(TxnModel model, Rng rng) {
+  std::vector<TestTxn> transactions(rng.between(2, 6));
+  std::vector<int> written(rng.between(1, 4));
+  const uint64_t stale_percent = rng.below(4) * 30, faults_percent = rng.below(3) * 4;
+  std::vector<TestState> states(1);
+  for (TestTxn& txn : transactions) {
+    const auto snapshot = [&] {
+      return rng.chance(stale_percent, 100) ? states[rng.below(states.size())] : states.back();
+    };
+    TestState seen = snapshot(), next = states.back();
+    txn.steps.resize(rng.between(1, 4));
+    for (TestStep& step : txn.steps) {
+      step.key = static_cast<int>(rng.below(written.size()));
+      if (rng.chance(1, 2)) {
+        step.written = ++written[step.key];
+        apply_write(step, model, seen);
+        apply_write(step, model, next);
+        continue;
+      }
+      step.read = (rng.chance(faults_percent, 100) ? snapshot() : seen)[step.key];
+      if (rng.chance(faults_percent, 100)) damage(step.read, model, written[step.key], rng);
+    }
+    if (rng.chance(1, 4)) txn.type = rng.chance(1, 2) ? OpType::kInfo : OpType::kFail;
+    const bool commits = txn.type == OpType::kInfo ? rng.chance(1, 2) : txn.type == OpType::kOk;
+    if (commits != rng.chance(faults_percent, 100)) states.push_back(std::move(next));
+  }
+  assign_times(transactions, rng);
+  return transactions;
+}
+
+std::string text_of(const History& history) {
+  std::string text;
+  history.for_each_line([&](const Op& op) {
+    text += std::to_string(op.process.id) + " " + std::string(to_string(op.type)) + " " +
+            op.value.to_json() + "\n";
+  });
+  return text;
+}
+
+void compare_with_oracle(TxnModel model, uint64_t seeds) {
+  std::map<ConsistencyModel, uint64_t> failures;
+  const Budget budget;
+  for (uint64_t seed = 0; seed < seeds; ++seed) {
+    const std::vector<TestTxn> transactions = faulty_run(model, Rng(seed));
+    const History history = history_of(transactions, model);
+    const Result<Writes> writes = Writes::of(history, model);
+    ASSERT_TRUE(writes.ok()) << writes.error().message;
+    Analysis analysis(history, *writes, model, budget);
+    const std::vector<Anomaly> anomalies = analysis.anomalies();
+    for (const Anomaly& anomaly : anomalies)
+      ASSERT_TRUE(anomaly.witness) << anomaly.name << ", seed " << seed << "\n" << text_of(history);
+    for (const ConsistencyModel claimed : consistency_models()) {
+      const bool has_oracle = claimed.level != IsolationLevel::kReadUncommitted;
+      const bool explained = std::ranges::any_of(
+          anomalies, [&](const Anomaly& anomaly) { return claimed.implies(anomaly.forbidden_by); });
+      const bool fails = has_oracle ? !Oracle(transactions, model, claimed).holds() : explained;
+      ASSERT_EQ(analysis.decide(claimed), fails ? Outcome::kFails : Outcome::kHolds)
+          << to_string(claimed) << ", seed " << seed << "\n"
+          << text_of(history);
+      ASSERT_EQ(explained, fails) << to_string(claimed) << ", seed " << seed << "\n"
+                                  << text_of(history);
+      failures[claimed] += fails ? 1 : 0;
+    }
+  }
+  for (const auto& [claimed, count] : failures) {
+    if (claimed.level == IsolationLevel::kReadUncommitted) continue;
+    EXPECT_GT(count, seeds / 20) << to_string(claimed);
+    EXPECT_LT(count, seeds * 3 / 4) << to_string(claimed);
+  }
+}
+
+TEST(IsolationOracle, AgreesOnLists) { compare_with_oracle(TxnModel::kListAppend, 10'000); }
+TEST(IsolationOracle, AgreesOnRegisters) { compare_with_oracle(TxnModel::kRwRegister, 10'000); }
+
+TEST(IsolationOracle, AgreesOnAMillionHistories) {
+  compare_with_oracle(TxnModel::kListAppend, 500'000);
+  compare_with_oracle(TxnModel::kRwRegister, 500'000);
+}
+
+}  // namespace
+}  // namespace assay::txn

@@ -1,0 +1,275 @@
+#include "checkers/txn/version_search.h"
+
+#include <algorithm>
+#include <numeric>
+#include <set>
+
+namespace assay::txn {
+namespace {
+
+// A graph that grows and shrinks at its end, with a topological order (Pearce and Kelly, 2006).
+class OrderedGraph {
+ public:
+  struct Arc {
+    Id from, to, next_out, next_in;
+    Id choice;  // that added it; kNoId for those of the view
+    Edge edge;  // of an arc from begin to commit: from a transaction to itself
+  };
+
+  // The order is by completion as far as the graph allows, which is close to most stores' own.
+  OrderedGraph(const View& view, const History& history) : states_(view.states()) {
+    for (Id state = 0; state < view.states(); ++state) {
+      for (Id arc = view.first_arc(state); arc <= view.last_arc(state); ++arc) {
+        const Edge* edge = view.edge_of(state, arc);
+        if (const Id next = view.follow(state, arc); next != kNoId)
+          link(state, next, kNoId, edge == nullptr ? Edge() : *edge);
+      }
+    }
+    std::vector<Id> transactions(history.size());
+    std::iota(transactions.begin(), transactions.end(), 0);
+    std::ranges::stable_sort(transactions, {},
+                             [&](Id id) { return history[id].return_position(); });
+    Id ranked = 0;
+    for (const Id txn : transactions) rank_after_predecessors(view.commit(txn), ranked);
+    for (Id state = 0; state < view.states(); ++state) rank_after_predecessors(state, ranked);
+  }
+
+  bool is_before(Id a, Id b) const { return states_[a].rank < states_[b].rank; }
+  size_t size() const { return arcs_.size(); }
+  size_t work() const { return work_; }
+
+  // Returns the path from `to` to `from`, backwards, instead of closing a cycle with it.
+  std::vector<Arc> add(Id from, Id to, Id choice, const Edge& edge) {
+    ++work_;
+    if (!is_before(from, to)) {
+      const std::vector<Id> later = reach(to, from, Direction::kForward);
+      if (states_[from].visit == visit_) {
+        std::vector<Arc> path;
+        for (Id state = from; state != to; state = path.back().from)
+          path.push_back(arcs_[states_[state].via]);
+        return path;
+      }
+      reorder(reach(from, to, Direction::kBackward), later);
+    }
+    link(from, to, choice, edge);
+    return {};
+  }
+
+  void truncate(size_t size) {
+    for (; arcs_.size() > size; arcs_.pop_back()) {
+      states_[arcs_.back().from].first_out = arcs_.back().next_out;
+      states_[arcs_.back().to].first_in = arcs_.back().next_in;
+    }
+  }
+
+ private:
+  enum class Direction : uint8_t { kForward, kBackward };
+  struct State {
+    Id first_out = kNoId, first_in = kNoId, rank = kNoId;
+    Id visit = 0, via = kNoId;
+  };
+
+  void link(Id from, Id to, Id choice, const Edge& edge) {
+    const auto id = static_cast<Id>(arcs_.size());
+    arcs_.push_back({from, to, std::exchange(states_[from].first_out, id),
+                     std::exchange(states_[to].first_in, id), choice, edge});
+  }
+
+  void rank_after_predecessors(Id root, Id& ranked) {
+    if (states_[root].rank != kNoId) return;
+    std::vector<std::pair<Id, Id>> stack{{root, states_[root].first_in}};
+    while (!stack.empty()) {
+      const auto [state, arc] = stack.back();
+      if (arc == kNoId) {
+        states_[state].rank = ranked++;
+        stack.pop_back();
+        continue;
+      }
+      stack.back().second = arcs_[arc].next_in;
+      const Id before = arcs_[arc].from;
+      if (states_[before].rank == kNoId) stack.emplace_back(before, states_[before].first_in);
+    }
+  }
+
+  // The states that `start` reaches without passing the rank of `bound`.
+  std::vector<Id> reach(Id start, Id bound, Direction direction) {
+    const bool forward = direction == Direction::kForward;
+    std::vector<Id> found{start};
+    states_[start].visit = ++visit_;
+    for (size_t i = 0; i < found.size() && states_[bound].visit != visit_; ++i) {
+      Id arc = forward ? states_[found[i]].first_out : states_[found[i]].first_in;
+      for (; arc != kNoId; arc = forward ? arcs_[arc].next_out : arcs_[arc].next_in, ++work_) {
+        const Id next = forward ? arcs_[arc].to : arcs_[arc].from;
+        if (states_[next].visit == visit_) continue;
+        if (forward ? is_before(bound, next) : is_before(next, bound)) continue;
+        states_[next].visit = visit_;
+        states_[next].via = arc;
+        found.push_back(next);
+      }
+    }
+    return found;
+  }
+
+  // Redistributes their ranks so that all of `first` precede all of `second`.
+  void reorder(std::vector<Id> first, std::vector<Id> second) {
+    const auto rank = [&](Id state) { return states_[state].rank; };
+    std::ranges::sort(first, {}, rank);
+    std::ranges::sort(second, {}, rank);
+    first.insert(first.end(), second.begin(), second.end());
+    std::vector<Id> ranks(first.size());
+    std::ranges::transform(first, ranks.begin(), rank);
+    std::ranges::sort(ranks);
+    for (size_t i = 0; i < first.size(); ++i) states_[first[i]].rank = ranks[i];
+    work_ += 4 * first.size();
+  }
+
+  std::vector<State> states_;
+  std::vector<Arc> arcs_;
+  Id visit_ = 0;
+  size_t work_ = 0;
+};
+
+class VersionSearch {
+ public:
+  VersionSearch(const View& view, const Evidence& evidence, const Budget& budget)
+      : view_(view),
+        orders_(evidence.open_orders),
+        budget_(budget),
+        graph_(view, evidence.history),
+        work_max_(20'000'000 + 50 * graph_.size()) {}
+
+  Outcome run(Refutation& refutation) {
+    for (bool changed = true; changed;) {
+      changed = false;
+      for (const OpenOrder& order : orders_) {
+        // Keys retire in turn, so finishing one before the next keeps related choices together.
+        for (size_t before = kNoId; before != choices_made_;) {
+          before = choices_made_;
+          if (const Outcome outcome = sweep(order); outcome != Outcome::kHolds) {
+            refutation = std::move(final_.refutation);
+            return outcome;
+          }
+          changed = changed || before != choices_made_;
+        }
+      }
+    }
+    return Outcome::kHolds;
+  }
+
+ private:
+  struct Conflict {
+    std::set<Id> choices;  // that its cycles depend on
+    Refutation refutation;
+  };
+  struct Choice {
+    Id key;
+    const Version *first, *second;
+    size_t arcs_before;
+    bool is_flipped = false;
+    Conflict conflict;
+  };
+
+  Outcome sweep(const OpenOrder& order) {
+    const auto commits_before = [&](const Version* a, const Version* b) {
+      return graph_.is_before(view_.commit(a->writer), view_.commit(b->writer));
+    };
+    std::vector<const Version*> sorted;
+    for (const Version& version : order.versions) sorted.push_back(&version);
+    std::ranges::sort(sorted, commits_before);
+    for (size_t i = 1; i < sorted.size(); ++i) {
+      const Version *first = sorted[i - 1], *second = sorted[i];
+      if (commits_before(second, first)) std::swap(first, second);  // a choice has moved them
+      work_ += 4 + first->readers.size();
+      if (is_respected(*first, *second)) continue;
+      ++choices_made_;
+      choices_.push_back({order.key, first, second, graph_.size(), false, {}});
+      if (const Outcome outcome = settle(); outcome != Outcome::kHolds) return outcome;
+    }
+    return Outcome::kHolds;
+  }
+
+  bool is_respected(const Version& first, const Version& second) const {
+    return graph_.is_before(view_.commit(first.writer), view_.begin(second.writer)) &&
+           std::ranges::all_of(first.readers, [&](Id reader) {
+             return reader == second.writer ||
+                    graph_.is_before(view_.begin(reader), view_.commit(second.writer));
+           });
+  }
+
+  // Applies the last choice, or else revises choices until one applies.
+  Outcome settle() {
+    while (work_ + graph_.work() < work_max_ && !budget_.exhausted()) {
+      if (apply(choices_.back())) return Outcome::kHolds;
+      while (choices_.back().is_flipped) {
+        Conflict conflict = std::move(choices_.back().conflict);
+        conflict.choices.erase(static_cast<Id>(choices_.size() - 1));
+        if (conflict.choices.empty()) {
+          final_ = std::move(conflict);
+          return Outcome::kFails;
+        }
+        const size_t kept = *conflict.choices.rbegin() + 1;
+        work_ += 20 * (conflict.choices.size() + choices_.size() - kept);
+        choices_.resize(kept);
+        merge(std::move(conflict), choices_.back().conflict);
+      }
+      Choice& choice = choices_.back();
+      graph_.truncate(choice.arcs_before);
+      std::swap(choice.first, choice.second);
+      choice.is_flipped = true;
+    }
+    return Outcome::kUndecided;
+  }
+
+  bool apply(Choice& choice) {
+    const Id later = choice.second->writer;
+    return add({choice.first->writer, later, choice.key, EdgeKind::kWw, true}, choice) &&
+           std::ranges::all_of(choice.first->readers, [&](Id reader) {
+             return reader == later ||
+                    add({reader, later, choice.key, EdgeKind::kRw, true}, choice);
+           });
+  }
+
+  bool add(const Edge& edge, Choice& choice) {
+    const auto path = graph_.add(view_.source(edge), view_.target(edge),
+                                 static_cast<Id>(choices_.size() - 1), edge);
+    if (path.empty()) return true;
+    Conflict conflict;
+    Cycle& walk = conflict.refutation.cycles.emplace_back(1, edge);
+    for (auto arc = path.rbegin(); arc != path.rend(); ++arc) {
+      if (arc->choice != kNoId) conflict.choices.insert(arc->choice);
+      if (arc->edge.from != arc->edge.to) walk.push_back(arc->edge);
+    }
+    work_ += 100;
+    merge(std::move(conflict), choice.conflict);
+    return false;
+  }
+
+  static void merge(Conflict from, Conflict& into) {
+    constexpr size_t kCyclesMax = 8;
+    into.choices.merge(from.choices);
+    std::vector<Cycle>& cycles = into.refutation.cycles;
+    std::ranges::move(from.refutation.cycles, std::back_inserter(cycles));
+    into.refutation.is_partial |= from.refutation.is_partial || cycles.size() > kCyclesMax;
+    cycles.resize(std::min(cycles.size(), kCyclesMax));
+  }
+
+  const View& view_;
+  const std::vector<OpenOrder>& orders_;
+  const Budget& budget_;
+  OrderedGraph graph_;
+  std::vector<Choice> choices_;
+  Conflict final_;
+  size_t choices_made_ = 0, work_ = 0, work_max_;
+};
+
+}  // namespace
+
+Outcome search_version_orders(const View& view, const Evidence& evidence, const Budget& budget,
+                              Refutation& refutation) {
+  if (evidence.open_orders.empty()) return Outcome::kHolds;
+  const Outcome outcome = VersionSearch(view, evidence, budget).run(refutation);
+  for (Cycle& walk : refutation.cycles) walk = view.simplified(walk);
+  return outcome;
+}
+
+}  // namespace assay::txn
