@@ -44,7 +44,7 @@ class Stopping {
   }
   bool operator()() {
     if (std::exchange(goes_on_, false)) send_(SIGSTOP);
-    auto now = threads_of(members_of_group(group_));
+    auto now = threads_of(family_of_group(group_));
     const bool same = seen_ && *seen_ == now;
     seen_.reset();
     if (all_stopped(now))
@@ -73,14 +73,24 @@ Daemons::DaemonPtr Daemons::find(const std::string& name) const {
   return it == daemons_.end() || gone(*it->second) ? nullptr : it->second;
 }
 
-void Daemons::send(const Daemon& daemon, int signal) const {
-  if (!options_.skip_signals && !daemon.group_gone) ::kill(-daemon.group, signal);
+void Daemons::send(Daemon& daemon, int signal) const {
+  if (options_.skip_signals || daemon.group_gone) return;
+  // Before a kill the group only stops, because the children of the dead cannot be found.
+  ::kill(-daemon.group, signal == SIGKILL ? SIGSTOP : signal);
+  if (signal == SIGTERM) return;  // the daemon ends its own children
+  for (const pid_t process : family_of_group(daemon.group)) {
+    if (::getpgid(process) == daemon.group) continue;
+    ::kill(process, signal);
+    if (signal == SIGKILL) daemon.dying.push_back(process);
+  }
+  if (signal == SIGKILL) ::kill(-daemon.group, SIGKILL);
 }
 
 bool Daemons::gone(Daemon& daemon) const {
   if (!daemon.group_gone && !daemon.leader_runs && ::kill(-daemon.group, 0) != 0 && errno == ESRCH)
     daemon.group_gone = true;
-  return daemon.group_gone;
+  std::erase_if(daemon.dying, [](pid_t process) { return ::kill(process, 0) != 0; });
+  return daemon.group_gone && daemon.dying.empty();
 }
 
 void Daemons::start(const std::string& name, const ChildSpec& spec, const std::string& log_path,
@@ -89,7 +99,7 @@ void Daemons::start(const std::string& name, const ChildSpec& spec, const std::s
   if (!old) return launch(name, spec, log_path, responder);
   if (old->leader_runs) return responder.fail(name + " is already running");
   // Its leader is dead, some of its children are not: they would hold its ports and files.
-  ::kill(-old->group, SIGKILL);
+  if (!old->group_gone) ::kill(-old->group, SIGKILL);
   loop_.until([this, old] { return gone(*old); }, kPatience,
               [=, this](bool is_gone) {
                 if (!is_gone)
@@ -178,7 +188,7 @@ void Daemons::pause(const std::string& name, Responder responder) {
   loop_.until(stopped, kPausePatience, [=, this](bool was_seen) {
     if (gone(*daemon)) return responder.ok({{"running", false}});
     if (!was_seen) return responder.fail(name + " did not stop after SIGSTOP");
-    daemon->frozen = threads_of(members_of_group(daemon->group));
+    daemon->frozen = threads_of(family_of_group(daemon->group));
     daemon->broken.clear();
     daemon->paused = true;
     watch_pause(daemon, ++daemon->pauses);
@@ -214,7 +224,7 @@ void Daemons::resume(const std::string& name, Responder responder) {
   daemon->paused = false;
   send(*daemon, SIGCONT);
   const auto goes_on = [daemon] {
-    const auto threads = threads_of(members_of_group(daemon->group));
+    const auto threads = threads_of(family_of_group(daemon->group));
     const auto stands = [](const ThreadState& thread) { return thread.state == 'T'; };
     return daemon->group_gone || std::none_of(threads.begin(), threads.end(), stands);
   };
@@ -262,7 +272,7 @@ json Daemons::observe() const {
                   {"paused", daemon->paused}};
     if (!daemon->leader_runs) entry["exit"] = to_json(daemon->exit);
     const auto members =
-        daemon->group_gone ? std::vector<pid_t>() : members_of_group(daemon->group);
+        daemon->group_gone ? std::vector<pid_t>() : family_of_group(daemon->group);
     const auto threads = threads_of(members);
     ProcessUsage sum;
     for (pid_t process : members) {
@@ -283,7 +293,7 @@ json Daemons::observe() const {
 
 void Daemons::wake_all() {
   for (auto& [name, daemon] : daemons_) {
-    if (daemon->paused && !gone(*daemon)) ::kill(-daemon->group, SIGCONT);
+    if (daemon->paused && !gone(*daemon)) send(*daemon, SIGCONT);
     daemon->paused = false;
   }
 }
@@ -293,7 +303,7 @@ int Daemons::kill_all() {
   for (auto& [name, daemon] : daemons_) {
     if (gone(*daemon)) continue;
     daemon->asked = true;
-    ::kill(-daemon->group, SIGKILL);
+    if (!daemon->group_gone) ::kill(-daemon->group, SIGKILL);
     ++count;
   }
   return count;

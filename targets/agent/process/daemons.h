@@ -57,13 +57,14 @@ class Daemons {
     ExitStatus exit;
     bool paused = false;
     int pauses = 0;                   // so far: tells the watch of one pause from that of the next
+    std::vector<pid_t> dying;  // killed descendants outside its group
     std::vector<ThreadState> frozen;  // as verified when the pause began
     std::string broken;               // why the pause did not hold
   };
   using DaemonPtr = std::shared_ptr<Daemon>;
 
   DaemonPtr find(const std::string& name) const;
-  void send(const Daemon& daemon, int signal) const;
+  void send(Daemon& daemon, int signal) const;
   bool gone(Daemon& daemon) const;
   void launch(const std::string& name, const ChildSpec& spec, const std::string& log_path,
               const Responder& responder);

@@ -87,6 +87,22 @@ std::vector<pid_t> members_of_group(pid_t group) {
   return members;
 }
 
+std::vector<pid_t> family_of_group(pid_t group) {
+  std::vector<pid_t> family;
+  std::vector<std::pair<pid_t, pid_t>> others;  // with their parents
+  for (pid_t process : all_processes()) {
+    const Stat stat = stat_of(process);
+    if (stat.state == 0 || stat.state == 'Z' || stat.state == 'X') continue;
+    if (stat.group == group) family.push_back(process);
+    if (stat.group != group) others.emplace_back(process, stat.parent);
+  }
+  for (size_t i = 0; i < family.size(); ++i) {
+    for (const auto& [process, parent] : others)
+      if (parent == family[i]) family.push_back(process);
+  }
+  return family;
+}
+
 std::vector<pid_t> children_of(pid_t parent) {
   std::vector<pid_t> children;
   for (pid_t process : all_processes()) {

@@ -22,6 +22,8 @@ bool has_proc_fs();  // false in a chroot without /proc
 std::vector<pid_t> all_processes();
 bool is_alive(pid_t process);  // there, and no zombie
 std::vector<pid_t> members_of_group(pid_t group);  // without zombies
+// The same, and their descendants that have left the group, as PostgreSQL's do.
+std::vector<pid_t> family_of_group(pid_t group);
 std::vector<pid_t> children_of(pid_t parent);      // zombies too
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 bool is_stopped(const ThreadState& thread);  // T or t, or already dead
