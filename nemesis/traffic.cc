@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
 
@@ -19,7 +20,9 @@ bool writes_one_key(Symbol what) {
   return what == f::write || what == f::cas || what == f::delete_;
 }
 
-bool is_write(Symbol what) {
+bool is_write(const Op& op) {
+  const Symbol what = op.f;
+  if (is_multi_step(what)) return has_write_step(op.value);
   return writes_one_key(what) || what == f::txn || what == f::add || what == f::append;
 }
 
@@ -93,7 +96,7 @@ void Traffic::taken(const Context& context, const Next& next) {
   Tally& tally = tallies_[options_.node_of_worker[next.worker]];
   tally.asked |= telling;
   tally.invoked |= telling;
-  tally.write_asked |= is_write(next.op.f);
+  tally.write_asked |= is_write(next.op);
   if (next.worker < options_.workers) {
     paced_->taken(context.within(0, options_.workers), next);
   } else {
@@ -113,9 +116,9 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   if (!slots_[worker].tallied) return;
   Tally& tally = tallies_[options_.node_of_worker[worker]];
   tally.answered |= working;
-  tally.write_answered |= working && is_write(completion.f);
+  tally.write_answered |= working && is_write(completion);
   tally.ok += ok;
-  tally.writes_ok += ok && is_write(completion.f);
+  tally.writes_ok += ok && is_write(completion);
   tally.compactions += ok && completion.f == f::compact;
 }
 

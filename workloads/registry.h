@@ -16,6 +16,8 @@
   X(ref_update_workload)          \
   X(bank_workload)                \
   X(unique_names_workload)        \
+  X(list_append_workload)         \
+  X(rw_register_workload)         \
   X(controller_workload)          \
   X(lock_without_timeout_workload)\
   X(lock_with_timeout_workload)   \

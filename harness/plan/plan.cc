@@ -12,6 +12,7 @@
 #include "nemesis/own.h"
 #include "nemesis/registry.h"
 #include "nemesis/victims.h"
+#include "targets/api/guarded_transactions.h"
 
 namespace assay {
 namespace {
@@ -267,6 +268,7 @@ Result<void> check_vocabulary(const Plan& plan) {
   const auto served = plan.target->ops();
   for (Symbol op : plan.load->ops()) {
     if (std::find(served.begin(), served.end(), op) != served.end()) continue;
+    if (is_multi_step(op) && needs_guarded_transactions(*plan.target)) continue;
     if (op == f::compact && plan.target->claims().shared) {
       return input_error(fmt::format(
           "workload {}: expected operations on the run's own keys, found compact: {}",
@@ -276,6 +278,8 @@ Result<void> check_vocabulary(const Plan& plan) {
                        std::string(op.text()) + "\", which the target \"" + plan.spec.target +
                        "\" does not support");
   }
+  if (plan.spec.weak_contract && std::ranges::any_of(plan.load->ops(), is_multi_step))
+    return input_error(fmt::format("workload {}: expected the strong contract, found the weak one", plan.spec.workload));
   if (plan.spec.workload == "watch" && !plan.target->claims().watch) {
     return input_error("the workload \"watch\" requires resumable watches, but the target \"" +
                        plan.spec.target + "\" does not claim them (claims.watch)");
@@ -402,7 +406,7 @@ Result<void> plan_nodes(Plan& plan) {
   if (plan.has_proxies() && plan.starts_nodes && !plan.target->no_routes().empty())
     return input_error("--net loopback is not possible with " + plan.spec.target + ": " +
                        plan.target->no_routes());
-  plan.spec.nodes = plan.spec.nodes.value_or(kNodes);
+  plan.spec.nodes = plan.spec.nodes.value_or(std::min(kNodes, plan.target->nodes_max()));
   for (int i = 0; i < *plan.spec.nodes; ++i) {
     plan.layout.nodes.push_back({.index = i, .name = "n" + std::to_string(i + 1)});
   }
@@ -424,6 +428,8 @@ void note_what_is_not_claimed(Plan& plan) {
     plan.not_claimed.push_back(
         "ordered version tokens (" + claims.token_kind +
         "): tokens are only compared for equality, and a watch cannot start from one");
+  if (!claims.failover && plan.layout.nodes.size() > 1)
+    plan.not_claimed.emplace_back("failover: progress is required only while the first node reaches a majority");
   if (plan.starts_nodes && claims.durable != "sync")
     plan.not_claimed.push_back("acknowledged writes are not claimed to survive power loss");
   if (plan.spec.weak_contract && asks(*plan.load, f::watch))
@@ -479,6 +485,7 @@ void note_what_nobody_asks_for(Plan& plan) {
 // name itself (checkers/selection.h). Those of an application's invariant (bank, lock, ...) hold
 // only for their own workloads.
 std::vector<std::string> extra_checkers(const Plan& plan) {
+  if (std::ranges::any_of(plan.load->ops(), is_multi_step)) return {};  // they know single keys only
   std::vector<std::string> extra = {"version-order", "one-history", "update-chain",
                                     "conflicts",     "dirty-reads", "watch"};
   const Claims claims = plan.target->claims();
@@ -496,7 +503,7 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
 
 void note_unordered_reads(Plan& plan) {
   const std::vector<std::string> named = plan.workload->checkers();
-  if (plan.target->claims().orderable ||
+  if (plan.target->claims().orderable || std::ranges::count(named, "isolation") > 0 ||
       std::find(named.begin(), named.end(), "linearizable") != named.end())
     return;
   plan.not_tested.emplace_back(
@@ -641,6 +648,9 @@ Value Plan::header() const {
   claimed.emplace_back(Symbol("quorum-reads"), Value(claims.quorum_reads && !spec.weak_contract));
   claimed.emplace_back(Symbol("guarded-write"), Value(claims.guarded_write));
   claimed.emplace_back(Symbol("durable"), Value(claims.durable));
+  if (const std::string isolation = claimed_isolation(*target); !isolation.empty())
+    claimed.emplace_back(Symbol("isolation"), Value(isolation));
+  if (!claims.failover) claimed.emplace_back(Symbol("failover"), Value(false));
   if (claims.watch) claimed.emplace_back(Symbol("compacts"), Value(claims.compacts));
   put("claims", Value::object(std::move(claimed)));
   Value::Array nodes;

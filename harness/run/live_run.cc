@@ -13,6 +13,7 @@
 #include "harness/run/story.h"
 #include "harness/run/usage_monitor.h"
 #include "harness/run/value_sizes.h"
+#include "targets/api/guarded_transactions.h"
 #include "nemesis/registry.h"
 #include "nemesis/script.h"
 
@@ -331,8 +332,10 @@ class LiveRun::Impl {
     return {
         .open_client =
             [this](Worker w, auto done) {
-              plan_.target->open_client(loop_, node_of(w),
-                                        with_value_sizes(value_sizes_, std::move(done)));
+              Callback<std::unique_ptr<Client>> opened = std::move(done);
+              if (needs_guarded_transactions(*plan_.target) && std::ranges::any_of(plan_.load->ops(), is_multi_step))
+                opened = with_guarded_transactions(std::move(opened));
+              plan_.target->open_client(loop_, node_of(w), with_value_sizes(value_sizes_, std::move(opened)));
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
         .nemesis = [this](Worker w, const Op& op,

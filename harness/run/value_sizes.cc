@@ -6,6 +6,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "harness/plan/plan.h"
+#include "targets/api/guarded_transactions.h"
 #include "workloads/churn.h"
 
 namespace assay {
@@ -143,6 +144,8 @@ Op ValueSizes::decode(const Op& invocation, Op completion) const {
     value = decode(invocation.key, value);
   } else if (invocation.f == f::list) {
     value = convert_rows(value, 0, [this](Symbol key, const Value& v) { return decode(key, v); });
+  } else if (is_multi_step(invocation.f)) {
+    return completion;
   } else if (invocation.f != f::watch) {
     value = invocation.value;
   } else if (auto seen = watch_seen(value); seen && !seen->events.empty()) {
@@ -166,6 +169,9 @@ std::optional<std::string> untested_value_sizes(const Plan& plan) {
   const int64_t limit = plan.target->claims().value_bytes_max;
   if (limit == 0) return "value sizes: the target states no limit (claims.value_bytes_max)";
   if (plan.spec.workload == "script") return "value sizes: a script specifies its own values";
+  if (std::ranges::any_of(plan.load->ops(), is_multi_step) &&
+      !needs_guarded_transactions(*plan.target))
+    return "value sizes: transactions write only integers";
   if (plan.spec.workload != kChurnName && limit > kOrdinaryBytesMax)
     return fmt::format("values over {} KiB: only the churn workload writes them",
                        kOrdinaryBytesMax >> 10);

@@ -1,3 +1,4 @@
+#include "checkers/history/txn_steps.h"
 #include "harness/trial/steps.h"
 
 namespace assay::trial {
@@ -16,12 +17,13 @@ void Steps::answer_lost() {
     if (!serves(what) || !serves(f::write)) continue;
     lose_each_response(name + ": " + std::string(what.text()), what);
   }
+  for (const Symbol what : {f::list_txn, f::register_txn})
+    if (serves(what)) lose_each_response(name + ": " + std::string(what.text()), what);
 }
 
 // An operation may take several round trips, and those before the change may fail or be repeated.
 // So each response is lost in turn, up to the one that acknowledges the change.
 void Steps::lose_each_response(const std::string& step, Symbol what) {
-  const Value argument = what == f::cas ? Value::pair(1, 2) : Value(2);
   std::optional<LostResponse> last;
   for (int passed = 0; passed < kRoundTripsMax; ++passed) {
     relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
@@ -29,7 +31,9 @@ void Steps::lose_each_response(const std::string& step, Symbol what) {
     behind.address = "127.0.0.1";
     behind.client_port = relay_->port();
     const std::string key = "try-lost-" + std::string(what.text()) + std::to_string(passed);
-    ask_until_ok(client_, op_of(f::write, key, 1));
+    const bool is_txn = is_multi_step(what);
+    const Value argument = is_txn ? Value::array({write_step(what, key, 2)}) : what == f::cas ? Value::pair(1, 2) : Value(2);
+    if (!is_txn) ask_until_ok(client_, op_of(f::write, key, 1));
     auto client = client_to(behind);
     if (!client) return;
     Asked warm_up = begin(*client, op_of(f::read, key));
@@ -38,13 +42,18 @@ void Steps::lose_each_response(const std::string& step, Symbol what) {
     if (!client) client = client_to(behind);
     if (!client) return;
     relay_->lose_next_answer(passed);
-    Asked waiting = begin(*client, op_of(what, key, argument));
+    Asked waiting = begin(*client, op_of(what, is_txn ? "" : key, argument));
     const Op done = finish(waiting, client);
     if (lied(step, asked(done, argument))) return;
     if (!relay_->lost_one()) break;
     if (what == f::write && last && !last->took_effect) reads_before_writing_ = true;
     last = LostResponse{.done = done, .timed_out = waiting.ours, .connections = relay_->askers()};
-    last->took_effect = shows(client_, key, 2, patience_of_reads());
+    if (is_txn) {
+      const Value seen = ask_until_ok(client_, op_of(what, "", Value::array({read_step(key)}))).value.as_array()[0].as_array()[2];
+      last->took_effect = !seen.is_null() && seen != Value::array({});
+    } else {
+      last->took_effect = shows(client_, key, 2, patience_of_reads());
+    }
     if (last->took_effect && done.type != OpType::kOk) break;
   }
   if (!last) return add(step, Grade::kNotTried, "the proxy saw no response from the server");

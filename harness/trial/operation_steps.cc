@@ -1,5 +1,7 @@
 // Tries the optional operations of the client protocol on a healthy cluster.
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
+#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "harness/trial/steps.h"
@@ -79,6 +81,29 @@ void Steps::transaction() {
     found.push_back(read_until(client_, key, 1, kEcho).value);
   expect(name, Value::pair(1, 1), Value::array(found),
          "apply all writes if every guard holds, and none otherwise");
+}
+
+void Steps::multi_step_transactions() {
+  for (const Symbol what : {f::list_txn, f::register_txn})
+    if (serves(what)) multi_step_transaction(what);
+}
+
+void Steps::multi_step_transaction(Symbol what) {
+  const std::string name(what.text()), a = "try-" + name + "/a", b = "try-" + name + "/b";
+  const Value first = Value::array({write_step(what, a, 1)});
+  if (!succeeded(name, ask_until_ok(client_, op_of(what, "", first)))) return;
+  const Op done = ask_until_ok(
+      client_,
+      op_of(what, "",
+            Value::array({read_step(a), write_step(what, a, 2), read_step(a), read_step(b)})));
+  if (!succeeded(name, done)) return;
+  Value::Array found;
+  for (const Value& step : done.value.as_array())
+    if (const Value& value = step.as_array()[2]; step.as_array()[0] == Value("r"))
+      found.push_back(value == Value::array({}) ? Value() : value);
+  expect(name, *parse_value(what == f::list_txn ? "[[1],[1,2],null]" : "[1,2,null]"),
+         Value::array(found),
+         "run the steps in order: each read sees the earlier writes, and null for a missing key");
 }
 
 void Steps::watching() {

@@ -30,6 +30,8 @@ class Steps : public Rig {
   void deletion();
   void listing();
   void transaction();
+  void multi_step_transactions();
+  void multi_step_transaction(Symbol what);
   void watching();
   void compaction(int64_t revision);
   void node_status();

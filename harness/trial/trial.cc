@@ -24,6 +24,7 @@ void Steps::try_all() {
       &Steps::absent_key,    &Steps::write_then_read,      &Steps::odd_values,
       &Steps::wide_integers, &Steps::cas,                  &Steps::guarded_write,
       &Steps::deletion,      &Steps::listing,              &Steps::transaction,
+      &Steps::multi_step_transactions,
       &Steps::watching,      &Steps::node_status,          &Steps::node_hash,
       &Steps::answer_lost,   &Steps::stands_still,         &Steps::killed_in_the_middle,
       &Steps::connection_refused, &Steps::started_again,   &Steps::own_faults};

@@ -58,6 +58,8 @@ struct Claims {
   std::string clock = "no: it is not known to work with libfaketime";
   int64_t value_bytes_max = 0;  // the longest text value that it stores; 0: not stated
   bool shared = false;  // holds data of others: nothing may act outside the run's own keys
+  std::string isolation;  // the consistency model of list-txn and register-txn; empty: not claimed
+  bool failover = true;   // false: only the first node ever accepts writes
 };
 
 // What a nemesis may do to it where it runs.
@@ -199,6 +201,7 @@ class Target {
   virtual Nanos ready_within() const { return seconds(10); }
   // An input error where its settings do not fit so many nodes.
   virtual Result<void> fits(int /*nodes*/) const { return {}; }
+  virtual int nodes_max() const { return 64; }  // also bounds the default cluster size
   // Says where its nodes will run. An error names what this machine lacks for that.
   virtual Result<void> place(NodePlacement) { return {}; }
   // How many consecutive ports a node needs, from its client port on.

@@ -68,6 +68,7 @@ class Maker {
     if (contains(suite_.not_claimed, out.id) || (compares && suite_.token_kinds.size() < 2)) {
       out.word = "not claimed";
       out.reason = compares ? "only one token type was used, so there is nothing to compare" : "the target does not claim it";
+      if (out.id == "isolation") out.reason += ", or the profile runs no transactions";
       return out;
     }
     if (request_.contract == "weak" && !of_weak(clause)) {

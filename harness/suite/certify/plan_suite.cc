@@ -6,6 +6,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/suite.h"
+#include "targets/api/guarded_transactions.h"
 
 namespace assay {
 namespace {
@@ -36,6 +37,11 @@ bool names_fault(const TestSpec& spec, std::string_view kind) {
   const auto faults = faults_in(spec);
   return std::any_of(faults.begin(), faults.end(),
                      [&](const FaultSpec& f) { return f.kind == kind; });
+}
+
+bool has_transactions(const std::string& name) {
+  const Workload* workload = find_workload(name);
+  return workload != nullptr && std::ranges::any_of(workload->ops(), is_multi_step);
 }
 
 bool is_fault_setting(const std::string& name) {
@@ -131,6 +137,11 @@ class SuitePlanner {
 
     spec.workload = "watch";
     if (info_.workload.empty() && !make_plan(spec)) suite_.not_claimed.emplace_back("watch");
+    const bool runs_transactions = std::ranges::any_of(
+        profile_.cases,
+        [](const ProfileCase& entry) { return has_transactions(entry.spec.workload); });
+    if (!runs_transactions || (info_.workload.empty() && claimed_isolation(*plan->target).empty()))
+      suite_.not_claimed.emplace_back("isolation");
     for (const Workload* workload : all_workloads()) {
       spec.workload = workload->name();
       if (make_plan(spec)) break;
@@ -226,6 +237,7 @@ class SuitePlanner {
     const auto& unclaimed = suite_.not_claimed;
     if (!profile_.is_legacy() && std::count(unclaimed.begin(), unclaimed.end(), entry.clause) > 0)
       return {};
+    if (request_.contract == "weak" && has_transactions(entry.spec.workload)) return {};
     TestSpec minimal = minimal_spec(request_, entry);
     const auto served = choose_workload(entry, minimal);
     if (!served) return {};

@@ -204,9 +204,12 @@ class Verification {
         for (const std::string& line : suite.exclusions)
           if (line.starts_with(threat.fault + ": ")) suite.excluded_faults.push_back(threat.fault);
     }
+    const bool predates_isolation = std::ranges::count(certificate_.clauses, "isolation", &CertificateClause::id) == 0;
+    if (predates_isolation) suite.not_claimed.emplace_back("isolation");
     const CertifyRequest request = requested();
     const Certificate again = make_certificate(request, suite, seen_, certificate_.rules);
     for (const CertificateClause& clause : again.clauses) {
+      if (predates_isolation && clause.id == "isolation") continue;
       const auto said = std::find_if(certificate_.clauses.begin(), certificate_.clauses.end(),
                                      [&](const CertificateClause& one) { return one.id == clause.id; });
       const std::string word = said == certificate_.clauses.end() ? "nothing" : said->word;

@@ -1,10 +1,16 @@
 #include "targets/adapters/exec/described_claims.h"
 
+#include <algorithm>
+
+#include "checkers/history/consistency_model.h"
+
 namespace assay::exec {
 
 void override_claims(const Value& json, Claims& claims) {
   if (json["read"].is_string()) claims.read = json["read"].as_text();
   if (json["durable"].is_string()) claims.durable = json["durable"].as_text();
+  if (json["isolation"].is_string()) claims.isolation = json["isolation"].as_text();
+  claims.failover = json.bool_or("failover", claims.failover);
   claims.quorum_reads = json.bool_or("quorum_reads", claims.quorum_reads);
   claims.guarded_write = json.bool_or("guarded_write", claims.guarded_write);
   claims.orderable = json.bool_or("orderable", claims.orderable);
@@ -13,9 +19,14 @@ void override_claims(const Value& json, Claims& claims) {
 }
 
 Claims claims_with_settings(Claims claims, const Value& options, const TargetSettings& settings) {
+  ConsistencyModel weakest;  // what all options that claim an isolation level have in common
   for (const auto& [name, value] : settings) {
     const Value& by_value = options[name]["claims"];
     override_claims(by_value[value], claims);
+    if (const auto model = parse_consistency_model(by_value[value].text_or("isolation", ""))) {
+      weakest = {std::min(weakest.level, model->level), std::min(weakest.order, model->order)};
+      claims.isolation = to_string(weakest);
+    }
     if (name == "token" && by_value.is_object()) claims.token_kind = value;
   }
   return claims;

@@ -52,6 +52,7 @@ class Reader {
       d.env[std::string(name.text())] = value.as_text();
       filled(value, {"env", std::string(name.text())});
     }
+    d.nodes_max = static_cast<int>(std::min<int64_t>(json.normalized().int_or("nodes_max", d.nodes_max), d.nodes_max));
     d.install = command(json, {"install"});
     d.wipe = command(json, {"wipe"});
     d.stop = command(json, {"stop"});
@@ -222,6 +223,11 @@ class Reader {
     const Value& claims = json["claims"];
     d.claims = {.guarded_write = false, .orderable = false, .durable = "none"};
     override_claims(claims, d.claims);
+    if (std::ranges::any_of(d.ops, is_multi_step) == d.claims.isolation.empty()) {
+      wrong({"claims"}, d.claims.isolation.empty()
+                            ? R"(expected "isolation" because "ops" has list-txn or register-txn, found none)"
+                            : R"(expected list-txn or register-txn in "ops" because "isolation" is claimed, found neither)");
+    }
     d.options_json = json["options"];
     if (claims.text_or("clock", "none") != "none") d.claims.clock = claims["clock"].as_text();
     d.claims.election_timeout_min = duration(json, {"claims", "election_timeout_min"}, Nanos{});

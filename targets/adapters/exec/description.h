@@ -78,6 +78,7 @@ struct Description {
   std::map<std::string, std::vector<std::string>> option_values;  // of options that allow only some
   Command bootstrap, store_version;
   std::map<std::string, std::string> env;
+  int nodes_max = 64;
   Command install, wipe;  // before the first start: wipe, then install
   Command stop;           // at the end of the run; SIGTERM follows
   struct Ready {

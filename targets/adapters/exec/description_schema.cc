@@ -17,6 +17,7 @@ std::string_view description_schema() {
     "daemons": {"description": "further servers of each node, which start and stop with it", "type": "object", "additionalProperties": {"$ref": "#/$defs/command"}},
     "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
     "user": {"type": "string"},
+    "nodes_max": {"description": "the largest cluster that it can form", "type": "integer", "minimum": 1},
     "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "files": {
       "description": "files to write into the node's folder: their lines, or a template file",
@@ -67,7 +68,8 @@ std::string_view description_schema() {
     "diagnose": {"$ref": "#/$defs/command"},
     "ops": {
       "type": "array", "minItems": 1,
-      "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash"]}
+      "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
+                         "list-txn", "register-txn"]}
     },
     "errors": {
       "type": "object",
@@ -83,6 +85,8 @@ std::string_view description_schema() {
       "required": ["read"],
       "properties": {
         "read": {"enum": ["linearizable", "sequential", "stale"]},
+        "isolation": {"$ref": "#/$defs/isolation"},
+        "failover": {"description": "false: only the first node accepts writes, so no progress is required without it", "type": "boolean"},
         "quorum_reads": {"description": "every read contacts a majority: a node that cannot reach one serves no reads, not even briefly under a leader lease", "type": "boolean"},
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
@@ -113,6 +117,7 @@ std::string_view description_schema() {
               "properties": {
                 "read": {"enum": ["linearizable", "sequential", "stale"]},
                 "durable": {"enum": ["sync", "process", "none"]},
+                "isolation": {"$ref": "#/$defs/isolation"},
                 "quorum_reads": {"type": "boolean"},
                 "guarded_write": {"type": "boolean"},
                 "orderable": {"type": "boolean"},
@@ -162,7 +167,14 @@ std::string_view description_schema() {
   "required": ["name", "client", "claims"],
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},
-    "duration": {"type": "string"}
+    "duration": {"type": "string"},
+    "isolation": {
+      "description": "the consistency model of list-txn and register-txn",
+      "enum": ["read-uncommitted", "strong-session-read-uncommitted", "strong-read-uncommitted",
+               "read-committed", "strong-session-read-committed", "strong-read-committed",
+               "snapshot-isolation", "strong-session-snapshot-isolation", "strong-snapshot-isolation",
+               "repeatable-read", "serializable", "strong-session-serializable", "strong-serializable", "strict-serializable"]
+    }
   }
 })json";
 }

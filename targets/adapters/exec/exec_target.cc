@@ -16,6 +16,7 @@
 #include "targets/asio/asio_loop.h"
 #include "targets/adapters/exec/client_pool.h"
 #include "targets/adapters/exec/deployment.h"
+#include "checkers/history/formatting.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/described_membership.h"
 #include "targets/adapters/exec/endpoints.h"
@@ -86,6 +87,11 @@ class ExecTarget : public Deployment {
   std::vector<Symbol> ops() const override { return d_->ops; }
   bool has_daemons() const override { return running_.empty(); }
   std::vector<NodeInfo> running_nodes() const override { return running_; }
+  int nodes_max() const override { return d_->nodes_max; }
+  Result<void> fits(int nodes) const override {
+    if (nodes <= nodes_max()) return {};
+    return input_error(fmt::format("--nodes: expected at most {} for {}, found {}", nodes_max(), d_->name, nodes));
+  }
   Nanos ready_within() const override { return d_->ready.within; }
 
   std::vector<CommandSpec> farewells(const Layout& layout, const NodeInfo& node) const override {

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 
@@ -220,6 +221,18 @@ static bool has_token_rows(const Value& rows, size_t columns) {
          });
 }
 
+// The steps of the request, with a list or a value in each read.
+static bool answers_steps(const Op& op, const Value& result) {
+  TxnSteps asked, done;
+  const auto matches = [&](const TxnStep& a, const TxnStep& b) {
+    if (a.kind != b.kind || a.key != b.key) return false;
+    if (a.kind != StepKind::kRead) return !b.is_list && asked.values[a.first] == done.values[b.first];
+    return op.f == f::list_txn ? b.is_list || done.values[b.first] == Scalar() : !b.is_list;
+  };
+  return is_list_of_steps(result) && flatten_steps(op.value, asked) && flatten_steps(result, done) &&
+         std::ranges::equal(asked.steps, done.steps, matches);
+}
+
 // Checks and adds what only some operations return.
 static Result<Op> with_results(Op done, const Answer& answer) {
   const auto malformed = [&](const char* form, const Value& found) {
@@ -263,6 +276,10 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
   if (answer.type == OpType::kOk) {
     if (answer.error) return lie("wrote an ok response with an error");
     if (op.f == f::read && !answer.value) return lie("returned an ok read without a value");
+    if (is_multi_step(op.f) && !answers_steps(op, answer.value.value_or(Value())))
+      return lie(fmt::format("answered a {}: expected the request's steps with the {} in each read, found {}",
+                             op.f.text(), op.f == f::list_txn ? "list" : "value",
+                             answer.value ? shown(std::string_view(answer.value->to_json())) : "no value"));
     Op done = complete(op, OpType::kOk);
     if (answer.value && !is_change(op.f)) done.value = *answer.value;
     done.revision = answer.revision;

@@ -34,7 +34,7 @@ Op with_renamed_keys(Op op, const RenameKey& rename) {
   };
   if (!op.key.empty() || op.f == f::list) op.key = rename(op.key.text());
   if (op.f == f::list) op.value = renamed(op.value, 0, rename);
-  if (op.f == f::txn) op.value = renamed(op.value, 1, rename);
+  if (op.f == f::txn || is_multi_step(op.f)) op.value = renamed(op.value, 1, rename);
   if (op.f == f::watch) {
     in_member(op.value, "prefix", 0);
     in_member(op.value, "events", 1);
