@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <regex>
+#include <sstream>
 
 #include "checkers/history/formatting.h"
 #include "checkers/testing/testing_manifest.h"
@@ -70,7 +71,7 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
       {"side-field-number.jsonl", 0, "All 3 operations"},
       {"comment-line.jsonl", 0, "All 3 operations"},
       {"interval-records.jsonl", 0, "All 2 operations"},
-      {"no-model-message.edn", 254, "no model fits; name one with --model"},
+      {"no-model-message.edn", 0, "the model is list-append"},
       {"op-synonyms.jsonl", 0, "cas-register"},
       {"log-without-operations.log", 254, "at least one jepsen.util operation"},
       {"other-archive.zip", 254, "found zip data"},
@@ -146,14 +147,50 @@ TEST(ForeignInput, ElleCliFilesGetTheirVerdictsUnconverted) {
   size_t checked = 0;
   while (std::getline(manifest, line)) {
     const std::vector<std::string> row = cells_of(line);
-    if (row[0].starts_with("elle/") || row[1] == "long-fork") continue;
-    // The counter files have no read, which Jepsen calls valid.
-    const int expected = row[1] == "counter" ? 4 : row[3] == "valid" ? 0 : 1;
-    EXPECT_EQ(check_with(folder + row[0], {"--model", row[1]}).code, expected) << line;
+    if (row[1] == "long-fork") continue;
+    // Jepsen calls the counter files valid, which have no read, and Elle a read of garbage.
+    const int expected = row[1] == "counter"                            ? 4
+                         : row[3] == "valid" && row[1] != "rw-register" ? 0
+                                                                        : 1;
+    std::vector<std::string> options{"--model", row[1]};
+    if (const size_t space = row[2].find(' '); space != std::string::npos)
+      options.insert(options.end(), {row[2].substr(0, space), row[2].substr(space + 1)});
+    EXPECT_EQ(check_with(folder + row[0], options).code, expected) << line;
     EXPECT_EQ(check_with(folder + row[0]).code, expected) << line;
     ++checked;
   }
-  EXPECT_GE(checked, 19U);
+  EXPECT_GE(checked, 28U);
+}
+
+TEST(ForeignInput, EllesOwnHistoriesGetItsVerdictForEachModel) {
+  std::ifstream manifest(histories_folder() + "MANIFEST.tsv");
+  if (!manifest) GTEST_SKIP() << "no corpus under " << histories_folder();
+  const std::pair<const char*, int> different[] = {
+      // Valid without Elle's assumption of sequential keys.
+      {"rw_register_test.clj_checker-test-04", 0},
+      {"rw_register_test.clj_checker-test-26", 0},
+      // They read a value that nobody wrote.
+      {"rw_register_test.clj_checker-test-20", 1},
+      {"rw_register_test.clj_checker-test-24", 1},
+      {"rw_register_test.clj_checker-test-25", 1}};
+  size_t checked = 0;
+  for (std::string line; std::getline(manifest, line);) {
+    const std::vector<std::string> row = cells_of(line);
+    if (row[1] != "elle") continue;
+    std::istringstream models(row[10]);
+    for (std::string model, word;
+         std::getline(models, model, '=') && std::getline(models, word, ';');) {
+      if (word != "valid" && word != "invalid") continue;
+      int expected = word == "valid" ? 0 : 1;
+      for (const auto& [name, code] : different)
+        if (row[0].find(name) != std::string::npos) expected = code;
+      const Ended ended = check_with(histories_folder() + row[0],
+                                     {"--model", row[2], "--consistency-models", model});
+      EXPECT_EQ(ended.code, expected) << row[0] << " " << model;
+      ++checked;
+    }
+  }
+  EXPECT_GE(checked, 130U);
 }
 
 }  // namespace

@@ -37,14 +37,28 @@ TEST(Kill, TheWholeGroupIsGoneWhenTheReplyComes) {
 }
 
 // kill takes the process group; what has a session of its own lives on.
+TEST(Daemon, IsPausedAndKilledWithChildrenInSessionsOfTheirOwn) {
+  AgentUnderTest agent;
+  ScratchFolder folder;
+  agent.start_shell("d", "setsid sh -c 'echo $$ >" + folder.path("far") + "; exec sleep 1000' & wait");
+  ASSERT_TRUE(eventually([&] { return folder.read("far").ends_with("\n"); }));
+  const pid_t far = std::stoi(folder.read("far"));
+  agent.ask(on("pause"));
+  EXPECT_TRUE(is_stopped(threads_of({far}).at(0)));
+  EXPECT_EQ(agent.ask(on("resume"))["held"], true);
+  EXPECT_FALSE(is_stopped(threads_of({far}).at(0)));
+  agent.ask(on("kill"));
+  EXPECT_FALSE(process_runs(far));
+}
+
 TEST(KillTree, TakesDescendantsInSessionsOfTheirOwn) {
   AgentUnderTest agent;
   ScratchFolder folder;
   const auto born = [&](const char* file) {
     return eventually([&] { return folder.read(file).ends_with("\n"); });
   };
-  const std::string script = "setsid sh -c 'echo $$ >" + folder.path("far") +
-                             "; sleep 1000' & sh -c 'echo $$ >" + folder.path("near") +
+  const std::string script = "(setsid sh -c 'echo $$ >" + folder.path("far") +
+                             "; sleep 1000' &); sh -c 'echo $$ >" + folder.path("near") +
                              "; sleep 1000'";
   agent.start_shell("d", script);
   ASSERT_TRUE(born("far") && born("near"));
