@@ -153,7 +153,7 @@ std::string_view clause_name(std::string_view id) {
       {"V5", "retry after conflict"},
       {"V6", "token independence"},
       {"watch", "resumable watches"},
-      {"isolation", "transaction isolation"},
+      {"isolation", "of transactions"},
   };
   for (const auto& [clause, name] : kNames) {
     if (clause == id) return name;

@@ -107,6 +107,8 @@ class Audit {
     for (size_t id = 0; id < history_.size(); ++id) {
       const Operation operation = history_[id];
       ok[std::string(operation.f().text())] += operation.type() == OpType::kOk;
+      if (is_multi_step(operation.f()) && changes_state(operation))
+        ok[std::string(operation.f().text()) + " with writes"] += operation.type() == OpType::kOk;
     }
     const int64_t needed = threshold("ok_per_f", 10);
     if (ok.empty() && needed > 0) miss("no client operation", "a longer run: `--time-limit 60s`");

@@ -20,7 +20,11 @@ struct ConsistencyModel {
   bool implies(ConsistencyModel weaker) const {
     return level >= weaker.level && order >= weaker.order;
   }
-  friend auto operator<=>(const ConsistencyModel&, const ConsistencyModel&) = default;
+  friend bool operator==(ConsistencyModel, ConsistencyModel) = default;
+  // A total order in which each model comes after those that it implies.
+  friend bool operator<(ConsistencyModel a, ConsistencyModel b) {
+    return a.level != b.level ? a.level < b.level : a.order < b.order;
+  }
 };
 
 // Each comes after all that it implies.

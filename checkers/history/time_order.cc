@@ -101,7 +101,8 @@ void sort_events(const History& history, std::vector<TimedEvent>& events) {
   }
 }
 
-// Gives each open operation a process that has no other.
+// Gives each open operation a process that has no other. New ones are not reused, which would
+// invent a session.
 class ProcessLanes {
  public:
   explicit ProcessLanes(const History& history) {
@@ -110,16 +111,11 @@ class ProcessLanes {
   Process start(const Operation& op) {
     if (busy_.insert(op.process().id).second) return op.process();
     ++moved_;
-    if (spare_.empty()) {
-      while (taken_.contains(next_)) ++next_;
-      spare_.push_back({next_++});
-    }
-    const Process lane = lanes_[op.id()] = spare_.back();
-    spare_.pop_back();
-    return lane;
+    while (taken_.contains(next_)) ++next_;
+    return lanes_[op.id()] = Process{next_++};
   }
   Process end(const Operation& op) {
-    if (const auto lane = lanes_.extract(op.id())) return spare_.emplace_back(lane.mapped());
+    if (const auto lane = lanes_.extract(op.id())) return lane.mapped();
     busy_.erase(op.process().id);
     return op.process();
   }
@@ -128,7 +124,6 @@ class ProcessLanes {
  private:
   std::unordered_set<int64_t> taken_, busy_;
   std::unordered_map<size_t, Process> lanes_;  // by operation
-  std::vector<Process> spare_;
   int64_t next_ = 0;
   size_t moved_ = 0;
 };

@@ -1,7 +1,6 @@
 #include "checkers/txn/analysis.h"
 
 #include <algorithm>
-#include <ranges>
 
 namespace assay::txn {
 namespace {
@@ -22,7 +21,8 @@ Analysis::Analysis(const History& history, const Writes& writes, TxnModel model,
 
 // Stronger models go first: real time prunes their search, and what holds for them holds below.
 Outcome Analysis::decide(ConsistencyModel model) {
-  for (const ConsistencyModel stronger : std::views::reverse(consistency_models())) {
+  for (size_t i = consistency_models().size(); i-- > 0;) {
+    const ConsistencyModel stronger = consistency_models()[i];
     if (!stronger.implies(model)) continue;
     if (!outcomes_.contains(stronger)) outcomes_[stronger] = decide_alone(stronger);
     if (outcomes_[stronger] == Outcome::kHolds) return Outcome::kHolds;
@@ -65,7 +65,7 @@ std::vector<Anomaly> Analysis::anomalies() {
         std::ranges::none_of(anomalies, explains))
       anomalies.push_back(anomaly_of(refutations_[model], model, evidence_, model_));
   }
-  std::ranges::stable_sort(anomalies, {}, &Anomaly::forbidden_by);
+  std::ranges::stable_sort(anomalies, std::less(), &Anomaly::forbidden_by);
   return anomalies;
 }
 

@@ -113,10 +113,11 @@ class EdgeTeller {
       for (const Scalar value : second.written) {
         const auto later = std::ranges::find(read, value);
         if (later < earlier) continue;
-        return fmt::format("{} appended {} to {} before {} appended {}: {} read {}", from_,
-                           value_text(*earlier), key(), to_, value_text(value),
-                           evidence_.name(reader),
-                           later == read.end() ? "only the first" : "them in that order");
+        return fmt::format(
+            "{} read {} {} {} in {}, so {}, which appended {}, precedes {}, which appended {}",
+            evidence_.name(reader), value_text(*earlier),
+            later == read.end() ? "without" : "before", value_text(value), key(), from_,
+            value_text(*earlier), to_, value_text(value));
       }
     }
     return "";
@@ -239,8 +240,9 @@ Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted, const
                    TxnModel model) {
   // The mildest case names the anomaly, and is drawn.
   std::vector<Cycle> cycles = refutation.cycles;
-  std::ranges::stable_sort(cycles, std::greater(),
-                           [](const Cycle& cycle) { return classify(cycle).forbidden_by; });
+  std::ranges::stable_sort(cycles, [](const Cycle& a, const Cycle& b) {
+    return classify(b).forbidden_by < classify(a).forbidden_by;
+  });
   Anomaly anomaly = classify(cycles[0]);
   anomaly.forbidden_by = refuted;
   Witness all;
@@ -250,7 +252,7 @@ Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted, const
   for (size_t i = 0; i < cycles.size(); ++i) {
     const std::optional<Witness> one = cycle_witness(cycles[i], evidence, model);
     if (!one) return anomaly;
-    all.lines.push_back(fmt::format("Case {}: {}", i + 1,
+    all.lines.push_back(fmt::format("Case {}: {}. That is a cycle", i + 1,
                                     fmt::join(one->lines.begin() + 1, one->lines.end(), ". ")));
     all.operations.insert(all.operations.end(), one->operations.begin(), one->operations.end());
     if (i == 0) all.cycle = one->cycle;

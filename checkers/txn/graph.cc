@@ -138,13 +138,13 @@ Cycle View::simplified(const Cycle& walk) const {
     // Start at a dependency: order edges alone form no cycle.
     const auto start = std::ranges::find_if(
         cycle, [&](const Edge& edge) { return edge.key != kNoId && !is_helper(edge.from); });
-    std::ranges::rotate(cycle, start);
+    std::rotate(cycle.begin(), start, cycle.end());
     for (const Edge& edge : std::exchange(cycle, {})) {
       if (cycle.empty() || !continues(cycle.back(), edge)) cycle.push_back(edge);
       cycle.back().to = edge.to;
     }
   }
-  std::ranges::rotate(cycle, std::ranges::min_element(cycle, {}, &Edge::from));
+  std::rotate(cycle.begin(), std::ranges::min_element(cycle, {}, &Edge::from), cycle.end());
   return cycle;
 }
 

@@ -61,6 +61,13 @@ TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
        {{"[:append :x 1] [:append :y 1]"},
         {"[:append :x 2] [:append :y 2]"},
         {"[:r :x [1 2]] [:r :y [2 1]]"}}},
+      // A further, incompatible read must not hide it.
+      {"G0",
+       ru,
+       {{"[:append :x 1] [:append :y 1]"},
+        {"[:append :x 2] [:append :y 2]"},
+        {"[:r :x [1 2]] [:r :y [2 1]]"},
+        {"[:r :x [2]]"}}},
       {"G0-realtime", "strong-" + ru, {{"[:append :x 1]"}, {"[:append :x 2]"}, {"[:r :x [2 1]]"}}},
       {"G1a", rc, {{"[:append :x 1]", "fail"}, {"[:r :x [1]]"}}},
       {"G1a", rc, {{"[:w :x 1]", "fail"}, {"[:r :x 1]"}}},
@@ -170,6 +177,7 @@ TEST(Isolation, DecidesLongRunsWithBlindWrites) {
 TEST(Isolation, LongChainsNeedNoRecursionAndNoQuadraticEdges) {
   constexpr int kCount = 60'000;
   std::vector<TestTxn> transactions;
+  transactions.reserve(kCount);
   for (int i = 0; i < kCount; ++i)
     transactions.push_back(
         {0, int64_t{2} * i, int64_t{2} * i + 1, OpType::kOk, {{0, i < kCount / 2 ? 0 : i, {}}}});

@@ -213,15 +213,13 @@ class ListInference {
       std::ranges::copy_if(list.writes, std::back_inserter(other),
                            [&](Id write) { return is_acknowledged(write); });
       const auto [mine, theirs] = std::ranges::mismatch(other, order);
-      if (mine == other.end()) return true;
-      if (theirs != order.end()) return false;
+      if (mine == other.end() || theirs != order.end()) return;
       order.swap(other);
       evidence_.ok_order_readers[key] = list.reader;
-      return true;
     };
     merge_acknowledged(keys_[key].longest);
-    if (std::ranges::all_of(keys_[key].incompatible, merge_acknowledged))
-      add_order(key, order, EdgeKind::kOkWw);
+    for (const List& list : keys_[key].incompatible) merge_acknowledged(list);
+    add_order(key, order, EdgeKind::kOkWw);
   }
 
   // Returns the committed writers with an append that the order lacks.

@@ -23,7 +23,6 @@ class RegisterInference {
   struct Read {
     Id write;  // kNoId: the initial value
     Id txn;
-    friend auto operator<=>(const Read&, const Read&) = default;
   };
   struct Key {
     std::vector<Read> reads;  // of what other transactions wrote
@@ -79,7 +78,7 @@ class RegisterInference {
 
   void add_edges(Id key) {
     std::vector<Read>& reads = keys_[key].reads;
-    std::ranges::sort(reads);
+    std::ranges::sort(reads, {}, [](const Read& read) { return std::pair(read.write, read.txn); });
     for (const Read& read : reads) {
       if (read.write == kNoId) continue;
       evidence_.add_edge(writes_[read.write].txn, read.txn, key, EdgeKind::kWr);
@@ -100,8 +99,8 @@ class RegisterInference {
 
   static std::vector<Id> readers_of(const std::vector<Read>& sorted, Id write) {
     std::vector<Id> readers;
-    for (const Read& read : std::ranges::equal_range(sorted, write, {}, &Read::write))
-      readers.push_back(read.txn);
+    auto read = std::ranges::lower_bound(sorted, write, {}, &Read::write);
+    for (; read != sorted.end() && read->write == write; ++read) readers.push_back(read->txn);
     return readers;
   }
 

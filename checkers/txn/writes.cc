@@ -47,9 +47,9 @@ bool same_steps(const TxnSteps& asked, const TxnSteps& done) {
 Result<void> validate(const History& history, const Operation& op, TxnModel model, TxnSteps& asked,
                       TxnSteps& done) {
   if (!op.key().empty())
-    return history.error_at(
-        op, fmt::format("expected keys only in the steps of a transaction, found the key {:.60}",
-                        Value(op.key()).to_json()));
+    return history.error_at(op, fmt::format("expected keys only in the steps of a transaction (no "
+                                            "independent keys), found the key {:.60}",
+                                            Value(op.key()).to_json()));
   if (!op.argument_steps(asked) || !steps_fit(asked, model))
     return history.error_at(op, unfit_steps(op.argument(), model));
   if (op.type() != OpType::kOk) return {};

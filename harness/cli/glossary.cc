@@ -288,6 +288,13 @@ const std::vector<GlossaryEntry>& glossary() {
        {"last legal order"},
        "The operations that the checker could put in a valid order before it reached the\n"
        "violation.\n"},
+      {"consistency-model",
+       {"isolation level", "consistency models"},
+       "What transactions may observe of each other, from read-uncommitted to\n"
+       "strict-serializable. A violation is mostly a cycle: each transaction overwrote (ww) or "
+       "read\n"
+       "(wr) a write of the one before, or overwrote what that one had read (rw).\n"
+       "Next: `assay check FILE --consistency-models serializable`.\n"},
       {"witness",
        {"witnesses"},
        "The operations that demonstrate a violation. For linearizability, it is a minimized\n"

@@ -109,11 +109,13 @@ class WholeOperation {
  public:
   explicit WholeOperation(Value::Object members) : rest_(std::move(members)) {}
 
-  std::optional<JsonError> split(Value::Object& invocation, Value::Object& completion) {
+  // Without a process of its own, it gets `number`, so that it is in no other operation's session.
+  std::optional<JsonError> split(int64_t number, Value::Object& invocation,
+                                 Value::Object& completion) {
     const Value call = take_field(rest_, kCallNames).value_or(Value());
     Value returned = take_field(rest_, kReturnNames).value_or(Value());
     if (means_never(returned)) returned = Value();
-    const Value process = take_field(rest_, kProcessNames).value_or(0);
+    const Value process = take_field(rest_, kProcessNames).value_or(number);
     const Value f = plain_word(take_field(rest_, kFunctionNames).value_or(Value()));
     if (f.is_null()) return JsonError{1, R"(the operation's name as "f")", field_names(rest_)};
     std::erase_if(rest_, [](const auto& member) {
@@ -233,7 +235,7 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
   has_return_field_ = has_return_field_ || find_field(members, kReturnNames) != members.end();
   Value::Object invocation, completion;
   WholeOperation whole(std::move(members));
-  if (auto wrong = whole.split(invocation, completion)) return wrong;
+  if (auto wrong = whole.split(whole_operations_++, invocation, completion)) return wrong;
   if (auto wrong = read_line(std::move(invocation), columns, lines.emplace_back())) return wrong;
   lines.emplace_back().spelling.is_assumed_ok = whole.is_assumed_ok();
   return read_line(std::move(completion), columns, lines.back());
@@ -324,7 +326,7 @@ Symbol ForeignFields::operation_name(Symbol f) {
 
 Value ForeignFields::process_number(const Value& process) {
   if (process.is_string() && !process.as_text().empty()) {
-    const Value word = plain_word(process);
+    Value word = plain_word(process);
     if (word == Value("nemesis") || word == Value("observer")) return word;
     return process_number(final_number(process.as_text()), Symbol(process.to_json()));
   }

@@ -52,6 +52,7 @@ class ForeignFields {
   std::unordered_set<int64_t> assigned_;
   int64_t largest_plain_process_ = -1;  // before the first name
   int64_t next_process_ = 0;
+  int64_t whole_operations_ = 0;
   bool has_timestamps_ = false;
   bool has_return_field_ = false;
   bool omits_f_ = false;

@@ -83,7 +83,7 @@ TEST(ForeignFields, ReadsWhatGoAndJoinedCsvFilesContain) {
   EXPECT_EQ(events_in(head + "write,a,1,2\n" + head +
                       R"(cas,"[""a"",""1""]",3,4)"
                       "\n"),
-            R"(0 invoke write "a"; 0 ok write "a"; 0 invoke cas ["a",1]; 0 ok cas ["a",1])");
+            R"(0 invoke write "a"; 0 ok write "a"; 1 invoke cas ["a",1]; 1 ok cas ["a",1])");
 }
 
 TEST(ForeignFields, AReadOrWriteOfStepsIsATransaction) {

@@ -56,7 +56,8 @@ DirectResult DirectPart::refuted(const std::vector<size_t>& indexes, std::string
     if (is_read(index)) result.last = std::max(result.last, key.ops[index].ret);
   }
   std::ranges::sort(result.witness);
-  result.witness.erase(std::ranges::unique(result.witness).begin(), result.witness.end());
+  result.witness.erase(std::unique(result.witness.begin(), result.witness.end()),
+                       result.witness.end());
   return result;
 }
 

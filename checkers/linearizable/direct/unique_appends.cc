@@ -4,7 +4,7 @@
 // put, exactly as an unread write to a register is.
 #include <algorithm>
 #include <bit>
-#include <ranges>
+#include <numeric>
 #include <set>
 #include <unordered_map>
 
@@ -244,10 +244,11 @@ class UniqueAppends {
     const std::string cause = cause_of(conflict);
     const bool is_pair = std::set(conflict.begin(), conflict.end()).size() == 2;
     if (is_pair && !has_puts_ && !cause.empty()) return part_.refuted(conflict, cause);
+    std::vector<size_t> all(part_.key.ops.size());
+    std::iota(all.begin(), all.end(), 0);
     for (const size_t index : std::vector(conflict)) {
       if (part_.is_read(index) || get_showing(index, conflict)) continue;
-      if (const auto get = get_showing(index, std::views::iota(size_t{0}, part_.key.ops.size())))
-        conflict.push_back(*get);
+      if (const auto get = get_showing(index, all)) conflict.push_back(*get);
     }
     return part_.refuted(conflict, cause);
   }

@@ -157,7 +157,8 @@ class Session:
         return step
 
     def run(self, request: Json) -> Json:
-        f, key, value = request["f"], request.get("key", ""), request.get("value")
+        f, key = request["f"], request.get("key", "")
+        value: Any = request.get("value")
         if f == "read":
             return {"value": self.read(key)}
         if f.endswith("-txn"):
