@@ -67,7 +67,8 @@ TEST(Workloads, AreFoundByNameInTheOrderOfTheList) {
     for (const std::string& checker : checkers) EXPECT_NE(find_checker(checker), nullptr) << checker;
     const bool linearizable =
         std::find(checkers.begin(), checkers.end(), "linearizable") != checkers.end();
-    EXPECT_EQ(workload->header()["model"].is_null(), !linearizable) << workload->name();
+    const bool isolation = std::find(checkers.begin(), checkers.end(), "isolation") != checkers.end();
+    EXPECT_EQ(workload->header()["model"].is_null(), !linearizable && !isolation) << workload->name();
   }
   EXPECT_THAT(names, ::testing::IsSupersetOf({"register", "cas-versioned", "watch", "script"}));
   EXPECT_EQ(find_workload("registers"), nullptr);

@@ -37,8 +37,7 @@ class Ledger {
     total_ = total_is_given_ ? total.as_int() : most_frequent_total();
   }
 
-  // A single read that sets the total is compared with nothing.
-  size_t reads_compared() const { return total_is_given_ || reads.size() > 1 ? reads.size() : 0; }
+  bool compares_totals() const { return total_is_given_ || reads.size() != 1; }
 
   std::optional<Finding> check(const Operation& read) const {
     const Value result = read.result();
@@ -111,17 +110,22 @@ Result<void> transfers_fit(const History& history) {
 }
 
 Verdict check_transfers(const History& history, const Budget& budget) {
+  bool compares_totals = true;
   Verdict verdict = check_invariant(
       "bank", history, InvariantModel::kBank, budget, "the balances always had the same total",
       [&](const linearizable::KeyGroup& key, std::optional<Finding>& violation) {
         const Ledger ledger(history, key);
         for (const Operation& read : ledger.reads)
           if (!violation) violation = ledger.check(read);
-        return ledger.reads_compared();
+        compares_totals = compares_totals && ledger.compares_totals();
+        return ledger.reads.size();
       });
   if (!history.header().raw["total"].is_int())
     verdict.facts.emplace_back(
         fact::kConvention, "the total is the one that most reads have; `--total-amount` sets it");
+  if (!compares_totals)
+    verdict.facts.emplace_back(fact::kNotTested,
+                               "the total: a single read is compared with nothing");
   return verdict;
 }
 

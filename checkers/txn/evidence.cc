@@ -14,6 +14,8 @@ Evidence::Evidence(const History& history, const Writes& writes)
       order_readers(writes.keys(), kNoId),
       ok_order_readers(writes.keys(), kNoId),
       successors_(writes.size() + writes.keys(), kNoId) {
+  edges.reserve(4 *
+                (history.size() + writes.size()));  // the usual number; growing costs page faults
   for (Id txn = 0; txn < history.size(); ++txn) committed[txn] = history[txn].type() == OpType::kOk;
 }
 

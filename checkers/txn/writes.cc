@@ -71,6 +71,7 @@ Result<Writes> Writes::of(const History& history, TxnModel model) {
   TxnSteps asked, done;
   std::vector<Id> last_writes;
   index.txn_starts_.reserve(history.size() + 1);
+  index.writes_.reserve(2 * history.size());
   for (Id txn = 0; txn < history.size(); ++txn) {
     if (auto fits = validate(history, history[txn], model, asked, done); !fits) return fits.error();
     index.add(txn, asked, last_writes);

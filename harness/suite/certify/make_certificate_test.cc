@@ -452,7 +452,7 @@ TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
   suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok());
   EXPECT_THAT(suite->token_kinds, ::testing::ElementsAre("key-version", "revision"));
-  EXPECT_THAT(suite->not_claimed, ::testing::ElementsAre("watch"));
+  EXPECT_THAT(suite->not_claimed, ::testing::ElementsAre("watch", "isolation"));
 
   request.settings.clear();
   request.contract = "weak";

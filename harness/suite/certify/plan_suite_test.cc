@@ -82,7 +82,7 @@ TEST_F(PlanSuiteTest, UsesTheFallbackWorkloadOrSkipsTheCase) {
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   ASSERT_EQ(suite->cells.size(), 1u);
   EXPECT_EQ(suite->cells[0].cell.spec.workload, "register");
-  EXPECT_THAT(suite->not_claimed, ElementsAre("watch"));
+  EXPECT_THAT(suite->not_claimed, ElementsAre("watch", "isolation"));
 }
 
 TEST_F(PlanSuiteTest, AMistakeInACaseIsAnErrorAndNotASkip) {

@@ -21,7 +21,7 @@ constexpr const char* kSmallest = R"({
 
 constexpr const char* kWhole = R"({
   "format": "assay-target", "version": 1,
-  "name": "mystore", "summary": "my store",
+  "name": "mystore", "summary": "my store", "$schema": "target.schema.json", "nodes_max": 7,
   "start": ["{bin}/mystored", "--cluster={peers:{node}={address}:{peer_port}}"],
   "env": {"LEVEL": "{option:level}"},
   "install": ["mkdir", "-p", "{folder}/db"], "wipe": ["rm", "-rf", "{folder}/db"],
