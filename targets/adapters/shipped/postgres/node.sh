@@ -1,21 +1,25 @@
-# Usage: node.sh install|start SERVER. The first node is the primary, and the others copy it.
+#!/bin/sh
+# Usage: node.sh install|start SERVER INDEX [NODES PEERS]
+# The first node is the primary, and the others copy it.
 set -eu
 BIN=$(dirname "$2")
+INDEX=$3
 
 if [ "$1" = install ]; then
-  [ {index} = 1 ] || exit 0
+  [ "$INDEX" = 1 ] || exit 0
   "$BIN/initdb" --pgdata data/pg --username postgres --encoding UTF8 --no-locale --wal-segsize 1 --no-sync
   "$2" --single -D data/pg -c exit_on_error=on postgres <schema.sql
   exec "$BIN/initdb" --pgdata data/pg --sync-only
 fi
 
-if [ {index} = 1 ]; then
+NODES=$4
+PEERS=$5
+if [ "$INDEX" = 1 ]; then
   STANDBYS=
-  [ {nodes} = 1 ] || STANDBYS="ANY $(({nodes} / 2)) (*)"
+  [ "$NODES" = 1 ] || STANDBYS="ANY $((NODES / 2)) (*)"
   exec "$2" -c config_file=server.conf -c "synchronous_standby_names=$STANDBYS"
 fi
 
-PEERS='{peers:host={address} port={client_port}}'
 PRIMARY="${PEERS%%,*} user=replicator connect_timeout=2"
 until [ -e data/pg/standby.signal ]; do
   rm -rf data/pg
