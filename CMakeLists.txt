@@ -97,7 +97,7 @@ assay_module(targets/stores/naive DEPS targets_stores_kv_service)
 assay_module(targets/stores/naive/server SERIAL DEPS targets_stores_naive targets_stores_raft_server
              TEST_DEPS targets_adapters_kv TEST_NEEDS assay-naive)
 assay_module(targets/agent DIRS disk net process DEPS targets_encoding nlohmann_json::nlohmann_json fuse3 TEST_NEEDS assay-agent)
-assay_module(targets/backends/process DIRS lab local proxy ssh
+assay_module(targets/backends/process DIRS ../cluster lab local proxy ssh
              DEPS targets_api targets_agent targets_asio_process nlohmann_json::nlohmann_json checkers_history
              ssh2 OpenSSL::Crypto
              TEST_NEEDS assay-agent assay-rehearsal)
@@ -112,11 +112,16 @@ assay_program(exec-rehearsal targets/adapters/exec/rehearsal TEST_ONLY)
 assay_program(assay-raft targets/stores/raft/server STATIC DEPS targets_stores_raft_server)
 assay_program(assay-naive targets/stores/naive/server STATIC DEPS targets_stores_naive_server)
 include(cmake/planted.cmake)
+# The objects come first, so that the linker takes them in place of the stores' own.
+assay_module(targets/backends/sim DEPS targets_backends_process targets_stores_naive_server fmt::fmt)
+target_compile_definitions(targets_backends_sim PUBLIC ASSAY_PLANTED_BUGS)
+target_link_libraries(targets_backends_sim INTERFACE $<TARGET_OBJECTS:planted_objects>)
+add_dependencies(targets_backends_sim planted_objects)
 
 assay_module(nemesis DEPS targets_api workloads_gen TEST_DEPS targets targets_backends_process)
 assay_module(results DIRS report DEPS checkers Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 assay_module(harness DIRS plan run trial suite suite/certify suite/compare suite/calibrate suite/shrink suite/experiment
-             DEPS nemesis workloads results targets targets_backends_process OpenSSL::Crypto fmt::fmt)
+             DEPS nemesis workloads results targets targets_backends_sim OpenSSL::Crypto fmt::fmt)
 include(cmake/embed.cmake)
 assay_embed(${PROJECT_BINARY_DIR}/report_scripts.cc results/report/history_browser.h report_scripts
             ${PROJECT_SOURCE_DIR}/results/report/history_browser.js)

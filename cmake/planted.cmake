@@ -1,7 +1,4 @@
-# assay-raft-planted: the Raft store with its planted bugs (docs/planted-bugs.md).
-if(ASSAY_FUZZ)
-  return()
-endif()
+# The Raft store with its planted bugs, for assay-raft-planted and the simulator (docs/planted-bugs.md).
 
 # Only the files that call planted() are compiled again. The linker takes these objects in place of
 # the libraries' own, which therefore must not share a unity file with other sources.

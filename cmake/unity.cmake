@@ -33,7 +33,6 @@ endif()
 if(ASSAY_QUICK AND NOT ASSAY_FUZZ)
   # Tests are not optimized, but for those that search millions of states.
   set_source_files_properties(
-    targets/stores/raft/sim/sim_cluster_test.cc targets/stores/raft/sim/sim_oracle_test.cc
     checkers/linearizable/register/search_test.cc checkers/linearizable/register/unique_test.cc
     checkers/linearizable/generic/general_search_test.cc checkers/linearizable/direct/direct_test.cc
     checkers/txn/oracle_test.cc

@@ -10,6 +10,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/render.h"
 #include "results/files.h"
+#include "results/report/drawings.h"
 #include "results/report/run_failures.h"
 
 namespace assay {
@@ -126,6 +127,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   const Report report(history, verdict, info);
   if (!recorded.impatient) {
     for (const Form& form : all_forms()) must(folder.write(form.file, form.render(report)));
+    if (plan.simulation.trace) must(folder.write(kSpaceTimeFile, report::space_time_diagram(report)));
   }
   keep_or_remove_data(plan, folder, code != kExitValid || verdict.word() != Word::kValid, console);
   must(append_index(plan.spec.out,

@@ -12,6 +12,8 @@
 
 namespace assay {
 
+inline constexpr const char* kSpaceTimeFile = "space-time.svg";  // in the folder of a traced run
+
 struct Judged {
   std::optional<Checked> checked;  // none: the history could not be read
   Verdict verdict;

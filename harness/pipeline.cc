@@ -87,9 +87,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
     if (interrupted && *interrupted) recorded.interrupted = true;
     code = conclude(plan, *folder, recorded, std::move(judged), info, console);
   };
-  const bool stays =
-      plan.spec.leave_running && plan.starts_nodes && !recorded.failure && !recorded.interrupted;
-  if (stays) {  // its loop hears the signals
+  if (live.is_left_running() && !recorded.failure) {  // its loop hears the signals
     const auto held = live.hold([&] { finish(nullptr); });
     if (!held) code = worse(code, failed(held.error(), console));
   } else {

@@ -61,7 +61,9 @@ class CrashLoops : public std::enable_shared_from_this<CrashLoops> {
     cluster_.start(node, [self = shared_from_this(), node](const Result<Effect>& up) {
       Looping& loop = self->loops_[node];
       if (!loop.goes_on) return self->finish(node, up);
-      up ? self->strike(node) : void(loop.stands_down = true);
+      // Another fault may hold it down; killing and starting it would then spin.
+      const bool held_down = up && up->bit && !self->cluster_.runs(node);
+      up && !held_down ? self->strike(node) : void(loop.stands_down = true);
     });
   }
 

@@ -51,12 +51,13 @@ class MembershipRun : public NemesisRun {
       if (!seen || !seen->installed) return done(started);
       done(with_members(started, removes ? std::optional(node) : std::nullopt));
     };
-    removes ? cluster_.remove_member(node, timeout_, finish) : cluster_.lose_data(node, finish);
+    removes ? cluster_.members()->remove_member(node, timeout_, finish)
+            : cluster_.members()->lose_data(node, finish);
   }
 
   void bring_back(const Op& op, const std::function<void(Op)>& done) {
     if (!out_) return done(fault_stopped(op, Effect{true, false, ""}, false));
-    cluster_.rejoin(*out_, timeout_, [this, op, done](const Result<Effect>& seen) {
+    cluster_.members()->rejoin(*out_, timeout_, [this, op, done](const Result<Effect>& seen) {
       const Op stopped = fault_stopped(op, seen, false);
       if (!seen || !seen->installed) {
         failed_rejoin_ = seen;

@@ -27,9 +27,9 @@ class Own : public Nemesis {
         cluster, used, deck(),
         {.kind = fault_.kind,
          .strike = [&cluster, kind = fault_.kind](
-                       int node, auto done) { cluster.begin_own(kind, node, std::move(done)); },
+                       int node, auto done) { cluster.custom_faults()->begin_own(kind, node, std::move(done)); },
          .restore = [&cluster, kind = fault_.kind](
-                        int node, auto done) { cluster.end_own(kind, node, std::move(done)); },
+                        int node, auto done) { cluster.custom_faults()->end_own(kind, node, std::move(done)); },
          .tells = fault_.lasts,
          .strikes = Strikes::kRunningOnly});
   }

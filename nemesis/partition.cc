@@ -69,10 +69,7 @@ class PartitionRun : public NemesisRun {
     const auto cuts = links_of_fault(op, cluster_, rng_);
     cluster_.cut(
         cuts, [this, op, shape, leader, cuts, done = std::move(done)](const Result<Effect>& seen) {
-          std::set<int> deaf;
-          for (const Cut& cut : cuts) deaf.insert(cut.to);
-          done(fault_started(op, cluster_, {deaf.begin(), deaf.end()}, cuts,
-                             aimed(shape, leader >= 0, seen)));
+          done(fault_started(op, cluster_, receivers_of(cuts), cuts, aimed(shape, leader >= 0, seen)));
         });
   }
 
@@ -131,6 +128,17 @@ std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rn
   for (const Value& link : start.value["links"].as_array())
     links.push_back({index(link.as_array()[0]), index(link.as_array()[1])});
   return links;
+}
+
+std::vector<Cut> links_from_to(const Cluster& cluster, int from, int to) {
+  return cut_unless(static_cast<int>(cluster.nodes().size()),
+                    [&](int a, int b) { return (from >= 0 && a != from) || (to >= 0 && b != to); });
+}
+
+std::vector<int> receivers_of(const std::vector<Cut>& links) {
+  std::set<int> receivers;
+  for (const Cut& link : links) receivers.insert(link.to);
+  return {receivers.begin(), receivers.end()};
 }
 
 const Nemesis& partition_nemesis() {

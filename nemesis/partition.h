@@ -21,4 +21,10 @@ std::vector<Cut> partition_cuts(std::string_view shape, int n, int leader, Rng& 
 // The links that a start operation lists ("links": [[from, to] …]), else those of its shape.
 std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rng);
 
+// Every link from one node to another; -1 stands for any node.
+std::vector<Cut> links_from_to(const Cluster& cluster, int from, int to);
+
+// The nodes at which the links end, each once.
+std::vector<int> receivers_of(const std::vector<Cut>& links);
+
 }  // namespace assay

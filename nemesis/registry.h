@@ -23,7 +23,9 @@
   X(memory_limit_nemesis)      \
   X(clock_nemesis)      \
   X(membership_nemesis) \
-  X(upgrade_nemesis)
+  X(upgrade_nemesis)    \
+  X(messages_nemesis)   \
+  X(corruption_nemesis)
 
 namespace assay {
 

@@ -1,10 +1,11 @@
 #include "nemesis/script.h"
 
 #include <numeric>
-#include <set>
 
 #include "checkers/history/vocabulary.h"
 #include "nemesis/delay.h"
+#include "nemesis/messages.h"
+#include "nemesis/partition.h"
 #include "nemesis/victims.h"
 
 namespace assay {
@@ -45,19 +46,23 @@ void ScriptNemesis::invoke(const Op& op, std::function<void(Op)> done) {
     });
     return;
   }
+  if (started == kMessagesFault) return add_rule(op, std::move(done));
+  if (op.f == stop_of(kMessagesFault)) {
+    cluster_.messages()->clear_rules(
+        [op, done = std::move(done)](const Result<Effect>& seen) { done(fault_stopped(op, seen, true)); });
+    return;
+  }
   on_process(op, !started.empty(), std::move(done));
 }
 
 void ScriptNemesis::cut(const Op& op, std::function<void(Op)> done) {
   const std::vector<Cut> added = asked_cuts(op.value);
-  std::set<int> deaf;
   for (const Cut& cut : added) {
     ASSAY_CHECK(cut.from >= 0 && cut.to >= 0, "the plan checks a script's nodes");
-    deaf.insert(cut.to);
     cuts_.push_back(cut);
   }
-  cluster_.cut(cuts_, [this, op, added, deaf, done = std::move(done)](const Result<Effect>& seen) {
-    done(fault_started(op, cluster_, {deaf.begin(), deaf.end()}, added, seen));
+  cluster_.cut(cuts_, [this, op, added, done = std::move(done)](const Result<Effect>& seen) {
+    done(fault_started(op, cluster_, receivers_of(added), added, seen));
   });
 }
 
@@ -95,6 +100,16 @@ void ScriptNemesis::delay(const Op& op, std::function<void(Op)> done) {
   slow_.push_back(added);
   cluster_.delay(slow_, [this, op, added, done = std::move(done)](const Result<Effect>& seen) {
     done(fault_started(op, cluster_, {added.to}, {{added.from, added.to}}, seen, "delayed"));
+  });
+}
+
+// Its messages may come many steps later, so only the stop can say whether it had an effect.
+void ScriptNemesis::add_rule(const Op& op, std::function<void(Op)> done) {
+  const auto rule = read_message_step(op.value);
+  ASSAY_CHECK(rule.ok(), "the plan checks a script's steps");
+  const auto links = links_from_to(cluster_, node(op.value.text_or("from", "")), node(op.value.text_or("to", "")));
+  cluster_.messages()->add_rule(*rule, links, false, [this, op, links, done = std::move(done)](const Result<Effect>& seen) {
+    done(fault_started(op, cluster_, receivers_of(links), links, seen, "faulty"));
   });
 }
 

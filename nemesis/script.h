@@ -5,6 +5,8 @@
 //   two of them; stop-partition {} heals all cuts
 //   start-delay {"from","to","by","jitter","reorder","duplicate"} makes one directed link slow, as
 //   the options of the nemesis delay say; stop-delay {} makes all fast
+//   start-messages {"from","to", and the options of the nemesis messages} adds a rule for single
+//   messages; stop-messages {} removes all rules
 //   start-kill, stop-kill, start-pause, stop-pause {"node"}; a stop without node is for all nodes
 #pragma once
 
@@ -25,6 +27,7 @@ class ScriptNemesis : public NemesisRun {
   void cut(const Op& op, std::function<void(Op)> done);
   std::vector<Cut> asked_cuts(const Value& value) const;
   void delay(const Op& op, std::function<void(Op)> done);
+  void add_rule(const Op& op, std::function<void(Op)> done);
   void on_process(const Op& op, bool begin, std::function<void(Op)> done);
 
   Cluster& cluster_;

@@ -12,7 +12,7 @@ namespace assay {
 
 // Remembers which nodes are down, paused, cut. Answers at once (the nemesis does not care when),
 // but for a start, which is due when whoever asked for it has been left.
-class FakeCluster : public Cluster {
+class FakeCluster : public Cluster, CustomFaultControl, MemberControl, UpgradeControl, MessageControl {
  public:
   explicit FakeCluster(int n) {
     due().clear();
@@ -23,6 +23,7 @@ class FakeCluster : public Cluster {
     Powers all{true, true, true, true, true, {std::begin(kPacketFaults), std::end(kPacketFaults)},
                true};
     all.links.insert(std::begin(kProxyFaults), std::end(kProxyFaults));
+    all.messages = true;
     return all;
   }
   int leader() const override { return leader_; }
@@ -98,6 +99,16 @@ class FakeCluster : public Cluster {
   void lose_data(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
   void rejoin(int node, Nanos, Callback<Effect> done) override { start(node, std::move(done)); }
   void upgrade(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
+
+  void add_rule(const MessageRule& rule, const std::vector<Cut>& links, bool, Callback<Effect> done) override {
+    broken_links[kMessagesFault] = {{kMessagesFault, {{"percent", rule.percent}}}, links};
+    answer(done);
+  }
+  void clear_rules(Callback<Effect> done) override { mend_links(kMessagesFault, std::move(done)); }
+  CustomFaultControl* custom_faults() override { return this; }
+  MemberControl* members() override { return this; }
+  UpgradeControl* upgrades() override { return this; }
+  MessageControl* messages() override { return this; }
 
   int leader_ = -1;
   std::set<int> down, paused;

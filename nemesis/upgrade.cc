@@ -36,7 +36,7 @@ class UpgradeRun : public NemesisRun {
     std::string change = upgraded_.insert(node).second ? "upgrading to" : "restarting with";
     for (const auto& [option, value] : options_.settings)
       change.append(" ").append(option).append("=").append(value);
-    cluster_.upgrade(
+    cluster_.upgrades()->upgrade(
         node, [this, op, node, change, led = cluster_.leader() >= 0, done](Result<Effect> seen) {
           if (seen)
             seen->evidence = cluster_.nodes()[node].name + ": " + change + "; " + seen->evidence;

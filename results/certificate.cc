@@ -189,6 +189,7 @@ Value certificate_to_value(const Certificate& certificate) {
   Members members;
   put(members, "format", Value("assay-certificate"));
   put(members, "version", Value(1));
+  if (certificate.simulated) put(members, "backend", Value("sim"));
   for (const auto& [name, text] :
        {std::pair{"word", &certificate.word}, {"sentence", &certificate.sentence},
         {"target", &certificate.target}, {"profile", &certificate.profile},
@@ -234,6 +235,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
         {"started", &certificate.started}, {"host", &certificate.host},
         {"shard", &certificate.shard}, {"honest", &certificate.honest}})
     *text = text_in(value, member);
+  certificate.simulated = text_in(value, "backend") == "sim";
   certificate.seed = static_cast<uint64_t>(value.int_or("seed", 0));
   certificate.settings = text_map_from_value(value["settings"]);
   certificate.store_version = text_in(value, "store_version");

@@ -97,6 +97,7 @@ struct Certificate {
   std::map<std::string, std::string> settings;
   std::string profile;   // quick, release, nightly, or the name of a file
   std::string contract;  // strong, weak
+  bool simulated = false;
   std::string assay_version;
   std::string started;
   std::string host;

@@ -34,6 +34,7 @@ struct Symptom {
 // Causes come before their consequences. Which checker notices a bug depends on the workload, so
 // several share a fingerprint. A check that is not listed has its path as its fingerprint.
 constexpr Symptom kSymptoms[] = {
+    {"member-agreement/invariants", "raft-invariant", kNoDamage, kForkedLog | kWrongState},
     {"member-agreement/election-safety", "split-brain", kNoDamage, kForkedLog | kWrongState},
     {"minority-silence/changes", "write-without-quorum", kNoDamage, kWrongState},
     {"member-agreement/chains", "divergent-history", kForkedLog, kForkedLog | kWrongState},

@@ -39,6 +39,7 @@ constexpr NemesisWord kNemesisWords[] = {
     {"kill", "kill", true, {"node"}},           {"start", "kill", false, {"node"}},
     {"pause", "pause", true, {"node"}},         {"resume", "pause", false, {"node"}},
     {"delay", "delay", true, {"from", "to"}},   {"undelay", "delay", false, {}},
+    {"messages", "messages", true, {}},         {"restore-messages", "messages", false, {}},
 };
 
 constexpr Nanos kDelayMax = seconds(60);
@@ -237,6 +238,7 @@ class ScriptParser {
     }
     step_.op.process = kNemesis;
     step_.op.f = word->starts ? start_of(word->kind) : stop_of(word->kind);
+    if (word->word == "messages") return read_message_rule();
     std::vector<std::string_view> members = {"nemesis"};
     for (std::string_view member : word->nodes) {
       if (!member.empty()) members.push_back(member);
@@ -256,6 +258,23 @@ class ScriptParser {
                          (*item_)["to"].to_json());
     }
     return delays ? read_delay() : Result<void>();
+  }
+
+  // The plan checks the values: it knows the store's message types.
+  Result<void> read_message_rule() {
+    if (auto known = only({"nemesis", "action", "type", "from", "to", "count", "percent", "by", "jitter", "async"}); !known)
+      return known;
+    if (!has("action")) return missing("action");
+    if ((*item_)["action"] == Value("delay") && !has("by")) return missing("by");
+    for (std::string_view end : {"from", "to"}) {
+      if (!has(end)) continue;
+      if (auto node = read_node(end); !node) return node;
+    }
+    if (has("from") && (*item_)["from"] == (*item_)["to"]) return wrong("to", "another node than \"from\"");
+    Value::Object kept = item_->as_object();
+    std::erase_if(kept, [](const auto& member) { return member.first == Symbol("nemesis") || member.first == Symbol("async"); });
+    step_.op.value = Value::object(std::move(kept));
+    return {};
   }
 
   Result<void> read_delay() {

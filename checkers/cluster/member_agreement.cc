@@ -6,6 +6,7 @@
 //                    terms at one moment are legal
 //   convergence      progress: after the last heal there is a moment at which all members report
 //                    one leader, one applied history and one revision (K9)
+//   invariants       in a simulation: what the simulator saw inside the members
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -185,6 +186,19 @@ std::optional<Verdict> check_convergence(const History& history,
   return verdict;
 }
 
+std::optional<Verdict> check_invariants(const History& history) {
+  for (const Observation& line : history.observations()) {
+    if (line.op.f != f::invariant) continue;
+    const std::string name(line.op.value.text_or("name", ""));
+    const std::string text = "at " + format_point(line.op.time) + " " + std::string(line.op.value.text_or("text", ""));
+    Verdict verdict = conflict("invariants", "the invariant " + name + " is violated: " + text, {text});
+    verdict.facts.emplace_back("invariant", name);
+    return verdict;
+  }
+  if (history.header().raw["invariants"] != Value(true)) return std::nullopt;
+  return Verdict{.name = "invariants", .reason = "Raft's invariants held after every simulated step"};
+}
+
 class MemberAgreement : public Checker {
  public:
   std::string_view name() const override { return "member-agreement"; }
@@ -196,7 +210,7 @@ class MemberAgreement : public Checker {
     const auto& observations = history.observations();
     return std::any_of(observations.begin(), observations.end(), [](const Observation& o) {
       const auto sample = status_sample(o);
-      return o.op.f == f::chain || (sample && (sample->term >= 0 || sample->applied >= 0));
+      return o.op.f == f::chain || o.op.f == f::invariant || (sample && (sample->term >= 0 || sample->applied >= 0));
     });
   }
 
@@ -209,6 +223,7 @@ class MemberAgreement : public Checker {
     }
     const std::vector<StatusSample> samples = status_samples(history);
     verdict.counts = {{"status samples", static_cast<int64_t>(samples.size())}};
+    if (auto child = check_invariants(history)) verdict.add(std::move(*child));
     if (auto child = check_chains(samples, chain_lines(history))) {
       verdict.add(std::move(*child));
     } else {

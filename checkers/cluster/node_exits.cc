@@ -2,7 +2,8 @@
 //
 // A node that ends by itself is a crash: invalid, whatever the clients saw. So is a log line that
 // speaks of a panic, a failed assertion, or damaged data. Other findings are shown, not judged.
-// A panic is a legitimate way to stop on a disk that the nemesis broke.
+// A panic is a legitimate way to stop on a disk that the nemesis broke, and so is a report of the
+// corruption that it caused.
 #include "checkers/cluster/node_exits.h"
 
 #include <algorithm>
@@ -56,10 +57,12 @@ bool restarted_between(const History& history, Symbol node, Nanos from, Nanos to
 // A panic under a fault that entitles the node to stop. One after the restart is a failed recovery.
 bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faults,
                   const LogLine& log) {
-  if (log.finding != "panic") return false;
+  if (log.finding != "panic" && log.finding != "corruption") return false;
   return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
-    const bool may_stop = fault.kind == "disk-error" || fault.kind == "disk-full" ||
-                          is_own_fault(history.header(), fault.kind);
+    const bool own = is_own_fault(history.header(), fault.kind);
+    const bool may_stop = log.finding == "panic"
+                              ? fault.kind == "disk-error" || fault.kind == "disk-full" || own
+                              : fault.kind == kCorruptionFault && !own;
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
            log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
            !restarted_between(history, log.node, fault.end, log.time);

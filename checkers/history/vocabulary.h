@@ -30,6 +30,11 @@
 //                                                                 came early
 //   proof   {"checker","key","index","at"}  --fail-fast: the lines up to this index, of this time, are
 //                                           proven invalid, and the load ends here
+// In a simulation also:
+//   invariant  {"name","node","text"}   the first of the store's invariants that was violated
+//   role       {"node","role","term"}   with sim.trace: a node's role or term changed
+//   message    {"from","to","type","detail","sent","delivered": bool,"fault"}   with sim.trace: it
+//              arrived or was lost now; fault: "", "cut", "dropped", "delayed", "duplicated", "reordered"
 // Client invocations after the heal carry extra {"phase":"recovery"} or {"phase":"final"}.
 //
 // Client operations on many keys:
@@ -50,6 +55,8 @@
 //
 // Header members beside those of HistoryHeader:
 //   protocol    how the clients reach the store, for people
+//   backend     "sim": the run was simulated
+//   invariants  true: the simulator checked the store's invariants
 //   open_loop   true: late operations were sent late instead of being skipped
 //   token_kind  what the tokens are, in the target's word: "revision", "key-version"
 //   claims      {"read":"linearizable|sequential|stale","quorum-reads":true,"guarded-write":true,
@@ -73,9 +80,11 @@ namespace assay {
 namespace f {
 inline const Symbol chain{"chain"}, start{"start"}, phase{"phase"}, proof{"proof"};
 inline const Symbol list{"list"}, compact{"compact"}, usage{"usage"};
+inline const Symbol message{"message"}, role{"role"}, invariant{"invariant"};
 }  // namespace f
 
 inline constexpr std::string_view kMembershipFault = "membership", kUpgradeFault = "upgrade";
+inline constexpr std::string_view kCorruptionFault = "corruption";
 
 // "partition" for start-partition; empty when f is not of that form.
 std::string_view started_fault(Symbol f);

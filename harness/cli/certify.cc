@@ -36,7 +36,9 @@ Result<void> take_executor(const CertifyArgs& args, CertifyOptions& options) {
 
 Result<CertifyRequest> request_of(const CertifyArgs& args) {
   CertifyRequest request;
-  auto profile = load_profile(args.profile);
+  request.backend = args.backend;
+  const char* usual = args.backend == BackendKind::kSim ? "simulation" : "quick";
+  auto profile = load_profile(args.profile.empty() ? usual : args.profile);
   if (!profile) return profile.error();
   request.profile = std::move(*profile);
   request.contract = args.contract;
@@ -46,7 +48,7 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.time_limit = request.profile.time_budget.value_or(Nanos{});
   if (!args.time_limit.empty()) {
     if (!request.profile.time_budget)
-      return input_error("--time-limit: expected a profile with a time budget, such as nightly, found " + args.profile);
+      return input_error("--time-limit: expected a profile with a time budget, such as nightly, found " + request.profile.name);
     auto limit = parse_duration(args.time_limit);
     if (!limit || limit->count <= 0)
       return input_error("--time-limit: expected a duration such as 8h, found \"" + args.time_limit + "\"");
@@ -131,7 +133,7 @@ int certify_verb(const CertifyArgs& args) {
   for (const std::string& target : targets) {
     options.request.target = target;
     options.request.settings = settings_for(target, targets, request->settings);
-    if (args.net.empty() && args.hosts.empty() && args.resume.empty() && !args.slurm) {
+    if (args.net.empty() && args.hosts.empty() && args.resume.empty() && !args.slurm && args.backend != BackendKind::kSim) {
       TestSpec spec;
       spec.target = target;
       spec.bin_dir = request->bin_dir;

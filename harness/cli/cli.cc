@@ -46,6 +46,8 @@ constexpr SpecFlag kSpecFlags[] = {
     {"expect", "VERDICT[:CHECKER]", "expected verdict (valid, invalid or blocked): exit 0 on a match, 5 on a mismatch"},
     {"require", "LIMIT", "a limit such as 'p99<50ms' or 'write-gap<2s@kill'; exit 5 on a miss (repeatable)"},
     {"measure", "", "measure as `assay compare` does: open-loop load, write probes and a longer lead-in"},
+    {"backend", "process|sim",
+     "process: real processes (default); sim: a deterministic simulation of a bundled store"},
     {"net", "private|host|loopback",
      "private: namespace sandbox (default); host: ports on 127.0.0.1, no partitions; loopback: 127.0.0.1 "
      "with a proxy on each link, no privileges needed"},
@@ -137,6 +139,12 @@ CLI::Option* add_require(CLI::App& app, std::vector<std::string>& requirements) 
   return app.add_option("--require", requirements, "a limit such as 'p99<50ms' or 'write-gap<2s@kill'; exit 5 on a miss (repeatable)")
       ->type_name("LIMIT")
       ->allow_extra_args(false);
+}
+
+template <typename Backend>
+CLI::Option* add_backend(CLI::App& app, Backend& backend, const char* help) {
+  return app.add_option_function<std::string>("--backend", [&backend](const std::string& name) { backend = *parse_backend(name); }, help)
+      ->check(CLI::IsMember({"process", "sim"}));
 }
 
 // A path that is needed: a variable that a script forgot to set is not a choice.
@@ -392,8 +400,11 @@ class Cli {
                     "the nine flawed designs"))
         ->delimiter(',');
     suite_option(sub->add_option("--profile", certify_.profile,
-                    "quick (default; a few minutes), release (30 minutes), nightly, or a JSON file"))
-        ->type_name("PROFILE");
+                    "quick (default; a few minutes), release (30 minutes), nightly, simulation (default with --backend sim), "
+                    "or a JSON file"))
+        ->type_name("PROFILE")
+        ->check(not_empty());
+    suite_option(add_backend(*sub, certify_.backend, "process (default), or sim to simulate a bundled store"));
     for (const std::string option : {"fault-duration", "nemesis-interval", "op-timeout"})
       suite_option(sub->add_option_function<std::string>(
                        "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
@@ -529,8 +540,9 @@ class Cli {
       return calibrate_verb(calibrate_, bugs_);
     });
     const std::vector<CLI::Option*> stored = {
-        sub->add_option("--profile", calibrate_.profile, "quick (default), release, nightly, or a JSON file")
+        sub->add_option("--profile", calibrate_.profile, "quick (default), release, nightly, simulation (default with --backend sim), or a JSON file")
             ->type_name("PROFILE"),
+        add_backend(*sub, calibrate_.backend, "process (default), or sim for the simulator"),
         sub->add_option("--bug", bugs_, "a planted bug, or none for the correct store (repeatable; default: all of these)")
             ->type_name("NAME")
             ->delimiter(','),
@@ -556,6 +568,7 @@ class Cli {
     sub->add_option("NAME", experiment_.names, "experiments to run (see `assay list experiments`)");
     sub->add_flag("--all", experiment_.all, "run all available experiments");
     sub->add_flag("--fail-fast", experiment_.fail_fast, "stop at the first unexpected result");
+    add_backend(*sub, experiment_.backend, "process or sim (default: sim wherever the target can be simulated)");
     sub->add_option("--seed", seed_, "random seed for all runs (default: random, printed first)");
     sub->add_option("--jobs", experiment_.jobs, "number of parallel runs (default 1)")->check(CLI::Range(1, 64));
     sub->add_option("--out", experiment_.out, "directory for results (default results/experiments)")
@@ -592,6 +605,7 @@ class Cli {
     sub->add_option("RUN", shrink_.run, "a run folder, its name, or latest")->required()->check(not_empty());
     sub->add_option("--fingerprint", shrink_.fingerprint, "the failure to keep (default: the run's first)")
         ->check(not_empty());
+    add_backend(*sub, shrink_.backend, "process, or sim for an exact result with a diagram (default: that of the run)");
     sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
     sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: up to 3 per CPU)")->check(CLI::Range(1, 64));
     sub->add_option("--out", shrink_.out, "directory for results (default results/shrinks)")
@@ -689,10 +703,10 @@ class Cli {
 
   void define_list() {
     CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
-    sub->add_option("WHAT", list_.what, "targets, workloads, nemeses, sequences, checkers, models, experiments, clauses or runs")
+    sub->add_option("WHAT", list_.what, "targets, workloads, nemeses, sequences, checkers, models, experiments, clauses, bugs or runs")
         ->required()
         ->check(CLI::IsMember({"targets", "workloads", "nemeses", "sequences", "checkers", "models", "experiments",
-                               "clauses", "runs"}));
+                               "clauses", "bugs", "runs"}));
     auto* json = sub->add_flag("--json", list_.json, "print JSON");
     sub->add_flag("--markdown", list_.markdown, "print a Markdown table")->excludes(json);
     sub->add_option("--out", list_.runs, "directory of the runs to list (default results/runs)")

@@ -17,10 +17,10 @@ static Error unknown_experiment(const std::string& name) {
   return input_error("unknown experiment \"" + name + "\": expected one of " + known);
 }
 
-// Some targets need programs that no Debian package has.
-static std::optional<Error> missing_program(const Experiment& experiment) {
-  const auto runs = plan_experiment(experiment, 1, own_folder());
-  if (!runs) return std::nullopt;  // reported when it is run
+// It may need the other backend, or programs that no Debian package has.
+static std::optional<Error> obstacle_to(const Experiment& experiment, std::optional<BackendKind> backend) {
+  const auto runs = plan_experiment(experiment, 1, own_folder(), backend);
+  if (!runs) return runs.error();
   for (const PlannedRun& run : *runs) {
     const auto plan = make_trial_plan(run.cell.spec);
     if (!plan && exit_code(plan.error()) == kExitHarness) return plan.error();
@@ -31,25 +31,25 @@ static std::optional<Error> missing_program(const Experiment& experiment) {
 int experiment_verb(const ExperimentArgs& args) {
   if (args.all != args.names.empty())
     return fail(input_error("experiment: expected either names or --all"));
+  // Whoever names a folder of programs wants them to run.
+  const auto backend = args.backend || args.bin_dir.empty() ? args.backend : BackendKind::kProcess;
   std::vector<const Experiment*> chosen;
   std::deque<Experiment> catalogue;
   if (args.all) catalogue.assign(all_experiments().begin(), all_experiments().end());
   for (Experiment& experiment : catalogue) {
-    if (const auto missing = missing_program(experiment)) experiment.pending = missing->message;
+    if (const auto missing = obstacle_to(experiment, backend)) experiment.pending = missing->message;
     chosen.push_back(&experiment);
   }
   for (const std::string& name : args.names) {
     const Experiment* found = find_experiment(name);
     if (!found) return fail(unknown_experiment(name));
-    if (!found->pending.empty())
-      return fail(input_error("the experiment \"" + name + "\" cannot be run yet: " + found->pending));
-    if (const auto missing = missing_program(*found)) return fail(*missing);
+    if (const auto missing = obstacle_to(*found, backend)) return fail(*missing);
     if (std::find(chosen.begin(), chosen.end(), found) == chosen.end()) chosen.push_back(found);
   }
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity,
                    .color = args.voice.color});
   PlayOptions options{.seed = args.seed ? *args.seed : std::random_device{}(), .jobs = args.jobs,
-                      .out = args.out, .bin_dir = args.bin_dir, .fail_fast = args.fail_fast};
+                      .out = args.out, .bin_dir = args.bin_dir, .backend = backend, .fail_fast = args.fail_fast};
   if (options.bin_dir.empty()) options.bin_dir = own_folder();
   options.bin_dir = std::filesystem::absolute(options.bin_dir).lexically_normal().string();
   options.out = std::filesystem::absolute(options.out).lexically_normal().string();

@@ -49,8 +49,6 @@ std::string explain_clause(const Clause& clause) {
 std::string explain_experiment(const Experiment& experiment) {
   std::string text = fmt::format("{} (experiment): {}\n{}\n", experiment.name, experiment.title,
                                  experiment.passage);
-  if (!experiment.pending.empty())
-    return text + fmt::format("cannot be run yet: {}\n", experiment.pending);
   for (const ExperimentRun& run : experiment.runs)
     text += fmt::format("  {}: {} expected\n", run.name, run.expect);
   return text + fmt::format("Next: `assay experiment {}`.\n", experiment.name);

@@ -13,6 +13,7 @@
 #include "nemesis/sequences.h"
 #include "results/store.h"
 #include "targets/api/target.h"
+#include "targets/stores/raft/planted/catalog.h"
 #include "workloads/workload.h"
 
 namespace assay {
@@ -107,8 +108,7 @@ Table models() {
 Table experiments() {
   Table table{{"experiment", "what", "stands for"}};
   for (const Experiment& e : all_experiments())
-    table.push_back({e.name, e.title + (e.pending.empty() ? "" : " (pending: " + e.pending + ")"),
-                     e.passage});
+    table.push_back({e.name, e.title, e.passage});
   return table;
 }
 
@@ -118,6 +118,14 @@ Table clauses() {
     table.push_back({std::string(clause.id), std::string(clause_name(clause.id)), std::string(clause.title),
                      judged_by(clause)});
   }
+  return table;
+}
+
+Table bugs() {
+  Table table{{"bug", "class", "simulated", "what"}};
+  for (const BugInfo& bug : kBugCatalog)
+    table.push_back({std::string(bug.name), std::string(1, static_cast<char>(bug.needs)),
+                     sim::is_simulated(bug.name) ? "yes" : "no", std::string(bug.summary)});
   return table;
 }
 
@@ -195,6 +203,7 @@ int list_verb(const ListArgs& args) {
   if (args.what == "models") table = models();
   if (args.what == "experiments") table = experiments();
   if (args.what == "clauses") table = clauses();
+  if (args.what == "bugs") table = bugs();
   if (args.what == "runs") {
     auto read = runs(args.runs);
     if (!read) return fail(read.error());

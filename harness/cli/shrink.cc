@@ -7,6 +7,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/conclude.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/default_jobs.h"
 #include "harness/suite/shrink/search.h"
@@ -33,7 +34,7 @@ Result<int> shrink_jobs(const ShrinkArgs& args, const TestSpec& spec) {
   if (!plan) return plan.error();
   const bool shared =
       !spec.hosts.empty() || spec.base_port || (!plan->starts_nodes && !plan->in_process);
-  if (!shared) return args.jobs > 0 ? args.jobs : default_jobs(spec.target, 3);
+  if (!shared) return args.jobs > 0 ? args.jobs : default_jobs(spec.target, spec.backend, 3);
   if (args.jobs <= 1) return 1;
   return input_error(
       fmt::format("--jobs: expected 1 because the runs share hosts or ports, found {}", args.jobs));
@@ -50,6 +51,16 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const RunFolde
   if (auto read = read_spec(folder.spec_path(), spec); !read) return read.error();
   if (!std::filesystem::exists(spec.bin_dir)) spec.bin_dir = own_folder();
   spec.expect.clear();
+  spec.set.erase("sim.trace");
+  const bool changes_backend = args.backend && *args.backend != spec.backend;
+  if (changes_backend) {
+    spec.backend = *args.backend;
+    spec.hosts.clear();
+    // A planted bug stays, so that planning refuses to drop it.
+    std::erase_if(spec.set, [](const auto& setting) {
+      return setting.first.starts_with(sim::kSettingPrefix) && setting.first != "sim.bug";
+    });
+  }
   const auto jobs = shrink_jobs(args, spec);
   if (!jobs) return jobs.error();
   const auto history = read_history(folder.history_path());
@@ -57,10 +68,23 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const RunFolde
   return ShrinkOptions{.original = {.spec = spec,
                                     .faults = std::ssize(fault_intervals(*history)),
                                     .example = folder.path()},
+                       .changes_backend = changes_backend,
                        .fingerprint = *wanted,
                        .suspects = suspect_episodes(*history, *verdict),
                        .time_limit = budget.time_limit,
                        .jobs = *jobs};
+}
+
+// Empty if there is none.
+std::string diagram_of(const Reproduction& best) {
+  const std::string path = fmt::format("{}/{}", best.example, kSpaceTimeFile);
+  return best.is_exact() && std::filesystem::exists(path) ? path : "";
+}
+
+std::string reproduction_rate(const Reproduction& best) {
+  if (best.is_exact() && best.is_confirmed()) return "exactly: the spec's seed repeats the run";
+  return fmt::format("{} of {} fresh runs{}", best.reproduced, best.runs,
+                     best.is_confirmed() ? "" : " (not confirmed: try a longer --time-limit)");
 }
 
 std::string shrink_json(const ShrinkOptions& options, const ShrinkResult& result,
@@ -76,6 +100,8 @@ std::string shrink_json(const ShrinkOptions& options, const ShrinkResult& result
                                     {Symbol("runs"), Value(result.best.runs)},
                                     {Symbol("reproduced"), Value(result.best.reproduced)},
                                     {Symbol("confirmed"), Value(result.best.is_confirmed())},
+                                    {Symbol("exact"), Value(result.best.is_exact())},
+                                    {Symbol("diagram"), Value(diagram_of(result.best))},
                                     {Symbol("example"), Value(result.best.example)},
                                     {Symbol("total_runs"), Value(result.runs)},
                                     {Symbol("harness_failures"), Value(result.harness_failures)}}));
@@ -103,12 +129,13 @@ int shrink_verb(const ShrinkArgs& args) {
   auto written = write_file(spec_file, pretty_json(spec_to_value(best.spec)));
   if (written) written = write_file(*folder + "/result.json", json);
   if (!written) return fail(written.error());
-  console.say(fmt::format(
-      "fingerprint  {}\nbefore       {}\nafter        {}\nreproduced   {} of {} fresh runs{}\n"
-      "spec         {}",
-      options->fingerprint, reproduction_size(options->original), reproduction_size(best),
-      best.reproduced, best.runs,
-      best.is_confirmed() ? "" : " (not confirmed: try a longer --time-limit)", spec_file));
+  console.say(
+      fmt::format("fingerprint  {}\nbefore       {}\nafter        {}\nreproduced   {}\n"
+                  "spec         {}",
+                  options->fingerprint, reproduction_size(options->original),
+                  reproduction_size(best), reproduction_rate(best), spec_file));
+  if (const std::string diagram = diagram_of(best); !diagram.empty())
+    console.say("diagram      " + diagram);
   if (console.json()) std::fputs(json.c_str(), stdout);
   if (executor->interrupted()) return kExitInterrupted;
   if (best.is_confirmed()) return kExitValid;

@@ -12,7 +12,8 @@ struct ShrinkArgs {
   std::string fingerprint;  // empty: the run's first
   std::string time_limit = "2m";
   std::string out = "results/shrinks";
-  int jobs = 0;  // 0: by target and number of CPUs
+  std::optional<BackendKind> backend;  // unset: that of the run
+  int jobs = 0;                        // 0: by target and number of CPUs
   Voice voice;
 };
 int shrink_verb(const ShrinkArgs& args);

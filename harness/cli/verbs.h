@@ -67,6 +67,7 @@ struct ExperimentArgs {
   bool fail_fast = false;
   std::optional<uint64_t> seed;
   int jobs = 1;
+  std::optional<BackendKind> backend;  // unset: the simulator where possible
   std::string out = "results/experiments";
   std::string bin_dir;
   Voice voice;
@@ -78,7 +79,8 @@ struct CertifyArgs {
   std::vector<std::string> targets;
   std::vector<std::string> settings;  // "target.option=value"
   std::vector<std::string> requirements;
-  std::string profile = "quick";
+  std::string profile;  // empty: quick, or simulation with --backend sim
+  BackendKind backend = BackendKind::kProcess;
   std::string contract = "strong";
   std::string shard;  // "2/4"
   bool slurm = false;

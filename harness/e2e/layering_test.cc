@@ -53,6 +53,7 @@ const std::vector<Rule>& rules() {
       {"targets/agent/",
        {"targets/encoding/", "checkers/history/error.h", "checkers/history/time.h", "checkers/history/rng.h",
         "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/skewed_clock.h"}},
+      {"targets/backends/sim/", {"targets/api/", "targets/backends/cluster/", "targets/stores/", "checkers/history/"}},
       {"targets/backends/", {"targets/encoding/", "targets/api/", "targets/agent/", "targets/asio/", "checkers/history/"}},
       {"targets/adapters/",
        {"targets/encoding/", "targets/api/", "targets/asio/", "targets/stores/kv/", "targets/agent/process/child.h",

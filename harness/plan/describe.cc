@@ -42,6 +42,7 @@ Machine this_machine() {
 }
 
 std::string network_of(const Plan& plan) {
+  if (plan.is_simulated()) return "simulator";
   if (plan.in_process) return "in the driver's process";
   if (!plan.starts_nodes) return "existing cluster";
   if (!plan.hosts.empty()) return std::to_string(plan.hosts.size()) + " hosts from " + plan.spec.hosts;
@@ -51,11 +52,14 @@ std::string network_of(const Plan& plan) {
 
 }  // namespace
 
-std::string own_folder() {
+std::string own_program() {
   char path[PATH_MAX];
   const ssize_t length = ::readlink("/proc/self/exe", path, sizeof path);
-  if (length <= 0) return ".";
-  const std::string whole(path, static_cast<size_t>(length));
+  return length <= 0 ? "./assay" : std::string(path, static_cast<size_t>(length));
+}
+
+std::string own_folder() {
+  const std::string whole = own_program();
   return whole.substr(0, whole.rfind('/'));
 }
 

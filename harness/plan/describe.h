@@ -28,5 +28,6 @@ std::string describe_host();
 
 // The folder that holds this program: where assay-agent and assay-raft are looked for.
 std::string own_folder();
+std::string own_program();
 
 }  // namespace assay

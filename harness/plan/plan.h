@@ -13,6 +13,7 @@
 #include "nemesis/nemesis.h"
 #include "targets/backends/process/ssh/hosts.h"
 #include "targets/api/target.h"
+#include "targets/backends/sim/settings.h"
 #include "workloads/workload.h"
 
 namespace assay {
@@ -44,6 +45,7 @@ struct Plan {
   Nanos lead_in;
   std::optional<Pacing> pacing;  // empty: faults come at a fixed interval, for a fixed duration
   Measuring measuring;
+  sim::Settings simulation;  // of a simulated run
   Nanos interval;
   Nanos duration;
   std::vector<std::string> not_claimed;  // sentences: what is not asked of the target
@@ -56,11 +58,12 @@ struct Plan {
     const int nodes = static_cast<int>(layout.nodes.size());
     return client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes;
   }
-  bool in_private_net() const { return hosts.empty() && spec.net == NetMode::kPrivate; }
+  bool is_simulated() const { return spec.backend == BackendKind::kSim; }
+  bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
   // Its nodes have addresses of their own, and links that carry packets.
-  bool has_packets() const { return !hosts.empty() || spec.net == NetMode::kPrivate; }
+  bool has_packets() const { return !hosts.empty() || in_private_net(); }
   // The links between its nodes are proxies of ours.
-  bool has_proxies() const { return hosts.empty() && spec.net == NetMode::kLoopback; }
+  bool has_proxies() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kLoopback; }
   // Those of the workload, as far as the contract asks for them.
   std::vector<std::string> checkers() const;
   // The history's header: what the checkers must know.

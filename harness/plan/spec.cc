@@ -24,6 +24,14 @@ const char* name_of(NetMode net) {
   return "loopback";
 }
 
+const char* name_of(BackendKind backend) { return backend == BackendKind::kSim ? "sim" : "process"; }
+
+Result<BackendKind> parse_backend(const std::string& text) {
+  for (const BackendKind backend : {BackendKind::kProcess, BackendKind::kSim})
+    if (text == name_of(backend)) return backend;
+  return input_error("--backend: expected process or sim, found \"" + text + "\"");
+}
+
 namespace {
 
 Error expected(const std::string& name, const std::string& what, const std::string& found) {
@@ -217,6 +225,7 @@ const Option kOptions[] = {
      }},
     {"set", set_setting},
     {"expect", set_expect},
+    {"backend", [](TestSpec& s, const std::string& v) { return put(parse_backend(v), s.backend); }},
     {"net",
      [](TestSpec& s, const std::string& v) -> Result<void> {
        for (const NetMode net : {NetMode::kPrivate, NetMode::kHost, NetMode::kLoopback}) {
@@ -479,6 +488,7 @@ Value spec_to_value(const TestSpec& spec) {
   object("set", spec.set);
   object("expect", spec.expect);
   object("thresholds", spec.thresholds);
+  if (spec.backend != BackendKind::kProcess) put("backend", name_of(spec.backend));
   if (spec.hosts.empty())
     put("net", name_of(spec.net));
   else

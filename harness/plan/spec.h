@@ -27,6 +27,12 @@ enum class NetMode { kPrivate, kHost, kLoopback };
 
 const char* name_of(NetMode net);
 
+// What runs the nodes: real processes, or the simulator.
+enum class BackendKind : uint8_t { kProcess, kSim };
+
+const char* name_of(BackendKind backend);
+Result<BackendKind> parse_backend(const std::string& text);
+
 struct TestSpec {
   std::string target = "raft";
   std::string workload;  // empty: the only one of the target, or register
@@ -48,6 +54,7 @@ struct TestSpec {
   std::map<std::string, std::string> set;     // "target.option" -> value
   std::map<std::string, std::string> expect;  // verdict path ("" the run) -> word
   std::map<std::string, int64_t> thresholds;  // K17's counters
+  BackendKind backend = BackendKind::kProcess;
   NetMode net = NetMode::kPrivate;
   std::string hosts;  // the file of the machines to run on; empty: this one
   std::optional<int> base_port;  // the first port: two per node with --net host, two with --hosts

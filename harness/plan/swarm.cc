@@ -3,16 +3,24 @@
 #include <algorithm>
 
 #include "checkers/history/rng.h"
+#include "targets/backends/sim/settings.h"
 
 namespace assay {
 namespace {
 
 // What no machine lacks that can cut links. Others are drawn where --nemesis names them.
-std::vector<FaultSpec> known_faults(NetMode net) {
+std::vector<FaultSpec> known_faults(const TestSpec& spec, const TargetInfo& target) {
   std::vector<FaultSpec> all;
+  if (spec.backend == BackendKind::kSim) {
+    for (const char* kind : {"partition", "pause", "kill", "delay", "crash-loop", "clock", "loss", "messages"})
+      all.push_back({kind, {}});
+    if (target.name != "raft") return all;  // the other store keeps nothing on disk
+    for (const char* kind : {"power-loss", "disk-error", "corruption"}) all.push_back({kind, {}});
+    return all;
+  }
   for (const char* kind : {"partition", "pause", "kill", "delay", "reset", "crash-loop", "clock"})
     all.push_back({kind, {}});
-  if (net == NetMode::kLoopback) {
+  if (spec.net == NetMode::kLoopback) {
     all.push_back({"stall", {}});
   } else {
     for (const char* kind : {"loss", "rate"}) all.push_back({kind, {}});
@@ -37,7 +45,7 @@ TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& targe
   const Rng rng = Rng(seed).stream("swarm");
   TestSpec drawn = spec;
   drawn.swarm = false;
-  drawn.nemesis = draw_faults(spec.nemesis.value_or(known_faults(spec.net)), rng.stream("faults"));
+  drawn.nemesis = draw_faults(spec.nemesis.value_or(known_faults(spec, target)), rng.stream("faults"));
   Rng times = rng.stream("times");
   const Nanos length = std::min(milliseconds(times.between(2000, 6000)), spec.time_limit / 4);
   if (!spec.fault_duration) drawn.fault_duration = length;
@@ -45,11 +53,14 @@ TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& targe
   const int64_t quarters = times.between(5, 12);
   if (!spec.nemesis_interval)
     drawn.nemesis_interval = std::min(*drawn.fault_duration * quarters / 4, spec.time_limit / 4);
-  for (const TargetOption& option : target.options) {
-    const std::string path = target.name + "." + option.name;
-    if (option.swarm.empty() || spec.set.contains(path)) continue;
-    drawn.set[path] = option.swarm[rng.stream(option.name).below(option.swarm.size())];
-  }
+  const auto draw_settings = [&](const std::string& owner, const std::vector<TargetOption>& options) {
+    for (const TargetOption& option : options) {
+      if (option.swarm.empty()) continue;
+      drawn.set.emplace(owner + "." + option.name, option.swarm[rng.stream(option.name).below(option.swarm.size())]);
+    }
+  };
+  draw_settings(target.name, target.options);
+  if (spec.backend == BackendKind::kSim) draw_settings("sim", sim::options());
   return drawn;
 }
 

@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/describe.h"
 
 namespace assay {
 namespace {
@@ -34,9 +35,9 @@ Error of_new_version(const Error& error) {
 }
 
 Result<bool> start_alike(const Target& one, const Target& other, const Layout& layout) {
-  const auto a = one.daemon(layout, layout.nodes.front());
+  const auto a = one.daemons()->daemon(layout, layout.nodes.front());
   if (!a) return a.error();
-  const auto b = other.daemon(layout, layout.nodes.front());
+  const auto b = other.daemons()->daemon(layout, layout.nodes.front());
   if (!b) return of_new_version(b.error());
   return a->argv == b->argv && a->env == b->env;
 }
@@ -78,22 +79,23 @@ Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
   }
   if (!plan.upgraded) return {};
   const bool local = plan.hosts.empty();
-  if (auto placed =
-          plan.upgraded->place(local ? NodePlacement::kThisMachine : NodePlacement::kHosts);
+  if (auto placed = plan.upgraded->installation().place(local ? NodePlacement::kThisMachine
+                                                              : NodePlacement::kHosts);
       !placed)
     return of_new_version(placed.error());
   return local ? Result<void>() : check_upload_names(plan);
 }
 
 std::vector<std::string> binaries_of(const Plan& plan) {
+  if (plan.is_simulated()) return {own_program()};
   std::vector<std::string> paths = plan.target->binaries(plan.layout);
   if (plan.upgraded) add_new_paths(paths, plan.upgraded->binaries(plan.layout));
   return paths;
 }
 
 std::vector<std::string> uploads_of(const Plan& plan) {
-  std::vector<std::string> paths = plan.target->uploads();
-  if (plan.upgraded) add_new_paths(paths, plan.upgraded->uploads());
+  std::vector<std::string> paths = plan.target->installation().uploads();
+  if (plan.upgraded) add_new_paths(paths, plan.upgraded->installation().uploads());
   return paths;
 }
 

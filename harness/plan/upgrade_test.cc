@@ -28,9 +28,9 @@ TEST(PlanUpgrade, TheNewVersionDiffersOnlyInWhatWasSetAndBothAreRecorded) {
   const auto plan = plan_with_fault("upgrade", {{"upgrade.program", "/bin/false"}});
   ASSERT_TRUE(plan.ok()) << plan.error().message;
   const NodeInfo& node = plan->layout.nodes[0];
-  auto argv = plan->target->daemon(plan->layout, node)->argv;
+  auto argv = plan->target->daemons()->daemon(plan->layout, node)->argv;
   std::ranges::replace(argv, std::string("/bin/true"), std::string("/bin/false"));
-  EXPECT_EQ(plan->upgraded->daemon(plan->layout, node)->argv, argv);
+  EXPECT_EQ(plan->upgraded->daemons()->daemon(plan->layout, node)->argv, argv);
   EXPECT_THAT(binaries_of(*plan), testing::ElementsAre("/bin/true", "/bin/false"));
 }
 

@@ -4,18 +4,15 @@
 #include <thread>
 
 #include "checkers/history/vocabulary.h"
-#include "harness/run/fail_fast.h"
-#include "harness/run/host_monitor.h"
+#include "harness/run/backend.h"
+#include "harness/run/fault_lanes.h"
 #include "harness/run/node_logs.h"
 #include "harness/run/observer.h"
-#include "harness/run/real_loop.h"
+#include "harness/run/readiness.h"
 #include "harness/run/set_up.h"
 #include "harness/run/story.h"
-#include "harness/run/usage_monitor.h"
 #include "harness/run/value_sizes.h"
 #include "targets/api/guarded_transactions.h"
-#include "nemesis/registry.h"
-#include "nemesis/script.h"
 
 namespace assay {
 namespace {
@@ -25,9 +22,20 @@ constexpr int64_t kChainLength = 1000;  // compared over all members at the end
 constexpr Nanos kWindUpMax =
     milliseconds(1500);                        // for nemesis operations under way at an interrupt
 constexpr Nanos kConvergenceMax = seconds(5);  // after the last operation
-constexpr Nanos kAnswersMax = seconds(10);     // of nodes that run already
 constexpr Nanos kPartingMax = seconds(120);    // what lies on hosts is fetched for so long
 constexpr Nanos kSignalsAreOne = milliseconds(200);
+
+// A run only moves down this list, and may skip states.
+enum class RunState : uint8_t {
+  kStarting,     // until the cluster works
+  kLoading,      // clients and faults
+  kRecovering,   // heal, recovery and final reads
+  kSettling,     // no operation is left; the members converge
+  kAborting,     // after a signal, a failure or the deadline; faults under way may finish
+  kChecking,     // --leave-running: the history has ended, and is being checked
+  kLeftRunning,  // until a signal
+  kTearingDown,
+};
 
 }  // namespace
 
@@ -42,152 +50,106 @@ class LiveRun::Impl {
       recorded_.failure = opened.error();
       return recorded_;
     }
-    loop_.on_signal([this](int) { signalled(); });
     loop_.at(plan_.spec.deadline, [this] { past_deadline(); });
     loop_.post([this] { begin(); });
-    loop_.run();
+    backend_->run([this] { signalled(); });
+    recorder_.close();
     if (auto closed = writer_.close(); !closed && !recorded_.failure)
       recorded_.failure = closed.error();
-    closed_ = true;
     if (logs_) logs_->flush();
     recorded_.duration = loop_.now();
     if (runner_) recorded_.counts = runner_->counts();
     return recorded_;
   }
 
+  bool is_left_running() const { return state_ == RunState::kChecking; }
+
   Result<void> hold(std::function<void()> work) {
-    held_ = true;
     std::thread worker([&] {
       work();
       loop_.post([this] {
+        if (state_ != RunState::kChecking) return;
         console_.note("the cluster is left running: press Ctrl-C to stop it");
-        if (released_) tear_down();
-        work_done_ = true;
+        first_signal_ ? tear_down() : move_to(RunState::kLeftRunning);
       });
     });
-    loop_.run();
+    backend_->run([this] { signalled(); });
     worker.join();
     return recorded_.failure ? Result<void>(*recorded_.failure) : Result<void>();
   }
 
  private:
+  void move_to(RunState next) {
+    ASSAY_CHECK(next > state_, "run state %d after %d", static_cast<int>(next), static_cast<int>(state_));
+    state_ = next;
+  }
+  bool is_aborted() const { return state_ >= RunState::kAborting; }
+
   // --- The way of a run that nothing disturbs
 
   void begin() {
-    host_ = std::make_unique<HostMonitor>(loop_, recorder_, folder_.path());
+    if (is_aborted()) return;
     if (plan_.in_process) {
       observe({});
       return play();
     }
     if (!plan_.starts_nodes) {
       if (auto attached = attach_to_cluster(plan_, folder_); !attached) return fail(attached.error());
-      observe(plan_.layout.nodes);
-      observer_->start(kStatusInterval);
-      return plan_.target->check_access(loop_, [this](Result<void> checked) {
-        if (ending_) return;
-        if (!checked) return fail(checked.error());
-        return await_answers();
-      });
+      return bring_up();
     }
     console_.detail("starting " + std::to_string(plan_.layout.nodes.size()) + " nodes");
-    set_up_cluster(loop_, plan_, folder_, hooks(),
-                   [this](Result<std::unique_ptr<NodeCluster>> cluster) {
-                     if (!cluster) return fail(cluster.error());
-                     cluster_ = std::move(*cluster);
-                     logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
-                     observe(plan_.layout.nodes);
-                     if (ending_) return tear_down();
-                     observer_->start(kStatusInterval);
-                     cluster_->set_up([this](Result<void> ready) {
-                       if (!ready) return fail(ready.error());
-                       if (!ending_) await_leader();
-                     });
-                   });
+    backend_->make_cluster(hooks(), [this](Result<std::unique_ptr<NodeCluster>> cluster) {
+      if (!cluster) return fail(cluster.error());
+      cluster_ = std::move(*cluster);
+      logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
+      bring_up();
+    });
   }
 
   void observe(const std::vector<NodeInfo>& nodes) {
     observer_ = std::make_unique<Observer>(loop_, recorder_, *plan_.target, nodes);
   }
 
-  // Nodes that run already.
-  void await_answers() {
-    observer_->watch([this, limit = loop_.now() + kAnswersMax] {
-      if (ending_) return true;
-      for (const NodeInfo& node : plan_.layout.nodes) {
-        if (observer_->status(node.index).is_object()) continue;
-        if (loop_.now() < limit) return false;
-        fail(environment_error(node.name + " at " + endpoint(node.address, node.client_port) +
-                               " does not answer"));
-        return true;
-      }
-      try_clients();
-      return true;
-    });
-  }
-
-  // The load begins on a cluster that works: a bring-up that fails says nothing about the store.
-  void await_leader() {
-    observer_->watch([this, limit = loop_.now() + seconds(10)] {
-      if (ending_) return true;
-      if (observer_->leader() >= 0 || plan_.target->claims().election_timeout_min == Nanos{}) {
-        try_clients();
-        return true;
-      }
-      if (loop_.now() < limit) return false;
-      fail(environment_error("no node became leader within 10 s of the start: see the logs in " +
-                             folder_.file("nodes")));
-      return true;
-    });
-  }
-
-  void try_clients() {
-    plan_.target->try_clients(loop_, [this](Result<void> tried) {
-      if (!tried) return fail(tried.error());
-      if (!ending_) try_membership();
-    });
-  }
-
-  void try_membership() {
-    if (std::ranges::count(plan_.faults, &membership_nemesis(), &PlannedFault::nemesis) == 0) return play();
-    cluster_->check_member_list([this](Result<void> checked) {
-      if (ending_) return;
-      checked ? play() : fail(checked.error());
-    });
+  void bring_up() {
+    observe(plan_.layout.nodes);
+    if (is_aborted()) return;
+    observer_->start(kStatusInterval);
+    await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); },
+                     [this](const Result<void>& ready) { ready ? play() : fail(ready.error()); }});
   }
 
   void play() {
-    host_->start();
-    start_faults();
-    if (plan_.spec.fail_fast) follow();
+    move_to(RunState::kLoading);
+    const auto load_is_over = [this] { return recorded_.proof || is_aborted(); };
+    lanes_ = std::make_unique<FaultLanes>(loop_, plan_, cluster_.get(), *observer_, console_, load_is_over);
     runner_ = std::make_unique<Runner>(
         loop_, recorder_,
-        RunnerOptions{.clients = plan_.clients(),
-                      .lanes = plan_.load->lanes() + static_cast<int>(faults_.size()),
-                      .op_timeout = plan_.spec.op_timeout},
+        RunnerOptions{.clients = plan_.clients(), .lanes = lanes_->size(), .op_timeout = plan_.spec.op_timeout},
         ports());
-    std::vector<NemesisRun*> faults;
-    for (const auto& fault : faults_) faults.push_back(fault.get());
     runner_->run(run_story(plan_, {.workload = *plan_.load,
-                                   .faults = faults,
+                                   .faults = lanes_->faults(),
                                    .cluster = cluster_.get(),
                                    .observer = observer_.get(),
                                    .on_phase = [this](std::string_view phase) { enter(phase); },
-                                   .load_is_over = [this] { return recorded_.proof.has_value(); }}),
-                 [this] { wind_up(); });
+                                   .load_is_over = load_is_over}),
+                 [this] { settle(); });
     show_progress();
   }
 
-  void follow() {
-    auto header = parse_header(*parse_value(header_line(plan_.header())));
-    ASSAY_CHECK(header.ok(), "invalid history header: %s", header.error().message.c_str());
-    fail_fast_ = std::make_unique<FailFast>(std::move(*header), loop_,
-                                            [this](const ProvenAnomaly& proof) { proven(proof); });
-    recorder_.follow([this](const Op& line) { fail_fast_->take(line); });
+  void enter(std::string_view phase) {
+    if (phase == "load") {
+      monitors_->load_begins(cluster_.get());
+    } else if (state_ == RunState::kLoading) {
+      monitors_->load_ends();
+      move_to(RunState::kRecovering);
+    }
+    observer_->note_phase(phase);
+    console_.detail(format_point(loop_.now()) + ": " + std::string(phase));
   }
 
   // The load ends here, as if its time were over.
   void proven(const ProvenAnomaly& proof) {
-    if (ending_ || !loading_ || recorded_.proof) return;  // it has ended already
+    if (!plan_.spec.fail_fast || state_ != RunState::kLoading || recorded_.proof) return;
     recorded_.proof = proof;
     observer_->note_proof(proof);
     const std::string key(proof.key.text());
@@ -197,116 +159,77 @@ class LiveRun::Impl {
     runner_->ask_again();
   }
 
-  void start_faults() {
-    const Rng rng = Rng(plan_.seed).stream("nemesis");
-    const Nanos origin = loop_.now();
-    for (const PlannedFault& planned : plan_.faults) {
-      NemesisOptions options{rng.stream(planned.nemesis->kind())};
-      options.shapes = planned.shapes;
-      options.settings = planned.settings;
-      options.lead_in = origin + plan_.lead_in;
-      options.interval = plan_.interval;
-      options.duration = plan_.duration;
-      options.end = origin + plan_.spec.time_limit;
-      faults_.push_back(planned.nemesis->start(*cluster_, options));
-    }
-    if (cluster_) script_ = std::make_unique<ScriptNemesis>(*cluster_, rng.stream("script"));
-  }
-
-  void enter(std::string_view phase) {
-    const bool load_ends = loading_ && phase != "load";
-    loading_ = phase == "load";
-    if (load_ends && fail_fast_) stop_following();
-    if (loading_ && !ended_) usage_ = std::make_unique<UsageMonitor>(loop_, recorder_, plan_, cluster_.get());
-    if (load_ends && usage_) usage_->finish();
-    observer_->note_phase(phase);
-    console_.detail(format_point(loop_.now()) + ": " + std::string(phase));
-  }
-
-  void stop_following() {
-    recorder_.follow({});
-    fail_fast_->end();
-    if (const size_t keys = fail_fast_->left_out(); keys > 0)
-      console_.detail("fail-fast: idle or oversized keys left to the final check: " + std::to_string(keys));
-  }
-
-  void wind_up() {
-    if (wound_up_) return;
-    wound_up_ = true;
-    if (plan_.in_process || ending_) return close_history(0);
+  void settle() {
+    if (is_aborted()) return compare_chains(0);
+    move_to(RunState::kSettling);
+    if (plan_.in_process) return compare_chains(0);
     const bool has_leaders = plan_.target->claims().election_timeout_min > Nanos{};
-    if (!has_leaders && observer_->leader() < 0) return close_history(kChainLength);
+    if (!has_leaders && observer_->leader() < 0) return compare_chains(kChainLength);
     // Traffic has stopped: the members come to one state, or the checkers will say that they did
     // not.
     observer_->watch([this, limit = loop_.now() + kConvergenceMax] {
-      if (!observer_->converged() && loop_.now() < limit && !ending_) return false;
-      close_history(ending_ ? 0 : kChainLength);
+      if (!observer_->converged() && loop_.now() < limit && !is_aborted()) return false;
+      compare_chains(is_aborted() ? 0 : kChainLength);
       return true;
     });
   }
 
-  void close_history(int64_t chain_length) {
-    observer_->record_chains(chain_length, [this] {
-      note_end();
-      observer_->stop();
-      host_->stop();
-      const bool stays = plan_.spec.leave_running && cluster_ && !ending_;
-      stays ? loop_.stop() : tear_down();
+  void compare_chains(int64_t length) {
+    if (state_ == RunState::kTearingDown) return;
+    observer_->record_chains(length, [this] {
+      if (!plan_.spec.leave_running || !cluster_ || is_aborted()) return tear_down();
+      end_history();
+      move_to(RunState::kChecking);
+      backend_->stop();
     });
   }
 
-  void tear_down() {
-    if (torn_down_) return;
-    torn_down_ = true;
-    if (observer_) {
-      note_end();
-      observer_->stop();
-    }
-    if (host_) host_->stop();
-    if (!cluster_) return loop_.stop();
-    loop_.at(loop_.now() + kPartingMax, [this] { *hurry_ = true; });
-    cluster_->close(hurry_, [this] { loop_.stop(); });
-  }
-
-  // The history's last line: whoever judges it later must know whether it is whole.
-  void note_end() {
-    usage_.reset();
-    if (ended_ || closed_) return;
-    ended_ = true;
+  // Whoever judges the history later must know whether it is whole.
+  void end_history() {
+    monitors_->stop();
+    if (!observer_) return;
     observer_->note_phase("end",
                           recorded_.failure ? "the harness failed: " + recorded_.failure->message
                           : recorded_.interrupted   ? "the run was interrupted"
                           : recorded_.past_deadline ? "the run exceeded its deadline of " +
                                                           format_duration(plan_.spec.deadline)
                                                     : "");
+    observer_->stop();
+  }
+
+  void tear_down() {
+    if (state_ == RunState::kTearingDown) return;
+    if (state_ < RunState::kChecking) end_history();
+    move_to(RunState::kTearingDown);
+    if (!cluster_) return backend_->stop();
+    loop_.at(loop_.now() + kPartingMax, [this] { *hurry_ = true; });
+    cluster_->close(hurry_, [this] {
+      backend_->save_node_data();
+      backend_->stop();
+    });
   }
 
   // --- What disturbs it
 
   void signalled() {
-    const Nanos now = loop_.now();
-    if (held_) {
-      if (!released_) first_signal_ = now;
-      *hurry_ |= torn_down_ && now - first_signal_ >= kSignalsAreOne;
-      released_ = true;
-      return work_done_ ? tear_down() : void();
-    }
-    if (recorded_.interrupted) {
-      if (now - first_signal_ >= kSignalsAreOne) recorded_.impatient = true;
+    if (first_signal_) {
+      if (loop_.now() - *first_signal_ >= kSignalsAreOne) recorded_.impatient = *hurry_ = true;
       return;
     }
-    first_signal_ = now;
+    first_signal_ = loop_.now();
+    if (state_ == RunState::kChecking) return;  // the teardown follows the check
+    if (state_ == RunState::kLeftRunning) return tear_down();
     recorded_.interrupted = *hurry_ = true;
     console_.note("interrupted: healing faults and saving the history");
-    end_early();
+    abort();
   }
 
   void past_deadline() {
-    *hurry_ |= torn_down_;
-    if (ending_ || wound_up_) return;
+    *hurry_ |= state_ == RunState::kTearingDown;
+    if (state_ >= RunState::kSettling) return;
     recorded_.past_deadline = true;
     console_.note("deadline exceeded: healing faults and saving the history");
-    end_early();
+    abort();
   }
 
   void fail(Error error) {
@@ -314,15 +237,14 @@ class LiveRun::Impl {
       recorded_.failure = std::move(error);
       console_.detail("failed: " + recorded_.failure->message);
     }
-    end_early();
+    abort();
   }
 
-  void end_early() {
-    if (ending_) return;
-    ending_ = true;
-    if (fail_fast_) fail_fast_->end();
-    if (!runner_) return tear_down();
-    runner_->stop();  // wind_up() follows
+  void abort() {
+    if (state_ == RunState::kAborting) return;
+    if (state_ == RunState::kStarting || state_ > RunState::kAborting) return tear_down();
+    move_to(RunState::kAborting);
+    runner_->stop();  // settle() follows
     loop_.at(loop_.now() + kWindUpMax, [this] { tear_down(); });
   }
 
@@ -339,7 +261,7 @@ class LiveRun::Impl {
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
         .nemesis = [this](Worker w, const Op& op,
-                          auto done) { nemesis(w - plan_.clients(), op, std::move(done)); },
+                          auto done) { lanes_->invoke(w - plan_.clients(), op, std::move(done)); },
     };
   }
 
@@ -347,54 +269,18 @@ class LiveRun::Impl {
     return plan_.layout.nodes[plan_.node_of(worker)];
   }
 
-  void nemesis(int lane, const Op& op, std::function<void(Op)> done) {
-    if (lane >= plan_.load->lanes()) {
-      console_.detail(format_point(loop_.now()) + ": " + std::string(op.f.text()) + " " +
-                      op.value.to_json());
-      return faults_[lane - plan_.load->lanes()]->invoke(op, std::move(done));
-    }
-    if (op.f == Symbol("wait")) return wait_for(op, std::move(done));
-    if (script_) return script_->invoke(op, std::move(done));
-    loop_.post([op, done = std::move(done)] {
-      Op answer = complete(op, OpType::kInfo);
-      answer.value = Value::object({{Symbol("error"), Value("the target has no nodes")}});
-      done(std::move(answer));
-    });
-  }
-
-  // A step {"wait": "leader", "for": "5s"} of a script: until it is so, or the time is up.
-  void wait_for(const Op& op, std::function<void(Op)> done) {
-    const std::string what(op.value.text_or("wait", ""));
-    const auto span = parse_duration(std::string(op.value.text_or("for", "5s")));
-    const Nanos limit = loop_.now() + (span ? *span : seconds(5));
-    observer_->watch([this, what, limit, op, done = std::move(done)] {
-      const bool is_so = what == "converged" ? observer_->converged()
-                         : what == "leader"  ? observer_->leader() >= 0
-                                             : observer_->leader() < 0;  // blocked
-      if (!is_so && loop_.now() < limit && !ending_ && !recorded_.proof) return false;
-      Op answer = complete(op, OpType::kInfo);
-      answer.value = Value::object({{Symbol("wait"), Value(what)}, {Symbol("seen"), Value(is_so)}});
-      done(std::move(answer));
-      return true;
-    });
-  }
-
   NodeClusterOptions::Hooks hooks() {
     return {
-        .started =
-            [this](int node) {
-              if (!closed_) observer_->note_start(node);
-            },
+        .started = [this](int node) { observer_->note_start(node); },
         .exited =
             [this](int node, int code, int signal, bool expected) {
-              if (!closed_) observer_->note_exit(node, code, signal, expected);
-              if (!expected && fail_fast_)
-                proven({"node-exits", {}, recorder_.lines() - 1, loop_.now()});
+              observer_->note_exit(node, code, signal, expected);
+              if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, loop_.now()});
             },
         .logged =
             [this](int node, std::string_view line) {
               logs_->write(node, loop_.now(), line);
-              if (!closed_) observer_->note_log(node, line);
+              observer_->note_log(node, line);
             },
         .diagnosed =
             [this](int node, const std::string& text) {
@@ -402,59 +288,49 @@ class LiveRun::Impl {
             },
         .leader = [this] { return observer_->leader(); },
         .candidate = [this] { return observer_->candidate(); },
-            .term = [this] { return observer_->term(); },
-        .clocked =
-            [this](int node, Nanos offset) {
-              if (!closed_) observer_->note_clock(node, offset);
-            },
+        .term = [this] { return observer_->term(); },
+        .clocked = [this](int node, Nanos offset) { observer_->note_clock(node, offset); },
         .lost = [this](Error error) { fail(std::move(error)); },
     };
   }
 
   void show_progress() {
-    if (wound_up_ || ending_) return;
+    if (state_ >= RunState::kSettling) return;
     const RunnerCounts& counts = runner_->counts();
     const int leader = observer_->leader();
     console_.progress(format_point(loop_.now()) + "  ok " + std::to_string(counts.ok) + "  fail " +
                       std::to_string(counts.fail) + "  info " + std::to_string(counts.info) +
                       (leader < 0 ? "" : "  leader " + plan_.layout.nodes[leader].name));
-    loop_.at(loop_.now() + seconds(1), [this] { show_progress(); });
+    loop_.at(loop_.now() + seconds(plan_.is_simulated() ? 30 : 1), [this] { show_progress(); });
   }
 
   Plan& plan_;
   const RunFolder& folder_;
   Console& console_;
   const std::shared_ptr<ValueSizes> value_sizes_ = plan_value_sizes(plan_);
-  RealLoop loop_;
+  const std::unique_ptr<Backend> backend_ =
+      plan_.is_simulated() ? sim_backend(plan_, folder_) : process_backend(plan_, folder_, console_);
+  Loop& loop_ = backend_->loop();
   HistoryWriter writer_;
-  Recorder recorder_{loop_, writer_, [this](const Error& error) { fail(error); }};
+  Recorder recorder_{loop_, writer_, [this](const Error& error) { fail(error); }, backend_->flush_delay()};
   std::unique_ptr<Observer> observer_;
-  std::unique_ptr<HostMonitor> host_;
   std::unique_ptr<NodeLogs> logs_;
   std::unique_ptr<NodeCluster> cluster_;
-  std::vector<std::unique_ptr<NemesisRun>> faults_;
-  std::unique_ptr<UsageMonitor> usage_;
-  std::unique_ptr<ScriptNemesis> script_;
+  std::unique_ptr<FaultLanes> lanes_;
   std::unique_ptr<Runner> runner_;
-  std::unique_ptr<FailFast> fail_fast_;  // its thread posts to the loop
+  const std::unique_ptr<Monitors> monitors_ =  // its threads post to the loop
+      backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
   Recorded recorded_;
-  Nanos first_signal_;
+  RunState state_ = RunState::kStarting;
+  std::optional<Nanos> first_signal_;
   const std::shared_ptr<bool> hurry_ = std::make_shared<bool>(false);
-  bool loading_ = false;
-  bool ending_ = false;    // no further operation is begun
-  bool wound_up_ = false;  // the last line of the history is about to be written
-  bool torn_down_ = false;
-  bool ended_ = false;   // the history says so
-  bool closed_ = false;  // the history's file
-  bool held_ = false;    // left running
-  bool released_ = false;
-  bool work_done_ = false;
 };
 
 LiveRun::LiveRun(Plan& plan, const RunFolder& folder, Console& console)
     : impl_(std::make_unique<Impl>(plan, folder, console)) {}
 LiveRun::~LiveRun() = default;
 Recorded LiveRun::record() { return impl_->record(); }
+bool LiveRun::is_left_running() const { return impl_->is_left_running(); }
 Result<void> LiveRun::hold(std::function<void()> work) { return impl_->hold(std::move(work)); }
 
 }  // namespace assay

@@ -1,4 +1,4 @@
-// LiveRun: one run against the real world: brings the target up, runs the story, observes, and
+// LiveRun: one run on any backend: brings the target up, runs the story, observes, and
 // takes everything down again, whatever happens. What it leaves is the history in the run folder.
 #pragma once
 
@@ -33,6 +33,8 @@ class LiveRun {
   // The whole run, up to the end of its history. Blocks. Afterwards everything is stopped and
   // removed, unless the spec asks to leave it running.
   Recorded record();
+
+  bool is_left_running() const;
 
   // Of a run that is left running: keeps it alive while `work` runs in a thread of its own, then
   // until SIGINT or SIGTERM, then takes it down. An error says what has failed since.

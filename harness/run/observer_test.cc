@@ -19,8 +19,6 @@ class TalkingTarget : public Target {
   std::string_view name() const override { return "talking"; }
   Claims claims() const override { return {}; }
   std::vector<Symbol> ops() const override { return {}; }
-  bool has_daemons() const override { return false; }
-  Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override { return DaemonSpec{}; }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   void open_client(Loop&, const NodeInfo&, Callback<std::unique_ptr<Client>>) override {}
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {

@@ -2,13 +2,12 @@
 
 namespace assay {
 
-// What a killed driver may lose of its own history's end; the file stays a whole prefix.
-static constexpr Nanos kFlushDelay = milliseconds(5);
-
-Recorder::Recorder(Loop& loop, HistoryWriter& writer, std::function<void(Error)> on_error)
-    : loop_(loop), writer_(writer), on_error_(std::move(on_error)) {}
+Recorder::Recorder(Loop& loop, HistoryWriter& writer, std::function<void(Error)> on_error,
+                   Nanos flush_delay)
+    : loop_(loop), writer_(writer), on_error_(std::move(on_error)), flush_delay_(flush_delay) {}
 
 void Recorder::record(Op& line) {
+  if (closed_) return;
   line.index = next_index_++;
   line.time = std::max(last_, loop_.now());
   last_ = line.time;
@@ -32,6 +31,7 @@ void Recorder::observe(Symbol f, Value value) {
 }
 
 void Recorder::flush() {
+  if (closed_) return;
   auto flushed = writer_.flush();
   if (!flushed && !failed_) {
     failed_ = true;
@@ -42,7 +42,7 @@ void Recorder::flush() {
 void Recorder::flush_soon() {
   if (flush_pending_) return;
   flush_pending_ = true;
-  loop_.at(last_ + kFlushDelay, [this] {
+  loop_.at(last_ + flush_delay_, [this] {
     flush_pending_ = false;
     flush();
   });

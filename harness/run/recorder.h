@@ -13,8 +13,12 @@ namespace assay {
 
 class Recorder {
  public:
+  // What a killed driver may lose of its own history's end; the file stays a whole prefix.
+  static constexpr Nanos kFlushDelay = milliseconds(5);
+
   // on_error is called once, with the first error of the file (disk full, …).
-  Recorder(Loop& loop, HistoryWriter& writer, std::function<void(Error)> on_error);
+  Recorder(Loop& loop, HistoryWriter& writer, std::function<void(Error)> on_error,
+           Nanos flush_delay = kFlushDelay);
 
   void record(Op& line);  // sets index and time; a nemesis's line is typed info
   // An observation: process observer, type info.
@@ -22,6 +26,7 @@ class Recorder {
   // Calls fn with every line of a client, as it is recorded. fn must not record.
   void follow(std::function<void(const Op&)> fn) { follow_ = std::move(fn); }
   void flush();
+  void close() { closed_ = true; }  // later lines are ignored
   int64_t lines() const { return next_index_; }
 
  private:
@@ -31,10 +36,12 @@ class Recorder {
   HistoryWriter& writer_;
   std::function<void(Error)> on_error_;
   std::function<void(const Op&)> follow_;
+  Nanos flush_delay_;
   int64_t next_index_ = 0;
   Nanos last_;
   bool flush_pending_ = false;
   bool failed_ = false;
+  bool closed_ = false;
 };
 
 }  // namespace assay

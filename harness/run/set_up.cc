@@ -12,6 +12,7 @@
 #include <iterator>
 #include <set>
 
+#include "harness/run/backend.h"
 #include "harness/run/open_node.h"
 #include "harness/run/real_loop.h"
 #include "targets/backends/process/agent_links.h"
@@ -78,13 +79,13 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
   const bool host = !remote && !plan.in_private_net();
   int base = remote ? plan.spec.base_port.value_or(kClientPort) : kClientPort;
   if (host) {
-    auto found = free_ports(plan.target->ports() * static_cast<int>(plan.layout.nodes.size()), plan.spec.base_port);
+    auto found = free_ports(plan.target->daemons()->ports() * static_cast<int>(plan.layout.nodes.size()), plan.spec.base_port);
     if (!found) return found.error();
     base = *found;
   }
   for (NodeInfo& node : plan.layout.nodes) {
     if (!remote) node.address = host ? "127.0.0.1" : node_address(node.index);
-    node.client_port = host ? base + plan.target->ports() * node.index : base;
+    node.client_port = host ? base + plan.target->daemons()->ports() * node.index : base;
     node.peer_port = node.client_port + 1;
     auto made = folder.make_node_folder(node.name);
     if (!made) return made.error();
@@ -176,22 +177,17 @@ std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, const RunF
                                           std::unique_ptr<LinkProxies> proxies,
                                           const NodeClusterOptions::Hooks& hooks) {
   plan.target->begin(plan.layout, plan.spec.op_timeout, plan.clients());
-  NodeClusterOptions options;
-  options.hooks = hooks;
+  NodeClusterOptions options = cluster_options(plan, hooks);
   if (!plan.hosts.empty())
     options.hooks.leaving = [&plan, &folder](int node, Node& hand, Hurry hurry, auto done) {
       const NodeInfo& info = plan.layout.nodes[node];
       fetch_folder(info, hand, folder.node_path(info.name), std::move(hurry), std::move(done));
     };
-  for (const PlannedFault& fault : plan.faults) {
-    auto prepared = fault.nemesis->prepared(fault.settings, plan.target->claims());
-    std::move(prepared.begin(), prepared.end(), std::back_inserter(options.prepared));
-  }
   options.links = std::move(proxies);
   if (plan.has_packets()) options.links = std::make_unique<AgentLinks>(loop, nodes);
-  options.upgraded = plan.upgraded.get();
-  options.ready_within = plan.target->ready_within();
-  return std::make_unique<NodeCluster>(loop, *plan.target, plan.layout, std::move(nodes),
+  std::vector<std::unique_ptr<DaemonHost>> hosts(std::make_move_iterator(nodes.begin()),
+                                                 std::make_move_iterator(nodes.end()));
+  return std::make_unique<NodeCluster>(loop, *plan.target, plan.layout, std::move(hosts),
                                        std::move(options));
 }
 

@@ -5,7 +5,7 @@
 
 #include "harness/plan/plan.h"
 #include "results/store.h"
-#include "targets/backends/process/node_cluster.h"
+#include "targets/backends/cluster/node_cluster.h"
 
 namespace assay {
 

@@ -193,6 +193,8 @@ class Story {
       const Worker own = plan_.concurrency;
       for (const char* kind : {"partition", "pause", "kill", "delay"})
         all.push_back(gen::on_workers(own, own + 1, gen::once(gen::always(stop_op(kind)))));
+      if (parts_.cluster->powers().messages)
+        all.push_back(gen::on_workers(own, own + 1, gen::once(gen::always(stop_op(kMessagesFault)))));
     }
     return gen::any(std::move(all));
   }

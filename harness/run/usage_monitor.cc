@@ -7,7 +7,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "targets/agent/process/proc_fs.h"
-#include "targets/backends/process/node_cluster.h"
+#include "targets/backends/cluster/node_cluster.h"
 
 namespace assay {
 namespace {

@@ -124,7 +124,7 @@ class ProfileReader {
                             TestSpec& spec) const {
     static const Names reserved = {"target", "seed",          "out",     "net",
                                    "hosts",  "base_port",     "bin_dir", "contract",
-                                   "expect", "leave_running", "require"};
+                                   "expect", "leave_running", "require", "backend"};
     if (object.is_null()) return {};
     for (const auto& [key, value] : object.as_object()) {
       const std::string_view name = key.text();

@@ -192,7 +192,7 @@ void Steps::started_again() {
 }
 
 void Steps::own_faults() {
-  for (const OwnFault& fault : plan_.target->faults()) {
+  for (const OwnFault& fault : plan_.target->custom_faults().faults()) {
     const std::string name = "custom fault " + fault.kind;
     const std::string by_hand = ": run its commands by hand in the folder of n1, " +
                                 folder_.node_path(node().name);

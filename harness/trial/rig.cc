@@ -63,7 +63,7 @@ bool Rig::set_up() {
   logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
   const auto ready = late<void>();
   cluster_->set_up([ready](Result<void> done) { *ready = std::move(done); });
-  if (!has_come(ready, kBringUp + plan_.target->ready_within(), "starting the store"))
+  if (!has_come(ready, kBringUp + plan_.target->daemons()->ready_within(), "starting the store"))
     return false;
   const auto tried = late<void>();
   plan_.target->try_clients(loop_, [tried](Result<void> done) { *tried = std::move(done); });
@@ -104,7 +104,7 @@ NodeClusterOptions::Hooks Rig::hooks() {
 std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>& power) {
   const auto effect = late<Effect>();
   power([effect](Result<Effect> seen) { *effect = std::move(seen); });
-  if (!has_come(effect, kBringUp + plan_.target->ready_within(), "injecting or healing a fault"))
+  if (!has_come(effect, kBringUp + plan_.target->daemons()->ready_within(), "injecting or healing a fault"))
     return std::nullopt;
   return ***effect;
 }

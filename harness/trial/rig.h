@@ -15,7 +15,7 @@
 #include "harness/run/real_loop.h"
 #include "results/store.h"
 #include "targets/asio/relay.h"
-#include "targets/backends/process/node_cluster.h"
+#include "targets/backends/cluster/node_cluster.h"
 
 namespace assay::trial {
 

@@ -283,7 +283,7 @@ std::string certificate_html(const Certificate& certificate) {
           "histories, pass this folder to <code>assay verify</code>.</p>\n";
   return "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"/>"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>" +
-         element("title", "", text_html("Certificate: " + certificate.target + " " + certificate.word)) +
+         element("title", "", text_html((certificate.simulated ? "Simulated certificate: " : "Certificate: ") + certificate.target + " " + certificate.word)) +
          element("style", "", report::html_style()) +
          "</head>\n<body>\n" + body + "</body></html>\n";
 }
@@ -342,7 +342,8 @@ std::string certificate_junit(const Certificate& certificate) {
 
 std::string certificate_markdown(const Certificate& certificate) {
   const auto safe = [](const std::string& said) { return report::markdown_text(said); };
-  std::string text = "## " + upper(certificate.word) + ": " + safe(certificate.target) + "\n\n" +
+  std::string text = "## " + upper(certificate.word) + ": " + safe(certificate.target) +
+                     (certificate.simulated ? " (simulated)" : "") + "\n\n" +
                      safe(certificate.sentence) + "\n\n";
   text += failures_markdown(certificate.failures);
   if (certificate.without_known) text += safe(known_failures_note(certificate)) + "\n\n";
@@ -368,7 +369,7 @@ std::string certificate_markdown(const Certificate& certificate) {
 }
 
 std::string certificate_text(const Certificate& certificate) {
-  std::string text;
+  std::string text = certificate.simulated ? "SIMULATED: no real process, network or disk was tested\n" : "";
   for (const std::string& line : certificate.exclusions) text += "skipped: " + line + "\n";
   size_t width = 0;
   for (const CertificateClause& clause : certificate.clauses) width = std::max(width, clause_heading(clause).size());

@@ -17,6 +17,10 @@ std::string witness_drawing(const Report& report, double width);
 // when there is no cycle.
 std::string cycle_drawing(const Report& report, double width);
 
+// The messages, terms and crashes that led to the first anomaly; also valid as a file of its own.
+// Empty unless the run was simulated with sim.trace.
+std::string space_time_diagram(const Report& report);
+
 // The whole run as one strip: faults, a lane per node with leader, term and faults, operations per
 // second, phases, stalls of the host. Empty without times.
 std::string run_strip(const Report& report, const Timeline& timeline, double width);

@@ -97,6 +97,8 @@ std::string html_report(const Report& report) {
       "\n</head>\n<body>\n" + report::svg_definitions());
   page.add(report::headline_html(report));
   page.add(report::first_screen_html(report, timeline));
+  if (const std::string diagram = report::space_time_diagram(report); !diagram.empty())
+    page.add("<h2>Space-time diagram</h2>\n" + figure("Messages, terms and crashes", diagram, "plot"));
   const std::string rest[] = {report::clauses_html(report),          report::tree_html(report),
                               plots_html(report, timeline, invalid), report::operations_html(report),
                               report::counts_html(report, timeline), report::settings_html(report)};

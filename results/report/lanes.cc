@@ -112,7 +112,7 @@ std::string_view fault_class(std::string_view kind) {
       {"reset", "reset"},         {"disconnect", "reset"},    {"starve", "starve"},
       {"clock", "clock"},         {"memory-limit", "memory"}, {"power-loss", "power"},
       {"disk-error", "disk"},     {"disk-full", "disk"},      {"membership", "kill"},
-      {"upgrade", "kill"}};
+      {"upgrade", "kill"},        {"messages", "loss"},       {"corruption", "disk"}};
   for (const auto& [known, cls] : kClasses) {
     if (kind == known) return cls;
   }

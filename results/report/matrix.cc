@@ -60,11 +60,7 @@ std::string matrix_svg(const Matrix& matrix) {
     y += 18;
   }
   const double width = kLeft + kCellWidth * static_cast<double>(matrix.columns.size()) + 12;
-  std::string text = svg.finish(width, y, matrix.title);
-  const size_t inside = text.find('>') + 1;
-  text.insert(inside, "\n" + std::string(kStyle));
-  if (text.find("xmlns=") > inside) text.insert(4, " xmlns=\"http://www.w3.org/2000/svg\"");
-  return text;
+  return svg.document(width, y, matrix.title, kStyle);
 }
 
 std::string matrix_text(const Matrix& matrix) {

@@ -62,11 +62,7 @@ std::string series_svg(const Series& series) {
   for (size_t i = 0; i < series.x.size(); ++i)
     svg.text({x_of(i, series.x.size()), top}, series.x[i], "mid");
   svg.text({kLeft + (kWidth - kLeft - kRight) / 2, top + 20}, series.x_label, "mid");
-  std::string text = svg.finish(kWidth, top + 32, series.title);
-  const size_t inside = text.find('>') + 1;
-  text.insert(inside, "\n" + std::string(kStyle));
-  if (text.find("xmlns=") > inside) text.insert(4, " xmlns=\"http://www.w3.org/2000/svg\"");
-  return text;
+  return svg.document(kWidth, top + 32, series.title, kStyle);
 }
 
 }  // namespace assay

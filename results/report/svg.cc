@@ -112,6 +112,14 @@ std::string Svg::finish(double width, double height, std::string_view label) con
          attribute("aria-label", label) + ">" + body_ + "</svg>\n";
 }
 
+std::string Svg::document(double width, double height, std::string_view label, std::string_view style) const {
+  std::string text = finish(width, height, label);
+  const size_t inside = text.find('>') + 1;
+  text.insert(inside, "\n" + std::string(style));
+  if (text.find("xmlns=") > inside) text.insert(4, " xmlns=\"http://www.w3.org/2000/svg\"");
+  return text;
+}
+
 std::string svg_definitions() {
   std::string out =
       "<svg class=\"definitions\" width=\"0\" height=\"0\" aria-hidden=\"true\"><defs>";

@@ -47,6 +47,8 @@ class Svg {
 
   // The element; `label` says what it shows to those who cannot see it.
   std::string finish(double width, double height, std::string_view label) const;
+  // The same for a file of its own, with a <style> element.
+  std::string document(double width, double height, std::string_view label, std::string_view style) const;
 
  private:
   std::string body_;

@@ -7,10 +7,10 @@
 
 namespace assay {
 
-class BundledTarget : public Target {
+class BundledTarget : public Target, Daemons {
  public:
   std::vector<Symbol> ops() const override;
-  bool has_daemons() const override { return true; }
+  std::string simulated_program() const override { return program_; }
   std::string protocol() const override { return "JSON over HTTP/1.1, its native protocol"; }
   std::string no_routes() const override { return ""; }
   std::vector<std::string> binaries(const Layout& layout) const override;
@@ -22,7 +22,9 @@ class BundledTarget : public Target {
   std::string_view log_finding(std::string_view line) const override;
 
  protected:
-  explicit BundledTarget(std::string program) : program_(std::move(program)) {}
+  explicit BundledTarget(std::string program) : program_(std::move(program)) {
+    abilities_.daemons = this;
+  }
 
  private:
   // The arguments that follow --name, --data, --client, --peer and --cluster.

@@ -86,10 +86,6 @@ class MemoryTarget : public Target {
     return {f::read,        f::write, f::cas,   f::delete_,
             f::list,        f::txn,   f::watch, f::compact};
   }
-  bool has_daemons() const override { return false; }
-  Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override {
-    return environment_error("the target memory has no daemon");
-  }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   void open_client(Loop& loop, const NodeInfo&, Callback<std::unique_ptr<Client>> done) override {
     loop.post([&loop, store = store_, done = std::move(done)] {

@@ -49,7 +49,7 @@ Layout three_nodes() {
 
 std::vector<std::string> arguments(const Target& target, int node = 0) {
   const Layout layout = three_nodes();
-  const auto spec = target.daemon(layout, layout.nodes[node]);
+  const auto spec = target.daemons()->daemon(layout, layout.nodes[node]);
   EXPECT_EQ(target.binaries(layout), std::vector<std::string>{spec->argv[0]});
   return {spec->argv.begin() + 1, spec->argv.end()};
 }

@@ -41,7 +41,7 @@ Layout layout_of(int nodes) {
 
 // What assay-raft makes of the command line that the target gives it.
 raft::ServerOptions understood(const Target& target, const Layout& layout, int node) {
-  const auto spec = target.daemon(layout, layout.nodes[node]);
+  const auto spec = target.daemons()->daemon(layout, layout.nodes[node]);
   EXPECT_TRUE(spec.ok());
   EXPECT_EQ(spec->argv[0], "/opt/bin/assay-raft");
   auto parsed = raft::parse_options({spec->argv.begin() + 1, spec->argv.end()});

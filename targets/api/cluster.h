@@ -1,4 +1,4 @@
-// Cluster: what a nemesis holds. Over real nodes (NodeCluster) and, later, over the simulator.
+// Cluster: what a nemesis holds. NodeCluster is the one of every backend.
 //
 // Every power is asynchronous on the Loop, verified, and says what it observed. Every power is
 // idempotent: killing a dead node, healing a whole network and so on succeed and say so.
@@ -11,6 +11,7 @@
 
 #include "targets/api/link_delay.h"
 #include "targets/api/link_fault.h"
+#include "targets/api/message_rule.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -35,6 +36,45 @@ struct SlowLink {
   int to = 0;
   LinkDelay how;
   friend bool operator==(const SlowLink&, const SlowLink&) = default;
+};
+
+class CustomFaultControl {
+ public:
+  virtual ~CustomFaultControl() = default;
+  // A fault of the store's own, by its kind (CustomFaults). Of a node that does not run: not
+  // installed. Ended, bit says that it was in force until then.
+  virtual void begin_own(const std::string& kind, int node, Callback<Effect> done) = 0;
+  virtual void end_own(const std::string& kind, int node, Callback<Effect> done) = 0;
+};
+
+// Membership changes, of one node at a time. After the first two, only rejoin() starts the node.
+class MemberControl {
+ public:
+  virtual ~MemberControl() = default;
+  // Installed: no other member lists it any more. Its process is left alone.
+  virtual void remove_member(int node, Nanos timeout, Callback<Effect> done) = 0;
+  // Kills it and deletes its data; it stays a member.
+  virtual void lose_data(int node, Callback<Effect> done) = 0;
+  // Removes and wipes it where that is still due, and adds it. Installed: every member lists it.
+  virtual void rejoin(int node, Nanos timeout, Callback<Effect> done) = 0;
+};
+
+class UpgradeControl {
+ public:
+  virtual ~UpgradeControl() = default;
+  // Shuts the node down in order; every later start is of the upgraded target.
+  virtual void upgrade(int node, Callback<Effect> done) = 0;
+};
+
+class MessageControl {
+ public:
+  virtual ~MessageControl() = default;
+  // Adds a rule for these links; the earliest rule that matches a message applies. With `verify`,
+  // done once it has affected a message, and otherwise at once.
+  virtual void add_rule(const MessageRule& rule, const std::vector<Cut>& links, bool verify,
+                        Callback<Effect> done) = 0;
+  // Delayed messages still arrive when they are due. bit: a rule has affected a message.
+  virtual void clear_rules(Callback<Effect> done) = 0;
 };
 
 class Cluster {
@@ -71,19 +111,12 @@ class Cluster {
   virtual void break_links(const LinkFault& fault, const std::vector<Cut>& links,
                            Callback<Effect> done) = 0;
   virtual void mend_links(const std::string& kind, Callback<Effect> done) = 0;  // of all nodes
-  // A fault of the store's own, by its kind (Target::faults). Of a node that does not run: not
-  // installed. Ended, bit says that it was in force until then.
-  virtual void begin_own(const std::string& kind, int node, Callback<Effect> done) = 0;
-  virtual void end_own(const std::string& kind, int node, Callback<Effect> done) = 0;
-  // Membership changes, of one node at a time. After the first two, only rejoin() starts the node.
-  // Installed: no other member lists it any more. Its process is left alone.
-  virtual void remove_member(int node, Nanos timeout, Callback<Effect> done) = 0;
-  // Kills it and deletes its data; it stays a member.
-  virtual void lose_data(int node, Callback<Effect> done) = 0;
-  // Removes and wipes it where that is still due, and adds it. Installed: every member lists it.
-  virtual void rejoin(int node, Nanos timeout, Callback<Effect> done) = 0;
-  // Shuts the node down in order; every later start is of the upgraded target.
-  virtual void upgrade(int node, Callback<Effect> done) = 0;
+
+  // Optional abilities; null if absent. Planning admits no nemesis that needs an absent one.
+  virtual CustomFaultControl* custom_faults() { return nullptr; }
+  virtual MemberControl* members() { return nullptr; }
+  virtual UpgradeControl* upgrades() { return nullptr; }
+  virtual MessageControl* messages() { return nullptr; }
 };
 
 }  // namespace assay

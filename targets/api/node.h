@@ -176,19 +176,21 @@ struct NodeEvents {
   std::function<void(const Error& why)> on_lost = [](const Error&) {};
 };
 
-class Node {
+class Node;
+
+// The part of a node that runs daemons. A simulated machine has only this.
+class DaemonHost {
  public:
   template <typename T>
   using Done = std::function<void(Result<T>)>;
 
   // Without close(), abandons the agent: it heals and stops everything by itself. Every `done`
   // that is still due is posted to the Loop, with an error.
-  virtual ~Node() = default;
+  virtual ~DaemonHost() = default;
 
   virtual const std::string& name() const = 0;     // "n1"
-  virtual const std::string& address() const = 0;  // where its daemons can be reached
-  virtual const NodePowers& powers() const = 0;
-  virtual int agent_pid() const = 0;  // in the driver's process table, or the host's
+  // Commands, files and packets; null on a simulated machine.
+  virtual Node* agent() { return nullptr; }
 
   // Replaces the earlier ones. Set them in the callback that brings the node, to miss nothing.
   virtual void set_events(NodeEvents events) = 0;
@@ -201,6 +203,33 @@ class Node {
   // SIGSTOP to the whole process group; done when every thread was seen stopped.
   virtual void pause(const std::string& daemon, Done<PauseReport> done) = 0;
   virtual void resume(const std::string& daemon, Done<ResumeReport> done) = 0;
+
+  // Once, before the daemon's first start, for a fault that will perhaps begin: what to add to the
+  // daemon's environment.
+  virtual void prepare_fault(const NodeFault& fault,
+                             Done<std::map<std::string, std::string>> done) = 0;
+  // Done when it was seen whether it bites. The same once more keeps it in force.
+  virtual void begin_fault(const NodeFault& fault, const std::string& daemon,
+                           Done<FaultReport> done) = 0;
+  virtual void end_fault(const std::string& kind, Done<FaultReport> done) = 0;
+  virtual void look_at_fault(const std::string& kind, Done<FaultReport> done) = 0;
+
+  // Each line of the file from its start on, as it is written; it may appear later. One tail
+  // per path.
+  virtual void tail(const std::string& path, std::function<void(const TailedLine&)> on_line) = 0;
+
+  // Heals, kills what runs, and ends the agent; done when it has ended. Last log lines come
+  // before. The agent's failure to do so within ten seconds is an error, and it is killed then.
+  virtual void close(Done<void> done) = 0;
+};
+
+class Node : public DaemonHost {
+ public:
+  Node* agent() final { return this; }
+
+  virtual const std::string& address() const = 0;  // where its daemons can be reached
+  virtual const NodePowers& powers() const = 0;
+  virtual int agent_pid() const = 0;  // in the driver's process table, or the host's
 
   // From now on exactly the packets from these addresses are dropped here; those to them leave as
   // before. Done when the rules were seen in place, not yet that they bite: see cut_links.
@@ -217,15 +246,6 @@ class Node {
   virtual void undelay(Done<std::map<std::string, HeldPackets>> done) = 0;
   // Peers of which a packet was held and let go since the last change, and how long it was held.
   virtual const std::map<std::string, Nanos>& held() const = 0;
-  // Once, before the daemon's first start, for a fault that will perhaps begin: what to add to the
-  // daemon's environment.
-  virtual void prepare_fault(const NodeFault& fault,
-                             Done<std::map<std::string, std::string>> done) = 0;
-  // Done when it was seen whether it bites. The same once more keeps it in force.
-  virtual void begin_fault(const NodeFault& fault, const std::string& daemon,
-                           Done<FaultReport> done) = 0;
-  virtual void end_fault(const std::string& kind, Done<FaultReport> done) = 0;
-  virtual void look_at_fault(const std::string& kind, Done<FaultReport> done) = 0;
   // From now on exactly the links from these addresses have this fault; other kinds stay as they
   // are. Done when it was seen in place: see break_links.
   virtual void break_links(const LinkFault& fault, const std::vector<std::string>& from,
@@ -263,14 +283,6 @@ class Node {
   virtual void remove_folder(const std::string& path, Done<void> done) = 0;
   // How long writing and syncing a small file in that folder takes.
   virtual void measure_fsync(const std::string& folder, Done<Nanos> done) = 0;
-
-  // Each line of the file from its start on, as it is written; it may appear later. One tail
-  // per path.
-  virtual void tail(const std::string& path, std::function<void(const TailedLine&)> on_line) = 0;
-
-  // Heals, kills what runs, and ends the agent; done when it has ended. Last log lines come
-  // before. The agent's failure to do so within ten seconds is an error, and it is killed then.
-  virtual void close(Done<void> done) = 0;
 };
 
 }  // namespace assay

@@ -11,6 +11,8 @@
 #include "harness/suite/captured_process.h"
 #include "harness/suite/certify/records.h"
 #include "harness/suite/certify/rounds.h"
+#include "targets/backends/sim/settings.h"
+#include "targets/stores/raft/planted/catalog.h"
 
 namespace assay {
 namespace {
@@ -40,6 +42,16 @@ Result<std::vector<PlantedBug>> list_planted_bugs(const std::string& program) {
   return bugs;
 }
 
+// The same for the simulator, which has them built in.
+std::vector<PlantedBug> built_in_bugs() {
+  std::vector<PlantedBug> bugs;
+  for (const BugInfo& info : kBugCatalog)
+    bugs.push_back({std::string(info.name), std::string(1, static_cast<char>(info.needs)), info.row,
+                    std::string(info.summary)});
+  bugs.push_back({.name = kCorrectStore});
+  return bugs;
+}
+
 class Calibration {
  public:
   Calibration(CertifyOptions options, Console& console)
@@ -53,7 +65,9 @@ class Calibration {
     ScoreCard card{.profile = folder_.request.profile.name,
                    .seed = folder_.request.seed,
                    .host = describe_host(),
-                   .pending = bugs_.size()};
+                   .pending = bugs_.size(),
+                   .simulated = is_simulated(),
+                   .not_simulated = not_simulated_};
     ExitCode code = kExitValid;
     for (const PlantedBug& bug : bugs_) {
       console_.note(
@@ -80,8 +94,13 @@ class Calibration {
   }
 
  private:
+  bool is_simulated() const { return backend_ == BackendKind::kSim; }
+
   Result<void> prepare(std::vector<std::string> names) {
     if (!options_.resume.empty()) {
+      const auto stored = read_request(options_.resume);
+      if (!stored) return stored.error();
+      backend_ = stored->backend;
       const auto text = read_file(options_.resume + "/bugs.txt");
       if (!text) return text.error();
       std::istringstream lines(*text);
@@ -98,16 +117,25 @@ class Calibration {
   }
 
   Result<void> choose_bugs(const std::vector<std::string>& names) {
-    const auto known = list_planted_bugs(program_);
+    const auto known = is_simulated() ? built_in_bugs() : list_planted_bugs(program_);
     if (!known) return known.error();
-    if (names.empty()) bugs_ = *known;
+    const auto is_beyond = [&](const PlantedBug& bug) {
+      return is_simulated() && !sim::is_simulated(bug.name);
+    };
+    for (const PlantedBug& bug : *known) {
+      if (is_beyond(bug)) not_simulated_.push_back(bug.name);
+      if (names.empty() && !is_beyond(bug)) bugs_.push_back(bug);
+    }
     for (const std::string& name : names) {
       const auto has_name = [&](const PlantedBug& bug) { return bug.name == name; };
       const auto bug = std::find_if(known->begin(), known->end(), has_name);
       if (bug == known->end())
         return input_error(
-            fmt::format("--bug: expected none or a name from `{} --list-bugs`, found {}", program_,
+            fmt::format("--bug: expected none or a name from `assay list bugs`, found {}",
                         Value(name).to_json()));
+      if (is_beyond(*bug))
+        return input_error(fmt::format(
+            "--bug: expected a bug in simulated code, found {:?} (use --backend process)", name));
       if (std::none_of(bugs_.begin(), bugs_.end(), has_name)) bugs_.push_back(*bug);
     }
     return {};
@@ -142,8 +170,14 @@ class Calibration {
                                 .fail_fast = bug.name != kCorrectStore,
                                 .storage = {.keep_valid_bytes = 0}};
     CertifyRequest request = folder_.request;
-    request.bin_dir = options.folder + "/bin";
-    if (auto installed = install_store(bug, request.bin_dir); !installed) return installed.error();
+    if (is_simulated()) {
+      request.settings["sim.bug"] = bug.name;
+      if (auto made = make_folders(options.folder); !made) return made.error();
+    } else {
+      request.bin_dir = options.folder + "/bin";
+      if (auto installed = install_store(bug, request.bin_dir); !installed)
+        return installed.error();
+    }
     return run_rounds(request, options, *make_process_executor(options.folder), console_);
   }
 
@@ -167,6 +201,8 @@ class Calibration {
   const CertifyOptions options_;
   const std::string program_;
   Console& console_;
+  BackendKind backend_ = options_.request.backend;
+  std::vector<std::string> not_simulated_;
   SuiteFolder folder_;
   std::vector<PlantedBug> bugs_;
 };

@@ -114,6 +114,9 @@ Value score_card_to_value(const ScoreCard& card) {
       {{Symbol("format"), "assay-calibration"},
        {Symbol("version"), 1},
        {Symbol("profile"), card.profile},
+       {Symbol("backend"), card.simulated ? "sim" : "process"},
+       {Symbol("not_simulated"),
+        Value::array({card.not_simulated.begin(), card.not_simulated.end()})},
        {Symbol("seed"), static_cast<int64_t>(card.seed)},
        {Symbol("host"), card.host},
        {Symbol("pending"), static_cast<int64_t>(card.pending)},
@@ -129,9 +132,12 @@ Value score_card_to_value(const ScoreCard& card) {
 }
 
 std::string score_card_markdown(const ScoreCard& card) {
-  std::string text =
-      fmt::format("## Score card\n\nProfile {}, seed {}, on {}.\n\n",
-                  report::markdown_text(card.profile), card.seed, report::markdown_text(card.host));
+  std::string text = fmt::format(
+      "## Score card{}\n\nProfile {}, seed {}, on {}.\n\n", card.simulated ? " (simulated)" : "",
+      report::markdown_text(card.profile), card.seed, report::markdown_text(card.host));
+  if (!card.not_simulated.empty())
+    text += fmt::format("Left out, because their code is not simulated: {}.\n\n",
+                        fmt::join(card.not_simulated, ", "));
   if (card.pending > 0) text += fmt::format("Incomplete: {} still to test.\n\n", card.pending);
   text +=
       "| bug | class | result | test case | checkers | seconds | visible to clients "

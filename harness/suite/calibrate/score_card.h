@@ -46,6 +46,8 @@ struct ScoreCard {
   std::vector<StoreScore> bugs;
   StoreScore correct_store;  // its detections are false alarms; no test cases if it was not run
   size_t pending = 0;        // stores that have not been tested yet
+  bool simulated = false;
+  std::vector<std::string> not_simulated;  // bugs in code that the simulator replaces
 };
 
 Value score_card_to_value(const ScoreCard& card);

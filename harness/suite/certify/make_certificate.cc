@@ -41,6 +41,7 @@ class Maker {
     certificate_.settings = request.settings;
     certificate_.profile = request.profile.name;
     certificate_.contract = request.contract;
+    certificate_.simulated = request.backend == BackendKind::kSim;
     certificate_.seed = request.seed;
     if (request.shards > 1)
       certificate_.shard = std::to_string(request.shard) + "/" + std::to_string(request.shards);
@@ -112,6 +113,7 @@ class Maker {
     for (const auto& [fault, bit] : cell.bit) {
       out.faults_bit += bit;
       if (fault == "membership" && bit > 0) std::erase(out.not_exercised, "member replacement");
+      if (fault == kMessagesFault && bit > 0 && certificate_.simulated) std::erase(out.not_exercised, "loss of individual messages");
       for (CertificateThreat& threat : out.threats)
         if (threat.fault == fault) threat.bit += bit;
     }
@@ -222,6 +224,7 @@ class Maker {
   // What a reader of the verdict's line alone must not miss.
   void add_caveats() {
     std::string& sentence = certificate_.sentence;
+    if (certificate_.simulated) sentence.insert(0, "in simulation, ");
     if (const size_t blocked = cases_that_are("blocked").size(); blocked > 0 && certificate_.word != "blocked")
       sentence += "; " + counted(blocked, "test case", "test cases") + " blocked";
     size_t failures = 0;

@@ -77,6 +77,7 @@ TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
   if (entry.clause.empty() && spec.target == request.target) spec.set = request.settings;
   std::erase_if(spec.set, [](const auto& setting) { return is_fault_setting(setting.first); });
   if (!request.net.empty()) (void)set_option(spec, "net", request.net);
+  spec.backend = request.backend;
   spec.hosts = request.hosts;
   spec.bin_dir = request.bin_dir;
   spec.seed = request.seed;
@@ -124,7 +125,7 @@ class SuitePlanner {
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
     for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
-    for (const OwnFault& fault : plan->target->faults())
+    for (const OwnFault& fault : plan->target->custom_faults().faults())
       if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
     // Otherwise a mistake in them would only skip the upgrade.
     if (auto upgraded = make_trial_plan(with_upgrade_settings(spec)); !upgraded)
@@ -295,6 +296,7 @@ class SuitePlanner {
     spec.workload = minimal.workload;
     spec.nemesis = minimal.nemesis;
     spec.nodes = minimal.nodes;
+    spec.backend = minimal.backend;
     spec.net = minimal.net;
     spec.hosts = minimal.hosts;
     spec.bin_dir = minimal.bin_dir;
@@ -326,6 +328,7 @@ class SuitePlanner {
     if (owner == (spec.target == request_.target ? info_.name : spec.target) ||
         owner == spec.workload)
       return true;
+    if (setting.starts_with(sim::kSettingPrefix)) return spec.backend == BackendKind::kSim;
     if (spec.net == NetMode::kLoopback &&
         (setting == "delay.reorder" || setting == "delay.duplicate"))
       return false;  // proxies carry bytes in order

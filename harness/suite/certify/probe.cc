@@ -23,7 +23,8 @@ Result<std::vector<Diagnosis>> examine_machines(CertifyRequest& request, const T
     const auto sandboxed = examine_in_private_world(options);
     if (sandboxed) return std::vector{*sandboxed};
     if (!request.net.empty()) return sandboxed.error();
-    request.net = !target.has_daemons() || target.no_routes().empty() ? "loopback" : "host";
+    request.net =
+        target.daemons() == nullptr || target.daemons()->no_routes().empty() ? "loopback" : "host";
     console.note(fmt::format("using --net {}: {}", request.net, sandboxed.error().message));
   }
   return std::vector{examine_here(options, false)};
@@ -34,6 +35,7 @@ Result<std::vector<Diagnosis>> examine_machines(CertifyRequest& request, const T
 Result<void> probe_machines(CertifyRequest& request, Console& console) {
   const auto plan = make_trial_plan(target_spec(request));
   if (!plan) return plan.error();
+  if (plan->is_simulated()) return {};
   const auto machines = examine_machines(request, *plan->target, console);
   if (!machines) return machines.error();
   for (const Diagnosis& machine : *machines) {

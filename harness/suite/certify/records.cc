@@ -106,10 +106,10 @@ void identify_store(const TestSpec& spec, Certificate& certificate) {
       certificate.default_settings[name] = option.fallback;
   }
   // SSH hosts may have another version than this machine, unless the store is uploaded.
-  const auto command = plan->target->version_command(), uploads = plan->target->uploads();
+  const auto command = plan->target->installation().version_command(), uploads = plan->target->installation().uploads();
   const bool uploaded =
       std::find_first_of(command.begin(), command.end(), uploads.begin(), uploads.end()) != command.end();
-  if (command.empty() || (!plan->hosts.empty() && !uploaded)) return;
+  if (command.empty() || plan->is_simulated() || (!plan->hosts.empty() && !uploaded)) return;
   const auto ran = agent::run_tool(command);
   const std::string text = !ran ? "unknown: " + ran.error().message : ran->out.empty() ? ran->err : ran->out;
   certificate.store_version = text.substr(0, text.find('\n'));

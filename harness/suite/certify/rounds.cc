@@ -91,7 +91,7 @@ class RoundRunner {
   int jobs() const {
     if (!request_.hosts.empty()) return 1;  // concurrent runs would cut each other's links
     if (options_.jobs > 0) return options_.jobs;
-    return default_jobs(request_.target, request_.profile.jobs_per_core);
+    return default_jobs(request_.target, request_.backend, request_.profile.jobs_per_core);
   }
 
   bool must_stop() const { return options_.fail_fast && has_new_failure_; }

@@ -21,6 +21,7 @@ struct CertifyRequest {
   Profile profile;
   std::string contract = "strong";
   std::optional<int> nodes;
+  BackendKind backend = BackendKind::kProcess;
   std::string net;    // as --net has it; empty: the default
   std::string hosts;  // the file of the machines to run on; empty: this one
   uint64_t seed = 0;

@@ -107,6 +107,8 @@ class Verification {
       return differs("the history belongs to a different run", cell.target + " " + cell.workload + " " + std::to_string(cell.seed),
                      std::string(header.raw["spec"].text_or("target", "")) + " " + header.workload + " " +
                          std::to_string(header.seed));
+    if (const bool simulated = header.raw["backend"] == Value("sim"); simulated != certificate_.simulated)
+      return differs("backend", simulated ? "process" : "sim", simulated ? "sim" : "process");
     Verdict& verdict = checked->verdict;
     // Of a run whose harness failed, only the proven violations were recorded.
     if (harness_suspect_from(checked->history) != kNever)
@@ -185,6 +187,7 @@ class Verification {
     request.profile.name = certificate_.profile;
     request.contract = certificate_.contract;
     request.seed = certificate_.seed;
+    if (certificate_.simulated) request.backend = BackendKind::kSim;
     return request;
   }
 

@@ -4,9 +4,11 @@
 #include <cctype>
 #include <cstdio>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
+#include "harness/plan/plan.h"
 #include "harness/suite/experiment/experiments_data.h"
 #include "harness/suite/experiment/quorum.h"
 
@@ -114,6 +116,21 @@ Result<PlannedRun> plan_run(const Experiment& experiment, const ExperimentRun& r
   return planned;
 }
 
+Result<void> choose_backend(PlannedRun& planned, std::optional<BackendKind> asked) {
+  TestSpec& spec = planned.cell.spec;
+  if (!planned.experiment->spec["backend"].is_null() || !planned.run->with["backend"].is_null()) {
+    if (asked.value_or(spec.backend) == spec.backend) return {};
+    return input_error(fmt::format("--backend: expected {} for the experiment {}, found {}", name_of(spec.backend),
+                                   planned.experiment->name, name_of(*asked)));
+  }
+  spec.backend = asked.value_or(BackendKind::kSim);
+  if (spec.backend == BackendKind::kProcess) return {};
+  const auto plan = make_plan(spec);
+  if (plan) return {};
+  spec.backend = BackendKind::kProcess;
+  return asked ? plan.error() : Result<void>();
+}
+
 std::string two_digits(double number) {
   char text[32];
   std::snprintf(text, sizeof text, "%.2f", number);
@@ -138,7 +155,6 @@ Result<Experiment> parse_experiment(const std::string& text, const std::string& 
   experiment.source = text_of(*json, "source");
   experiment.passage = text_of(*json, "passage");
   experiment.spec = (*json)["spec"];
-  experiment.pending = text_of(*json, "pending");
   for (const char* needed : {"name", "title", "source", "passage"})
     if (text_of(*json, needed).empty())
       return input_error(name + ": expected \"" + needed + "\"");
@@ -149,8 +165,7 @@ Result<Experiment> parse_experiment(const std::string& text, const std::string& 
       experiment.runs.push_back(std::move(*run));
     }
   }
-  if (experiment.runs.empty() == experiment.pending.empty())
-    return input_error(name + ": expected either \"runs\" or \"pending\"");
+  if (experiment.runs.empty()) return input_error(name + ": expected \"runs\"");
   const Value& sweep = (*json)["sweep"];
   experiment.x_label = text_of(sweep, "label");
   experiment.x_values = texts_of(sweep["values"]);
@@ -193,7 +208,8 @@ const Experiment* find_experiment(std::string_view name) {
 }
 
 Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
-                                                const std::string& bin_dir) {
+                                                const std::string& bin_dir,
+                                                std::optional<BackendKind> backend) {
   std::vector<PlannedRun> all;
   const std::vector<std::string> once{""};
   for (const std::string& x : experiment.x_values.empty() ? once : experiment.x_values) {
@@ -202,6 +218,7 @@ Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, ui
         continue;
       auto planned = plan_run(experiment, run, x, seed, bin_dir);
       if (!planned) return planned.error();
+      if (auto chosen = choose_backend(*planned, backend); !chosen) return chosen.error();
       all.push_back(std::move(*planned));
     }
   }

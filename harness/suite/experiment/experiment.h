@@ -12,8 +12,9 @@
 //  "figure": {"y": [{"label", "run", "checker", "count", "per", "times",
 //                    "trend": "rising|falling", "margin", "zero": [value …] or "everywhere"}]}
 //            one figure per run, or where lines name their runs, one of all
-//  "quorum": {"patience": "2s"}    the script is that of harness/suite/experiment/quorum.h, by the number of nodes
-//  "pending": "why it cannot be run yet"}
+//  "quorum": {"patience": "2s"}    the script is that of harness/suite/experiment/quorum.h, by the number of nodes}
+//
+// A spec that names its "backend" needs that one. Other runs are simulated if their target can be.
 #pragma once
 
 #include <functional>
@@ -62,7 +63,7 @@ struct Experiment {
   std::vector<std::string> x_values;  // empty: there is none
   std::vector<FigureLine> figure;
   std::optional<Nanos> quorum_patience;  // of a matrix
-  std::string pending;  // why it cannot be run; empty: it can
+  std::string pending;  // why it cannot be run here; empty: it can
 };
 
 // In the order of the catalogue. A file that is not as it should be aborts: they are ours.
@@ -81,7 +82,8 @@ struct PlannedRun {
 };
 // Errors are those of the specs: programmer's mistakes that tests find.
 Result<std::vector<PlannedRun>> plan_experiment(const Experiment& experiment, uint64_t seed,
-                                                const std::string& bin_dir);
+                                                const std::string& bin_dir,
+                                                std::optional<BackendKind> backend = std::nullopt);
 
 // Whether it came out as expected; else in which way not, as a sentence.
 std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result);

@@ -226,7 +226,7 @@ TEST(Experiments, EachClassOfAnswerIsTakenForItselfAndForNoOther) {
 
 TEST(Experiments, AFileThatIsNotOneIsRefusedByName) {
   for (const char* text : {"{}", R"({"name":"e","title":"t","source":"s","passage":"p"})",
-                           R"({"name":"e","title":"t","source":"s","passage":"p","pending":"x","runs":[{"name":"r"}]})",
+                           R"({"name":"e","title":"t","source":"s","passage":"p","runs":[{}]})",
                            R"({"name":"e","title":"t","source":"s","passage":"p","runs":[{"name":"r","clauses":{"X9":"valid"}}]})"}) {
     auto experiment = parse_experiment(text, "some.json");
     ASSERT_FALSE(experiment.ok()) << text;

@@ -78,8 +78,8 @@ class Play {
       return kExitHarness;
     }
     folder_ = *made;
-    console_.note("seed " + std::to_string(options_.seed) + ", " +
-                  counted(played_.size(), "run", "runs") + ", results in " + folder_);
+    const auto simulated = std::ranges::count_if(played_, [](const Played& played) { return played.planned.cell.spec.backend == BackendKind::kSim; });
+    console_.note(fmt::format("seed {}, {} ({} simulated), results in {}", options_.seed, counted(played_.size(), "run", "runs"), simulated, folder_));
     const SuiteOptions suite{
         .size = played_.size(),
         .test_case = [this](size_t index) { return played_[index].planned.cell; },
@@ -96,7 +96,7 @@ class Play {
   Result<void> plan() {
     for (const Experiment* experiment : experiments_) {
       if (!experiment->pending.empty()) continue;
-      auto planned = plan_experiment(*experiment, options_.seed, options_.bin_dir);
+      auto planned = plan_experiment(*experiment, options_.seed, options_.bin_dir, options_.backend);
       if (!planned) return planned.error();
       for (PlannedRun& run : *planned) played_.emplace_back().planned = std::move(run);
     }
@@ -193,6 +193,7 @@ class Play {
         {{Symbol("experiment"), Value(planned.experiment->name)},
          {Symbol("run"), Value(planned.run->name)},
          {Symbol("x"), Value(planned.x)},
+         {Symbol("backend"), Value(name_of(planned.cell.spec.backend))},
          {Symbol("expected"), Value(planned.run->expect)},
          {Symbol("seen"), Value(played.result ? played.result->word() : "not played")},
          {Symbol("as_expected"), Value(mismatch.empty())},

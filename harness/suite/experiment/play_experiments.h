@@ -15,6 +15,7 @@ struct PlayOptions {
   int jobs = 1;
   std::string out = "results/experiments";  // a folder of this play is made below
   std::string bin_dir;
+  std::optional<BackendKind> backend;
   bool fail_fast = false;  // stop at the first run that is not as expected
 };
 

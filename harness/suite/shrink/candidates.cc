@@ -5,24 +5,12 @@
 #include "checkers/history/vocabulary.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
+#include "results/anomaly_time.h"
 
 namespace assay {
 namespace {
 
 using SequenceNames = std::vector<std::string>;
-
-// When the earliest witness was complete; kNever if none has operations.
-Nanos first_witness_time(const History& history, const Verdict& verdict) {
-  Nanos first = kNever;
-  const Witness witness = verdict.witness.value_or(Witness{});
-  if (!witness.operations.empty() && witness.operations.back() < history.size()) {
-    const Operation last = history[witness.operations.back()];
-    first = last.type() == OpType::kOk ? last.return_time() : last.invoke_time();
-  }
-  for (const Verdict& child : verdict.children)
-    first = std::min(first, first_witness_time(history, child));
-  return first;
-}
 
 void keep_only_faults(TestSpec& spec, const std::vector<FaultSpec>& faults) {
   spec.nemesis = faults;
@@ -81,10 +69,7 @@ void reduce_duration(TestSpec& spec) {
 }  // namespace
 
 std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdict& verdict) {
-  Nanos anomaly = first_witness_time(history, verdict);
-  for (const NodeExit& exit : node_exits(history))
-    if (!exit.expected) anomaly = std::min(anomaly, exit.time);
-
+  const Nanos anomaly = anomaly_time(history, verdict);
   std::map<Nanos, SuspectEpisode> by_end{{kNever, {}}};
   for (const Observation& line : history.observations()) {
     if (line.op.f.text() != "episode") continue;
@@ -138,6 +123,9 @@ std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
   reduce_duration(combined);
   for (const auto reduce : {reduce_nodes, reduce_duration, reduce_clients, reduce_keys})
     reduce(copy());
+  // Fewer operations leave fewer messages to read in the diagram.
+  if (spec.backend == BackendKind::kSim)
+    copy().rate = spec.rate == 0 ? 1000 : std::max<int64_t>(1, spec.rate / 3);
   if (!faults.empty()) copy().sequences = SequenceNames{};
   const SequenceNames sequences = spec.sequences.value_or(SequenceNames{});
   for (const std::string& name : sequences) copy().sequences = SequenceNames{name};

@@ -20,24 +20,24 @@ class Shrinker {
         executor_(executor),
         console_(console),
         seeds_(Rng(options.original.spec.seed.value_or(0)).stream("shrink")),
-        deadline_(options.time_limit / 5 * 3) {}
+        deadline_(exact_ ? options.time_limit : options.time_limit / 5 * 3) {}
 
   Result<ShrinkResult> run() {
     accept(options_.original);
+    if (options_.changes_backend) tries_.clear();
     while (!stopped() && executor_.now() < deadline_) {
       const std::vector<TestSpec> batch = next_batch();
       if (batch.empty()) break;
       try_batch(batch);
     }
-    deadline_ = options_.time_limit;
-    confirm();
+    deadline_ = exact_ ? kNever : options_.time_limit;
+    exact_ ? trace_best() : confirm();
     if (error_) return *error_;
     return result_;
   }
 
  private:
   static constexpr int64_t kFewFaults = 3;
-  static constexpr int kTriesMax = 2;  // per candidate, each with another seed
   static constexpr int kConfirmationRuns = 12;
 
   static std::string identity(TestSpec spec) {
@@ -45,10 +45,11 @@ class Shrinker {
     return spec_to_value(spec).to_json();
   }
 
+  int tries_max() const { return exact_ ? 40 : 2; }  // per candidate, each with another seed
   bool stopped() const { return error_ || executor_.interrupted(); }
 
   void accept(const Reproduction& candidate) {
-    tries_[identity(candidate.spec)] = kTriesMax;
+    tries_[identity(candidate.spec)] = tries_max();
     accepted_.push_back(candidate);
     console_.note("shrinking from " + reproduction_size(candidate));
   }
@@ -59,6 +60,7 @@ class Shrinker {
     if (accepted_.size() == 1 || best.faults > kFewFaults)
       specs = guess_specs(best.spec, options_.suspects);
     for (TestSpec& spec : reduced_specs(best.spec)) specs.push_back(std::move(spec));
+    specs.push_back(best.spec);
     std::vector<TestSpec> possible;
     std::set<std::string> seen;
     for (TestSpec& spec : specs) {
@@ -74,9 +76,9 @@ class Shrinker {
   std::vector<TestSpec> next_batch() {
     const std::vector<TestSpec> specs = candidates();
     std::vector<TestSpec> batch;
-    for (int tries = 0; tries < kTriesMax; ++tries) {
+    for (int tries = 0; tries < tries_max(); ++tries) {
       for (TestSpec spec : specs) {
-        if (std::ssize(batch) == options_.jobs) return batch;
+        if (std::ssize(batch) == options_.jobs * (exact_ ? 4 : 1)) return batch;
         int& tried = tries_[identity(spec)];
         if (tried != tries) continue;
         if (tried++ > 0) spec.seed = seeds_.below(1'000'000'000);
@@ -87,18 +89,28 @@ class Shrinker {
   }
 
   void try_batch(const std::vector<TestSpec>& batch) {
-    const int64_t faults_max = std::max(accepted_.back().faults, kFewFaults);
+    const int64_t faults_max = accepted_.size() == 1 && options_.changes_backend ? INT64_MAX
+                               : std::max(accepted_.back().faults, exact_ ? 0 : kFewFaults);
     const int runs = std::clamp(options_.jobs, 4, 6);
     std::vector<Reproduction> screened = measure(batch, 1, "screen");
     std::ranges::stable_sort(screened, {}, &Reproduction::faults);
     for (const Reproduction& candidate : screened) {
       if (candidate.reproduced == 0 || candidate.faults > faults_max) continue;
+      if (exact_) return accept(candidate);
       const Reproduction repeated = measure({candidate.spec}, runs, "repeat").front();
       // Well above one half, because the luckiest of many candidates gets through.
       if (4 * repeated.reproduced >= 3 * runs && repeated.faults <= faults_max)
         return accept(repeated);
       if (repeated.is_confirmed() && !runner_up_) runner_up_ = repeated;
     }
+  }
+
+  // Tracing changes no event, so this run also shows that the result repeats.
+  void trace_best() {
+    TestSpec traced = accepted_.back().spec;
+    traced.set["sim.trace"] = "true";
+    result_.best = measure({traced}, 1, "trace").front();
+    if (result_.best.runs == 0) result_.best = accepted_.back();
   }
 
   void confirm() {
@@ -140,7 +152,7 @@ class Shrinker {
     Console quiet({.verbosity = -1});
     if (const auto end = run_suite(suite, executor_, quiet); !end) error_ = end.error();
     for (const Reproduction& one : measured)
-      if (one.runs > 0)
+      if (one.runs > 0 && !exact_)
         console_.note(
             fmt::format("  {} of {}: {}", one.reproduced, one.runs, reproduction_size(one)));
     return measured;
@@ -168,6 +180,7 @@ class Shrinker {
   const ShrinkOptions& options_;
   Executor& executor_;
   Console& console_;
+  const bool exact_ = options_.original.is_exact();
   Rng seeds_;
   Nanos deadline_;
   std::vector<Reproduction> accepted_;     // the original, then ever smaller specs
@@ -189,11 +202,12 @@ std::string reproduction_size(const Reproduction& reproduction) {
   const TestSpec& spec = reproduction.spec;
   std::string faults(spec_to_value(spec).text_or("nemesis", "none"));
   if (spec.sequences && spec.sequences->size() == 1) faults += " in " + spec.sequences->front();
-  return fmt::format("{}, {} ({}), {}, {}, {}{}", spec.workload,
+  return fmt::format("{}, {} ({}), {}, {}, {}{}{}", spec.workload,
                      report::counted(reproduction.faults, "fault", "faults"), faults,
                      report::counted(spec.nodes.value_or(0), "node", "nodes"),
                      report::counted(spec.concurrency.value_or(0), "client", "clients"),
                      spec.keys > 0 ? report::counted(spec.keys, "key, ", "keys, ") : "",
+                     reproduction.is_exact() && spec.rate > 0 ? fmt::format("{} ops/s, ", spec.rate) : "",
                      format_duration(spec.time_limit));
 }
 

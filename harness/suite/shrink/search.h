@@ -1,5 +1,6 @@
-// The search of `assay shrink`. Runs are not deterministic, so a candidate passes three stages:
-// one run screens it, several more accept it, and fresh runs measure the reproduction rate.
+// The search of `assay shrink`. Real runs are not deterministic, so a candidate passes three stages:
+// one run screens it, several more accept it, and fresh runs measure the reproduction rate. In the
+// simulator one run decides, which leaves time for many seeds.
 #pragma once
 
 #include <string>
@@ -19,11 +20,13 @@ struct Reproduction {
   int reproduced = 0;
   std::string example;  // the folder of a run that reproduced the failure
 
-  bool is_confirmed() const { return runs >= 4 && 2 * reproduced >= runs; }
+  bool is_exact() const { return spec.backend == BackendKind::kSim; }
+  bool is_confirmed() const { return runs >= (is_exact() ? 1 : 4) && 2 * reproduced >= runs; }
 };
 
 struct ShrinkOptions {
   Reproduction original;
+  bool changes_backend = false;  // then the original spec is itself a candidate
   std::string fingerprint;
   std::vector<SuspectEpisode> suspects;
   Nanos time_limit = seconds(120);  // on the executor's clock; runs that have begun may finish

@@ -50,10 +50,12 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
     {R"("level":"fatal")", "fatal"},
 };
 
-class EtcdTarget : public Target, private EtcdMembership {
+class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
  public:
   EtcdTarget(Settings settings, TargetSettings drawn)
-      : settings_(std::move(settings)), drawn_(std::move(drawn)) {}
+      : settings_(std::move(settings)), drawn_(std::move(drawn)) {
+    abilities_ = {.daemons = this, .membership = this, .installation = this};
+  }
 
   std::string_view name() const override { return "etcd"; }
   std::string protocol() const override { return kEtcdProtocol; }
@@ -71,7 +73,6 @@ class EtcdTarget : public Target, private EtcdMembership {
             .value_bytes_max = kValueBytesMax};
   }
   std::vector<Symbol> ops() const override { return kv_client_ops(settings_.tokens); }
-  bool has_daemons() const override { return true; }
   TargetSettings drawn() const override { return drawn_; }
   std::vector<std::string> version_command() const override { return {settings_.program, "--version"}; }
   std::vector<std::string> binaries(const Layout&) const override {
@@ -117,7 +118,6 @@ class EtcdTarget : public Target, private EtcdMembership {
     return spec;
   }
 
-  Membership* membership() override { return this; }
   Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const override {
     auto spec = daemon(layout, node);
     if (spec)

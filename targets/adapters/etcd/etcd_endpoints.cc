@@ -14,7 +14,7 @@ namespace {
 
 enum class Compaction : uint8_t { kForbidden, kAllowed };
 
-class EtcdEndpointsTarget : public Target {
+class EtcdEndpointsTarget : public Target, ExistingCluster {
  public:
   EtcdEndpointsTarget(std::vector<EtcdEndpoint> nodes, bool serializable_reads, std::string token_kind,
                       Compaction compaction)
@@ -24,7 +24,9 @@ class EtcdEndpointsTarget : public Target {
         options_{.serializable_reads = serializable_reads,
                  .key_prefix = exec::fresh_prefix(),
                  .tokens = *find_sound_kv_tokens(token_kind_)},
-        members_({.applied = false, .strangers = nodes_.size()}) {}
+        members_({.applied = false, .strangers = nodes_.size()}) {
+    abilities_.existing_cluster = this;
+  }
 
   std::string_view name() const override { return "etcd-endpoints"; }
   std::string protocol() const override { return kEtcdProtocol; }
@@ -43,16 +45,12 @@ class EtcdEndpointsTarget : public Target {
     if (compaction_ == Compaction::kForbidden) std::erase(served, f::compact);
     return served;
   }
-  bool has_daemons() const override { return false; }
   std::vector<NodeInfo> running_nodes() const override {
     std::vector<NodeInfo> nodes;
     for (const EtcdEndpoint& member : nodes_) nodes.push_back(member.node);
     return nodes;
   }
-  void check_access(Loop& loop, Callback<void> done) override { check_access_from(0, loop, done); }
-  Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override {
-    return environment_error("the target etcd-endpoints starts no nodes");
-  }
+  void check_access(Loop& loop, const Callback<void>& done) override { check_access_from(0, loop, done); }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   void open_client(Loop& loop, const NodeInfo& node,
                    Callback<std::unique_ptr<Client>> done) override {

@@ -17,8 +17,8 @@ Result<std::unique_ptr<Target>> made_with(const std::string& endpoints,
 TEST(EtcdEndpoints, ItsNodesAreTheAddresses) {
   const auto target = made_with("10.0.0.1:2379,[fd00::2]:12379");
   ASSERT_TRUE(target.ok()) << target.error().message;
-  EXPECT_FALSE((*target)->has_daemons());
-  const auto nodes = (*target)->running_nodes();
+  EXPECT_FALSE((*target)->daemons());
+  const auto nodes = (*target)->existing_cluster()->running_nodes();
   ASSERT_EQ(nodes.size(), 2u);
   EXPECT_EQ(nodes[0].name, "n1");
   EXPECT_EQ(nodes[0].address, "10.0.0.1");
@@ -55,8 +55,8 @@ TEST(EtcdEndpoints, AddressesThatMakeNoSenseAreTheUsersFault) {
 TEST(EtcdEndpoints, AcceptsUrlsAndHostNames) {
   const auto target = made_with("http://localhost:2379/,https://[::1]:2379");
   ASSERT_TRUE(target.ok()) << target.error().message;
-  EXPECT_EQ((*target)->running_nodes().at(0).address, "127.0.0.1");
-  EXPECT_EQ((*target)->running_nodes().at(1).address, "::1");
+  EXPECT_EQ((*target)->existing_cluster()->running_nodes().at(0).address, "127.0.0.1");
+  EXPECT_EQ((*target)->existing_cluster()->running_nodes().at(1).address, "::1");
 }
 
 TEST(EtcdEndpoints, RefusesBadCredentialsWithoutQuotingASecret) {

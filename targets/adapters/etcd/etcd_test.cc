@@ -62,7 +62,7 @@ class EtcdTarget : public testing::Test {
     changes.emplace_back("program", program_);
     const auto target = made_with(changes);
     EXPECT_TRUE(target.ok()) << target.error().message;
-    const auto spec = (*target)->daemon(layout, layout.nodes[node]);
+    const auto spec = (*target)->daemons()->daemon(layout, layout.nodes[node]);
     EXPECT_TRUE(spec.ok()) << spec.error().message;
     return spec->argv;
   }
@@ -206,7 +206,7 @@ TEST_F(EtcdTarget, AProgramThatIsMissingIsTheEnvironments) {
   const auto target = made_with({{"program", folder_ + "/none"}});
   ASSERT_TRUE(target.ok());
   const Layout layout = layout_of(1);
-  const auto spec = (*target)->daemon(layout, layout.nodes[0]);
+  const auto spec = (*target)->daemons()->daemon(layout, layout.nodes[0]);
   ASSERT_FALSE(spec.ok());
   EXPECT_EQ(spec.error().fault, Fault::kEnvironment);
   EXPECT_THAT(spec.error().message, HasSubstr("cannot run " + folder_ + "/none"));
@@ -214,9 +214,9 @@ TEST_F(EtcdTarget, AProgramThatIsMissingIsTheEnvironments) {
 
   const std::string path = ::getenv("PATH");
   ::setenv("PATH", (folder_ + "/nowhere").c_str(), 1);
-  const auto missing = (*made_with({}))->daemon(layout, layout.nodes[0]);
+  const auto missing = (*made_with({}))->daemons()->daemon(layout, layout.nodes[0]);
   ::setenv("PATH", folder_.c_str(), 1);
-  const auto found = (*made_with({}))->daemon(layout, layout.nodes[0]);
+  const auto found = (*made_with({}))->daemons()->daemon(layout, layout.nodes[0]);
   ::setenv("PATH", path.c_str(), 1);
   ASSERT_FALSE(missing.ok());
   EXPECT_THAT(missing.error().message, HasSubstr("package etcd-server"));

@@ -78,6 +78,7 @@ void add_files_named_in(const std::string& text, std::set<std::string>& files) {
 
 Deployment::Deployment(std::shared_ptr<const Description> description, TargetSettings settings)
     : d_(std::move(description)), settings_(std::move(settings)) {
+  abilities_ = {.daemons = this, .node_commands = this, .installation = this};
   for (RequiredFile file : d_->required) {
     file.path = filled_here(file.path);
     required_.push_back(std::move(file));
@@ -88,7 +89,7 @@ std::string Deployment::no_routes() const {
   return d_->ports.empty() ? "" : "traffic to its named ports would bypass the proxies";
 }
 
-int Deployment::ports() const { return Target::ports() + static_cast<int>(d_->ports.size()); }
+int Deployment::ports() const { return Daemons::ports() + static_cast<int>(d_->ports.size()); }
 
 Result<void> Deployment::check_settings() const {
   for (const auto& [option, value] : settings_) {
@@ -112,7 +113,7 @@ Result<void> Deployment::check_required(Where where) const {
 
 Result<void> Deployment::place(NodePlacement placement) {
   placement_ = placement;
-  if (!has_daemons()) return {};
+  if (daemons() == nullptr) return {};
   if (auto found = check_required(Where::kUpload); !found) return found;
   if (placement == NodePlacement::kThisMachine) return check_required(Where::kNode);
   std::set<std::string> names{"assay-agent"};
@@ -229,8 +230,8 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
     of_nodes.insert(server);
   // This machine's packages say nothing about those of other hosts.
   for (const std::string& file : of_nodes) {
-    if (has_daemons() && (placement_ == NodePlacement::kThisMachine || file == server ||
-                          file.starts_with(d_->folder + "/")))
+    if (daemons() != nullptr && (placement_ == NodePlacement::kThisMachine || file == server ||
+                                 file.starts_with(d_->folder + "/")))
       files.insert(file);
   }
   for (const Command* outputs : {&d_->logs, &d_->scratch})

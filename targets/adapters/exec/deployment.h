@@ -11,7 +11,7 @@
 namespace assay::exec {
 
 // Implements the half of Target that needs no Loop.
-class Deployment : public Target {
+class Deployment : public Target, public Daemons, public NodeCommands, public Installation {
  public:
   Deployment(std::shared_ptr<const Description> description, TargetSettings settings);
 

@@ -38,9 +38,10 @@ TEST_F(DeploymentTest, ATemplateIsFilledWithNamedPorts) {
   auto made =
       make(R"("start": ["s"], "ports": ["a", "b"], "files": {"conf": {"template": "conf.in"}})");
   ASSERT_TRUE(made) << made.error().message;
-  EXPECT_EQ((*made)->ports(), 4);
-  EXPECT_NE((*made)->no_routes(), "");
-  EXPECT_EQ((*made)->preparations(layout_, layout_.nodes[1]).at(0).input, "22 13,23\n");
+  EXPECT_EQ((*made)->daemons()->ports(), 4);
+  EXPECT_NE((*made)->daemons()->no_routes(), "");
+  EXPECT_EQ((*made)->node_commands().preparations(layout_, layout_.nodes[1]).at(0).input,
+            "22 13,23\n");
 }
 
 TEST_F(DeploymentTest, AnUploadIsUsedFromTheHostsCache) {
@@ -48,21 +49,22 @@ TEST_F(DeploymentTest, AnUploadIsUsedFromTheHostsCache) {
   auto made = make(
       R"("start": ["{path:s}"], "requires": {"s": {"path": "{bin}/server", "where": "upload"}})");
   ASSERT_TRUE(made) << made.error().message;
-  EXPECT_THAT((*made)->uploads(), testing::ElementsAre(server));
+  EXPECT_THAT((*made)->installation().uploads(), testing::ElementsAre(server));
   layout_.nodes[1].bin_dir = "/cache";
-  EXPECT_EQ((*made)->daemon(layout_, layout_.nodes[0])->argv[0], server);
-  EXPECT_EQ((*made)->daemon(layout_, layout_.nodes[1])->argv[0], "/cache/server");
+  EXPECT_EQ((*made)->daemons()->daemon(layout_, layout_.nodes[0])->argv[0], server);
+  EXPECT_EQ((*made)->daemons()->daemon(layout_, layout_.nodes[1])->argv[0], "/cache/server");
 }
 
 TEST_F(DeploymentTest, AMissingProgramComesWithItsHintWhereTheNodeRuns) {
   auto made =
       make(R"("start": ["s"], "requires": {"s": {"path": "no-such-store", "hint": "build it"}})");
   ASSERT_TRUE(made) << made.error().message;
-  const auto here = (*made)->place(NodePlacement::kThisMachine);
+  const auto here = (*made)->installation().place(NodePlacement::kThisMachine);
   ASSERT_FALSE(here);
   EXPECT_EQ(here.error().message, "s: no-such-store not found in PATH: build it");
-  ASSERT_TRUE((*made)->place(NodePlacement::kHosts));
-  const auto there = agent::run_tool((*made)->preparations(layout_, layout_.nodes[0]).at(0).argv);
+  ASSERT_TRUE((*made)->installation().place(NodePlacement::kHosts));
+  const auto there =
+      agent::run_tool((*made)->node_commands().preparations(layout_, layout_.nodes[0]).at(0).argv);
   ASSERT_FALSE(there);
   EXPECT_THAT(there.error().message, testing::EndsWith("not found in PATH: build it"));
 }
@@ -91,17 +93,20 @@ TEST_F(DeploymentTest, AnOptionTakesOnlyItsValues) {
 
 TEST_F(DeploymentTest, StrayFilesAreSoughtOnlyIfScratchIsDeclared) {
   const Layout one{.nodes = {{.name = "n1", .folder = "/n1"}}};
-  EXPECT_TRUE((*make(R"("start": ["true"])"))->scratch_files(one, one.nodes[0]).empty());
-  EXPECT_FALSE(
-      (*make(R"("start": ["true"], "scratch": [])"))->scratch_files(one, one.nodes[0]).empty());
+  EXPECT_TRUE(
+      (*make(R"("start": ["true"])"))->installation().scratch_files(one, one.nodes[0]).empty());
+  EXPECT_FALSE((*make(R"("start": ["true"], "scratch": [])"))
+                   ->installation()
+                   .scratch_files(one, one.nodes[0])
+                   .empty());
 }
 
 TEST_F(DeploymentTest, EndpointsMakeItASharedRunningCluster) {
   auto made = make(R"("endpoints": "127.0.0.1:1,[::1]:2")");
   ASSERT_TRUE(made) << made.error().message;
-  EXPECT_FALSE((*made)->has_daemons());
+  EXPECT_FALSE((*made)->daemons());
   EXPECT_TRUE((*made)->claims().shared);
-  EXPECT_EQ((*made)->running_nodes().at(1).address, "::1");
+  EXPECT_EQ((*made)->existing_cluster()->running_nodes().at(1).address, "::1");
   EXPECT_FALSE(make(R"("endpoints": "")"));
   EXPECT_FALSE(make(R"("endpoints": "127.0.0.1")"));
 }

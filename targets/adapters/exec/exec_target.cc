@@ -46,12 +46,14 @@ struct Question {
   }
 };
 
-class ExecTarget : public Deployment {
+class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
  public:
   ExecTarget(std::shared_ptr<const Description> description, TargetInfo::Settings settings)
       : Deployment(std::move(description), std::move(settings)),
         errors_(std::shared_ptr<const ErrorTable>(d_, &d_->errors)) {
     if (d_->membership) membership_ = std::make_unique<DescribedMembership>(*this, *d_->membership);
+    abilities_.membership = membership_.get();
+    abilities_.custom_faults = this;
   }
 
   // Uses the cluster at its endpoints, if it has any, instead of starting one.
@@ -66,6 +68,8 @@ class ExecTarget : public Deployment {
         return input_error(d_->name + ".endpoints: expected HOST:PORT, found " + Value(member.text).to_json());
       running_.push_back(member.node);
     }
+    abilities_.daemons = nullptr;
+    abilities_.existing_cluster = this;
     key_prefix_ = fresh_prefix();
     auto attached = std::make_shared<Description>(*d_);
     attached->claims.election_timeout_min = {};  // the leader may not be among the endpoints
@@ -81,11 +85,10 @@ class ExecTarget : public Deployment {
   bool has_client_programs() const override { return true; }
   Claims claims() const override {
     Claims claims = claims_with_settings(d_->claims, d_->options_json, settings_);
-    claims.compacts |= !has_daemons();  // whatever an option says
+    claims.compacts |= daemons() == nullptr;  // whatever an option says
     return claims;
   }
   std::vector<Symbol> ops() const override { return d_->ops; }
-  bool has_daemons() const override { return running_.empty(); }
   std::vector<NodeInfo> running_nodes() const override { return running_; }
   int nodes_max() const override { return d_->nodes_max; }
   Result<void> fits(int nodes) const override {
@@ -102,7 +105,6 @@ class ExecTarget : public Deployment {
     if (made.empty()) return std::nullopt;
     return std::move(made[0]);
   }
-  Membership* membership() override { return membership_.get(); }
   std::vector<OwnFault> faults() const override {
     std::vector<OwnFault> faults;
     for (const DescribedFault& fault : d_->faults)
@@ -206,7 +208,7 @@ class ExecTarget : public Deployment {
 
   void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) override {
     // A running cluster holds other data, and a lone node has nothing to be compared with.
-    if (d_->hashes && count > 0 && has_daemons() && nodes_.size() > 1)
+    if (d_->hashes && count > 0 && daemons() != nullptr && nodes_.size() > 1)
       return fetch_node_hash(loop, pool(loop, node), op_timeout_ + kStatusPatience, std::move(done));
     loop.post([done = std::move(done)] { done(Value()); });
   }
@@ -328,7 +330,7 @@ class ExecTarget : public Deployment {
       return environment_error("status: expected an object, found " + status.to_json());
     const Value& leader = status["leader"];
     // A cluster that runs already has its own node names, and other writers.
-    if (leader.is_null() || !has_daemons()) return Value::object({{Symbol("role"), status["role"]}});
+    if (leader.is_null() || daemons() == nullptr) return Value::object({{Symbol("role"), status["role"]}});
     bool known = leader == Value("");
     for (const NodeInfo& node : layout_.nodes) known |= leader == Value(node.name);
     if (known) return status;

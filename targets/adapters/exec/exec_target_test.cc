@@ -66,17 +66,17 @@ class ExecTargetTest : public testing::Test {
 TEST_F(ExecTargetTest, TheDaemonIsStartedAsDescribed) {
   const auto made = target("answer", R"(, "env": {"A": "{node}"}, "wipe": ["rm", "-rf", "x"],
       "install": ["touch", "x"], "stop": ["true"], "logs": ["{folder}/audit"])");
-  const auto spec = made->daemon(layout(), node_);
+  const auto spec = made->daemons()->daemon(layout(), node_);
   ASSERT_TRUE(spec.ok());
   EXPECT_THAT(spec->argv, ElementsAre("/home/me/mystored", "n1", "4"));
   EXPECT_EQ(spec->env.at("A"), "n1");
   EXPECT_EQ(spec->cwd, node_.folder);
-  const auto preparations = made->preparations(layout(), node_);
+  const auto preparations = made->node_commands().preparations(layout(), node_);
   ASSERT_EQ(preparations.size(), 2u);
   EXPECT_EQ(preparations[0].argv[0], "rm");
   EXPECT_EQ(preparations[1].argv[0], "touch");
-  EXPECT_EQ(made->farewells(layout(), node_).size(), 1u);
-  EXPECT_THAT(made->logs(layout(), node_), ElementsAre(node_.folder + "/audit"));
+  EXPECT_EQ(made->node_commands().farewells(layout(), node_).size(), 1u);
+  EXPECT_THAT(made->daemons()->logs(layout(), node_), ElementsAre(node_.folder + "/audit"));
   const auto binaries = made->binaries(layout());
   EXPECT_THAT(binaries, Contains("/home/me/mystored"));
   EXPECT_THAT(binaries, Contains("/home/me/mystore.json"));
@@ -87,16 +87,16 @@ TEST_F(ExecTargetTest, FaultsOfItsOwnAreCommandsInTheNodesFolder) {
   const auto made = target("answer", R"(, "faults": {
       "full": {"begin": ["fill", "{node}"], "end": ["drain"], "verify": ["is-full"], "within": "3s"},
       "compact": {"summary": "s", "begin": ["a"], "verify": ["b"]}})");
-  const auto faults = made->faults();
+  const auto faults = made->custom_faults().faults();
   ASSERT_EQ(faults.size(), 2u);
   for (const OwnFault& fault : faults) EXPECT_EQ(fault.lasts, fault.kind == "full");
-  const FaultCommands full = made->fault_commands("full", layout(), node_);
+  const FaultCommands full = made->custom_faults().fault_commands("full", layout(), node_);
   EXPECT_THAT(full.begin.argv, ElementsAre("fill", "n1"));
   EXPECT_EQ(full.begin.cwd, node_.folder);
   EXPECT_EQ(full.verify.deadline, seconds(3));
   ASSERT_TRUE(full.end.has_value());
   EXPECT_THAT(full.end->argv, ElementsAre("drain"));
-  EXPECT_FALSE(made->fault_commands("compact", layout(), node_).end.has_value());
+  EXPECT_FALSE(made->custom_faults().fault_commands("compact", layout(), node_).end.has_value());
 }
 
 TEST_F(ExecTargetTest, WithoutAStatusItIsUpWhereItsPortAccepts) {

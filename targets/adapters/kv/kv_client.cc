@@ -1,14 +1,11 @@
 #include "targets/adapters/kv/kv_client.h"
 
 #include <algorithm>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 #include <charconv>
 #include <optional>
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
-#include "targets/asio/asio_loop.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/json_node.h"
@@ -467,18 +464,16 @@ Op error_completion(const Op& op, int status, std::string_view body) {
 
 class KvClient : public Client {
  public:
-  KvClient(Loop& loop, boost::asio::io_context& context, const NodeInfo& node,
-           KvClientOptions options)
-      : loop_(loop), context_(context), node_(node), options_(std::move(options)) {
+  KvClient(Loop& loop, const NodeInfo& node, KvClientOptions options)
+      : loop_(loop), node_(node), options_(std::move(options)) {
     connect();
   }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (auto refusal = kv_refusal_of(op, options_)) {
-      boost::asio::post(context_,
-                        [done = std::move(done), refusal = std::move(*refusal)]() mutable {
-                          done(std::move(refusal));
-                        });
+      loop_.post([done = std::move(done), refusal = std::move(*refusal)]() mutable {
+        done(std::move(refusal));
+      });
       return;
     }
     if (op.f == f::compact && options_.compacted) *options_.compacted = true;
@@ -529,7 +524,6 @@ class KvClient : public Client {
   }
 
   Loop& loop_;
-  boost::asio::io_context& context_;
   const NodeInfo node_;
   const KvClientOptions options_;
   std::optional<KvConnection> http_;
@@ -634,9 +628,8 @@ Op kv_completion_of(const Op& op, HttpReply reply, const KvClientOptions& option
 }
 
 std::unique_ptr<Client> make_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options) {
-  boost::asio::io_context* context = context_of(loop);
-  if (context == nullptr) return nullptr;
-  return std::make_unique<KvClient>(loop, *context, node, std::move(options));
+  if (!has_network(loop)) return nullptr;
+  return std::make_unique<KvClient>(loop, node, std::move(options));
 }
 
 void open_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options,
@@ -650,7 +643,7 @@ void open_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options,
 
 void ask_kv(Loop& loop, const NodeInfo& node, std::string_view method, std::string_view target,
             std::string_view body, Callback<std::string> done, std::shared_ptr<KvAccess> access) {
-  if (context_of(loop) == nullptr) return loop.post([done = std::move(done)] { done(no_sockets()); });
+  if (!has_network(loop)) return loop.post([done = std::move(done)] { done(no_sockets()); });
   request_kv_once(loop, node, std::move(access), method, target, body, kQuestionDeadline,
                   [done = std::move(done)](HttpReply reply) { done(body_of(std::move(reply))); });
 }

@@ -62,7 +62,7 @@ bool kv_client_watches(KvTokens tokens);
 // Each f that a KvClient serves with such tokens.
 std::vector<Symbol> kv_client_ops(KvTokens tokens);
 
-// Null when the loop has no sockets (targets/asio/asio_loop.h). The loop must outlive the client.
+// Null when the loop has no network (kv_connection.h). The loop must outlive the client.
 std::unique_ptr<Client> make_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options);
 // The same as Target::open_client wants it.
 void open_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options,

@@ -83,6 +83,13 @@ void log_in(Loop& loop, const NodeInfo& node, const std::shared_ptr<KvAccess>& a
                   answered);
 }
 
+std::unique_ptr<HttpTransport> transport_to(Loop& loop, const NodeInfo& node,
+                                            const KvAccess* access) {
+  if (auto* dialer = dynamic_cast<HttpDialer*>(&loop)) return dialer->dial(node.address);
+  return std::make_unique<HttpClient>(*context_of(loop), node.address, node.client_port,
+                                      access ? access->tls : nullptr, access ? access->host : "");
+}
+
 }  // namespace
 
 struct KvConnection::Call {
@@ -98,13 +105,16 @@ KvConnection::KvConnection(Loop& loop, const NodeInfo& node, std::shared_ptr<KvA
     : loop_(loop),
       node_(node),
       access_(std::move(access)),
-      http_(*context_of(loop), node.address, node.client_port, access_ ? access_->tls : nullptr,
-            access_ ? access_->host : "") {}
+      http_(transport_to(loop, node, access_.get())) {}
+
+bool has_network(Loop& loop) {
+  return context_of(loop) != nullptr || dynamic_cast<HttpDialer*>(&loop) != nullptr;
+}
 
 void KvConnection::request(std::string_view method, std::string_view target, std::string_view body,
                            OnPiece on_piece, OnHttpReply done) {
   if (!access_ || access_->user.empty())
-    return http_.stream(method, target, body, std::move(on_piece), std::move(done));
+    return http_->stream(method, target, body, std::move(on_piece), std::move(done));
   call_ = std::make_shared<Call>(Call{std::string(method), std::string(target), std::string(body),
                                       std::move(on_piece), std::move(done)});
   send();
@@ -112,7 +122,7 @@ void KvConnection::request(std::string_view method, std::string_view target, std
 
 void KvConnection::abandon() {
   call_.reset();
-  http_.abandon();
+  http_->abandon();
 }
 
 void KvConnection::send() {
@@ -123,10 +133,10 @@ void KvConnection::send() {
     });
   }
   call_->token = access_->token;
-  http_.set_authorization(call_->token);
+  http_->set_authorization(call_->token);
   OnPiece on_piece;
   if (call_->on_piece) on_piece = [this](std::string_view piece) { take_piece(piece); };
-  http_.stream(
+  http_->stream(
       call_->method, call_->target, call_->body, std::move(on_piece), [this](HttpReply reply) {
         const auto error = reply.status == 200 ? std::nullopt : parse_gateway_error(reply.body);
         if (error && call_->may_resend && rejects_token(error->message))
@@ -147,7 +157,7 @@ void KvConnection::take_piece(std::string_view piece) {
   call->held += piece;
   if (piece.find('\n') == std::string_view::npos) return;
   if (watch_rejects_token(call->held)) {
-    http_.abandon();
+    http_->abandon();
     return send_with_new_token();
   }
   call->may_resend = false;

@@ -3,7 +3,7 @@
 // A request whose token is rejected was not executed. It is sent once more with a new token, as
 // etcd's own client does; nothing else is ever sent twice.
 //
-// On the thread of a Loop that has sockets. Callbacks and lifetimes are those of HttpClient.
+// On the thread of a Loop that has a network. Callbacks and lifetimes are those of HttpClient.
 #pragma once
 
 #include <functional>
@@ -53,7 +53,7 @@ class KvConnection {
   Loop& loop_;
   const NodeInfo node_;
   const std::shared_ptr<KvAccess> access_;
-  HttpClient http_;
+  const std::unique_ptr<HttpTransport> http_;
   std::shared_ptr<Call> call_;  // the authenticated request under way
 };
 
@@ -61,6 +61,9 @@ class KvConnection {
 void request_kv_once(Loop& loop, const NodeInfo& node, std::shared_ptr<KvAccess> access,
                      std::string_view method, std::string_view target, std::string_view body,
                      Nanos timeout, OnHttpReply done);
+
+// Sockets, or a simulated network.
+bool has_network(Loop& loop);
 
 struct GatewayError {
   int code = 0;  // gRPC's

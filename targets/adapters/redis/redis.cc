@@ -47,10 +47,12 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
     {"FATAL", "fatal"},
 };
 
-class RedisTarget : public Target {
+class RedisTarget : public Target, Daemons, NodeCommands, Installation {
  public:
   RedisTarget(Settings settings, TargetSettings drawn)
-      : settings_(std::move(settings)), drawn_(std::move(drawn)) {}
+      : settings_(std::move(settings)), drawn_(std::move(drawn)) {
+    abilities_ = {.daemons = this, .node_commands = this, .installation = this};
+  }
 
   std::string_view name() const override { return "redis"; }
   std::string protocol() const override { return "RESP, with Lua scripts for read and cas"; }
@@ -63,7 +65,6 @@ class RedisTarget : public Target {
         .value_bytes_max = 512 << 20};
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
-  bool has_daemons() const override { return true; }
   TargetSettings drawn() const override { return drawn_; }
   Result<void> fits(int nodes) const override {
     if (settings_.wait < nodes) return {};

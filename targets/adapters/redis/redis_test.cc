@@ -59,7 +59,7 @@ TEST_F(RedisTarget, StartsBothProgramsOfItsSettingsInTheNodesFolder) {
       {{"program", folder_ + "/redis-server"}, {"sentinel", folder_ + "/redis-sentinel"}});
   ASSERT_TRUE(target.ok()) << target.error().message;
   const Layout layout = one_node();
-  const auto spec = (*target)->daemon(layout, layout.nodes[0]);
+  const auto spec = (*target)->daemons()->daemon(layout, layout.nodes[0]);
   ASSERT_TRUE(spec.ok()) << spec.error().message;
   EXPECT_EQ(spec->cwd, "/run/n1");
   EXPECT_EQ(spec->log_path, "/run/n1/redis.log");
@@ -68,7 +68,7 @@ TEST_F(RedisTarget, StartsBothProgramsOfItsSettingsInTheNodesFolder) {
   EXPECT_EQ(spec->argv[4], folder_ + "/redis-sentinel");
   EXPECT_THAT((*target)->binaries(layout),
               ElementsAre(folder_ + "/redis-server", folder_ + "/redis-sentinel"));
-  const auto written = (*target)->preparations(layout, layout.nodes[0]);
+  const auto written = (*target)->node_commands().preparations(layout, layout.nodes[0]);
   ASSERT_EQ(written.size(), 2u);
   EXPECT_EQ(written[0].argv.back(), "/run/n1/redis.conf");
   EXPECT_THAT(written[0].input, HasSubstr("appendfsync always"));
@@ -83,10 +83,10 @@ TEST_F(RedisTarget, AProgramThatIsMissingIsTheEnvironments) {
       {"redis-server", "cannot run redis-server: not found in PATH (package redis-server)"},
       {"redis-sentinel", "cannot run redis-sentinel: not found in PATH (package redis-sentinel)"}};
   ::setenv("PATH", folder_.c_str(), 1);
-  EXPECT_TRUE((*made_with({}))->daemon(layout, layout.nodes[0]).ok());
+  EXPECT_TRUE((*made_with({}))->daemons()->daemon(layout, layout.nodes[0]).ok());
   for (const auto& [program, message] : cases) {
     std::filesystem::rename(folder_ + "/" + program, folder_ + "/away");
-    const auto missing = (*made_with({}))->daemon(layout, layout.nodes[0]);
+    const auto missing = (*made_with({}))->daemons()->daemon(layout, layout.nodes[0]);
     std::filesystem::rename(folder_ + "/away", folder_ + "/" + program);
     EXPECT_FALSE(missing.ok());
     if (missing.ok()) continue;
@@ -94,7 +94,7 @@ TEST_F(RedisTarget, AProgramThatIsMissingIsTheEnvironments) {
     EXPECT_EQ(missing.error().message, message);
   }
   ::setenv("PATH", path.c_str(), 1);
-  const auto named = (*made_with({{"program", "/none/redis"}}))->daemon(layout, layout.nodes[0]);
+  const auto named = (*made_with({{"program", "/none/redis"}}))->daemons()->daemon(layout, layout.nodes[0]);
   ASSERT_FALSE(named.ok());
   EXPECT_EQ(named.error().message, "cannot run /none/redis: no such program");
 }
@@ -191,8 +191,8 @@ TEST_F(RedisTarget, LinesOfABrokenServerAreFindings) {
 TEST_F(RedisTarget, MoreReplicasThanThereAreCannotBeWaitedFor) {
   const auto target = made_with({{"wait", "2"}});
   ASSERT_TRUE(target.ok());
-  EXPECT_TRUE((*target)->fits(3).ok());
-  const auto refused = (*target)->fits(2);
+  EXPECT_TRUE((*target)->daemons()->fits(3).ok());
+  const auto refused = (*target)->daemons()->fits(2);
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().fault, Fault::kInput);
   EXPECT_EQ(refused.error().message,

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "targets/backends/process/link_control.h"
+#include "targets/backends/cluster/link_control.h"
 #include "targets/api/node.h"
 
 namespace assay {

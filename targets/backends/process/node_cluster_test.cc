@@ -1,5 +1,5 @@
 // What a cluster makes of what its agents say, with scripted agents and in virtual time.
-#include "targets/backends/process/node_cluster.h"
+#include "targets/backends/cluster/node_cluster.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // Faults of a store's own, against a node whose commands are scripted, in virtual time.
-#include "targets/backends/process/own_fault.h"
+#include "targets/backends/cluster/own_fault.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -9,26 +9,26 @@
 #include <vector>
 
 #include "targets/backends/process/scripted_agent.h"
-#include "targets/backends/process/node_cluster.h"
+#include "targets/backends/cluster/node_cluster.h"
 #include "targets/api/virtual_loop.h"
 
 namespace assay {
 
 // Answers where its daemon runs.
-class ScriptedStore : public Target {
+class ScriptedStore : public Target, Daemons {
  public:
+  ScriptedStore() { abilities_.daemons = this; }
+  void set_membership(Membership* members) { abilities_.membership = members; }
+
   std::vector<std::shared_ptr<ScriptedAgent::Script>> agents;  // by node
-  Membership* members = nullptr;
   std::string program = "d";
 
   std::string_view name() const override { return "scripted"; }
   Claims claims() const override { return {}; }
   std::vector<Symbol> ops() const override { return {}; }
-  bool has_daemons() const override { return true; }
   Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override {
     return DaemonSpec{.name = "d", .argv = {program}};
   }
-  Membership* membership() override { return members; }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   void open_client(Loop&, const NodeInfo&, Callback<std::unique_ptr<Client>>) override {}
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
@@ -42,9 +42,10 @@ class ScriptedStore : public Target {
 
 struct ScriptedCluster {
   explicit ScriptedCluster(int count, Membership* membership = nullptr) {
-    store.members = upgraded.members = membership;
+    store.set_membership(membership);
+    upgraded.set_membership(membership);
     upgraded.program = "d2";
-    std::vector<std::unique_ptr<Node>> nodes;
+    std::vector<std::unique_ptr<DaemonHost>> nodes;
     for (int i = 0; i < count; ++i) {
       const std::string name = "n" + std::to_string(i + 1);
       layout.nodes.push_back(

@@ -24,7 +24,7 @@
 #include <vector>
 
 #include "targets/asio/asio_loop.h"
-#include "targets/backends/process/link_control.h"
+#include "targets/backends/cluster/link_control.h"
 
 namespace assay {
 

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "targets/stores/kv/http/http_transport.h"
 #include "targets/stores/kv/http/tls_session.h"
 
 namespace boost::asio {
@@ -18,41 +19,23 @@ class io_context;
 
 namespace assay {
 
-struct HttpReply {
-  enum class Fate {
-    kAnswered,  // status and body are the server's
-    kNotSent,   // not one byte of the request has left: the server never saw it
-    kLost,      // sent, at least in part, and then something broke: the server may have done it
-  };
-  Fate fate = Fate::kLost;
-  int status = 0;
-  std::string body;
-  std::string error;  // of kNotSent and kLost: "connection refused", "connection closed", …
-  enum class Cause { kNetwork, kTimeout, kTls, kLogin };
-  Cause cause = Cause::kNetwork;  // of the error
-};
-
-class HttpClient {
+class HttpClient : public HttpTransport {
  public:
   // A numeric address. `host` is for the Host header; empty: the address.
   HttpClient(boost::asio::io_context& context, std::string address, int port,
              TlsSessionFactory tls = nullptr, const std::string& host = "");
-  ~HttpClient();
+  ~HttpClient() override;
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
 
   // Calls done once, on the context and never inside this call. May be called from done.
   void request(std::string_view method, std::string_view target, std::string_view body,
                std::function<void(HttpReply)> done);
-  // The same for an answer that goes on: the body of one with status 200 comes in pieces as they
-  // arrive, and is not in the reply. on_piece may call abandon().
   void stream(std::string_view method, std::string_view target, std::string_view body,
               std::function<void(std::string_view piece)> on_piece,
-              std::function<void(HttpReply)> done);
-  // Closes the connection; what is under way ends without a call of done.
-  void abandon();
-  // The Authorization header of later requests; empty: none.
-  void set_authorization(std::string value);
+              std::function<void(HttpReply)> done) override;
+  void abandon() override;
+  void set_authorization(std::string value) override;
 
  private:
   struct Connection;

@@ -102,7 +102,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
 };
 
 // One connection. It lives as long as something on it is under way.
-class HttpSession : public std::enable_shared_from_this<HttpSession> {
+class HttpSession final : public HttpExchange, public std::enable_shared_from_this<HttpSession> {
  public:
   using Server = HttpServer::State;
 
@@ -112,18 +112,18 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     socket_->non_blocking(true, ignored);
     socket_->set_option(tcp::no_delay(true), ignored);
   }
-  ~HttpSession() { leave(); }
+  ~HttpSession() override { leave(); }
 
   void start() { work(); }
 
   // Frees the socket; what is under way ends without effect.
-  void close() {
+  void close() override {
     events_ = {};
     socket_.reset();
     leave();
   }
 
-  void respond(HttpResponse response) {
+  void respond(HttpResponse response) override {
     if (!socket_) return;
     const bool keep = parser_->keep_alive();
     const bool say = !keep || parser_->version < 11;
@@ -133,7 +133,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   // --- An answer that goes on
 
-  void begin_stream(std::string_view content_type, StreamEvents events) {
+  void begin_stream(std::string_view content_type, StreamEvents events) override {
     if (!socket_) return;
     events_ = std::move(events);
     chunked_ = parser_->version >= 11;
@@ -142,7 +142,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     notice_end();
   }
 
-  void write(std::string_view bytes) {
+  void write(std::string_view bytes) override {
     if (!socket_ || bytes.empty()) return;
     if (chunked_) {
       char size[20];
@@ -154,7 +154,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     flush();
   }
 
-  void end_stream() {
+  void end_stream() override {
     if (!socket_) return;
     events_ = {};
     ended_ = true;
@@ -162,7 +162,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     flush();
   }
 
-  size_t unsent() const { return unsent_.size() + (flushing_ ? output_.size() : 0); }
+  size_t unsent() const override { return unsent_.size() + (flushing_ ? output_.size() : 0); }
 
  private:
   void flush() {
@@ -316,7 +316,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   size_t drained_ = 0;
 };
 
-Responder::Responder(std::shared_ptr<HttpSession> session) : session_(std::move(session)) {}
+Responder::Responder(std::shared_ptr<HttpExchange> session) : session_(std::move(session)) {}
 Responder::Responder(Responder&&) noexcept = default;
 Responder& Responder::operator=(Responder&& other) noexcept {
   std::swap(session_, other.session_);
@@ -336,7 +336,7 @@ ResponseStream Responder::stream(std::string_view content_type, StreamEvents eve
   return ResponseStream(std::exchange(session_, nullptr));
 }
 
-ResponseStream::ResponseStream(std::shared_ptr<HttpSession> session)
+ResponseStream::ResponseStream(std::shared_ptr<HttpExchange> session)
     : session_(std::move(session)) {}
 ResponseStream::ResponseStream(ResponseStream&&) noexcept = default;
 ResponseStream& ResponseStream::operator=(ResponseStream&& other) noexcept {

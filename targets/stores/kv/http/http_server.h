@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "checkers/history/error.h"
-#include "targets/stores/kv/http/http_message.h"
+#include "targets/stores/kv/http/http_transport.h"
 
 namespace boost::asio {
 class io_context;
@@ -22,18 +22,12 @@ namespace assay {
 
 class HttpSession;
 
-// What happens to a ResponseStream besides what is written into it; never inside its own calls.
-struct StreamEvents {
-  std::function<void()> on_drained;  // all that was written has left
-  std::function<void()> on_closed;   // the client has gone, or the connection broke
-};
-
 // An answer whose end is not known when it begins: chunked, to a client of HTTP/1.0 until the
 // connection closes. It is the last answer on its connection. Destroyed without end(), it closes
 // the connection. Once on_closed has run, and when the server is gone, it does nothing.
 class ResponseStream {
  public:
-  explicit ResponseStream(std::shared_ptr<HttpSession> session);
+  explicit ResponseStream(std::shared_ptr<HttpExchange> session);
   ResponseStream(ResponseStream&&) noexcept;
   ResponseStream& operator=(ResponseStream&&) noexcept;
   ~ResponseStream();
@@ -44,14 +38,14 @@ class ResponseStream {
   size_t unsent() const;
 
  private:
-  std::shared_ptr<HttpSession> session_;
+  std::shared_ptr<HttpExchange> session_;
 };
 
 // The right to answer one request, once. Dropped unused, it closes the connection: the request's
 // sender then knows nothing, as when the process had died.
 class Responder {
  public:
-  explicit Responder(std::shared_ptr<HttpSession> session);
+  explicit Responder(std::shared_ptr<HttpExchange> session);
   Responder(Responder&&) noexcept;
   Responder& operator=(Responder&&) noexcept;
   ~Responder();
@@ -60,7 +54,7 @@ class Responder {
   ResponseStream stream(std::string_view content_type, StreamEvents events);
 
  private:
-  std::shared_ptr<HttpSession> session_;
+  std::shared_ptr<HttpExchange> session_;
 };
 
 struct HttpServerOptions {

@@ -1,8 +1,5 @@
 #include "targets/stores/kv/http/watch_streams.h"
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <optional>
 
 namespace assay {
@@ -17,8 +14,8 @@ struct OneWatch {
 }  // namespace
 
 struct WatchStreams::State : std::enable_shared_from_this<State> {
-  State(boost::asio::io_context& io, Source s, WatchStreamsOptions o)
-      : context(io), source(std::move(s)), options(o), timer(io) {}
+  State(Defer d, Source s, WatchStreamsOptions o)
+      : defer(std::move(d)), source(std::move(s)), options(o) {}
 
   void open(kv::WatchRequest request, Responder respond) {
     const uint64_t id = next_id++;
@@ -39,7 +36,7 @@ struct WatchStreams::State : std::enable_shared_from_this<State> {
   void notify() {
     if (due || watches.empty()) return;
     due = true;
-    boost::asio::post(context, [weak = weak_from_this()] {
+    defer({}, [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->tell_all();
     });
   }
@@ -67,10 +64,10 @@ struct WatchStreams::State : std::enable_shared_from_this<State> {
   }
 
   void progress_later() {
-    timer.expires_after(std::chrono::milliseconds(options.progress_interval_ms));
-    timer.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
+    const std::chrono::milliseconds interval(options.progress_interval_ms);
+    defer(interval, [weak = weak_from_this(), mine = ++progress_timer] {
       const auto self = weak.lock();
-      if (!self || error || self->watches.empty()) return;
+      if (!self || mine != self->progress_timer || self->watches.empty()) return;
       self->tell_progress();
       self->progress_later();
     });
@@ -87,23 +84,19 @@ struct WatchStreams::State : std::enable_shared_from_this<State> {
     }
   }
 
-  boost::asio::io_context& context;
+  const Defer defer;
   const Source source;
   const WatchStreamsOptions options;
-  boost::asio::steady_timer timer;
+  uint64_t progress_timer = 0;  // a new timer cancels the one before
   std::map<uint64_t, OneWatch> watches;
   uint64_t next_id = 1;
   bool due = false;
 };
 
-WatchStreams::WatchStreams(boost::asio::io_context& context, Source source,
-                           WatchStreamsOptions options)
-    : state_(std::make_shared<State>(context, std::move(source), options)) {}
+WatchStreams::WatchStreams(Defer defer, Source source, WatchStreamsOptions options)
+    : state_(std::make_shared<State>(std::move(defer), std::move(source), options)) {}
 
-WatchStreams::~WatchStreams() {
-  state_->timer.cancel();
-  state_->watches.clear();
-}
+WatchStreams::~WatchStreams() { state_->watches.clear(); }
 
 void WatchStreams::open(kv::WatchRequest request, Responder respond) {
   state_->open(std::move(request), std::move(respond));

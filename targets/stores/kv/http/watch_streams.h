@@ -5,13 +5,14 @@
 // what it has not been told yet is read from the store's event log when there is room again, and
 // where a compaction was faster, its watch ends with that error.
 //
-// Threads: the io_context's one thread. It must be destroyed before the io_context.
+// Threads: the one on which `defer` runs its functions.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <memory>
 
+#include "targets/stores/kv/http/defer.h"
 #include "targets/stores/kv/http/http_front.h"
 #include "targets/stores/kv/http/http_server.h"
 #include "targets/stores/kv/service/watcher.h"
@@ -32,7 +33,7 @@ class WatchStreams {
     std::function<kv::Header()> header;
   };
 
-  WatchStreams(boost::asio::io_context& context, Source source, WatchStreamsOptions options = {});
+  WatchStreams(Defer defer, Source source, WatchStreamsOptions options = {});
   ~WatchStreams();  // closes them all
   WatchStreams(const WatchStreams&) = delete;
   WatchStreams& operator=(const WatchStreams&) = delete;

@@ -32,7 +32,7 @@ class WatchStreamsTest : public testing::Test {
   void serve(WatchStreamsOptions options) {
     server_.reset();
     streams_.emplace(
-        loop_.context(),
+        defer_on(loop_.context()),
         WatchStreams::Source{.store = [this]() -> const kv::Store& { return service_->store(); },
                              .header =
                                  [] {

@@ -147,6 +147,9 @@ void Core::step(Message message) {
   if (message.term > term_ && !step_higher_term(message)) return;
   const bool about_the_future =
       message.type == MessageType::kPreVote || message.type == MessageType::kPreVoteReply;
+  if (planted(Bug::kOldVotesCounted) && message.type == MessageType::kVoteReply && !message.reject) {
+    message.term = term_;
+  }
   if (message.term < term_) {
     step_lower_term(message);
     return;
@@ -244,7 +247,7 @@ bool Core::hears_leader() const {
 void Core::become_follower(Term term, NodeId leader) {
   RAFT_CHECK(term >= term_, describe() + " went back to term " + std::to_string(term.value));
   if (role_ == Role::kLeader) abandon_leadership();
-  if (term > term_) {
+  if (term > term_ || planted(Bug::kVoteForgottenInTerm)) {
     term_ = term;
     vote_ = kNobody;
   }
@@ -372,7 +375,8 @@ void Core::handle_vote_reply(const Message& message) {
   const Role asking = pre_vote ? Role::kPreCandidate : Role::kCandidate;
   const Term asked = pre_vote ? term_ + 1 : term_;
   if (role_ != asking || (!message.reject && message.term != asked)) return;
-  if (contains(granted_, message.from) || contains(refused_, message.from)) return;
+  const bool counted = contains(granted_, message.from) || contains(refused_, message.from);
+  if (counted && !planted(Bug::kDuplicateVotesCounted)) return;
   (message.reject ? refused_ : granted_).push_back(message.from);
   if (granted_.size() >= quorum()) {
     pre_vote ? start_campaign(false) : become_leader();

@@ -197,4 +197,20 @@ std::optional<PeerMessage> decode(std::string_view bytes, NodeId to) {
   return message;
 }
 
+const std::vector<std::string_view>& message_types() {
+  static const std::vector<std::string_view> types = [] {
+    std::vector<std::string_view> names;
+    for (uint8_t tag = 0; tag <= kMessageTypeLast; ++tag) names.push_back(to_string(MessageType{tag}));
+    names.insert(names.end(), {"forward-write", "forward-refused", "forward-read", "forward-read-reply",
+                               "snapshot-chunk", "snapshot-ack"});
+    return names;
+  }();
+  return types;
+}
+
+std::string_view message_type(std::string_view bytes) {
+  const auto tag = static_cast<uint8_t>(bytes.at(0));
+  return message_types().at(tag < kForwardWriteTag ? tag : tag - kForwardWriteTag + kMessageTypeLast + 1);
+}
+
 }  // namespace assay::raft

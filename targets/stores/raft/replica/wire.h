@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "targets/stores/raft/core/message.h"
 #include "targets/stores/raft/replica/command.h"
@@ -73,5 +74,9 @@ using PeerMessage = std::variant<Message, ForwardWrite, ForwardRefused, ForwardR
 std::string encode(const PeerMessage& message);
 // A message of the protocol gets `to` from the caller, who knows who it is.
 std::optional<PeerMessage> decode(std::string_view bytes, NodeId to);
+
+// The names of all kinds of message, and that of an encoded one, without decoding it.
+const std::vector<std::string_view>& message_types();
+std::string_view message_type(std::string_view bytes);
 
 }  // namespace assay::raft

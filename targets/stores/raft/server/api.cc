@@ -30,14 +30,14 @@ kv::Error error_of(Fate fate, Reason reason) {
   RAFT_CHECK(false, "an answer that is " + std::string(to_string(fate)) + " without a reason");
 }
 
-Api::Api(boost::asio::io_context& context, const ServerOptions& options, Replica& replica,
+Api::Api(Defer defer, const ServerOptions& options, Replica& replica,
          std::function<uint64_t()> disk_bytes)
     : options_(options),
       cluster_id_(options.cluster_id()),
       replica_(replica),
       disk_bytes_(std::move(disk_bytes)),
       // Any member serves watches from what it has applied.
-      watches_(context,
+      watches_(std::move(defer),
                {.store = [this]() -> const kv::Store& { return replica_.service().store(); },
                 .header = [this] { return header(); }},
                {.progress_interval_ms = options.watch_progress_ms,

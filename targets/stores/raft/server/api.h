@@ -13,9 +13,8 @@ namespace assay::raft {
 
 class Api {
  public:
-  // The replica must outlive it and every call that it was given; it must be destroyed before the
-  // io_context.
-  Api(boost::asio::io_context& context, const ServerOptions& options, Replica& replica,
+  // The replica must outlive it and every call that it was given.
+  Api(Defer defer, const ServerOptions& options, Replica& replica,
       std::function<uint64_t()> disk_bytes);
 
   void handle(const HttpRequest& request, Responder respond);

@@ -12,11 +12,11 @@
 #include <cstdio>
 #include <optional>
 
-#include "targets/stores/raft/server/api.h"
 #include "targets/stores/raft/server/data_folder.h"
 #include "targets/stores/raft/server/file_disk.h"
 #include "targets/stores/raft/server/log_line.h"
 #include "targets/stores/raft/server/peer_net.h"
+#include "targets/stores/raft/server/raft_daemon.h"
 #include "targets/api/skewed_clock.h"
 
 namespace assay::raft {
@@ -25,9 +25,6 @@ namespace {
 namespace asio = boost::asio;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
-
-// So many ticks make a heartbeat.
-constexpr int kTicksPerHeartbeat = 5;
 
 uint64_t random_number() {
   uint64_t number = 0;
@@ -41,36 +38,6 @@ void allow_many_connections() {
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
   limit.rlim_cur = limit.rlim_max;
   ::setrlimit(RLIMIT_NOFILE, &limit);
-}
-
-milliseconds tick_of(const ServerOptions& options) {
-  return milliseconds(std::max(1, options.heartbeat_ms / kTicksPerHeartbeat));
-}
-
-ReplicaOptions replica_options(const ServerOptions& options) {
-  const int tick = static_cast<int>(tick_of(options).count());
-  ReplicaOptions replica;
-  replica.raft.id = options.id();
-  for (const MemberAddress& member : options.cluster) replica.raft.voters.push_back(member.id);
-  replica.raft.heartbeat_ticks = std::max(1, options.heartbeat_ms / tick);
-  replica.raft.election_ticks_min = options.election_ms_min / tick;
-  replica.raft.election_ticks_max = options.election_ms_max / tick;
-  const uint64_t seed = options.seed != 0 ? options.seed : random_number();
-  replica.raft.seed = election_seed(seed, options.id());
-  replica.incarnation = random_number();
-  replica.segment_bytes = options.segment_bytes;
-  replica.snapshot_entries = options.snapshot_entries;
-  replica.snapshot_keep_entries = options.snapshot_keep;
-  replica.stream.chunk_bytes = options.snapshot_chunk_bytes;
-  replica.raft.append_entries_max = options.append_entries;
-  replica.raft.append_bytes_max = options.append_bytes;
-  replica.pending_requests_max = options.pending_requests_max;
-  replica.canary = options.canary;
-  replica.wall_ms = [offset = options.clock_offset_ms] {
-    const auto now = SkewedClock::instance().wall_now().time_since_epoch();
-    return std::chrono::duration_cast<milliseconds>(now).count() + offset;
-  };
-  return replica;
 }
 
 class SteadyClock : public Clock {
@@ -126,13 +93,12 @@ class Server {
   explicit Server(const ServerOptions& options) : options_(options) {}
   ~Server() {
     http_.reset();
-    replica_.reset();  // with the responders of those that still wait
+    daemon_.reset();  // with the responders of those that still wait
   }
 
   ServerExit run() {
-    warn_of_canaries();
     if (auto problem = start()) {
-      log_line(problem->second);
+      if (!problem->second.empty()) log_line(problem->second);
       return problem->first;
     }
     serve();
@@ -142,30 +108,6 @@ class Server {
  private:
   using Problem = std::optional<std::pair<ServerExit, std::string>>;
 
-  void warn_of_canaries() const {
-    const std::pair<bool, const char*> canaries[] = {
-        {options_.canary.wrong_local_reads_from_any_node, "serves reads from its local state"},
-        {options_.canary.wrong_acknowledge_before_commit,
-         "acknowledges writes before a majority has them"},
-        {options_.canary.wrong_acknowledge_from_process_buffer,
-         "acknowledges writes before they are on disk"},
-        {options_.canary.wrong_acknowledge_without_sync,
-         "acknowledges writes before they are synced"},
-        {options_.canary.wrong_forget_term_and_vote, "forgets its term and vote when it exits"},
-        {options_.canary.wrong_read_without_quorum,
-         "serves reads without confirming its leadership"},
-        {options_.canary.wrong_watch_from_now,
-         "ignores the start revision of every watch"},
-        {options_.canary.service.wrong_ignore_guards, "ignores the conditions of conditional writes"},
-        {options_.canary.service.token != kv::TokenKind::kRevision,
-         "returns version tokens that are not revisions"},
-    };
-    for (const auto& [on, what] : canaries) {
-      if (on) log_line(std::string("UNSAFE: this node is a deliberately broken negative control: "
-                                   "it ") + what);
-    }
-  }
-
   Problem start() {
     std::string error;
     folder_ = DataFolder::open(options_.data, options_.name, options_.cluster_id(), error);
@@ -173,42 +115,19 @@ class Server {
     env_.emplace(context_, options_);
     if (error = env_->net().listen(); !error.empty()) return {{ServerExit::kCannotStart, error}};
     http_.emplace(context_, [this](const HttpRequest& request, Responder respond) {
-      api_->handle(request, std::move(respond));
+      daemon_->handle(request, std::move(respond));
     });
     const auto port = http_->listen(options_.client.address, options_.client.port);
     if (!port) return {{ServerExit::kCannotStart, port.error().message}};
-    ReplicaOptions replica = replica_options(options_);
-    replica.on_applied = [this](const Entry&, const kv::Service&) {
-      if (api_) api_->store_changed();
-    };
-    replica.on_installed = [this](LogIndex index, const kv::Service&) {
-      log_line("installed a snapshot that ends with entry " + std::to_string(index.value) +
-               ", from " + api_->name_of(replica_->core().leader()));
-      api_->store_changed();
-    };
-    replica_ = Replica::open(std::move(replica), *env_, error);
-    if (!replica_) return {{ServerExit::kBadLog, "cannot use the log: " + error}};
-    api_.emplace(context_, options_, *replica_, [this] { return env_->disk().bytes(); });
+    daemon_.emplace(options_, os_services(context_, [this] { return env_->disk().bytes(); }));
+    if (!daemon_->open(replica_options(options_, random_number), *env_))
+      return {{ServerExit::kBadLog, ""}};
     return std::nullopt;
   }
 
   void serve() {
-    const ReplicaStatus status = replica_->status();
-    log_line("started: version " ASSAY_VERSION ", " + std::to_string(status.last_index.value) +
-             " entries, " + std::to_string(status.snapshot.value) +
-             " in a snapshot, term " + std::to_string(status.term.value) + ", clients on " +
-             options_.client.to_string());
-    if (replica_->marks().count(ReplicaMark::kTornTailCut) > 0) {
-      log_line("truncated an incomplete write at the end of the log");
-    }
-    if (replica_->marks().count(ReplicaMark::kSnapshotDamaged) > 0) {
-      log_line("skipped a damaged snapshot; recovered from an older one and the log");
-    }
-    env_->set_pump([this] {
-      replica_->pump();
-      note_changes();
-    });
-    env_->net().start([this](std::string_view message) { replica_->on_message(message); });
+    env_->set_pump([this] { daemon_->pump(); });
+    env_->net().start([this](std::string_view message) { daemon_->on_message(message); });
     next_tick_ = clock_.steady_now();
     tick_later();
     signals_.async_wait([this](const boost::system::error_code& error, int number) {
@@ -221,36 +140,15 @@ class Server {
 
   // One tick after the other; those that a pause of the process has swallowed are not made up for.
   void tick_later() {
-    const auto tick = tick_of(options_);
+    const auto tick = daemon_->tick_interval();
     next_tick_ = std::max(next_tick_ + tick, clock_.steady_now());
     clock_.show();
     timer_.expires_at(clock_.real_time_of(next_tick_));
     timer_.async_wait([this](const boost::system::error_code& error) {
       if (error) return;
-      replica_->on_tick();
-      note_changes();
+      daemon_->on_tick();
       tick_later();
     });
-  }
-
-  void note_changes() {
-    const Core& core = replica_->core();
-    const uint64_t streams = replica_->marks().count(ReplicaMark::kSnapshotStreamed);
-    if (std::exchange(seen_streams_, streams) != streams) {
-      log_line("sending a snapshot to a lagging node");
-    }
-    if (core.leader() == seen_leader_ && (core.term() == seen_term_ || !core.leader())) return;
-    const std::string term = " term " + std::to_string(core.term().value);
-    const bool led = seen_leader_ == core.id();
-    seen_leader_ = core.leader();
-    seen_term_ = core.term();
-    if (seen_leader_ == core.id()) {
-      log_line("leads" + term);
-    } else if (seen_leader_) {
-      log_line("follows " + api_->name_of(seen_leader_) + " in" + term);
-    } else {
-      log_line((led ? "stepped down," : "has no leader,") + term);
-    }
   }
 
   const ServerOptions& options_;
@@ -259,17 +157,21 @@ class Server {
   asio::steady_timer timer_{context_};
   std::unique_ptr<DataFolder> folder_;
   std::optional<AsioEnv> env_;
-  std::unique_ptr<Replica> replica_;
-  std::optional<Api> api_;
+  std::optional<RaftDaemon> daemon_;
   std::optional<HttpServer> http_;
   SkewedClock& clock_ = SkewedClock::instance();
   steady_clock::time_point next_tick_;
-  NodeId seen_leader_;
-  Term seen_term_;
-  uint64_t seen_streams_ = 0;
 };
 
 }  // namespace
+
+DaemonServices os_services(boost::asio::io_context& context, std::function<uint64_t()> disk_bytes) {
+  const auto wall_ms = [] {
+    const auto now = SkewedClock::instance().wall_now().time_since_epoch();
+    return std::chrono::duration_cast<milliseconds>(now).count();
+  };
+  return {log_line, defer_on(context), wall_ms, std::move(disk_bytes)};
+}
 
 ServerExit run_server(const ServerOptions& options) {
   set_log_name(options.name);

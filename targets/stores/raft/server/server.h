@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "targets/stores/raft/server/daemon.h"
 #include "targets/stores/raft/server/options.h"
 
 namespace assay::raft {
@@ -16,6 +17,9 @@ enum class ServerExit {
   kBadLog = 3,
   kDiskFailed = 4,  // by _exit, at once
 };
+
+// Standard error, the context's timers and this machine's clock.
+DaemonServices os_services(boost::asio::io_context& context, std::function<uint64_t()> disk_bytes);
 
 // Serves until SIGTERM or SIGINT; logs what goes wrong. Once per process.
 ServerExit run_server(const ServerOptions& options);

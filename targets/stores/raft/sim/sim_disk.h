@@ -1,6 +1,6 @@
 // A disk that forgets. What was appended lies in the page cache until its file is synced, and a new
 // file's name until the directory is: a killed process loses only what it had not handed over, a
-// power loss also what was not synced. Tests only.
+// power loss also what was not synced.
 #pragma once
 
 #include <algorithm>
@@ -22,6 +22,7 @@ class SimDisk : public Disk {
   struct File {
     std::string bytes;
     size_t synced = 0;          // of the bytes, counted from the front
+    size_t synced_earlier = 0;  // the same before the last sync that wrote something
     bool sync_failed = false;   // then no later sync writes the others: they count as written
     bool name_durable = false;  // the directory was synced since the file got this name
     std::string former_name;    // durable, if not empty: what it is called if this one is lost
@@ -49,6 +50,7 @@ class SimDisk : public Disk {
     const auto before = std::make_shared<File>(file);
     file.bytes = bytes;
     file.synced = bytes.size();
+    file.synced_earlier = 0;
     file.sync_failed = false;
     file.before = before;
     return "";
@@ -62,8 +64,9 @@ class SimDisk : public Disk {
   }
   std::string sync(const std::string& name) override {
     File& file = files_.at(name);
-    if (!file.sync_failed) file.synced = file.bytes.size();
-    return "";
+    if (!file.sync_failed && file.synced < file.bytes.size())
+      file.synced_earlier = std::exchange(file.synced, file.bytes.size());
+    return journaled_ ? sync_directory() : "";
   }
   std::string sync_directory() override {
     if (directory_fails_) return "Input/output error";
@@ -75,6 +78,10 @@ class SimDisk : public Disk {
     removed_.clear();
     return "";
   }
+  // As in ext4 and XFS: any sync also makes earlier changes of names durable.
+  void set_journaled(bool journaled) { journaled_ = journaled; }
+  // For a store that is wrong on purpose (see FileDisk).
+  void skip_syncs(bool skip) { skips_syncs_ = skip; }
   void fail_directory_syncs(bool fail) { directory_fails_ = fail; }
   void submit(std::vector<DiskOp> ops, std::function<void(const std::string&)> done) override {
     const bool idle = queue_.empty();
@@ -82,9 +89,10 @@ class SimDisk : public Disk {
     if (idle) schedule();
   }
 
+  const DiskOp& next() const { return queue_.front().ops.front(); }  // unless idle
   bool idle() const { return queue_.empty(); }
   // Does the next operation; with `fail` it fails, and the disk does nothing more.
-  void do_next(bool fail = false) {
+  void do_next(bool fail = false, const char* error = "Input/output error") {
     if (queue_.empty()) return;
     Batch& batch = queue_.front();
     const DiskOp op = std::move(batch.ops.front());
@@ -93,7 +101,7 @@ class SimDisk : public Disk {
       if (op.kind == DiskOp::Kind::kSync) files_.at(op.file).sync_failed = true;
       const auto done = std::move(batch.done);
       queue_.clear();
-      done("Input/output error");
+      done(error);
       return;
     }
     perform(op);
@@ -167,7 +175,7 @@ class SimDisk : public Disk {
         files_.at(op.file).bytes += op.bytes;
         break;
       case DiskOp::Kind::kSync:
-        sync(op.file);
+        if (!skips_syncs_) sync(op.file);
         break;
       case DiskOp::Kind::kSyncDirectory:
         sync_directory();
@@ -206,6 +214,8 @@ class SimDisk : public Disk {
   std::map<std::string, File> files_;
   std::map<std::string, File> removed_;  // since the directory was last synced
   bool directory_fails_ = false;
+  bool journaled_ = false;
+  bool skips_syncs_ = false;
   std::deque<Batch> queue_;
   std::function<void(const DiskOp&)> scheduler_;
 };

@@ -1,5 +1,5 @@
 // The randomness of the simulation: independent streams of one seed, so that a draw more in one
-// does not shift the others. Tests only.
+// does not shift the others.
 #pragma once
 
 #include <cstdint>

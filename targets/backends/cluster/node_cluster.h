@@ -1,4 +1,4 @@
-// NodeCluster: a target's daemons on real nodes, local or remote, each driven through its agent.
+// NodeCluster: a target's daemons on nodes that are local, remote or simulated.
 //
 // On the Loop's thread. Nothing that it installed or started outlives close(), nor its agents.
 #pragma once
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "targets/api/cluster.h"
-#include "targets/backends/process/link_control.h"
+#include "targets/backends/cluster/link_control.h"
 
 namespace assay {
 
@@ -39,11 +39,14 @@ struct NodeClusterOptions {
   Nanos aftermath = seconds(2);  // after a node's fault has ended, a daemon may still end of it
 };
 
-class NodeCluster : public Cluster {
+class NodeCluster : public Cluster,
+                    public CustomFaultControl,
+                    public MemberControl,
+                    public UpgradeControl {
  public:
   // One node per entry of layout.nodes, in its order; the target must outlive the cluster.
   NodeCluster(Loop& loop, Target& target, const Layout& layout,
-              std::vector<std::unique_ptr<Node>> nodes, NodeClusterOptions options);
+              std::vector<std::unique_ptr<DaemonHost>> nodes, NodeClusterOptions options);
   ~NodeCluster() override;
 
   // Starts the daemon on every node, and is done when every one answers its status.
@@ -53,7 +56,7 @@ class NodeCluster : public Cluster {
   // Heals, stops every daemon, and ends the agents. Once. In a hurry: within a few seconds, with no
   // diagnosis, and little grace.
   void close(Hurry hurry, std::function<void()> done);
-  Node& node(int index) const;  // for measurements, until close()
+  Node& node(int index) const;  // its agent, for measurements until close()
 
   const std::vector<NodeInfo>& nodes() const override;
   Powers powers() const override;
@@ -74,6 +77,11 @@ class NodeCluster : public Cluster {
   void break_links(const LinkFault& fault, const std::vector<Cut>& links,
                    Callback<Effect> done) override;
   void mend_links(const std::string& kind, Callback<Effect> done) override;
+
+  CustomFaultControl* custom_faults() override { return this; }
+  MemberControl* members() override;
+  UpgradeControl* upgrades() override;
+  MessageControl* messages() override;
   void begin_own(const std::string& kind, int node, Callback<Effect> done) override;
   void end_own(const std::string& kind, int node, Callback<Effect> done) override;
   void remove_member(int node, Nanos timeout, Callback<Effect> done) override;

@@ -1,4 +1,4 @@
-#include "targets/backends/process/own_fault.h"
+#include "targets/backends/cluster/own_fault.h"
 
 #include <memory>
 #include <utility>

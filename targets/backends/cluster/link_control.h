@@ -29,6 +29,7 @@ class LinkControl {
   virtual void break_links(const LinkFault& fault, const std::vector<Cut>& links,
                            Callback<Effect> done) = 0;
   virtual void mend_links(const std::string& kind, Callback<Effect> done) = 0;
+  virtual MessageControl* messages() { return nullptr; }
   // The run ends: whatever is done to the links that lead to that node is undone, as far as it can
   // be.
   virtual void release(int node, std::function<void()> done) = 0;

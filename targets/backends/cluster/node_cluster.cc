@@ -1,4 +1,4 @@
-#include "targets/backends/process/node_cluster.h"
+#include "targets/backends/cluster/node_cluster.h"
 
 #include <signal.h>
 
@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "targets/backends/process/member_changes.h"
-#include "targets/backends/process/own_fault.h"
+#include "targets/backends/cluster/member_changes.h"
+#include "targets/backends/cluster/own_fault.h"
 
 namespace assay {
 namespace {
@@ -59,7 +59,7 @@ class NoLinks : public LinkControl {
 
 // Shared with callbacks that may outlive the cluster.
 struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluster::State> {
-  State(Loop& loop, Target& target, const Layout& layout, std::vector<std::unique_ptr<Node>> hands,
+  State(Loop& loop, Target& target, const Layout& layout, std::vector<std::unique_ptr<DaemonHost>> hands,
         NodeClusterOptions options)
       : loop(loop), target(target), layout(layout), options(std::move(options)) {
     for (auto& hand : hands) members.push_back({std::move(hand)});
@@ -69,7 +69,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   }
 
   struct Member {
-    std::unique_ptr<Node> hand;
+    std::unique_ptr<DaemonHost> hand;
     std::string daemon;  // its name on the node
     bool running = false;
     bool paused = false;
@@ -123,7 +123,11 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
 
   bool is_closing() const override { return closing; }
   bool has_process(int node) const override { return members[node].running; }
-  Node& agent(int node) override { return *members[node].hand; }
+  Node& agent(int node) override {
+    Node* agent = members[node].hand->agent();
+    ASSAY_CHECK(agent, "a command for the simulated node %s", name(node).c_str());
+    return *agent;
+  }
 
   void wipe(int node, Callback<void> done) override {
     // A start that is under way would write into the folder.
@@ -136,7 +140,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       // The data folder itself may be a mount point.
       std::vector<CommandSpec> commands{
           {.argv = {"sh", "-c", "find data/ -mindepth 1 -delete && sync data"}, .cwd = info.folder}};
-      for (CommandSpec& command : self->version_of(node).preparations(self->layout, info))
+      for (CommandSpec& command : self->version_of(node).node_commands().preparations(self->layout, info))
         commands.push_back(std::move(command));
       self->run(node, std::move(commands), done);
     });
@@ -231,7 +235,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     if (!member.prepared) return prepare(node, std::move(done));
     Target& version = version_of(node);
     auto spec = member.wiped ? version.membership()->joining_daemon(layout, layout.nodes[node])
-                             : version.daemon(layout, layout.nodes[node]);
+                             : version.daemons()->daemon(layout, layout.nodes[node]);
     if (!spec) return answer(std::move(done), spec.error());
     member.daemon = spec->name;
     for (const auto& [variable, value] : member.env) spec->env[variable] = value;
@@ -261,7 +265,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     if (first == options.prepared.size()) return answer<void>(std::move(done), Result<void>());
     NodeFault fault = options.prepared[first];
     fault.settings["folder"] = layout.nodes[node].folder + "/data";
-    for (const std::string& pattern : target.scratch_files(layout, layout.nodes[node]))
+    for (const std::string& pattern : target.installation().scratch_files(layout, layout.nodes[node]))
       fault.settings["scratch"] += pattern + "\n";
     members[node].hand->prepare_fault(
         fault, [self = shared_from_this(), node, first, done = std::move(done)](const auto& env) {
@@ -273,13 +277,13 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
 
   void prepare_store(int node, Callback<Effect> done) {
     const NodeInfo& info = layout.nodes[node];
-    auto commands = target.preparations(layout, info);
+    auto commands = target.node_commands().preparations(layout, info);
     run(node, std::move(commands),
         [self = shared_from_this(), node, done = std::move(done)](Result<void> ran) {
           if (!ran) return done(environment_error(self->name(node) + ": " + ran.error().message));
           const NodeInfo& info = self->layout.nodes[node];
-          if (auto spec = self->target.daemon(self->layout, info)) self->tail(node, spec->log_path);
-          for (const std::string& path : self->target.logs(self->layout, info))
+          if (auto spec = self->target.daemons()->daemon(self->layout, info)) self->tail(node, spec->log_path);
+          for (const std::string& path : self->target.daemons()->logs(self->layout, info))
             self->tail(node, path);
           self->launch(node, done);
         });
@@ -290,7 +294,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     if (commands.empty()) return answer<void>(std::move(done), Result<void>());
     const CommandSpec first = std::move(commands.front());
     commands.erase(commands.begin());
-    members[node].hand->run(
+    agent(node).run(
         first, [self = shared_from_this(), node, program = first.argv[0],
                 rest = std::move(commands), done = std::move(done)](Result<CommandOutput> ran) {
           if (!ran) return done(ran.error());
@@ -479,16 +483,16 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
                     Effect{false, false,
                            name(node) + (member.running ? " is paused" : " is not running")});
     }
-    const FaultCommands commands = target.fault_commands(kind, layout, layout.nodes[node]);
+    const FaultCommands commands = target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
     member.own_faults.insert(kind);
-    begin_own_fault(loop, *member.hand, kind, commands, kOwnBegins,
+    begin_own_fault(loop, agent(node), kind, commands, kOwnBegins,
                     [self = shared_from_this(), done = std::move(done)](auto seen) { done(seen); });
   }
 
   void end_own(const std::string& kind, int node, Callback<Effect> done) {
     Member& member = members[node];
     if (!member.own_faults.contains(kind)) return answer(std::move(done), Effect{true, false, ""});
-    end_own_fault(loop, *member.hand, kind, target.fault_commands(kind, layout, layout.nodes[node]),
+    end_own_fault(loop, agent(node), kind, target.custom_faults().fault_commands(kind, layout, layout.nodes[node]),
                   options.ready_within + kOwnEnds,
                   [self = shared_from_this(), kind, node, done = std::move(done)](auto seen) {
                     if (!seen || !seen->installed) return done(seen);
@@ -512,15 +516,16 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
 
   // Ends its own faults, asks how it is, lets its daemon end in an orderly way, and ends the agent.
   void see_off(int node, const Hurry& hurry, const std::function<void()>& done) {
-    Node& hand = *members[node].hand;
+    DaemonHost& hand = *members[node].hand;
     const auto end = [self = shared_from_this(), &hand, node, hurry, done](const auto&) {
-      self->options.hooks.leaving(node, hand, hurry, [self, &hand, node, done] {
+      const auto close = [self, &hand, node, done] {
         // The agent undoes once more what could not be undone until then: its word is the last.
         hand.close([self, node, done](const Result<void>& closed) {
           if (!closed) self->options.hooks.lost(self->left_behind(node, closed.error()));
           done();
         });
-      });
+      };
+      hand.agent() ? self->options.hooks.leaving(node, *hand.agent(), hurry, close) : close();
     };
     const auto stop = [self = shared_from_this(), node, hurry, end] {
       Member& member = self->members[node];
@@ -529,7 +534,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       const Nanos grace = *hurry ? kHurriedGrace : kGrace;
       const auto farewells = *hurry
                                  ? std::vector<CommandSpec>{}
-                                 : self->target.farewells(self->layout, self->layout.nodes[node]);
+                                 : self->target.node_commands().farewells(self->layout, self->layout.nodes[node]);
       self->run(node, farewells, [self, &member, grace, end](const Result<void>&) {
         member.running ? member.hand->stop(member.daemon, grace, end) : end(0);
       });
@@ -538,7 +543,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       *hurry ? stop() : self->diagnose(node, stop);
     };
     if (members[node].own_faults.empty()) return diagnosed();
-    hand.undo([self = shared_from_this(), node, diagnosed](const Result<void>& undone) {
+    agent(node).undo([self = shared_from_this(), node, diagnosed](const Result<void>& undone) {
       // Without its daemon it may be out of reach; then it ends with the node.
       if (!undone && self->members[node].running)
         self->options.hooks.lost(
@@ -553,9 +558,9 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   }
 
   void diagnose(int node, std::function<void()> done) {
-    const auto command = target.diagnosis(layout, layout.nodes[node]);
+    const auto command = target.node_commands().diagnosis(layout, layout.nodes[node]);
     if (!command) return done();
-    members[node].hand->run(*command, [self = shared_from_this(), node, program = command->argv[0],
+    agent(node).run(*command, [self = shared_from_this(), node, program = command->argv[0],
                                        done = std::move(done)](const Result<CommandOutput>& ran) {
       const std::string why = ran ? complaint(program, *ran) : ran.error().message;
       std::string text = ran ? ran->out + ran->err : "";
@@ -578,7 +583,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
 };
 
 NodeCluster::NodeCluster(Loop& loop, Target& target, const Layout& layout,
-                         std::vector<std::unique_ptr<Node>> nodes, NodeClusterOptions options)
+                         std::vector<std::unique_ptr<DaemonHost>> nodes, NodeClusterOptions options)
     : state_(std::make_shared<State>(loop, target, layout, std::move(nodes), std::move(options))) {
   for (const NodeInfo& node : layout.nodes) state_->listen(node.index);
 }
@@ -590,7 +595,7 @@ void NodeCluster::set_up(Callback<void> done) {
     size_t left;
     std::optional<Error> failure, silence;  // a failure is the likely cause of a silent node
   };
-  const auto bootstrap = state_->target.bootstrap(state_->layout);
+  const auto bootstrap = state_->target.node_commands().bootstrap(state_->layout);
   const auto progress =
       std::make_shared<Progress>(Progress{state_->members.size() + (bootstrap ? 1 : 0)});
   const auto finish = [progress, done](const Result<void>& step) {
@@ -639,7 +644,10 @@ Powers NodeCluster::powers() const {
 }
 int NodeCluster::leader() const { return state_->options.hooks.leader(); }
 int NodeCluster::candidate() const { return state_->options.hooks.candidate(); }
-Node& NodeCluster::node(int index) const { return *state_->members[index].hand; }
+Node& NodeCluster::node(int index) const { return state_->agent(index); }
+MemberControl* NodeCluster::members() { return state_->changes ? this : nullptr; }
+UpgradeControl* NodeCluster::upgrades() { return state_->options.upgraded ? this : nullptr; }
+MessageControl* NodeCluster::messages() { return state_->options.links->messages(); }
 bool NodeCluster::runs(int node) const {
   return state_->members[node].running && !state_->members[node].stands_still() &&
          !state_->is_out(node);

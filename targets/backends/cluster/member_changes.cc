@@ -1,4 +1,4 @@
-#include "targets/backends/process/member_changes.h"
+#include "targets/backends/cluster/member_changes.h"
 
 #include <utility>
 

@@ -1,0 +1,17 @@
+// What each backend can do with a target, known before anything starts.
+#pragma once
+
+#include "harness/plan/plan.h"
+
+namespace assay {
+
+// Refuses a target or an option that the spec's backend cannot run, and reads its settings.
+Result<void> plan_backend(Plan& plan);
+
+// Call it when the nodes and the upgrade are planned.
+Powers powers_of(const Plan& plan);
+
+bool can_be_simulated(const Target& target);
+Error not_simulated(const std::string& target);
+
+}  // namespace assay

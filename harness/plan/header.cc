@@ -1,0 +1,139 @@
+// The history's header: what the checkers must know of a plan.
+#include <algorithm>
+
+#include "checkers/cluster/recovery_time.h"
+#include "checkers/history/vocabulary.h"
+#include "harness/plan/plan.h"
+#include "targets/api/guarded_transactions.h"
+
+namespace assay {
+namespace {
+
+Value list_of(const auto& items) {
+  Value::Array array;
+  for (const auto& item : items) array.emplace_back(item);
+  return Value::array(std::move(array));
+}
+
+// Checkers that hold for any workload under the target's claims, and that the workload does not
+// name itself (checkers/selection.h). Those of an application's invariant (bank, lock, ...) hold
+// only for their own workloads.
+std::vector<std::string> extra_checkers(const Plan& plan) {
+  if (std::ranges::any_of(plan.load->ops(), is_multi_step))
+    return {};  // they know single keys only
+  std::vector<std::string> extra = {"version-order", "one-history", "update-chain",
+                                    "conflicts",     "dirty-reads", "watch"};
+  const Claims claims = plan.target->claims();
+  if (claims.guarded_write) extra.emplace_back("revisions");
+  if (claims.read == "sequential") extra.emplace_back("sequential");
+  // durable takes arrays for append-only lists, and a script may write any value.
+  if (claims.read == "linearizable" && plan.spec.script.is_null()) extra.emplace_back("durable");
+  const std::vector<std::string> named = plan.checkers();
+  std::erase_if(extra, [&](const std::string& checker) {
+    return std::find(named.begin(), named.end(), checker) != named.end() ||
+           (plan.spec.weak_contract && !of_weak_contract(checker));
+  });
+  return extra;
+}
+
+}  // namespace
+
+bool of_weak_contract(std::string_view checker) {
+  static const std::vector<std::string_view> asked = {
+      "snapshot-reads", "convergence",  "dirty-reads", "stats",
+      "non-vacuity",    "availability", "node-exits"};
+  return std::find(asked.begin(), asked.end(), checker) != asked.end();
+}
+
+std::vector<std::string> Plan::checkers() const {
+  std::vector<std::string> all = workload->checkers();
+  if (!spec.weak_contract) return all;
+  std::erase_if(all, [](const std::string& checker) { return !of_weak_contract(checker); });
+  if (std::find(all.begin(), all.end(), "snapshot-reads") == all.end())
+    all.insert(all.begin(), "snapshot-reads");
+  return all;
+}
+
+Value Plan::header() const {
+  Value::Object members;
+  const auto put = [&](const char* name, Value value) {
+    members.emplace_back(Symbol(name), std::move(value));
+  };
+  put("target", target->name());
+  put("workload", spec.workload);
+  std::vector<std::string> checked_by = checkers();
+  if (pacing) checked_by.emplace_back("coverage");
+  put("checkers", list_of(checked_by));
+  put("extra_checkers", list_of(extra_checkers(*this)));
+  const Value conventions = workload->header();
+  std::map<std::string, Value> thresholds;  // the user's before the workload's
+  if (conventions.is_object()) {
+    for (const auto& [name, value] : conventions.as_object()) {
+      if (name != Symbol("thresholds")) {
+        members.emplace_back(name, value);
+        continue;
+      }
+      for (const auto& [counter, number] : value.as_object())
+        thresholds[std::string(counter.text())] = number;
+    }
+  }
+  const Nanos gap_max = gap_allowed({.election_timeout_min = target->claims().election_timeout_min,
+                                     .op_timeout = spec.op_timeout});
+  if (gap_max > kDefaultGapMax) thresholds["gap_ms_max"] = Value(to_ms(gap_max));
+  if (!contends) thresholds["conflicts_percent"] = Value(0);
+  for (const auto& [name, number] : spec.thresholds) thresholds[name] = Value(number);
+  const Claims claims = target->claims();
+  put("token", claims.orderable ? "orderable" : "opaque");
+  if (!claims.token_kind.empty()) put("token_kind", claims.token_kind);
+  Value::Object claimed;
+  claimed.emplace_back(Symbol("read"), Value(spec.weak_contract ? "stale" : claims.read));
+  if (spec.weak_contract) {
+    claimed.emplace_back(Symbol("converges"), Value(true));
+    claimed.emplace_back(Symbol("own-revisions"), Value(true));
+  }
+  claimed.emplace_back(Symbol("quorum-reads"), Value(claims.quorum_reads && !spec.weak_contract));
+  claimed.emplace_back(Symbol("guarded-write"), Value(claims.guarded_write));
+  claimed.emplace_back(Symbol("durable"), Value(claims.durable));
+  if (const std::string isolation = claimed_isolation(*target); !isolation.empty())
+    claimed.emplace_back(Symbol("isolation"), Value(isolation));
+  if (!claims.failover) claimed.emplace_back(Symbol("failover"), Value(false));
+  if (claims.watch) claimed.emplace_back(Symbol("compacts"), Value(claims.compacts));
+  put("claims", Value::object(std::move(claimed)));
+  Value::Array nodes;
+  for (const NodeInfo& node : layout.nodes) nodes.emplace_back(node.name);
+  put("nodes", Value::array(std::move(nodes)));
+  Value::Array kinds;
+  for (const PlannedFault& fault : faults) kinds.emplace_back(fault.nemesis->kind());
+  put("faults", Value::array(std::move(kinds)));
+  if (!own_faults.empty()) {
+    Value::Array own;
+    for (const auto& fault : own_faults) own.emplace_back(fault->kind());
+    put("own_faults", Value::array(std::move(own)));
+  }
+  if (pacing) {
+    Value::Array sequences;
+    for (const FaultSequence* sequence : pacing->sequences) sequences.emplace_back(sequence->name);
+    put("sequences", Value::array(std::move(sequences)));
+  }
+  put("protocol", target->protocol());
+  if (is_simulated()) put("backend", name_of(spec.backend));
+  if (is_simulated() && simulation.invariants && target->name() == "raft") put("invariants", true);
+  if (measuring.open_loop) put("open_loop", true);
+  put("seed", Value(static_cast<int64_t>(seed)));
+  Value::Object timing;
+  const auto time = [&](const char* name, Nanos value) {
+    timing.emplace_back(Symbol(name), Value(value.count));
+  };
+  time("election_timeout_min", claims.election_timeout_min);
+  time("op_timeout", spec.op_timeout);
+  time("lead_in", lead_in);
+  time("load", spec.time_limit);
+  put("timing", Value::object(std::move(timing)));
+  Value::Object needed;
+  for (auto& [name, number] : thresholds) needed.emplace_back(Symbol(name), std::move(number));
+  if (!needed.empty()) put("thresholds", Value::object(std::move(needed)));
+  put("spec", spec_to_value(spec));
+  return Value::object(std::move(members));
+}
+
+}  // namespace assay

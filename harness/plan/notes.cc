@@ -1,0 +1,94 @@
+#include "harness/plan/notes.h"
+
+#include <algorithm>
+
+#include "checkers/history/vocabulary.h"
+
+namespace assay {
+namespace {
+
+bool asks(const WorkloadRun& load, Symbol op) {
+  const auto ops = load.ops();
+  return std::find(ops.begin(), ops.end(), op) != ops.end();
+}
+
+// The reads are not among it: the checker that leaves them out says so, with their number.
+void note_what_is_not_claimed(Plan& plan) {
+  const Claims claims = plan.target->claims();
+  if (!claims.guarded_write)
+    plan.not_claimed.emplace_back(
+        "conditional writes are not claimed: workloads that require them are skipped");
+  if (!claims.orderable && !claims.token_kind.empty())
+    plan.not_claimed.emplace_back(
+        "ordered version tokens (" + claims.token_kind +
+        "): tokens are only compared for equality, and a watch cannot start from one");
+  if (!claims.failover && plan.layout.nodes.size() > 1)
+    plan.not_claimed.emplace_back(
+        "failover: progress is required only while the first node reaches a majority");
+  if (plan.starts_nodes && claims.durable != "sync")
+    plan.not_claimed.emplace_back("acknowledged writes are not claimed to survive power loss");
+  if (plan.spec.weak_contract && asks(*plan.load, f::watch))
+    plan.not_claimed.emplace_back(
+        "complete and ordered watches: the weak contract checks only that their values were "
+        "written");
+  if (claims.watch && !asks(*plan.load, f::watch))
+    plan.not_tested.emplace_back("watches: use --workload watch");
+}
+
+void note_what_is_not_tested(Plan& plan) {
+  if (plan.in_process) return;
+  if (!plan.starts_nodes) {
+    for (const char* what : {"power loss", "clocks", "disks", "membership", "exits and logs"})
+      plan.not_tested.push_back(std::string(what) + ": " + plan.spec.target + " starts no nodes");
+    return;
+  }
+  if (plan.is_simulated())
+    plan.not_tested.emplace_back(
+        "real processes: sockets, files, threads and clocks are simulated (--backend process)");
+  const auto names = [&](const char* kind) {
+    return std::ranges::any_of(
+        plan.faults, [&](const PlannedFault& fault) { return fault.nemesis->kind() == kind; });
+  };
+  if (!names("power-loss"))
+    plan.not_tested.emplace_back(
+        "power loss: SIGKILL preserves the page cache, so a missing fsync goes undetected "
+        "(--nemesis power-loss)");
+  if (plan.spec.script.is_null() && !names("delay"))
+    plan.not_tested.emplace_back("slow links: --nemesis does not include delay");
+  if (!names("clock")) plan.not_tested.emplace_back("clocks: the nodes share one clock");
+  if (!names("disk-full") && !names("disk-error"))
+    plan.not_tested.emplace_back("disks: no full or failing disk (--nemesis disk-full,disk-error)");
+  if (!names("membership")) plan.not_tested.emplace_back("membership: the members do not change");
+}
+
+void note_unordered_reads(Plan& plan) {
+  const std::vector<std::string> named = plan.workload->checkers();
+  if (plan.target->claims().orderable || std::ranges::count(named, "isolation") > 0 ||
+      std::find(named.begin(), named.end(), "linearizable") != named.end())
+    return;
+  plan.not_tested.emplace_back(
+      "stale reads: this workload detects them by revision, and the target's tokens have no order");
+}
+
+}  // namespace
+
+// What the target serves and nothing would ask for. A script may delete.
+void note_what_nobody_asks_for(Plan& plan) {
+  for (Symbol op : plan.target->ops()) {
+    const auto asks = [op](const Workload* workload) {
+      const auto ops = workload->ops();
+      return std::find(ops.begin(), ops.end(), op) != ops.end();
+    };
+    if (op == f::delete_ || std::any_of(all_workloads().begin(), all_workloads().end(), asks))
+      continue;
+    plan.not_tested.push_back(std::string(op.text()) + ": no workload uses this operation");
+  }
+}
+
+void note_limits(Plan& plan) {
+  note_what_is_not_claimed(plan);
+  note_what_is_not_tested(plan);
+  note_unordered_reads(plan);
+}
+
+}  // namespace assay

@@ -1,0 +1,68 @@
+#include "harness/run/fault_lanes.h"
+
+#include "checkers/history/formatting.h"
+
+namespace assay {
+
+FaultLanes::FaultLanes(Loop& loop, const Plan& plan, Cluster* cluster, Observer& observer,
+                       Console& console, std::function<bool()> load_is_over)
+    : loop_(loop),
+      observer_(observer),
+      console_(console),
+      load_is_over_(std::move(load_is_over)),
+      script_lanes_(plan.load->lanes()) {
+  if (cluster == nullptr) return;
+  const Rng rng = Rng(plan.seed).stream("nemesis");
+  const Nanos origin = loop.now();
+  for (const PlannedFault& planned : plan.faults) {
+    NemesisOptions options{rng.stream(planned.nemesis->kind())};
+    options.shapes = planned.shapes;
+    options.settings = planned.settings;
+    options.lead_in = origin + plan.lead_in;
+    options.interval = plan.interval;
+    options.duration = plan.duration;
+    options.end = origin + plan.spec.time_limit;
+    faults_.push_back(planned.nemesis->start(*cluster, options));
+  }
+  script_ = std::make_unique<ScriptNemesis>(*cluster, rng.stream("script"));
+}
+
+std::vector<NemesisRun*> FaultLanes::faults() const {
+  std::vector<NemesisRun*> runs;
+  runs.reserve(faults_.size());
+  for (const auto& fault : faults_) runs.push_back(fault.get());
+  return runs;
+}
+
+void FaultLanes::invoke(int lane, const Op& op, std::function<void(Op)> done) {
+  if (lane >= script_lanes_) {
+    console_.detail(
+        fmt::format("{}: {} {}", format_point(loop_.now()), op.f.text(), op.value.to_json()));
+    return faults_[lane - script_lanes_]->invoke(op, std::move(done));
+  }
+  if (op.f == Symbol("wait")) return wait_for(op, std::move(done));
+  if (script_) return script_->invoke(op, std::move(done));
+  loop_.post([op, done = std::move(done)] {
+    Op answer = complete(op, OpType::kInfo);
+    answer.value = Value::object({{Symbol("error"), Value("the target has no nodes")}});
+    done(std::move(answer));
+  });
+}
+
+// A step such as {"wait": "leader", "for": "5s"}: until it is so, or the time is up.
+void FaultLanes::wait_for(const Op& op, std::function<void(Op)> done) {
+  const std::string what(op.value.text_or("wait", ""));
+  const auto span = parse_duration(std::string(op.value.text_or("for", "5s")));
+  const Nanos limit = loop_.now() + (span ? *span : seconds(5));
+  observer_.watch([this, what, limit, op, done = std::move(done)] {
+    const bool is_so = what == "converged" ? observer_.converged()
+                                           : (observer_.leader() >= 0) == (what == "leader");
+    if (!is_so && loop_.now() < limit && !load_is_over_()) return false;
+    Op answer = complete(op, OpType::kInfo);
+    answer.value = Value::object({{Symbol("wait"), Value(what)}, {Symbol("seen"), Value(is_so)}});
+    done(std::move(answer));
+    return true;
+  });
+}
+
+}  // namespace assay

@@ -1,0 +1,69 @@
+#include "harness/run/readiness.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "nemesis/registry.h"
+
+namespace assay {
+namespace {
+
+constexpr Nanos kReadyWithin = seconds(10);
+
+using SharedReadiness = std::shared_ptr<const Readiness>;
+
+// Goes on with `next` after a step that succeeded.
+Callback<void> then_step(const SharedReadiness& ready, void (*next)(const SharedReadiness&)) {
+  return [ready, next](const Result<void>& result) {
+    if (ready->abandoned()) return;
+    result ? next(ready) : ready->done(result);
+  };
+}
+
+void be_ready(const SharedReadiness& ready) { ready->done({}); }
+
+void check_members(const SharedReadiness& ready) {
+  if (std::ranges::count(ready->plan.faults, &membership_nemesis(), &PlannedFault::nemesis) == 0)
+    return be_ready(ready);
+  ready->cluster->check_member_list(then_step(ready, be_ready));
+}
+
+void check_clients(const SharedReadiness& ready) {
+  ready->plan.target->try_clients(ready->loop, then_step(ready, check_members));
+}
+
+// Empty once the load can begin.
+std::string what_is_awaited(const Readiness& ready) {
+  if (ready.cluster != nullptr) {
+    if (ready.observer.leader() >= 0 || ready.plan.target->claims().election_timeout_min == Nanos{})
+      return "";
+    return "no node became leader within 10 s of the start: see the logs in " +
+           ready.folder.file("nodes");
+  }
+  for (const NodeInfo& node : ready.plan.layout.nodes)
+    if (!ready.observer.status(node.index).is_object())
+      return fmt::format("{} at {} does not answer", node.name,
+                         endpoint(node.address, node.client_port));
+  return "";
+}
+
+void await_statuses(const SharedReadiness& ready) {
+  ready->observer.watch([ready, limit = ready->loop.now() + kReadyWithin] {
+    if (ready->abandoned()) return true;
+    const std::string awaited = what_is_awaited(*ready);
+    if (!awaited.empty() && ready->loop.now() < limit) return false;
+    awaited.empty() ? check_clients(ready) : ready->done(environment_error(awaited));
+    return true;
+  });
+}
+
+}  // namespace
+
+void await_readiness(Readiness readiness) {
+  const auto ready = std::make_shared<const Readiness>(std::move(readiness));
+  if (ready->cluster != nullptr) return ready->cluster->set_up(then_step(ready, await_statuses));
+  ready->plan.target->existing_cluster()->check_access(ready->loop,
+                                                       then_step(ready, await_statuses));
+}
+
+}  // namespace assay

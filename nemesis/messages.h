@@ -1,0 +1,16 @@
+// The settings of message faults, as --set and scripts give them.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "nemesis/nemesis.h"
+
+namespace assay {
+
+// Absent settings have the defaults of the nemesis. Types are checked by whoever knows the store.
+Result<MessageRule> read_message_rule(const std::map<std::string, std::string>& settings);
+// The same for a script's step, which by default affects the next matching message.
+Result<MessageRule> read_message_step(const Value& step);
+
+}  // namespace assay

@@ -1,0 +1,106 @@
+// The optional abilities of a target, one small interface each. A target lists those that it has
+// in Target::abilities_. Membership is in membership.h.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "targets/api/layout.h"
+#include "targets/api/loop.h"
+#include "targets/api/node.h"
+
+namespace assay {
+
+// Assay starts the store, as one daemon on each node.
+class Daemons {
+ public:
+  virtual ~Daemons() = default;
+  // The program to start on a node; called again for every restart.
+  virtual Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const = 0;
+  // Log files besides the daemon's log_path.
+  virtual std::vector<std::string> logs(const Layout&, const NodeInfo&) const { return {}; }
+  // A started daemon must answer its status by then.
+  virtual Nanos ready_within() const { return seconds(10); }
+  // An input error if its settings do not fit so many nodes.
+  virtual Result<void> fits(int /*nodes*/) const { return {}; }
+  virtual int nodes_max() const { return 64; }  // also bounds the default cluster size
+  // How many consecutive ports a node needs, from its client port on.
+  virtual int ports() const { return 2; }
+  // Why its nodes cannot each be told another address of a peer (Layout::routes); empty: they can.
+  virtual std::string no_routes() const { return "its peer addresses cannot be set per node"; }
+  // The name of the daemon's program if the simulator contains it; otherwise empty.
+  virtual std::string simulated_program() const { return ""; }
+};
+
+// Commands that run on the nodes around the daemons.
+class NodeCommands {
+ public:
+  virtual ~NodeCommands() = default;
+  // In this order, before the daemon's first start; each must exit 0.
+  virtual std::vector<CommandSpec> preparations(const Layout&, const NodeInfo&) const { return {}; }
+  // On the first node once all daemons have been started, until it exits 0.
+  virtual std::optional<CommandSpec> bootstrap(const Layout&) const { return {}; }
+  // Describes the daemon's state for people, at the end of the run while it still runs.
+  virtual std::optional<CommandSpec> diagnosis(const Layout&, const NodeInfo&) const { return {}; }
+  // Ask the daemon to exit at the end of the run; SIGTERM follows.
+  virtual std::vector<CommandSpec> farewells(const Layout&, const NodeInfo&) const { return {}; }
+};
+
+enum class NodePlacement : uint8_t { kThisMachine, kHosts };
+
+// The store's files on the machines that run it.
+class Installation {
+ public:
+  virtual ~Installation() = default;
+  // Says where its nodes will run. An error names what this machine lacks for that.
+  virtual Result<void> place(NodePlacement) { return {}; }
+  // Files of this machine that are copied into NodeInfo::bin_dir of SSH hosts.
+  virtual std::vector<std::string> uploads() const { return {}; }
+  // Glob patterns, absolute or relative to the node's folder, of the files outside its data folder
+  // that a daemon may write. Any other one voids a power loss. Empty: this is not checked.
+  virtual std::vector<std::string> scratch_files(const Layout&, const NodeInfo&) const {
+    return {};
+  }
+  // Prints the store's version on its first line; empty: there is none.
+  virtual std::vector<std::string> version_command() const { return {}; }
+};
+
+// A custom fault, by the name that --nemesis takes.
+struct OwnFault {
+  std::string kind;
+  std::string summary;
+  bool lasts = true;  // until it is ended; false: it is over once it has begun
+};
+
+// `verify` exits 0 if the fault is in effect (or was, if it does not last), 1 if it is not, and
+// with any other code if it cannot tell. `end` is absent if the fault does not last, and must also
+// succeed when nothing is in effect. A daemon that exits meanwhile is restarted after the fault.
+struct FaultCommands {
+  CommandSpec begin;
+  std::optional<CommandSpec> end;
+  CommandSpec verify;
+};
+
+class CustomFaults {
+ public:
+  virtual ~CustomFaults() = default;
+  virtual std::vector<OwnFault> faults() const { return {}; }
+  virtual FaultCommands fault_commands(const std::string& /*kind*/, const Layout&,
+                                       const NodeInfo&) const {
+    return {};
+  }
+};
+
+// The store runs already, and Assay only connects to it.
+class ExistingCluster {
+ public:
+  virtual ~ExistingCluster() = default;
+  virtual std::vector<NodeInfo> running_nodes() const = 0;
+  // Called before its nodes are awaited. An error says why it denies access.
+  virtual void check_access(Loop& loop, const Callback<void>& done) {
+    loop.post([done] { done({}); });
+  }
+};
+
+}  // namespace assay

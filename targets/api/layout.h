@@ -1,0 +1,61 @@
+// Where the nodes of a run are.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "checkers/history/error.h"
+
+namespace assay {
+
+template <typename T>
+using Callback = std::function<void(Result<T>)>;
+
+// One node of a run, as targets and clients see it.
+struct NodeInfo {
+  int index = 0;        // from 0
+  std::string name;     // "n1"
+  std::string address;  // numeric; where its peers and clients reach it
+  int client_port = 0;
+  int peer_port = 0;
+  std::string folder;        // its own folder on the node: data and logs
+  std::string bin_dir;       // programs of ours on the node; empty: where Layout says
+  std::string local_folder;  // its folder on the driver's machine, if that is not `folder`
+};
+
+// As in URLs: "10.0.0.1:2379", "[fd00::1]:2379".
+inline std::string endpoint(const std::string& address, int port) {
+  const bool is_ipv6 = address.find(':') != std::string::npos;
+  return (is_ipv6 ? "[" + address + "]" : address) + ":" + std::to_string(port);
+}
+
+// Where one node reaches another's peer port when not directly: the proxy of that directed link.
+struct Route {
+  int from = 0;
+  int to = 0;
+  std::string address;
+  int peer_port = 0;
+};
+
+// Where a run's nodes are, and what they can do; what targets configure themselves from.
+struct Layout {
+  std::vector<NodeInfo> nodes;
+  std::string bin_dir;        // programs of ours, on this machine
+  std::vector<Route> routes;  // links that are not here are direct
+};
+
+// Where a node is told that another one's peer port is.
+inline Route route_between(const Layout& layout, const NodeInfo& from, const NodeInfo& to) {
+  for (const Route& route : layout.routes)
+    if (route.from == from.index && route.to == to.index) return route;
+  return {from.index, to.index, to.address, to.peer_port};
+}
+
+// The path of a program of ours on a node.
+inline std::string program_on(const Layout& layout, const NodeInfo& node,
+                              const std::string& program) {
+  return (node.bin_dir.empty() ? layout.bin_dir : node.bin_dir) + "/" + program;
+}
+
+}  // namespace assay

@@ -1,0 +1,37 @@
+// What `--set sim.OPTION=VALUE` says about the simulated world.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "targets/api/target.h"
+#include "targets/stores/raft/planted/bug.h"
+
+namespace assay::sim {
+
+inline constexpr std::string_view kSettingPrefix = "sim.";
+
+struct TimeRange {
+  Nanos min, max;
+};
+
+struct Settings {
+  TimeRange latency;
+  TimeRange sync;
+  bool tight_limits = false;
+  bool aim_crashes = false;
+  bool invariants = true;
+  bool trace = false;
+  Bug bug = Bug::kNone;
+};
+
+const std::vector<TargetOption>& options();
+
+// Takes the entries that begin with kSettingPrefix.
+Result<Settings> read_settings(const std::map<std::string, std::string>& set);
+
+// False for a planted bug in code that the simulator replaces.
+bool is_simulated(std::string_view bug);
+
+}  // namespace assay::sim
