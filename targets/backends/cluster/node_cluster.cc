@@ -83,6 +83,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     bool fell = false;                              // ended by itself under one of them
     bool asked = false;                       // the last end
     bool starting = false;
+    bool start_is_doomed = false;  // its process has ended, so a later start must not join it
     bool clock_watched = false;
     std::vector<Callback<Effect>> others;  // who asked for a start that was under way
 
@@ -161,6 +162,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       Member& member = state->members[node];
       member.running = member.paused = false;
       member.asked = asked;
+      member.start_is_doomed = member.starting;
       const bool falls = member.falls(end) || state->is_out(node);
       const bool late =
           !falls && member.falls_late(end, state->loop.now(), state->options.aftermath);
@@ -213,19 +215,24 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   void start(int node, Callback<Effect> done) {
     Member& member = members[node];
     if (member.running) return answer(std::move(done), Effect{true, true, ""});
-    if (member.has(&NodeFault::ends_daemon) || is_out(node))
+    if (member.has(&NodeFault::ends_daemon) || is_out(node)) {
+      member.fell = true;  // also if a kill, not that fault, ended it
       return answer(std::move(done),
                     Effect{true, true, name(node) + " will start when the fault on its node ends"});
+    }
     launch_once(node, std::move(done));
   }
 
   void launch_once(int node, Callback<Effect> done) {
     Member& member = members[node];
+    if (member.start_is_doomed)
+      return member.others.push_back([self = shared_from_this(), node, done = std::move(done)](
+                                         const Result<Effect>&) { self->start(node, done); });
     member.others.push_back(std::move(done));
     if (std::exchange(member.starting, true)) return;
     launch(node, [self = shared_from_this(), node](const Result<Effect>& started) {
       Member& member = self->members[node];
-      member.starting = false;
+      member.starting = member.start_is_doomed = false;
       for (const auto& waiting : std::exchange(member.others, {})) waiting(started);
     });
   }
