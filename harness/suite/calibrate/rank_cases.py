@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Measures in the simulator how soon each test case of a profile finds each planted bug.
+
+The simulator's invariants are off, so only what a real run could see counts. Prints, for each bug,
+the cases that found it, the fastest first. See docs/calibrate.md.
+"""
+
+import argparse
+import json
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+PROFILE_MEMBERS = {"name", "description", "fallback", "each_token_kind", "each_remaining_fault"}
+
+
+@dataclass
+class Score:
+    case: str
+    found: int
+    runs: int
+    seconds: float  # simulated, of all runs
+
+    def __str__(self) -> str:
+        return f"{self.case} {self.found}/{self.runs} ({self.seconds / self.found:.0f} s)"
+
+
+def measure(assay: str, case: dict[str, Any], bug: str, seeds: str, jobs: int) -> Score:
+    with tempfile.TemporaryDirectory() as folder:
+        spec = Path(folder, "spec.json")
+        spec.write_text(json.dumps({k: v for k, v in case.items() if k not in PROFILE_MEMBERS}))
+        command = [assay, "run", str(spec), "--backend=sim", f"--seeds={seeds}", f"--jobs={jobs}"]
+        command += [f"--set=sim.bug={bug}", "--set=sim.invariants=false", f"--out={folder}", "-q"]
+        ran = subprocess.run(command, capture_output=True, text=True, check=False)
+        if not 0 <= ran.returncode <= 4:
+            sys.exit(f"{case['name']}, {bug}: exit {ran.returncode}: {ran.stderr.strip()}")
+        runs = [json.loads(line) for line in Path(folder, "index.jsonl").read_text().splitlines()]
+    found = sum(run["verdict"] in ("invalid", "blocked") for run in runs)
+    return Score(case["name"], found, len(runs), sum(run["duration_ms"] for run in runs) / 1000)
+
+
+def read_cases(path: Path, names: list[str]) -> list[dict[str, Any]]:
+    profile = json.loads(path.read_text())
+    defaults = profile.get("defaults", {})
+    cases = []
+    for case in profile["cases"]:
+        settings = defaults.get("set", {}) | case.get("set", {})
+        own = {name: value for name, value in settings.items() if not name.startswith("etcd.")}
+        if not names or case["name"] in names:
+            cases.append(defaults | case | {"set": own})
+    return cases
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("profile", type=Path)
+    parser.add_argument("bugs", nargs="+", help="names from `assay list bugs`, or none")
+    parser.add_argument("--case", action="append", default=[], help="default: all cases")
+    parser.add_argument("--seeds", default="1..20", metavar="A..B")
+    parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--assay", default="assay", help="the program to run")
+    args = parser.parse_args()
+    cases = read_cases(args.profile, args.case)
+    for bug in args.bugs:
+        scores = [measure(args.assay, case, bug, args.seeds, args.jobs) for case in cases]
+        finders = sorted((s for s in scores if s.found), key=lambda s: s.seconds / s.found)
+        ranking = ", ".join(map(str, finders)) or "not found"
+        print(f"{bug} in {sum(s.runs for s in scores)} runs: {ranking}", flush=True)
+
+
+if __name__ == "__main__":
+    main()
