@@ -31,25 +31,23 @@ static std::optional<Error> obstacle_to(const Experiment& experiment, std::optio
 int experiment_verb(const ExperimentArgs& args) {
   if (args.all != args.names.empty())
     return fail(input_error("experiment: expected either names or --all"));
-  // Whoever names a folder of programs wants them to run.
-  const auto backend = args.backend || args.bin_dir.empty() ? args.backend : BackendKind::kProcess;
   std::vector<const Experiment*> chosen;
   std::deque<Experiment> catalogue;
   if (args.all) catalogue.assign(all_experiments().begin(), all_experiments().end());
   for (Experiment& experiment : catalogue) {
-    if (const auto missing = obstacle_to(experiment, backend)) experiment.pending = missing->message;
+    if (const auto missing = obstacle_to(experiment, args.backend)) experiment.pending = missing->message;
     chosen.push_back(&experiment);
   }
   for (const std::string& name : args.names) {
     const Experiment* found = find_experiment(name);
     if (!found) return fail(unknown_experiment(name));
-    if (const auto missing = obstacle_to(*found, backend)) return fail(*missing);
+    if (const auto missing = obstacle_to(*found, args.backend)) return fail(*missing);
     if (std::find(chosen.begin(), chosen.end(), found) == chosen.end()) chosen.push_back(found);
   }
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity,
                    .color = args.voice.color});
   PlayOptions options{.seed = args.seed ? *args.seed : std::random_device{}(), .jobs = args.jobs,
-                      .out = args.out, .bin_dir = args.bin_dir, .backend = backend, .fail_fast = args.fail_fast};
+                      .out = args.out, .bin_dir = args.bin_dir, .backend = args.backend, .fail_fast = args.fail_fast};
   if (options.bin_dir.empty()) options.bin_dir = own_folder();
   options.bin_dir = std::filesystem::absolute(options.bin_dir).lexically_normal().string();
   options.out = std::filesystem::absolute(options.out).lexically_normal().string();

@@ -8,6 +8,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
+#include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/experiment/experiments_data.h"
 #include "harness/suite/experiment/quorum.h"
@@ -123,7 +124,8 @@ Result<void> choose_backend(PlannedRun& planned, std::optional<BackendKind> aske
     return input_error(fmt::format("--backend: expected {} for the experiment {}, found {}", name_of(spec.backend),
                                    planned.experiment->name, name_of(*asked)));
   }
-  spec.backend = asked.value_or(BackendKind::kSim);
+  // Whoever names another folder of programs wants them to run.
+  spec.backend = asked.value_or(spec.bin_dir == own_folder() ? BackendKind::kSim : BackendKind::kProcess);
   if (spec.backend == BackendKind::kProcess) return {};
   const auto plan = make_plan(spec);
   if (plan) return {};
