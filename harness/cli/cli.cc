@@ -91,6 +91,8 @@ void add_spec_flags(CLI::App& app, GivenFlags& given) {
       app.add_option(names, given.values[i], flag.help)
           ->type_name(flag.value)
           ->expected(1)
+          // Otherwise it would take a spec file that follows it for a second value.
+          ->allow_extra_args(names == "--set" || names == "--expect" || names == "--require")
           ->take_all();
     } else {
       app.add_flag(names, given.on[i], flag.help);

@@ -163,7 +163,15 @@ const std::vector<GlossaryEntry>& glossary() {
       {"seed",
        {"random seed"},
        "The number that determines a run's random choices. The same seed repeats the plan,\n"
-       "but not the timing of a real cluster.\n"},
+       "but not the timing of a real cluster. With --backend sim it repeats the whole run.\n"},
+      {"simulator",
+       {"sim", "simulation"},
+       "`--backend sim` runs a bundled store on a simulated network, disk and clock. A seed "
+       "repeats\n"
+       "the run exactly, and single messages can be dropped, delayed, duplicated or reordered.\n"
+       "Settings: sim.latency, sim.sync, sim.tight-limits, sim.aim-crashes, sim.invariants, "
+       "sim.trace\n"
+       "and sim.bug (see `assay list bugs`).\n"},
       {"spec",
        {},
        "The options of a run, stored in spec.json.\n"

@@ -18,14 +18,18 @@ tests() { # PROGRAM FILTER: a filter that finds nothing is a failure too
   "$bin/$1" --gtest_filter="$2" --gtest_list_tests | grep -q '^  ' && "$bin/$1" --gtest_filter="$2" --gtest_brief=1
 }
 
+no_alarm() { # COMMAND…: of thousands of random runs, some exercise too little (4)
+  "$@" || [ $? -eq 4 ]
+}
+
 [ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz
 ./assay deps && ./assay build || exit 255
 for group in "$@"; do
   case $group in
     tests)
       part test ./assay test --all
-      export ASSAY_SEEDS=20000 ASSAY_HISTORIES=20000000 ASSAY_KILL_MOMENTS=10
-      part seeds-20000 tests targets_stores_raft_replica_test '*StormShard*'
+      export ASSAY_HISTORIES=20000000 ASSAY_KILL_MOMENTS=10
+      part seeds-10000 no_alarm $bin/assay run --backend sim --swarm --seeds 1..10000 --jobs 2 --rate 50 --time-limit 20s --compress -q
       part histories tests checkers_test '*AgreesWithBruteForce*'
       part versions tests checkers_test '*VersionedBruteForce*:*WatchBruteForce*'
       part benches cmake --build build/release --target benches

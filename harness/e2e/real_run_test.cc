@@ -35,6 +35,11 @@ class RealRun : public testing::Test {
     arguments.insert(arguments.end(), options.begin(), options.end());
     return e2e::run(in_scratch(std::move(arguments)));
   }
+  // For tests of the harness that need only a cluster's behaviour.
+  Ended run_simulated(std::vector<std::string> options) const {
+    options.insert(options.end(), {"--backend", "sim"});
+    return run_seeded(options);
+  }
   Ended run_seeded(std::vector<std::string> options) const {
     options.insert(options.end(), {"--seed", "1"});
     return run_json(options);
@@ -51,9 +56,9 @@ class RealRun : public testing::Test {
 };
 
 TEST_F(RealRun, FaultSequencesReachTheirSituationsOnAHealthyCluster) {
-  const Ended ended = run_json({"--workload", "churn", "--nodes", "3", "--nemesis", "partition,kill",
+  const Ended ended = run_simulated({"--workload", "churn", "--nodes", "3", "--nemesis", "partition,kill",
                                 "--sequences", "old-leader-returns,quorum-member-crashes", "--stress",
-                                "--rate", "300", "--time-limit", "2s", "--min-faults", "8", "--seed", "1"});
+                                "--rate", "300", "--time-limit", "2s", "--min-faults", "8"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_NE(text_of_file(latest("verdict.json")).find("2 of 2 situations reached"), std::string::npos);
 }
@@ -79,13 +84,12 @@ TEST_F(RealRun, AHealthyClusterIsValidUnderAllFaultsAndEachBit) {
 }
 
 TEST_F(RealRun, WithoutFaultsItIsValidAndNotVacuous) {
-  const Ended ended =
-      run_json({"--time-limit", "4s", "--seed", "1", "--nemesis", "none", "--nodes", "3"});
+  const Ended ended = run_simulated({"--time-limit", "4s", "--nemesis", "none", "--nodes", "3"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
 TEST_F(RealRun, TheVersionedWriterIsValidUnderFaults) {
-  const Ended ended = run_seeded(
+  const Ended ended = run_simulated(
       {"--workload", "cas-versioned", "--time-limit", "6s", "--nodes", "3", "--nemesis", "kill,pause"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
@@ -98,7 +102,7 @@ TEST_F(RealRun, WatchersOfMemoryAreToldEverything) {
 
 TEST_F(RealRun, WatchersAreToldEverythingOverPartitionsKillsAndCompactions) {
   const Ended ended =
-      run_seeded({"--workload", "watch", "--nodes", "3", "--nemesis", "partition,kill",
+      run_simulated({"--workload", "watch", "--nodes", "3", "--nemesis", "partition,kill",
                   "--time-limit", "14s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const auto verdict = parse_value(text_of_file(latest("verdict.json")));
@@ -155,7 +159,7 @@ struct Canary {
 // Repeats the fault sequence that exposes a bug. The first one usually does.
 std::vector<std::string> until_detected(const char* bug, const char* fault, const char* sequence) {
   return {"--set", bug, "--nemesis", fault, "--sequences", sequence, "--nodes", "3",
-          "--rate", "300", "--time-limit", "120s", "--fail-fast"};
+          "--rate", "300", "--time-limit", "20s", "--backend", "sim", "--set", "sim.invariants=false"};
 }
 
 class Canaries : public RealRun, public testing::WithParamInterface<Canary> {};
@@ -168,10 +172,11 @@ INSTANTIATE_TEST_SUITE_P(
         Canary{"EarlyAck", until_detected("raft.early-ack=true", "partition", "leader-isolated")},
         Canary{"BufferedAck", until_detected("raft.buffered-ack=true", "kill", "cluster-restart")},
         Canary{"UnsyncedAck",
-               until_detected("raft.unsynced-ack=true", "power-loss", "cluster-restart")},
+               {"--set", "raft.unsynced-ack=true", "--nemesis", "power-loss", "--sequences", "cluster-restart",
+                "--nodes", "3", "--rate", "300", "--time-limit", "120s", "--fail-fast"}},
         Canary{"WatchFromNow",
                {"--workload", "watch", "--set", "raft.watch-from-now=true", "--nodes", "3",
-                "--nemesis", "none", "--time-limit", "6s"}},
+                "--nemesis", "none", "--time-limit", "6s", "--backend", "sim"}},
         Canary{"MemoryWatchFromNow",
                {"--target", "memory", "--workload", "watch", "--set", "memory.watch-from-now=5",
                 "--time-limit", "6s"}},
@@ -311,9 +316,9 @@ INSTANTIATE_TEST_SUITE_P(All, CanariesAtRest,
 TEST_P(CanariesAtRest, AreRightForOneClientWithoutFaults) {
   // The one worker is on n1.
   const Ended ended =
-      run_json({"--set", "raft." + std::string(GetParam()) + "=true", "--nemesis", "none",
+      run_simulated({"--set", "raft." + std::string(GetParam()) + "=true", "--nemesis", "none",
                 "--concurrency", "1", "--nodes", "3", "--set", "raft.first-leader=n1", "--rate",
-                "200", "--time-limit", "4s", "--seed", "1"});
+                "200", "--time-limit", "4s"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 

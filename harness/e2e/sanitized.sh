@@ -8,7 +8,7 @@ build=$root/build/$preset
 export ASAN_OPTIONS=detect_leaks=1:abort_on_error=0 UBSAN_OPTIONS=print_stacktrace=1 TSAN_OPTIONS=halt_on_error=1
 export LSAN_OPTIONS="suppressions=$root/harness/e2e/leaks.txt:print_suppressions=0"
 # Random tests do a smaller share here: every operation costs ten times as much.
-export ASSAY_SEEDS="${ASSAY_SEEDS:-60}" ASSAY_HISTORIES="${ASSAY_HISTORIES:-20000}"
+export ASSAY_HISTORIES="${ASSAY_HISTORIES:-20000}"
 
 cd "$root" && cmake --preset "$preset" >/dev/null && cmake --build "$build" --target programs tests || exit 255
 # Without GoogleTest a few script tests would still be found, and pass.

@@ -33,8 +33,8 @@ TEST_F(TransactionsRun, LostResponsesLeaveACorrectStoreStrictlySerializable) {
 }
 
 TEST_F(TransactionsRun, RaftIsStrictlySerializableOnlyIfReadsAreGuarded) {
-  std::vector<std::string> arguments = {"--nodes",      "3", "--nemesis", "partition",
-                                        "--time-limit", "3s"};
+  std::vector<std::string> arguments = {"--nodes",      "3",  "--nemesis", "partition",
+                                        "--time-limit", "3s", "--backend", "sim"};
   const Ended guarded = run_of("raft", "list-append", arguments);
   EXPECT_EQ(guarded.code, 0) << guarded.out << guarded.err;
   arguments.insert(arguments.end(), {"--fail-fast", "--set", "list-append.guard-reads=false"});

@@ -55,6 +55,9 @@ Result<void> plan_backend(Plan& plan) {
   for (const auto& [flag, given] : needs_processes)
     if (given)
       return input_error(fmt::format("{}: expected --backend process, found --backend sim", flag));
+  // Hours of simulated time are cheap, and the default deadline is meant for real ones.
+  if (spec.deadline == TestSpec{}.deadline)
+    plan.spec.deadline = std::max(spec.deadline, spec.time_limit + spec.deadline / 2);
   auto settings = sim::read_settings(spec.set);
   if (!settings) return settings.error();
   plan.simulation = *settings;

@@ -45,7 +45,11 @@ TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& targe
   const Rng rng = Rng(seed).stream("swarm");
   TestSpec drawn = spec;
   drawn.swarm = false;
-  drawn.nemesis = draw_faults(spec.nemesis.value_or(known_faults(spec, target)), rng.stream("faults"));
+  const std::vector<FaultSpec> candidates = spec.nemesis.value_or(known_faults(spec, target));
+  drawn.nemesis = draw_faults(candidates, rng.stream("faults"));
+  for (const FaultSpec& fault : candidates)
+    if (std::ranges::count(*drawn.nemesis, fault.kind, &FaultSpec::kind) == 0)
+      std::erase_if(drawn.set, [&](const auto& setting) { return setting.first.starts_with(fault.kind + "."); });
   Rng times = rng.stream("times");
   const Nanos length = std::min(milliseconds(times.between(2000, 6000)), spec.time_limit / 4);
   if (!spec.fault_duration) drawn.fault_duration = length;

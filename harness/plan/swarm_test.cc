@@ -110,6 +110,17 @@ TEST(Swarm, WhatIsNamedIsWhatIsDrawnFrom) {
 }
 
 // Where there are no links between nodes, the seeds that draw them play the rest.
+TEST(Swarm, AFaultThatIsNotDrawnTakesItsSettingsWithIt) {
+  TestSpec spec = swarm_spec();
+  spec.set["delay.by"] = "100ms";
+  for (uint64_t seed = 0; seed < 20; ++seed) {
+    spec.seed = seed;
+    const auto plan = make_plan(spec);
+    ASSERT_TRUE(plan.ok()) << plan.error().message;
+    EXPECT_EQ(plan->spec.set.contains("delay.by"), faults_of(plan->spec).find("delay") != std::string::npos);
+  }
+}
+
 TEST(Swarm, WhatIsNotPossibleHereIsLeftOut) {
   for (uint64_t seed = 0; seed < 30; ++seed) {
     TestSpec spec = swarm_spec();

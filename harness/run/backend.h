@@ -40,7 +40,7 @@ class Backend {
   virtual void make_cluster(NodeClusterOptions::Hooks hooks,
                             Callback<std::unique_ptr<NodeCluster>> done) = 0;
   // After the cluster was closed, while it still exists.
-  virtual void save_node_data() {}
+  virtual Result<void> save_results() { return {}; }
 };
 
 // The arguments must outlive the backend.

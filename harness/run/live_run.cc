@@ -204,7 +204,7 @@ class LiveRun::Impl {
     if (!cluster_) return backend_->stop();
     loop_.at(loop_.now() + kPartingMax, [this] { *hurry_ = true; });
     cluster_->close(hurry_, [this] {
-      backend_->save_node_data();
+      if (auto saved = backend_->save_results(); !saved) fail(saved.error());
       backend_->stop();
     });
   }

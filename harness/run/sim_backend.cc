@@ -1,10 +1,9 @@
 // The simulator, in virtual time. Nothing of the host may reach the history, so it has no monitors.
-#include <filesystem>
-#include <fstream>
-
+#include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/run/backend.h"
 #include "harness/signal_flag.h"
+#include "results/files.h"
 #include "targets/backends/sim/simulation.h"
 
 namespace assay {
@@ -12,6 +11,14 @@ namespace {
 
 // The deadline is in virtual time, so it would never end such a run.
 constexpr int64_t kSimultaneousEventsMax = 10'000'000;
+
+template <typename Mark>
+void add_branches(const auto& marks, Value::Object& branches) {
+  for (size_t i = 0; i < static_cast<size_t>(Mark::kCount); ++i) {
+    const auto mark = static_cast<Mark>(i);
+    branches.emplace_back(Symbol(to_string(mark)), static_cast<int64_t>(marks.count(mark)));
+  }
+}
 
 class SimBackend final : public Backend {
  public:
@@ -59,16 +66,22 @@ class SimBackend final : public Backend {
     });
   }
 
-  // Only on request: the seed brings the files back at any time.
-  void save_node_data() override {
-    if (!plan_.spec.keep_data) return;
+  Result<void> save_results() override {
+    Value::Object branches;
+    add_branches<raft::Mark>(simulation_.world().core_marks, branches);
+    add_branches<raft::ReplicaMark>(simulation_.world().replica_marks, branches);
+    if (plan_.target->name() == "raft")
+      if (auto written = folder_.write("branches.json", pretty_json(Value::object(branches)));
+          !written)
+        return written;
+    if (!plan_.spec.keep_data) return {};  // the seed brings the files back at any time
     for (const NodeInfo& node : plan_.layout.nodes) {
-      const auto data = std::filesystem::path(folder_.node_path(node.name)) / "data";
-      std::error_code ignored;
-      std::filesystem::create_directory(data, ignored);
+      const std::string data = folder_.node_path(node.name) + "/data/";
+      if (auto made = make_folders(data); !made) return made;
       for (const auto& [name, bytes] : simulation_.files(node.index))
-        std::ofstream(data / name, std::ios::binary) << bytes;
+        if (auto written = write_file(data + name, bytes); !written) return written;
     }
+    return {};
   }
 
  private:

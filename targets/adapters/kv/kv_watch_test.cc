@@ -183,7 +183,7 @@ class KvWatchTest : public testing::Test {
 
   TestingLoop loop_;
   kv::FrontedService store_;
-  std::optional<WatchStreams> streams_{std::in_place, loop_.context(),
+  std::optional<WatchStreams> streams_{std::in_place, defer_on(loop_.context()),
                                        WatchStreams::Source{.store = [this]() -> const kv::Store& {
                                                               return store_.service().store();
                                                             },

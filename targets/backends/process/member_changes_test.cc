@@ -50,11 +50,11 @@ class MemberChangesTest : public testing::Test {
     EXPECT_TRUE(seen.ok()) << seen.error().message;
     return seen ? *seen : Effect{};
   }
-  Effect outcome(void (Cluster::*change)(int, Nanos, Callback<Effect>)) {
+  Effect outcome(void (NodeCluster::*change)(int, Nanos, Callback<Effect>)) {
     return await(
         [&](Callback<Effect> done) { ((*it_.cluster).*change)(2, seconds(60), std::move(done)); });
   }
-  Effect outcome(void (Cluster::*change)(int, Callback<Effect>)) {
+  Effect outcome(void (NodeCluster::*change)(int, Callback<Effect>)) {
     return await([&](Callback<Effect> done) { ((*it_.cluster).*change)(2, std::move(done)); });
   }
   std::string program() { return it_.agents()[2]->last_start["argv"][0]; }
@@ -64,13 +64,13 @@ class MemberChangesTest : public testing::Test {
 };
 
 TEST_F(MemberChangesTest, ARemovedMemberMayExitAndOnlyItsRejoinStartsIt) {
-  EXPECT_TRUE(outcome(&Cluster::remove_member).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::remove_member).installed);
   EXPECT_FALSE(it_.cluster->runs(2));
   it_.agents()[2]->fall(SIGTERM);
   it_.run_for(seconds(1));
   outcome(&Cluster::start);
   EXPECT_THAT(it_.events, testing::ElementsAre("end n3"));
-  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
   EXPECT_TRUE(it_.cluster->runs(2));
   EXPECT_EQ(program(), "join");
   it_.agents()[2]->fall(SIGABRT);
@@ -79,32 +79,32 @@ TEST_F(MemberChangesTest, ARemovedMemberMayExitAndOnlyItsRejoinStartsIt) {
 }
 
 TEST_F(MemberChangesTest, AMemberThatLostItsDataIsRemovedBeforeItStartsAgain) {
-  EXPECT_TRUE(outcome(&Cluster::lose_data).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::lose_data).installed);
   EXPECT_THAT(store_.requests, testing::IsEmpty());
-  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
   EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "add n3"));
 }
 
 TEST_F(MemberChangesTest, AChangeWhoseAnswerWasLostIsNotSentAgain) {
   store_.loses_answers = true;
-  EXPECT_TRUE(outcome(&Cluster::remove_member).installed);
-  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::remove_member).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
   EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "add n3"));
 }
 
 TEST_F(MemberChangesTest, ARemovalCountsOnlyOnceEveryMemberHasSeenItAndResumesLater) {
   store_.lagging[1] = store_.members;
-  const Effect unconfirmed = outcome(&Cluster::remove_member);
+  const Effect unconfirmed = outcome(&NodeCluster::remove_member);
   EXPECT_FALSE(unconfirmed.installed);
   EXPECT_EQ(unconfirmed.evidence, "n3 was not removed: n2 still lists it");
-  EXPECT_FALSE(outcome(&Cluster::rejoin).installed);
+  EXPECT_FALSE(outcome(&NodeCluster::rejoin).installed);
   store_.lagging.clear();
-  EXPECT_TRUE(outcome(&Cluster::rejoin).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
 }
 
 TEST_F(MemberChangesTest, AnEmptyListConfirmsNothing) {
   store_.lagging = {{0, {}}, {1, {}}};
-  EXPECT_FALSE(outcome(&Cluster::remove_member).installed);
+  EXPECT_FALSE(outcome(&NodeCluster::remove_member).installed);
 }
 
 TEST_F(MemberChangesTest, AWrongListIsFoundBeforeAnyChange) {
@@ -122,12 +122,12 @@ TEST_F(MemberChangesTest, AWrongListIsFoundBeforeAnyChange) {
 
 TEST_F(MemberChangesTest, ARemovalThatDoesNothingIsNamed) {
   store_.lagging = {{0, store_.members}, {1, store_.members}};
-  EXPECT_THAT(outcome(&Cluster::remove_member).evidence,
+  EXPECT_THAT(outcome(&NodeCluster::remove_member).evidence,
               testing::HasSubstr("accepted the removal, but still lists it"));
 }
 
 TEST_F(MemberChangesTest, AnUpgradedNodeStaysUpgradedAcrossRestarts) {
-  EXPECT_TRUE(outcome(&Cluster::upgrade).bit);
+  EXPECT_TRUE(outcome(&NodeCluster::upgrade).bit);
   EXPECT_EQ(it_.agents()[2]->times_of("stop").size(), 1U);
   for (int restarts = 0; restarts < 2; ++restarts) {
     outcome(&Cluster::start);

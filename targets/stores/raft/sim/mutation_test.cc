@@ -1,19 +1,19 @@
-// Every planted bug must break something that the correct store gets right. The simulator finds
-// most of them. Those outside its model, or too rare in it, have a scripted scenario.
+// Every planted bug must break something that the correct store gets right. These scenarios
+// show it for single bugs; `assay calibrate --backend sim` does so for all that it can simulate.
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <future>
 #include <map>
 #include <string>
 
 #include "targets/stores/kv/service/watcher.h"
 #include "targets/stores/raft/planted/catalog.h"
-#include "targets/stores/raft/sim/sim_cluster.h"
+#include "targets/stores/raft/replica/replica.h"
+#include "targets/stores/raft/sim/sim_disk.h"
 #include "targets/stores/raft/storage/testing_wal.h"
 #include "targets/stores/raft/server/file_disk.h"
 
@@ -192,38 +192,23 @@ const std::map<Bug, bool (*)()> kScenarios = {
     {Bug::kRangeStopsAtDeletedKey, range_passes_deleted_key},
 };
 
-std::optional<std::string> violation_with(Bug bug, uint64_t seed) {
-  SimOptions options = SimOptions::draw(seed);
-  // As in the server, so that a bug which these defences mask does not pass.
-  options.pre_vote = true;
-  options.check_quorum = true;
-  options.repeat_per_mille = 0;
-  const ScopedBug enabled(bug);
-  return simulate(options).violation;
+std::vector<BugInfo> bugs_with_scenarios() {
+  std::vector<BugInfo> bugs;
+  for (const BugInfo& info : kBugCatalog)
+    if (kScenarios.contains(info.bug)) bugs.push_back(info);
+  return bugs;
 }
 
 class PlantedBug : public ::testing::TestWithParam<BugInfo> {};
 
 TEST_P(PlantedBug, IsFound) {
-  const Bug bug = GetParam().bug;
-  if (const auto scenario = kScenarios.find(bug); scenario != kScenarios.end()) {
-    EXPECT_TRUE(scenario->second());
-    const ScopedBug enabled(bug);
-    EXPECT_FALSE(scenario->second());
-    return;
-  }
-  constexpr uint64_t kBase = 1'000'000;  // far from the seeds of the other tests
-  for (uint64_t count = 1; count <= 1000; ++count) {
-    if (const auto violation = violation_with(bug, kBase + count)) {
-      std::printf("found after %lu seeds: %.160s\n", count, violation->c_str());
-      EXPECT_EQ(violation_with(Bug::kNone, kBase + count), std::nullopt);
-      return;
-    }
-  }
-  FAIL() << "no simulation exposed it";
+  const auto scenario = kScenarios.at(GetParam().bug);
+  EXPECT_TRUE(scenario());
+  const ScopedBug enabled(GetParam().bug);
+  EXPECT_FALSE(scenario());
 }
 
-INSTANTIATE_TEST_SUITE_P(All, PlantedBug, ::testing::ValuesIn(kBugCatalog), [](const auto& info) {
+INSTANTIATE_TEST_SUITE_P(All, PlantedBug, ::testing::ValuesIn(bugs_with_scenarios()), [](const auto& info) {
   std::string name(info.param.name);
   std::replace(name.begin(), name.end(), '-', '_');
   return name;

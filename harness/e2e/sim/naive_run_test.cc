@@ -1,4 +1,4 @@
-// The naive stores as a user would run them: each is valid while nothing goes wrong and clients
+// The naive stores in the simulator: each is valid while nothing goes wrong and clients
 // take turns, and is convicted under the fault that its text tells.
 #include <gtest/gtest.h>
 
@@ -13,7 +13,7 @@ namespace {
 class NaiveRun : public testing::Test {
  protected:
   Ended run_json(std::vector<std::string> options) const {
-    std::vector<std::string> arguments{"run", "--json"};
+    std::vector<std::string> arguments{"run", "--json", "--backend", "sim"};
     arguments.insert(arguments.end(), options.begin(), options.end());
     Launch launch = assay(std::move(arguments));
     launch.folder = scratch_.path();
@@ -84,9 +84,9 @@ struct Conviction {
   std::vector<std::string> options;
 };
 
-// For bugs that only a fault exposes: the faults go on until the first violation.
-std::vector<std::string> with_fail_fast(std::vector<std::string> options) {
-  options.insert(options.end(), {"--fail-fast", "--time-limit", "200s"});
+// For bugs that only a fault exposes: one of them will.
+std::vector<std::string> with_many_faults(std::vector<std::string> options) {
+  options.insert(options.end(), {"--time-limit", "30s"});
   return options;
 }
 
@@ -96,9 +96,9 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Conviction{"broadcast-copies", {"--nemesis", "partition"}},
         Conviction{"both-sides-accept", {"--nemesis", "partition"}},
-        Conviction{"timeout-failover", with_fail_fast({"--nemesis", "partition:leader"})},
+        Conviction{"timeout-failover", with_many_faults({"--nemesis", "partition:leader"})},
         Conviction{"reachable-group",
-                   with_fail_fast({"--nemesis", "partition:halves", "--nodes", "5",
+                   with_many_faults({"--nemesis", "partition:halves", "--nodes", "5",
                                    "--fault-duration", "1500ms", "--nemesis-interval", "2s"})},
         Conviction{"last-writer-wins",
                    {"--nemesis", "none", "--workload", "cas-versioned", "--time-limit", "3s"}},
@@ -110,9 +110,9 @@ INSTANTIATE_TEST_SUITE_P(
         Conviction{"wall-clock-token",
                    {"--nemesis", "none", "--workload", "aba", "--time-limit", "4s"}},
         Conviction{"resending-client",
-                   with_fail_fast({"--nemesis", "pause", "--workload", "cas-versioned"})},
+                   with_many_faults({"--nemesis", "pause", "--workload", "cas-versioned"})},
         Conviction{"unchecked-leader-reads",
-                   with_fail_fast({"--nemesis", "partition", "--sequences", "leader-isolated"})}),
+                   with_many_faults({"--nemesis", "partition", "--sequences", "leader-isolated"})}),
     [](const auto& param) { return name_of(param.param.target); });
 
 constexpr std::pair<const char*, const char*> kUsual[] = {{"--nodes", "3"}, {"--time-limit", "6s"}};
