@@ -127,7 +127,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   const Report report(history, verdict, info);
   if (!recorded.impatient) {
     for (const Form& form : all_forms()) must(folder.write(form.file, form.render(report)));
-    if (plan.simulation.trace) must(folder.write(kSpaceTimeFile, report::space_time_diagram(report)));
+    if (const std::string diagram = report::space_time_diagram(report); !diagram.empty())
+      must(folder.write(kSpaceTimeFile, diagram));
   }
   keep_or_remove_data(plan, folder, code != kExitValid || verdict.word() != Word::kValid, console);
   must(append_index(plan.spec.out,

@@ -12,7 +12,11 @@ namespace assay {
 
 // Remembers which nodes are down, paused, cut. Answers at once (the nemesis does not care when),
 // but for a start, which is due when whoever asked for it has been left.
-class FakeCluster : public Cluster, CustomFaultControl, MemberControl, UpgradeControl, MessageControl {
+class FakeCluster : public Cluster,
+                    CustomFaultControl,
+                    MemberControl,
+                    UpgradeControl,
+                    MessageControl {
  public:
   explicit FakeCluster(int n) {
     due().clear();
@@ -100,7 +104,8 @@ class FakeCluster : public Cluster, CustomFaultControl, MemberControl, UpgradeCo
   void rejoin(int node, Nanos, Callback<Effect> done) override { start(node, std::move(done)); }
   void upgrade(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
 
-  void add_rule(const MessageRule& rule, const std::vector<Cut>& links, bool, Callback<Effect> done) override {
+  void add_rule(const MessageRule& rule, const std::vector<Cut>& links, bool,
+                Callback<Effect> done) override {
     broken_links[kMessagesFault] = {{kMessagesFault, {{"percent", rule.percent}}}, links};
     answer(done);
   }

@@ -38,6 +38,17 @@ TEST(NodeExits, ACrashIsInvalidAndNamesTheLogLine) {
   EXPECT_THAT(verdict.counts, Contains(Pair("exits unexpected", 1)));
 }
 
+TEST(NodeExits, OnlyTheVictimOfTheCorruptionFaultMayReportCorruption) {
+  const auto verdict_of = [](const std::string& kind, const std::string& node) {
+    return judge("nemesis info start-" + kind + " null time=1s\n" +
+                 "nemesis info start-" + kind + R"( {"victims":["n1"],"installed":true,"bit":true} time=2s
+      observer info log {"node":")" + node + R"(","line":"bad checksum","finding":"corruption"} time=3s)").safety;
+  };
+  EXPECT_EQ(verdict_of("corruption", "n1"), Safety::kValid);
+  EXPECT_EQ(verdict_of("corruption", "n2"), Safety::kInvalid);
+  EXPECT_EQ(verdict_of("disk-error", "n1"), Safety::kInvalid);
+}
+
 TEST(NodeExits, AGraveFindingIsInvalidOthersAreShown) {
   const Verdict grave = judge(
       R"(observer info log {"node":"n2","line":"record 7: bad checksum","finding":"corruption"})");

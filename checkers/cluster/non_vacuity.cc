@@ -67,6 +67,7 @@ class Audit {
     audit_conflicts();
     std::set<std::string> kinds(header_.faults.begin(), header_.faults.end());
     for (const std::string& kind : kinds) audit_faults(kind);
+    if (!kinds.contains("messages")) audit_message_rules();
     audit_end();
     for (const auto& [name, number] : thresholds_) {
       verdict_.facts.emplace_back("threshold " + name, std::to_string(number));
@@ -136,6 +137,15 @@ class Audit {
     miss("conflicts: " + std::to_string(conflicts) + " of " + std::to_string(guarded) +
              " conditional writes, " + std::to_string(percent) + " % needed",
          "more writers on fewer keys: `--keys 2`, `--concurrency 40`");
+  }
+
+  // Those of a script, which the header does not list.
+  void audit_message_rules() {
+    for (const FaultInterval& fault : faults_) {
+      if (fault.kind != "messages" || fault.bit) continue;
+      return miss("a message rule of the script matched no message",
+                  "check the rule's type, from and to against a run with `--set sim.trace=true`");
+    }
   }
 
   void audit_faults(const std::string& kind) {

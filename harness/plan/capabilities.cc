@@ -37,6 +37,8 @@ void add_simulator_powers(const Plan& plan, Powers& powers) {
     powers.absent[kind] = "the simulator has messages, not connections (use --nemesis messages)";
   for (const char* kind : {"starve", "memory-limit"})
     powers.absent[kind] = "the simulator does not model CPU time or memory";
+  if (plan.target->daemons()->simulated_program() != "assay-raft")
+    powers.absent[std::string(kCorruptionFault)] = "the store keeps no log on disk";
   if (plan.layout.nodes.size() == 1) return;
   powers.cut = powers.delay = powers.messages = true;
   powers.links = {"loss"};

@@ -128,8 +128,8 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     const std::string kind = path.substr(0, path.find('.'));
     if (find_nemesis(kind) != nullptr && kind != plan.target->name() &&
         std::none_of(used.begin(), used.end(), [&](const auto& f) { return f.kind == kind; }))
-      return input_error("the setting " + path + " has no effect: --nemesis does not include " +
-                         kind);
+      return input_error(
+          fmt::format("the setting {} has no effect: --nemesis does not include {}", path, kind));
   }
   for (const auto& own : plan.own_faults) {
     const std::string kind(own->kind());

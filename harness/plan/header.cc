@@ -117,7 +117,9 @@ Value Plan::header() const {
   }
   put("protocol", target->protocol());
   if (is_simulated()) put("backend", name_of(spec.backend));
-  if (is_simulated() && simulation.invariants && target->name() == "raft") put("invariants", true);
+  if (is_simulated() && simulation.invariants &&
+      target->daemons()->simulated_program() == "assay-raft")
+    put("invariants", true);
   if (measuring.open_loop) put("open_loop", true);
   put("seed", Value(static_cast<int64_t>(seed)));
   Value::Object timing;

@@ -176,7 +176,9 @@ class Story {
       return std::make_unique<Until>(parts_.load_is_over, paced_by_observation(*plan_.pacing));
     const Worker own = plan_.concurrency + parts_.workload.lanes();
     std::vector<Gen> all;
-    all.push_back(gen::on_workers(0, own, gen::time_limit(plan_.spec.time_limit, paced("load"))));
+    // A script that was cut short would pass without the steps that it was written for.
+    Gen load = plan_.spec.workload == "script" ? paced("load") : gen::time_limit(plan_.spec.time_limit, paced("load"));
+    all.push_back(gen::on_workers(0, own, std::move(load)));
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       all.push_back(lane(i, parts_.faults[i]->schedule()));
     return std::make_unique<Until>(parts_.load_is_over, gen::any(std::move(all)));

@@ -66,7 +66,8 @@ class SuiteRunner {
     const TestCase test_case = options_.test_case(index);
     const auto previous = options_.previous ? options_.previous(index) : std::nullopt;
     if (!previous) {
-      const Nanos at_least = test_case.spec.backend == BackendKind::kSim ? Nanos{} : test_case.spec.time_limit;
+      const Nanos at_least =
+          test_case.spec.backend == BackendKind::kSim ? Nanos{} : test_case.spec.time_limit;
       if (executor_.now() + std::max(at_least, mean_time()) <= options_.deadline)
         return start(test_case, {.test_case = index});
       end_ = SuiteEnd::kOutOfTime;

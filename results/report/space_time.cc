@@ -45,7 +45,7 @@ class SpaceTime {
     svg_.text({8, bottom + 18},
               fmt::format("Time runs down, not to scale. Thick line: leader; orange: candidate; "
                           "dotted: down; T: term. "
-                          "{} of {} messages are drawn; heartbeats and repeats are left out.",
+                          "{} of {} messages are drawn; most heartbeats and repeats are left out.",
                           std::ranges::count(trace_.events, TraceKind::kMessage, &TraceEvent::kind),
                           trace_.messages),
               "st-note");
@@ -76,6 +76,7 @@ class SpaceTime {
       case TraceKind::kRole:
       case TraceKind::kCrash:
         change_state(event, y);
+        if (event.kind == TraceKind::kCrash && !event.disturbed) style = "st-text st-bad";
         break;
       case TraceKind::kFault:
         svg_.box({0, y - kRow / 2, width(), kRow}, "st-band");

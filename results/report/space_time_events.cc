@@ -7,7 +7,6 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "results/anomaly_time.h"
-#include "results/report/lanes.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
@@ -55,8 +54,8 @@ std::optional<TraceEvent> observed_event(const Report& report, const Op& line) {
     event.text = fmt::format("{} is {} in term {}", name, event.role, event.term);
   } else if (line.f == f::exit) {
     event.kind = TraceKind::kCrash;
-    event.text = fmt::format("{} {}", name,
-                             value.bool_or("expected", false) ? "crashes" : "exits unexpectedly");
+    event.disturbed = value.bool_or("expected", false);
+    event.text = fmt::format("{} {}", name, event.disturbed ? "crashes" : "exits unexpectedly");
   } else if (line.f == f::invariant) {
     event.kind = TraceKind::kViolation;
     event.text = fmt::format("{}: {}", value.text_or("name", ""), value.text_or("text", ""));
@@ -66,10 +65,19 @@ std::optional<TraceEvent> observed_event(const Report& report, const Op& line) {
   return event;
 }
 
+std::string fault_label(const FaultInterval& fault) {
+  std::vector<std::string> struck;
+  for (const auto* links : {&fault.cut, &fault.delayed, &fault.faulty})
+    for (const auto& [from, to] : *links)
+      struck.push_back(fmt::format("{}>{}", from.text(), to.text()));
+  if (!fault.of_links())
+    for (const Symbol victim : fault.victims) struck.emplace_back(victim.text());
+  return fmt::format("begins: {} {}", fault.kind, fmt::join(struck, " "));
+}
+
 void add_faults_and_operations(const Report& report, std::vector<TraceEvent>& events) {
   for (const FaultInterval& fault : fault_intervals(report.history)) {
-    events.push_back(
-        {.kind = TraceKind::kFault, .time = fault.asked, .text = "begins: " + fault_title(fault)});
+    events.push_back({.kind = TraceKind::kFault, .time = fault.asked, .text = fault_label(fault)});
     events.push_back({.kind = TraceKind::kFault, .time = fault.end, .text = "ends: " + fault.kind});
   }
   for (const Operation& operation : report.witness_operations) {
@@ -108,7 +116,7 @@ void drop_routine_messages(std::vector<TraceEvent>& events) {
 
 Trace select_trace(const Report& report) {
   const auto& lines = report.history.observations();
-  if (std::ranges::none_of(lines, [](const Observation& line) { return line.op.f == f::message; }))
+  if (lines.empty() || report.history.header().raw["spec"]["set"]["sim.trace"] != Value("true"))
     return {};
   std::vector<TraceEvent> events;
   for (const Observation& line : lines)

@@ -23,7 +23,7 @@ struct TraceEvent {
   int sender = -1;
   Nanos sent;
   bool delivered = false;
-  bool disturbed = false;  // by a fault
+  bool disturbed = false;  // by a fault; also of a crash
 };
 
 struct Trace {

@@ -73,7 +73,7 @@ class MessageControl {
   // done once it has affected a message, and otherwise at once.
   virtual void add_rule(const MessageRule& rule, const std::vector<Cut>& links, bool verify,
                         Callback<Effect> done) = 0;
-  // Delayed messages still arrive when they are due. bit: a rule has affected a message.
+  // Delayed messages still arrive when they are due. bit: each rule has affected a message.
   virtual void clear_rules(Callback<Effect> done) = 0;
 };
 

@@ -91,6 +91,28 @@ TEST_F(SimulatedRun, AScriptDisturbsExactlyTheMessagesThatItNames) {
   }
 }
 
+TEST_F(SimulatedRun, AScriptOutlastsTheTimeLimitAndIsVacuousIfARuleMatchesNothing) {
+  const auto script_with = [&](const char* type) {
+    write(
+        "spec.json",
+        fmt::format(
+            R"({{"workload": "script", "nodes": 3, "nemesis": "none", "time_limit": "1s", "script": [
+        {{"wait": "blocked", "for": "3s"}}, {{"nemesis": "messages", "action": "drop", "type": "heartbeat"}},
+        {{"nemesis": "messages", "action": "drop", "type": "{}"}},
+        {{"on": "n1", "f": "write", "key": "k", "value": 1, "as": "late"}}, {{"wait": "converged"}}]}})",
+            type));
+    return simulate("spec.json --seed 1").code;
+  };
+  EXPECT_EQ(script_with("append"), 0);
+  EXPECT_THAT(latest("history.jsonl"), HasSubstr(R"("step":"late")"));
+  EXPECT_EQ(script_with("snapshot-chunk"), 4);
+}
+
+TEST_F(SimulatedRun, ASingleNodeIsDrawnToo) {
+  simulate("--nodes 1 --nemesis kill --time 2s --rate 50 --seed 1 --set sim.trace=true");
+  EXPECT_THAT(latest("space-time.svg"), HasSubstr("n1 crashes"));
+}
+
 TEST_F(SimulatedRun, WhatCannotBeSimulatedIsRefusedInOneLine) {
   const auto script = [&](const std::string& name, const std::string& step) {
     write(name, R"({"workload": "script", "nemesis": "none", "script": [)" + step + "]}");

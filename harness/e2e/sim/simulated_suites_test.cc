@@ -30,6 +30,13 @@ TEST_F(SimulatedSuite, ACertificateSaysSoInItsFirstLineAndCannotPassForARealOne)
   EXPECT_EQ(command("verify " + folder).code, 5);
 }
 
+TEST_F(SimulatedSuite, TheProfileFitsAStoreWithoutMessageTypesOrALog) {
+  const Ended ended = command(
+      "certify --backend sim --target naive-timeout-failover --fail-fast --seed 1 --jobs 1");
+  EXPECT_EQ(ended.code, 1) << ended.err;
+  EXPECT_THAT(ended.out, testing::HasSubstr("skipped: corruption"));
+}
+
 TEST_F(SimulatedSuite, CalibrationFindsEveryBugInSimulatedCode) {
   const Ended ended = command("calibrate --backend sim --seed 1 --jobs 1 --json");
   ASSERT_EQ(ended.code, 0) << ended.out;

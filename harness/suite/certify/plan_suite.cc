@@ -7,6 +7,7 @@
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/suite.h"
 #include "targets/api/guarded_transactions.h"
+#include "targets/backends/sim/program.h"
 
 namespace assay {
 namespace {
@@ -267,6 +268,10 @@ class SuitePlanner {
     // A store that does not claim to sync may never call fsync.
     if (claims.durable != "sync" && names_fault(*spec, "disk-error"))
       spec->set.emplace("disk-error.call", "write");
+    // A store whose messages have no types gets the fault on all of them.
+    if (served->is_simulated() &&
+        sim::find_program(served->target->daemons()->simulated_program()).message_types().empty())
+      spec->set.erase("messages.type");
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();
     SuiteCell cell{{id_of(entry, *plan), std::move(*spec)}, entry.clause, "", entry.name};

@@ -56,7 +56,15 @@ TestSpec with_register_workload(TestSpec spec) {
   return spec;
 }
 
-void reduce_nodes(TestSpec& spec) { spec.nodes = spec.nodes.value_or(0) > 3 ? 3 : 1; }
+void reduce_nodes(TestSpec& spec) {
+  spec.nodes = spec.nodes.value_or(0) > 3 ? 3 : 1;
+  if (!spec.nemesis) return;
+  // Victims that are named, as in "n4", may no longer exist.
+  for (FaultSpec& fault : *spec.nemesis)
+    std::erase_if(fault.shapes, [](const std::string& shape) {
+      return shape.find_first_of("0123456789") != std::string::npos;
+    });
+}
 void reduce_clients(TestSpec& spec) {
   spec.concurrency = std::max(1, spec.concurrency.value_or(0) / 2);
 }
@@ -123,9 +131,9 @@ std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
   reduce_duration(combined);
   for (const auto reduce : {reduce_nodes, reduce_duration, reduce_clients, reduce_keys})
     reduce(copy());
-  // Fewer operations leave fewer messages to read in the diagram.
-  if (spec.backend == BackendKind::kSim)
-    copy().rate = spec.rate == 0 ? 1000 : std::max<int64_t>(1, spec.rate / 3);
+  // Fewer operations leave fewer messages to read in the diagram. With too few, faults last longer.
+  if (spec.backend == BackendKind::kSim && (spec.rate == 0 || spec.rate > 30))
+    copy().rate = spec.rate == 0 ? 1000 : std::max<int64_t>(30, spec.rate / 3);
   if (!faults.empty()) copy().sequences = SequenceNames{};
   const SequenceNames sequences = spec.sequences.value_or(SequenceNames{});
   for (const std::string& name : sequences) copy().sequences = SequenceNames{name};

@@ -78,7 +78,7 @@ class Shrinker {
     std::vector<TestSpec> batch;
     for (int tries = 0; tries < tries_max(); ++tries) {
       for (TestSpec spec : specs) {
-        if (std::ssize(batch) == options_.jobs * (exact_ ? 4 : 1)) return batch;
+        if (std::ssize(batch) == ptrdiff_t{options_.jobs} * (exact_ ? 4 : 1)) return batch;
         int& tried = tries_[identity(spec)];
         if (tried != tries) continue;
         if (tried++ > 0) spec.seed = seeds_.below(1'000'000'000);
@@ -89,8 +89,9 @@ class Shrinker {
   }
 
   void try_batch(const std::vector<TestSpec>& batch) {
-    const int64_t faults_max = accepted_.size() == 1 && options_.changes_backend ? INT64_MAX
-                               : std::max(accepted_.back().faults, exact_ ? 0 : kFewFaults);
+    const int64_t faults_max = accepted_.size() == 1 && options_.changes_backend
+                                   ? INT64_MAX
+                                   : std::max(accepted_.back().faults, exact_ ? 0 : kFewFaults);
     const int runs = std::clamp(options_.jobs, 4, 6);
     std::vector<Reproduction> screened = measure(batch, 1, "screen");
     std::ranges::stable_sort(screened, {}, &Reproduction::faults);
@@ -202,13 +203,14 @@ std::string reproduction_size(const Reproduction& reproduction) {
   const TestSpec& spec = reproduction.spec;
   std::string faults(spec_to_value(spec).text_or("nemesis", "none"));
   if (spec.sequences && spec.sequences->size() == 1) faults += " in " + spec.sequences->front();
-  return fmt::format("{}, {} ({}), {}, {}, {}{}{}", spec.workload,
-                     report::counted(reproduction.faults, "fault", "faults"), faults,
-                     report::counted(spec.nodes.value_or(0), "node", "nodes"),
-                     report::counted(spec.concurrency.value_or(0), "client", "clients"),
-                     spec.keys > 0 ? report::counted(spec.keys, "key, ", "keys, ") : "",
-                     reproduction.is_exact() && spec.rate > 0 ? fmt::format("{} ops/s, ", spec.rate) : "",
-                     format_duration(spec.time_limit));
+  return fmt::format(
+      "{}, {} ({}), {}, {}, {}{}{}", spec.workload,
+      report::counted(reproduction.faults, "fault", "faults"), faults,
+      report::counted(spec.nodes.value_or(0), "node", "nodes"),
+      report::counted(spec.concurrency.value_or(0), "client", "clients"),
+      spec.keys > 0 ? report::counted(spec.keys, "key, ", "keys, ") : "",
+      reproduction.is_exact() && spec.rate > 0 ? fmt::format("{} ops/s, ", spec.rate) : "",
+      format_duration(spec.time_limit));
 }
 
 }  // namespace assay

@@ -1,6 +1,6 @@
-// The search of `assay shrink`. Real runs are not deterministic, so a candidate passes three stages:
-// one run screens it, several more accept it, and fresh runs measure the reproduction rate. In the
-// simulator one run decides, which leaves time for many seeds.
+// The search of `assay shrink`. Real runs are not deterministic, so a candidate passes three
+// stages: one run screens it, several more accept it, and fresh runs measure the reproduction rate.
+// In the simulator one run decides, which leaves time for many seeds.
 #pragma once
 
 #include <string>

@@ -229,6 +229,7 @@ void Network::add_rule(const MessageRule& rule, const std::vector<Cut>& links, b
 
 void Network::clear_rules(Callback<Effect> done) {
   int64_t affected = 0;
+  const bool all_matched = std::ranges::count(rules_, 0, &ActiveRule::affected) == 0;
   for (ActiveRule& active : std::exchange(rules_, {})) {
     affected += active.affected;
     if (active.verified)
@@ -238,7 +239,8 @@ void Network::clear_rules(Callback<Effect> done) {
   for (Link& path : links_)
     for (Envelope& waiting : std::exchange(path.reordered, {}))
       schedule(std::move(waiting), world_.loop.now());
-  report({true, affected > 0, fmt::format("{} messages were affected", affected)}, std::move(done));
+  report({true, all_matched && affected > 0, fmt::format("{} messages were affected", affected)},
+         std::move(done));
 }
 
 }  // namespace assay::sim
