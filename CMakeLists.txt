@@ -149,7 +149,7 @@ list(TRANSFORM starter PREPEND ${PROJECT_SOURCE_DIR}/targets/adapters/examples/s
 assay_embed(${PROJECT_BINARY_DIR}/starter_data.cc harness/cli/init.h starter_files ${starter})
 target_sources(harness_cli PRIVATE ${PROJECT_BINARY_DIR}/starter_data.cc)
 assay_program(assay harness/cli DEPS harness_cli)
-assay_module(harness/e2e SERIAL SECOND_LANE "SlurmRun.*:RedisRun.*:SecuredEtcd.*:ExecRun.*:ZooKeeperRun.*:SqlRun.*:EtcdFindings.*:Guide.*:Try.*:*/Mistakes.*:*/SecretlyNotInstalled.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*"
+assay_module(harness/e2e SERIAL SECOND_LANE "SlurmRun.*:RedisRun.*:SecuredEtcd.*:ExecRun.*:ZooKeeperRun.*:SqlRun.*:EtcdFindings.*:Guide.*:Try.*:*/Mistakes.*:HostsRun.*:LabCommand.*:*/NodeFaultRuns.*"
              DEPS harness_cli TEST_NEEDS programs exec-rehearsal)
 assay_module(harness/e2e/sim DEPS harness_e2e TEST_NEEDS assay)
 

@@ -340,7 +340,7 @@ TEST_F(CertifyTest, WhatIsAskedBadlyIsSaidInOneLine) {
            {"certify", "--time-limit", "1h"}, {"certify", "--set", "register.x=1", "--plan"},
            {"verify", "/nowhere"}, {"verify", ""}, {"merge", "/nowhere", "-o", "/nowhere-else"}, {"merge", "", "-o", ""},
            {"certify", "--profile", "/nowhere.json"}, {"certify", "--op-timeout", "soon"}, {"calibrate", "--profile", "slow"},
-           {"calibrate", "--resume", "/nowhere"}, {"experiment"}, {"experiment", "nothing"}, {"experiment", "flp"}}) {
+           {"calibrate", "--resume", "/nowhere"}, {"experiment"}, {"experiment", "nothing"}}) {
     const Ended ended = run(assay(arguments));
     EXPECT_EQ(ended.code, 254) << arguments[0] << " " << arguments.back() << ": " << ended.out << ended.err;
     EXPECT_EQ(std::count(ended.err.begin(), ended.err.end(), '\n'), 1) << ended.err;

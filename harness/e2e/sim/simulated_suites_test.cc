@@ -37,6 +37,14 @@ TEST_F(SimulatedSuite, TheProfileFitsAStoreWithoutMessageTypesOrALog) {
   EXPECT_THAT(ended.out, testing::HasSubstr("skipped: corruption"));
 }
 
+TEST_F(SimulatedSuite, CalibrationFindsBugsThatNeedSingleMessages) {
+  const Ended ended = command(
+      "calibrate --backend sim --seed 1 --jobs 1 --json --bug "
+      "duplicate-votes-counted,cut-matching-tail,corruption-ends-log");
+  ASSERT_EQ(ended.code, 0) << ended.out;
+  EXPECT_EQ(ended.json()["found"], Value(3)) << ended.out;
+}
+
 TEST_F(SimulatedSuite, CalibrationFindsEveryBugInSimulatedCode) {
   const Ended ended = command("calibrate --backend sim --seed 1 --jobs 1 --json");
   ASSERT_EQ(ended.code, 0) << ended.out;
@@ -91,7 +99,10 @@ TEST_P(SimulatedStorm, FindsNothingInTheCorrectStoreAndReachesItsRareBranches) {
   const std::string often = " --fault-duration 1s --nemesis-interval 1300ms";
   const std::string storms[] = {
       "--swarm --rate 100", "--swarm --rate 50 --nodes 3 --workload watch", snapshots + "--swarm",
-      snapshots + "--nemesis crash-loop,partition:one --set sim.sync=5ms-20ms" + often,
+      snapshots +
+          "--nemesis crash-loop,partition:one --set sim.sync=5ms-20ms --set "
+          "raft.snapshot-chunk-bytes=65536" +
+          often,
       snapshots +
           "--nemesis messages:all,partition:one,power-loss:one --set power-loss.names=posix --set "
           "messages.jitter=100ms" +

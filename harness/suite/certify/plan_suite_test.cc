@@ -120,8 +120,10 @@ TEST_F(PlanSuiteTest, ReleaseAndNightlyUseEveryPossibleFault) {
       for (const FaultSpec& fault : cell.cell.spec.nemesis.value_or(std::vector<FaultSpec>{}))
         unused.erase(fault.kind);
     // The description allows neither clock skew nor membership changes, stall needs
-    // --net loopback, and upgrade a setting.
-    EXPECT_THAT(unused, ElementsAre("clock", "membership", "stall", "upgrade")) << name;
+    // --net loopback, upgrade a setting, and two faults the simulator.
+    EXPECT_THAT(unused,
+                ElementsAre("clock", "corruption", "membership", "messages", "stall", "upgrade"))
+        << name;
   }
 }
 
