@@ -1,5 +1,8 @@
 // A bit of a node's log flips on disk, and the node restarts. A store may refuse to start; it must
 // not go on without the damaged records. The heal restores the bit, as from a backup.
+#include <algorithm>
+#include <filesystem>
+
 #include "checkers/history/vocabulary.h"
 #include "nemesis/node_fault.h"
 #include "nemesis/registry.h"
@@ -7,18 +10,49 @@
 namespace assay {
 namespace {
 
-void corrupt_and_restart(Cluster& cluster, int node, const Callback<Effect>& done) {
-  const NodeFault fault{.kind = std::string(kCorruptionFault), .fails_daemon = true};
+using CorruptionSettings = std::map<std::string, std::string>;
+
+// The fault has taken effect only if the store read the bit.
+void restart_on_damage(Cluster& cluster, int node, const std::string& damage,
+                       const Callback<Effect>& done) {
+  cluster.start(node, [&cluster, node, damage, done](const Result<Effect>& started) {
+    const char* outcome = started ? ", and it restarted" : ", and it refused to restart";
+    cluster.look_at_fault(
+        std::string(kCorruptionFault), node, [damage, outcome, done](const Result<Effect>& read) {
+          if (!read) return done(read);
+          done(Effect{true, read->bit,
+                      damage + (read->bit ? "; the store read it" : "; the store did not read it") +
+                          outcome});
+        });
+  });
+}
+
+void corrupt_and_restart(Cluster& cluster, const NodeFault& fault, int node,
+                         const Callback<Effect>& done) {
   cluster.begin_fault(fault, node, [&cluster, node, done](const Result<Effect>& damaged) {
     if (!damaged || !damaged->bit) return done(damaged);
-    cluster.kill(node, [&cluster, node, done, effect = *damaged](const Result<Effect>& killed) {
-      if (!killed) return done(killed);
-      cluster.start(node, [done, effect](const Result<Effect>& started) {
-        done(Effect{true, true,
-                    effect.evidence + (started ? "; it restarted" : "; it refused to restart")});
-      });
-    });
+    cluster.kill(node,
+                 [&cluster, node, done, damage = damaged->evidence](const Result<Effect>& killed) {
+                   killed ? restart_on_damage(cluster, node, damage, done) : done(killed);
+                 });
   });
+}
+
+Result<CorruptionSettings> read_corruption_settings(const CorruptionSettings& settings) {
+  const std::string& files = settings.at("files");
+  const std::filesystem::path path(files);
+  const auto is_dots = [](const std::filesystem::path& part) {
+    return part == "." || part == "..";
+  };
+  if (path.is_absolute() || std::any_of(path.begin(), path.end(), is_dots) || files.size() > 255 ||
+      std::ranges::any_of(files, [](unsigned char c) { return c < ' '; }))
+    return wrong_option(kCorruptionFault, "files",
+                        "a glob pattern of up to 255 bytes, relative to the data directory, such "
+                        "as wal/*.log",
+                        files);
+  if (!whole_number(settings.at("seed"), 0, INT64_MAX))
+    return wrong_option(kCorruptionFault, "seed", "a whole number", settings.at("seed"));
+  return settings;
 }
 
 class CorruptionNemesis : public NodeFaultNemesis {
@@ -27,20 +61,35 @@ class CorruptionNemesis : public NodeFaultNemesis {
       : NodeFaultNemesis(
             {.kind = kCorruptionFault,
              .summary = "flips a bit in the store's log and restarts it, then restores the bit",
-             .needs = "--backend sim",
-             .deck = {"one", "minority", "leader"}}) {}
+             .needs = "FUSE (root)",
+             .deck = {"one", "minority", "leader"},
+             .options = {{"files", "",
+                          "glob pattern of the store's log files, relative to its data directory; "
+                          "required except for the bundled Raft store"},
+                         {"seed", "1", "random seed that selects the bit"}},
+             .read = read_corruption_settings}) {}
+
+  std::vector<NodeFault> prepared(const CorruptionSettings& settings,
+                                  const Claims& target) const override {
+    const std::string files = used(settings).at("files");
+    return {{.kind = std::string(kCorruptionFault),
+             .settings = {{"files", files.empty() ? target.checked_log : files}}}};
+  }
 
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
+    const NodeFault fault{.kind = std::string(kCorruptionFault),
+                          .settings = {{"seed", used(options.settings).at("seed")}},
+                          .fails_daemon = true};
     return run_process_fault(
         cluster, options, deck(),
-        {.kind = std::string(kCorruptionFault),
-         .strike = [&cluster](int node,
-                              const auto& done) { corrupt_and_restart(cluster, node, done); },
-         .restore =
-             [&cluster](int node, auto done) {
-               cluster.end_fault(std::string(kCorruptionFault), node, std::move(done));
-             },
+        {.kind = fault.kind,
+         .strike = [&cluster, fault](
+                       int node,
+                       const auto& done) { corrupt_and_restart(cluster, fault, node, done); },
+         .restore = [&cluster, kind = fault.kind](
+                        int node, auto done) { cluster.end_fault(kind, node, std::move(done)); },
+         .tells = true,
          .strikes = Strikes::kRunningOnly});
   }
 };

@@ -1,5 +1,7 @@
-// What goes wrong with disks: power loss (SIGKILL, and what was not synced is gone), calls that fail,
-// no room. The nodes' data folders lie on a file system of the agent's from the first start on.
+// What goes wrong with disks: power loss (SIGKILL, and what was not synced is gone), calls that fail
+// or are slow, no room. The nodes' data folders lie on a file system of the agent's from the first
+// start on.
+#include "checkers/history/vocabulary.h"
 #include "nemesis/node_fault.h"
 #include "nemesis/registry.h"
 
@@ -82,8 +84,27 @@ NodeFaultKind disk_full() {
   return kind;
 }
 
+NodeFaultKind disk_delay() {
+  NodeFaultKind kind = disk_kind();
+  kind.ends_daemon = false;
+  kind.kind = kDiskDelayFault;
+  kind.summary = "delays every sync in the data directory";
+  kind.deck = {"one", "minority", "leader"};
+  kind.options = {{"sync_ms", "200", "each sync takes this much longer"}};
+  kind.read = [](const Settings& settings) -> Result<Settings> {
+    // A process cannot be killed while it waits, and agents wait only seconds for that.
+    if (whole_number(settings.at("sync_ms"), 1, 1000)) return settings;
+    return wrong_option(kDiskDelayFault, "sync_ms", "milliseconds from 1 to 1000", settings.at("sync_ms"));
+  };
+  return kind;
+}
+
 }  // namespace
 
+const Nemesis& disk_delay_nemesis() {
+  static const DiskNemesis nemesis(disk_delay());
+  return nemesis;
+}
 const Nemesis& power_loss_nemesis() {
   static const DiskNemesis nemesis(power_loss());
   return nemesis;

@@ -197,7 +197,9 @@ void Episode::observe(Nanos now) {
   }
   // Once the heal was invoked, a store may serve only because its node is back.
   if (stage_ == Stage::kHealing) return;
-  if (in_force_.empty() || !in_force_.front().bit || shared_.traffic.errors() == errors_before_)
+  if (in_force_.empty() || !in_force_.front().bit) return;
+  // Clients need not notice a slow disk.
+  if (shared_.traffic.errors() == errors_before_ && in_force_.front().kind != kDiskDelayFault)
     return;
   // Under a slowed network, which sequences start first, no service is due.
   if (slowed_ || (faults_started_ == 1 && served.ok >= kServed))

@@ -17,6 +17,7 @@
   X(power_loss_nemesis)  \
   X(disk_error_nemesis)  \
   X(disk_full_nemesis)  \
+  X(disk_delay_nemesis) \
   X(freeze_nemesis)      \
   X(crash_loop_nemesis)  \
   X(starve_nemesis)      \

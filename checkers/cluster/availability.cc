@@ -130,7 +130,7 @@ class Demand {
 // Whether a fault can leave a leader sending heartbeats but unable to work.
 bool degrades(const FaultInterval& fault) {
   static const std::set<std::string_view> kinds = {"starve", "memory-limit", "disk-error",
-                                                   "disk-full", "clock"};
+                                                   "disk-full", "clock", kDiskDelayFault};
   return !fault.delayed.empty() || !fault.faulty.empty() || kinds.contains(fault.kind);
 }
 

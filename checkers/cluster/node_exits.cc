@@ -60,9 +60,9 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
   if (log.finding != "panic" && log.finding != "corruption") return false;
   return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
     const bool own = is_own_fault(history.header(), fault.kind);
-    const bool may_stop = log.finding == "panic"
-                              ? fault.kind == "disk-error" || fault.kind == "disk-full" || own
-                              : fault.kind == kCorruptionFault && !own;
+    const bool may_stop =
+        (fault.kind == kCorruptionFault && !own) ||
+        (log.finding == "panic" && (fault.kind == "disk-error" || fault.kind == "disk-full" || own));
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
            log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
            !restarted_between(history, log.node, fault.end, log.time);

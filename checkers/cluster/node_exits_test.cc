@@ -49,6 +49,22 @@ TEST(NodeExits, OnlyTheVictimOfTheCorruptionFaultMayReportCorruption) {
   EXPECT_EQ(verdict_of("disk-error", "n1"), Safety::kInvalid);
 }
 
+TEST(NodeExits, APanicOverACorruptedFileIsFailStopUntilTheBitIsRestored) {
+  const std::string fault = R"(
+    nemesis info start-corruption null time=1s
+    nemesis info start-corruption {"victims":["n1"],"installed":true,"bit":true} time=2s
+    observer info log {"node":"n1","line":"bad record","finding":"panic"} time=2500ms
+    nemesis info stop-corruption null time=3s
+    observer info start {"node":"n1"} time=3100ms
+    nemesis info stop-corruption {"healed":true} time=3200ms
+  )";
+  EXPECT_EQ(judge(fault).safety, Safety::kValid);
+  const Verdict again = judge(
+      fault + R"(observer info log {"node":"n1","line":"lost entries","finding":"panic"} time=3300ms)");
+  EXPECT_EQ(again.safety, Safety::kInvalid);
+  EXPECT_THAT(again.reason, HasSubstr("lost entries"));
+}
+
 TEST(NodeExits, AGraveFindingIsInvalidOthersAreShown) {
   const Verdict grave = judge(
       R"(observer info log {"node":"n2","line":"record 7: bad checksum","finding":"corruption"})");

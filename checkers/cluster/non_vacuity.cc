@@ -242,7 +242,8 @@ class Audit {
     const Nanos after_end = std::min(fault.healed_at + kAfterHeal, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty();
-    effect.felt = seen_by_samples(fault) || seen_by_clocks(fault);
+    // Replication hides one slow disk from clients: that the store waited for a sync is enough.
+    effect.felt = fault.kind == kDiskDelayFault || seen_by_samples(fault) || seen_by_clocks(fault);
     for (size_t id = first_within_reach(fault.asked); id < history_.size(); ++id) {
       const Operation operation = history_[id];
       const Nanos invoked = operation.invoke_time();

@@ -85,6 +85,8 @@ inline const Symbol message{"message"}, role{"role"}, invariant{"invariant"};
 
 inline constexpr std::string_view kMembershipFault = "membership", kUpgradeFault = "upgrade";
 inline constexpr std::string_view kCorruptionFault = "corruption";
+inline constexpr const char* kDiskDelayFault = "disk-delay";
+inline constexpr const char* kCorruptionFiles = "corruption.files";  // a setting
 
 // "partition" for start-partition; empty when f is not of that form.
 std::string_view started_fault(Symbol f);

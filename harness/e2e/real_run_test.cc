@@ -146,7 +146,7 @@ TEST_F(RealRun, OnTheHostsNetworkThereArePausesAndKills) {
 
 // What this machine lacks to inject a fault, or "".
 std::string missing_for_fault(const std::string& fault) {
-  if (fault.starts_with("power-loss") || fault.starts_with("disk-"))
+  if (fault.starts_with("power-loss") || fault.starts_with("disk-") || fault == "corruption")
     return prerequisites::missing_fuse();
   return prerequisites::missing_control_group_for(fault);
 }
@@ -340,8 +340,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "no-freeze,no-starve,no-memory-limit,no-clock",
                 {"freeze", "starve", "memory-limit", "clock"}},
         Skipped{"OfDisks",
-                "no-power-loss,no-disk-error,no-disk-full",
-                {"power-loss", "disk-error", "disk-full"}}),
+                "no-power-loss,no-disk-error,no-disk-full,no-disk-delay,no-corruption",
+                {"power-loss", "disk-error", "disk-full", "disk-delay", "corruption"}}),
     [](const auto& param) { return std::string(param.param.name); });
 
 TEST_P(SecretlyNotInstalled, FaultsAreNeverReportedAsSurvived) {
@@ -406,11 +406,11 @@ TEST_F(RealRun, AWrongStoreIsConvictedThroughProxies) {
 TEST_F(RealRun, FaultsOfDisksBiteHealAndLoseNothingOfAStoreThatSyncs) {
   ASSAY_SKIP_IF(prerequisites::missing_fuse());
   const Ended ended =
-      run_seeded({"--nemesis", "power-loss:one,disk-error:one,disk-full:one", "--set",
+      run_seeded({"--nemesis", "power-loss:one,disk-error:one,disk-full:one,disk-delay:one,corruption:one", "--set",
                   "power-loss.names=posix", "--nodes", "3", "--time-limit", "8s"});
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   const Value faults = ended.json()["faults"];
-  for (const char* kind : {"power-loss", "disk-error", "disk-full"}) {
+  for (const char* kind : {"power-loss", "disk-error", "disk-full", "disk-delay", "corruption"}) {
     EXPECT_GE(faults[kind].int_or("bit", 0), 1) << kind << faults.to_json();
     EXPECT_EQ(faults[kind].int_or("healed", 0), faults[kind].int_or("installed", -1)) << kind;
   }

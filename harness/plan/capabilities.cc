@@ -17,8 +17,7 @@ std::string why_no_membership(const Plan& plan) {
 }
 
 void add_process_powers(const Plan& plan, Powers& powers) {
-  for (const std::string_view kind : {std::string_view(kMessagesFault), kCorruptionFault})
-    powers.absent[std::string(kind)] = "it needs --backend sim";
+  powers.absent[kMessagesFault] = "it needs --backend sim";
   if (!(plan.has_packets() || plan.has_proxies()) || plan.layout.nodes.size() == 1) return;
   powers.cut = powers.delay = true;
   for (const char* kind : kProxyFaults) powers.absent[kind] = "it needs --net loopback";
@@ -37,8 +36,6 @@ void add_simulator_powers(const Plan& plan, Powers& powers) {
     powers.absent[kind] = "the simulator has messages, not connections (use --nemesis messages)";
   for (const char* kind : {"starve", "memory-limit"})
     powers.absent[kind] = "the simulator does not model CPU time or memory";
-  if (plan.target->daemons()->simulated_program() != "assay-raft")
-    powers.absent[std::string(kCorruptionFault)] = "the store keeps no log on disk";
   if (plan.layout.nodes.size() == 1) return;
   powers.cut = powers.delay = powers.messages = true;
   powers.links = {"loss"};
@@ -82,8 +79,17 @@ Powers powers_of(const Plan& plan) {
   if (!plan.upgraded)
     powers.absent[std::string(kUpgradeFault)] =
         "it needs a new value for an option of the target, such as --set upgrade.program=FILE";
+  if (const auto files = plan.spec.set.find(kCorruptionFiles);
+      plan.target->claims().checked_log.empty() &&
+      (files == plan.spec.set.end() || files->second.empty()))
+    powers.absent[std::string(kCorruptionFault)] = fmt::format(
+        "it needs the names of the store's log files (--set {}=GLOB)", kCorruptionFiles);
   plan.is_simulated() ? add_simulator_powers(plan, powers) : add_process_powers(plan, powers);
   return powers;
+}
+
+const sim::Program& simulated_program(const Plan& plan) {
+  return sim::find_program(plan.target->daemons()->simulated_program());
 }
 
 bool can_be_simulated(const Target& target) {

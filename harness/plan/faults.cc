@@ -10,7 +10,6 @@
 #include "nemesis/own.h"
 #include "nemesis/registry.h"
 #include "nemesis/victims.h"
-#include "targets/backends/sim/program.h"
 
 namespace assay {
 namespace {
@@ -19,8 +18,8 @@ Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
   std::vector<const Nemesis*> known = all_nemeses();
   for (const auto& own : plan.own_faults) {
     // Descriptions may have used these names before they were built in.
-    for (const std::string_view later :
-         {kMembershipFault, kUpgradeFault, kCorruptionFault, std::string_view(kMessagesFault)})
+    for (const std::string_view later : std::initializer_list<std::string_view>{
+             kMembershipFault, kUpgradeFault, kCorruptionFault, kMessagesFault, kDiskDelayFault})
       if (own->kind() == later) std::erase(known, find_nemesis(later));
     known.push_back(own.get());
   }
@@ -70,7 +69,7 @@ std::string why_not_possible(const Plan& plan, const Powers& powers, const Nemes
 }
 
 Result<void> check_message_types(const Plan& plan, const MessageRule& rule) {
-  const auto known = sim::find_program(plan.target->daemons()->simulated_program()).message_types();
+  const auto known = simulated_program(plan).message_types();
   for (const std::string& type : rule.types) {
     if (std::ranges::count(known, type) > 0) continue;
     return input_error(fmt::format("messages.type: expected all{}{}, found {:?}",

@@ -3,6 +3,7 @@
 
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
 #include "targets/api/guarded_transactions.h"
 
@@ -117,8 +118,7 @@ Value Plan::header() const {
   }
   put("protocol", target->protocol());
   if (is_simulated()) put("backend", name_of(spec.backend));
-  if (is_simulated() && simulation.invariants &&
-      target->daemons()->simulated_program() == "assay-raft")
+  if (is_simulated() && simulation.invariants && simulated_program(*this).is_instrumented())
     put("invariants", true);
   if (measuring.open_loop) put("open_loop", true);
   put("seed", Value(static_cast<int64_t>(seed)));

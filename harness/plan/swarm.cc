@@ -15,7 +15,7 @@ std::vector<FaultSpec> known_faults(const TestSpec& spec, const TargetInfo& targ
     for (const char* kind : {"partition", "pause", "kill", "delay", "crash-loop", "clock", "loss", "messages"})
       all.push_back({kind, {}});
     if (target.name != "raft") return all;  // the other store keeps nothing on disk
-    for (const char* kind : {"power-loss", "disk-error", "corruption"}) all.push_back({kind, {}});
+    for (const char* kind : {"power-loss", "disk-error", "disk-delay", "corruption"}) all.push_back({kind, {}});
     return all;
   }
   for (const char* kind : {"partition", "pause", "kill", "delay", "reset", "crash-loop", "clock"})

@@ -1,6 +1,7 @@
 // The simulator, in virtual time. Nothing of the host may reach the history, so it has no monitors.
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/capabilities.h"
 #include "harness/run/backend.h"
 #include "harness/signal_flag.h"
 #include "results/files.h"
@@ -70,7 +71,7 @@ class SimBackend final : public Backend {
     Value::Object branches;
     add_branches<raft::Mark>(simulation_.world().core_marks, branches);
     add_branches<raft::ReplicaMark>(simulation_.world().replica_marks, branches);
-    if (plan_.target->name() == "raft")
+    if (simulated_program(plan_).is_instrumented())
       if (auto written = folder_.write("branches.json", pretty_json(Value::object(branches)));
           !written)
         return written;

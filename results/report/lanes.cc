@@ -112,7 +112,8 @@ std::string_view fault_class(std::string_view kind) {
       {"reset", "reset"},         {"disconnect", "reset"},    {"starve", "starve"},
       {"clock", "clock"},         {"memory-limit", "memory"}, {"power-loss", "power"},
       {"disk-error", "disk"},     {"disk-full", "disk"},      {"membership", "kill"},
-      {"upgrade", "kill"},        {"messages", "loss"},       {"corruption", "disk"}};
+      {"upgrade", "kill"},        {"messages", "loss"},       {"corruption", "disk"},
+      {"disk-delay", "disk"}};
   for (const auto& [known, cls] : kClasses) {
     if (kind == known) return cls;
   }

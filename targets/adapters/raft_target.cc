@@ -62,7 +62,8 @@ class RaftTarget : public BundledTarget {
             .watch = kv_client_watches(policy_.client.tokens),
             .election_timeout_min = milliseconds(settings_.election_ms_min),
             .clock = "hook",
-            .value_bytes_max = kValueBytesMax};
+            .value_bytes_max = kValueBytesMax,
+            .checked_log = "wal-*"};
   }
 
  private:

@@ -7,6 +7,8 @@
   X(make_power_loss)         \
   X(make_disk_error)         \
   X(make_disk_full)          \
+  X(make_disk_delay)         \
+  X(make_corruption)         \
   X(make_freeze)             \
   X(make_starve)             \
   X(make_memory_limit)       \

@@ -104,6 +104,10 @@ class Cluster {
   // it ended answers again.
   virtual void begin_fault(const NodeFault& fault, int node, Callback<Effect> done) = 0;
   virtual void end_fault(const std::string& kind, int node, Callback<Effect> done) = 0;
+  // bit: the fault in force has had its effect by now.
+  virtual void look_at_fault(const std::string& /*kind*/, int /*node*/, Callback<Effect> done) {
+    done(Effect{});
+  }
   // The next node that becomes leader, by the observer's samples; -1: none did within `patience`.
   virtual void await_election(Nanos patience, Callback<int> done) = 0;
   // Another fault of links: replaces the earlier one of its kind. bit: it struck on every link (of

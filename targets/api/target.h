@@ -40,6 +40,8 @@ struct Claims {
   bool shared = false;  // holds data of others: nothing may act outside the run's own keys
   std::string isolation;  // the consistency model of list-txn and register-txn; empty: not claimed
   bool failover = true;   // false: only the first node ever accepts writes
+  // Glob pattern, relative to the data folder, of a log in which it detects any flipped bit.
+  std::string checked_log = {};
 };
 
 // What a nemesis may do to it where it runs.

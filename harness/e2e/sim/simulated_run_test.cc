@@ -41,7 +41,7 @@ TEST_F(SimulatedRun, TracingChangesNoOperation) {
 TEST_F(SimulatedRun, EverySimulatedFaultTakesEffectAndIsSurvived) {
   for (const char* fault :
        {"partition", "pause", "kill", "delay", "loss", "power-loss", "disk-error", "disk-full",
-        "freeze", "crash-loop", "clock", "messages", "corruption"}) {
+        "freeze", "crash-loop", "clock", "messages", "corruption", "disk-delay"}) {
     const Ended ended =
         simulate(fmt::format("--nemesis {} --nodes 3 --seed 1 --rate 200 --time 15s", fault));
     EXPECT_EQ(ended.code, 0) << fault << ended.err;

@@ -4,10 +4,10 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/suite.h"
 #include "targets/api/guarded_transactions.h"
-#include "targets/backends/sim/program.h"
 
 namespace assay {
 namespace {
@@ -21,10 +21,13 @@ constexpr std::pair<const char*, const char*> kRequiredFaults[] = {
 
 // Why the target's claims rule a fault out; empty if they do not.
 std::string beyond_claims(const Claims& claims, std::string_view fault) {
-  static const std::set<std::string_view> crashes = {"kill",       "crash-loop", "memory-limit",
-                                                     "disk-error", "disk-full",  kUpgradeFault};
+  static const std::set<std::string_view> crashes = {"kill",          "crash-loop", "memory-limit",
+                                                     "disk-error",    "disk-full",  kUpgradeFault,
+                                                     kCorruptionFault};
   if (fault == "power-loss" && claims.durable != "sync")
     return "the target does not claim to survive power loss";
+  if (fault == kDiskDelayFault && claims.durable != "sync")
+    return "the target does not claim to sync its writes";
   if (crashes.contains(fault) && claims.durable == "none")
     return "the target does not claim to keep its data across a crash";
   return "";
@@ -183,10 +186,15 @@ class SuitePlanner {
   }
 
   // Why a fault cannot be used; empty if it can.
-  std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims) const {
+  std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims,
+                          const TestSpec& test_case = {}) const {
     if (std::string why = beyond_claims(claims, fault); !why.empty() && !profile_.is_legacy())
       return why;
     if (fault == kUpgradeFault) minimal = with_upgrade_settings(std::move(minimal));
+    // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
+    if (fault == kCorruptionFault &&
+        (request_.settings.contains(kCorruptionFiles) || test_case.set.contains(kCorruptionFiles)))
+      minimal.set[kCorruptionFiles] = "*";
     minimal.nemesis = std::vector<FaultSpec>{{fault}};
     if (const auto plan = make_plan(minimal); !plan) return plan.error().message;
     const auto unavailable = request_.unavailable_faults.find(fault);
@@ -247,13 +255,16 @@ class SuitePlanner {
     const auto wanted = faults_in(entry.spec);
     std::vector<FaultSpec> faults;
     for (const FaultSpec& fault : wanted) {
-      const std::string why = obstacle_to(fault.kind, minimal, served->target->claims());
+      const std::string why =
+          obstacle_to(fault.kind, minimal, served->target->claims(), entry.spec);
       if (std::count(known_faults_.begin(), known_faults_.end(), fault.kind) == 0)
         return input_error(why);
       if (why.empty()) faults.push_back(fault);
       if (!why.empty() && entry.clause.empty()) exclude(fault.kind, why);
       if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
     }
+
+    if (faults.empty() && names_fault(entry.spec, kCorruptionFault)) return {};  // nothing to test
 
     const Claims claims = served->target->claims();
     minimal.nemesis = faults;
@@ -269,8 +280,7 @@ class SuitePlanner {
     if (claims.durable != "sync" && names_fault(*spec, "disk-error"))
       spec->set.emplace("disk-error.call", "write");
     // A store whose messages have no types gets the fault on all of them.
-    if (served->is_simulated() &&
-        sim::find_program(served->target->daemons()->simulated_program()).message_types().empty())
+    if (served->is_simulated() && simulated_program(*served).message_types().empty())
       spec->set.erase("messages.type");
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();

@@ -45,6 +45,27 @@ TEST_F(PlanSuiteTest, ClaimsDecideTheFaults) {
   }
 }
 
+TEST_F(PlanSuiteTest, CorruptionNeedsTheNamesOfTheLogFiles) {
+  const std::string corruption = R"({"name": "a", "nemesis": "corruption"})";
+  EXPECT_EQ(plan(corruption)->cells.size(), 1U);
+  describe_store("sync");
+  EXPECT_THAT(plan(corruption)->cells, testing::IsEmpty());
+  EXPECT_THAT(plan(corruption)->exclusions,
+              testing::Contains(testing::HasSubstr("corruption.files=GLOB")));
+  EXPECT_EQ(plan(R"({"name": "a", "nemesis": "corruption", "set": {"corruption.files": "log"}})")
+                ->cells.size(),
+            1U);
+  request_.settings = {{"corruption.files", "wal/*"}};
+  EXPECT_EQ(plan(corruption)->cells.at(0).cell.spec.set.at("corruption.files"), "wal/*");
+  for (const char* wrong : {"/etc/*", "../*", "a\nb"}) {
+    request_.settings = {{"corruption.files", wrong}};
+    const auto refused = plan(corruption);
+    ASSERT_FALSE(refused.ok()) << wrong;
+    EXPECT_THAT(refused.error().message,
+                testing::HasSubstr("corruption.files: expected a glob pattern"));
+  }
+}
+
 TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
   request_.unavailable_faults = {{"power-loss", "no FUSE"}};
   const auto suite =
@@ -120,7 +141,7 @@ TEST_F(PlanSuiteTest, ReleaseAndNightlyUseEveryPossibleFault) {
       for (const FaultSpec& fault : cell.cell.spec.nemesis.value_or(std::vector<FaultSpec>{}))
         unused.erase(fault.kind);
     // The description allows neither clock skew nor membership changes, stall needs
-    // --net loopback, upgrade a setting, and two faults the simulator.
+    // --net loopback, upgrade and corruption a setting, and messages the simulator.
     EXPECT_THAT(unused,
                 ElementsAre("clock", "corruption", "membership", "messages", "stall", "upgrade"))
         << name;

@@ -1,5 +1,5 @@
-// What goes wrong with a node's disk: power that goes before writes were synced, calls that fail, no
-// room. All three need the disk program (disk_program.h) under the daemon's data folder from its
+// What goes wrong with a node's disk: power that goes before writes were synced, calls that fail or
+// are slow, no room, a flipped bit. All need the disk program (disk_program.h) under the daemon's data folder from its
 // first start on; `prepare` mounts it.
 #include <stdlib.h>
 
@@ -69,11 +69,18 @@ class DiskFault : public NodeFault {
 
  protected:
   bool skipped() const { return context_.skip.contains("no-" + kind()); }
+  // Other draws at every fault, and on every node.
+  std::string next_seed(const Settings& settings) {
+    uint64_t seed = strtoull(setting(settings, "seed", "1").c_str(), nullptr, 10) * 1000 + ++draws_;
+    for (const char c : context_.node) seed = seed * 31 + static_cast<unsigned char>(c);
+    return std::to_string(seed);
+  }
   FaultContext context_;
   std::shared_ptr<DiskMount> disk_;
 
  private:
   bool prepared_ = false;
+  uint64_t draws_ = 0;
 };
 
 class PowerLoss : public DiskFault {
@@ -120,10 +127,7 @@ class PowerLoss : public DiskFault {
       return extinction.reached(context_.daemons.tree(daemon)) &&
              context_.daemons.leader(daemon) == 0;
     };
-    // Other draws at every loss, and on every node.
-    uint64_t seed = strtoull(setting(settings, "seed", "1").c_str(), nullptr, 10) * 1000 + ++losses_;
-    for (const char c : context_.node) seed = seed * 31 + static_cast<unsigned char>(c);
-    context_.loop.until(dead, kDies, [this, leader, seed = std::to_string(seed), done](bool all) {
+    context_.loop.until(dead, kDies, [this, leader, seed = next_seed(settings), done](bool all) {
       if (!all) return done(FaultSeen{.evidence = "its processes could not be killed"});
       if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was dropped"});
       const auto lost = disk_->ask("lose " + seed);
@@ -157,11 +161,10 @@ class PowerLoss : public DiskFault {
   std::optional<StrayFiles> strays_;
   std::string stray_;  // the first one found
   bool folder_used_ = false;
-  uint64_t losses_ = 0;
   bool lost_ = false;
 };
 
-// Calls fail until it is ended.
+// Calls fail, or are slow, until it is ended.
 class DiskTrouble : public DiskFault {
  public:
   DiskTrouble(const FaultContext& context, std::string kind, std::string word, std::string counter, std::string what)
@@ -173,9 +176,9 @@ class DiskTrouble : public DiskFault {
   std::string kind() const override { return kind_; }
 
   void begin(const Settings& settings, const std::string&, Done<FaultSeen> done) override {
-    if (skipped()) return done(FaultSeen{.installed = true, .evidence = "no error was injected"});
-    const std::string command = word_ == "full"
-                                    ? "full " + setting(settings, "room", "0")
+    if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was injected"});
+    const std::string command = word_ == "full"   ? "full " + setting(settings, "room", "0")
+                                : word_ == "slow" ? "slow " + setting(settings, "sync_ms", "0")
                                     : "fail " + setting(settings, "call", "fsync") + " " + setting(settings, "nth", "1");
     if (const auto told = disk_->ask(command); !told) return done(told.error());
     active_ = true;
@@ -208,13 +211,71 @@ class DiskTrouble : public DiskFault {
   bool active_ = false;
 };
 
+// `bit` of a begin: a bit was flipped; of a look or an end: the store has read it.
+class Corruption : public DiskFault {
+ public:
+  using DiskFault::DiskFault;
+  std::string kind() const override { return "corruption"; }
+
+  void prepare(const Settings& settings, Done<Environment> done) override {
+    files_ = setting(settings, "files", "");
+    DiskFault::prepare(settings, std::move(done));
+  }
+  void begin(const Settings& settings, const std::string&, Done<FaultSeen> done) override {
+    if (skipped()) return done(FaultSeen{.installed = true, .bit = true, .evidence = "no bit was flipped"});
+    const auto answer = std::make_shared<Result<std::string>>(place_);
+    context_.loop.until(
+        [this, answer, command = "flip " + next_seed(settings) + " " + files_] {
+          if (place_.empty() && (*answer = disk_->ask(command))) place_ = **answer;
+          return !*answer || !place_.empty();
+        },
+        kBites,
+        [this, answer, done](bool flipped) {
+          if (!*answer) return done(answer->error());
+          done(FaultSeen{.installed = true,
+                         .bit = flipped,
+                         .evidence = flipped ? "flipped a bit at " + place_
+                                             : "no file in {folder}/data that matches " + files_ +
+                                                   " has two synced writes"});
+        });
+  }
+  void look(Done<FaultSeen> done) override {
+    if (place_.empty()) return done(FaultSeen{.installed = true});
+    const auto looked = disk_->ask("flipped");
+    if (!looked) return done(looked.error());
+    done(FaultSeen{.installed = true, .bit = number_in(*looked, "reads") > 0});
+  }
+  void end(Done<FaultSeen> done) override {
+    look([&](const Result<FaultSeen>& seen) {
+      const auto healed = heal();
+      healed ? done(seen) : done(healed.error());
+    });
+  }
+  Result<void> heal() override {
+    if (place_.empty()) return {};
+    if (const auto healed = disk_->ask("heal flip"); !healed) return healed.error();
+    place_.clear();
+    return {};
+  }
+
+ private:
+  std::string files_;
+  std::string place_;  // of the flipped bit; empty: none
+};
+
 }  // namespace
 
+std::unique_ptr<NodeFault> make_corruption(const FaultContext& context) {
+  return std::make_unique<Corruption>(context);
+}
 std::unique_ptr<NodeFault> make_power_loss(const FaultContext& context) {
   return std::make_unique<PowerLoss>(context);
 }
 std::unique_ptr<NodeFault> make_disk_error(const FaultContext& context) {
   return std::make_unique<DiskTrouble>(context, "disk-error", "fail", "failed", "failed with EIO");
+}
+std::unique_ptr<NodeFault> make_disk_delay(const FaultContext& context) {
+  return std::make_unique<DiskTrouble>(context, "disk-delay", "slow", "delayed", "of fsync were delayed");
 }
 std::unique_ptr<NodeFault> make_disk_full(const FaultContext& context) {
   return std::make_unique<DiskTrouble>(context, "disk-full", "full", "refused", "failed with ENOSPC (disk full)");

@@ -71,7 +71,7 @@ TEST_F(DiskFaults, AnAnswerThatComesTooLateIsNotTakenForTheNextOne) {
   ::kill(disk.program(), SIGCONT);
   Result<std::string> answer = environment_error("not asked");
   ASSERT_TRUE(eventually([&] { return (answer = disk.ask("look")).ok(); }));
-  EXPECT_EQ(*answer, "failed=0 refused=0");
+  EXPECT_EQ(*answer, "failed=0 refused=0 delayed=0");
   EXPECT_EQ(*disk.ask("names journal"), "");
 }
 

@@ -17,9 +17,11 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <memory>
 #include <sstream>
 
+#include "targets/agent/disk/flipped_bit.h"
 #include "targets/agent/disk/unsynced.h"
 
 namespace assay::agent {
@@ -31,7 +33,8 @@ struct Trouble {
   uint64_t calls_left = 0;
   bool limited = false;
   int64_t room = 0;
-  uint64_t failed = 0, refused = 0;
+  uint64_t failed = 0, refused = 0, delayed = 0;
+  int sync_delay_ms = 0;
   // A part of a file whose reading has failed, but for the kernel alone.
   int unread = -1;
   off_t unread_from = 0, unread_to = 0;
@@ -69,6 +72,7 @@ struct Trouble {
 // FUSE calls plain functions.
 std::unique_ptr<Unsynced> g_unsynced;
 Trouble g_trouble;
+FlippedBit g_flipped;
 
 // The agent's commands.
 struct Commands {
@@ -89,6 +93,18 @@ bool dies_in_sync() {
   }
   g_syncs_hang = false;
   return false;
+}
+
+// The whole file system waits, as behind a busy device. Commands are still served.
+void delay_sync() {
+  using Clock = std::chrono::steady_clock;
+  const auto began = Clock::now();
+  if (g_trouble.sync_delay_ms > 0) ++g_trouble.delayed;
+  for (int64_t waited = 0; waited < g_trouble.sync_delay_ms;
+       waited = (Clock::now() - began) / std::chrono::milliseconds(1)) {
+    pollfd command{g_commands.in, POLLIN, 0};
+    if (poll(&command, 1, static_cast<int>(g_trouble.sync_delay_ms - waited)) > 0 && !g_commands.serve()) break;
+  }
 }
 
 // Below the mount: relative to the working directory, which is the folder that is hidden by it.
@@ -132,6 +148,7 @@ int fs_mknod(const char* path, mode_t mode, dev_t device) {
 int fs_unlink(const char* path) {
   struct stat info {};
   if (lstat(below(path), &info) == 0) g_trouble.grow(-info.st_size);
+  g_flipped.removed(info.st_ino);
   return g_unsynced->unlink(below(path));
 }
 int fs_rmdir(const char* path) { return g_unsynced->rmdir(below(path)); }
@@ -161,6 +178,7 @@ int fs_utimens(const char* path, const timespec times[2], fuse_file_info* file) 
 int resize(int fd, off_t size) {
   if (!g_trouble.grow(size - size_of_file(fd))) return -ENOSPC;
   g_unsynced->will_resize(fd, size);
+  g_flipped.resized(fd, size);
   return result(ftruncate(fd, size));
 }
 int fs_truncate(const char* path, off_t size, fuse_file_info* file) {
@@ -200,6 +218,7 @@ int fs_open(const char* path, fuse_file_info* file) {
 }
 int fs_create(const char* path, mode_t mode, fuse_file_info* file) {
   const int fd = opened(path, file->flags | O_CREAT, mode, file);
+  if (fd >= 0) g_flipped.resized(fd, 0);
   const int done = fd < 0 ? fd : made(path, fd);
   if (fd >= 0 && done != 0) close(fd);
   return done;
@@ -208,16 +227,20 @@ int fs_read(const char*, char* bytes, size_t size, off_t at, fuse_file_info* fil
   const int fd = fd_of(file);
   if (g_trouble.strikes_read(fd, at, size, file->flags & O_DIRECT)) return -EIO;
   const ssize_t n = pread(fd, bytes, size, at);
+  if (n > 0) g_flipped.apply(fd, at, {bytes, static_cast<size_t>(n)});
   return n < 0 ? -errno : static_cast<int>(n);
 }
 int sync(int fd, bool data_only) {
+  delay_sync();
   if (dies_in_sync()) return -EIO;
   if ((data_only ? fdatasync(fd) : fsync(fd)) != 0) {
     const int why = errno;
     g_unsynced->sync_failed(fd);
+    g_flipped.sync_failed(fd);
     return -why;
   }
   g_unsynced->synced(fd);
+  g_flipped.synced(fd);
   return 0;
 }
 int fs_write(const char*, const char* bytes, size_t size, off_t at, fuse_file_info* file) {
@@ -228,6 +251,7 @@ int fs_write(const char*, const char* bytes, size_t size, off_t at, fuse_file_in
   g_unsynced->will_write(fd, at, size);
   const ssize_t n = pwrite(fd, bytes, size, at);
   if (n < 0) return -errno;
+  g_flipped.written(fd, at, static_cast<size_t>(n));
   const int synced = file->flags & (O_SYNC | O_DSYNC) ? sync(fd, true) : 0;
   return synced < 0 ? synced : static_cast<int>(n);
 }
@@ -235,6 +259,7 @@ int fs_fsync(const char*, int data_only, fuse_file_info* file) {
   const int fd = fd_of(file);
   if (g_trouble.strikes("fsync")) {
     g_unsynced->sync_failed(fd);
+    g_flipped.sync_failed(fd);
     return -EIO;
   }
   return sync(fd, data_only != 0);
@@ -275,6 +300,7 @@ int fs_releasedir(const char*, fuse_file_info* file) {
   return 0;
 }
 int fs_fsyncdir(const char*, int, fuse_file_info* file) {
+  delay_sync();
   if (g_trouble.strikes("fsync") || dies_in_sync()) return -EIO;
   const auto& [folder, path] = folder_of_file(file);
   if (fsync(dirfd(folder)) != 0) return -errno;
@@ -314,18 +340,23 @@ fuse_operations operations() {
 }
 
 std::string seen() {
-  return "ok failed=" + std::to_string(g_trouble.failed) + " refused=" + std::to_string(g_trouble.refused);
+  return "ok failed=" + std::to_string(g_trouble.failed) + " refused=" + std::to_string(g_trouble.refused) +
+         " delayed=" + std::to_string(g_trouble.delayed);
 }
 
 // One line of ASCII without ";", which separates the nodes in a fault's evidence.
+std::string as_evidence(std::string text) {
+  for (char& c : text)
+    if (c < ' ' || c > '~' || c == ';') c = '?';
+  return text;
+}
+
 std::string list_changes(const std::vector<std::string>& changes) {
   constexpr size_t kListed = 8;
   std::string list;
   for (size_t i = 0; i < std::min(changes.size(), kListed); ++i) list += (i == 0 ? ": " : ", ") + changes[i];
   if (changes.size() > kListed) list += " and " + std::to_string(changes.size() - kListed) + " more";
-  for (char& c : list)
-    if (c < ' ' || c > '~' || c == ';') c = '?';
-  return list;
+  return as_evidence(list);
 }
 
 std::string obey(const std::string& line) {
@@ -336,6 +367,7 @@ std::string obey(const std::string& line) {
     uint64_t seed = 0;
     const bool torn = static_cast<bool>(words >> seed);
     const LostAtPowerOff lost = g_unsynced->lose(seed, torn);
+    g_flipped.lost_power();
     return "ok files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
            std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) + list_changes(lost.changes);
   }
@@ -356,6 +388,15 @@ std::string obey(const std::string& line) {
     g_syncs_hang = word == "hang";
     return "ok";
   }
+  if (uint64_t seed = 0; word == "flip" && words >> seed && words.ignore() && getline(words, word)) {
+    const auto place = g_flipped.flip(".", word, seed);
+    return place ? "ok byte " + std::to_string(place->offset) + " of " + as_evidence(place->path) : "ok";
+  }
+  if (word == "slow" && words >> g_trouble.sync_delay_ms) {
+    g_trouble.delayed = 0;
+    return "ok";
+  }
+  if (word == "flipped") return "ok reads=" + std::to_string(g_flipped.reads());
   if (word == "look") return seen();
   if (word == "heal") {
     const std::string answer = seen();
@@ -365,6 +406,8 @@ std::string obey(const std::string& line) {
       g_trouble.unread = -1;
     }
     if (word == "full") g_trouble.limited = false;
+    if (word == "slow") g_trouble.sync_delay_ms = 0;
+    if (word == "flip") g_flipped.restore();
     return answer;
   }
   return "no unknown command";

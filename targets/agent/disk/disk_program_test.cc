@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <future>
 #include <map>
 #include <sstream>
 
@@ -305,7 +306,7 @@ TEST_F(DiskProgram, WhatAFailedSyncWasToWriteIsNotDurableByTheNextOne) {
   play("create a one;fsync a;fsync-dir .;append a two");
   EXPECT_EQ(ask("fail fsync 2"), "ok");
   play("fsync-dir .;fsync a = EIO;fsync a");
-  EXPECT_EQ(ask("look"), "ok failed=1 refused=0");
+  EXPECT_EQ(ask("look"), "ok failed=1 refused=0 delayed=0");
   EXPECT_EQ(content(), "a=onetwo");
   ask("lose");
   EXPECT_EQ(content(), "a=one");
@@ -332,7 +333,7 @@ TEST_F(DiskProgram, AFullDiskRefusesAndHasRoomAgain) {
   play("create a one");
   EXPECT_EQ(ask("full 4"), "ok");
   play("append a 1234;append a 5 = ENOSPC;rewrite a XYZ;create b x = ENOSPC");
-  EXPECT_EQ(ask("heal full"), "ok failed=0 refused=2");
+  EXPECT_EQ(ask("heal full"), "ok failed=0 refused=2 delayed=0");
   play("append a 5");
   EXPECT_EQ(read_whole(path("a")), "XYZ12345");
 }
@@ -347,7 +348,7 @@ TEST_F(DiskProgram, TheCallThatIsToldFailsOnce) {
   EXPECT_EQ(read_whole(path("a")), "onefour568");
   EXPECT_EQ(ask("fail read 2"), "ok");
   play("read a;read a = EIO;read a");
-  EXPECT_EQ(ask("heal fail"), "ok failed=1 refused=0");
+  EXPECT_EQ(ask("heal fail"), "ok failed=1 refused=0 delayed=0");
 }
 
 TEST_F(DiskProgram, AnAllocatedPartIsAsItWasSynced) {
@@ -427,6 +428,47 @@ TEST_F(DiskProgram, AFileIsReadThroughAMappingToo) {
   EXPECT_EQ(std::string(static_cast<char*>(mapped), 3), "one");
   ::munmap(mapped, 3);
   ::close(fd);
+}
+
+TEST_F(DiskProgram, ABitFlipsOnlyBeforeTheLastSyncedWriteOfAMatchingFile) {
+  play("mkdir wal;create wal/1 a;fsync wal/1;fsync wal/1;append wal/1 b");
+  play("create other x;fsync other;append-sync other y");
+  EXPECT_EQ(ask("flip 1 wal/*"), "ok") << "one synced write looks like a torn one";
+  play("fsync wal/1;append wal/1 c");
+  for (int seed = 1; seed <= 20; ++seed) {
+    ASSERT_EQ(ask("flip " + std::to_string(seed) + " wal/*"), "ok byte 0 of wal/1");
+    EXPECT_EQ(ask("flipped"), "ok reads=0");
+    const std::string damaged = read_whole(path("wal/1"));
+    EXPECT_EQ(__builtin_popcount(static_cast<unsigned char>(damaged.at(0) ^ 'a')), 1);
+    EXPECT_EQ(damaged.substr(1), "bc");
+    EXPECT_NE(ask("flipped"), "ok reads=0");
+    ask("heal flip");
+    EXPECT_EQ(content(), "other=xy wal/= wal/1=abc");
+  }
+}
+
+TEST_F(DiskProgram, ADelayedSyncWaitsUntilTheHealAndIsDurable) {
+  play("create a one;fsync-dir .");
+  ASSERT_EQ(ask("slow 600000"), "ok");
+  auto sync = std::async(std::launch::async, [&] { return call("fsync a"); });
+  EXPECT_TRUE(eventually([&] { return ask("look") == "ok failed=0 refused=0 delayed=1"; }));
+  EXPECT_EQ(sync.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
+  ask("heal slow");
+  EXPECT_EQ(sync.get(), "");
+  ask("lose");
+  EXPECT_EQ(content(), "a=one");
+}
+
+TEST_F(DiskProgram, AFlippedBitGoesWithItsData) {
+  for (const char* change : {"rewrite a X", "replace a Xb", "unlink a;create a Xb"}) {
+    SCOPED_TRACE(change);
+    play("create a a;fsync a;append-sync a b");
+    ASSERT_EQ(ask("flip 1 a"), "ok byte 0 of a");
+    play(change);
+    EXPECT_EQ(content(), "a=Xb");
+    EXPECT_EQ(ask("flip 1 a"), "ok");
+    play("unlink a");
+  }
 }
 
 TEST_F(DiskProgram, AFileThatIsOpenAndUnlinkedIsStillRead) {

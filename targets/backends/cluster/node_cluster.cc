@@ -688,6 +688,13 @@ void NodeCluster::begin_fault(const NodeFault& fault, int node, Callback<Effect>
 void NodeCluster::end_fault(const std::string& kind, int node, Callback<Effect> done) {
   state_->end_fault(kind, node, std::move(done));
 }
+void NodeCluster::look_at_fault(const std::string& kind, int node, Callback<Effect> done) {
+  state_->members[node].hand->look_at_fault(
+      kind, [name = state_->name(node), done = std::move(done)](const Result<FaultReport>& report) {
+        if (!report) return done(environment_error(name + ": " + report.error().message));
+        done(Effect{report->installed, report->bit, report->evidence});
+      });
+}
 void NodeCluster::await_election(Nanos patience, Callback<int> done) {
   state_->await_election(patience, std::move(done));
 }

@@ -72,6 +72,7 @@ class NodeCluster : public Cluster,
   void delay(const std::vector<SlowLink>& links, Callback<Effect> done) override;
   void heal_delays(Callback<Effect> done) override;
   void begin_fault(const NodeFault& fault, int node, Callback<Effect> done) override;
+  void look_at_fault(const std::string& kind, int node, Callback<Effect> done) override;
   void end_fault(const std::string& kind, int node, Callback<Effect> done) override;
   void await_election(Nanos patience, Callback<int> done) override;
   void break_links(const LinkFault& fault, const std::vector<Cut>& links,

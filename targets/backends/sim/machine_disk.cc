@@ -1,5 +1,9 @@
 #include "targets/backends/sim/machine_disk.h"
 
+#include <fnmatch.h>
+
+#include <algorithm>
+
 #include "checkers/history/formatting.h"
 
 namespace assay::sim {
@@ -35,7 +39,16 @@ void MachineDisk::schedule(const raft::DiskOp& op) {
       (op.kind == Kind::kAppend || op.kind == Kind::kSync) && !is_snapshot(op.file);
   if (before_rare_ && !routine && rare_to_skip_-- == 0)
     world_.loop.post(std::exchange(before_rare_, nullptr));
-  in_process_(draw(rng_, is_sync(op) ? world_.settings.sync : kCachedCall), [this] { work(); });
+  const Nanos delay = is_sync(op) ? sync_delay_ : Nanos{};
+  if (delay > Nanos{} && delayed_syncs_++ == 0) world_.loop.post(on_first_delay_);
+  in_process_(delay + draw(rng_, is_sync(op) ? world_.settings.sync : kCachedCall),
+              [this] { work(); });
+}
+
+void MachineDisk::delay_syncs(Nanos by, std::function<void()> on_first) {
+  sync_delay_ = by;
+  delayed_syncs_ = 0;
+  on_first_delay_ = std::move(on_first);
 }
 
 void MachineDisk::work() {
@@ -99,7 +112,7 @@ std::string MachineDisk::corrupt() {
   auto& files = files_.files();
   for (auto it = files.rbegin(); it != files.rend(); ++it) {
     auto& [name, file] = *it;
-    if (is_snapshot(name) || file.synced_earlier == 0) continue;
+    if (file.synced_earlier == 0 || fnmatch(log_files_.c_str(), name.c_str(), 0) != 0) continue;
     const size_t offset = rng_.below(file.synced_earlier);
     char& byte = file.bytes.at(offset);
     const char original = std::exchange(byte, static_cast<char>(byte ^ (1 << rng_.below(8))));
@@ -107,6 +120,11 @@ std::string MachineDisk::corrupt() {
     return fmt::format("flipped a bit at byte {} of {}", offset, name);
   }
   return "";
+}
+
+bool MachineDisk::has_damaged_file() {
+  return std::ranges::any_of(
+      damage_, [&](const Damage& damage) { return files_.files().contains(damage.file); });
 }
 
 void MachineDisk::repair() {

@@ -26,7 +26,10 @@ class MachineDisk {
   const char* error_of(DiskCall call, size_t bytes);
 
   void hang_syncs() { syncs_hang_ = true; }  // until the power fails
-  std::string lose_power();                  // returns the evidence
+  // Until a call with no delay. `on_first` is posted when a sync is delayed.
+  void delay_syncs(Nanos by, std::function<void()> on_first);
+  int64_t delayed_syncs() const { return delayed_syncs_; }
+  std::string lose_power();  // returns the evidence
   // Posts `fn` just before one of the next few operations that are not the log's appends or syncs.
   void before_rare_operation(std::function<void()> fn);
 
@@ -38,6 +41,8 @@ class MachineDisk {
   // Flips a bit that was durable before its file's last synced write, so that a store can tell it
   // from a torn write. Returns the evidence; empty if there is no such bit.
   std::string corrupt();
+  void set_log_files(std::string glob) { log_files_ = std::move(glob); }  // for corrupt()
+  bool has_damaged_file();
   void repair();
 
  private:
@@ -64,10 +69,14 @@ class MachineDisk {
   const InProcess in_process_;
   raft::SimDisk files_;
   bool syncs_hang_ = false;
+  Nanos sync_delay_{};
+  int64_t delayed_syncs_ = 0;
+  std::function<void()> on_first_delay_;
   std::function<void()> before_rare_;
   uint64_t rare_to_skip_ = 0;
   std::map<std::string, Errors> errors_;  // by the fault's kind
   std::vector<Damage> damage_;
+  std::string log_files_;
 };
 
 }  // namespace assay::sim

@@ -14,6 +14,10 @@ FaultReport errors_report(int64_t errors) {
   return {.installed = true, .bit = errors > 0, .evidence = fmt::format("{} calls failed", errors)};
 }
 
+FaultReport delays_report(int64_t syncs) {
+  return {.installed = true, .bit = syncs > 0, .evidence = fmt::format("{} syncs delayed", syncs)};
+}
+
 }  // namespace
 
 void Machine::prepare_fault(const NodeFault& fault, Done<std::map<std::string, std::string>> done) {
@@ -21,6 +25,7 @@ void Machine::prepare_fault(const NodeFault& fault, Done<std::map<std::string, s
     const auto names = fault.settings.find("names");
     disk_.files().set_journaled(names == fault.settings.end() || names->second == "journal");
   }
+  if (fault.kind == kCorruptionFault) disk_.set_log_files(fault.settings.at("files"));
   world_.loop.post([done = std::move(done)] { done(std::map<std::string, std::string>{}); });
 }
 
@@ -28,7 +33,8 @@ void Machine::begin_fault(const NodeFault& fault, const std::string& /*daemon*/,
                           Done<FaultReport> done) {
   soon([this, fault, done = std::move(done)] {
     if (fault.kind == "power-loss") return lose_power(fault, done);
-    if (fault.kind == "disk-error" || fault.kind == "disk-full") return fail_disk(fault, done);
+    if (fault.kind == "disk-error" || fault.kind == "disk-full" || fault.kind == kDiskDelayFault)
+      return fail_disk(fault, done);
     done(begin_at_once(fault));
   });
 }
@@ -47,9 +53,14 @@ void Machine::fail_disk(const NodeFault& fault, const Done<FaultReport>& done) {
   const auto report = [this, kind = fault.kind,
                        pending = std::make_shared<Done<FaultReport>>(done)] {
     if (const auto first = std::exchange(*pending, nullptr))
-      first(errors_report(disk_.errors(kind)));
+      first(kind == kDiskDelayFault ? delays_report(disk_.delayed_syncs())
+                                    : errors_report(disk_.errors(kind)));
   };
-  disk_.begin_errors(fault, report);
+  if (fault.kind == kDiskDelayFault) {
+    disk_.delay_syncs(milliseconds(std::stoll(fault.settings.at("sync_ms"))), report);
+  } else {
+    disk_.begin_errors(fault, report);
+  }
   world_.after(kErrorAwaited, report);
 }
 
@@ -76,15 +87,25 @@ void Machine::end_fault(const std::string& kind, Done<FaultReport> done) {
     FaultReport report{.installed = true};
     if (kind == "clock") set_skew({}, 0);
     if (kind == "freeze") report.bit = release(Hold::kFreezer);
-    if (kind == kCorruptionFault) disk_.repair();
+    if (kind == kCorruptionFault) {
+      report.bit = disk_.has_damaged_file();
+      disk_.repair();
+    }
+    if (kind == kDiskDelayFault) {
+      report = delays_report(disk_.delayed_syncs());
+      disk_.delay_syncs({}, nullptr);
+    }
     if (disk_.errors(kind) > 0) report = errors_report(disk_.errors(kind));
     disk_.end_errors(kind);
     done(report);
   });
 }
 
-void Machine::look_at_fault(const std::string& /*kind*/, Done<FaultReport> done) {
-  soon([this, done = std::move(done)] {
+void Machine::look_at_fault(const std::string& kind, Done<FaultReport> done) {
+  soon([this, kind, done = std::move(done)] {
+    // The store reads all of its log when it starts.
+    if (kind == kCorruptionFault)
+      return done(FaultReport{.installed = true, .bit = disk_.has_damaged_file()});
     done(FaultReport{.installed = true, .figure = (skew_.jump + gained()).count});
   });
 }

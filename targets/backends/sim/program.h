@@ -41,6 +41,8 @@ class Program {
   // `arguments` are those of the real program. Throws ProcessExit if it refuses to start.
   virtual std::unique_ptr<Process> boot(const std::vector<std::string>& arguments,
                                         Machine& machine) const = 0;
+  // It has invariants and branch counters.
+  virtual bool is_instrumented() const { return false; }
   // Empty if its messages are not told apart.
   virtual std::vector<std::string_view> message_types() const { return {}; }
   virtual std::string_view type_of(std::string_view /*message*/) const { return "message"; }

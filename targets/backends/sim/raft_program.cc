@@ -129,6 +129,7 @@ class RaftProgram final : public Program {
     return std::make_unique<RaftProcess>(
         parsed_or_exit<raft::ServerOptions>(raft::parse_options(arguments)), machine);
   }
+  bool is_instrumented() const override { return true; }
   std::vector<std::string_view> message_types() const override { return raft::message_types(); }
   std::string_view type_of(std::string_view message) const override {
     return raft::message_type(message);
