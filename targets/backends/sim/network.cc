@@ -114,7 +114,8 @@ void Network::deliver(uint32_t slot, uint32_t ticket) {
   Envelope envelope = std::exchange(in_flight_[slot], {});
   free_slots_.push_back(slot);
   Machine& receiver = *machines_[envelope.to];
-  const bool cut = link(envelope.from, envelope.to).cut;
+  // As on real nodes, a cut spares the messages that a slow link already holds.
+  const bool cut = !envelope.slowed && link(envelope.from, envelope.to).cut;
   if (cut) envelope.fault = "cut";
   dropped_by_cuts_ += cut;
   const bool delivered = !cut && receiver.listens() &&
