@@ -244,8 +244,8 @@ TEST(PacedSchedule, EverySequenceReachesItsSituationAndHeals) {
   for (const FaultSequence& sequence : all_sequences()) {
     for (const int nodes : {3, 4, 5}) {
       SCOPED_TRACE(testing::Message() << sequence.name << " on " << nodes);
-      PacedRun paced(
-          nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error", "membership"});
+      PacedRun paced(nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error",
+                             "disk-delay", "membership"});
       if (std::ranges::count(sequence.needs, SequenceNeeds::kCompaction) > 0) {
         paced.load =
             gen::map([count = 0](Op& op) mutable { op.f = ++count % 3 ? f::write : f::compact; },

@@ -91,6 +91,11 @@ void mute_successor(Steps& s, int successor, int predecessor) {
   s.cut(links);
 }
 
+// After await_candidate(), which also ends if the candidate has already won.
+int successor_of(const Steps& s, int leader) {
+  return s.candidate() >= 0 && s.candidate() != leader ? s.candidate() : s.leader();
+}
+
 // One leader is never heard, and the next replicates only part of its log, so that logs differ in
 // length and in term (figure 8 of the Raft paper).
 void short_terms(Steps& s) {
@@ -107,8 +112,7 @@ void short_terms(Steps& s) {
   // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
   s.await_candidate(s.all_but({first}));
   s.then([first, round_trip](Steps& next) {
-    const bool stands = next.candidate() >= 0 && next.candidate() != first;
-    const int second = stands ? next.candidate() : next.leader();
+    const int second = successor_of(next, first);
     mute_successor(next, second, first);
     next.await_leader({second});  // until then the first may still report that it leads
     next.await_leader(next.all_but({second}));
@@ -121,14 +125,19 @@ void short_terms(Steps& s) {
   });
 }
 
-// A pause about as long as the election timeout, as from garbage collection.
+// A pause about as long as the election timeout, as from garbage collection. Only the followers'
+// links are slow, so the leader's heartbeats overtake the candidate's requests for votes.
 void leader_resumes_in_election(Steps& s) {
-  s.slow_network(s.tick() / 6);
-  s.strike("pause", {s.leader()});
-  s.hold(s.tick());
-  s.hold_up_to(s.tick());
+  const int leader = s.leader();
+  std::vector<SlowLink> slow;
+  for (const int from : s.all_but({leader}))
+    for (const int to : s.all_but({leader, from}))
+      slow.push_back({from, to, {.delay = s.tick() / 4}});
+  s.delay(slow);
+  s.strike("pause", {leader});
+  s.await_candidate(s.all_but({leader}));
   s.stop("pause");
-  s.await_writes(1);
+  s.hold(s.tick());
 }
 
 // Reaches by chance the orders of lost messages that no other sequence describes.
@@ -170,16 +179,22 @@ void contested_election(Steps& s) {
 }
 
 // The voter is all that two elections in a row have in common, so it has to remember the first.
+// On a slow network its syncs already hang when it is asked for its vote.
 void voter_crashes(Steps& s) {
   const NodeSet first = minority_with(s, s.leader());
-  const NodeSet voter = s.pick(1, first);
+  s.slow_network(s.tick() / 8);
+  s.load(LoadLevel::kTrickle);
   s.isolate(first);
-  s.hold(s.tick() / 2);
-  s.hold_up_to(s.tick());
-  const std::string kind = s.crash(voter);
-  s.isolate(s.pick(s.minority(), plus(first, voter)));
-  s.stop(kind);
-  s.await_writes(5);
+  s.await_candidate(s.all_but(first));
+  s.then([first](Steps& next) {
+    const int candidate = successor_of(next, first.front());
+    const NodeSet voter = next.pick(1, plus(first, {candidate}));
+    const std::string kind = next.crash(voter);
+    next.isolate(minority_with(next, candidate, plus(first, voter)));
+    next.stop(kind);
+    next.load(LoadLevel::kNormal);
+    next.await_writes(5);
+  });
 }
 
 void paused_leader_resumes(Steps& s) {
@@ -252,7 +267,14 @@ void quorum_member_crashes(Steps& s) {
 
 void crash_after_disk_error(Steps& s) {
   const NodeSet victims = s.pick(s.minority(), {});
+  // The failed sync is to cover whole pages, which no later append writes again.
+  const bool slows = s.means().can("disk-delay");
+  if (slows) s.strike("disk-delay", victims);
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
   s.strike("disk-error", victims);
+  if (slows) s.stop("disk-delay");
+  s.load(LoadLevel::kNormal);
   s.await_writes(3);
   s.stop("disk-error");
   s.await_serving(victims);
@@ -362,6 +384,40 @@ void partition_during_reconfiguration(Steps& s) {
   }
 }
 
+// The leader resends entries whose acknowledgements still wait for the followers' disks.
+void outage_during_sync(Steps& s) {
+  const int leader = s.leader();
+  s.strike("disk-delay", s.all_but({leader}));
+  for (int times = 0; times < 3; ++times) {
+    s.mute({leader});
+    s.hold(s.tick() * 2 / 5);  // too short for an election
+    s.heal();
+    s.hold(s.tick());
+  }
+}
+
+// Late acknowledgements make the leader send a snapshot twice. The follower is cut off as soon as
+// it serves again, so that it is alone with the second copy.
+void catch_up_on_slow_disk(Steps& s) {
+  const NodeSet follower = s.pick(1, {s.leader()});
+  s.strike("disk-delay", follower);
+  std::vector<SlowLink> late;
+  for (const int other : s.all_but(follower))
+    late.push_back({follower.front(), other, {.delay = s.tick() * 4 / 5}});
+  s.delay(late);
+  s.isolate(follower);
+  for (int times = 0; times < 6; ++times) {
+    s.load(LoadLevel::kBurst);
+    s.await_writes(kFarBehind);
+    s.load(LoadLevel::kNormal);
+    s.heal();
+    s.aim_reads(follower);
+    s.await_serving(follower);
+    s.isolate(follower);
+  }
+  s.hold(s.tick() * 3);
+}
+
 void load_burst(Steps& s) {
   s.aim_reads(s.all_but({}));
   fall_behind(s);
@@ -386,6 +442,8 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {means.can("delay"), "delay"};
     case SequenceNeeds::kDiskError:
       return {means.can("disk-error"), "disk-error"};
+    case SequenceNeeds::kDiskDelay:
+      return {means.can("disk-delay"), "disk-delay"};
     case SequenceNeeds::kMembership:
       return {means.can("membership"), "membership"};
     case SequenceNeeds::kCompaction:
@@ -433,7 +491,7 @@ const std::vector<FaultSequence>& all_sequences() {
        {kLeader, kPartition, kDelay},
        short_terms},
       {"leader-resumes-in-election",
-       "a paused leader resumes while the others begin an election",
+       "a paused leader resumes just as a follower stands for election",
        {kLeader, kPause, kDelay},
        leader_resumes_in_election},
       {"flapping-links",
@@ -449,7 +507,7 @@ const std::vector<FaultSequence>& all_sequences() {
        {kLeader, kPartition, kDelay},
        contested_election},
       {"voter-crashes",
-       "a node crashes around an election, then joins the nodes that missed it",
+       "a node crashes as it votes, then joins the nodes that missed the election",
        {kLeader, kPartition, kCrash},
        voter_crashes},
       {"paused-leader-resumes",
@@ -497,6 +555,14 @@ const std::vector<FaultSequence>& all_sequences() {
        "partitions while a member is out, and while it rejoins",
        {kLeader, kPartition, kMembership},
        partition_during_reconfiguration},
+      {"outage-during-sync",
+       "the leader is muted briefly while the followers' syncs are slow",
+       {kLeader, kPartition, kDiskDelay},
+       outage_during_sync},
+      {"catch-up-on-slow-disk",
+       "a follower with slow syncs catches up and is cut off again, six times",
+       {kLeader, kPartition, kDelay, kDiskDelay},
+       catch_up_on_slow_disk},
       {"load-burst", "the load rises to six times its rate", {}, load_burst},
   };
   return sequences;

@@ -17,6 +17,7 @@ enum class SequenceNeeds : uint8_t {
   kPause,
   kDelay,
   kDiskError,
+  kDiskDelay,
   kMembership,
   kCompaction,
   kProbes,
