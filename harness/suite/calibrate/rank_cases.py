@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures in the simulator how soon each test case of a profile finds each planted bug.
+"""Measures how soon each test case of a profile finds each planted bug.
 
 The simulator's invariants are off, so only what a real run could see counts. Prints, for each bug,
 the cases that found it, the fastest first. See docs/calibrate.md.
@@ -7,6 +7,8 @@ the cases that found it, the fastest first. See docs/calibrate.md.
 
 import argparse
 import json
+import shlex
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -22,18 +24,33 @@ class Score:
     case: str
     found: int
     runs: int
-    seconds: float  # simulated, of all runs
+    seconds: float  # of all runs, on the backend's clock
 
     def __str__(self) -> str:
         return f"{self.case} {self.found}/{self.runs} ({self.seconds / self.found:.0f} s)"
 
 
-def measure(assay: str, case: dict[str, Any], bug: str, seeds: str, jobs: int) -> Score:
+def plant_in_process(assay: str, bug: str, bin_dir: Path) -> list[str]:
+    """Makes a folder whose assay-raft has the bug. Returns the flags that select it."""
+    programs = Path(shutil.which(assay) or assay).resolve().parent
+    store = [str(programs / "assay-raft-planted")] + ([] if bug == "none" else [f"--bug={bug}"])
+    bin_dir.mkdir()
+    (bin_dir / "assay-agent").symlink_to(programs / "assay-agent")
+    (bin_dir / "assay-raft").write_text(f'#!/bin/sh\nexec {shlex.join(store)} "$@"\n')
+    (bin_dir / "assay-raft").chmod(0o755)
+    return [f"--bin-dir={bin_dir}"]
+
+
+def measure(args: argparse.Namespace, case: dict[str, Any], bug: str) -> Score:
     with tempfile.TemporaryDirectory() as folder:
         spec = Path(folder, "spec.json")
         spec.write_text(json.dumps({k: v for k, v in case.items() if k not in PROFILE_MEMBERS}))
-        command = [assay, "run", str(spec), "--backend=sim", f"--seeds={seeds}", f"--jobs={jobs}"]
-        command += [f"--set=sim.bug={bug}", "--set=sim.invariants=false", f"--out={folder}", "-q"]
+        command = [args.assay, "run", str(spec), f"--backend={args.backend}", f"--out={folder}"]
+        command += [f"--seeds={args.seeds}", f"--jobs={args.jobs}", "-q"]
+        if args.backend == "sim":
+            command += [f"--set=sim.bug={bug}", "--set=sim.invariants=false"]
+        else:
+            command += plant_in_process(args.assay, bug, Path(folder, "bin"))
         ran = subprocess.run(command, capture_output=True, text=True, check=False)
         if not 0 <= ran.returncode <= 4:
             sys.exit(f"{case['name']}, {bug}: exit {ran.returncode}: {ran.stderr.strip()}")
@@ -59,13 +76,14 @@ def main() -> None:
     parser.add_argument("profile", type=Path)
     parser.add_argument("bugs", nargs="+", help="names from `assay list bugs`, or none")
     parser.add_argument("--case", action="append", default=[], help="default: all cases")
+    parser.add_argument("--backend", choices=["sim", "process"], default="sim")
     parser.add_argument("--seeds", default="1..20", metavar="A..B")
     parser.add_argument("--jobs", type=int, default=2)
     parser.add_argument("--assay", default="assay", help="the program to run")
     args = parser.parse_args()
     cases = read_cases(args.profile, args.case)
     for bug in args.bugs:
-        scores = [measure(args.assay, case, bug, args.seeds, args.jobs) for case in cases]
+        scores = [measure(args, case, bug) for case in cases]
         finders = sorted((s for s in scores if s.found), key=lambda s: s.seconds / s.found)
         ranking = ", ".join(map(str, finders)) or "not found"
         print(f"{bug} in {sum(s.runs for s in scores)} runs: {ranking}", flush=True)
