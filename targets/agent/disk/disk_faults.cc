@@ -232,11 +232,13 @@ class Corruption : public DiskFault {
         kBites,
         [this, answer, done](bool flipped) {
           if (!*answer) return done(answer->error());
+          if (flipped)
+            return done(FaultSeen{.installed = true, .bit = true, .evidence = "flipped a bit at " + place_});
+          const auto others = disk_->ask("flippable");
+          if (!others) return done(others.error());
           done(FaultSeen{.installed = true,
-                         .bit = flipped,
-                         .evidence = flipped ? "flipped a bit at " + place_
-                                             : "no file in {folder}/data that matches " + files_ +
-                                                   " has two synced writes"});
+                         .evidence = "no file in {folder}/data that matches " + files_ + " has two synced writes" +
+                                     (others->empty() ? "" : ", but these do" + *others)});
         });
   }
   void look(Done<FaultSeen> done) override {

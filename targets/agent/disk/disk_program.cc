@@ -396,6 +396,7 @@ std::string obey(const std::string& line) {
     g_trouble.delayed = 0;
     return "ok";
   }
+  if (word == "flippable") return "ok " + list_changes(g_flipped.candidates("."));
   if (word == "flipped") return "ok reads=" + std::to_string(g_flipped.reads());
   if (word == "look") return seen();
   if (word == "heal") {

@@ -10,6 +10,7 @@
 //   slow MS          every sync takes so much longer                                         -> ok
 //   flip SEED GLOB   a bit of a matching file reads back wrong (flipped_bit.h)
 //                                                -> ok byte … of FILE, or ok if none qualifies
+//   flippable        -> ok [: the files that qualify]
 //   flipped          -> ok reads=… (of that bit)
 //   heal fail|full|slow|flip   ends that fault     -> as look
 //   names WHEN       from now on an entry is durable: journal (the default; with any later sync) or

@@ -434,6 +434,7 @@ TEST_F(DiskProgram, ABitFlipsOnlyBeforeTheLastSyncedWriteOfAMatchingFile) {
   play("mkdir wal;create wal/1 a;fsync wal/1;fsync wal/1;append wal/1 b");
   play("create other x;fsync other;append-sync other y");
   EXPECT_EQ(ask("flip 1 wal/*"), "ok") << "one synced write looks like a torn one";
+  EXPECT_EQ(ask("flippable"), "ok : other");
   play("fsync wal/1;append wal/1 c");
   for (int seed = 1; seed <= 20; ++seed) {
     ASSERT_EQ(ask("flip " + std::to_string(seed) + " wal/*"), "ok byte 0 of wal/1");

@@ -18,16 +18,14 @@ ino_t inode_number(int fd) {
   return fstat(fd, &info) == 0 ? info.st_ino : 0;
 }
 
-std::map<ino_t, std::string> matching_files(const std::string& folder, const std::string& pattern) {
+std::map<ino_t, std::string> paths_under(const std::string& folder) {
   std::map<ino_t, std::string> files;
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end;
        at.increment(error)) {
-    const std::string path = at->path().lexically_relative(folder);
     struct stat info {};
-    if (fnmatch(pattern.c_str(), path.c_str(), FNM_PATHNAME) == 0 &&
-        lstat(at->path().c_str(), &info) == 0)
-      files[info.st_ino] = path;
+    if (lstat(at->path().c_str(), &info) == 0)
+      files[info.st_ino] = at->path().lexically_relative(folder);
   }
   return files;
 }
@@ -63,20 +61,32 @@ void FlippedBit::resized(int fd, off_t size) {
 
 std::optional<FlippedBit::Place> FlippedBit::flip(const std::string& folder,
                                                   const std::string& pattern, uint64_t seed) {
-  const auto is_settled = [](const Write& write) { return write.syncs >= 2; };
-  const auto paths = matching_files(folder, pattern);
+  auto paths = paths_under(folder);
+  std::erase_if(paths, [&](const auto& file) {
+    return fnmatch(pattern.c_str(), file.second.c_str(), FNM_PATHNAME) != 0;
+  });
   const std::pair<const ino_t, File>* newest = nullptr;
   for (const auto& file : files_)
-    if (paths.contains(file.first) && is_settled(file.second.writes.front()) &&
+    if (paths.contains(file.first) && file.second.writes.front().is_settled() &&
         (newest == nullptr || file.second.last_sync > newest->second.last_sync))
       newest = &file;
   if (newest == nullptr) return std::nullopt;
   Rng rng(seed);
   const std::deque<Write>& writes = newest->second.writes;
-  const Write& write = writes[rng.below(std::ranges::count_if(writes, is_settled))];
+  const Write& write = writes[rng.below(std::ranges::count_if(writes, &Write::is_settled))];
   damage_ = {newest->first, rng.between(write.begin, write.end - 1), 1U << rng.below(8)};
   reads_ = 0;
   return Place{paths.at(newest->first), damage_->offset};
+}
+
+std::vector<std::string> FlippedBit::candidates(const std::string& folder) const {
+  std::vector<std::string> paths;
+  for (const auto& [inode, path] : paths_under(folder))
+    if (const auto file = files_.find(inode);
+        file != files_.end() && file->second.writes.front().is_settled())
+      paths.push_back(path);
+  std::ranges::sort(paths);
+  return paths;
 }
 
 void FlippedBit::apply(int fd, off_t at, std::span<char> bytes) {

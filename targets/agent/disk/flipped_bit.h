@@ -13,6 +13,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 namespace assay::agent {
 
@@ -33,6 +34,8 @@ class FlippedBit {
   // Chooses among the recent writes of the last synced file under `folder` that matches the glob
   // `pattern`. Absent if no write qualifies yet.
   std::optional<Place> flip(const std::string& folder, const std::string& pattern, uint64_t seed);
+  // The files under `folder` that have a write that qualifies.
+  std::vector<std::string> candidates(const std::string& folder) const;
   // `bytes` were just read from offset `at`.
   void apply(int fd, off_t at, std::span<char> bytes);
   uint64_t reads() const { return reads_; }  // of the wrong bit, since flip()
@@ -43,6 +46,8 @@ class FlippedBit {
     off_t begin = 0;
     off_t end = 0;
     int syncs = 0;  // since it was made, counting only those that had new data
+
+    bool is_settled() const { return syncs >= 2; }
   };
   struct File {
     std::deque<Write> writes;
