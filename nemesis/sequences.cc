@@ -179,13 +179,14 @@ void contested_election(Steps& s) {
 }
 
 // The voter is all that two elections in a row have in common, so it has to remember the first.
-// On a slow network its syncs already hang when it is asked for its vote.
+// On a slow network its syncs hang either before it votes, or before the winner's first entry.
 void voter_crashes(Steps& s) {
   const NodeSet first = minority_with(s, s.leader());
   s.slow_network(s.tick() / 8);
   s.load(LoadLevel::kTrickle);
   s.isolate(first);
   s.await_candidate(s.all_but(first));
+  if (s.rng().chance(1, 2)) s.hold(s.tick() / 4);
   s.then([first](Steps& next) {
     const int candidate = successor_of(next, first.front());
     const NodeSet voter = next.pick(1, plus(first, {candidate}));
