@@ -383,7 +383,7 @@ TEST_F(DiskProgram, ItsEndLeavesTheFolderAsItWasSeenAndNothingMounted) {
   play("create a one;mkdir d;create d/b two;unlink a;create c three");
   stop();
   EXPECT_EQ(content(), "c=three d/= d/b=two");
-  EXPECT_EQ(read_whole("/proc/self/mounts").find("assay-disk-test"), std::string::npos);
+  EXPECT_EQ(read_whole("/proc/self/mounts").find(data()), std::string::npos);
   for (const auto& entry : fs::directory_iterator(scratch_.path())) EXPECT_EQ(entry.path().filename(), "data");
 }
 
