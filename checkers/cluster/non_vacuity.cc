@@ -196,7 +196,10 @@ class Audit {
       return;
     }
     if (bit < bitten_needed)
-      return miss(kind + ": took effect " + of(bit) + because(kind, true), deeper);
+      return miss(kind + ": took effect " + of(bit) + because(kind, true),
+                  kind == kCorruptionFault && !own
+                      ? "name a log that the store reads as it starts: `--set corruption.files=GLOB`"
+                      : deeper);
     if (healed < bitten_needed) return miss(kind + ": healed " + of(healed) + because(kind, false), longer);
     if (healed < installed && ended_early(history_).empty()) {
       return miss(kind + ": " + std::to_string(installed - healed) + " of " +

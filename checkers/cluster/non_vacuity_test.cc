@@ -208,6 +208,18 @@ TEST(NonVacuity, AFaultOfTheStoresOwnNeedNotBeFelt) {
   EXPECT_THAT(missing(judge(run("true"), others)), Contains(HasSubstr("was affected")));
 }
 
+TEST(NonVacuity, ASlowDiskCountsIfASyncWasDelayedThoughClientsNoticeNothing) {
+  const auto verdict_of = [](const std::string& bit) {
+    Script script;
+    script.load(100, 40, 100, kNodes)
+        .fault("disk-delay", 5000, 10'000, R"({"victims":["n3"],"installed":true,"bit":)" + bit + "}")
+        .load(5100, 40, 300, kNodes);
+    return judge(script, R"({"workload":"register","nodes":["n1","n2","n3"],"faults":["disk-delay"]})");
+  };
+  EXPECT_EQ(verdict_of("true").word(), Word::kValid);
+  EXPECT_THAT(missing(verdict_of("false")), Contains("disk-delay: took effect 0 of 1 needed"));
+}
+
 TEST(NonVacuity, GuardedWritesMustMeetConflicts) {
   Script script;
   script.load(100, 40, 100, kNodes);
