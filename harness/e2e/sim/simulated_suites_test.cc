@@ -37,12 +37,11 @@ TEST_F(SimulatedSuite, TheProfileFitsAStoreWithoutMessageTypesOrALog) {
   EXPECT_THAT(ended.out, testing::HasSubstr("skipped: corruption"));
 }
 
-TEST_F(SimulatedSuite, CalibrationFindsBugsThatNeedSingleMessages) {
-  const Ended ended = command(
-      "calibrate --backend sim --seed 1 --jobs 1 --json --bug "
-      "duplicate-votes-counted,cut-matching-tail,corruption-ends-log");
+TEST_F(SimulatedSuite, CalibrationFindsABugThatNeedsSingleMessages) {
+  const Ended ended =
+      command("calibrate --backend sim --seed 1 --jobs 1 --json --bug duplicate-votes-counted");
   ASSERT_EQ(ended.code, 0) << ended.out;
-  EXPECT_EQ(ended.json()["found"], Value(3)) << ended.out;
+  EXPECT_EQ(ended.json()["found"], Value(1)) << ended.out;
 }
 
 TEST_F(SimulatedSuite, CalibrationFindsEveryBugInSimulatedCode) {
