@@ -129,8 +129,10 @@ class SuitePlanner {
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
     for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
-    for (const OwnFault& fault : plan->target->custom_faults().faults())
+    for (const OwnFault& fault : plan->target->custom_faults().faults()) {
+      custom_faults_.insert(fault.kind);
       if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
+    }
     // Otherwise a mistake in them would only skip the upgrade.
     if (auto upgraded = make_trial_plan(with_upgrade_settings(spec)); !upgraded)
       return upgraded.error();
@@ -188,7 +190,9 @@ class SuitePlanner {
   // Why a fault cannot be used; empty if it can.
   std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims,
                           const TestSpec& test_case = {}) const {
-    if (std::string why = beyond_claims(claims, fault); !why.empty() && !profile_.is_legacy())
+    // A custom fault may have the name of a later built-in one.
+    if (std::string why = beyond_claims(claims, fault);
+        !why.empty() && !profile_.is_legacy() && !custom_faults_.contains(fault))
       return why;
     if (fault == kUpgradeFault) minimal = with_upgrade_settings(std::move(minimal));
     // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
@@ -388,6 +392,7 @@ class SuitePlanner {
   uint64_t legacy_seed_ = 0;
   TargetInfo info_;
   std::vector<std::string> known_faults_;
+  std::set<std::string> custom_faults_;
   std::set<std::string> excluded_;
   Suite suite_;
 };

@@ -45,6 +45,18 @@ TEST_F(PlanSuiteTest, ClaimsDecideTheFaults) {
   }
 }
 
+TEST_F(PlanSuiteTest, ClaimsDoNotRuleOutACustomFaultWithABuiltInName) {
+  request_.target = folder_ / "custom.json";
+  std::ofstream(request_.target) << R"({"format": "assay-target", "version": 1, "name": "mine",
+      "start": ["true"], "client": ["true"], "ops": ["read", "write", "cas"],
+      "faults": {"disk-delay": {"begin": ["true"], "verify": ["true"]},
+                 "corruption": {"begin": ["true"], "verify": ["true"]}},
+      "claims": {"read": "linearizable", "durable": "none"}})";
+  const auto suite = plan(R"({"name": "a", "nemesis": "disk-delay,corruption"})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "disk-delay,corruption");
+}
+
 TEST_F(PlanSuiteTest, CorruptionNeedsTheNamesOfTheLogFiles) {
   const std::string corruption = R"({"name": "a", "nemesis": "corruption"})";
   EXPECT_EQ(plan(corruption)->cells.size(), 1U);
