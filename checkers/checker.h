@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/history/fault_effect.h"
 #include "checkers/history/history.h"
 
 namespace assay {
@@ -55,6 +56,25 @@ struct Witness {
   std::vector<Dependency> cycle;   // each edge starts where the one before it ends
 };
 
+// Where and when one violation showed. A checker may leave this to check_history(), which derives it
+// from the witness.
+struct Anomaly {
+  std::string variant;             // tells the kinds of one check apart: "G1a"; may be empty
+  Nanos begin = kNever;            // it did not show before; kNever: not known
+  Nanos end = kNever;              // it had shown by then
+  std::vector<std::string> keys;   // empty: it is not about particular keys
+  std::vector<std::string> nodes;  // empty: not known
+};
+
+// What the faults of one kind did in a run.
+struct FaultTally {
+  std::string kind;
+  FaultEffect effect = FaultEffect::kOther;
+  int64_t took_effect = 0;
+  int64_t healed = 0;
+  Nanos first = kNever;  // when the first one was requested
+};
+
 struct Verdict {
   std::string name;  // "linearizable", "k7", "availability": the last part of its path
   Safety safety = Safety::kValid;
@@ -64,6 +84,8 @@ struct Verdict {
   std::vector<std::pair<std::string, std::string>> facts;  // further figures in words
   std::optional<Witness> witness;                          // of an invalid one
   std::vector<Verdict> children;
+  std::vector<Anomaly> anomalies;  // those that no child holds
+  std::vector<FaultTally> faults;  // of the checker that audits them
 
   Word word() const;  // invalid, else blocked, else unknown (of either), else vacuous, else valid
   // Adds a child and takes over its safety and progress where they are worse, with its reason.

@@ -48,6 +48,7 @@ struct TestSpec {
   std::optional<Nanos> nemesis_interval;
   std::optional<Nanos> fault_duration;
   Nanos op_timeout = seconds(1);
+  std::optional<Nanos> recovery_time;  // replaces the target's claim
   std::optional<uint64_t> seed;  // unset: drawn, and printed first
   std::string out = "results/runs";
   Nanos deadline = seconds(600);

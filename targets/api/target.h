@@ -42,6 +42,10 @@ struct Claims {
   bool failover = true;   // false: only the first node ever accepts writes
   // Glob pattern, relative to the data folder, of a log in which it detects any flipped bit.
   std::string checked_log = {};
+  bool quorum_writes = true;   // a node without a majority acknowledges no write
+  bool replica_reads = true;   // false: only the leader answers reads, so replicas cannot be compared
+  bool posix_names = false;    // survives a power loss that undoes names in unsynced directories
+  Nanos recovery_time{};       // the longest outage with a healthy majority; 0: not stated
 };
 
 // What a nemesis may do to it where it runs.
