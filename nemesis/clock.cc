@@ -31,6 +31,7 @@ class ClockNemesis : public NodeFaultNemesis {
   ClockNemesis()
       : NodeFaultNemesis({
             .kind = "clock",
+            .traits = {.effect = FaultEffect::kClock, .degrades = true},
             .summary = "makes the store's clock jump and drift, then resets it",
             .needs = "a target that has a clock hook or works with libfaketime",
             .deck = {"one", "minority", "majority", "leader"},

@@ -60,6 +60,9 @@ class CorruptionNemesis : public NodeFaultNemesis {
   CorruptionNemesis()
       : NodeFaultNemesis(
             {.kind = kCorruptionFault,
+             .traits = {.effect = FaultEffect::kCorruption,
+                        .durability = DurabilityNeeded::kProcess,
+                        .may_stop = MayStop::kWithCorruption},
              .summary = "flips a bit in the store's log and restarts it, then restores the bit",
              .needs = "FUSE (root)",
              .deck = {"one", "minority", "leader"},
@@ -68,6 +71,11 @@ class CorruptionNemesis : public NodeFaultNemesis {
                           "required except for the bundled Raft store"},
                          {"seed", "1", "random seed that selects the bit"}},
              .read = read_corruption_settings}) {}
+
+  // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
+  FaultSettings trial_settings(const FaultSettings& given) const override {
+    return given.contains("files") ? FaultSettings{{"files", "*"}} : FaultSettings{};
+  }
 
   std::vector<NodeFault> prepared(const CorruptionSettings& settings,
                                   const Claims& target) const override {

@@ -91,6 +91,9 @@ class CrashLoops : public std::enable_shared_from_this<CrashLoops> {
 class CrashLoop : public Nemesis {
  public:
   std::string_view kind() const override { return "crash-loop"; }
+  FaultTraits traits() const override {
+    return {.effect = FaultEffect::kCrash, .durability = DurabilityNeeded::kProcess, .flaps = true};
+  }
   std::string_view summary() const override {
     return "kills the store (SIGKILL) each time it responds, then leaves it running";
   }

@@ -5,7 +5,9 @@
 #include <charconv>
 #include <set>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "nemesis/fault_site.h"
 #include "nemesis/partition.h"
 #include "nemesis/registry.h"
 #include "nemesis/schedule.h"
@@ -62,9 +64,14 @@ class DelayRun : public NemesisRun {
   LinkDelay how_;
 };
 
+// The options that need packets, with the value that turns each off.
+constexpr std::pair<const char*, const char*> kPacketOptions[] = {{"reorder", "false"},
+                                                                  {"duplicate", "0"}};
+
 class Delay : public Nemesis {
  public:
   std::string_view kind() const override { return "delay"; }
+  FaultTraits traits() const override { return {.effect = FaultEffect::kDelay}; }
   std::string_view summary() const override {
     return "delays packets between nodes";
   }
@@ -73,6 +80,21 @@ class Delay : public Nemesis {
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
     const auto how = read_delay(settings);
     return how ? Result<void>() : how.error();
+  }
+  Result<void> fits(const FaultSite& site, const FaultSettings& settings) const override {
+    for (const auto& [name, off] : kPacketOptions) {
+      const auto set = settings.find(name);
+      if (!site.proxies || set == settings.end() || set->second == off) continue;
+      return input_error(fmt::format(
+          "delay.{}: expected {} with --net loopback, whose proxies forward ordered byte streams, "
+          "found \"{}\"",
+          name, off, set->second));
+    }
+    return {};
+  }
+  void adapt(const FaultSite& site, FaultSettings& settings) const override {
+    if (!site.proxies) return;
+    for (const auto& [name, off] : kPacketOptions) settings.erase(name);
   }
   bool available(const Powers& powers) const override { return powers.delay; }
   std::string_view needs() const override { 

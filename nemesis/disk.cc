@@ -2,6 +2,7 @@
 // or are slow, no room. The nodes' data folders lie on a file system of the agent's from the first
 // start on.
 #include "checkers/history/vocabulary.h"
+#include "nemesis/fault_site.h"
 #include "nemesis/node_fault.h"
 #include "nemesis/registry.h"
 
@@ -21,10 +22,33 @@ class DiskNemesis : public NodeFaultNemesis {
   }
 };
 
+class PowerLossNemesis : public DiskNemesis {
+ public:
+  using DiskNemesis::DiskNemesis;
+  std::string beyond(const Claims& claims, const Settings& settings) const override {
+    if (std::string why = DiskNemesis::beyond(claims, settings); !why.empty()) return why;
+    if (claims.posix_names || used(settings).at("names") != "posix") return "";
+    return "the target does not claim to survive the loss of unsynced directory entries";
+  }
+};
+
+class DiskErrorNemesis : public DiskNemesis {
+ public:
+  using DiskNemesis::DiskNemesis;
+  // A store that does not claim to sync may never call fsync.
+  void adapt(const FaultSite& site, Settings& settings) const override {
+    if (site.claims.durable != "sync") settings.emplace("call", "write");
+  }
+};
+
 NodeFaultKind disk_kind() { return {.needs = "FUSE (root)", .ends_daemon = true}; }
 // A store stops where its disk fails, as it should: it is started again at the end.
-NodeFaultKind disk_trouble() {
+NodeFaultKind disk_trouble(FaultEffect effect) {
   NodeFaultKind kind = disk_kind();
+  kind.traits = {.effect = effect,
+                 .durability = DurabilityNeeded::kProcess,
+                 .may_stop = MayStop::kWithPanic,
+                 .degrades = true};
   kind.fails_daemon = true;
   return kind;
 }
@@ -32,6 +56,7 @@ NodeFaultKind disk_trouble() {
 NodeFaultKind power_loss() {
   NodeFaultKind kind = disk_kind();
   kind.kind = "power-loss";
+  kind.traits = {.effect = FaultEffect::kPowerLoss, .durability = DurabilityNeeded::kSync};
   kind.summary = "kills the store (SIGKILL), discards unsynced writes, then restarts it";
   kind.deck = {"one", "minority", "majority", "leader", "all"};
   kind.options = {{"seed", "1", "random seed that selects which unsynced sectors survive"},
@@ -52,7 +77,7 @@ NodeFaultKind power_loss() {
 }
 
 NodeFaultKind disk_error() {
-  NodeFaultKind kind = disk_trouble();
+  NodeFaultKind kind = disk_trouble(FaultEffect::kDiskError);
   kind.kind = "disk-error";
   kind.summary = "fails a system call on the data directory with EIO, then restarts the store if "
                  "it exited";
@@ -71,7 +96,7 @@ NodeFaultKind disk_error() {
 }
 
 NodeFaultKind disk_full() {
-  NodeFaultKind kind = disk_trouble();
+  NodeFaultKind kind = disk_trouble(FaultEffect::kDiskFull);
   kind.kind = "disk-full";
   kind.summary = "fills the data directory's disk, then frees it and restarts the store if it "
                  "exited";
@@ -88,6 +113,11 @@ NodeFaultKind disk_delay() {
   NodeFaultKind kind = disk_kind();
   kind.ends_daemon = false;
   kind.kind = kDiskDelayFault;
+  // Replication hides one slow disk from clients.
+  kind.traits = {.effect = FaultEffect::kDiskDelay,
+                 .durability = DurabilityNeeded::kSync,
+                 .degrades = true,
+                 .silent = true};
   kind.summary = "delays every sync in the data directory";
   kind.deck = {"one", "minority", "leader"};
   kind.options = {{"sync_ms", "200", "each sync takes this much longer"}};
@@ -106,11 +136,11 @@ const Nemesis& disk_delay_nemesis() {
   return nemesis;
 }
 const Nemesis& power_loss_nemesis() {
-  static const DiskNemesis nemesis(power_loss());
+  static const PowerLossNemesis nemesis(power_loss());
   return nemesis;
 }
 const Nemesis& disk_error_nemesis() {
-  static const DiskNemesis nemesis(disk_error());
+  static const DiskErrorNemesis nemesis(disk_error());
   return nemesis;
 }
 const Nemesis& disk_full_nemesis() {

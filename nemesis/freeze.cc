@@ -8,6 +8,7 @@ namespace assay {
 const Nemesis& freeze_nemesis() {
   static const NodeFaultNemesis nemesis({
       .kind = "freeze",
+      .traits = {.effect = FaultEffect::kPause},
       .summary = "freezes the store's processes with the cgroup freezer, then thaws them",
       .needs = "control groups (root)",
       .deck = {"one", "minority", "majority", "leader"},

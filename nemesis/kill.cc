@@ -10,6 +10,9 @@ namespace {
 class Kill : public Nemesis {
  public:
   std::string_view kind() const override { return "kill"; }
+  FaultTraits traits() const override {
+    return {.effect = FaultEffect::kCrash, .durability = DurabilityNeeded::kProcess};
+  }
   std::string_view summary() const override {
     return "kills the store's processes (SIGKILL), then restarts them";
   }

@@ -69,6 +69,7 @@ Result<int64_t> read_span_ms(const std::string& text) {
 // A kind of fault, and its one option.
 struct Kind {
   const char* kind;
+  FaultEffect effect;
   const char* summary;
   NemesisOption option;                              // none where its name is empty
   const char* setting;                               // of the LinkFault
@@ -81,6 +82,7 @@ class LinkFaultNemesis : public Nemesis {
   explicit LinkFaultNemesis(Kind kind) : kind_(std::move(kind)) {}
 
   std::string_view kind() const override { return kind_.kind; }
+  FaultTraits traits() const override { return {.effect = kind_.effect}; }
   std::string_view summary() const override { return kind_.summary; }
   std::string_view needs() const override { return kind_.needs; }
   std::vector<std::string_view> shapes() const override { return partition_nemesis().shapes(); }
@@ -126,6 +128,7 @@ class LinkFaultNemesis : public Nemesis {
 const Nemesis& loss_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"loss",
+       FaultEffect::kPacketLoss,
        "drops random packets between nodes",
        {"percent", "30", "percentage of packets dropped"},
        "percent",
@@ -137,6 +140,7 @@ const Nemesis& loss_nemesis() {
 const Nemesis& rate_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"rate",
+       FaultEffect::kPacketLoss,
        "limits bandwidth between nodes and drops the excess",
        {"kbytes", "8", "kilobytes per second on each link"},
        "kbytes",
@@ -148,6 +152,7 @@ const Nemesis& rate_nemesis() {
 const Nemesis& reset_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"reset",
+       FaultEffect::kConnectionReset,
        "rejects TCP packets between nodes with a reset",
        {},
        "",
@@ -159,6 +164,7 @@ const Nemesis& reset_nemesis() {
 const Nemesis& stall_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"stall",
+       FaultEffect::kDelay,
        "keeps connections between nodes open but holds their data until the fault ends",
        {},
        "",
@@ -170,6 +176,7 @@ const Nemesis& stall_nemesis() {
 const Nemesis& disconnect_nemesis() {
   static const LinkFaultNemesis nemesis(
       {"disconnect",
+       FaultEffect::kConnectionReset,
        "repeatedly destroys TCP connections between nodes",
        {"every", "1s", "interval between disconnects; 0s disconnects once"},
        "every_ms",

@@ -89,6 +89,7 @@ class MembershipRun : public NemesisRun {
 class MembershipNemesis : public Nemesis {
  public:
   std::string_view kind() const override { return kMembershipFault; }
+  FaultTraits traits() const override { return {.effect = FaultEffect::kMembership}; }
   std::string_view summary() const override {
     return "removes a member or deletes its data, then adds it back as a new, empty member";
   }

@@ -26,6 +26,9 @@ Result<Settings> read_memory(const Settings& settings) {
 const Nemesis& memory_limit_nemesis() {
   static const NodeFaultNemesis nemesis({
       .kind = "memory-limit",
+      .traits = {.effect = FaultEffect::kMemory,
+                 .durability = DurabilityNeeded::kProcess,
+                 .degrades = true},
       .summary = "limits the store's memory and restarts it if it is OOM-killed",
       .needs = "control groups with memory (root)",
       .deck = {"one", "minority", "leader"},

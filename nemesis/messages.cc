@@ -6,6 +6,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "nemesis/delay.h"
+#include "nemesis/fault_site.h"
 #include "nemesis/node_fault.h"
 #include "nemesis/partition.h"
 #include "nemesis/registry.h"
@@ -58,6 +59,7 @@ class MessagesRun : public NemesisRun {
 class MessagesNemesis : public Nemesis {
  public:
   std::string_view kind() const override { return kMessagesFault; }
+  FaultTraits traits() const override { return {.effect = FaultEffect::kMessages}; }
   std::string_view summary() const override {
     return "drops, delays, duplicates or reorders single messages between nodes";
   }
@@ -79,6 +81,10 @@ class MessagesNemesis : public Nemesis {
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
     const auto rule = read_message_rule(settings);
     return rule ? Result<void>() : rule.error();
+  }
+  // A store whose messages have no types gets the fault on all of them.
+  void adapt(const FaultSite& site, FaultSettings& settings) const override {
+    if (site.message_types && site.message_types->empty()) settings.erase("type");
   }
   bool available(const Powers& powers) const override { return powers.messages; }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,

@@ -11,11 +11,17 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/rng.h"
 #include "targets/api/cluster.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
+
+struct FaultSite;  // nemesis/fault_site.h
+
+// Options of one fault by name, without the "KIND." prefix.
+using FaultSettings = std::map<std::string, std::string>;
 
 // An option, set by `--set nemesis.name=value`.
 struct NemesisOption {
@@ -60,6 +66,7 @@ class Nemesis {
   virtual ~Nemesis() = default;
   virtual std::string_view kind() const = 0;  // "partition"
   virtual std::string_view summary() const = 0;
+  virtual FaultTraits traits() const = 0;
   virtual std::vector<std::string_view> shapes() const = 0;
   // Those that are drawn where none is asked for.
   virtual std::vector<std::string_view> deck() const { return shapes(); }
@@ -68,6 +75,14 @@ class Nemesis {
   virtual std::vector<NemesisOption> options() const { return {}; }
   // Whether the values of its options are right: else an input error.
   virtual Result<void> accepts(const std::map<std::string, std::string>&) const { return {}; }
+  // Whether options that it accepts can also be used at a site: else an input error.
+  virtual Result<void> fits(const FaultSite&, const FaultSettings&) const { return {}; }
+  // Changes a profile's options, which are written for any store, so that they suit a site.
+  virtual void adapt(const FaultSite&, FaultSettings&) const {}
+  // Why a target's claims rule the fault out with these options; empty if they do not.
+  virtual std::string beyond(const Claims& claims, const FaultSettings& settings) const;
+  // Of the given options, those that a trial plan needs to tell whether the fault is available.
+  virtual FaultSettings trial_settings(const FaultSettings& /*given*/) const { return {}; }
   virtual bool available(const Powers& powers) const = 0;
   // The kind of fault that the nodes' agents must know for it; empty: none.
   virtual std::string_view node_fault() const { return {}; }

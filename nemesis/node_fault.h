@@ -14,6 +14,7 @@ namespace assay {
 
 struct NodeFaultKind {
   std::string_view kind;
+  FaultTraits traits;
   std::string_view summary;
   std::string_view needs;
   std::vector<std::string_view> deck;  // the shapes that are drawn where none is asked for
@@ -33,6 +34,7 @@ class NodeFaultNemesis : public Nemesis {
   explicit NodeFaultNemesis(NodeFaultKind kind) : kind_(std::move(kind)) {}
 
   std::string_view kind() const override { return kind_.kind; }
+  FaultTraits traits() const override { return kind_.traits; }
   std::string_view summary() const override { return kind_.summary; }
   std::string_view needs() const override { return kind_.needs; }
   std::string_view node_fault() const override { return kind_.kind; }

@@ -12,6 +12,7 @@ class Own : public Nemesis {
   explicit Own(OwnFault fault) : fault_(std::move(fault)) {}
 
   std::string_view kind() const override { return fault_.kind; }
+  FaultTraits traits() const override { return fault_.traits; }
   std::string_view summary() const override { return fault_.summary; }
   std::vector<std::string_view> shapes() const override { return process_victims(); }
   std::vector<std::string_view> deck() const override {

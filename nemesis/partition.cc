@@ -82,6 +82,7 @@ class PartitionRun : public NemesisRun {
 class Partition : public Nemesis {
  public:
   std::string_view kind() const override { return "partition"; }
+  FaultTraits traits() const override { return {.effect = FaultEffect::kPartition}; }
   std::string_view summary() const override {
     return "partitions the network by dropping packets between nodes";
   }

@@ -9,6 +9,7 @@ namespace {
 class Pause : public Nemesis {
  public:
   std::string_view kind() const override { return "pause"; }
+  FaultTraits traits() const override { return {.effect = FaultEffect::kPause}; }
   std::string_view summary() const override {
     return "pauses the store's processes (SIGSTOP), then resumes them (SIGCONT)";
   }

@@ -21,6 +21,7 @@ Result<Settings> read_starve(const Settings& settings) {
 const Nemesis& starve_nemesis() {
   static const NodeFaultNemesis nemesis({
       .kind = "starve",
+      .traits = {.effect = FaultEffect::kCpu, .degrades = true},
       .summary = "throttles the CPU time of the store's processes",
       .needs = "control groups with cpu (root)",
       .deck = {"one", "minority", "leader", "all"},

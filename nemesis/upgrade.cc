@@ -75,10 +75,14 @@ class UpgradeRun : public NemesisRun {
 class UpgradeNemesis : public Nemesis {
  public:
   std::string_view kind() const override { return kUpgradeFault; }
+  FaultTraits traits() const override {
+    return {.effect = FaultEffect::kUpgrade, .durability = DurabilityNeeded::kProcess};
+  }
   std::string_view summary() const override {
     return "restarts the nodes one by one with other target options, such as a newer program";
   }
   std::vector<std::string_view> shapes() const override { return {"one", "leader"}; }
+  FaultSettings trial_settings(const FaultSettings& given) const override { return given; }
   bool available(const Powers& powers) const override {
     return powers.kill && !powers.absent.contains(std::string(kind()));
   }

@@ -88,6 +88,12 @@ Powers powers_of(const Plan& plan) {
   return powers;
 }
 
+FaultSite fault_site(const Plan& plan) {
+  FaultSite site{.claims = plan.target->claims(), .proxies = plan.has_proxies()};
+  if (plan.is_simulated()) site.message_types = simulated_program(plan).message_types();
+  return site;
+}
+
 const sim::Program& simulated_program(const Plan& plan) {
   return sim::find_program(plan.target->daemons()->simulated_program());
 }

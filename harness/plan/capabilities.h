@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/plan/plan.h"
+#include "nemesis/fault_site.h"
 #include "targets/backends/sim/program.h"
 
 namespace assay {
@@ -11,6 +12,7 @@ Result<void> plan_backend(Plan& plan);
 
 // Call it when the nodes and the upgrade are planned.
 Powers powers_of(const Plan& plan);
+FaultSite fault_site(const Plan& plan);
 
 const sim::Program& simulated_program(const Plan& plan);  // of a simulated plan
 bool can_be_simulated(const Target& target);

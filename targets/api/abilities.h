@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/fault_traits.h"
 #include "targets/api/layout.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"
@@ -71,6 +72,7 @@ struct OwnFault {
   std::string kind;
   std::string summary;
   bool lasts = true;  // until it is ended; false: it is over once it has begun
+  FaultTraits traits = custom_traits(FaultEffect::kOther);
 };
 
 // `verify` exits 0 if the fault is in effect (or was, if it does not last), 1 if it is not, and

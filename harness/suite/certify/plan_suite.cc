@@ -3,10 +3,11 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
-#include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/suite.h"
+#include "nemesis/own.h"
+#include "nemesis/selection.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {
@@ -19,22 +20,15 @@ constexpr std::pair<const char*, const char*> kRequiredFaults[] = {
     {"kill", "crash recovery"},
     {"power-loss", "durability under power loss"}};
 
-// Why the target's claims rule a fault out; empty if they do not.
-std::string beyond_claims(const Claims& claims, std::string_view fault) {
-  static const std::set<std::string_view> crashes = {"kill",          "crash-loop", "memory-limit",
-                                                     "disk-error",    "disk-full",  kUpgradeFault,
-                                                     kCorruptionFault};
-  if (fault == "power-loss" && claims.durable != "sync")
-    return "the target does not claim to survive power loss";
-  if (fault == kDiskDelayFault && claims.durable != "sync")
-    return "the target does not claim to sync its writes";
-  if (crashes.contains(fault) && claims.durable == "none")
-    return "the target does not claim to keep its data across a crash";
-  return "";
+std::vector<FaultSpec> faults_in(const TestSpec& spec) {
+  if (spec.nemesis) return *spec.nemesis;
+  std::vector<FaultSpec> faults;
+  for (const Nemesis* nemesis : default_nemeses()) faults.push_back({std::string(nemesis->kind())});
+  return faults;
 }
 
-std::vector<FaultSpec> faults_in(const TestSpec& spec) {
-  return spec.nemesis.value_or(std::vector<FaultSpec>{{"partition"}, {"pause"}, {"kill"}});
+std::string standard_fault(FaultEffect effect) {
+  return std::string(standard_nemesis(effect).kind());
 }
 
 bool names_fault(const TestSpec& spec, std::string_view kind) {
@@ -130,11 +124,12 @@ class SuitePlanner {
     if (!plan) return plan.error();
     for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
     for (const OwnFault& fault : plan->target->custom_faults().faults()) {
-      custom_faults_.insert(fault.kind);
+      custom_faults_.push_back(own_nemesis(fault));
       if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
     }
     // Otherwise a mistake in them would only skip the upgrade.
-    if (auto upgraded = make_trial_plan(with_upgrade_settings(spec)); !upgraded)
+    const Nemesis& upgrade = standard_nemesis(FaultEffect::kUpgrade);
+    if (auto upgraded = make_trial_plan(with_trial_settings(spec, upgrade)); !upgraded)
       return upgraded.error();
     choose_token_kinds();
     if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
@@ -168,7 +163,8 @@ class SuitePlanner {
       if (why.empty()) continue;
       suite_.excluded_faults.emplace_back(fault);
       exclude(fault, why);
-      if (beyond_claims(claims, fault).empty()) suite_.untested_claims.emplace_back(property);
+      if (find_nemesis(fault)->beyond(claims, {}).empty())
+        suite_.untested_claims.emplace_back(property);
     }
   }
 
@@ -181,24 +177,23 @@ class SuitePlanner {
     if (chosen != kinds.end()) std::rotate(kinds.begin(), chosen, chosen + 1);
   }
 
-  TestSpec with_upgrade_settings(TestSpec spec) const {
-    for (const auto& [name, value] : request_.settings)
-      if (name.starts_with(fmt::format("{}.", kUpgradeFault))) spec.set[name] = value;
+  TestSpec with_trial_settings(TestSpec spec, const Nemesis& nemesis,
+                               const TestSpec& test_case = {}) const {
+    FaultSettings given = options_in(request_.settings, nemesis);
+    given.merge(options_in(test_case.set, nemesis));
+    for (const auto& [name, value] : nemesis.trial_settings(given))
+      spec.set[fmt::format("{}.{}", nemesis.kind(), name)] = value;
     return spec;
   }
 
   // Why a fault cannot be used; empty if it can.
   std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims,
                           const TestSpec& test_case = {}) const {
-    // A custom fault may have the name of a later built-in one.
-    if (std::string why = beyond_claims(claims, fault);
-        !why.empty() && !profile_.is_legacy() && !custom_faults_.contains(fault))
-      return why;
-    if (fault == kUpgradeFault) minimal = with_upgrade_settings(std::move(minimal));
-    // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
-    if (fault == kCorruptionFault &&
-        (request_.settings.contains(kCorruptionFiles) || test_case.set.contains(kCorruptionFiles)))
-      minimal.set[kCorruptionFiles] = "*";
+    if (const Nemesis* nemesis = find_nemesis(fault, custom_faults_)) {
+      if (std::string why = nemesis->beyond(claims, {}); !why.empty() && !profile_.is_legacy())
+        return why;
+      minimal = with_trial_settings(std::move(minimal), *nemesis, test_case);
+    }
     minimal.nemesis = std::vector<FaultSpec>{{fault}};
     if (const auto plan = make_plan(minimal); !plan) return plan.error().message;
     const auto unavailable = request_.unavailable_faults.find(fault);
@@ -268,24 +263,22 @@ class SuitePlanner {
       if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
     }
 
-    if (faults.empty() && names_fault(entry.spec, kCorruptionFault)) return {};  // nothing to test
+    if (faults.empty() && names_fault(entry.spec, standard_fault(FaultEffect::kCorruption)))
+      return {};  // nothing to test
 
     const Claims claims = served->target->claims();
     minimal.nemesis = faults;
     // A case about crashes still crashes the store where it cannot lose power.
-    const auto power = std::ranges::find(wanted, "power-loss", &FaultSpec::kind);
-    if (power != wanted.end() && !names_fault(minimal, "power-loss") &&
-        !names_fault(minimal, "kill") && obstacle_to("kill", minimal, claims).empty())
-      faults.push_back({"kill", power->shapes});
+    const std::string power_loss = standard_fault(FaultEffect::kPowerLoss);
+    const std::string crash = standard_fault(FaultEffect::kCrash);
+    const auto power = std::ranges::find(wanted, power_loss, &FaultSpec::kind);
+    if (power != wanted.end() && !names_fault(minimal, power_loss) &&
+        !names_fault(minimal, crash) && obstacle_to(crash, minimal, claims).empty())
+      faults.push_back({crash, power->shapes});
     minimal.nemesis = std::move(faults);
     auto spec = full_spec(entry, minimal);
     if (!spec) return spec.error();
-    // A store that does not claim to sync may never call fsync.
-    if (claims.durable != "sync" && names_fault(*spec, "disk-error"))
-      spec->set.emplace("disk-error.call", "write");
-    // A store whose messages have no types gets the fault on all of them.
-    if (served->is_simulated() && simulated_program(*served).message_types().empty())
-      spec->set.erase("messages.type");
+    adapt_faults(*spec, fault_site(*served));
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();
     SuiteCell cell{{id_of(entry, *plan), std::move(*spec)}, entry.clause, "", entry.name};
@@ -295,6 +288,15 @@ class SuitePlanner {
         entry.each_token_kind && plan->load->guarded() && (round_ == 0 || profile_.is_legacy());
     add_token_kinds(std::move(cell), paired);
     return {};
+  }
+
+  void adapt_faults(TestSpec& spec, const FaultSite& site) const {
+    for (const FaultSpec& fault : faults_in(spec)) {
+      const Nemesis& nemesis = *find_nemesis(fault.kind, custom_faults_);
+      FaultSettings options = options_in(spec.set, nemesis);
+      nemesis.adapt(site, options);
+      set_options(spec.set, nemesis, options);
+    }
   }
 
   std::optional<Plan> choose_workload(const ProfileCase& entry, TestSpec& minimal) {
@@ -348,9 +350,6 @@ class SuitePlanner {
         owner == spec.workload)
       return true;
     if (setting.starts_with(sim::kSettingPrefix)) return spec.backend == BackendKind::kSim;
-    if (spec.net == NetMode::kLoopback &&
-        (setting == "delay.reorder" || setting == "delay.duplicate"))
-      return false;  // proxies carry bytes in order
     if (find_nemesis(owner) != nullptr) return names_fault(spec, owner);
     return owner != info_.name && find_target(owner) == nullptr && find_workload(owner) == nullptr;
   }
@@ -392,7 +391,7 @@ class SuitePlanner {
   uint64_t legacy_seed_ = 0;
   TargetInfo info_;
   std::vector<std::string> known_faults_;
-  std::set<std::string> custom_faults_;
+  std::vector<std::unique_ptr<Nemesis>> custom_faults_;
   std::set<std::string> excluded_;
   Suite suite_;
 };

@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/plan.h"
 #include "harness/run/examine.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace {
@@ -49,7 +50,7 @@ Result<void> probe_machines(CertifyRequest& request, Console& console) {
     if (plan->target->claims().clock == "libfaketime")
       for (const Prerequisite& found : machine.prerequisites)
         if (found.what == "clock faults" && found.outcome == Prerequisite::Outcome::kFails)
-          faults.emplace("clock", found.text);
+          faults.emplace(standard_nemesis(FaultEffect::kClock).kind(), found.text);
     for (const auto& [fault, why] : faults)
       request.unavailable_faults.emplace(
           fault, fmt::format("not possible on {}: {}", machine.machine, why));

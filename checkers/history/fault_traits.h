@@ -1,0 +1,56 @@
+// What code outside nemesis/ may know about a kind of fault. Ask for these traits instead of
+// comparing a fault's name.
+//
+// Each nemesis declares its traits (Nemesis::traits), and a history's header records them under
+// "fault_traits", because checkers read only the history. All functions are thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "checkers/history/fault_effect.h"
+
+namespace assay {
+
+struct HistoryHeader;
+class Value;
+
+// What a store must claim about its data before a suite injects the fault.
+enum class DurabilityNeeded : uint8_t {
+  kNone,
+  kProcess,  // it keeps its data across a crash
+  kSync,     // it syncs a write before it acknowledges it
+};
+
+// What a victim may log as it stops under the fault, without that being a violation.
+enum class MayStop : uint8_t {
+  kNever,
+  kWithPanic,
+  kWithCorruption,  // a report of corrupt data, or a panic
+};
+
+struct FaultTraits {
+  FaultEffect effect = FaultEffect::kOther;
+  DurabilityNeeded durability = DurabilityNeeded::kNone;
+  MayStop may_stop = MayStop::kNever;
+  bool degrades = false;  // can leave a leader sending heartbeats but unable to work
+  bool silent = false;    // clients need not notice it
+  bool flaps = false;     // its victims keep restarting while it lasts
+
+  friend bool operator==(const FaultTraits&, const FaultTraits&) = default;
+};
+
+// The traits of a kind of fault in a history. Without a record in the header, they are those of
+// the released fault of that name. A custom fault without a record has custom_traits(kOther), even
+// under a built-in name, and any other kind has the defaults.
+FaultTraits traits_of(const HistoryHeader& header, std::string_view kind);
+
+// The traits of a custom fault that declares only its effect.
+FaultTraits custom_traits(FaultEffect effect);
+
+// The form in headers and descriptions. Absent members follow from "effect", as in custom_traits().
+// An unknown value, which a later release may have written, counts as absent.
+Value traits_to_value(const FaultTraits& traits);
+FaultTraits traits_from_value(const Value& value);
+
+}  // namespace assay

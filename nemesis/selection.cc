@@ -1,0 +1,60 @@
+#include "nemesis/selection.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "checkers/history/formatting.h"
+#include "nemesis/registry.h"
+
+namespace assay {
+namespace {
+
+// Descriptions may have used a name before it was built in. The faults up to clock came with the
+// first release, so every later one yields its name.
+bool yields_its_name(const Nemesis* nemesis) {
+  const auto& all = all_nemeses();
+  return nemesis == &disk_delay_nemesis() ||
+         std::ranges::find(all, nemesis) > std::ranges::find(all, &clock_nemesis());
+}
+
+std::string option_prefix(const Nemesis& nemesis) { return fmt::format("{}.", nemesis.kind()); }
+
+}  // namespace
+
+const Nemesis* find_nemesis(std::string_view kind,
+                            const std::vector<std::unique_ptr<Nemesis>>& custom) {
+  const Nemesis* built_in = find_nemesis(kind);
+  if (built_in != nullptr && !yields_its_name(built_in)) return built_in;
+  for (const auto& fault : custom)
+    if (fault->kind() == kind) return fault.get();
+  return built_in;
+}
+
+const Nemesis& standard_nemesis(FaultEffect effect) {
+  for (const Nemesis* nemesis : all_nemeses())
+    if (nemesis->traits().effect == effect) return *nemesis;
+  fmt::print(stderr, "no built-in fault has the effect {}\n", to_string(effect));
+  std::abort();
+}
+
+std::vector<const Nemesis*> default_nemeses() {
+  return {&partition_nemesis(), &pause_nemesis(), &kill_nemesis()};
+}
+
+FaultSettings options_in(const FaultSettings& run_settings, const Nemesis& nemesis) {
+  const std::string prefix = option_prefix(nemesis);
+  FaultSettings options;
+  for (const auto& [path, value] : run_settings)
+    if (path.starts_with(prefix)) options[path.substr(prefix.size())] = value;
+  return options;
+}
+
+void set_options(FaultSettings& run_settings, const Nemesis& nemesis,
+                 const FaultSettings& options) {
+  const std::string prefix = option_prefix(nemesis);
+  std::erase_if(run_settings,
+                [&](const auto& setting) { return setting.first.starts_with(prefix); });
+  for (const auto& [name, value] : options) run_settings[prefix + name] = value;
+}
+
+}  // namespace assay
