@@ -76,6 +76,11 @@ FaultTraits custom_traits(FaultEffect effect) {
   return {.effect = effect, .may_stop = MayStop::kWithPanic};  // it may have broken anything
 }
 
+bool is_reserved_fault_name(std::string_view kind) {
+  return kind == "none" || kind == "partition" || kind == "pause" || kind == "kill" ||
+         kind == "delay";
+}
+
 Value traits_to_value(const FaultTraits& traits) {
   return Value::object(
       {{Symbol("effect"), Value(to_string(traits.effect))},

@@ -48,6 +48,9 @@ FaultTraits traits_of(const HistoryHeader& header, std::string_view kind);
 // The traits of a custom fault that declares only its effect.
 FaultTraits custom_traits(FaultEffect effect);
 
+// Whether descriptions were never allowed to give this name to a custom fault.
+bool is_reserved_fault_name(std::string_view kind);
+
 // The form in headers and descriptions. Absent members follow from "effect", as in custom_traits().
 // An unknown value, which a later release may have written, counts as absent.
 Value traits_to_value(const FaultTraits& traits);

@@ -5,6 +5,8 @@
 #include <map>
 #include <set>
 
+#include "checkers/history/fault_traits.h"
+
 namespace assay {
 namespace {
 
@@ -184,6 +186,7 @@ std::vector<FaultInterval> fault_intervals(const History& history) {
       }
       open.push_back(faults.size());
       faults.push_back(started(kind, op));
+      faults.back().effect = traits_of(history.header(), kind).effect;
     } else if (const auto ended = stopped_fault(op.invocation.f); !ended.empty()) {
       std::vector<size_t>& open = in_force[std::string(ended)];
       const std::vector<Symbol> named = named_nodes(op.invocation.value);

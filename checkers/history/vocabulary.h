@@ -64,6 +64,7 @@
 //   thresholds  K17's counters by name -> number, where the spec sets its own
 //   own_faults  kinds that are the store's own: seen by commands of the store, and what they do to
 //               operations is the store's matter
+//   fault_traits  kind -> its traits (fault_traits.h), for every fault that the run can inject
 //   timing      {"election_timeout_min","op_timeout","lead_in","load","recovery"}  ns
 #pragma once
 
@@ -73,6 +74,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/history/fault_effect.h"
 #include "checkers/history/history.h"
 
 namespace assay {
@@ -119,6 +121,7 @@ struct FaultInterval {
   // Of a membership change: the voters during its certain interval; empty: not known. In the rest
   // of [asked, healed_at] a victim may or may not vote. At all other times every node does.
   std::vector<Symbol> members;
+  FaultEffect effect = FaultEffect::kOther;  // of its kind (fault_traits.h)
   bool knows_members(Nanos from, Nanos to) const {
     return !members.empty() && begin <= from && to <= end;
   }

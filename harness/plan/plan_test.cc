@@ -306,7 +306,7 @@ TEST(Plan, EveryNemesisHasALookInTheReport) {
                     hatchings = text_of("results/report/svg.cc");
   std::set<std::string> looks;
   for (const Nemesis* nemesis : all_nemeses()) {
-    const std::string look(report::fault_class(nemesis->kind()));
+    const std::string look(report::fault_class(nemesis->traits().effect));
     EXPECT_NE(look, "other") << nemesis->kind();
     for (const std::string rule : {".f-" + look + " { fill", ".x-" + look + " { fill", ".h-" + look + " { stroke"})
       EXPECT_NE(style.find(rule), std::string::npos) << rule;

@@ -47,7 +47,7 @@ std::vector<std::string> faults_before(const NodeCrash& crash,
     if (fault.asked > crash.time || std::ranges::count(fault.victims, Symbol(crash.node)) == 0)
       continue;
     last = &fault;
-    if (fault.kind == "power-loss") power_loss = &fault;
+    if (fault.effect == FaultEffect::kPowerLoss) power_loss = &fault;
   }
   std::vector<std::string> lines;
   if (power_loss != nullptr) lines.push_back("after " + fault_on_node(*power_loss, crash.node));

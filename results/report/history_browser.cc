@@ -139,7 +139,7 @@ std::vector<std::string> faults_json(const Report& report, int64_t origin) {
     std::string label = fault.kind;
     for (const Symbol victim : fault.victims) label.append(" ").append(victim.text());
     faults.push_back(fmt::format(R"({{"style":"{}","label":{},"start":{},"end":{}}})",
-                                 fault_class(fault.kind), script_string(shortened(label, 80)),
+                                 fault_class(fault.effect), script_string(shortened(label, 80)),
                                  fault.begin.count - origin,
                                  std::min(fault.end, report.digest.end).count - origin));
   }

@@ -102,23 +102,26 @@ void draw_stretch(Svg& svg, Symbol node, const Stretch& stretch, double x, doubl
 
 }  // namespace
 
-std::string_view fault_class(std::string_view kind) {
-  // What makes a node stand still looks like a pause, what ends its processes like a kill, what is
-  // late like a delay.
-  constexpr std::pair<std::string_view, std::string_view> kClasses[] = {
-      {"partition", "partition"}, {"pause", "pause"},         {"freeze", "pause"},
-      {"kill", "kill"},           {"crash-loop", "kill"},     {"delay", "delay"},
-      {"stall", "delay"},         {"loss", "loss"},           {"rate", "loss"},
-      {"reset", "reset"},         {"disconnect", "reset"},    {"starve", "starve"},
-      {"clock", "clock"},         {"memory-limit", "memory"}, {"power-loss", "power"},
-      {"disk-error", "disk"},     {"disk-full", "disk"},      {"membership", "kill"},
-      {"upgrade", "kill"},        {"messages", "loss"},       {"corruption", "disk"},
-      {"disk-delay", "disk"}};
-  for (const auto& [known, cls] : kClasses) {
-    if (kind == known) return cls;
+LegendItem fault_legend(FaultEffect effect) {
+  using enum FaultEffect;
+  switch (effect) {
+    case kPartition: return {"x-partition", "partitioned"};
+    case kPause: return {"x-pause", "paused"};
+    case kCrash: case kMembership: case kUpgrade: return {"x-kill", "killed"};
+    case kPowerLoss: return {"x-power", "power loss"};
+    case kDelay: return {"x-delay", "network delay"};
+    case kPacketLoss: case kMessages: return {"x-loss", "packet loss"};
+    case kConnectionReset: return {"x-reset", "connections reset"};
+    case kCpu: return {"x-starve", "CPU starvation"};
+    case kMemory: return {"x-memory", "memory limit"};
+    case kClock: return {"x-clock", "clock skew"};
+    case kDiskError: case kDiskFull: case kDiskDelay: case kCorruption: return {"x-disk", "disk fault"};
+    case kOther: break;
   }
-  return "other";
+  return {"x-other", "other fault"};
 }
+
+std::string_view fault_class(FaultEffect effect) { return fault_legend(effect).swatch.substr(2); }
 
 std::string fault_title(const FaultInterval& fault) {
   std::string out = fault.kind;
@@ -190,7 +193,7 @@ void draw_node_faults(Svg& svg, const std::vector<FaultInterval>& faults, Symbol
     const double x = axis.x(from);
     if (!thinning.draws(x)) continue;
     const Box band{x, lane.y, std::max(1.0, axis.x(to) - x), lane.height};
-    const std::string kind(fault_class(fault.kind));
+    const std::string kind(fault_class(fault.effect));
     svg.box(band, "tint f-" + kind);
     svg.box(band, "x-" + kind, fault_title(fault));
   }
@@ -206,7 +209,7 @@ void draw_fault_bands(Svg& svg, const std::vector<FaultInterval>& faults, const 
     const double x = axis.x(from);
     if (!thinning.draws(x)) continue;
     svg.box({x, area.y, std::max(1.0, axis.x(to) - x), area.height},
-            "tint f-" + std::string(fault_class(fault.kind)));
+            "tint f-" + std::string(fault_class(fault.effect)));
   }
 }
 

@@ -11,9 +11,8 @@
 
 namespace assay::report {
 
-// "partition", "pause", "kill", "delay", "loss", "reset", "starve", "clock", "memory", "power", "disk",
-// and "other" of a fault of the store's own: the end of the classes and hatchings of a fault.
-std::string_view fault_class(std::string_view kind);
+// What follows "f-", "x-" and "h-" in the CSS classes of a fault. Similar effects share one.
+std::string_view fault_class(FaultEffect effect);
 
 // "partition (halves) of n1, n2, from 13.900 s to 17.120 s; 12 packets dropped"
 std::string fault_title(const FaultInterval& fault);
@@ -57,6 +56,7 @@ struct LegendItem {
   std::string_view swatch;  // class of the swatch
   std::string_view name;
 };
+LegendItem fault_legend(FaultEffect effect);
 double draw_legend(Svg& svg, const std::vector<LegendItem>& items, Point at, double width);
 
 }  // namespace assay::report

@@ -2,6 +2,7 @@
 #include <cmath>
 #include <set>
 
+#include "checkers/history/fault_traits.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"
 #include "results/report/markup.h"
@@ -39,7 +40,7 @@ void draw_fault_rows(Svg& svg, const Report& report, const Axis& axis, double y)
     for (const FaultInterval& fault : report.digest.intervals) {
       const double asked = axis.x(to_seconds(fault.asked));
       if (fault.kind != count.kind || !thinning.draws(asked)) continue;
-      const std::string kind(fault_class(fault.kind));
+      const std::string kind(fault_class(fault.effect));
       const double healed =
           fault.healed_at == kNever ? axis.x_to() : axis.x(to_seconds(fault.healed_at));
       double from = 0;
@@ -135,24 +136,6 @@ void draw_witness_mark(Svg& svg, const Report& report, const Axis& axis, double 
   svg.text({std::min(x + 2, axis.x_to() - 50), y - 4}, "witness", "tick strong");
 }
 
-// By the class of a fault: its look, and what it is.
-constexpr struct {
-  std::string_view cls;
-  const char* look;
-  const char* words;
-} kFaultWords[] = {{"partition", "x-partition", "partitioned"},
-                   {"pause", "x-pause", "paused"},
-                   {"kill", "x-kill", "killed"},
-                   {"delay", "x-delay", "network delay"},
-                   {"loss", "x-loss", "packet loss"},
-                   {"reset", "x-reset", "connections reset"},
-                   {"starve", "x-starve", "CPU starvation"},
-                   {"memory", "x-memory", "memory limit"},
-                   {"clock", "x-clock", "clock skew"},
-                   {"power", "x-power", "power loss"},
-                   {"disk", "x-disk", "disk fault"},
-                   {"other", "x-other", "other fault"}};
-
 std::vector<LegendItem> legend_of(const Report& report) {
   std::vector<LegendItem> items;
   if (!report.digest.samples.empty()) {
@@ -163,11 +146,8 @@ std::vector<LegendItem> legend_of(const Report& report) {
   }
   std::set<std::string_view> named;
   for (const FaultCount& fault : report.digest.faults) {
-    const std::string_view cls = fault_class(fault.kind);
-    if (!named.insert(cls).second) continue;
-    for (const auto& [known, look, words] : kFaultWords) {
-      if (cls == known) items.push_back({look, words});
-    }
+    const LegendItem item = fault_legend(traits_of(report.history.header(), fault.kind).effect);
+    if (named.insert(item.swatch).second) items.push_back(item);
   }
   items.push_back({"s-ok", "ok"});
   items.push_back({"s-fail", "fail"});

@@ -13,7 +13,8 @@ inline ComparedTarget compared_target(const std::string& name, int speed, int re
     run.healthy.latency.add(milliseconds(8) / speed, 990);
     run.healthy.latency.add(milliseconds(80), 10);
     run.faults.push_back(
-        {.kind = "kill", .completed = true, .begin = seconds(1), .end = seconds(2)});
+        {.kind = "kill", .completed = true, .begin = seconds(1), .end = seconds(2),
+         .effect = FaultEffect::kCrash});
     run.write_gaps.assign(2, {"kill", true, {0.4 * speed}});
     run.timeline = {1000.0 * speed, 0, 900.0 * speed};
     target.runs.push_back(

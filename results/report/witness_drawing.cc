@@ -261,7 +261,7 @@ class Drawing {
       double from = 0;
       double to = 0;
       if (!hits(fault, node) || !certain_within(fault, axis_, from, to)) continue;
-      const std::string kind(fault_class(fault.kind));
+      const std::string kind(fault_class(fault.effect));
       svg_.box({axis_.x(from), band.y, axis_.x(to) - axis_.x(from), band.height}, "tint f-" + kind,
                fault_title(fault));
     }
@@ -421,7 +421,7 @@ class Drawing {
       double to = 0;
       if (!timed_ || !certain_within(fault, axis_, from, to) || ++drawn > kCaptionsMax) continue;
       const double y = top + 18 * static_cast<double>(drawn - 1);
-      const std::string kind(fault_class(fault.kind));
+      const std::string kind(fault_class(fault.effect));
       svg_.box({kLeft, y + 3, 12, 10}, "tint f-" + kind, {}, 2);
       svg_.box({kLeft, y + 3, 12, 10}, "x-" + kind, {}, 2);
       svg_.text({kLeft + 18, y + 12}, shortened(fault_title(fault), 120), "legend");
