@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/delay.h"
 #include "nemesis/fault_site.h"
@@ -82,6 +83,10 @@ class MessagesNemesis : public Nemesis {
     const auto rule = read_message_rule(settings);
     return rule ? Result<void>() : rule.error();
   }
+  Result<void> fits(const FaultSite& site, const FaultSettings& settings) const override {
+    const auto rule = read_message_rule(settings);
+    return rule ? check_message_types(site, *rule) : rule.error();
+  }
   // A store whose messages have no types gets the fault on all of them.
   void adapt(const FaultSite& site, FaultSettings& settings) const override {
     if (site.message_types && site.message_types->empty()) settings.erase("type");
@@ -98,6 +103,18 @@ class MessagesNemesis : public Nemesis {
 };
 
 }  // namespace
+
+Result<void> check_message_types(const FaultSite& site, const MessageRule& rule) {
+  if (!site.message_types) return {};
+  const auto& known = *site.message_types;
+  for (const std::string& type : rule.types) {
+    if (std::ranges::count(known, type) > 0) continue;
+    return input_error(fmt::format("messages.type: expected all{}{}, found {:?}",
+                                   known.empty() ? "" : ", or some of ", fmt::join(known, ", "),
+                                   type));
+  }
+  return {};
+}
 
 Result<MessageRule> read_message_rule(const std::map<std::string, std::string>& settings) {
   std::map<std::string, std::string> used = settings;

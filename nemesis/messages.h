@@ -12,5 +12,7 @@ namespace assay {
 Result<MessageRule> read_message_rule(const std::map<std::string, std::string>& settings);
 // The same for a script's step, which by default affects the next matching message.
 Result<MessageRule> read_message_step(const Value& step);
+// Whether the store at a site has the types of message that a rule names: else an input error.
+Result<void> check_message_types(const FaultSite& site, const MessageRule& rule);
 
 }  // namespace assay

@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "nemesis/registry.h"
+#include "nemesis/script_words.h"
 
 namespace assay {
 namespace {
@@ -39,6 +40,25 @@ const Nemesis& standard_nemesis(FaultEffect effect) {
 
 std::vector<const Nemesis*> default_nemeses() {
   return {&partition_nemesis(), &pause_nemesis(), &kill_nemesis()};
+}
+
+std::vector<const Nemesis*> script_nemeses(const Powers& powers) {
+  std::vector<const Nemesis*> all = {&partition_nemesis(), &pause_nemesis(), &kill_nemesis(),
+                                     &delay_nemesis()};
+  if (powers.messages) all.push_back(&messages_nemesis());
+  return all;
+}
+
+std::vector<const Nemesis*> nemeses_in_script(const Value& script) {
+  std::vector<const Nemesis*> started;
+  if (!script.is_array()) return started;
+  for (const Value& step : script.as_array()) {
+    const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
+    if (word == nullptr || !word->starts) continue;
+    const Nemesis* nemesis = find_nemesis(word->kind);
+    if (std::ranges::count(started, nemesis) == 0) started.push_back(nemesis);
+  }
+  return started;
 }
 
 FaultSettings options_in(const FaultSettings& run_settings, const Nemesis& nemesis) {

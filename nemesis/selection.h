@@ -19,6 +19,11 @@ const Nemesis& standard_nemesis(FaultEffect effect);
 // The faults of a run without --nemesis.
 std::vector<const Nemesis*> default_nemeses();
 
+// The faults that scripts can inject on a cluster with these powers, in the order of their heal.
+std::vector<const Nemesis*> script_nemeses(const Powers& powers);
+// The faults that the steps of a script start, each once.
+std::vector<const Nemesis*> nemeses_in_script(const Value& script);
+
 // A fault's options among a run's settings, without the "KIND." prefix.
 FaultSettings options_in(const FaultSettings& run_settings, const Nemesis& nemesis);
 // Replaces them.

@@ -10,11 +10,11 @@ namespace assay {
 namespace {
 
 TEST(DeclaredTraits, EqualTheTableForOldHistories) {
-  for (const char* kind : {"partition",    "pause",      "kill",       "delay",      "loss",
-                           "rate",         "reset",      "disconnect", "stall",      "power-loss",
-                           "disk-error",   "disk-full",  "disk-delay", "freeze",     "crash-loop",
-                           "starve",       "clock",      "upgrade",    "membership", "messages",
-                           "memory-limit", "corruption"}) {
+  for (const char* kind :
+       {"partition",  "pause",      "kill",         "delay",      "loss",       "rate",
+        "reset",      "disconnect", "stall",        "power-loss", "disk-error", "disk-full",
+        "disk-delay", "freeze",     "crash-loop",   "starve",     "clock",      "upgrade",
+        "membership", "messages",   "memory-limit", "corruption"}) {
     ASSERT_NE(find_nemesis(kind), nullptr) << kind;
     EXPECT_EQ(find_nemesis(kind)->traits(), traits_of(HistoryHeader{}, kind)) << kind;
   }

@@ -259,6 +259,22 @@ constexpr std::string_view kHistoryHeader = R"json({
     "protocol": {"type": "string"},
     "open_loop": {"type": "boolean"},
     "own_faults": {"type": "array", "items": {"type": "string"}},
+    "fault_traits": {
+      "title": "by kind, for every fault that the run can inject",
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "required": ["effect"],
+        "properties": {
+          "effect": {"title": "what it does to the store, such as partition or crash", "type": "string"},
+          "needs_durable": {"type": "string"},
+          "may_stop": {"type": "string"},
+          "degrades": {"type": "boolean"},
+          "silent": {"type": "boolean"},
+          "flaps": {"type": "boolean"}
+        }
+      }
+    },
     "seed": {"type": "integer"},
     "claims": {"type": "object"},
     "thresholds": {"type": "object", "additionalProperties": {"type": "number"}},

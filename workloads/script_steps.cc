@@ -6,6 +6,7 @@
 
 #include "checkers/history/time.h"
 #include "checkers/history/vocabulary.h"
+#include "nemesis/script_words.h"
 
 namespace assay {
 namespace {
@@ -24,22 +25,6 @@ constexpr ClientWord kClientWords[] = {
     {"add", true, Argument::kAny, false},   {"append", true, Argument::kAny, false},
     {"txn", false, Argument::kList, false}, {"watch", false, Argument::kObject, false},
     {"list", true, Argument::kNone, false}, {"compact", false, Argument::kAny, false},
-};
-
-// As operations they are the starts and stops of vocabulary.h, so that checkers see the faults.
-struct NemesisWord {
-  std::string_view word;
-  std::string_view kind;
-  bool starts;
-  std::array<std::string_view, 2> nodes;  // the members that name nodes
-};
-constexpr NemesisWord kNemesisWords[] = {
-    {"cut", "partition", true, {"from", "to"}}, {"heal", "partition", false, {}},
-    {"split", "partition", true, {}},
-    {"kill", "kill", true, {"node"}},           {"start", "kill", false, {"node"}},
-    {"pause", "pause", true, {"node"}},         {"resume", "pause", false, {"node"}},
-    {"delay", "delay", true, {"from", "to"}},   {"undelay", "delay", false, {}},
-    {"messages", "messages", true, {}},         {"restore-messages", "messages", false, {}},
 };
 
 constexpr Nanos kDelayMax = seconds(60);
@@ -238,16 +223,16 @@ class ScriptParser {
     }
     step_.op.process = kNemesis;
     step_.op.f = word->starts ? start_of(word->kind) : stop_of(word->kind);
-    if (word->word == "messages") return read_message_rule();
+    if (word->arguments == FaultStepArguments::kMessageRule) return read_message_rule();
     std::vector<std::string_view> members = {"nemesis"};
     for (std::string_view member : word->nodes) {
       if (!member.empty()) members.push_back(member);
     }
     const std::vector<std::string_view> nodes(members.begin() + 1, members.end());
-    const bool splits = word->word == "split";
+    const bool splits = word->arguments == FaultStepArguments::kSides;
     if (splits) members.push_back("sides");
     members.push_back("async");
-    const bool delays = word->starts && word->kind == "delay";
+    const bool delays = word->arguments == FaultStepArguments::kDelay;
     if (delays) members.insert(members.end(), {"by", "jitter", "reorder", "duplicate"});
     if (auto known = only(members); !known) return known;
     if (splits) return read_sides();

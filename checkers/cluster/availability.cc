@@ -20,6 +20,7 @@
 #include <set>
 
 #include "checkers/facts.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
@@ -128,10 +129,8 @@ class Demand {
 };
 
 // Whether a fault can leave a leader sending heartbeats but unable to work.
-bool degrades(const FaultInterval& fault) {
-  static const std::set<std::string_view> kinds = {"starve", "memory-limit", "disk-error",
-                                                   "disk-full", "clock", kDiskDelayFault};
-  return !fault.delayed.empty() || !fault.faulty.empty() || kinds.contains(fault.kind);
+bool degrades(const HistoryHeader& header, const FaultInterval& fault) {
+  return !fault.delayed.empty() || !fault.faulty.empty() || traits_of(header, fault.kind).degrades;
 }
 
 class Progression {
@@ -215,7 +214,7 @@ class Progression {
   // Consensus protocols do not promise to replace a leader that is slow but alive.
   bool under_degraded_leader(const Gap& gap, const MajoritySpan& span) const {
     const auto in_force = [&](const FaultInterval& fault) {
-      return degrades(fault) && fault.asked < gap.end && fault.healed_at > gap.begin;
+      return fault.asked < gap.end && fault.healed_at > gap.begin && degrades(header_, fault);
     };
     if (std::none_of(faults_.begin(), faults_.end(), in_force)) return false;
     const auto is_member = [&](Symbol node) {

@@ -9,9 +9,11 @@
 // outcome, or one of the final phase itself, may have come between two reads, they may differ: unknown.
 // That a node did not answer is availability's matter.
 #include <algorithm>
+#include <map>
 
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -29,6 +31,36 @@ std::string says(const Operation& op, const KeyEvent& read) {
          (read.value.is_null() ? "absent" : read.value.to_json()) +
          (read.value.is_null() || read.revision.none() ? "" : " at revision " + token_text(read.revision));
 }
+
+// On how many of the compared keys each node answered.
+class Answers {
+ public:
+  explicit Answers(const History& history) {
+    for (const std::string& node : history.header().nodes) keys_[node];
+    for (size_t id = 0; id < history.size(); ++id) {
+      const Operation op = history[id];
+      if (!op.node().empty() && phase_of(op) == "final") keys_[std::string(op.node().text())];
+    }
+  }
+  void add(Symbol node) {
+    if (!node.empty()) ++keys_[std::string(node.text())];
+  }
+  // "n3 answered no final read"; empty if every node answered on every key.
+  std::string gaps(int64_t compared, const FinalReads& finals) const {
+    std::vector<std::string> gaps;
+    for (const auto& [node, keys] : keys_) {
+      if (!finals.nodes().contains(Symbol(node))) {
+        gaps.push_back(node + " answered no final read");
+      } else if (keys < compared) {
+        gaps.push_back(fmt::format("{} answered on {} of {} keys", node, grouped(keys), grouped(compared)));
+      }
+    }
+    return listed(gaps);
+  }
+
+ private:
+  std::map<std::string, int64_t> keys_;
+};
 
 class Convergence : public Checker {
  public:
@@ -50,10 +82,12 @@ class Convergence : public Checker {
     Findings findings(history, verdict);
     int64_t compared = 0, late = 0, excused = 0;
     std::string first;
+    Answers answers(history);
     each_key(events, budget, verdict, [&](const KeyTrack& track) {
       const std::vector<KeyEvent>& reads = finals.of(track.key);
       if (reads.size() < 2) return;
       ++compared;
+      for (const KeyEvent& read : reads) answers.add(history[read.id].node());
       const auto other = std::find_if(reads.begin() + 1, reads.end(), [&](const KeyEvent& read) {
         return differ(reads[0], read, by_revision);
       });
@@ -72,7 +106,7 @@ class Convergence : public Checker {
     });
     findings.conclude();
     verdict.counts = {{"keys compared", compared}, {"nodes", static_cast<int64_t>(finals.nodes().size())}};
-    conclude(history, compared, late, excused, first, verdict);
+    conclude(history, compared, late, excused, first, answers.gaps(compared, finals), verdict);
     return verdict;
   }
 
@@ -96,7 +130,7 @@ class Convergence : public Checker {
     return history.header().raw["claims"].bool_or("converges", false);
   }
   static void conclude(const History& history, int64_t compared, int64_t late, int64_t excused,
-                       const std::string& first, Verdict& verdict) {
+                       const std::string& first, const std::string& gaps, Verdict& verdict) {
     if (verdict.safety != Safety::kValid) return;
     if (compared == 0)
       return nothing_judged("no key has final reads from two nodes",
@@ -118,8 +152,10 @@ class Convergence : public Checker {
       verdict.reason = "writes may have taken effect between the final reads: " + first;
     } else {
       verdict.progress = Progress::kOk;
-      verdict.reason = "all nodes agree on " +
-                       counted(static_cast<size_t>(compared), "key", "keys") + " in the final reads";
+      const std::string keys = counted(static_cast<size_t>(compared), "key", "keys");
+      verdict.reason = gaps.empty() ? fmt::format("all nodes agree on {} in the final reads", keys)
+                                    : fmt::format("the nodes that answered agree on {}, but {}", keys, gaps);
+      if (!gaps.empty()) verdict.facts.emplace_back(fact::kNotTested, "convergence of every node: " + gaps);
     }
   }
 };

@@ -21,6 +21,7 @@ constexpr Nanos kDeposed = seconds(5);  // for so long a former leader is of int
 struct Deposed {
   Symbol node;
   Nanos at;
+  Nanos until = kNever;  // if it was elected again: its last sample before that
 };
 
 // The certain interval of a cut, and the nodes that it left together.
@@ -51,8 +52,10 @@ Elections elections_of(const History& history) {
   Elections elections;
   std::optional<StatusSample> leader;
   std::map<Symbol, bool> leads;
+  std::map<Symbol, Nanos> sampled;
   for (const StatusSample& sample : status_samples(history)) {
     const bool led = std::exchange(leads[sample.node], sample.role == "leader");
+    const Nanos previous = std::exchange(sampled[sample.node], sample.time);
     if (sample.role != "leader") continue;
     const bool goes_on = sample.term < 0 && (led || (leader && leader->node == sample.node));
     if (leader && (goes_on || (sample.term >= 0 && sample.term <= leader->term))) continue;
@@ -60,6 +63,8 @@ Elections elections_of(const History& history) {
       elections.changes.push_back(sample.time);
       if (leader->node != sample.node) elections.deposed.push_back({leader->node, sample.time});
     }
+    for (Deposed& deposed : elections.deposed)
+      if (deposed.node == sample.node) deposed.until = std::min(deposed.until, previous);
     leader = sample;
   }
   return elections;
@@ -79,7 +84,7 @@ class Exposure : public Checker {
     const Elections elections = elections_of(history);
     const std::vector<FaultInterval> faults = fault_intervals(history);
     const std::vector<CutOff> cuts = cuts_of(history.header(), faults);
-    int64_t cut_off = 0, deposed = 0, unknown = 0;
+    int64_t cut_off = 0, deposed = 0, either = 0, unknown = 0;
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
       const bool only_reads = operation.f() == f::read ||
@@ -87,8 +92,10 @@ class Exposure : public Checker {
       if (!only_reads) {
         unknown += operation.type() == OpType::kInfo;
       } else if (operation.type() == OpType::kOk && !operation.node().empty()) {
-        cut_off += was_cut_off(cuts, operation);
-        deposed += was_deposed(elections, operation);
+        const bool isolated = was_cut_off(cuts, operation), former = was_deposed(elections, operation);
+        cut_off += isolated;
+        deposed += former;
+        either += isolated || former;
       }
     }
     int64_t under_load = 0;
@@ -113,8 +120,8 @@ class Exposure : public Checker {
     tell(under_load, claimed, "election", "elections", " under load",
          "elections under load: none occurred", verdict);
     tell(unknown, false, "write", "writes", " of unknown outcome", "", verdict);
-    verdict.reason = counted(static_cast<size_t>(cut_off + deposed), "read", "reads") +
-                     " that could have been stale, " +
+    verdict.reason = counted(static_cast<size_t>(either), "read", "reads") +
+                     " on isolated nodes or deposed leaders, " +
                      counted(elections.changes.size(), "leader change", "leader changes") + ", " +
                      counted(static_cast<size_t>(unknown), "write", "writes") +
                      " of unknown outcome";
@@ -145,7 +152,8 @@ class Exposure : public Checker {
     return std::any_of(
         elections.deposed.begin(), elections.deposed.end(), [&](const Deposed& deposed) {
           return deposed.node == operation.node() && operation.invoke_time() >= deposed.at &&
-                 operation.invoke_time() <= deposed.at + kDeposed;
+                 operation.invoke_time() <= deposed.at + kDeposed &&
+                 operation.return_time() <= deposed.until;
         });
   }
   static bool operations_around(const History& history, Nanos at) {
@@ -164,11 +172,14 @@ class Exposure : public Checker {
   static void add_reconfigurations(const HistoryHeader& header, const std::vector<FaultInterval>& faults,
                                    Verdict& verdict) {
     std::set<std::string> changes, upgraded;
+    std::string upgrade_prefix;
     for (const FaultInterval& fault : faults) {
       if (!fault.bit || !fault.healed || fault.victims.empty() || is_own_fault(header, fault.kind)) continue;
       const std::string node(fault.victims.front().text());
-      if (fault.kind == kMembershipFault) changes.insert(node + " (" + fault.shape + ")");
-      if (fault.kind == kUpgradeFault) upgraded.insert(node);
+      if (fault.effect == FaultEffect::kMembership) changes.insert(node + " (" + fault.shape + ")");
+      if (fault.effect != FaultEffect::kUpgrade) continue;
+      upgraded.insert(node);
+      upgrade_prefix = fault.kind + ".";
     }
     if (!changes.empty())
       verdict.facts.emplace_back(fact::kCouldHaveBeenCaught,
@@ -177,7 +188,7 @@ class Exposure : public Checker {
     std::string text = "upgraded " + listed({upgraded.begin(), upgraded.end()});
     if (const Value& settings = header.raw["spec"]["set"]; settings.is_object())
       for (const auto& [name, value] : settings.as_object())
-        if (name.text().starts_with("upgrade.") && value.is_string())
+        if (name.text().starts_with(upgrade_prefix) && value.is_string())
           text.append(", ").append(name.text()).append("=").append(value.as_text());
     verdict.facts.emplace_back(fact::kCouldHaveBeenCaught, text);
   }

@@ -42,9 +42,24 @@ TEST(Exposure, CountsWhatCouldHaveGoneWrong) {
   EXPECT_THAT(verdict.counts, Contains(Pair("leader changes", 1)));
   EXPECT_THAT(verdict.counts, Contains(Pair("elections under load", 1)));
   EXPECT_THAT(verdict.counts, Contains(Pair("partition bit", 1)));
+  // One read is both, and the sentence does not claim that other reads cannot be stale.
+  EXPECT_EQ(verdict.reason, "3 reads on isolated nodes or deposed leaders, 1 leader change, "
+                            "1 write of unknown outcome");
   EXPECT_THAT(verdict.facts,
               Contains(Pair("could have been caught",
                             "2 reads were served by nodes that had lost leadership")));
+}
+
+TEST(Exposure, ALeaderThatWasElectedAgainIsNotDeposed) {
+  Script script;
+  script.observe(1000, "status", R"({"node":"n1","role":"leader","term":1})")
+      .observe(2000, "status", R"({"node":"n2","role":"leader","term":2})")
+      .observe(2500, "status", R"({"node":"n1","role":"follower","term":2})")
+      .observe(3000, "status", R"({"node":"n1","role":"leader","term":3})")
+      .op(2100, 2101, "read", "n1")
+      .op(2900, 2901, "read", "n1")  // it may be leading already
+      .op(3100, 3101, "read", "n1");
+  EXPECT_THAT(judge(script).counts, Contains(Pair("reads on deposed leaders", 1)));
 }
 
 // n1 goes on saying that it leads.

@@ -70,9 +70,8 @@ struct Voters {
 };
 
 std::vector<FaultInterval> membership_changes(const History& history) {
-  if (is_own_fault(history.header(), kMembershipFault)) return {};
   std::vector<FaultInterval> changes = fault_intervals(history);
-  std::erase_if(changes, [](const FaultInterval& fault) { return fault.kind != kMembershipFault; });
+  std::erase_if(changes, [](const FaultInterval& fault) { return fault.effect != FaultEffect::kMembership; });
   return changes;
 }
 

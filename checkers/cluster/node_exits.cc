@@ -10,6 +10,7 @@
 #include <array>
 
 #include "checkers/cluster/harness_failure.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -59,10 +60,9 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
                   const LogLine& log) {
   if (log.finding != "panic" && log.finding != "corruption") return false;
   return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
-    const bool own = is_own_fault(history.header(), fault.kind);
-    const bool may_stop =
-        (fault.kind == kCorruptionFault && !own) ||
-        (log.finding == "panic" && (fault.kind == "disk-error" || fault.kind == "disk-full" || own));
+    const MayStop allowed = traits_of(history.header(), fault.kind).may_stop;
+    const bool may_stop = allowed == MayStop::kWithCorruption ||
+                          (allowed == MayStop::kWithPanic && log.finding == "panic");
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
            log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
            !restarted_between(history, log.node, fault.end, log.time);

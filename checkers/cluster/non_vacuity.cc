@@ -7,7 +7,7 @@
 //   conflicts_percent   2  of the guarded writes, where there are any
 //   faults_bitten       1  faults of each claimed kind: installed, observed to bite, healed, and at
 //                          least one operation or status sample went differently because of it (of
-//                          a fault of the store's own, its own command saw it bite: that is enough)
+//                          a custom fault that declares no effect, its own command is enough)
 //   ok_under_fault     20  ok operations on the nodes of a connected live majority during one fault
 //                          of the kind, where such a majority stood during any of them; not asked
 //                          of a fault of the store's own
@@ -21,6 +21,8 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/clock_offsets.h"
+#include "checkers/history/fault_traits.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -51,6 +53,25 @@ struct Effect {
   int64_t ok_after_heal = 0;
 };
 
+// The header's kinds and those of a script, by name.
+std::vector<FaultTally> tally_faults(const History& history) {
+  std::map<std::string, FaultTally> by_kind;
+  for (const std::string& kind : history.header().faults) by_kind[kind];
+  for (const FaultInterval& fault : fault_intervals(history)) {
+    FaultTally& tally = by_kind[fault.kind];
+    tally.took_effect += fault.installed && fault.bit;
+    tally.healed += fault.installed && fault.healed;
+    tally.first = std::min(tally.first, fault.asked);
+  }
+  std::vector<FaultTally> tallies;
+  for (auto& [kind, tally] : by_kind) {
+    tally.kind = kind;
+    tally.effect = traits_of(history.header(), kind).effect;
+    tallies.push_back(std::move(tally));
+  }
+  return tallies;
+}
+
 class Audit {
  public:
   explicit Audit(const History& history)
@@ -66,8 +87,10 @@ class Audit {
     audit_operations();
     audit_conflicts();
     std::set<std::string> kinds(header_.faults.begin(), header_.faults.end());
-    for (const std::string& kind : kinds) audit_faults(kind);
-    if (!kinds.contains("messages")) audit_message_rules();
+    verdict_.faults = tally_faults(history_);
+    for (const FaultTally& tally : verdict_.faults)
+      if (kinds.contains(tally.kind)) audit_faults(tally);
+    audit_message_rules(kinds);
     audit_end();
     for (const auto& [name, number] : thresholds_) {
       verdict_.facts.emplace_back("threshold " + name, std::to_string(number));
@@ -140,27 +163,28 @@ class Audit {
   }
 
   // Those of a script, which the header does not list.
-  void audit_message_rules() {
+  void audit_message_rules(const std::set<std::string>& listed_kinds) {
     for (const FaultInterval& fault : faults_) {
-      if (fault.kind != "messages" || fault.bit) continue;
+      if (fault.effect != FaultEffect::kMessages || fault.bit || listed_kinds.contains(fault.kind))
+        continue;
       return miss("a message rule of the script matched no message",
                   "check the rule's type, from and to against a run with `--set sim.trace=true`");
     }
   }
 
-  void audit_faults(const std::string& kind) {
+  void audit_faults(const FaultTally& tally) {
+    const std::string& kind = tally.kind;
+    const int64_t bit = tally.took_effect, healed = tally.healed;
     const int64_t bitten_needed = threshold("faults_bitten", 1);
     const int64_t under_needed = threshold("ok_under_fault", 20);
     const int64_t after_needed = threshold("ok_after_heal", 20);
-    int64_t started = 0, installed = 0, bit = 0, healed = 0, felt = 0;
+    int64_t started = 0, installed = 0, felt = 0;
     Effect best;
     std::set<Symbol> covered;
     for (const FaultInterval& fault : faults_) {
       if (fault.kind != kind) continue;
       ++started;
       installed += fault.installed;
-      bit += fault.installed && fault.bit;
-      healed += fault.installed && fault.healed;
       if (!fault.installed || !fault.bit || !fault.healed) continue;
       covered.insert(fault.victims.begin(), fault.victims.end());
       const Effect effect = effect_of(fault);
@@ -179,7 +203,7 @@ class Audit {
     const std::string more = "more faults: `--min-faults 20`";
     const std::string longer =
         own && started > 0 ? by_hand
-        : kind == kMembershipFault && started > 0
+        : tally.effect == FaultEffect::kMembership && started > 0
             ? "check the target's membership commands; under other faults, `--set membership.timeout=3m`"
         : paced_           ? more
                            : "a longer run: `--time-limit 60s`, or more frequent faults: "
@@ -197,21 +221,19 @@ class Audit {
     }
     if (bit < bitten_needed)
       return miss(kind + ": took effect " + of(bit) + because(kind, true),
-                  kind == kCorruptionFault && !own
-                      ? "name a log that the store reads as it starts: `--set corruption.files=GLOB`"
-                      : deeper);
+                  own ? deeper : remedy_for_no_effect(tally).value_or(deeper));
     if (healed < bitten_needed) return miss(kind + ": healed " + of(healed) + because(kind, false), longer);
     if (healed < installed && ended_early(history_).empty()) {
       return miss(kind + ": " + std::to_string(installed - healed) + " of " +
                       std::to_string(installed) + " never healed" + because(kind, false),
                   "check custom faults with `assay try`; for other faults, see the agent logs");
     }
-    if (kind == kUpgradeFault && !own && covered.size() < header_.nodes.size()) {
+    if (tally.effect == FaultEffect::kUpgrade && !own && covered.size() < header_.nodes.size()) {
       return miss(kind + ": " + std::to_string(covered.size()) + " of " +
                       std::to_string(header_.nodes.size()) + " nodes were upgraded",
                   paced_ ? "one fault for each node: no `--max-faults`, or a longer `--deadline`" : longer);
     }
-    if (felt < bitten_needed && !own) {
+    if (felt < bitten_needed && !(own && tally.effect == FaultEffect::kOther)) {
       return miss(kind + ": no operation or status sample was affected", deeper);
     }
     if (best.majority && best.ok_under_fault < under_needed && !own) {
@@ -226,6 +248,19 @@ class Audit {
     }
   }
 
+  // Where more faults would not help, because they miss the store's files.
+  std::optional<std::string> remedy_for_no_effect(const FaultTally& tally) const {
+    using enum FaultEffect;
+    if (tally.effect == kCorruption)
+      return fmt::format("name a log that the store reads as it starts: `--set {}.files=GLOB`", tally.kind);
+    if (header_.raw.text_or("backend", "") == "sim") return std::nullopt;
+    if (tally.effect == kPowerLoss)
+      return "keep all of the store's data in `{folder}/data`, the only directory that loses power";
+    if (tally.effect == kDiskError || tally.effect == kDiskFull || tally.effect == kDiskDelay)
+      return "check that the store writes and syncs its data in `{folder}/data`, the only directory "
+             "that disk faults reach";
+    return std::nullopt;
+  }
   // What was seen of the last one of a kind that did not bite, or was not healed: "; n1: …".
   std::string because(const std::string& kind, bool of_bite) const {
     std::string evidence;
@@ -245,8 +280,7 @@ class Audit {
     const Nanos after_end = std::min(fault.healed_at + kAfterHeal, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty();
-    // Replication hides one slow disk from clients: that the store waited for a sync is enough.
-    effect.felt = fault.kind == kDiskDelayFault || seen_by_samples(fault) || seen_by_clocks(fault);
+    effect.felt = traits_of(header_, fault.kind).silent || seen_by_samples(fault) || seen_by_clocks(fault);
     for (size_t id = first_within_reach(fault.asked); id < history_.size(); ++id) {
       const Operation operation = history_[id];
       const Nanos invoked = operation.invoke_time();
@@ -287,7 +321,7 @@ class Audit {
   // A sound store may not mind that a clock is off: that its daemon saw it is enough.
   bool seen_by_clocks(const FaultInterval& fault) const {
     constexpr Nanos kOff = milliseconds(250);
-    return fault.kind == "clock" &&
+    return fault.effect == FaultEffect::kClock &&
            std::any_of(clocks_.begin(), clocks_.end(), [&](const ClockOffset& clock) {
              return contains(fault.victims, clock.node) && clock.time >= fault.begin &&
                     clock.time <= fault.end && (clock.offset > kOff || clock.offset < Nanos{} - kOff);

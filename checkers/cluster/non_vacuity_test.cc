@@ -220,6 +220,44 @@ TEST(NonVacuity, ASlowDiskCountsIfASyncWasDelayedThoughClientsNoticeNothing) {
   EXPECT_THAT(missing(verdict_of("false")), Contains("disk-delay: took effect 0 of 1 needed"));
 }
 
+TEST(NonVacuity, ACustomFaultThatDeclaresAnEffectMustBeFeltUnlessItIsSilent) {
+  Script script;
+  script.load(100, 40, 100, kNodes).fault("cut", 5000, 6000, std::string(kKilled)).load(5100, 40, 300, kNodes);
+  const auto declaring = [&](const std::string& traits) {
+    return judge(script, R"({"workload":"register","nodes":["n1","n2","n3"],"faults":["cut"],)"
+                         R"("own_faults":["cut"],"fault_traits":{"cut":)" + traits + "}}");
+  };
+  EXPECT_THAT(missing(declaring(R"({"effect":"partition"})")), Contains(HasSubstr("was affected")));
+  EXPECT_EQ(declaring(R"({"effect":"partition","silent":true})").word(), Word::kValid);
+  EXPECT_EQ(declaring(R"({"effect":"other"})").word(), Word::kValid);
+}
+
+TEST(NonVacuity, TalliesEveryKindOfFault) {
+  Script script = good_run();
+  script.fault("kill", 11'000, 12'000, R"({"victims":["n3"],"installed":true,"bit":false})")
+      .fault("freeze", 13'000, 14'000, std::string(kKilled));  // not in the header, as in a script
+  const Verdict verdict = judge(
+      script, R"({"workload":"register","nodes":["n1","n2","n3"],"faults":["partition","kill"]})");
+  const auto tally = [](const char* kind, FaultEffect effect, int took_effect, int healed, Nanos first) {
+    return testing::FieldsAre(kind, effect, took_effect, healed, first);
+  };
+  EXPECT_THAT(verdict.faults,
+              testing::ElementsAre(tally("freeze", FaultEffect::kPause, 1, 1, milliseconds(12'990)),
+                                   tally("kill", FaultEffect::kCrash, 1, 2, milliseconds(4990)),
+                                   tally("partition", FaultEffect::kPartition, 0, 0, kNever)));
+  EXPECT_THAT(verdict.counts, AllOf(Contains(Pair("kill bit", 1)), Contains(Pair("kill healed", 2))));
+}
+
+TEST(NonVacuity, ADiskFaultThatMissedTheDataPointsToTheDataDirectory) {
+  for (const std::string kind : {"power-loss", "disk-error", "disk-full", "disk-delay"}) {
+    Script script;
+    script.load(100, 40, 100, kNodes).fault(kind, 1000, 2000, R"({"victims":["n3"],"installed":true})");
+    const Verdict verdict = judge(script, R"({"sequences":[],"faults":[")" + kind + "\"]}");
+    EXPECT_THAT(verdict.facts, Contains(Pair(testing::_, HasSubstr("data in `{folder}/data`")))) << kind;
+    EXPECT_THAT(verdict.facts, Not(Contains(Pair(testing::_, HasSubstr("more faults"))))) << kind;
+  }
+}
+
 TEST(NonVacuity, GuardedWritesMustMeetConflicts) {
   Script script;
   script.load(100, 40, 100, kNodes);

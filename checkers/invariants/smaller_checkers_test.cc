@@ -26,6 +26,20 @@ TEST(Convergence, NodesThatSayTheSameAreOne) {
   EXPECT_EQ(verdict.progress, Progress::kOk);
 }
 
+TEST(Convergence, SaysWhichNodesItDidNotCompare) {
+  const auto reason = [](const std::string& more, const char* header) {
+    return judged_by(convergence_checker(), kWrite + last("1", "n1") + last("1", "n2") + more, header).reason;
+  };
+  const char* three = R"({"nodes":["n1","n2","n3"]})";
+  const char* silent = "the nodes that answered agree on 1 key, but n3 answered no final read";
+  EXPECT_EQ(reason(last("1", "n3"), three), "all nodes agree on 1 key in the final reads");
+  EXPECT_EQ(reason("", three), silent);
+  EXPECT_EQ(reason("9 invoke read k @n3 phase=final\n9 fail read k @n3\n", "{}"), silent);
+  EXPECT_EQ(reason(last("1", "n3") + "9 invoke read j @n1 phase=final\n9 ok read j null @n1\n"
+                                     "9 invoke read j @n2 phase=final\n9 ok read j null @n2\n", three),
+            "the nodes that answered agree on 2 keys, but n3 answered on 1 of 2 keys");
+}
+
 TEST(Convergence, NodesThatDifferAreInvalidOrWhereReadsMayBeOldBlockedIfTheyClaimToConverge) {
   const std::string differ = kWrite + last("1", "n1") + last("null", "n3");
   const Verdict verdict = judged_by(convergence_checker(), differ);

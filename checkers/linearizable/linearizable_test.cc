@@ -6,6 +6,7 @@
 #include "checkers/facts.h"
 #include "checkers/history/test_history.h"
 #include "checkers/registry.h"
+#include "checkers/testing/run_script.h"
 
 namespace assay::linearizable {
 namespace {
@@ -442,6 +443,46 @@ TEST_P(Told, ByNameAndInWords) {
             GetParam().name + (GetParam().name == "stale read" ? " of k" : " on k"));
   EXPECT_EQ(verdict.children[0].witness->lines[0], GetParam().headline);
   EXPECT_LE(verdict.children[0].witness->operations.size(), 6u);
+}
+
+// What the headline says of n2, which answers a stale read from 9.0 s to 9.1 s.
+std::string faults_told(const std::function<void(run_script::Script&)>& add_faults) {
+  run_script::Script faults;
+  add_faults(faults);
+  std::vector<Op> lines = ops_of("0 invoke write k 4 @n1 time=1s\n0 ok write k 4 @n1\n"
+                                 "7 invoke write k 5 @n1 time=4s\n7 ok write k 5 @n1\n"
+                                 "3 invoke read k @n2 time=9s\n3 ok read k 4 @n2 time=9100ms\n");
+  for (const Op& op : ops_of(faults.text())) lines.push_back(op);
+  std::stable_sort(lines.begin(), lines.end(), [](const Op& a, const Op& b) { return a.time < b.time; });
+  HistoryBuilder builder;
+  for (size_t i = 0; i < lines.size(); ++i) {
+    lines[i].index = static_cast<int64_t>(i);
+    EXPECT_TRUE(builder.add(lines[i]).ok());
+  }
+  const std::string headline = linearizable_checker().check(builder.build(), Budget{}).children.at(0).witness->lines[0];
+  const size_t at = headline.find("; ");
+  return at == std::string::npos ? "" : headline.substr(at + 2);
+}
+const std::string kOnN2 = R"({"victims":["n2"],"installed":true,"bit":true})";
+const std::string kN2Cut = R"({"victims":["n2"],"cut":[["n1","n2"]],"installed":true,"bit":true})";
+
+TEST(FaultsInAHeadline, ANodeThatAnswersDuringItsHealIsNotStillUnderTheFault) {
+  EXPECT_EQ(faults_told([](auto& run) { run.fault("kill", 2900, 8995, kOnN2); }),
+            "n2 had been down from 2.9 s until its restart began at " + format_point(milliseconds(8995)));
+  EXPECT_EQ(faults_told([](auto& run) { run.fault("pause", 2900, 9050, kOnN2); }),
+            "n2 had been paused from 2.9 s until the heal began at " + format_point(milliseconds(9050)));
+}
+
+TEST(FaultsInAHeadline, EveryKindThatHitTheNodeInBetweenIsNamed) {
+  EXPECT_EQ(faults_told([](auto& run) { run.fault("partition", 1500, 12'000, kN2Cut).fault("kill", 2100, 2490, kOnN2); }),
+            "n2 had been partitioned from n1 since 1.5 s and down from 2.1 s to 2.5 s");
+  EXPECT_EQ(faults_told([](auto& run) { run.fault("kill", 4200, 4490, kOnN2).fault("kill", 5100, 5490, kOnN2); }),
+            "n2 had been down from 5.1 s to 5.5 s (the last of 2 kill faults)");
+}
+
+TEST(FaultsInAHeadline, FaultsThatWereNotInstalledOrEndedLongBeforeAreLeftOut) {
+  EXPECT_EQ(faults_told([](auto& run) { run.fault("kill", 8000, 12'000, R"({"victims":["n2"]})"); }), "");
+  EXPECT_EQ(faults_told([](auto& run) { run.fault("kill", 100, 500, kOnN2); }), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -21,14 +21,13 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
 namespace assay::revisions {
 namespace {
-
-const Symbol kKill{"kill"};
 
 bool tells_state(const KeyEvent& event) {
   return event.ok() && event.did != Did::kGuard && !event.revision.none() &&
@@ -208,8 +207,10 @@ Lives lives_of(const History& history) {
     lives[node.is_string() ? node.as_symbol() : observation.op.node].push_back(observation.position);
   }
   for (const NemesisOp& op : history.nemesis()) {
-    if (started_fault(op.invocation.f) != kKill.text() && stopped_fault(op.invocation.f) != kKill.text())
-      continue;
+    const std::string_view started = started_fault(op.invocation.f);
+    const FaultTraits traits =
+        traits_of(history.header(), started.empty() ? stopped_fault(op.invocation.f) : started);
+    if (traits.effect != FaultEffect::kCrash || traits.flaps) continue;
     for (const std::string& node : history.header().nodes) {
       lives[Symbol(node)].push_back(op.invoke_position);
       if (op.return_position != kOpen) lives[Symbol(node)].push_back(op.return_position);

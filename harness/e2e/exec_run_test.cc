@@ -71,6 +71,7 @@ TEST_F(ExecRun, PowerLossProvesNothingOfAStoreThatKeepsItsDataElsewhere) {
   const Ended ended = run({"--time-limit", "2s", "--nemesis", "power-loss:all"});
   EXPECT_EQ(ended.code, 4) << ended.out << ended.err;
   EXPECT_THAT(ended.out, HasSubstr("the store has no file in {folder}/data"));
+  EXPECT_THAT(ended.out, testing::Not(HasSubstr("more faults")));
 }
 
 TEST_F(ExecRun, TheCommandsOfADescriptionAreRunInTheirPlaces) {

@@ -7,8 +7,12 @@
 #include <fstream>
 #include <map>
 #include <regex>
+#include <set>
+#include <sstream>
 #include <string>
 #include <vector>
+
+#include "nemesis/nemesis.h"
 
 namespace {
 
@@ -25,7 +29,7 @@ const std::vector<Rule>& rules() {
       {"checkers/history/", {}},
       {"checkers/", {"checkers/"}},
       {"workloads/gen/", {"checkers/history/"}},
-      {"workloads/", {"workloads/", "checkers/"}},
+      {"workloads/", {"workloads/", "checkers/", "nemesis/script_words.h"}},
       {"targets/api/", {"checkers/history/"}},
       {"targets/encoding/", {}},
       {"targets/asio/", {"targets/api/loop.h"}},
@@ -192,6 +196,120 @@ TEST(Layering, ThePureRoomsUseTheStandardLibraryAlone) {
     const bool cpu = include.target == "nmmintrin.h";  // CRC32C
     EXPECT_TRUE(standard || ours || cpu) << include.file << " includes " << include.target;
   }
+}
+
+// The faults that a line of code names: in a literal ("kill", "start-kill", "kill.tree",
+// "kill:all", "pause,kill"), through a constant, or through the registry's header.
+std::set<std::string> fault_names_in(const std::string& line) {
+  std::set<std::string> found;
+  std::string code = line;
+  for (size_t at = line.find("//"); at != line.npos && code == line; at = line.find("//", at + 2))
+    if (std::count(line.begin(), line.begin() + at, '"') % 2 == 0) code.resize(at);
+  for (const char* name : {"kMembershipFault", "kUpgradeFault", "kCorruptionFault", "kCorruptionFiles",
+                           "kDiskDelayFault", "kMessagesFault", "kPacketFaults", "kProxyFaults",
+                           "nemesis/registry.h"})
+    if (code.find(name) != code.npos) found.insert(name);
+  for (size_t open = code.find('"'); open != code.npos; open = code.find('"', open + 1)) {
+    const size_t close = code.find_first_of("\" ", open + 1);
+    if (close == code.npos || code[close] != '"') continue;
+    if (code[close - 1] == '\\') continue;  // quoted within a message
+    std::istringstream items(code.substr(open + 1, close - open - 1));
+    for (std::string item; std::getline(items, item, ',');) {
+      if (item.starts_with("start-") || item.starts_with("stop-")) item.erase(0, item.find('-') + 1);
+      item = item.substr(0, item.find_first_of(".:"));
+      if (assay::find_nemesis(item) != nullptr) found.insert(item);
+    }
+  }
+  return found;
+}
+
+TEST(Layering, TheSearchForFaultNamesFindsThemInCodeOnly) {
+  using Names = std::set<std::string>;
+  EXPECT_EQ(fault_names_in(R"(if (kind == "kill" || f == "stop-pause"))"), (Names{"kill", "pause"}));
+  EXPECT_EQ(fault_names_in(R"(use("http://a", "loss,clock:one", "disk-error.call");)"),
+            (Names{"clock", "disk-error", "loss"}));
+  EXPECT_EQ(fault_names_in("return kind == kUpgradeFault;"), Names{"kUpgradeFault"});
+  EXPECT_EQ(fault_names_in(R"(say("kill the store");  // as "pause" does)"), Names{});
+}
+
+// File -> words in it that are spelled like a fault, but are not compared with one.
+std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
+  const std::set<std::string> effects = {"partition",  "pause",      "power-loss", "delay",
+                                         "messages",   "clock",      "disk-error", "disk-full",
+                                         "disk-delay", "corruption", "membership", "upgrade"};
+  return {
+      // Declarations for nemesis/, the agent and the backends, and those of installed headers.
+      {"checkers/history/vocabulary.h",
+       {"kMembershipFault", "kUpgradeFault", "kCorruptionFault", "kCorruptionFiles", "kDiskDelayFault",
+        "membership", "upgrade", "corruption", "disk-delay"}},
+      {"targets/api/link_fault.h",
+       {"kPacketFaults", "kProxyFaults", "loss", "rate", "reset", "disconnect", "stall"}},
+      {"targets/api/message_rule.h", {"kMessagesFault", "messages"}},
+      // The names of effects.
+      {"checkers/history/fault_effect.cc", effects},
+      {"targets/adapters/exec/description_schema.cc", effects},
+      // The data of released profiles, as in harness/suite/profiles/*.json.
+      {"harness/suite/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
+      // The names of hatchings.
+      {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
+      // A finding in a log.
+      {"checkers/cluster/node_exits.cc", {"corruption"}},
+      {"targets/adapters/bundled_target.cc", {"corruption"}},
+      {"targets/adapters/etcd/etcd.cc", {"corruption"}},
+      {"targets/adapters/redis/redis.cc", {"corruption"}},
+      // The class of a client's error.
+      {"targets/adapters/kv/kv_client.cc", {"reset"}},
+      {"targets/adapters/redis/redis_client.cc", {"reset"}},
+      {"targets/adapters/redis/redis_connection.cc", {"reset"}},
+      {"targets/api/guarded_transactions.cc", {"reset"}},
+      // The option --rate.
+      {"harness/cli/cli.cc", {"rate"}},
+      {"harness/plan/spec.cc", {"rate"}},
+      {"harness/suite/compare/finished_runs.cc", {"rate"}},
+      {"harness/suite/compare/plan_comparison.cc", {"rate"}},
+      {"results/performance.cc", {"rate"}},
+      {"results/report/comparison_html.cc", {"rate"}},
+      {"results/schemas.cc", {"rate"}},
+      // A stall of the driver's host.
+      {"checkers/history/vocabulary.cc", {"stall"}},
+      {"harness/run/host_monitor.cc", {"stall"}},
+      {"results/report/run_strip.cc", {"stall"}},
+      {"checkers/history/formats/field_audit.cc", {"clock"}},           // a field with a time
+      {"checkers/history/op.h", {"clock"}},                             // an observer's line
+      {"harness/doctor.cc", {"clock"}},                                 // a prerequisite
+      {"harness/plan/notes.cc", {"membership"}},                        // a topic in a sentence
+      {"targets/adapters/exec/description.cc", {"clock", "membership"}},  // members of a description
+      {"workloads/lock.cc", {"pause"}},                                 // an option of the workload
+      {"workloads/script_steps.cc", {"delay"}},                         // an action on a message
+      // These do compare names, until results/assessment/ replaces their rules.
+      {"harness/suite/certify/make_certificate.cc", {"membership", "kMessagesFault", "power-loss"}},
+      {"harness/suite/certify/plan_suite.cc", {"partition", "pause", "kill", "power-loss"}},
+      {"harness/suite/certify/verify.cc", {"power-loss"}},
+  };
+}
+
+TEST(Layering, OnlyTheirOwnersNameFaults) {
+  const std::vector<std::string> owners = {
+      "nemesis/", "targets/agent/", "targets/backends/",
+      // The frozen tables for released histories and certificates.
+      "checkers/history/fault_traits.cc", "checkers/clauses.cc"};
+  auto exempt = words_that_name_no_fault();
+  auto unused = exempt;
+  for (const std::string& path : source_files()) {
+    const bool fixture = path.starts_with("checkers/testing/") || path.starts_with("results/report/sample_");
+    if (starts_with_any(path, owners) || is_test(path) || fixture) continue;
+    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    int number = 0;
+    for (std::string line; ++number, std::getline(file, line);) {
+      for (const std::string& name : fault_names_in(line)) {
+        EXPECT_TRUE(exempt[path].contains(name))
+            << path << ":" << number << " names the fault " << name << ": ask for its traits instead";
+        unused[path].erase(name);
+      }
+    }
+  }
+  for (const auto& [path, names] : unused)
+    for (const std::string& name : names) ADD_FAILURE() << path << " no longer needs its exemption for " << name;
 }
 
 }  // namespace

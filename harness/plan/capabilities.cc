@@ -1,7 +1,8 @@
 #include "harness/plan/capabilities.h"
 
 #include "checkers/history/formatting.h"
-#include "checkers/history/vocabulary.h"
+#include "nemesis/networks.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace {
@@ -16,29 +17,10 @@ std::string why_no_membership(const Plan& plan) {
                             : "";
 }
 
-void add_process_powers(const Plan& plan, Powers& powers) {
-  powers.absent[kMessagesFault] = "it needs --backend sim";
-  if (!(plan.has_packets() || plan.has_proxies()) || plan.layout.nodes.size() == 1) return;
-  powers.cut = powers.delay = true;
-  for (const char* kind : kProxyFaults) powers.absent[kind] = "it needs --net loopback";
-  for (const char* kind : kPacketFaults)
-    powers.absent[kind] = "the proxies of --net loopback forward byte streams, not packets";
-  if (plan.has_proxies()) {
-    powers.links = {std::begin(kProxyFaults), std::end(kProxyFaults)};
-  } else {
-    powers.links = {std::begin(kPacketFaults), std::end(kPacketFaults)};
-  }
-  for (const std::string& kind : powers.links) powers.absent.erase(kind);
-}
-
-void add_simulator_powers(const Plan& plan, Powers& powers) {
-  for (const char* kind : {"rate", "reset", "disconnect", "stall"})
-    powers.absent[kind] = "the simulator has messages, not connections (use --nemesis messages)";
-  for (const char* kind : {"starve", "memory-limit"})
-    powers.absent[kind] = "the simulator does not model CPU time or memory";
-  if (plan.layout.nodes.size() == 1) return;
-  powers.cut = powers.delay = powers.messages = true;
-  powers.links = {"loss"};
+FaultNetwork network_of(const Plan& plan) {
+  if (plan.is_simulated()) return FaultNetwork::kSimulated;
+  if (plan.has_proxies()) return FaultNetwork::kProxies;
+  return plan.has_packets() ? FaultNetwork::kPackets : FaultNetwork::kUncontrolled;
 }
 
 }  // namespace
@@ -70,21 +52,23 @@ Result<void> plan_backend(Plan& plan) {
 Powers powers_of(const Plan& plan) {
   if (!plan.starts_nodes) return {};
   Powers powers{.kill = true, .pause = true, .run = true, .faults = true};
-  const std::string clock = plan.target->claims().clock;
-  if (clock.starts_with("no: "))
-    powers.absent["clock"] =
-        "the clock of " + plan.spec.target + " cannot be skewed: " + clock.substr(4);
+  const auto rule_out = [&](FaultEffect effect, std::string why) {
+    powers.absent[std::string(standard_nemesis(effect).kind())] = std::move(why);
+  };
+  const Claims claims = plan.target->claims();
+  if (claims.clock.starts_with("no: "))
+    rule_out(FaultEffect::kClock,
+             "the clock of " + plan.spec.target + " cannot be skewed: " + claims.clock.substr(4));
   if (std::string why = why_no_membership(plan); !why.empty())
-    powers.absent[std::string(kMembershipFault)] = std::move(why);
+    rule_out(FaultEffect::kMembership, std::move(why));
   if (!plan.upgraded)
-    powers.absent[std::string(kUpgradeFault)] =
-        "it needs a new value for an option of the target, such as --set upgrade.program=FILE";
-  if (const auto files = plan.spec.set.find(kCorruptionFiles);
-      plan.target->claims().checked_log.empty() &&
-      (files == plan.spec.set.end() || files->second.empty()))
-    powers.absent[std::string(kCorruptionFault)] = fmt::format(
-        "it needs the names of the store's log files (--set {}=GLOB)", kCorruptionFiles);
-  plan.is_simulated() ? add_simulator_powers(plan, powers) : add_process_powers(plan, powers);
+    rule_out(FaultEffect::kUpgrade,
+             "it needs a new value for an option of the target, such as --set upgrade.program=FILE");
+  if (claims.checked_log.empty() &&
+      options_in(plan.spec.set, standard_nemesis(FaultEffect::kCorruption))["files"].empty())
+    rule_out(FaultEffect::kCorruption,
+             "it needs the names of the store's log files (--set corruption.files=GLOB)");
+  add_network_powers(network_of(plan), plan.layout.nodes.size(), powers);
   return powers;
 }
 

@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
+#include "nemesis/selection.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {
@@ -35,6 +36,17 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
            (plan.spec.weak_contract && !of_weak_contract(checker));
   });
   return extra;
+}
+
+// Of every fault that the run can inject.
+Value::Object recorded_traits(const Plan& plan) {
+  std::map<std::string_view, FaultTraits> traits;
+  for (const PlannedFault& fault : plan.faults) traits.emplace(fault.nemesis->kind(), fault.nemesis->traits());
+  for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
+    traits.emplace(nemesis->kind(), nemesis->traits());
+  Value::Object recorded;
+  for (const auto& [kind, of_kind] : traits) recorded.emplace_back(Symbol(kind), traits_to_value(of_kind));
+  return recorded;
 }
 
 }  // namespace
@@ -106,6 +118,8 @@ Value Plan::header() const {
   Value::Array kinds;
   for (const PlannedFault& fault : faults) kinds.emplace_back(fault.nemesis->kind());
   put("faults", Value::array(std::move(kinds)));
+  if (Value::Object traits = recorded_traits(*this); !traits.empty())
+    put("fault_traits", Value::object(std::move(traits)));
   if (!own_faults.empty()) {
     Value::Array own;
     for (const auto& fault : own_faults) own.emplace_back(fault->kind());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace {
@@ -45,20 +46,23 @@ void note_what_is_not_tested(Plan& plan) {
   if (plan.is_simulated())
     plan.not_tested.emplace_back(
         "real processes: sockets, files, threads and clocks are simulated (--backend process)");
-  const auto names = [&](const char* kind) {
+  const auto injects = [&](FaultEffect effect) {
     return std::ranges::any_of(
-        plan.faults, [&](const PlannedFault& fault) { return fault.nemesis->kind() == kind; });
+        plan.faults, [&](const PlannedFault& fault) { return fault.nemesis->traits().effect == effect; });
   };
-  if (!names("power-loss"))
+  if (!injects(FaultEffect::kPowerLoss))
     plan.not_tested.emplace_back(
         "power loss: SIGKILL preserves the page cache, so a missing fsync goes undetected "
         "(--nemesis power-loss)");
-  if (plan.spec.script.is_null() && !names("delay"))
+  // A stalled connection has the same effect, but is not a slow link.
+  const Nemesis* slow_links = &standard_nemesis(FaultEffect::kDelay);
+  if (plan.spec.script.is_null() && std::ranges::count(plan.faults, slow_links, &PlannedFault::nemesis) == 0)
     plan.not_tested.emplace_back("slow links: --nemesis does not include delay");
-  if (!names("clock")) plan.not_tested.emplace_back("clocks: the nodes share one clock");
-  if (!names("disk-full") && !names("disk-error"))
+  if (!injects(FaultEffect::kClock)) plan.not_tested.emplace_back("clocks: the nodes share one clock");
+  if (!injects(FaultEffect::kDiskFull) && !injects(FaultEffect::kDiskError))
     plan.not_tested.emplace_back("disks: no full or failing disk (--nemesis disk-full,disk-error)");
-  if (!names("membership")) plan.not_tested.emplace_back("membership: the members do not change");
+  if (!injects(FaultEffect::kMembership))
+    plan.not_tested.emplace_back("membership: the members do not change");
 }
 
 void note_unordered_reads(Plan& plan) {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "nemesis/registry.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 
@@ -60,7 +60,8 @@ Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spe
   for (const auto& [path, value] : spec.set) {
     if (!path.starts_with(prefix)) continue;
     const std::string name = path.substr(prefix.size());
-    if (&nemesis != &upgrade_nemesis() &&  // its options are the target's: plan_upgrade
+    // An upgrade's options are the target's: see plan_upgrade.
+    if (&nemesis != &standard_nemesis(FaultEffect::kUpgrade) &&
         std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
       return unknown_name(
           "setting", path,

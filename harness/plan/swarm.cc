@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/rng.h"
+#include "nemesis/networks.h"
 #include "targets/backends/sim/settings.h"
 
 namespace assay {
@@ -10,21 +11,13 @@ namespace {
 
 // What no machine lacks that can cut links. Others are drawn where --nemesis names them.
 std::vector<FaultSpec> known_faults(const TestSpec& spec, const TargetInfo& target) {
+  const FaultNetwork network = spec.backend == BackendKind::kSim ? FaultNetwork::kSimulated
+                               : spec.net == NetMode::kLoopback  ? FaultNetwork::kProxies
+                                                                 : FaultNetwork::kPackets;
+  const bool simulated_disk = target.name == "raft";  // the other store keeps nothing on disk
   std::vector<FaultSpec> all;
-  if (spec.backend == BackendKind::kSim) {
-    for (const char* kind : {"partition", "pause", "kill", "delay", "crash-loop", "clock", "loss", "messages"})
-      all.push_back({kind, {}});
-    if (target.name != "raft") return all;  // the other store keeps nothing on disk
-    for (const char* kind : {"power-loss", "disk-error", "disk-delay", "corruption"}) all.push_back({kind, {}});
-    return all;
-  }
-  for (const char* kind : {"partition", "pause", "kill", "delay", "reset", "crash-loop", "clock"})
-    all.push_back({kind, {}});
-  if (spec.net == NetMode::kLoopback) {
-    all.push_back({"stall", {}});
-  } else {
-    for (const char* kind : {"loss", "rate"}) all.push_back({kind, {}});
-  }
+  for (const Nemesis* nemesis : swarm_nemeses(network, simulated_disk))
+    all.push_back({std::string(nemesis->kind()), {}});
   return all;
 }
 

@@ -6,6 +6,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/describe.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace {
@@ -14,6 +15,8 @@ void add_new_paths(std::vector<std::string>& paths, const std::vector<std::strin
   for (const std::string& path : more)
     if (std::ranges::count(paths, path) == 0) paths.push_back(path);
 }
+
+std::string upgrade_prefix() { return fmt::format("{}.", standard_nemesis(FaultEffect::kUpgrade).kind()); }
 
 // Applies one `upgrade.OPTION=VALUE`.
 Result<void> apply_upgrade_setting(const std::string& option, const std::string& value,
@@ -24,9 +27,9 @@ Result<void> apply_upgrade_setting(const std::string& option, const std::string&
     return {};
   }
   std::vector<std::string> known;
-  for (const auto& other : settings) known.push_back("upgrade." + other.first);
+  for (const auto& other : settings) known.push_back(upgrade_prefix() + other.first);
   return input_error(fmt::format("unknown setting {:?}: expected an option of the target{}{}",
-                                 "upgrade." + option, known.empty() ? ", which has none" : ": ",
+                                 upgrade_prefix() + option, known.empty() ? ", which has none" : ": ",
                                  fmt::join(known, ", ")));
 }
 
@@ -59,7 +62,7 @@ Result<void> check_upload_names(const Plan& plan) {
 
 Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
   if (!plan.starts_nodes) return {};
-  const std::string prefix = fmt::format("{}.", kUpgradeFault);
+  const std::string prefix = upgrade_prefix();
   TargetSettings settings = plan.settings;
   // One at a time, so that none is ignored silently.
   for (const auto& [path, value] : plan.spec.set) {

@@ -15,7 +15,7 @@
 
 #include "checkers/history/json_text.h"
 #include "harness/run/real_loop.h"
-#include "nemesis/nemesis.h"
+#include "nemesis/networks.h"
 #include "targets/backends/process/local/local_node.h"
 #include "targets/backends/process/local/private_net.h"
 #include "targets/backends/process/ssh/remote_node.h"
@@ -55,22 +55,6 @@ void write_all(int fd, const std::string& text) {
     if (n < 0 && errno != EINTR) return;
     if (n > 0) at += static_cast<size_t>(n);
   }
-}
-
-// Nemesis -> why the agent cannot inject it. Links count only where the agent controls them.
-std::map<std::string, std::string> unavailable_faults_of(const Examined& machine) {
-  const NodePowers& powers = machine.powers;
-  std::map<std::string, std::string> faults;
-  for (const Nemesis* nemesis : all_nemeses())
-    if (!nemesis->node_fault().empty())
-      faults.emplace(nemesis->kind(), powers.no_fault(std::string(nemesis->node_fault())));
-  if (machine.own_links) {
-    if (!powers.cut) faults["partition"] = powers.no_cut;
-    if (!powers.delay) faults["delay"] = powers.no_delay;
-    for (const char* kind : kPacketFaults) faults[kind] = powers.no_fault(kind);
-  }
-  std::erase_if(faults, [](const auto& fault) { return fault.second.empty(); });
-  return faults;
 }
 
 // The questions that go through a node's agent, one after the other.
@@ -190,7 +174,7 @@ class HostExam : public std::enable_shared_from_this<HostExam> {
     const std::string cache = fs::path(node_.bin_dir).parent_path().parent_path();
     std::make_shared<NodeExam>(*node_.node, cache, Examined{}, [self = shared_from_this()](Examined seen) {
       for (Prerequisite& found : prerequisites_of(seen)) self->add(std::move(found));
-      self->diagnosis_.unavailable_faults = unavailable_faults_of(seen);
+      self->diagnosis_.unavailable_faults = faults_unavailable_to(seen.powers, seen.own_links);
       self->tidy();
     })->begin(true);
   }
@@ -227,7 +211,7 @@ Diagnosis examine_here(const ExamineOptions& options, bool in_private_world) {
     std::make_shared<NodeExam>(*node, fs::current_path(), Examined{.own_links = in_private_world},
                                [&](Examined seen) {
                                  diagnosis.prerequisites = prerequisites_of(seen);
-                                 diagnosis.unavailable_faults = unavailable_faults_of(seen);
+                                 diagnosis.unavailable_faults = faults_unavailable_to(seen.powers, seen.own_links);
                                  node->close([&](const Result<void>&) { ended = true; });
                                })
         ->begin(false);

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
-#include "nemesis/registry.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace {
@@ -23,7 +23,9 @@ Callback<void> then_step(const SharedReadiness& ready, void (*next)(const Shared
 void be_ready(const SharedReadiness& ready) { ready->done({}); }
 
 void check_members(const SharedReadiness& ready) {
-  if (std::ranges::count(ready->plan.faults, &membership_nemesis(), &PlannedFault::nemesis) == 0)
+  // Custom faults do not use the target's membership commands, whatever their effect.
+  const Nemesis* changes_members = &standard_nemesis(FaultEffect::kMembership);
+  if (std::ranges::count(ready->plan.faults, changes_members, &PlannedFault::nemesis) == 0)
     return be_ready(ready);
   ready->cluster->check_member_list(then_step(ready, be_ready));
 }

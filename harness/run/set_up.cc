@@ -15,6 +15,8 @@
 #include "harness/run/backend.h"
 #include "harness/run/open_node.h"
 #include "harness/run/real_loop.h"
+#include "nemesis/networks.h"
+#include "nemesis/selection.h"
 #include "targets/backends/process/agent_links.h"
 #include "targets/backends/process/proxy/link_proxies.h"
 #include "targets/agent/held_name.h"
@@ -98,21 +100,13 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
   return {};
 }
 
-bool has_step(const Value& script, std::string_view nemesis) {
-  if (!script.is_array()) return false;
-  const auto& steps = script.as_array();
-  return std::any_of(steps.begin(), steps.end(), [nemesis](const Value& step) {
-    return step.text_or("nemesis", "") == nemesis;
-  });
-}
-
 // What of the plan's faults is done to links; empty: nothing.
 std::string fault_of_links(const Plan& plan) {
   const Powers others{.kill = true, .pause = true, .run = true, .faults = true};
   for (const PlannedFault& fault : plan.faults)
     if (!fault.nemesis->available(others)) return std::string(fault.nemesis->kind());
-  for (const char* kind : {"partition", "delay"})
-    if (has_step(plan.spec.script, kind)) return kind;
+  for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
+    if (!nemesis->available(others)) return std::string(nemesis->kind());
   return "";
 }
 
@@ -140,8 +134,8 @@ std::string driver_among(const Plan& plan, const std::set<std::string>& driver) 
   for (const Host& host : plan.hosts)
     if (driver.contains(host.address))
       return "the nemesis \"" + fault + "\" is not possible on " + host.name + " (" + host.address +
-             "): Assay itself runs on that host; run it from a machine outside the cluster, or use --nemesis "
-             "pause,kill";
+             "): Assay itself runs on that host; run it from a machine outside the cluster, or use "
+             "--nemesis pause,kill";
   return "";
 }
 
@@ -150,9 +144,10 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
   for (size_t i = 0; i < nodes.size(); ++i) {
     const NodePowers& have = nodes[i]->powers();
     const auto where = " is not possible on " + plan.layout.nodes[i].name + ": ";
-    Powers powers{
-        .kill = true, .pause = true, .cut = true, .run = true, .delay = have.delay, .faults = true};
-    powers.links = {std::begin(kPacketFaults), std::end(kPacketFaults)};
+    Powers packets;
+    add_network_powers(FaultNetwork::kPackets, nodes.size(), packets);
+    Powers powers{.kill = true, .pause = true, .cut = true, .run = true, .delay = have.delay,
+                  .links = packets.links, .faults = true};
     for (const PlannedFault& fault : plan.faults) {
       const std::string kind(fault.nemesis->kind()), of_node(fault.nemesis->node_fault());
       if (of_node.empty() && !plan.has_packets()) continue;  // no affair of the agents
@@ -166,8 +161,9 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
                (slow ? have.no_cut : have.no_delay) + " (to run without it, use --nemesis pause,kill)";
       powers.cut = true;
     }
-    if (plan.has_packets() && !have.delay && has_step(plan.spec.script, "delay"))
-      return "the script's \"delay\"" + where + have.no_delay;
+    for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
+      if (plan.has_packets() && !have.delay && nemesis->traits().effect == FaultEffect::kDelay)
+        return "the script's \"" + std::string(nemesis->kind()) + "\"" + where + have.no_delay;
   }
   return "";
 }

@@ -7,6 +7,7 @@
 #include "harness/run/observer.h"
 #include "harness/run/write_probes.h"
 #include "nemesis/paced_schedule.h"
+#include "nemesis/selection.h"
 #include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
 
@@ -193,10 +194,8 @@ class Story {
     }
     if (scripted_faults()) {
       const Worker own = plan_.concurrency;
-      for (const char* kind : {"partition", "pause", "kill", "delay"})
-        all.push_back(gen::on_workers(own, own + 1, gen::once(gen::always(stop_op(kind)))));
-      if (parts_.cluster->powers().messages)
-        all.push_back(gen::on_workers(own, own + 1, gen::once(gen::always(stop_op(kMessagesFault)))));
+      for (const Nemesis* nemesis : script_nemeses(parts_.cluster->powers()))
+        all.push_back(gen::on_workers(own, own + 1, gen::once(gen::always(stop_op(nemesis->kind())))));
     }
     return gen::any(std::move(all));
   }

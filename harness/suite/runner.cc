@@ -4,6 +4,7 @@
 #include <map>
 
 #include "checkers/history/formatting.h"
+#include "nemesis/nemesis.h"
 #include "results/files.h"
 #include "results/report/markup.h"
 
@@ -23,7 +24,10 @@ bool failed_on_full_disk(const TestCase& test_case, const RunAttempt& attempt) {
   if (attempt.outcome() != RunOutcome::kFailed || !reports_full_disk(attempt.reason)) return false;
   // Under a disk-full fault, an unrelated failure can quote the injected error from a node's log.
   const auto& faults = test_case.spec.nemesis;
-  const auto is_disk_full = [](const FaultSpec& fault) { return fault.kind == "disk-full"; };
+  const auto is_disk_full = [](const FaultSpec& fault) {
+    const Nemesis* nemesis = find_nemesis(fault.kind);
+    return nemesis != nullptr && nemesis->traits().effect == FaultEffect::kDiskFull;
+  };
   return !faults || std::none_of(faults->begin(), faults->end(), is_disk_full) ||
          attempt.reason.starts_with("disk full") || attempt.reason.starts_with("cannot write");
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -98,6 +99,47 @@ std::string title_of(const LastOrder& order) {
   return out + ", with the state after each step";
 }
 
+constexpr double kLabelledMin = 16;  // px
+constexpr double kSharedMin = 48;    // px for "… → 0"
+constexpr double kStateSize = 11.5;
+constexpr std::string_view kThen = " → ";
+
+struct StateBox {
+  double left = 0, right = 0;
+  std::vector<std::string_view> states;
+};
+
+// A state that is too brief for a label shares the next one's box. Leaving it out would show steps
+// that the order does not have.
+std::vector<StateBox> state_boxes(const std::vector<StateSpan>& spans, double end, const Axis& axis) {
+  const auto is_narrow = [](const StateBox& box) {
+    return box.right - box.left < (box.states.size() > 1 ? kSharedMin : kLabelledMin);
+  };
+  std::vector<StateBox> boxes;
+  for (size_t i = 0; i < spans.size(); ++i) {
+    if (boxes.empty() || !is_narrow(boxes.back())) boxes.push_back({.left = axis.x(spans[i].from)});
+    boxes.back().right = i + 1 < spans.size() ? axis.x(spans[i + 1].from) : end;
+    boxes.back().states.push_back(spans[i].state);
+  }
+  while (boxes.size() > 1 && is_narrow(boxes.back())) {
+    const StateBox last = std::move(boxes.back());
+    boxes.pop_back();
+    boxes.back().right = last.right;
+    boxes.back().states.insert(boxes.back().states.end(), last.states.begin(), last.states.end());
+  }
+  return boxes;
+}
+
+// As many of the last states as fit.
+std::string states_label(const std::vector<std::string_view>& states, double width) {
+  std::string label;
+  for (auto first = states.begin(); first != states.end(); ++first) {
+    label = fmt::format("{}{}", first == states.begin() ? "" : "… → ", fmt::join(first, states.end(), kThen));
+    if (text_width(label, kStateSize) <= width) return label;
+  }
+  return cut_to(label, width, kStateSize);
+}
+
 }  // namespace
 
 double draw_order(Svg& svg, const LastOrder& order, const History& history, const Box& area) {
@@ -125,14 +167,13 @@ void draw_states(Svg& svg, const std::vector<StateSpan>& spans, double until, co
                  const Box& lane) {
   svg.box(lane, "lane");
   const double end = axis.x(until);
-  for (size_t i = 0; i < spans.size(); ++i) {
-    const double x = axis.x(spans[i].from);
-    const double next = i + 1 < spans.size() ? axis.x(spans[i + 1].from) : end;
-    if (next - x < 1) continue;
-    const std::string title = shortened(spans[i].state, kTitleMax);
-    svg.box({x, lane.y + 2, next - x, lane.height - 4}, "state", title, 3);
-    if (next - x < 16) continue;
-    svg.text({x + 5, lane.y + lane.height / 2 + 4}, cut_to(spans[i].state, next - x - 8, 11.5),
+  for (const StateBox& box : state_boxes(spans, end, axis)) {
+    const double width = box.right - box.left;
+    if (width < 1) continue;
+    const std::string title = shortened(fmt::format("{}", fmt::join(box.states, kThen)), kTitleMax);
+    svg.box({box.left, lane.y + 2, width, lane.height - 4}, "state", title, 3);
+    if (width < kLabelledMin) continue;
+    svg.text({box.left + 5, lane.y + lane.height / 2 + 4}, states_label(box.states, width - 8),
              "label strong", title);
   }
   draw_cross(svg, {std::min(end + 6, lane.x + lane.width - 5), lane.y + lane.height / 2}, 4.5);

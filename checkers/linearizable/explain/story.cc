@@ -4,6 +4,8 @@
 #include <optional>
 #include <set>
 
+#include "checkers/linearizable/explain/node_faults.h"
+
 namespace assay::linearizable {
 namespace {
 
@@ -389,55 +391,14 @@ class Teller {
     return ever_seen ? ", which was never read again" : ", which was never read";
   }
 
-  // "; n2 had been cut off since 13.9 s"
+  // "; n2 had been isolated since 13.9 s"
   void add_fault(std::string& text) const {
     if (!subject_ || !subject_->timed()) return;
-    const Symbol node = subject_->operation.node();
-    const Nanos at = subject_->operation.invoke_time();
-    const FaultInterval* best = nullptr;
-    for (const FaultInterval& fault : around_.faults) {
-      if (!fault.completed || fault.begin > at || !touches(fault, node)) continue;
-      const Nanos healed = fault.healed_at_of(node);
-      if (healed != kNever && at - healed > kRecently) continue;
-      if (best == nullptr || healed > best->healed_at_of(node)) best = &fault;
-    }
-    if (best == nullptr) return;
-    text += "; " + std::string(node.text()) + " had been " + state_of(*best, node);
-    const Nanos healed = best->healed_at_of(node);
-    text += healed > at ? " since " + format_point(best->begin)
-                        : " from " + format_point(best->begin) + " to " + format_point(healed);
-  }
-  static bool touches(const FaultInterval& fault, Symbol node) {
-    if (node.empty()) return false;
-    if (std::find(fault.victims.begin(), fault.victims.end(), node) != fault.victims.end()) {
-      return true;
-    }
-    const auto ends = [&](const auto& link) { return link.first == node || link.second == node; };
-    return std::any_of(fault.cut.begin(), fault.cut.end(), ends) ||
-           std::any_of(fault.delayed.begin(), fault.delayed.end(), ends) ||
-           std::any_of(fault.faulty.begin(), fault.faulty.end(), ends);
-  }
-  std::string state_of(const FaultInterval& fault, Symbol node) const {
-    if (fault.kind == "pause") return "paused";
-    if (fault.kind == "kill") return "down";
-    if (!fault.of_links()) return "affected by " + fault.kind;
-    const bool cut = !fault.cut.empty();
-    std::set<std::string_view> others;
-    for (const auto& [from, to] : cut                    ? fault.cut
-                                  : fault.faulty.empty() ? fault.delayed
-                                                         : fault.faulty) {
-      if (from == node) others.insert(to.text());
-      if (to == node) others.insert(from.text());
-    }
-    const size_t all = history_.header().nodes.size();
-    if (cut && others.size() + 1 >= all && all > 0) return "isolated";
-    std::string text = cut                    ? "partitioned from"
-                       : fault.faulty.empty() ? "on slow links with"
-                                              : "on faulty links (" + fault.kind + ") with";
-    for (std::string_view other : others) {
-      text += (other == *others.begin() ? " " : ", ") + std::string(other);
-    }
-    return text;
+    Nanos since = subject_->operation.invoke_time() - kRecently;
+    for (const Actor& actor : actors_) since = std::min(since, actor.operation.invoke_time());
+    if (proof_) since = std::min(since, proof_->operation.invoke_time());
+    const std::string faults = node_faults_text(history_, around_.faults, subject_->operation, since);
+    if (!faults.empty()) text += "; " + faults;
   }
 
   // Who thought to lead when the subject was invoked.

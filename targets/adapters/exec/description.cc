@@ -6,6 +6,8 @@
 #include <optional>
 #include <sstream>
 
+#include "checkers/history/fault_traits.h"
+#include "checkers/history/history.h"
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
 #include "targets/adapters/exec/described_claims.h"
@@ -243,12 +245,12 @@ class Reader {
     for (const auto& [name, fault] : members(json["faults"])) {
       const std::string kind(name.text());
       word(kind, {"faults", kind}, true);
-      if (kind == "none" || kind == "partition" || kind == "pause" || kind == "kill" ||
-          kind == "delay")
+      if (is_reserved_fault_name(kind))
         wrong({"faults", kind}, "expected a name that no built-in fault uses", true);
       DescribedFault& own = d.faults.emplace_back();
       own.kind = kind;
       own.summary = fault.text_or("summary", "a custom fault");
+      own.traits = traits_from_value(fault);
       own.begin = command(json, {"faults", kind, "begin"});
       own.end = command(json, {"faults", kind, "end"});
       own.verify = command(json, {"faults", kind, "verify"});
@@ -260,8 +262,9 @@ class Reader {
   }
 
   MembershipCommands membership(const Value& json) {
-    if (!json["faults"]["membership"].is_null())
-      wrong({"faults", "membership"}, "expected a name that no built-in fault uses", true);
+    for (const auto& [name, fault] : members(json["faults"]))
+      if (traits_of(HistoryHeader{}, name.text()).effect == FaultEffect::kMembership)
+        wrong({"faults", std::string(name.text())}, "expected a name that no built-in fault uses", true);
     MembershipCommands made{.list = command(json, {"membership", "list"}),
                             .remove = command(json, {"membership", "remove"}),
                             .add = command(json, {"membership", "add"}),

@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/fault_traits.h"
 #include "targets/adapters/exec/daemon_group.h"
 #include "targets/adapters/exec/protocol.h"
 #include "targets/api/membership.h"
@@ -34,6 +35,7 @@ struct DescribedFault {
   std::string summary;
   Command begin, end, verify;  // end is empty where the fault does not last
   Nanos within = seconds(10);  // that each of them may take
+  FaultTraits traits;
 };
 
 // `list`, `remove` and `add` run on a member that stays; {member:FORMAT} names the other.

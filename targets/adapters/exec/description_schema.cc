@@ -156,6 +156,14 @@ std::string_view description_schema() {
           "begin": {"$ref": "#/$defs/command"},
           "end": {"$ref": "#/$defs/command"},
           "verify": {"$ref": "#/$defs/command"},
+          "effect": {"description": "what it does to the store; it then counts as that kind of fault, and the traits below follow from it",
+                     "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
+                              "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade"]},
+          "needs_durable": {"description": "a suite skips it unless claims.durable is at least this", "enum": ["none", "process", "sync"]},
+          "may_stop": {"description": "what a victim may log as it stops; corruption includes panic", "enum": ["never", "panic", "corruption"]},
+          "degrades": {"description": "it can leave a leader alive but unable to work", "type": "boolean"},
+          "silent": {"description": "clients need not notice it", "type": "boolean"},
+          "flaps": {"description": "its victims keep restarting while it lasts", "type": "boolean"},
           "within": {"$ref": "#/$defs/duration"}
         },
         "additionalProperties": false

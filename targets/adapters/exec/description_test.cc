@@ -160,6 +160,8 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
        "s.json:2:18: faults.x: ", "expected a member \"verify\""},
       {R"("faults": {"kill": {"begin": ["a"], "end": ["b"], "verify": ["c"]}})",
        "s.json:2:13: faults.kill: ", "expected a name that no built-in fault"},
+      {R"("faults": {"x": {"effect": "kill", "begin": ["a"], "verify": ["c"]}})",
+       "s.json:2:29: faults.x.effect: ", "expected other, partition, pause, crash"},
       {R"("format": "assay-spec")", "s.json:2:12: format: ", "expected assay-target"},
       {R"("version": 2)", "s.json:2:13: version: ", "expected 1, found 2"},
       {R"("name": "a", "name": "b")", "s.json:2:15: ", "found a second \"name\""},

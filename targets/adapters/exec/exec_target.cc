@@ -108,7 +108,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   std::vector<OwnFault> faults() const override {
     std::vector<OwnFault> faults;
     for (const DescribedFault& fault : d_->faults)
-      faults.push_back({fault.kind, fault.summary, !fault.end.empty()});
+      faults.push_back({fault.kind, fault.summary, !fault.end.empty(), fault.traits});
     return faults;
   }
   FaultCommands fault_commands(const std::string& kind, const Layout& layout,
