@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/anomalies.h"
 #include "checkers/facts.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/root_cause.h"
@@ -124,6 +125,7 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   for (const Checker* checker : selection->extra) take(checker->check(history, budget), true);
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
+  locate_anomalies(history, run);
   if (read_claim(history.header()) == "sequential" && !run.find("sequential"))
     run.facts.emplace_back(fact::kNotTested, "sequential reads: their order was not checked");
   if (!selection->unchecked.empty()) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/anomalies.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -17,16 +18,27 @@ std::string whose_word(const History& history, const std::vector<KeyEvent>& even
          std::to_string(history[refused->id].invoke_index()) + " definitely failed";
 }
 
+Anomaly anomaly_on_key(const History& history, Symbol key, const Finding& finding) {
+  std::vector<size_t> operations(finding.operations.begin(), finding.operations.end());
+  for (const KeyEvent& event : finding.events) operations.push_back(event.id);
+  Anomaly anomaly = anomaly_of(history, operations, finding.variant);
+  if (!key.empty()) anomaly.keys = {std::string(key.text())};
+  return anomaly;
+}
+
 }  // namespace
 
+void Findings::add_unlisted(Symbol key, const Finding& finding) {
+  verdict_.safety = Safety::kInvalid;
+  add_unlisted_anomaly(anomaly_on_key(history_, key, finding), verdict_);
+}
+
 void Findings::add(Symbol key, Finding finding) {
-  if (++count_ > kKeysExplained) {
-    verdict_.safety = std::max(verdict_.safety, Safety::kInvalid);
-    return;
-  }
+  if (++count_ > kKeysExplained) return add_unlisted(key, finding);
   Verdict child{.name = key.empty() ? unkeyed_ : std::string(key.text()),
                 .safety = Safety::kInvalid};
   child.reason = finding.anomaly + (key.empty() ? "" : " on " + std::string(key.text()));
+  child.anomalies.push_back(anomaly_on_key(history_, key, finding));
   Witness witness;
   std::stable_sort(finding.events.begin(), finding.events.end(),
                    [](const KeyEvent& a, const KeyEvent& b) { return a.call < b.call; });

@@ -22,6 +22,7 @@ struct Finding {
   std::vector<std::string> more;  // further lines of the witness
   std::vector<uint32_t> operations;  // of the witness, where key events cannot describe them
   bool assumes_failures = false;     // it holds only if failed operations had no effect
+  std::string_view variant;          // Anomaly::variant
 };
 
 // Adds a child per invalid key to the verdict; the first few are told.
@@ -31,6 +32,8 @@ class Findings {
   Findings(const History& history, Verdict& verdict, std::string unkeyed = "register")
       : history_(history), verdict_(verdict), unkeyed_(std::move(unkeyed)) {}
   void add(Symbol key, Finding finding);
+  // A further anomaly of a key that add() has told of.
+  void add_unlisted(Symbol key, const Finding& finding);
   // After the last: how many keys are invalid.
   void conclude();
   size_t size() const { return count_; }

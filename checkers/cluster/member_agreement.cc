@@ -24,8 +24,10 @@ std::string where(Symbol node, Nanos time) {
   return std::string(node.text()) + " at " + format_point(time);
 }
 
-Verdict conflict(std::string name, std::string reason, std::vector<std::string> lines) {
+Verdict conflict(std::string name, std::string reason, std::vector<std::string> lines,
+                 Nanos time, std::vector<std::string> nodes) {
   Verdict verdict{.name = std::move(name), .safety = Safety::kInvalid};
+  verdict.anomalies = {{.begin = time, .end = time, .nodes = std::move(nodes)}};
   verdict.reason = std::move(reason);
   verdict.witness = Witness{.operations = {}, .lines = std::move(lines)};
   return verdict;
@@ -74,7 +76,8 @@ std::optional<Verdict> check_chains(const std::vector<StatusSample>& samples,
          where(a.node, a.time) + ": applied " + std::to_string(lowest->first) + ", chain hash " +
              std::string(a.chain.text()),
          where(b.node, b.time) + ": applied " + std::to_string(lowest->first) + ", chain hash " +
-             std::string(b.chain.text())});
+             std::string(b.chain.text())},
+        std::max(a.time, b.time), {std::string(a.node.text()), std::string(b.node.text())});
   } else if (compared == 0) {
     verdict.safety = Safety::kVacuous;
     verdict.reason = "no two status samples have the same applied index, so nothing was compared";
@@ -107,7 +110,8 @@ std::optional<Verdict> check_elections(const std::vector<StatusSample>& samples)
                     {std::string(other.leader.text()) + " and " + std::string(leader.text()) +
                          " both led term " + std::to_string(sample.term),
                      where(other.by, other.time) + " reported leader " + std::string(other.leader.text()),
-                     where(sample.node, sample.time) + " reported leader " + std::string(leader.text())});
+                     where(sample.node, sample.time) + " reported leader " + std::string(leader.text())},
+                    sample.time, {std::string(other.leader.text()), std::string(leader.text())});
   }
   if (leaders.empty()) return std::nullopt;
   Verdict verdict{.name = "election-safety"};
@@ -183,6 +187,8 @@ std::optional<Verdict> check_convergence(const History& history,
     break;
   }
   verdict.facts.emplace_back(fact::kMissing, why);
+  if (verdict.progress == Progress::kBlocked)
+    verdict.anomalies = {{.begin = due, .end = history.end_time()}};
   return verdict;
 }
 
@@ -191,7 +197,9 @@ std::optional<Verdict> check_invariants(const History& history) {
     if (line.op.f != f::invariant) continue;
     const std::string name(line.op.value.text_or("name", ""));
     const std::string text = "at " + format_point(line.op.time) + " " + std::string(line.op.value.text_or("text", ""));
-    Verdict verdict = conflict("invariants", "the invariant " + name + " is violated: " + text, {text});
+    Verdict verdict = conflict("invariants", "the invariant " + name + " is violated: " + text, {text},
+                               line.op.time, {std::string(line.op.value.text_or("node", ""))});
+    verdict.anomalies.front().variant = name;
     verdict.facts.emplace_back("invariant", name);
     return verdict;
   }

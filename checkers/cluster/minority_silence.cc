@@ -20,6 +20,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/vocabulary.h"
@@ -172,6 +173,7 @@ class MinoritySilence : public Checker {
     const bool reads_latest = read_claim(history.header()) == "linearizable";
     const bool reads_ask = claims_quorum_reads(history.header());
     std::map<std::pair<Symbol, bool>, size_t> told;
+    std::set<std::pair<Symbol, bool>> keys;  // with an anomaly
     int64_t asked = 0, broken = 0, reads_asked = 0, reads_left = 0, changes_asked = 0;
     for (size_t id = 0; id < history.size(); ++id) {
       if (id % 4096 == 0 && budget.exhausted()) {
@@ -195,8 +197,10 @@ class MinoritySilence : public Checker {
       if (op.type() != OpType::kOk || op.return_time() >= span->end) continue;
       ++broken;
       Verdict& part = reads ? latest : changes;
+      const bool is_new_key = keys.emplace(op.key(), reads).second;
       if (told[{op.node(), reads}]++ > 0 || told.size() > 10) {
         part.safety = Safety::kInvalid;
+        if (is_new_key) add_unlisted_anomaly(anomaly_of(history, {&id, 1}), part);
         continue;
       }
       part.add(tell(op, *span));

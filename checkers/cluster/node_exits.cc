@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/anomalies.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/vocabulary.h"
@@ -35,6 +36,10 @@ std::string how(const NodeExit& exit) {
 std::string said(const LogLine& log) {
   return std::string(log.node.text()) + " logged at " + format_point(log.time) + ": " +
          std::string(log.line);
+}
+
+std::string logged(const LogLine& log) {
+  return std::string(anomaly_variant::kLoggedPrefix).append(log.line);
 }
 
 // The last finding of that node shortly before or after it ended.
@@ -91,12 +96,18 @@ class NodeExits : public Checker {
     Witness witness;
     std::vector<std::string> unproven;
     size_t crashes = 0, findings = 0;
+    const auto locate = [&](std::string cause, Symbol node, Nanos time) {
+      if (time >= suspect_from) return;
+      add_unlisted_anomaly({std::move(cause), time, time, {}, {std::string(node.text())}}, verdict);
+    };
     for (const NodeExit& exit : exits) {
       if (exit.expected) continue;
       ++crashes;
       std::string line = std::string(exit.node.text()) + " exited unexpectedly at " +
                          format_point(exit.time) + " (" + how(exit) + ")";
-      if (const LogLine* log = explanation(exit, logs)) line += ", " + said(*log);
+      const LogLine* log = explanation(exit, logs);
+      if (log) line += ", " + said(*log);
+      locate(log ? logged(*log) : how(exit), exit.node, exit.time);
       (exit.time < suspect_from ? witness.lines : unproven).push_back(std::move(line));
     }
     const bool crash_proven = !witness.lines.empty();
@@ -105,6 +116,7 @@ class NodeExits : public Checker {
       ++findings;
       if (is_fatal_finding(history, faults, log)) {
         (log.time < suspect_from ? witness.lines : unproven).push_back(said(log));
+        locate(logged(log), log.node, log.time);
       } else if (verdict.facts.size() < kLinesMax) {
         verdict.facts.emplace_back("finding " + std::string(log.finding), said(log));
       }

@@ -17,6 +17,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "checkers/anomalies.h"
 #include "checkers/attempts.h"
 #include "checkers/findings.h"
 #include "checkers/final_reads.h"
@@ -61,7 +62,7 @@ class Register {
                        place(op) + " has " + read.value.to_json() +
                            " in the final read, but no successful or indeterminate write produced it",
                        {read},
-                       {}};
+                       {}, {}, false, anomaly_variant::kUnwrittenValue};
       case Sight::kReplaced:
         return lost(read, *attempts_.newest_before(read.call)->event);
     }
@@ -255,7 +256,9 @@ class Durable : public Checker {
       })
                    : holds_arrays(track) ? judge_by(AppendList(history, track), reads, latest)
                                          : judge_by(Register(history, track, scale), reads, latest);
-      if (found) findings.add(track.key, std::move(*found));
+      if (!found) return;
+      if (counters || holds_arrays(track)) found->variant = anomaly_variant::kUpdate;
+      findings.add(track.key, std::move(*found));
     });
     findings.conclude();
     verdict.counts = {{"keys read in the end", keys},

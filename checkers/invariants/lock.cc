@@ -24,6 +24,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -289,6 +290,9 @@ std::optional<Finding> falling_fence(const History& history, const KeyTrack& tra
     if (fence.is_int()) writes.push_back({fence.as_int(), &event});
   }
   if (writes.size() < 2) return std::nullopt;
+  const auto is_unguarded = [&](const Write& write) {
+    return !write.event->guarded() && history[write.event->id].f() != f::txn;
+  };
   const auto found = [&](const Write& higher, const Write& lower) {
     return Finding{"stale fencing token accepted",
                    author_text(history[lower.event->id]) + " had a write accepted with fencing token " +
@@ -296,7 +300,7 @@ std::optional<Finding> falling_fence(const History& history, const KeyTrack& tra
                        author_text(history[higher.event->id]) + " had written with token " +
                        std::to_string(higher.fence),
                    {*higher.event, *lower.event},
-                   {}};
+                   {}, {}, false, is_unguarded(lower) ? anomaly_variant::kUnguarded : ""};
   };
   const bool ordered = history.header().token_orderable &&
                        std::all_of(writes.begin(), writes.end(), [](const Write& write) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "checkers/anomalies.h"
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
@@ -170,14 +171,37 @@ UnclaimedReads unclaimed_reads(const Keys& keys) {
   return all;
 }
 
+// Whether it takes the reads to make a key invalid; empty where that is too costly to decide.
+std::string_view variant_of(const History& history, const KeyGroup& group, const KeyFinding& result,
+                            const ShrinkLimits& limits) {
+  if (result.reads.first) return anomaly_variant::kUnwrittenValue;
+  if (!judges_reads(history)) return anomaly_variant::kCas;
+  KeyHistory writes = key_history(history, group);
+  std::erase_if(writes.ops, [](const KeyOp& op) { return op.f == Call::kRead; });
+  JudgeOptions options;
+  options.search.work_max = limits.work_max_once;
+  options.search.exhausted = limits.exhausted;
+  const Outcome outcome = judge_key(writes, options).found.outcome;
+  if (outcome == Outcome::kUnknown) return {};
+  if (outcome == Outcome::kInvalid) return anomaly_variant::kCas;
+  return judge_values(history, group).first ? anomaly_variant::kUnwrittenValue : anomaly_variant::kRead;
+}
+
 void add_invalid_keys(const History& history, const Keys& keys, const std::vector<size_t>& invalid,
                       const ShrinkLimits& limits, Verdict& verdict) {
   const Surroundings surroundings(history);
   std::vector<Told> told;
   for (size_t i : invalid) {
-    if (told.size() == kKeysExplained) break;
-    told.push_back(tell_invalid(history, keys.groups[i], keys.results[i], surroundings,
-                                limits_for_key(limits, told.size())));
+    const KeyGroup& group = keys.groups[i];
+    const ShrinkLimits of_key = limits_for_key(limits, told.size());
+    const std::string_view variant = variant_of(history, group, keys.results[i], of_key);
+    if (told.size() == kKeysExplained) {
+      add_unlisted_anomaly({.variant = std::string(variant), .keys = {std::string(group.key.text())}}, verdict);
+      continue;
+    }
+    told.push_back(tell_invalid(history, group, keys.results[i], surroundings, of_key));
+    Verdict& child = told.back().verdict;
+    child.anomalies = {anomaly_of(history, child.witness->operations, variant)};
   }
   // First what no error mapping can explain away, then the one that is understood most easily.
   std::stable_sort(told.begin(), told.end(), [](const Told& a, const Told& b) {

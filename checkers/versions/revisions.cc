@@ -20,6 +20,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/vocabulary.h"
@@ -288,6 +289,9 @@ std::optional<Verdict> judge_header(const History& history) {
                 .lines = {answered(after) + ", after revision " + token_text(before.at()) +
                               " had been returned to " + author_text(before),
                           answered(before), answered(after)}};
+    const bool reads = after.f() == f::read || after.f() == f::list;
+    verdict.anomalies = {anomaly_of(history, verdict.witness->operations,
+                                    reads ? anomaly_variant::kRead : anomaly_variant::kWrite)};
     verdict.facts.emplace_back(fact::kRestsOn,
                                "independent of your error mapping: based on the revisions in responses");
   } else {

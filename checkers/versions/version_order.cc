@@ -26,6 +26,7 @@
 #include <optional>
 #include <tuple>
 
+#include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
@@ -103,6 +104,8 @@ class Key {
       if (p.event->did != Did::kRead) writes.push_back(p);
     return check_real_time(writes);
   }
+  // judge() returns only the first anomaly, which would hide this one.
+  std::optional<Finding> find_wrong_cas() const { return check_cas(); }
 
  private:
   void add(const KeyEvent& event) {
@@ -169,7 +172,7 @@ class Key {
                        sentence(placed[i]) +
                            ", before the write of that revision was invoked",
                        {*placed[i].event, *write->event},
-                         {}};
+                         {}, {}, false, anomaly_variant::kUnwrittenValue};
       }
     }
     return std::nullopt;
@@ -184,7 +187,7 @@ class Key {
             sentence(old) + gap + " after revision " + std::to_string(newer.revision) +
                 (accepted(newer) ? " was acknowledged to " : " had been seen by ") + who(before),
             {*newer.event, *old.event},
-            {}};
+            {}, {}, false, old.event->did == Did::kRead ? anomaly_variant::kRead : anomaly_variant::kWrite};
   }
 
   std::optional<Finding> check_absence() const {
@@ -209,7 +212,7 @@ class Key {
     return {"lost write",
             sentence(absence) + ", though " + sentence(live) + " and no client had deleted it",
             {*live.event, *absence.event},
-            {}};
+            {}, {}, false, anomaly_variant::kLostWrite};
   }
 
   static Value value_at(const Placed& p) { return p.absent ? Value() : p.event->value; }
@@ -245,7 +248,7 @@ class Key {
                                expected.to_json(), write.event->value.to_json(), who(op),
                                write.revision, value_at(previous).to_json(), previous.revision),
                    {*previous.event, *write.event},
-                   {}};
+                   {}, {}, false, anomaly_variant::kCas};
   }
 
   const History& history_;
@@ -307,7 +310,9 @@ class VersionOrder : public Checker {
       // By values alone the writes can often be reordered, so that a later read gets the blame.
       if (findings.size() == 0 && found->anomaly == kWrongCas)
         verdict.facts.emplace_back(fact::kRootCause, found->headline);
+      const auto cas = found->variant == anomaly_variant::kCas ? std::nullopt : key.find_wrong_cas();
       findings.add(track.key, std::move(*found));
+      if (cas) findings.add_unlisted(track.key, *cas);
     });
     findings.conclude();
     verdict.counts = {{"operations with a revision", placed}, {"states", states}};
