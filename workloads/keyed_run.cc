@@ -222,6 +222,12 @@ KeyedRun::KeyedRun(const Workload& workload, const WorkloadOptions& options,
               return make(key, rng);
             }) {}
 
+std::vector<Symbol> KeyedRun::ops() const {
+  std::vector<Symbol> used = workload_.ops();
+  for (const Symbol unused : shape_.unused_ops) std::erase(used, unused);
+  return used;
+}
+
 Gen KeyedRun::load() {
   return gen::on_workers(0, options_.concurrency, std::make_unique<ObservedLoad>(keys_, shape_));
 }

@@ -24,6 +24,7 @@ struct KeyedShape {
   // moved to another key, and names those keys for the final reads, most important first.
   std::function<void(const Op& completion, Nanos now)> on_completion;
   std::function<std::vector<Symbol>()> other_keys;
+  std::vector<Symbol> unused_ops;  // those of the workload that this run does without
 };
 // So many operations for this key, of a `whole` shape.
 int64_t operations_of_key(const WorkloadOptions& options, const Rng& key_stream);
@@ -41,7 +42,7 @@ class KeyedRun final : public WorkloadRun {
   Gen load() override;
   // The keys in use, then older keys for about a second.
   Gen final_reads() override;
-  std::vector<Symbol> ops() const override { return workload_.ops(); }
+  std::vector<Symbol> ops() const override;
   bool guarded() const override { return workload_.guarded(); }
 
  private:

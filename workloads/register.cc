@@ -7,6 +7,7 @@
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"
+#include "workloads/settings.h"
 
 namespace assay {
 namespace {
@@ -51,14 +52,14 @@ Gen cases(Rng rng) {
   });
 }
 
-Gen one_key(int group_size, Rng rng) {
+Gen one_key(int group_size, bool with_cas, Rng rng) {
   const int readers = readers_of_group(group_size);
   // A group of one has no worker that only reads.
   const int read_weight = readers == 0 ? 3 : 0;
   return gen::reserve(gen::reserved(readers, reads()),
                       gen::mix(rng.stream("mix"), gen::weighted(read_weight, reads()),
                                gen::weighted(1, writes(rng.stream("write"))),
-                               gen::weighted(2, cases(rng.stream("cas")))));
+                               gen::weighted(with_cas ? 2 : 0, cases(rng.stream("cas")))));
 }
 
 class Register final : public Workload {
@@ -70,10 +71,19 @@ class Register final : public Workload {
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas}; }
   std::vector<std::string> checkers() const override { return register_checkers(); }
   Value header() const override { return cas_register_header(); }
+  std::vector<WorkloadOption> options() const override {
+    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"}};
+  }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    return KeyedRun::start(*this, options, [group_size = options.group_size](Symbol, Rng rng) {
-      return one_key(group_size, rng);
-    });
+    SettingsReader settings(*this, options);
+    const bool with_cas = settings.one_of("cas", {"true", "false"}) == "true";
+    if (settings.mistake()) return *settings.mistake();
+    KeyedShape shape;
+    if (!with_cas) shape.unused_ops = {f::cas};
+    const auto make = [group_size = options.group_size, with_cas](Symbol, Rng rng) {
+      return one_key(group_size, with_cas, rng);
+    };
+    return KeyedRun::start(*this, options, make, std::move(shape));
   }
 };
 

@@ -41,11 +41,13 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
 // Of every fault that the run can inject.
 Value::Object recorded_traits(const Plan& plan) {
   std::map<std::string_view, FaultTraits> traits;
-  for (const PlannedFault& fault : plan.faults) traits.emplace(fault.nemesis->kind(), fault.nemesis->traits());
+  for (const PlannedFault& fault : plan.faults)
+    traits.emplace(fault.nemesis->kind(), fault.nemesis->traits());
   for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
     traits.emplace(nemesis->kind(), nemesis->traits());
   Value::Object recorded;
-  for (const auto& [kind, of_kind] : traits) recorded.emplace_back(Symbol(kind), traits_to_value(of_kind));
+  for (const auto& [kind, of_kind] : traits)
+    recorded.emplace_back(Symbol(kind), traits_to_value(of_kind));
   return recorded;
 }
 
@@ -60,6 +62,7 @@ bool of_weak_contract(std::string_view checker) {
 
 std::vector<std::string> Plan::checkers() const {
   std::vector<std::string> all = workload->checkers();
+  if (!target->claims().quorum_writes) std::erase(all, "minority-silence");
   if (!spec.weak_contract) return all;
   std::erase_if(all, [](const std::string& checker) { return !of_weak_contract(checker); });
   if (std::find(all.begin(), all.end(), "snapshot-reads") == all.end())
@@ -111,6 +114,11 @@ Value Plan::header() const {
     claimed.emplace_back(Symbol("isolation"), Value(isolation));
   if (!claims.failover) claimed.emplace_back(Symbol("failover"), Value(false));
   if (claims.watch) claimed.emplace_back(Symbol("compacts"), Value(claims.compacts));
+  if (!claims.quorum_writes) claimed.emplace_back(Symbol("quorum-writes"), Value(false));
+  if (!claims.replica_reads) claimed.emplace_back(Symbol("replica-reads"), Value(false));
+  if (target->daemons() != nullptr && target->daemons()->nodes_max() == 1)
+    claimed.emplace_back(Symbol("replicated"), Value(false));
+  claimed.emplace_back(Symbol("ops"), list_of(target->ops()));
   put("claims", Value::object(std::move(claimed)));
   Value::Array nodes;
   for (const NodeInfo& node : layout.nodes) nodes.emplace_back(node.name);

@@ -26,6 +26,9 @@ void note_what_is_not_claimed(Plan& plan) {
   if (!claims.failover && plan.layout.nodes.size() > 1)
     plan.not_claimed.emplace_back(
         "failover: progress is required only while the first node reaches a majority");
+  if (!claims.quorum_writes && plan.layout.nodes.size() > 1)
+    plan.not_claimed.emplace_back(
+        "quorum writes: a node without a majority may acknowledge writes");
   if (plan.starts_nodes && claims.durable != "sync")
     plan.not_claimed.emplace_back("acknowledged writes are not claimed to survive power loss");
   if (plan.spec.weak_contract && asks(*plan.load, f::watch))
@@ -47,8 +50,9 @@ void note_what_is_not_tested(Plan& plan) {
     plan.not_tested.emplace_back(
         "real processes: sockets, files, threads and clocks are simulated (--backend process)");
   const auto injects = [&](FaultEffect effect) {
-    return std::ranges::any_of(
-        plan.faults, [&](const PlannedFault& fault) { return fault.nemesis->traits().effect == effect; });
+    return std::ranges::any_of(plan.faults, [&](const PlannedFault& fault) {
+      return fault.nemesis->traits().effect == effect;
+    });
   };
   if (!injects(FaultEffect::kPowerLoss))
     plan.not_tested.emplace_back(
@@ -56,9 +60,11 @@ void note_what_is_not_tested(Plan& plan) {
         "(--nemesis power-loss)");
   // A stalled connection has the same effect, but is not a slow link.
   const Nemesis* slow_links = &standard_nemesis(FaultEffect::kDelay);
-  if (plan.spec.script.is_null() && std::ranges::count(plan.faults, slow_links, &PlannedFault::nemesis) == 0)
+  if (plan.spec.script.is_null() &&
+      std::ranges::count(plan.faults, slow_links, &PlannedFault::nemesis) == 0)
     plan.not_tested.emplace_back("slow links: --nemesis does not include delay");
-  if (!injects(FaultEffect::kClock)) plan.not_tested.emplace_back("clocks: the nodes share one clock");
+  if (!injects(FaultEffect::kClock))
+    plan.not_tested.emplace_back("clocks: the nodes share one clock");
   if (!injects(FaultEffect::kDiskFull) && !injects(FaultEffect::kDiskError))
     plan.not_tested.emplace_back("disks: no full or failing disk (--nemesis disk-full,disk-error)");
   if (!injects(FaultEffect::kMembership))

@@ -63,7 +63,8 @@ class RaftTarget : public BundledTarget {
             .election_timeout_min = milliseconds(settings_.election_ms_min),
             .clock = "hook",
             .value_bytes_max = kValueBytesMax,
-            .checked_log = "wal-*"};
+            .checked_log = "wal-*",
+            .posix_names = true};
   }
 
  private:

@@ -12,6 +12,9 @@ void override_claims(const Value& json, Claims& claims) {
   if (json["isolation"].is_string()) claims.isolation = json["isolation"].as_text();
   claims.failover = json.bool_or("failover", claims.failover);
   claims.quorum_reads = json.bool_or("quorum_reads", claims.quorum_reads);
+  claims.quorum_writes = json.bool_or("quorum_writes", claims.quorum_writes);
+  claims.replica_reads = json.bool_or("replica_reads", claims.replica_reads);
+  claims.posix_names = json.bool_or("posix_names", claims.posix_names);
   claims.guarded_write = json.bool_or("guarded_write", claims.guarded_write);
   claims.orderable = json.bool_or("orderable", claims.orderable);
   claims.watch = json.bool_or("watch", claims.watch);
