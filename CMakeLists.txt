@@ -119,7 +119,7 @@ target_link_libraries(targets_backends_sim INTERFACE $<TARGET_OBJECTS:planted_ob
 add_dependencies(targets_backends_sim planted_objects)
 
 assay_module(nemesis DEPS targets_api workloads_gen TEST_DEPS targets targets_backends_process)
-assay_module(results DIRS report DEPS checkers Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
+assay_module(results DIRS assessment report DEPS checkers Boost::headers fmt::fmt nlohmann_json::nlohmann_json)
 assay_module(harness DIRS plan run trial suite suite/certify suite/compare suite/calibrate suite/shrink suite/experiment
              DEPS nemesis workloads results targets targets_backends_sim OpenSSL::Crypto fmt::fmt)
 include(cmake/embed.cmake)

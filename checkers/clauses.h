@@ -1,5 +1,6 @@
 // Clauses: the two contracts that Assay certifies stores by, clause by clause: which checks speak for
-// a clause, and what a run's verdict says of it.
+// a clause, and what a run's verdict says of it. The checks, the threats and judge_clauses() are the
+// frozen rules of certificates with `rules` 1 and 2; today's are in results/assessment/.
 //
 // H1-H5: the Shared History Contract (INV-008, consensus); V1-V6: the Versioned Truth Contract
 // (INV-009, versioned truth); watch: the second role of the version marker (INV-009).

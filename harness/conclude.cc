@@ -136,7 +136,12 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
                                std::string(code == kExitUnexpected ? to_string(verdict.word())
                                                                    : word_of(code)))));
 
-  if (is_known_failure(verdict, info)) code = kExitValid;
+  if (!info.known_failures.entries.empty() && is_violation(status_of(verdict.word()))) {
+    const RunEvidence rest = without_excused(run_evidence(verdict, info), info.known_failures);
+    code = exit_code(rest.outcome());
+    if (rest.findings.empty() && code != kExitValid)
+      console.error(fmt::format("apart from the known failures, the run is {}: {}", to_string(rest.outcome()), rest.reason));
+  }
 
   // Of a set-up that failed there is nothing to tell but why.
   const bool played = recorded.counts.ok + recorded.counts.fail + recorded.counts.info > 0;

@@ -5,18 +5,25 @@
 
 namespace assay {
 
-ExitCode exit_code(Word word) {
-  switch (word) {
-    case Word::kValid:
+ExitCode exit_code(Word word) { return exit_code(status_of(word)); }
+
+ExitCode exit_code(Status status) {
+  switch (status) {
+    case Status::kValid:
+    case Status::kNotClaimed:
       return kExitValid;
-    case Word::kInvalid:
+    case Status::kInvalid:
       return kExitInvalid;
-    case Word::kUnknown:
+    case Status::kUnknown:
       return kExitUnknown;
-    case Word::kBlocked:
+    case Status::kBlocked:
       return kExitBlocked;
-    case Word::kVacuous:
+    case Status::kNotTested:
+    case Status::kNotRun:
+    case Status::kVacuous:
       return kExitVacuous;
+    case Status::kFailed:
+      break;
   }
   return kExitHarness;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "results/assessment/status.h"
 
 namespace assay {
 
@@ -22,6 +23,7 @@ enum ExitCode : int {
 };
 
 ExitCode exit_code(Word word);
+ExitCode exit_code(Status status);
 ExitCode exit_code(const Error& error);
 
 // What `--expect` makes of a verdict: 0 when every expectation holds, 5 when one does not; an

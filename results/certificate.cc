@@ -2,23 +2,13 @@
 
 #include <algorithm>
 
+#include "results/assessment/released.h"
+#include "results/evidence_json.h"
+#include "results/json_lists.h"
 #include "results/text_map.h"
 
 namespace assay {
 namespace {
-
-Value texts(const std::vector<std::string>& list) {
-  Value::Array items;
-  for (const std::string& text : list) items.emplace_back(text);
-  return Value::array(std::move(items));
-}
-std::vector<std::string> texts_in(const Value& list) {
-  std::vector<std::string> all;
-  if (!list.is_array()) return all;
-  for (const Value& item : list.as_array())
-    if (item.is_string()) all.emplace_back(item.as_text());
-  return all;
-}
 
 Value numbers(const std::map<std::string, int64_t>& map) {
   Value::Object members;
@@ -42,46 +32,67 @@ void put(Members& members, const char* name, Value value) {
   members.emplace_back(Symbol(name), std::move(value));
 }
 
-Value clause_value(const CertificateClause& clause) {
+Status status_in(const Value& word) {
+  return parse_status(word.is_string() ? word.as_text() : "").value_or(Status::kFailed);
+}
+
+Value clause_value(const Certificate& certificate, const GuaranteeResult& row) {
+  const GuaranteeInfo& info = info_of(row.guarantee);
+  const auto expected = certificate.expected.find(row.guarantee);
   Members members;
-  for (const auto& [name, text] : {std::pair{"id", &clause.id}, {"title", &clause.title},
-                                   {"passage", &clause.passage}, {"word", &clause.word},
-                                   {"expected", &clause.expected}, {"check", &clause.check},
-                                   {"reason", &clause.reason}, {"cell", &clause.cell}})
-    put(members, name, Value(*text));
-  put(members, "cells", Value(clause.cells));
-  put(members, "operations", Value(clause.operations));
-  put(members, "faults_bit", Value(clause.faults_bit));
-  put(members, "recoveries", Value(clause.recoveries));
-  put(members, "checks", texts(clause.checks));
-  Value::Array threats;
-  for (const CertificateThreat& threat : clause.threats)
-    threats.push_back(Value::object({{Symbol("fault"), Value(threat.fault)},
-                                     {Symbol("bit"), Value(threat.bit)},
-                                     {Symbol("excluded"), Value(threat.excluded)}}));
-  put(members, "threats", Value::array(std::move(threats)));
-  put(members, "not_exercised", texts(clause.not_exercised));
+  for (const auto& [name, text] :
+       {std::pair<const char*, std::string_view>{"id", info.id}, {"title", info.title}, {"passage", info.passage},
+        {"level", row.level}, {"word", to_string(row.status)},
+        {"expected", expected == certificate.expected.end() ? "" : to_string(expected->second)},
+        {"check", row.check}, {"reason", row.reason}, {"cell", row.test_case}, {"run_folder", row.run_folder}})
+    put(members, name, Value(text));
+  put(members, "accepted", Value(row.accepted));
+  put(members, "cells", Value(row.runs));
+  put(members, "operations", Value(row.operations));
+  put(members, "faults_bit", Value(row.faults_took_effect));
+  put(members, "recoveries", Value(row.faults_healed));
+  put(members, "checks", list_to_value(row.checks));
+  put(members, "threats", list_to_value(row.faults, [](const RequiredFaultResult& required) {
+        return Value::object({{Symbol("fault"), Value(required_fault_name(required.fault))},
+                              {Symbol("bit"), Value(required.took_effect)},
+                              {Symbol("excluded"), Value(required.untestable ? "not possible here" : "")}});
+      }));
+  put(members, "not_exercised", list_to_value(limits_of(certificate, row.guarantee)));
   return Value::object(std::move(members));
 }
 
-CertificateClause clause_in(const Value& value) {
-  CertificateClause clause;
-  for (const auto& [name, text] : {std::pair{"id", &clause.id}, {"title", &clause.title},
-                                   {"passage", &clause.passage}, {"word", &clause.word},
-                                   {"expected", &clause.expected}, {"check", &clause.check},
-                                   {"reason", &clause.reason}, {"cell", &clause.cell}})
-    *text = text_in(value, name);
-  clause.cells = value.int_or("cells", 0);
-  clause.operations = value.int_or("operations", 0);
-  clause.faults_bit = value.int_or("faults_bit", 0);
-  clause.recoveries = value.int_or("recoveries", 0);
-  clause.checks = texts_in(value["checks"]);
-  if (value["threats"].is_array())
-    for (const Value& threat : value["threats"].as_array())
-      clause.threats.push_back(
-          {text_in(threat, "fault"), threat.int_or("bit", 0), text_in(threat, "excluded")});
-  clause.not_exercised = texts_in(value["not_exercised"]);
-  return clause;
+GuaranteeResult clause_in(const Value& value, Guarantee guarantee) {
+  GuaranteeResult row{.guarantee = guarantee, .level = text_in(value, "level"), .status = status_in(value["word"]),
+                      .accepted = value.bool_or("accepted", false), .reason = text_in(value, "reason"),
+                      .check = text_in(value, "check"), .test_case = text_in(value, "cell"),
+                      .run_folder = text_in(value, "run_folder"), .runs = value.int_or("cells", 0),
+                      .operations = value.int_or("operations", 0), .faults_took_effect = value.int_or("faults_bit", 0),
+                      .faults_healed = value.int_or("recoveries", 0), .checks = texts_in(value["checks"])};
+  for (const Value& threat : items_in(value["threats"]))
+    if (const auto fault = parse_required_fault(threat.text_or("fault", "")))
+      row.faults.push_back({*fault, threat.int_or("bit", 0), !threat.text_or("excluded", "").empty()});
+  return row;
+}
+
+// A certificate of an earlier release has its obligations only in its rows. It accepted every fault
+// that was not possible, and named a test case after any token kind but the usual one.
+void recover_obligations(Certificate& certificate) {
+  for (const GuaranteeResult& row : certificate.assessment.actual.guarantees) {
+    Obligation& obligation = certificate.obligations.guarantees.emplace_back(Obligation{row.guarantee});
+    if (row.status == Status::kNotClaimed) obligation.not_claimed = "the store does not claim it";
+    obligation.checks.emplace(info_of(row.guarantee).id);
+    for (const RequiredFaultResult& required : row.faults) {
+      obligation.faults.push_back(required.fault);
+      if (!required.untestable) continue;
+      certificate.untestable.reasons[required.fault] = "not possible here";
+      certificate.untestable.accepted.insert(required.fault);
+    }
+  }
+  std::vector<std::string>& kinds = certificate.obligations.token_kinds = {""};
+  for (const CertificateCell& cell : certificate.cells) {
+    if (cell.token_kind.empty() || std::ranges::count(kinds, cell.token_kind) > 0) continue;
+    (cell.id.ends_with(cell.token_kind) ? kinds.emplace_back() : kinds.front()) = cell.token_kind;
+  }
 }
 
 }  // namespace
@@ -90,32 +101,39 @@ Value cell_to_value(const CertificateCell& cell) {
   Members members;
   for (const auto& [name, text] : {std::pair{"id", &cell.id}, {"key", &cell.key},
                                    {"target", &cell.target}, {"workload", &cell.workload},
-                                   {"faults", &cell.faults}, {"canary_of", &cell.canary_of},
-                                   {"token_kind", &cell.token_kind},
-                                   {"word", &cell.word}, {"reason", &cell.reason},
+                                   {"faults", &cell.faults},
+                                   {"token_kind", &cell.token_kind}, {"reason", &cell.reason},
                                    {"witness", &cell.witness}, {"run_folder", &cell.run_folder},
                                    {"history_hash", &cell.history_hash}, {"rerun", &cell.rerun}})
     put(members, name, Value(*text));
+  put(members, "canary_of", Value(cell.control_for ? info_of(*cell.control_for).id : ""));
+  put(members, "word", Value(to_string(cell.status())));
   put(members, "seed", Value(static_cast<int64_t>(cell.seed)));
   put(members, "operations", Value::object({{Symbol("ok"), Value(cell.ok)},
                                             {Symbol("fail"), Value(cell.fail)},
                                             {Symbol("info"), Value(cell.info)}}));
-  put(members, "bit", numbers(cell.bit));
-  put(members, "healed", numbers(cell.healed));
+  std::map<std::string, int64_t> took_effect, healed;
+  for (const FaultTally& tally : cell.evidence.faults) {
+    took_effect[tally.kind] = tally.took_effect;
+    healed[tally.kind] = tally.healed;
+  }
+  put(members, "bit", numbers(took_effect));
+  put(members, "healed", numbers(healed));
   Members clauses;
-  for (const auto& [id, said] : cell.clauses)
-    put(clauses, id.c_str(),
-        Value::array({Value(said.word), Value(said.check), Value(said.reason)}));
+  for (const auto& [guarantee, said] : cell.clauses)
+    clauses.emplace_back(Symbol(info_of(guarantee).id),
+                         Value::array({Value(to_string(said.status)), Value(said.check), Value(said.reason)}));
   put(members, "clauses", Value::object(std::move(clauses)));
   put(members, "coverage", numbers(cell.coverage));
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
   if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
   put(members, "rechecked", Value(cell.rechecked));
-  if (!cell.fingerprints.empty()) {
-    put(members, "fingerprints", texts(cell.fingerprints));
-    put(members, "fully_checked", Value(cell.fully_checked));
+  if (!cell.evidence.findings.empty() && !cell.released_evidence) {
+    put(members, "fingerprints", list_to_value(fingerprints(cell.evidence.findings)));
+    put(members, "fully_checked", Value(cell.evidence.completion < Status::kUnknown));
   }
+  if (!cell.released_evidence) put(members, "evidence", evidence_to_value(cell.evidence));
   Value::Array earlier;
   for (const CertificateCell& attempt : cell.earlier_attempts) earlier.push_back(cell_to_value(attempt));
   if (!earlier.empty()) put(members, "earlier_attempts", Value::array(std::move(earlier)));
@@ -126,9 +144,8 @@ CertificateCell cell_from_value(const Value& value) {
   CertificateCell cell;
   for (const auto& [name, text] : {std::pair{"id", &cell.id}, {"key", &cell.key},
                                    {"target", &cell.target}, {"workload", &cell.workload},
-                                   {"faults", &cell.faults}, {"canary_of", &cell.canary_of},
-                                   {"token_kind", &cell.token_kind},
-                                   {"word", &cell.word}, {"reason", &cell.reason},
+                                   {"faults", &cell.faults},
+                                   {"token_kind", &cell.token_kind}, {"reason", &cell.reason},
                                    {"witness", &cell.witness}, {"run_folder", &cell.run_folder},
                                    {"history_hash", &cell.history_hash}, {"rerun", &cell.rerun}})
     *text = text_in(value, name);
@@ -136,23 +153,28 @@ CertificateCell cell_from_value(const Value& value) {
   cell.ok = value["operations"].int_or("ok", 0);
   cell.fail = value["operations"].int_or("fail", 0);
   cell.info = value["operations"].int_or("info", 0);
-  cell.bit = numbers_in(value["bit"]);
-  cell.healed = numbers_in(value["healed"]);
+  cell.control_for = parse_guarantee(value.text_or("canary_of", ""));
   cell.coverage = numbers_in(value["coverage"]);
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
   cell.requirements = requirements_from_value(value["requirements"]);
   cell.rechecked = value.bool_or("rechecked", false);
-  cell.fingerprints = texts_in(value["fingerprints"]);
-  cell.fully_checked = value.bool_or("fully_checked", true);
   if (value["earlier_attempts"].is_array())
     for (const Value& attempt : value["earlier_attempts"].as_array())
       cell.earlier_attempts.push_back(cell_from_value(attempt));
-  if (!value["clauses"].is_object()) return cell;
-  for (const auto& [id, said] : value["clauses"].as_object()) {
-    const auto texts = texts_in(said);
-    if (texts.size() == 3) cell.clauses[std::string(id.text())] = {texts[0], texts[1], texts[2]};
+  if (value["clauses"].is_object()) {
+    for (const auto& [id, said] : value["clauses"].as_object()) {
+      const auto texts = texts_in(said);
+      if (const auto guarantee = parse_guarantee(id.text()); guarantee && texts.size() == 3)
+        cell.clauses[*guarantee] = {status_in(texts[0]), texts[1], texts[2]};
+    }
   }
+  cell.released_evidence = !value["evidence"].is_object();
+  cell.evidence = cell.released_evidence ? released_evidence(status_in(value["word"]), cell.clauses)
+                                         : evidence_from_value(value["evidence"]);
+  if (cell.released_evidence)
+    for (const auto& [kind, count] : numbers_in(value["bit"]))
+      cell.evidence.faults.push_back(released_tally(kind, count, value["healed"].int_or(kind, 0)));
   return cell;
 }
 
@@ -164,25 +186,14 @@ std::vector<const CertificateCell*> CertificateCell::attempts() const {
   return all;
 }
 
-bool is_convicted(const CertificateCell& canary) {
-  const auto said = canary.clauses.find(canary.canary_of);
-  return said != canary.clauses.end() && said->second.word == "invalid";
-}
-
 std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>& cells) {
   std::map<std::string, int64_t> total;
   for (const CertificateCell& cell : cells) {
-    if (!cell.canary_of.empty()) continue;
+    if (cell.control_for) continue;
     for (const CertificateCell* attempt : cell.attempts())
       for (const auto& [situation, count] : attempt->coverage) total[situation] += count;
   }
   return total;
-}
-
-size_t Certificate::runs() const {
-  return static_cast<size_t>(std::count_if(cells.begin(), cells.end(), [](const auto& cell) {
-    return cell.canary_of.empty() && (cell.word == "valid" || cell.word == "invalid" || cell.word == "blocked");
-  }));
 }
 
 Value certificate_to_value(const Certificate& certificate) {
@@ -190,12 +201,14 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "format", Value("assay-certificate"));
   put(members, "version", Value(1));
   if (certificate.simulated) put(members, "backend", Value("sim"));
+  put(members, "word", Value(to_string(certificate.verdict())));
+  put(members, "sentence", Value(certificate.assessment.actual.reason));
+  put(members, "honest", Value(confidence_bound(certificate)));
   for (const auto& [name, text] :
-       {std::pair{"word", &certificate.word}, {"sentence", &certificate.sentence},
-        {"target", &certificate.target}, {"profile", &certificate.profile},
+       {std::pair{"target", &certificate.target}, {"profile", &certificate.profile},
         {"contract", &certificate.contract}, {"assay", &certificate.assay_version},
         {"started", &certificate.started}, {"host", &certificate.host},
-        {"shard", &certificate.shard}, {"honest", &certificate.honest}})
+        {"shard", &certificate.shard}})
     put(members, name, Value(*text));
   put(members, "seed", Value(static_cast<int64_t>(certificate.seed)));
   put(members, "settings", text_map_to_value(certificate.settings));
@@ -207,17 +220,27 @@ Value certificate_to_value(const Certificate& certificate) {
     binaries.push_back(Value::object({{Symbol("name"), Value(name)}, {Symbol("hash"), Value(hash)}}));
   put(members, "binaries", Value::array(std::move(binaries)));
   if (!certificate.requirements.empty()) put(members, "requirements", requirements_to_value(certificate.requirements));
-  put(members, "exclusions", texts(certificate.exclusions));
-  put(members, "not_exercised", texts(certificate.not_exercised));
-  put(members, "untested_claims", texts(certificate.untested_claims));
+  put(members, "exclusions", list_to_value(certificate.exclusions));
+  std::vector<std::string> limits;
+  for (const Obligation& obligation : certificate.obligations.guarantees)
+    for (const std::string& limit : limits_of(certificate, obligation.guarantee))
+      limits.push_back(std::string(info_of(obligation.guarantee).id) + ": " + limit);
+  put(members, "not_exercised", list_to_value(limits));
+  put(members, "untested_claims",
+      list_to_value(certificate.untestable.reasons, [](const auto& entry) { return property_under(entry.first); }));
   put(members, "coverage", numbers(total_coverage(certificate.cells)));
   put(members, "rules", Value(static_cast<int>(certificate.rules)));
-  put(members, "failures", failures_to_value(certificate.failures));
-  Value::Array clauses, cells;
-  for (const CertificateClause& clause : certificate.clauses) clauses.push_back(clause_value(clause));
-  for (const CertificateCell& cell : certificate.cells) cells.push_back(cell_to_value(cell));
-  put(members, "clauses", Value::array(std::move(clauses)));
-  put(members, "cells", Value::array(std::move(cells)));
+  const Assessment& assessment = certificate.assessment;
+  put(members, "failures", failures_to_value(assessment.failures));
+  put(members, "warnings", list_to_value(assessment.warnings, [](const PortabilityWarning& warning) {
+        return Value::object({{Symbol("cell"), Value(warning.test_case)}, {Symbol("fingerprint"), Value(warning.fingerprint)},
+                              {Symbol("witness"), Value(warning.witness)}});
+      }));
+  put(members, "obligations", obligations_to_value(certificate.obligations));
+  put(members, "untestable_faults", untestable_to_value(certificate.untestable));
+  put(members, "clauses", list_to_value(assessment.actual.guarantees,
+                                        [&](const GuaranteeResult& row) { return clause_value(certificate, row); }));
+  put(members, "cells", list_to_value(certificate.cells, cell_to_value));
   return Value::object(std::move(members));
 }
 
@@ -229,11 +252,10 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
     return input_error(name + ": expected version 1, found " + value["version"].to_json());
   Certificate certificate;
   for (const auto& [member, text] :
-       {std::pair{"word", &certificate.word}, {"sentence", &certificate.sentence},
-        {"target", &certificate.target}, {"profile", &certificate.profile},
+       {std::pair{"target", &certificate.target}, {"profile", &certificate.profile},
         {"contract", &certificate.contract}, {"assay", &certificate.assay_version},
         {"started", &certificate.started}, {"host", &certificate.host},
-        {"shard", &certificate.shard}, {"honest", &certificate.honest}})
+        {"shard", &certificate.shard}})
     *text = text_in(value, member);
   certificate.simulated = text_in(value, "backend") == "sim";
   certificate.seed = static_cast<uint64_t>(value.int_or("seed", 0));
@@ -244,15 +266,24 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
     for (const Value& binary : value["binaries"].as_array())
       certificate.binaries.emplace_back(text_in(binary, "name"), text_in(binary, "hash"));
   certificate.rules = static_cast<CertificateRules>(value.int_or("rules", 1));
-  certificate.untested_claims = texts_in(value["untested_claims"]);
   certificate.requirements = requirements_from_value(value["requirements"]);
   certificate.exclusions = texts_in(value["exclusions"]);
-  certificate.not_exercised = texts_in(value["not_exercised"]);
-  if (value["clauses"].is_array())
-    for (const Value& clause : value["clauses"].as_array())
-      certificate.clauses.push_back(clause_in(clause));
-  if (value["cells"].is_array())
-    for (const Value& cell : value["cells"].as_array()) certificate.cells.push_back(cell_from_value(cell));
+  Conclusion& conclusion = certificate.assessment.actual;
+  conclusion = {status_in(value["word"]), text_in(value, "sentence")};
+  for (const Value& clause : items_in(value["clauses"])) {
+    const auto guarantee = parse_guarantee(clause.text_or("id", ""));
+    if (!guarantee) return input_error(name + ": expected the id of a guarantee, found " + clause["id"].to_json());
+    conclusion.guarantees.push_back(clause_in(clause, *guarantee));
+    if (const auto expected = parse_status(clause.text_or("expected", ""))) certificate.expected[*guarantee] = *expected;
+  }
+  certificate.assessment.apart_from_known = conclusion;
+  for (const Value& cell : items_in(value["cells"])) certificate.cells.push_back(cell_from_value(cell));
+  if (certificate.rules == CertificateRules::kObligations) {
+    certificate.obligations = obligations_from_value(value["obligations"]);
+    certificate.untestable = untestable_from_value(value["untestable_faults"]);
+  } else {
+    recover_obligations(certificate);
+  }
   return certificate;
 }
 

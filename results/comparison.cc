@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/clauses.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 
@@ -118,32 +117,6 @@ void add_target_notes(const ComparedTarget& target, std::vector<std::string>& no
   if (target.repetitions().size() == 1) note("one repetition cannot tell a difference from noise");
 }
 
-// As in a certificate, a clause is valid only if its required faults took effect.
-bool held_under_its_faults(const ComparedTarget& target, const Clause& clause) {
-  std::set<std::string_view> missing(clause.threats.begin(), clause.threats.end());
-  bool held = false;
-  for (const ComparedRun& run : target.runs) {
-    const auto said = run.clauses.find(std::string(clause.id));
-    if (said == run.clauses.end() || said->second.word != "valid" || !run.performance) continue;
-    held |=
-        clause.id != "H4" || run.header["claims"].text_or("read", "linearizable") == "linearizable";
-    for (const FaultInterval& fault : run.performance->faults)
-      if (fault.bit) missing.erase(fault.kind);
-  }
-  return held && missing.empty();
-}
-
-ComparedGuarantee::Cell guarantee_cell(const ComparedTarget& target, const Clause& clause) {
-  const std::string id(clause.id);
-  for (const std::string_view verdict : {"invalid", "blocked", "unknown"})
-    for (const ComparedRun& run : target.runs)
-      if (run.clauses.contains(id) && run.clauses.at(id).word == verdict)
-        return {std::string(verdict), run.folder};
-  if (target.certified.contains(id)) return {.verdict = target.certified.at(id)};
-  if (held_under_its_faults(target, clause)) return {.verdict = "valid"};
-  return {};
-}
-
 std::vector<FigureId> figures_to_compare(const ComparedTargets& targets) {
   std::set<std::string> faults;
   bool saturated = false;
@@ -190,6 +163,43 @@ const Value& first_header(const ComparedTarget& target) {
   for (const ComparedRun& run : target.runs)
     if (run.header.is_object()) return run.header;
   return none;
+}
+
+std::vector<GuaranteeResult> guarantees_of(const ComparedTarget& target) {
+  std::vector<RunEvidence> runs;
+  for (const ComparedRun& run : target.runs) {
+    runs.push_back(run.evidence);
+    runs.back().run_folder = run.folder;
+  }
+  // Only a certificate compares kinds of token, but a store that names its kind may have others.
+  const Value& header = first_header(target);
+  const std::vector<std::string> token_kinds(header["token_kind"].is_null() ? 0 : 2, "any");
+  std::vector<GuaranteeResult> rows =
+      assess(obligations_of(header, token_kinds), runs).actual.guarantees;
+  for (GuaranteeResult& row : rows) {
+    const auto certified =
+        std::ranges::find(target.certified, row.guarantee, &GuaranteeResult::guarantee);
+    if (certified != target.certified.end()) row.status = certified->status;
+  }
+  return rows;
+}
+
+std::vector<ComparedGuarantee> compare_guarantees(const ComparedTargets& targets) {
+  std::map<Guarantee, ComparedGuarantee> rows;
+  for (size_t i = 0; i < targets.size(); ++i) {
+    for (const GuaranteeResult& result : guarantees_of(targets[i])) {
+      ComparedGuarantee& row = rows[result.guarantee];
+      row.clause = info_of(result.guarantee).id;
+      row.label = guarantee_label(result.guarantee);
+      row.cells.resize(targets.size(), {std::string(to_string(Status::kNotClaimed))});
+      row.cells[i] = {std::string(to_string(result.status)),
+                      result.status >= Status::kUnknown ? result.run_folder : ""};
+    }
+  }
+  std::vector<ComparedGuarantee> all;
+  all.reserve(rows.size());
+  for (auto& [guarantee, row] : rows) all.push_back(std::move(row));
+  return all;
 }
 
 }  // namespace
@@ -245,12 +255,7 @@ TargetComparison make_comparison(std::vector<ComparedTarget> targets,
     target.requirements = check_requirements(requirements, target.repetitions());
     add_target_notes(target, comparison.notes);
   }
-  for (const Clause& clause : all_clauses()) {
-    ComparedGuarantee& row = comparison.guarantees.emplace_back();
-    row.clause = clause.id;
-    for (const ComparedTarget& target : targets)
-      row.cells.push_back(guarantee_cell(target, clause));
-  }
+  comparison.guarantees = compare_guarantees(targets);
   for (const FigureId& id : figures_to_compare(targets))
     comparison.figures.push_back(compare_figure(id, targets));
   comparison.targets = std::move(targets);

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "results/certificate.h"
+#include "results/assessment/assess.h"
 #include "results/requirement.h"
 #include "results/significance.h"
 
@@ -17,7 +17,7 @@ struct ComparedRun {
   std::string verdict;  // "valid", ..., "failed"
   std::string witness;  // or the reason
   std::string folder;   // relative to the comparison's; empty if there is none
-  std::map<std::string, CertificateCell::Said> clauses;
+  RunEvidence evidence;
   Value spec;                              // spec.json
   Value header;                            // of the history
   std::optional<Performance> performance;  // empty: the run was cut short or has no history
@@ -29,7 +29,7 @@ struct ComparedTarget {
   std::vector<std::string> skipped;  // "partition: why"
   std::vector<ComparedRun> runs;
   RequirementResults requirements;
-  std::map<std::string, std::string> certified;  // clause -> verdict, if read from a certificate
+  std::vector<GuaranteeResult> certified;  // if read from a certificate under today's rules
 
   // The Nth holds the Nth measured run of each scenario. Points into `runs`.
   std::vector<Repetition> repetitions() const;
@@ -52,7 +52,8 @@ struct ComparedGuarantee {
     std::string verdict = "not tested";
     std::string folder;  // of the run with the witness
   };
-  std::string clause;
+  std::string clause;  // a guarantee's id
+  std::string label;
   std::vector<Cell> cells;  // by target
 };
 

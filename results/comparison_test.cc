@@ -33,19 +33,24 @@ TEST(ComparisonForms, OneRepetitionClaimsNothingEvenWithSeveralFaults) {
 }
 
 TEST(ComparisonForms, AClauseIsValidOnlyUnderItsFaultsAndNeverAgainstItsCertificate) {
-  const auto h4_after = [](const std::vector<std::string>& faults, const char* certified) {
-    Performance measured;
-    for (const std::string& kind : faults) measured.faults.push_back({.kind = kind, .bit = true});
-    ComparedTarget target{.name = "a", .verdict = "valid"};
-    target.runs.push_back({.verdict = "valid", .performance = measured});
-    target.runs[0].clauses["H4"].word = "valid";
-    if (certified != nullptr) target.certified["H4"] = certified;
+  using enum FaultEffect;
+  const auto verdict_after = [](Guarantee guarantee, const std::vector<FaultEffect>& faults,
+                                const std::vector<GuaranteeResult>& certified = {}) {
+    ComparedTarget target{.name = "a", .verdict = "valid", .certified = certified};
+    RunEvidence run{.completion = Status::kValid, .checks = {{"linearizable", ""}}};
+    for (const FaultEffect effect : faults) run.faults.push_back({"", effect, 1});
+    target.runs.push_back({.verdict = "valid", .evidence = run});
     const TargetComparison made = make_comparison({target, target}, {});
-    return made.guarantees.at(3).cells[0].verdict;
+    return made.guarantees.at(static_cast<size_t>(guarantee)).cells[0].verdict;
   };
-  EXPECT_EQ(h4_after({"partition", "pause", "kill"}, nullptr), "valid");
-  EXPECT_EQ(h4_after({"kill"}, nullptr), "not tested");
-  EXPECT_EQ(h4_after({"partition", "pause", "kill"}, "vacuous"), "vacuous");
+  const Guarantee reads = Guarantee::kLinearizableReads;
+  EXPECT_EQ(verdict_after(reads, {kPartition, kPause, kCrash}), "valid");
+  EXPECT_EQ(verdict_after(reads, {kCrash}), "not tested");
+  EXPECT_EQ(verdict_after(reads, {kPartition, kPause, kCrash}, {{.guarantee = reads}}), "vacuous");
+  for (const Guarantee durable : {Guarantee::kNoSplitBrain, Guarantee::kQuorumWrites}) {
+    EXPECT_EQ(verdict_after(durable, {kPartition, kPause, kCrash}), "not tested");
+    EXPECT_EQ(verdict_after(durable, {kPartition, kCrash, kPowerLoss}), "valid");
+  }
 }
 
 TEST(ComparisonForms, SayWhenAFaultMissedTheLeader) {

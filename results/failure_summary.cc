@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "checkers/history/formatting.h"
+#include "results/json_lists.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -13,30 +15,51 @@ const char* failure_status_name(FailureStatus status) {
   return kStatusNames[static_cast<size_t>(status)];
 }
 
-FailureSummary summarize_failures(const std::vector<FailedRun>& runs, const KnownFailures& known) {
-  std::map<std::string, std::vector<FailedRun>> seen;
-  for (const FailedRun& run : runs)
-    for (const std::string& name : run.fingerprints) seen[name].push_back(run);
-  FailureSummary summary;
-  for (const auto& [name, where] : seen) {
-    FailureGroup group{.entry = {.fingerprint = name}, .runs = where};
-    if (const KnownFailure* entry = known.find(name)) {
-      group.entry = *entry;
-      group.status = entry->expired ? FailureStatus::kExpired : FailureStatus::kKnown;
+const KnownFailure* entry_for(const RunFinding& finding, const KnownFailures& known) {
+  const KnownFailure* exact = known.find(finding.fingerprint);
+  const KnownFailure* coarse = known.find(finding.released);
+  return exact == nullptr || (exact->expired && coarse != nullptr) ? coarse : exact;
+}
+
+FailureSummary summarize_failures(std::span<const RunEvidence> runs, const KnownFailures& known) {
+  std::map<std::string, FailureGroup> seen;
+  for (const RunEvidence& run : runs) {
+    std::set<std::string> of_run;
+    for (const RunFinding& finding : run.findings) {
+      if (run.control_for || finding.consequence) continue;
+      const KnownFailure* entry = entry_for(finding, known);
+      const std::string& name = entry != nullptr ? entry->fingerprint : finding.fingerprint;
+      FailureGroup& group = seen[name];
+      group.entry = entry != nullptr ? *entry : KnownFailure{.fingerprint = name};
+      if (entry != nullptr)
+        group.status = entry->expired ? FailureStatus::kExpired : FailureStatus::kKnown;
+      if (name != finding.fingerprint &&
+          std::ranges::count(group.covered, finding.fingerprint) == 0)
+        group.covered.push_back(finding.fingerprint);
+      if (of_run.insert(name).second)
+        group.runs.push_back({run.name, run.run_folder, finding.witness});
     }
-    summary.push_back(std::move(group));
   }
   for (const KnownFailure& entry : known.entries)
-    if (!seen.contains(entry.fingerprint))
-      summary.push_back({.status = FailureStatus::kNoLongerSeen, .entry = entry});
+    seen.try_emplace(entry.fingerprint, FailureGroup{FailureStatus::kNoLongerSeen, entry});
+  FailureSummary summary;
+  for (auto& [name, group] : seen) summary.push_back(std::move(group));
   std::ranges::stable_sort(summary, {}, &FailureGroup::status);
   return summary;
+}
+
+std::string coarse_entry_warning(const FailureGroup& group) {
+  if (group.covered.empty()) return "";
+  return fmt::format(
+      "warning: the entry {} also covered {}; list those instead, so that it hides no other bug",
+      group.entry.fingerprint, fmt::join(group.covered, ", "));
 }
 
 std::string failures_text(const FailureSummary& summary) {
   std::string text = summary.empty() ? "" : "failures by fingerprint:\n";
   const auto add = [&](const std::string& line) { text += "  " + report::printable(line) + "\n"; };
-  for (const auto& [status, entry, runs] : summary) {
+  for (const FailureGroup& group : summary) {
+    const auto& [status, entry, runs, covered] = group;
     add(fmt::format("{}: {}", failure_status_name(status), entry.fingerprint));
     if (!runs.empty())
       add(fmt::format("  {}, first: {}", report::counted(std::ssize(runs), "run", "runs"),
@@ -48,9 +71,7 @@ std::string failures_text(const FailureSummary& summary) {
       add("  reason: " + entry.reason);
     }
     if (!entry.expires.empty()) add("  last day: " + entry.expires);
-    for (const FailedRun& run : runs)
-      if (status == FailureStatus::kKnown && !run.fully_checked)
-        add("  still fails because it was not fully checked: " + run.name);
+    if (!covered.empty()) add("  " + coarse_entry_warning(group));
   }
   return text;
 }
@@ -62,14 +83,15 @@ std::string failures_markdown(const FailureSummary& summary) {
 
 Value failures_to_value(const FailureSummary& summary) {
   Value::Array groups;
-  for (const auto& [status, entry, runs] : summary) {
+  for (const auto& [status, entry, runs, covered] : summary) {
     Value::Array names;
     for (const FailedRun& run : runs) names.emplace_back(run.name);
     groups.push_back(Value::object({{Symbol("fingerprint"), Value(entry.fingerprint)},
                                     {Symbol("status"), Value(failure_status_name(status))},
                                     {Symbol("reason"), Value(entry.reason)},
                                     {Symbol("expires"), Value(entry.expires)},
-                                    {Symbol("runs"), Value::array(std::move(names))}}));
+                                    {Symbol("runs"), Value::array(std::move(names))},
+                                    {Symbol("covered"), list_to_value(covered)}}));
   }
   return Value::array(std::move(groups));
 }

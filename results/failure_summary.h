@@ -1,22 +1,20 @@
 // The failures of one or more runs, grouped by fingerprint.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
 #include "checkers/history/value.h"
+#include "results/assessment/evidence.h"
 #include "results/known_failures.h"
 
 namespace assay {
 
 struct FailedRun {
   std::string name;  // a test case or a run folder
-  std::vector<std::string> fingerprints;
-  bool fully_checked = true;
-
-  bool is_excused(const KnownFailures& known) const {
-    return fully_checked && known.covers(fingerprints);
-  }
+  std::string run_folder;
+  std::string witness;
 };
 
 enum class FailureStatus { kNew, kExpired, kKnown, kNoLongerSeen };
@@ -25,13 +23,20 @@ struct FailureGroup {
   FailureStatus status = FailureStatus::kNew;
   KnownFailure entry;  // of a new failure, only the fingerprint
   std::vector<FailedRun> runs;
+  std::vector<std::string> covered;  // the finer fingerprints that a coarse entry matched
 };
 
 using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureStatus
 
-FailureSummary summarize_failures(const std::vector<FailedRun>& runs, const KnownFailures& known);
+// The entry that lists a finding, preferring one that has not expired; nullptr if there is none.
+const KnownFailure* entry_for(const RunFinding& finding, const KnownFailures& known);
+
+// Leaves out negative controls.
+FailureSummary summarize_failures(std::span<const RunEvidence> runs, const KnownFailures& known);
 
 const char* failure_status_name(FailureStatus status);
+// Empty unless the group's entry is coarser than what it matched.
+std::string coarse_entry_warning(const FailureGroup& group);
 
 // Each is empty for an empty summary. A new failure comes with an entry to paste.
 std::string failures_text(const FailureSummary& summary);

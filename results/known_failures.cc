@@ -28,13 +28,6 @@ const KnownFailure* KnownFailures::find(const std::string& fingerprint) const {
   return entry == entries.end() ? nullptr : &*entry;
 }
 
-bool KnownFailures::covers(const std::vector<std::string>& fingerprints) const {
-  return !fingerprints.empty() && std::ranges::all_of(fingerprints, [&](const std::string& one) {
-    const KnownFailure* entry = find(one);
-    return entry != nullptr && !entry->expired;
-  });
-}
-
 Result<KnownFailures> parse_known_failures(const std::string& text, const std::string& file,
                                            std::time_t now) {
   const auto json = parse_config(text, file);

@@ -20,8 +20,6 @@ struct KnownFailures {
   std::vector<KnownFailure> entries;
 
   const KnownFailure* find(const std::string& fingerprint) const;  // nullptr: not listed
-  // Whether there are fingerprints, and each has an entry that has not expired.
-  bool covers(const std::vector<std::string>& fingerprints) const;
 };
 
 // Errors carry file:line:column.

@@ -10,10 +10,9 @@ namespace {
 
 TEST(KnownFailuresFile, AnEntryAppliesThroughItsLastDay) {
   const std::string text = R"([{"fingerprint": "a", "reason": "r", "expires": "1970-01-02"}])";
-  EXPECT_TRUE(parse_known_failures(text, "f", 172'799)->covers({"a"}));
-  EXPECT_FALSE(parse_known_failures(text, "f", 172'800)->covers({"a"}));
-  EXPECT_FALSE(parse_known_failures(text, "f", 0)->covers({"a", "b"}));
-  EXPECT_FALSE(parse_known_failures(text, "f", 0)->covers({}));
+  EXPECT_FALSE(parse_known_failures(text, "f", 172'799)->find("a")->expired);
+  EXPECT_TRUE(parse_known_failures(text, "f", 172'800)->find("a")->expired);
+  EXPECT_EQ(parse_known_failures(text, "f", 0)->find("b"), nullptr);
 }
 
 TEST(KnownFailuresFile, BadInputIsRefusedWithItsPlace) {
@@ -31,12 +30,14 @@ TEST(KnownFailuresFile, BadInputIsRefusedWithItsPlace) {
 
 TEST(KnownFailuresFile, TheSummaryGroupsRunsAndOffersAnEntryThatParses) {
   const KnownFailures known{.entries = {{"a", "r"}, {"b", "r", "2020-01-01", true}, {"c", "r"}}};
-  const std::string text = failures_text(summarize_failures(
-      {FailedRun{"x", {"a", "crash: \"q\""}}, FailedRun{"y", {"a", "b"}}}, known));
+  const std::vector<RunEvidence> runs = {
+      {.findings = {{.fingerprint = "a"}, {.fingerprint = "crash: \"q\""}}},
+      {.findings = {{.fingerprint = "a"}, {.fingerprint = "b"}}}};
+  const std::string text = failures_text(summarize_failures(runs, known));
   for (const char* part : {"new: crash", "expired: b", "known: a\n    2 runs", "no longer seen: c"})
     EXPECT_THAT(text, ::testing::HasSubstr(part));
   const std::string entry = text.substr(text.find('{'), text.find('}') - text.find('{') + 1);
-  EXPECT_TRUE(parse_known_failures("[" + entry + "]", "f", 0)->covers({"crash: \"q\""}));
+  EXPECT_TRUE(parse_known_failures("[" + entry + "]", "f", 0)->find("crash: \"q\"") != nullptr);
 }
 
 }  // namespace

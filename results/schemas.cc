@@ -157,6 +157,15 @@ constexpr std::string_view kVerdict = R"json({
           },
           "additionalProperties": false
         },
+        "anomalies": {"title": "where and when each violation showed; times are in ns", "type": "array", "items": {
+          "type": "object",
+          "properties": {"variant": {"type": "string"}, "begin": {"type": "integer"}, "end": {"type": "integer"},
+                         "keys": {"type": "array", "items": {"type": "string"}},
+                         "nodes": {"type": "array", "items": {"type": "string"}}}
+        }},
+        "faults": {"title": "what the faults of each kind did", "type": "array", "items": {
+          "type": "object", "required": ["kind", "effect", "took_effect", "healed"]
+        }},
         "children": {"type": "array", "items": {"$ref": "#/$defs/node"}}
       }
     }
@@ -424,7 +433,13 @@ constexpr std::string_view kCertificate = R"json({
     "format": {"const": "assay-certificate"},
     "version": {"const": 1},
     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
-    "rules": {"enum": [1, 2], "title": "2: the verdict is never better than the worst test case"},
+    "rules": {"enum": [1, 2, 3], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence"},
+    "obligations": {"title": "per guarantee: why it is not claimed, or the checks and faults that it requires", "type": "object"},
+    "untestable_faults": {"type": "array", "items": {"type": "object", "required": ["fault", "accepted"]}},
+    "warnings": {"title": "failures under faults beyond the store's claims", "type": "array",
+                 "items": {"type": "object", "required": ["cell", "fingerprint", "witness"]}},
+    "pages": {"title": "the hash of each page", "type": "object", "additionalProperties": {"type": "string"}},
+    "digest": {"title": "the hash of all other members; it reveals edits, but is no signature", "type": "string"},
     "sentence": {"type": "string"},
     "target": {"type": "string"},
     "profile": {"type": "string"},
@@ -452,7 +467,7 @@ constexpr std::string_view kCertificate = R"json({
     "not_exercised": {"$ref": "#/$defs/texts"},
     "clauses": {"type": "array", "items": {
       "type": "object", "required": ["id", "title", "passage", "word", "cells", "operations"],
-      "properties": {"id": {"type": "string"}, "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "not claimed"}]},
+      "properties": {"id": {"type": "string"}, "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"enum": ["not claimed", "not tested"]}]},
                      "checks": {"$ref": "#/$defs/texts"}}
     }},
     "cells": {"title": "test cases", "type": "array", "items": {
@@ -497,6 +512,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},
     "fingerprints": {"type": "array", "items": {"type": "string"}},
     "fully_checked": {"type": "boolean"},
+    "evidence": {"title": "what the assessment takes from this run", "type": "object", "required": ["completion"]},
     "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "rechecked": {"type": "boolean"},
     "clauses": {"type": "object", "additionalProperties": {
@@ -545,6 +561,8 @@ constexpr std::string_view kRequest = R"json({
       "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"}
     }},
     "require": {"type": "array", "items": {"type": "string"}},
+    "rules": {"const": 3, "title": "absent: the suite is planned as earlier releases did"},
+    "allow_untested": {"type": "array", "items": {"type": "string"}},
     "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
   },
   "additionalProperties": false

@@ -5,6 +5,8 @@
 #include <set>
 
 #include "checkers/history/json_text.h"
+#include "results/assessment/released.h"
+#include "results/evidence_json.h"
 #include "results/schema.h"
 
 namespace assay {
@@ -98,6 +100,8 @@ Value tree_value(const Verdict& verdict, const std::string& path, const History*
   put("counts", counts_value(verdict));
   put("facts", facts_value(verdict));
   if (verdict.witness) put("witness", witness_value(*verdict.witness, history));
+  if (!verdict.anomalies.empty()) put("anomalies", anomalies_to_value(verdict.anomalies));
+  if (!verdict.faults.empty()) put("faults", tallies_to_value(verdict.faults));
   Value::Array children;
   for (const Verdict& child : verdict.children) {
     // Paths are as Verdict::find takes them: from the root's children on.
@@ -155,6 +159,8 @@ Verdict tree_from(const Value& value) {  // of the schema's form
     verdict.facts.emplace_back(fact.as_array()[0].as_text(), fact.as_array()[1].as_text());
   }
   if (!value["witness"].is_null()) verdict.witness = witness_from(value["witness"]);
+  verdict.anomalies = anomalies_from_value(value["anomalies"]);
+  verdict.faults = tallies_from_value(value["faults"]);
   for (const Value& child : value["children"].as_array()) {
     verdict.children.push_back(tree_from(child));
   }
@@ -173,7 +179,9 @@ Result<Verdict> verdict_from_json(std::string_view text, const std::string& name
   if (!value) return value.error();
   if (Result<void> valid = validate_form(*value, "verdict", text, name); !valid)
     return valid.error();
-  return tree_from(*value);
+  Verdict verdict = tree_from(*value);
+  upgrade_released_verdict(verdict);
+  return verdict;
 }
 
 }  // namespace assay

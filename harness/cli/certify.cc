@@ -54,6 +54,11 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
       return input_error("--time-limit: expected a duration such as 8h, found \"" + args.time_limit + "\"");
     request.time_limit = *limit;
   }
+  for (const std::string& list : args.allow_untested) {
+    auto faults = parse_required_faults(list);
+    if (!faults) return input_error("--allow-untested: " + faults.error().message);
+    request.allow_untested.merge(*faults);
+  }
   TestSpec spec;
   for (const auto& [option, value] : args.timing)
     if (auto set = set_option(spec, option, value); !set) return set.error();
@@ -140,7 +145,7 @@ int certify_verb(const CertifyArgs& args) {
       options.request.net = loopback_fallback(spec, console) ? "loopback" : "";
     }
     if (args.plan) {
-      worst = worse(worst, print_suite(options.request, console));
+      if (auto printed = print_suite(options.request, options.jobs, console); !printed) worst = worse(worst, static_cast<ExitCode>(fail(printed.error())));
       continue;
     }
     Certificate certificate;

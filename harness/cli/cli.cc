@@ -435,6 +435,9 @@ class Cli {
         ->type_name("FILE")
         ->check(not_empty());
     suite_option(add_require(*sub, certify_.requirements));
+    suite_option(sub->add_option("--allow-untested", certify_.allow_untested,
+                                 "accept that the machine or the deployment rules out partition, pause, kill or power-loss"))
+        ->type_name("FAULT,...");
     suite_option(sub->add_option("--set", certify_.settings, "set a target option (repeatable)"))
         ->type_name("TARGET.OPTION=VALUE");
     suite_option(sub->add_option("--seed", seed_, "random seed (default: random, printed first)"));
@@ -447,7 +450,7 @@ class Cli {
                     "directory of assay-agent and the bundled stores (default: that of this program)")
         ->type_name("DIR");
     suite_option(sub->add_flag("--plan", certify_.plan,
-                               "print the test cases and the evidence that each clause requires, then exit"));
+                               "print the test cases, the best reachable verdict and the expected duration, then exit"));
     sub->add_option_function<std::string>(
            "--executor", [this](const std::string& name) { certify_.slurm = name == "slurm"; },
            "where test cases run: local (default) or slurm (see `assay explain slurm`)")

@@ -13,6 +13,7 @@
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
 #include "results/store.h"
+#include "results/assessment/obligations.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"
 
@@ -32,14 +33,13 @@ const Checker* checker_of_part(std::string_view path) {
   return find_checker(std::string(path.substr(0, path.find('/'))));
 }
 
-std::string explain_clause(const Clause& clause) {
-  std::string text = fmt::format("{}: {}\n{}.\n{}\n", clause.id, clause_name(clause.id),
-                                 clause.title, clause.passage);
-  for (const ClauseCheck& check : clause.checks) {
-    const Checker* checker = checker_of_part(check.checker);
-    text += fmt::format("  {}: {}\n", check.checker, checker ? checker->summary() : "");
+std::string explain_guarantee(const GuaranteeInfo& info) {
+  std::string text = fmt::format("{}: {}\n{}.\n{}\n", info.id, info.name, info.title, info.passage);
+  for (const std::string& check : usual_checks(info.guarantee)) {
+    const Checker* checker = checker_of_part(check);
+    text += fmt::format("  {}: {}\n", check, checker ? checker->summary() : "");
   }
-  if (!clause.same_verdicts.empty())
+  if (info.guarantee == Guarantee::kTokenIndependence)
     text +=
         "  No single run covers this clause. `assay certify` repeats the same workloads, faults\n"
         "  and seed with each correct token type, and must detect an incorrect type.\n";
@@ -79,9 +79,9 @@ std::string explain_term(std::string_view topic) {
   for (const GlossaryEntry& entry : glossary())
     if (matches(entry.name) || std::ranges::any_of(entry.aliases, matches))
       meanings.push_back(fmt::format("{}:\n{}", entry.name, entry.text));
-  for (const Clause& clause : all_clauses())
-    if (matches(clause.id) || matches(clause_name(clause.id)))
-      meanings.push_back(explain_clause(clause));
+  for (const GuaranteeInfo& info : all_guarantees())
+    if (matches(info.id) || matches(info.name) || matches(clause_name(info.id)))
+      meanings.push_back(explain_guarantee(info));
 
   const auto add = [&](std::string_view kind, std::string_view name, std::string_view summary) {
     meanings.push_back(fmt::format("{} ({}): {}\n", name, kind, summary));

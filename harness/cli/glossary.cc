@@ -88,7 +88,13 @@ const std::vector<GlossaryEntry>& glossary() {
       {"not-tested",
        {},
        "Behavior that the run's workload and faults did not exercise. The verdict does not\n"
-       "cover it.\n"},
+       "cover it. In a certificate, a claimed guarantee whose workload or required fault was\n"
+       "left out; it makes the certificate vacuous.\n"
+       "Next: `assay certify --plan`; `--allow-untested FAULT` accepts an impossible fault.\n"},
+      {"portability-warning",
+       {},
+       "A failure after a power loss under strict POSIX directory rules, in a store that does\n"
+       "not claim posix_names. It does not change the certificate's verdict.\n"},
       {"not-run",
        {"not played"},
        "A planned test case that has no result, for example because the suite stopped early.\n"
@@ -246,8 +252,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "faults that were healed.\n"},
       {"required-fault",
        {"threat"},
-       "A fault that must take effect in a run that covers a clause. Without it the clause\n"
-       "is vacuous, unless the fault is listed as skipped.\n"},
+       "A fault that must take effect in a run that covers a guarantee. Without it the\n"
+       "guarantee is vacuous, or not tested if no test case had the fault.\n"},
       {"custom-fault",
        {"own fault"},
        "A fault defined by the begin, verify and end commands in a store description.\n"

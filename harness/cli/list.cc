@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
-#include "checkers/clauses.h"
+#include "checkers/words.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
@@ -12,6 +12,7 @@
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
 #include "results/store.h"
+#include "results/assessment/obligations.h"
 #include "targets/api/target.h"
 #include "targets/stores/raft/planted/catalog.h"
 #include "workloads/workload.h"
@@ -114,9 +115,11 @@ Table experiments() {
 
 Table clauses() {
   Table table{{"clause", "name", "what", "checked by"}};
-  for (const Clause& clause : all_clauses()) {
-    table.push_back({std::string(clause.id), std::string(clause_name(clause.id)), std::string(clause.title),
-                     judged_by(clause)});
+  for (const GuaranteeInfo& info : all_guarantees()) {
+    const std::set<std::string> checks = usual_checks(info.guarantee);
+    table.push_back({std::string(info.id), std::string(info.name), std::string(info.title),
+                     checks.empty() ? "the verdicts of V2, V3, V4 and V5, which must be the same with each kind of token"
+                                    : listed({checks.begin(), checks.end()})});
   }
   return table;
 }

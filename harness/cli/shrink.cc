@@ -11,8 +11,8 @@
 #include "harness/plan/describe.h"
 #include "harness/suite/default_jobs.h"
 #include "harness/suite/shrink/search.h"
+#include "results/assessment/findings.h"
 #include "results/files.h"
-#include "results/fingerprint.h"
 #include "results/store.h"
 
 namespace assay {
@@ -24,7 +24,7 @@ Result<std::string> fingerprint_to_shrink(const ShrinkArgs& args, const Verdict&
     return input_error(fmt::format("{}: expected an invalid or blocked run, found {}", args.run,
                                    to_string(verdict.word())));
   if (args.fingerprint.empty()) return found.front();
-  if (std::ranges::count(found, args.fingerprint) > 0) return args.fingerprint;
+  if (has_fingerprint(verdict, args.fingerprint)) return args.fingerprint;
   return input_error(fmt::format("--fingerprint: expected one of the run's ({}), found {:?}",
                                  fingerprint(verdict), args.fingerprint));
 }

@@ -79,6 +79,7 @@ struct CertifyArgs {
   std::vector<std::string> targets;
   std::vector<std::string> settings;  // "target.option=value"
   std::vector<std::string> requirements;
+  std::vector<std::string> allow_untested;  // lists of required faults
   std::string profile;  // empty: quick, or simulation with --backend sim
   BackendKind backend = BackendKind::kProcess;
   std::string contract = "strong";

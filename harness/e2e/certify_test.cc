@@ -39,7 +39,7 @@ TEST(Alone, TheQuickProfileCertifiesRaft) {
   const Value certificate = ended.json();
   ASSERT_EQ(ended.code, 0) << certificate["sentence"].to_json() << "\n" << ended.err;
   EXPECT_EQ(certificate.text_or("profile", ""), "quick");
-  EXPECT_EQ(certificate["clauses"].as_array().size(), 13u);
+  EXPECT_EQ(certificate["clauses"].as_array().size(), 15u);
   for (const Value& clause : certificate["clauses"].as_array())
     EXPECT_EQ(clause.text_or("word", ""), "valid") << clause.to_json();
   const Ended verified = run(assay({"verify", certificate_in(scratch.path())}));

@@ -281,10 +281,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/adapters/exec/description.cc", {"clock", "membership"}},  // members of a description
       {"workloads/lock.cc", {"pause"}},                                 // an option of the workload
       {"workloads/script_steps.cc", {"delay"}},                         // an action on a message
-      // These do compare names, until results/assessment/ replaces their rules.
-      {"harness/suite/certify/make_certificate.cc", {"membership", "kMessagesFault", "power-loss"}},
-      {"harness/suite/certify/plan_suite.cc", {"partition", "pause", "kill", "power-loss"}},
-      {"harness/suite/certify/verify.cc", {"power-loss"}},
+      {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash
   };
 }
 

@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/records.h"
+#include "results/evidence_json.h"
 #include "results/temp_folder.h"
 #include "targets/testing_prerequisites.h"
 
@@ -17,7 +18,7 @@ std::vector<std::string> planned_cases(const std::string& target) {
   request.profile = *load_profile("quick");
   const auto suite = make_suite(request, 0);
   if (!suite) return {target + ": " + suite.error().message};
-  std::vector<std::string> cases = suite->not_claimed;
+  std::vector<std::string> cases = {obligations_to_value(suite->obligations).to_json()};
   for (const SuiteCell& cell : suite->cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return {target + ": " + plan.error().message};

@@ -64,11 +64,12 @@ Result<Profile> build_legacy_profile(const LegacySettings& settings) {
   const bool quick = profile.name == "quick";
   for (const LegacyCase& row : kLegacyCases) {
     if (quick && row.in_quick == InQuick::kNo) continue;
-    ProfileCase entry{
-        .name = std::string(row.workload), .spec = profile.defaults, .clause = row.clause};
+    ProfileCase entry{.name = std::string(row.workload),
+                      .spec = profile.defaults,
+                      .control_for = parse_guarantee(row.clause)};
     entry.spec.workload = row.workload;
     if (auto set = set_option(entry.spec, "nemesis", row.faults); !set) return set.error();
-    if (entry.clause.empty()) {
+    if (!entry.control_for) {
       entry.each_token_kind = !quick || row.in_quick == InQuick::kWithEachTokenKind;
       if (row.workload == "watch") entry.spec.time_limit = entry.spec.time_limit * 2;
       profile.cases.push_back(std::move(entry));

@@ -5,8 +5,8 @@
 #include <climits>
 #include <filesystem>
 #include <set>
+#include <sstream>
 
-#include "checkers/clauses.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
@@ -32,6 +32,7 @@ constexpr std::string_view kProfileSchema = R"json({
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
     "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
+    "allow_untested": {"type": "string", "title": "as --allow-untested, such as power-loss"},
     "defaults": {"type": "object", "title": "spec members (`assay schema spec`) for every case"},
     "cases": {"type": "array", "minItems": 1, "items": {
       "title": "all other members are spec members",
@@ -40,7 +41,7 @@ constexpr std::string_view kProfileSchema = R"json({
       "properties": {
         "name": {"type": "string"},
         "description": {"type": "string"},
-        "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
+        "fallback": {"type": "string", "title": "workloads, separated by commas, for a target that cannot serve the case's own"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_remaining_fault": {"type": "boolean", "title": "repeat for each fault that no case names"}
       }
@@ -59,6 +60,13 @@ constexpr std::string_view kProfileSchema = R"json({
   },
   "additionalProperties": false
 })json";
+
+std::vector<std::string> comma_separated(std::string_view list) {
+  std::vector<std::string> items;
+  std::istringstream stream{std::string(list)};
+  for (std::string item; std::getline(stream, item, ',');) items.push_back(item);
+  return items;
+}
 
 class ProfileReader {
  public:
@@ -115,6 +123,12 @@ class ProfileReader {
       if (!time || *time <= Nanos{}) return expected(json, {}, "time_budget", "a time such as 40m");
       profile_.time_budget = *time;
     }
+    if (const Value& list = json["allow_untested"]; !list.is_null()) {
+      auto faults = parse_required_faults(std::string(list.as_text()));
+      if (!faults)
+        return error_at({}, "allow_untested", "allow_untested: " + faults.error().message);
+      profile_.allow_untested = std::move(*faults);
+    }
     profile_.rounds = static_cast<int>(json.int_or("rounds", profile_.time_budget ? INT_MAX : 1));
     return {};
   }
@@ -139,9 +153,16 @@ class ProfileReader {
         return error_at(path, name, message.substr(message.find(' ') + 1));
       }
     }
-    for (const char* member : {"workload", "fallback"})
-      if (!object[member].is_null() && find_workload(object.text_or(member, "")) == nullptr)
+    for (const char* member : {"workload", "fallback"}) {
+      const std::vector<std::string> names = comma_separated(object.text_or(member, ""));
+      const auto is_workload = [](const std::string& name) {
+        return find_workload(name) != nullptr;
+      };
+      const bool too_many = names.size() > 1 && member == std::string_view("workload");
+      if (!object[member].is_null() &&
+          (names.empty() || too_many || !std::ranges::all_of(names, is_workload)))
         return expected(object, path, member, "a name from `assay list workloads`");
+    }
     return {};
   }
 
@@ -153,10 +174,10 @@ class ProfileReader {
       const Path path{list, std::to_string(cases.size())};
       ProfileCase entry{.name = std::string(item["name"].as_text()),
                         .spec = profile_.defaults,
-                        .fallback = std::string(item.text_or("fallback", "")),
+                        .fallbacks = comma_separated(item.text_or("fallback", "")),
                         .each_token_kind = item.bool_or("each_token_kind", false),
                         .each_remaining_fault = item.bool_or("each_remaining_fault", false),
-                        .clause = std::string(item.text_or("clause", ""))};
+                        .control_for = parse_guarantee(item.text_or("clause", ""))};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
       if (auto read = read_members(item, path, own, entry.spec); !read) return read;
@@ -164,7 +185,7 @@ class ProfileReader {
         entry.spec.target = item["target"].as_text();
         if (find_target(entry.spec.target) == nullptr)
           return expected(item, path, "target", "a name from `assay list targets`");
-        if (find_clause(entry.clause) == nullptr)
+        if (!entry.control_for)
           return expected(item, path, "clause", "an id from `assay list clauses`");
       }
       cases.push_back(std::move(entry));
@@ -177,6 +198,20 @@ class ProfileReader {
 };
 
 }  // namespace
+
+Result<std::set<FaultEffect>> parse_required_faults(const std::string& list) {
+  std::vector<std::string_view> known;
+  for (const FaultEffect fault : kRequiredFaults) known.push_back(required_fault_name(fault));
+  std::set<FaultEffect> faults;
+  for (const std::string& name : comma_separated(list + ",")) {
+    const auto fault = parse_required_fault(name);
+    if (!fault)
+      return input_error(
+          fmt::format("expected some of {}, found {:?}", fmt::join(known, ", "), name));
+    faults.insert(*fault);
+  }
+  return faults;
+}
 
 bool is_plain_name(std::string_view name) {
   return !name.empty() && name.size() <= 80 &&

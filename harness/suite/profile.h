@@ -8,16 +8,17 @@
 #include <vector>
 
 #include "harness/plan/spec.h"
+#include "results/assessment/obligations.h"
 
 namespace assay {
 
 struct ProfileCase {
   std::string name;
-  TestSpec spec;                      // with the profile's defaults applied
-  std::string fallback;               // the workload for a target that cannot serve the spec's
-  bool each_token_kind = false;       // also runs with the target's other kinds of token
-  bool each_remaining_fault = false;  // one test case per fault that no other case names
-  std::string clause;                 // of a negative control: the clause that it must violate
+  TestSpec spec;                         // with the profile's defaults applied
+  std::vector<std::string> fallbacks;    // workloads for a target that cannot serve the spec's
+  bool each_token_kind = false;          // also runs with the target's other kinds of token
+  bool each_remaining_fault = false;     // one test case per fault that no other case names
+  std::optional<Guarantee> control_for;  // of a negative control: what it must violate
 };
 
 struct Profile {
@@ -26,6 +27,7 @@ struct Profile {
   TestSpec defaults;
   std::vector<ProfileCase> cases;
   std::vector<ProfileCase> negative_controls;
+  std::set<FaultEffect> allow_untested;  // as --allow-untested
   double jobs_per_core = 1;
   int rounds = 1;                    // at most
   std::optional<Nanos> time_budget;  // limits the rounds after the first
@@ -39,6 +41,9 @@ Result<Profile> load_profile(const std::string& name_or_file);
 // Errors carry file:line:column.
 Result<Profile> parse_profile(const std::string& text, const std::string& file);
 std::string_view profile_schema();
+
+// A comma-separated list of required faults. The error says what was expected and found.
+Result<std::set<FaultEffect>> parse_required_faults(const std::string& list);
 
 // Whether a name is safe in a file name and in a shell command.
 bool is_plain_name(std::string_view name);

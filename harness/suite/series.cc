@@ -5,8 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/suite/runner.h"
-#include "results/failure_summary.h"
-#include "results/fingerprint.h"
+#include "results/assessment/assess.h"
 #include "results/requirement.h"
 
 namespace assay {
@@ -31,7 +30,7 @@ std::string series_line(const std::string& id, const RunAttempt& attempt) {
 SeriesResult run_series(const SeriesOptions& options, Console& console) {
   SeriesResult result;
   Value::Array runs;
-  std::vector<FailedRun> failed_runs;
+  std::vector<RunEvidence> failed_runs;
   SuiteOptions suite{.size = options.size,
                      .test_case = options.test_case,
                      .jobs = options.jobs,
@@ -39,20 +38,24 @@ SeriesResult run_series(const SeriesOptions& options, Console& console) {
   suite.on_attempt = [&](const RunAttempt& attempt) {
     ++result.finished;
     ++result.verdicts[attempt.word()];
-    result.worst = worse(result.worst, attempt.code);
     console.say(series_line(options.test_case(attempt.test_case).id, attempt));
     for (const RequirementResult& required :
          requirements_from_value(attempt.printed["requirements"]))
       if (!required.met()) console.say("  " + required.line());
     if (console.json()) runs.push_back(attempt.printed);
     bool known = false;
+    ExitCode code = attempt.code;
     if (is_violation(attempt.outcome()) && attempt.verdict) {
-      const Verdict& verdict = *attempt.verdict;
-      // A run that needed a recheck had exited as unknown, before it could be excused.
-      failed_runs.push_back({attempt.run_folder, fingerprints(verdict),
-                             is_fully_checked(verdict) && !attempt.rechecked});
-      known = failed_runs.back().is_excused(options.known_failures);
+      RunEvidence& run = failed_runs.emplace_back(evidence_of(*attempt.verdict));
+      run.name = run.run_folder = attempt.run_folder;
+      const RunEvidence rest = without_excused(run, options.known_failures);
+      known = rest.findings.empty();
+      // A recheck does not know the known failures.
+      if (known && attempt.rechecked && code == exit_code(run.outcome()))
+        code = with_requirements(exit_code(rest.outcome()),
+                                 all_met(requirements_from_value(attempt.printed["requirements"])));
     }
+    result.worst = worse(result.worst, code);
     const bool stop =
         (attempt.outcome() == options.stop_on && !known) || attempt.code == kExitBadInput;
     return stop ? SuiteControl::kDrain : SuiteControl::kContinue;

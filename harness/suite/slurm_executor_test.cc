@@ -185,11 +185,11 @@ TEST_F(SlurmExecutorTest, ALateViolationIsRecordedOnce) {
               ElementsAre("valid"));
   advance(seconds(500));
   std::vector<CertificateCell> records = {blank_record(make_suite(request_, 0)->cells.at(0))};
-  records[0].word = "valid";
+  records[0].evidence.completion = Status::kValid;
   for (int i = 0; i < 2; ++i)
     ASSERT_TRUE(record_late_violations(request_, folder_, records, console_).ok());
   ASSERT_EQ(records.size(), 1u);
-  EXPECT_EQ(records[0].word, "invalid");
+  EXPECT_EQ(records[0].status(), Status::kInvalid);
   EXPECT_EQ(records[0].earlier_attempts.size(), 1u);
 }
 

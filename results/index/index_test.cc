@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/formatting.h"
+#include "results/assessment/findings.h"
 #include "results/files.h"
-#include "results/fingerprint.h"
 #include "results/index/page.h"
 #include "results/index/trends.h"
 #include "results/report/testing_chromium.h"

@@ -13,8 +13,8 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "results/assessment/findings.h"
 #include "results/files.h"
-#include "results/fingerprint.h"
 #include "results/schema.h"
 #include "results/store.h"
 

@@ -2,25 +2,57 @@
 #include <gtest/gtest.h>
 
 #include "results/report/sample_certificate.h"
+#include "results/report/well_formed.h"
+#include "results/schema.h"
 
-namespace assay {
+namespace assay::certificate_test {
 namespace {
 
 using testing::HasSubstr;
 using testing::Not;
 
-TEST(CertificateReport, NamesClausesAndPrintsEqualCountsOnce) {
-  Certificate certificate = sample::certificate();
-  certificate.clauses.at(1).cells = 1;
-  for (const auto render : {certificate_html, certificate_markdown, certificate_text}) {
-    const std::string page = render(certificate);
-    EXPECT_THAT(page, HasSubstr("V4: no lost updates"));
-    EXPECT_THAT(page, HasSubstr("H1, H3, H4, "));
-    EXPECT_THAT(page, HasSubstr("H2: 1 run, "));
+std::string details(const Certificate& certificate) { return certificate_text(certificate, "out"); }
+
+TEST(CertificateReport, NamesGuaranteesAndPrintsEqualCountsOnce) {
+  for (const auto render : {certificate_html, certificate_markdown, details}) {
+    const std::string page = render(sample::certificate());
+    EXPECT_THAT(page, HasSubstr("No lost updates (V4)"));
+    EXPECT_THAT(page, HasSubstr("Isolation: strict-serializable"));
     EXPECT_THAT(page,
-                HasSubstr("20 runs, 75,771 ok operations, 343 faults took effect, 340 healed"));
-    EXPECT_EQ(page.find("20 runs"), page.rfind("20 runs"));
+                HasSubstr("crashes: 1 run, 75,771 ok operations, 8 faults took effect, 8 healed"));
+    EXPECT_EQ(page.find("ok operations"), page.rfind("ok operations"));
   }
+}
+
+TEST(CertificateReport, ThePageLinksAViolationToItsWitnessBeforeAnyHash) {
+  const std::string page = certificate_html(sample::certificate());
+  EXPECT_EQ(report::WellFormed::problem(page), "");
+  const size_t link = page.find(
+      R"(<a href="./runs/counter%201/report.html">counter</a>: witness of field-ownership)");
+  EXPECT_LT(link, page.find("<h2>"));
+  EXPECT_GT(page.find("sha256:"), page.find("<h2>Test cases"));
+}
+
+TEST(CertificateReport, AVacuousPageSaysWhyAboveItsGreenRows) {
+  Certificate certificate = sample::certificate();
+  certificate.cells[0].evidence.findings.clear();
+  certificate.cells.push_back(
+      {.id = "slow",
+       .reason = "7 ok of 20",
+       .evidence = {.completion = Status::kVacuous, .reason = "7 ok of 20"}});
+  assess_certificate(certificate, {});
+  const std::string page = certificate_html(certificate);
+  EXPECT_THAT(page.substr(0, page.find("<table")),
+              HasSubstr("insufficient coverage in slow (7 ok of 20)"));
+}
+
+TEST(CertificateReport, TheSummaryIsShortAndEndsWithTheVerdict) {
+  const std::string text = certificate_summary(sample::certificate(), "out");
+  EXPECT_LE(std::ranges::count(text, '\n'), 20);
+  EXPECT_THAT(
+      text,
+      testing::EndsWith(
+          "report: out/certificate.html\nINVALID: the store violates V4 (no lost updates)\n"));
 }
 
 TEST(CertificateReport, JunitKeepsReleasedNamesAndHasTheReasonInTheBody) {
@@ -28,27 +60,76 @@ TEST(CertificateReport, JunitKeepsReleasedNamesAndHasTheReasonInTheBody) {
   const std::string xml = certificate_junit(certificate);
   EXPECT_THAT(xml, HasSubstr(R"(classname="raft" name="V4 Protect newer history")"));
   EXPECT_THAT(xml, HasSubstr(R"(name="test case counter seed 0")"));
-  EXPECT_THAT(xml, HasSubstr(R"(message="violates V4">violates V4)"));
+  EXPECT_THAT(xml, HasSubstr(R"(message="witness of field-ownership">witness of field-ownership)"));
+  EXPECT_THAT(xml, HasSubstr(R"(failures="3" errors="0")"));
   certificate.shard = "2/4";
   EXPECT_THAT(certificate_junit(certificate), HasSubstr(R"(classname="raft.shard 2/4")"));
 }
 
+TEST(CertificateReport, AKnownFailurePassesCiButTheCertificateStaysInvalid) {
+  const Certificate made = sample::certificate({.entries = {{"field-ownership", "<ticket>"}}});
+  EXPECT_EQ(made.verdict(), Status::kInvalid);
+  EXPECT_THAT(certificate_junit(made), HasSubstr(R"(failures="0" errors="0" skipped="3")"));
+  EXPECT_THAT(certificate_junit(made), HasSubstr("field-ownership: &lt;ticket&gt;</skipped>"));
+  EXPECT_THAT(certificate_html(made),
+              testing::AllOf(HasSubstr("&lt;ticket&gt;"),
+                             HasSubstr("<td>field-ownership</td><td>known</td>")));
+  for (const auto render : {certificate_junit, certificate_markdown, details})
+    EXPECT_THAT(render(made), HasSubstr("known: field-ownership"));
+}
+
 TEST(CertificateReport, ANegativeControlIsDetectedOnlyIfItViolatesItsOwnClause) {
-  for (const auto render :
-       {certificate_html, certificate_junit, certificate_markdown, certificate_text}) {
+  for (const auto render : {certificate_html, certificate_junit, certificate_markdown, details}) {
     Certificate certificate = sample::certificate();
     EXPECT_THAT(render(certificate), HasSubstr("detected, as expected"));
     EXPECT_THAT(render(certificate), Not(HasSubstr("NOT DETECTED")));
 
-    certificate.cells.back().canary_of = "V2";
+    certificate.cells.back().control_for = Guarantee::kUniqueVersions;
     EXPECT_THAT(render(certificate), HasSubstr("NOT DETECTED"));
     EXPECT_THAT(render(certificate), Not(HasSubstr("detected, as expected")));
 
-    certificate.cells.back().word = "failed";
-    EXPECT_THAT(render(certificate), HasSubstr("FAILED"));
-    EXPECT_THAT(render(certificate), Not(HasSubstr("NOT DETECTED")));
+    for (const Status status : {Status::kFailed, Status::kNotRun}) {
+      certificate.cells.back().evidence = {.completion = status};
+      assess_certificate(certificate, {});
+      EXPECT_THAT(render(certificate), HasSubstr("did not run"));
+      EXPECT_THAT(render(certificate), Not(testing::ContainsRegex("NOT DETECTED|not detected")));
+    }
   }
 }
 
+TEST(CertificateFile, GivesTheSameCertificate) {
+  Certificate made = sample::certificate();
+  made.contract = "strong";
+  made.cells[0].witness = "a \"witness\" with | and <tags>";
+  made.settings = {{"raft.x", "<1>"}};
+  made.store_version = "store 1.2";
+  made.default_settings = {{"raft.y", "2"}};
+  const Value value = certificate_to_value(made);
+  const auto fits = validate_form(value, "certificate", value.to_json(), "certificate.json");
+  EXPECT_TRUE(fits.ok()) << fits.error().message;
+  auto read = certificate_from_value(value, "certificate.json");
+  ASSERT_TRUE(read.ok()) << read.error().message;
+  EXPECT_THAT(certificate_html(*read),
+              testing::AllOf(HasSubstr("store 1.2"), HasSubstr("raft.y=2"),
+                             HasSubstr("&lt;tags&gt;"), HasSubstr("raft.x=&lt;1&gt;")));
+  EXPECT_THAT(certificate_markdown(*read),
+              testing::AllOf(HasSubstr("## INVALID: raft"), HasSubstr("raft.x=\\<1\\>")));
+  assess_certificate(*read, {});
+  EXPECT_EQ(certificate_to_value(*read), value);
+}
+
+TEST(CertificateFile, TheFirstRulesCountARunOnlyThroughItsClauses) {
+  Certificate made = sample::certificate();
+  made.cells[0].evidence.findings.clear();
+  EXPECT_THAT(confidence_bound(made),
+              HasSubstr("0 of 1 runs were invalid: a bug that appears in at least 95.0%"));
+  made.cells.push_back({.evidence = {.completion = Status::kUnknown}});
+  assess_certificate(made, {});
+  EXPECT_EQ(made.verdict(), Status::kUnknown);
+  made.rules = CertificateRules::kClausesOnly;
+  assess_certificate(made, {});
+  EXPECT_EQ(made.verdict(), Status::kValid);
+}
+
 }  // namespace
-}  // namespace assay
+}  // namespace assay::certificate_test

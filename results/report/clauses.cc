@@ -1,63 +1,52 @@
-// What one run says of the clauses of the two contracts (checkers/clauses.h).
+// What one run says of the guarantees, by the rules of a certificate.
 #include <map>
 
-#include "checkers/clauses.h"
+#include "checkers/history/formatting.h"
+#include "results/assessment/assess.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
-#include "results/report/labels.h"
 #include "results/report/markup.h"
-#include "results/report/words.h"
 
 namespace assay::report {
 namespace {
 
-std::string word_of(const ClauseVerdict& verdict) {
-  if (verdict.safety == Safety::kInvalid) return "invalid";
-  return verdict.blocked ? "blocked" : std::string(to_string(verdict.safety));
-}
-
-// Only those that the run had something to say about; none of a history of unknown origin. A run that
-// did not exercise what it claims may convict, and calls nothing valid.
-std::vector<ClauseVerdict> spoken_of(const Report& report) {
-  std::vector<ClauseVerdict> spoken;
-  const std::string& workload = report.history.header().workload;
-  if (workload.empty()) return spoken;
-  for (ClauseVerdict& verdict : judge_clauses(report.verdict, workload))
-    if (!verdict.exercised.empty() &&
-        (word_of(verdict) != "valid" || report.verdict.safety != Safety::kVacuous))
-      spoken.push_back(std::move(verdict));
-  if (read_claim(report.history.header()) != "linearizable")
-    std::erase_if(spoken, [](const ClauseVerdict& v) { return v.clause->id == "H4" && word_of(v) == "valid"; });
-  return spoken;
+// Only those that the run had something to say about; none of a history of unknown origin.
+std::vector<GuaranteeResult> spoken_of(const Report& report) {
+  const HistoryHeader& header = report.history.header();
+  if (header.workload.empty()) return {};
+  const RunEvidence run = evidence_of(report.verdict);
+  std::vector<GuaranteeResult> rows = assess(obligations_of(header.raw), {&run, 1}).actual.guarantees;
+  std::erase_if(rows, [](const GuaranteeResult& row) { return row.runs == 0; });
+  return rows;
 }
 
 }  // namespace
 
 std::string clauses_line(const Report& report) {
-  std::vector<std::string> order;
-  std::map<std::string, std::string> by_word;
-  for (const ClauseVerdict& verdict : spoken_of(report)) {
-    const std::string word = word_of(verdict);
-    std::string& ids = by_word[word];
-    if (ids.empty()) order.push_back(word);
-    ids += (ids.empty() ? "" : ", ") + std::string(verdict.clause->id);
-    if (word != "valid") ids += " " + std::string(clause_name(verdict.clause->id)) + " (" + verdict.check + ")";
+  std::map<Status, std::vector<std::string>, std::greater<>> by_status;
+  for (const GuaranteeResult& row : spoken_of(report)) {
+    const GuaranteeInfo& info = info_of(row.guarantee);
+    std::string& entry = by_status[row.status].emplace_back(info.id);
+    if (row.status <= Status::kNotTested) continue;
+    if (info.name != info.id) entry += fmt::format(" {}", info.name);
+    entry += fmt::format(" ({})", row.check);
   }
-  std::string line;
-  for (const std::string& word : order) line += (line.empty() ? "" : "; ") + word + ": " + by_word[word];
-  return line;
+  std::vector<std::string> parts;
+  for (const auto& [status, entries] : by_status)
+    parts.push_back(fmt::format("{}: {}", status == Status::kNotTested ? "not tested under all required faults" : to_string(status),
+                                fmt::join(entries, ", ")));
+  return fmt::to_string(fmt::join(parts, "; "));
 }
 
 std::string clauses_html(const Report& report) {
   std::string rows;
-  for (const ClauseVerdict& verdict : spoken_of(report)) {
-    const std::string word = word_of(verdict);
-    std::string what = "<strong>" + escape(clause_label(verdict.clause->id, verdict.clause->title)) + "</strong><br/>" +
-                       text_html(verdict.clause->passage);
-    std::string why = "checker: " + text_html(verdict.check);
-    if (word != "valid") why += "<br/>" + text_html(verdict.reason);
-    rows += "<tr>" + cell("<strong class=\"" + escape(word) + "\" style=\"color: var(--tone)\">" + escape(word) +
-                          "</strong>") +
+  for (const GuaranteeResult& row : spoken_of(report)) {
+    const std::string_view tone = to_string(row.status == Status::kNotTested ? Status::kVacuous : row.status);
+    std::string what = "<strong>" + escape(guarantee_label(row.guarantee, row.level)) + "</strong><br/>" +
+                       text_html(info_of(row.guarantee).passage);
+    std::string why = "checker: " + text_html(row.check);
+    if (!row.reason.empty()) why += "<br/>" + text_html(row.reason);
+    rows += "<tr>" + cell(fmt::format(R"html(<strong class="{}" style="color: var(--tone)">{}</strong>)html", tone, to_string(row.status))) +
             cell(what) + cell(why) + "</tr>\n";
   }
   if (rows.empty()) return "";

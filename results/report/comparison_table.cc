@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 
-#include "checkers/clauses.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 
@@ -101,7 +100,7 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
   for (const ComparedFigure& figure : comparison.figures)
     add(figure.id.name(), [&](size_t i) { return compared_figure_cell(comparison, figure, i); });
   for (const ComparedGuarantee& row : comparison.guarantees)
-    add(fmt::format("{} {}", row.clause, clause_name(row.clause)),
+    add(row.label,
         [&](size_t i) { return compared_verdict_cell(row.cells[i].verdict, row.cells[i].folder); });
   return rows;
 }

@@ -78,10 +78,10 @@ std::vector<Case> cases_of(const Report& report) {
     run.name = "run";
     cases.push_back(run);
   }
-  const bool known = is_known_failure(report.verdict, info);
+  const bool known = outcome_apart_from_known(report.verdict, info).has_value();
   for (Case& c : cases) {
     if (c.element == "failure") c.text += "fingerprint: " + fingerprint(report.verdict) + "\n";
-    if (!known || c.element.empty()) continue;
+    if (!known || c.element != "failure") continue;
     c.element = "skipped";
     c.message = "known failure: " + c.message;
     c.text += failures_text(run_failures(report.verdict, info));

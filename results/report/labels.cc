@@ -1,6 +1,5 @@
 #include "results/report/labels.h"
 
-#include "checkers/clauses.h"
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
 
@@ -100,13 +99,6 @@ std::string display_label(std::string_view name) {
       return fmt::format("{}{}", name.substr(0, name.size() - suffix.size()), label);
   }
   return std::string(name);
-}
-
-std::string clause_label(std::string_view id, std::string_view title) {
-  std::string_view name = clause_name(id);
-  if (name.empty()) name = title;
-  if (name.empty()) return std::string(id);
-  return fmt::format("{}: {}", id, name);
 }
 
 }  // namespace assay::report

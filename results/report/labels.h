@@ -10,7 +10,4 @@ namespace assay::report {
 // A name without a label is returned unchanged.
 std::string display_label(std::string_view name);
 
-// "H4: linearizable reads". `title` is used for a clause that this version does not know.
-std::string clause_label(std::string_view id, std::string_view title = {});
-
 }  // namespace assay::report

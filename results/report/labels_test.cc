@@ -19,11 +19,5 @@ TEST(Labels, ReplaceTheNamesOfCountsAndFactsInThePage) {
     EXPECT_THAT(page, testing::HasSubstr(label));
 }
 
-TEST(Labels, UseTheStoredTitleOnlyForAnUnknownClause) {
-  EXPECT_EQ(report::clause_label("V4", "Protect newer history"), "V4: no lost updates");
-  EXPECT_EQ(report::clause_label("X1", "stored title"), "X1: stored title");
-  EXPECT_EQ(report::clause_label("X1"), "X1");
-}
-
 }  // namespace
 }  // namespace assay

@@ -3,42 +3,31 @@
 
 #include <string>
 
-#include "checkers/clauses.h"
+#include "results/assessment/testing_evidence.h"
 #include "results/certificate.h"
 
 namespace assay::sample {
 
-// Every clause has the same counts, and V4 is violated. The last test case is a negative control
-// that was detected.
-inline Certificate certificate() {
+// V4 is violated. The last test case is a negative control that was detected.
+inline Certificate certificate(const KnownFailures& known = {}) {
+  using namespace testing_evidence;
   Certificate out{.target = "raft",
                   .binaries = {{"assay-raft", "sha256:" + std::string(64, 'a')}},
-                  .word = "invalid",
-                  .sentence = "violates V4"};
-  for (const Clause& clause : all_clauses()) {
-    out.clauses.push_back(
-        {.id = std::string(clause.id),
-         .title = std::string(clause.title),
-         .passage = std::string(clause.passage),
-         .word = clause.id == "V4" ? "invalid" : "valid",
-         .cells = 20,
-         .operations = 75'771,
-         .faults_bit = 343,
-         .recoveries = 340,
-         .checks = {"one-history", "member-agreement"},
-         .threats = {{"partition", 149, ""}, {"power-loss", 0, "not possible here"}}});
-  }
+                  .obligations = obligations_of({})};
   CertificateCell run{.id = "counter",
                       .target = "raft",
                       .workload = "counter",
                       .faults = "partition,pause,power-loss,delay",
-                      .word = "invalid",
-                      .witness = "p0 read null from n1, 11 ms after n2 acknowledged a write of 3"};
+                      .witness = "p0 read null from n1, 11 ms after n2 acknowledged a write of 3",
+                      .run_folder = "runs/counter 1",
+                      .ok = 75'771,
+                      .evidence = failing(violation("field-ownership"))};
   out.cells.push_back(run);
   run.id = "control.local-reads";
-  run.canary_of = "H4";
-  run.clauses["H4"].word = "invalid";
+  run.control_for = Guarantee::kLinearizableReads;
+  run.evidence = failing(violation("linearizable"));
   out.cells.push_back(run);
+  assess_certificate(out, known);
   return out;
 }
 

@@ -12,9 +12,11 @@ inline ComparedTarget compared_target(const std::string& name, int speed, int re
     run.healthy.answered = 1000 * speed + i;
     run.healthy.latency.add(milliseconds(8) / speed, 990);
     run.healthy.latency.add(milliseconds(80), 10);
-    run.faults.push_back(
-        {.kind = "kill", .completed = true, .begin = seconds(1), .end = seconds(2),
-         .effect = FaultEffect::kCrash});
+    run.faults.push_back({.kind = "kill",
+                          .completed = true,
+                          .begin = seconds(1),
+                          .end = seconds(2),
+                          .effect = FaultEffect::kCrash});
     run.write_gaps.assign(2, {"kill", true, {0.4 * speed}});
     run.timeline = {1000.0 * speed, 0, 900.0 * speed};
     target.runs.push_back(
@@ -27,7 +29,7 @@ inline TargetComparison comparison() {
   ComparedTarget fast = compared_target("<fast>", 4, 3);
   fast.verdict = fast.runs[0].verdict = "invalid";
   fast.runs[0].witness = "Stale read: p1 read <b>1</b> from n1 after 2 was acknowledged.";
-  fast.runs[0].clauses["H4"].word = "invalid";
+  fast.runs[0].evidence.findings = {{.violates = {Guarantee::kLinearizableReads}}};
   fast.runs[0].spec = Value::object({{Symbol("nodes"), Value(5)}});
   if (auto& run = fast.runs[0].performance) run->cpu = CpuLoad{.driver = 0.97};
   return make_comparison({compared_target("safe", 1, 3), fast}, {"p50<5ms"});

@@ -32,7 +32,7 @@ TEST_F(SimulatedSuite, ACertificateSaysSoInItsFirstLineAndCannotPassForARealOne)
 
 TEST_F(SimulatedSuite, TheProfileFitsAStoreWithoutMessageTypesOrALog) {
   const Ended ended = command(
-      "certify --backend sim --target naive-timeout-failover --fail-fast --seed 1 --jobs 1");
+      "certify --backend sim --target naive-timeout-failover --fail-fast --seed 1 --jobs 1 -v");
   EXPECT_EQ(ended.code, 1) << ended.err;
   EXPECT_THAT(ended.out, testing::HasSubstr("skipped: corruption"));
 }

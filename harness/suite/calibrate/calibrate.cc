@@ -184,10 +184,10 @@ class Calibration {
   StoreScore score_of(const PlantedBug& bug, const std::vector<CertificateCell>& records) const {
     StoreScore score{.bug = bug, .test_cases = static_cast<int>(records.size())};
     for (const CertificateCell& record : records) {
-      if (parse_outcome(record.word) == RunOutcome::kFailed) ++score.harness_failures;
+      if (record.status() == Status::kFailed) ++score.harness_failures;
       if (!shows_violation(record)) continue;
       Detection detection{.test_case = record.id,
-                          .verdict = record.word,
+                          .verdict = std::string(to_string(record.status())),
                           .witness = record.witness,
                           .run_folder = fmt::format("bugs/{}/{}", bug.name, record.run_folder),
                           .after = milliseconds(record.elapsed_ms)};

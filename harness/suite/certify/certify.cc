@@ -9,14 +9,17 @@
 #include "checkers/words.h"
 #include "harness/suite/certify/on_slurm.h"
 #include "harness/suite/certify/probe.h"
+#include "harness/suite/certify/recheck.h"
 #include "harness/suite/certify/records.h"
 #include "harness/suite/certify/rounds.h"
-#include "harness/suite/certify/triage.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "results/files.h"
+#include "results/json_lists.h"
+#include "results/report/markup.h"
 #include "results/store.h"
 #include "results/text_map.h"
+#include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
 namespace {
@@ -28,18 +31,13 @@ ExitCode failed(const Error& error, Console& console) {
   return exit_code(error);
 }
 
-ExitCode code_of(const std::string& word) {
-  return exit_code(parse_outcome(word).value_or(RunOutcome::kFailed));
-}
-
-// What there is for a clause that compares kinds of token.
-std::string kinds_text(const Clause& clause, const Suite& suite) {
-  if (clause.same_verdicts.empty()) return "";
-  if (suite.token_kinds.size() < 2) return " (not claimed: the target has only one token type)";
-  size_t pairs = 0;
-  for (const SuiteCell& cell : suite.cells) pairs += cell.token_kind == suite.token_kinds[1];
-  return " (" + listed(suite.token_kinds) + ": " + counted(pairs, "pair", "pairs") + " of runs; the negative control " +
-         std::string(kUnsoundTokens) + " must be detected)";
+void print_certificate(const Certificate& certificate, const std::string& folder, Console& console) {
+  std::string next = "assay verify " + shell_word(folder);
+  if (const CertificateCell* problem = first_problem(certificate))
+    next = fmt::format("assay {} {}", is_violation(problem->status()) && !problem->control_for ? "shrink" : "rerun",
+                       shell_word(folder + "/" + problem->run_folder));
+  next = "next: " + report::printable(next);
+  console.say(certificate_summary(certificate, folder) + next, certificate_text(certificate, folder) + next);
 }
 
 // Nothing is created for a suite that cannot run.
@@ -54,15 +52,6 @@ Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOp
   return make_new_folder(
       fs::absolute(options.out).lexically_normal().string() + "/" +
       run_folder_name({request.target, request.profile.name, request.contract, request.seed}, std::time(nullptr)));
-}
-
-RequirementResults requirements_of_suite(const CertifyRequest& request, const Certificate& certificate) {
-  RequirementResults of_runs;
-  for (const CertificateCell& cell : certificate.cells)
-    for (const CertificateCell* attempt : cell.attempts())
-      if (attempt->word != word_of(kExitHarness))
-        of_runs.insert(of_runs.end(), attempt->requirements.begin(), attempt->requirements.end());
-  return combine_requirements(request.requirements, of_runs);
 }
 
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
@@ -111,68 +100,21 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
 
   if (auto added = record_late_violations(request, folder->path, result->records, console); !added)
     return failed(added.error(), console);
+  restore_evidence(folder->path, result->first_round, result->records);
   add_missing_records(result->first_round, result->records);
-  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records));
-  triage_failures(request, result->first_round, options.known_failures, folder->path, certificate);
-  certificate.requirements = requirements_of_suite(request, certificate);
+  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures);
   certificate.assay_version = ASSAY_VERSION;
   certificate.started = utc_stamp(std::time(nullptr));
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
-  console.say(certificate_text(certificate) + (written ? folder->path + "/certificate.html" : ""));
+  print_certificate(certificate, folder->path, console);
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;
-  if (result->disk_filled) return worse(code_of(certificate.for_ci().word), kExitHarness);
-  return worse(code_of(certificate.for_ci().word), written ? kExitValid : failed(written.error(), console));
-}
-
-// A line for each sequence that a test case names, so that one which cannot run is noticed.
-static std::string sequences_text(const TestSpec& spec) {
-  const auto plan = make_plan(spec);
-  if (!plan || !spec.sequences) return "";
-  std::string text;
-  for (const std::string& name : *spec.sequences) {
-    const FaultSequence* sequence = find_sequence(name);
-    text += "      sequence " + name;
-    if (!plan->pacing || std::ranges::count(plan->pacing->sequences, sequence) == 0)
-      text += " (skipped: needs paced faults without fixed victims; " + sequence->needs_text() + ")";
-    text += "\n";
-  }
-  return text;
-}
-
-ExitCode print_suite(CertifyRequest request, Console& console) {
-  if (auto suite = make_suite(request, 0); !suite) return failed(suite.error(), console);
-  if (request.hosts.empty())  // a plan contacts no host
-    if (auto probed = probe_machines(request, console); !probed) return failed(probed.error(), console);
-  auto suite = make_suite(request, 0);
-  if (!suite) return failed(suite.error(), console);
-  std::string text = "runs:\n";
-  for (const SuiteCell& cell : suite->cells) {
-    const CertificateCell run = blank_record(cell);
-    text += fmt::format("  {:<32} {}, {} nodes, {}, faults {}{}\n", run.id, run.workload, run.nodes,
-                        format_duration(cell.cell.spec.time_limit), run.faults,
-                        run.canary_of.empty() ? "" : fmt::format(" ({} must violate {})", run.target, run.canary_of));
-    text += sequences_text(cell.cell.spec);
-  }
-  text += "clauses and the evidence they require:\n";
-  for (const Clause& clause : all_clauses()) {
-    std::vector<std::string> threats;
-    for (std::string_view fault : required_faults(clause, *suite)) {
-      const auto& excluded = suite->excluded_faults;
-      const bool possible = std::find(excluded.begin(), excluded.end(), fault) == excluded.end();
-      threats.push_back(std::string(fault) + (possible ? "" : " (skipped)"));
-    }
-    text += "  " + std::string(clause.id) + " " + std::string(clause_name(clause.id)) + ": " +
-            "checked by " + judged_by(clause) + kinds_text(clause, *suite) +
-            (threats.empty() ? "" : "; required faults: " + listed(threats)) + "\n";
-  }
-  for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
-  for (const std::string& clause : suite->not_claimed) text += "not claimed: " + clause + "\n";
-  console.say(text);
-  return kExitValid;
+  const ExitCode code = exit_code(certificate.assessment.apart_from_known.verdict);
+  if (result->disk_filled) return worse(code, kExitHarness);
+  return worse(code, written ? kExitValid : failed(written.error(), console));
 }
 
 ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
@@ -189,7 +131,8 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     one->shard = one->shards = 1;
     one->bin_dir.clear();
     if (request && shared_by_shards(*request) != shared_by_shards(*one))
-      return failed(input_error(folder + ": its suite options differ from those of " + folders.front()), console);
+      return failed(input_error(fmt::format("{}: its suite options differ from those of {}{}", folder, folders.front(),
+                                            one->seed == request->seed ? "" : "; give every shard the same --seed")), console);
     auto part = read_certificate(folder + "/certificate.json");
     if (!part) return failed(part.error(), console);
     if (request && (part->binaries != versions.binaries || part->assay_version != versions.assay_version))
@@ -205,9 +148,9 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
       const auto same = records.begin() + positions.try_emplace(cell.id, records.size()).first->second;
       if (same == records.end()) {
         records.push_back(std::move(cell));
-      } else if (same->word == "not played") {
+      } else if (same->status() == Status::kNotRun) {
         *same = std::move(cell);
-      } else if (cell.word != "not played") {
+      } else if (cell.status() != Status::kNotRun) {
         return failed(input_error(folder + ": the test case " + cell.id + " appears in more than one folder"), console);
       }
     }
@@ -216,24 +159,22 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   request->bin_dir = own_folder();
   auto suite = make_suite(*request, 0);
   if (!suite) return failed(suite.error(), console);
+  if (auto made = make_folders(to); !made) return failed(made.error(), console);
+  restore_evidence(to, *suite, records);
   add_missing_records(*suite, records);
-  Certificate certificate = make_certificate(*request, *suite, std::move(records));
-  certificate.requirements = requirements_of_suite(*request, certificate);
+  Certificate certificate = make_certificate(*request, *suite, std::move(records), known);
   certificate.assay_version = versions.assay_version;
   certificate.binaries = versions.binaries;
   certificate.store_version = versions.store_version;
   certificate.default_settings = versions.default_settings;
   certificate.started = versions.started;
   certificate.host = versions.host;
-  if (auto made = make_folders(to); !made) return failed(made.error(), console);
-  triage_failures(*request, *suite, known, to, certificate);
   if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
   for (const CertificateCell& cell : certificate.cells)
     if (auto kept = append_record(to, cell); !kept) return failed(kept.error(), console);
   if (auto written = write_certificate(to, certificate); !written) return failed(written.error(), console);
-  console.say(certificate_text(certificate) + to + "/certificate.html");
-  if (!all_met(certificate.requirements)) return with_requirements(code_of(certificate.for_ci().word), false);
-  return code_of(certificate.for_ci().word);
+  print_certificate(certificate, to, console);
+  return with_requirements(exit_code(certificate.assessment.apart_from_known.verdict), all_met(certificate.requirements));
 }
 
 Value request_to_value(const CertifyRequest& request) {
@@ -254,6 +195,9 @@ Value request_to_value(const CertifyRequest& request) {
   if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
   if (const auto& texts = request.requirements; !texts.empty())
     members.emplace_back(Symbol("require"), Value::array(Value::Array(texts.begin(), texts.end())));
+  if (!request.released_planning) members.emplace_back(Symbol("rules"), Value(static_cast<int>(CertificateRules::kObligations)));
+  if (!request.allow_untested.empty())
+    members.emplace_back(Symbol("allow_untested"), list_to_value(request.allow_untested, required_fault_name));
   members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
   members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
   return Value::object(std::move(members));
@@ -274,6 +218,9 @@ CertifyRequest request_from_value(const Value& value) {
   if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
   request.settings = text_map_from_value(value["settings"]);
   request.requirements = requirement_texts(value);
+  request.released_planning = value["rules"].is_null();
+  for (const std::string& name : texts_in(value["allow_untested"]))
+    if (const auto fault = parse_required_fault(name)) request.allow_untested.insert(*fault);
   request.timing = text_map_from_value(value["timing"]);
   request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
   return request;

@@ -47,8 +47,12 @@ Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& co
 // continued, since something has changed. The certificate, where one was made, goes to `made`.
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made = nullptr);
 
-// What would be played, and for each clause: the evidence that it needs and what there is. Runs nothing.
-ExitCode print_suite(CertifyRequest request, Console& console);
+// What the certificate would say if every test case went as planned.
+Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite);
+
+// Prints the test cases, the best status that each guarantee can reach and the expected duration. Runs
+// nothing. `jobs` is as in CertifyOptions.
+Result<void> print_suite(CertifyRequest request, int jobs, Console& console);
 
 // Joins the folders of shards of one request into `out`: their records, and a certificate of all. The
 // run folders stay where they are. Refuses folders of different requests, versions or programs, and
@@ -56,15 +60,14 @@ ExitCode print_suite(CertifyRequest request, Console& console);
 ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
                             const KnownFailures& known, Console& console);
 
-// Checks every stored history of a certificate again, and compares hashes, verdicts, and what they say of
-// the clauses; runs that failed are left out. `path`: the folder, or its certificate.json. 0: all agree;
+// Checks every stored history of a certificate again, derives its results from them, and compares these
+// with its files. `path`: the folder, or its certificate.json. 0: all agree, whatever the verdict is;
 // 5: something differs.
 ExitCode verify_certificate(const std::string& path, Console& console);
 
 // From the records: what they say, clause by clause.
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
-                             std::vector<CertificateCell> cells,
-                             CertificateRules rules = CertificateRules::kWorstTestCase);
+                             std::vector<CertificateCell> cells, const KnownFailures& known = {});
 
 // The file form of a request.
 Value request_to_value(const CertifyRequest& request);

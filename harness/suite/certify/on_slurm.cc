@@ -88,9 +88,10 @@ Result<void> print_probed_request(const std::string& folder, const std::string& 
 Result<void> record_late_violations(const CertifyRequest& request, const std::string& folder,
                                     std::vector<CertificateCell>& records, Console& console) {
   for (const auto& [id, attempt] : slurm_violations(folder)) {
-    const auto covers = [&id = id, word = attempt.word()](const CertificateCell& record) {
-      return record.id == id && (!record.canary_of.empty() || record.word == word ||
-                                 parse_outcome(record.word) == RunOutcome::kInvalid);
+    const auto covers = [&id = id,
+                         status = parse_status(attempt.word())](const CertificateCell& record) {
+      return record.id == id && (record.control_for || record.status() == status ||
+                                 record.status() == Status::kInvalid);
     };
     if (std::any_of(records.begin(), records.end(), covers)) continue;
     // Every round before the test case's has left a record.
@@ -103,7 +104,9 @@ Result<void> record_late_violations(const CertifyRequest& request, const std::st
       return environment_error(fmt::format("{}: {}, but with other programs than the suite's",
                                            attempt.run_folder, attempt.word()));
     console.note(fmt::format("{}: {} in a Slurm task that finished late", id, attempt.word()));
-    CertificateCell record = record_of(*cell, *key, attempt, folder);
+    const auto suite = make_suite(request, 0);
+    if (!suite) return suite.error();
+    CertificateCell record = record_of(*cell, *key, attempt, suite->obligations, folder);
     if (auto appended = append_record(folder, record); !appended) return appended;
     RecordSet updated;
     for (CertificateCell& earlier : records) updated.add(std::move(earlier));

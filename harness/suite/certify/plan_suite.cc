@@ -3,8 +3,11 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
+#include "harness/suite/certify/purpose.h"
+#include "harness/suite/certify/redundant_cases.h"
 #include "harness/suite/certify/suite.h"
 #include "nemesis/own.h"
 #include "nemesis/selection.h"
@@ -12,13 +15,6 @@
 
 namespace assay {
 namespace {
-
-// The faults that clauses require, and the property that goes untested without each.
-constexpr std::pair<const char*, const char*> kRequiredFaults[] = {
-    {"partition", "safety under partitions"},
-    {"pause", "safety under process pauses"},
-    {"kill", "crash recovery"},
-    {"power-loss", "durability under power loss"}};
 
 std::vector<FaultSpec> faults_in(const TestSpec& spec) {
   if (spec.nemesis) return *spec.nemesis;
@@ -72,7 +68,7 @@ void fit_nodes(TestSpec& spec) {
 TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
   TestSpec spec;
   spec.target = entry.spec.target;
-  if (entry.clause.empty() && spec.target == request.target) spec.set = request.settings;
+  if (!entry.control_for && spec.target == request.target) spec.set = request.settings;
   std::erase_if(spec.set, [](const auto& setting) { return is_fault_setting(setting.first); });
   if (!request.net.empty()) (void)set_option(spec, "net", request.net);
   spec.backend = request.backend;
@@ -97,6 +93,7 @@ class SuitePlanner {
           (request_.seed + static_cast<uint64_t>(round_) * profile_.legacy_seeds + i) & INT64_MAX;
       if (auto added = add_all(target_cases()); !added) return added.error();
     }
+    drop_redundant_cases();
     legacy_seed_ = request_.seed;
     if (round_ == 0 && needs_controls())
       if (auto added = add_all(profile_.negative_controls); !added) return added.error();
@@ -122,6 +119,7 @@ class SuitePlanner {
     TestSpec spec = target_spec(request_);
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
+    has_own_transactions_ = std::ranges::any_of(plan->target->ops(), is_multi_step);
     for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
     for (const OwnFault& fault : plan->target->custom_faults().faults()) {
       custom_faults_.push_back(own_nemesis(fault));
@@ -131,50 +129,49 @@ class SuitePlanner {
     const Nemesis& upgrade = standard_nemesis(FaultEffect::kUpgrade);
     if (auto upgraded = make_trial_plan(with_trial_settings(spec, upgrade)); !upgraded)
       return upgraded.error();
-    choose_token_kinds();
     if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
         !profile_.is_legacy())
       exclude("fault sequences aimed at a leader",
               "the target does not claim an election_timeout_min");
 
-    spec.workload = "watch";
-    if (info_.workload.empty() && !make_plan(spec)) suite_.not_claimed.emplace_back("watch");
-    const bool runs_transactions = std::ranges::any_of(
-        profile_.cases,
-        [](const ProfileCase& entry) { return has_transactions(entry.spec.workload); });
-    if (!runs_transactions || (info_.workload.empty() && claimed_isolation(*plan->target).empty()))
-      suite_.not_claimed.emplace_back("isolation");
+    spec.weak_contract = request_.contract == "weak";
     for (const Workload* workload : all_workloads()) {
       spec.workload = workload->name();
-      if (make_plan(spec)) break;
+      const auto served = make_plan(spec);
+      if (!served) continue;
+      suite_.obligations = obligations_of(served->header(), token_kinds());
+      note_untestable_faults(spec, plan->target->claims());
+      return {};
     }
-    if (const std::string reads = plan->target->claims().read;
-        reads != "linearizable" && !profile_.is_legacy())
-      suite_.weaker_reads = reads;
-    note_required_faults(spec, plan->target->claims());
-    return {};
+    spec.workload.clear();
+    const auto usual = make_plan(spec);
+    return usual ? input_error("no workload can run against " + request_.target) : usual.error();
   }
 
-  void note_required_faults(const TestSpec& spec, const Claims& claims) {
-    suite_.requires_power_loss = claims.durable == "sync" && !profile_.is_legacy();
-    for (const auto& [fault, property] : kRequiredFaults) {
-      if (std::string_view(fault) == "power-loss" && !suite_.requires_power_loss) continue;
+  void note_untestable_faults(const TestSpec& spec, const Claims& claims) {
+    for (const FaultEffect effect : kRequiredFaults) {
+      const auto requires_it = [&](const Obligation& one) {
+        return std::ranges::count(one.faults, effect) > 0;
+      };
+      if (std::ranges::none_of(suite_.obligations.guarantees, requires_it)) continue;
+      const std::string fault = standard_fault(effect);
       const std::string why = obstacle_to(fault, spec, claims);
       if (why.empty()) continue;
-      suite_.excluded_faults.emplace_back(fault);
       exclude(fault, why);
-      if (find_nemesis(fault)->beyond(claims, {}).empty())
-        suite_.untested_claims.emplace_back(property);
+      suite_.untestable.reasons[effect] = why;
+      if (request_.allow_untested.contains(effect) || profile_.allow_untested.contains(effect))
+        suite_.untestable.accepted.insert(effect);
     }
   }
 
-  void choose_token_kinds() {
-    if (info_.token_kinds.size() < 2 || !needs_controls()) return;
-    auto& kinds = suite_.token_kinds = info_.token_kinds;
+  std::vector<std::string> token_kinds() const {
+    if (info_.token_kinds.size() < 2 || !needs_controls()) return {};
+    std::vector<std::string> kinds = info_.token_kinds;
     const auto set = request_.settings.find(token_option());
-    if (set == request_.settings.end()) return;
+    if (set == request_.settings.end()) return kinds;
     const auto chosen = std::find(kinds.begin(), kinds.end(), set->second);
     if (chosen != kinds.end()) std::rotate(kinds.begin(), chosen, chosen + 1);
+    return kinds;
   }
 
   TestSpec with_trial_settings(TestSpec spec, const Nemesis& nemesis,
@@ -242,10 +239,13 @@ class SuitePlanner {
     return {};
   }
 
+  bool is_control_wanted(Guarantee guarantee) const {
+    const bool always_ran = request_.released_planning && guarantee < Guarantee::kWatch;
+    return suite_.obligations.claims(guarantee) || always_ran || profile_.is_legacy();
+  }
+
   Result<void> add(const ProfileCase& entry) {
-    const auto& unclaimed = suite_.not_claimed;
-    if (!profile_.is_legacy() && std::count(unclaimed.begin(), unclaimed.end(), entry.clause) > 0)
-      return {};
+    if (entry.control_for && !is_control_wanted(*entry.control_for)) return {};
     if (request_.contract == "weak" && has_transactions(entry.spec.workload)) return {};
     TestSpec minimal = minimal_spec(request_, entry);
     const auto served = choose_workload(entry, minimal);
@@ -259,7 +259,7 @@ class SuitePlanner {
       if (std::count(known_faults_.begin(), known_faults_.end(), fault.kind) == 0)
         return input_error(why);
       if (why.empty()) faults.push_back(fault);
-      if (!why.empty() && entry.clause.empty()) exclude(fault.kind, why);
+      if (!why.empty() && !entry.control_for) exclude(fault.kind, why);
       if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
     }
 
@@ -281,13 +281,47 @@ class SuitePlanner {
     adapt_faults(*spec, fault_site(*served));
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();
-    SuiteCell cell{{id_of(entry, *plan), std::move(*spec)}, entry.clause, "", entry.name};
-    cell.cell.negative_control = !entry.clause.empty();
+    SuiteCell cell{{id_of(entry, *plan), std::move(*spec)},
+                   entry.control_for,
+                   "",
+                   entry.name,
+                   purpose_of(*plan)};
+    if (!entry.control_for) note_settings_beyond(claims, cell);
+    cell.cell.negative_control = entry.control_for.has_value();
     // Later rounds can be cut short, which would leave half a pair.
     const bool paired =
         entry.each_token_kind && plan->load->guarded() && (round_ == 0 || profile_.is_legacy());
+    if (!entry.control_for)
+      fitted_.push_back(fitted_case(entry, profile_, cell.cell.spec, *plan, paired));
     add_token_kinds(std::move(cell), paired);
     return {};
+  }
+
+  // The profile asks for these. What the user asks for with --set counts like any claim.
+  void note_settings_beyond(const Claims& claims, SuiteCell& cell) const {
+    const TestSpec& spec = cell.cell.spec;
+    cell.claimed_settings = spec.set;
+    for (const FaultSpec& fault : faults_in(spec)) {
+      const Nemesis& nemesis = *find_nemesis(fault.kind, custom_faults_);
+      if (!nemesis.beyond(claims, options_in(request_.settings, nemesis)).empty()) continue;
+      FaultSettings options = options_in(spec.set, nemesis);
+      const auto is_beyond = [&](const auto& option) {
+        return !nemesis.beyond(claims, {option}).empty();
+      };
+      cell.purpose.beyond_claims |= std::erase_if(options, is_beyond) > 0;
+      set_options(cell.claimed_settings, nemesis, options);
+    }
+  }
+
+  void drop_redundant_cases() {
+    if (request_.released_planning || profile_.is_legacy()) return;
+    const std::vector<std::string> reasons = redundancies(fitted_);
+    for (size_t i = 0; i < reasons.size(); ++i) {
+      if (reasons[i].empty()) continue;
+      std::erase_if(suite_.cells,
+                    [&](const SuiteCell& cell) { return cell.name == fitted_[i].name; });
+      exclude("test case " + fitted_[i].name, reasons[i]);
+    }
   }
 
   void adapt_faults(TestSpec& spec, const FaultSite& site) const {
@@ -300,8 +334,12 @@ class SuitePlanner {
   }
 
   std::optional<Plan> choose_workload(const ProfileCase& entry, TestSpec& minimal) {
-    for (const std::string& workload : {entry.spec.workload, entry.fallback}) {
-      if (workload.empty()) continue;
+    std::vector<std::string> workloads = entry.fallbacks;
+    // Transactions built from guarded writes would only test those writes in a slower way.
+    if (!has_own_transactions_ && workloads.size() > 1) std::erase_if(workloads, has_transactions);
+    workloads.insert(workloads.begin(), entry.spec.workload);
+    for (const std::string& workload : workloads) {
+      if (request_.contract == "weak" && has_transactions(workload)) continue;
       minimal.workload = workload;
       minimal.script = workload == "script" ? entry.spec.script : Value();
       auto plan = make_plan(minimal);
@@ -327,15 +365,15 @@ class SuitePlanner {
         profile_.is_legacy()
             ? legacy_seed_
             : Rng(request_.seed).stream(fmt::format("{}/{}", entry.name, round_)).next() >> 32;
-    if (entry.clause.empty())
+    if (!entry.control_for)
       for (const std::string& text : request_.requirements)
         if (auto set = set_option(spec, "require", text); !set) return set.error();
     if (faults_in(spec).empty()) spec.min_faults = 0;
     for (const auto& [name, value] : request_.settings)
-      if (entry.clause.empty() && is_fault_setting(name)) spec.set[name] = value;
+      if (!entry.control_for && is_fault_setting(name)) spec.set[name] = value;
     std::erase_if(spec.set, [&](const auto& setting) { return !applies(setting.first, spec); });
     for (const auto& [name, value] : minimal.set) spec.set[name] = value;
-    if (entry.clause.empty())
+    if (!entry.control_for)
       for (const auto& [option, value] : request_.timing)
         if (auto set = set_option(spec, option, value); !set) return set.error();
     if (request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
@@ -355,7 +393,7 @@ class SuitePlanner {
   }
 
   std::string id_of(const ProfileCase& entry, const Plan& plan) const {
-    const bool control = !entry.clause.empty();
+    const bool control = entry.control_for.has_value();
     if (profile_.is_legacy())
       return fmt::format("{}{}-{}-{}", control ? "canary-" + entry.spec.target + "-" : "",
                          plan.spec.workload, plan.faults_name(), plan.seed);
@@ -364,13 +402,14 @@ class SuitePlanner {
   }
 
   void add_token_kinds(SuiteCell cell, bool paired) {
-    const auto& kinds = suite_.token_kinds;
-    if (!kinds.empty() && cell.canary_of.empty()) cell.token_kind = kinds.front();
+    const auto& kinds = suite_.obligations.token_kinds;
+    if (!kinds.empty() && !cell.control_for) cell.token_kind = kinds.front();
     suite_.cells.push_back(cell);
     for (size_t i = 1; paired && i < kinds.size(); ++i) {
       SuiteCell& twin = suite_.cells.emplace_back(cell);
       twin.cell.id += (profile_.is_legacy() ? "-" : ".") + kinds[i];
-      twin.cell.spec.set[token_option()] = twin.token_kind = kinds[i];
+      twin.cell.spec.set[token_option()] = twin.claimed_settings[token_option()] = twin.token_kind =
+          kinds[i];
     }
   }
 
@@ -392,6 +431,8 @@ class SuitePlanner {
   TargetInfo info_;
   std::vector<std::string> known_faults_;
   std::vector<std::unique_ptr<Nemesis>> custom_faults_;
+  bool has_own_transactions_ = false;
+  std::vector<FittedCase> fitted_;  // the target's cases
   std::set<std::string> excluded_;
   Suite suite_;
 };
@@ -406,14 +447,6 @@ TestSpec target_spec(const CertifyRequest& request) {
 
 Result<Suite> make_suite(const CertifyRequest& request, int round) {
   return SuitePlanner(request, round).plan();
-}
-
-std::vector<std::string> required_faults(const Clause& clause, const Suite& suite) {
-  std::vector<std::string> faults(clause.threats.begin(), clause.threats.end());
-  // These two clauses promise that acknowledged writes stay.
-  if (suite.requires_power_loss && (clause.id == "H3" || clause.id == "H5"))
-    faults.emplace_back("power-loss");
-  return faults;
 }
 
 }  // namespace assay

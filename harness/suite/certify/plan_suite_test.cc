@@ -40,8 +40,10 @@ TEST_F(PlanSuiteTest, ClaimsDecideTheFaults) {
     const auto suite = plan(R"({"name": "a", "nemesis": "pause,kill,power-loss"})");
     ASSERT_TRUE(suite.ok()) << suite.error().message;
     EXPECT_EQ(blank_record(suite->cells.at(0)).faults, faults);
-    EXPECT_EQ(suite->requires_power_loss, durable == "sync");
-    EXPECT_THAT(suite->untested_claims, ElementsAre());
+    EXPECT_EQ(std::ranges::count(suite->obligations.find(Guarantee::kNoSplitBrain)->faults,
+                                 FaultEffect::kPowerLoss),
+              durable == "sync");
+    EXPECT_THAT(suite->untestable.reasons, ElementsAre());
   }
 }
 
@@ -85,7 +87,11 @@ TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "kill");
   EXPECT_THAT(suite->exclusions, ElementsAre("power-loss: no FUSE"));
-  EXPECT_THAT(suite->untested_claims, ElementsAre("durability under power loss"));
+  EXPECT_THAT(suite->untestable.reasons,
+              ElementsAre(testing::Pair(FaultEffect::kPowerLoss, "no FUSE")));
+  EXPECT_THAT(suite->untestable.accepted, ElementsAre());
+  request_.profile = *load_profile("quick");
+  EXPECT_THAT(make_suite(request_, 0)->untestable.accepted, ElementsAre(FaultEffect::kPowerLoss));
 }
 
 TEST_F(PlanSuiteTest, AStoreThatDoesNotSyncIsKilledAndGetsWriteErrors) {
@@ -115,7 +121,68 @@ TEST_F(PlanSuiteTest, UsesTheFallbackWorkloadOrSkipsTheCase) {
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   ASSERT_EQ(suite->cells.size(), 1u);
   EXPECT_EQ(suite->cells[0].cell.spec.workload, "register");
-  EXPECT_THAT(suite->not_claimed, ElementsAre("watch", "isolation"));
+  EXPECT_FALSE(suite->obligations.claims(Guarantee::kWatch));
+}
+
+TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
+  const auto quick_plan = [&](const std::string& members) {
+    request_ = {.target = folder_ / "kind.json", .profile = *load_profile("quick")};
+    std::ofstream(request_.target)
+        << R"({"name": "mine", "start": ["true"], "client": ["true"], )" << members << "}";
+    const auto suite = make_suite(request_, 0);
+    EXPECT_TRUE(suite.ok()) << suite.error().message;
+    const Conclusion best = best_conclusion(request_, *suite);
+    EXPECT_EQ(best.verdict, Status::kValid) << members << ": " << best.reason;
+    return *suite;
+  };
+  quick_plan(R"("ops": ["read", "write"], "claims": {"read": "linearizable"})");
+  quick_plan(
+      R"("ops": ["read", "write", "cas"], "claims": {"read": "sequential", "durable": "sync"})");
+  quick_plan(
+      R"("ops": ["read", "write", "cas"], "claims": {"read": "stale", "durable": "process"})");
+  quick_plan(
+      R"("ops": ["read", "write"], "claims": {"read": "linearizable", "failover": false, "quorum_writes": false})");
+  quick_plan(
+      R"("ops": ["read", "write", "cas", "delete"], "claims": {"read": "linearizable", "guarded_write": true, "durable": "sync"})");
+  quick_plan(
+      R"("ops": ["list-txn"], "claims": {"read": "linearizable", "isolation": "strict-serializable", "durable": "sync"})");
+  const Suite sql = quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "list-txn"],
+      "claims": {"read": "linearizable", "isolation": "serializable", "durable": "sync"})");
+  size_t transactions = 0;
+  for (const SuiteCell& cell : sql.cells) {
+    if (cell.control_for) continue;
+    transactions += cell.cell.spec.workload == "list-append";
+    EXPECT_NE(blank_record(cell).faults, "none") << cell.cell.id;
+  }
+  EXPECT_GT(2 * transactions, sql.cells.size());
+  EXPECT_THAT(sql.exclusions,
+              testing::Contains("test case short-terms: none of its faults is possible"));
+  EXPECT_THAT(sql.exclusions,
+              testing::Contains("test case five-nodes: it adds nothing on one node"));
+  EXPECT_FALSE(sql.obligations.claims(Guarantee::kNoSplitBrain));
+}
+
+TEST_F(PlanSuiteTest, DropsACaseThatFittingMadeEqualButNotOneThatTheProfileRepeats) {
+  describe_store("process");
+  const std::string cases =
+      R"({"name": "a", "nemesis": "kill"}, {"name": "again", "nemesis": "kill"},
+      {"name": "fitted", "workload": "churn", "fallback": "register", "nemesis": "power-loss", "time_limit": "9s"})";
+  const auto suite = plan(cases);
+  EXPECT_EQ(suite->cells.size(), 2U);
+  EXPECT_THAT(suite->exclusions, testing::Contains("test case fitted: it would equal a"));
+  request_.released_planning = true;
+  EXPECT_EQ(plan(cases)->cells.size(), 3U);
+}
+
+TEST_F(PlanSuiteTest, StrictDirectoryRulesAreBeyondAStoreThatDoesNotClaimThem) {
+  const std::string posix =
+      R"({"name": "a", "nemesis": "power-loss", "set": {"power-loss.names": "posix"}})";
+  EXPECT_FALSE(plan(posix)->cells.at(0).purpose.beyond_claims);
+  describe_store("sync");
+  EXPECT_TRUE(plan(posix)->cells.at(0).purpose.beyond_claims);
+  EXPECT_THAT(plan(posix)->cells.at(0).claimed_settings, ElementsAre());
+  request_.settings = {{"power-loss.names", "posix"}};
+  EXPECT_FALSE(plan(posix)->cells.at(0).purpose.beyond_claims) << "the user asked for it";
 }
 
 TEST_F(PlanSuiteTest, AMistakeInACaseIsAnErrorAndNotASkip) {

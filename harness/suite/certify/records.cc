@@ -12,8 +12,8 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/upgrade.h"
+#include "harness/suite/certify/seal.h"
 #include "results/files.h"
-#include "results/fingerprint.h"
 #include "results/schema.h"
 #include "targets/agent/process/child.h"
 
@@ -46,15 +46,7 @@ Result<std::string> hash_program(const std::string& path) {
   return hash;
 }
 
-// "partition bit" of the non-vacuity checker's counts.
-void take_faults(const Verdict& verdict, CertificateCell& record) {
-  const Verdict* audit = verdict.find("non-vacuity");
-  if (!audit) return;
-  for (const auto& [name, number] : audit->counts) {
-    if (name.ends_with(" bit")) record.bit[name.substr(0, name.size() - 4)] = number;
-    if (name.ends_with(" healed")) record.healed[name.substr(0, name.size() - 7)] = number;
-  }
-}
+}  // namespace
 
 Result<Value> read_document(const std::string& path, std::string_view schema) {
   auto text = read_file(path);
@@ -64,24 +56,6 @@ Result<Value> read_document(const std::string& path, std::string_view schema) {
   if (auto valid = validate_form(*value, schema, *text, path); !valid) return valid.error();
   return value;
 }
-
-// A clause of a run that was not decided as a whole may still be convicted, and is never called valid.
-std::map<std::string, CertificateCell::Said> clauses_said(const Verdict& verdict,
-                                                          const std::string& workload) {
-  std::map<std::string, CertificateCell::Said> said;
-  for (const ClauseVerdict& clause : judge_clauses(verdict, workload)) {
-    if (clause.exercised.empty()) continue;
-    std::string word(to_string(clause.safety));
-    if (clause.blocked && clause.safety != Safety::kInvalid) word = "blocked";
-    if (word == "valid" && verdict.safety == Safety::kVacuous) continue;
-    std::string check = clause.check;
-    if (check.empty()) check = clause.exercised.front();
-    said[std::string(clause.clause->id)] = {word, check, clause.reason};
-  }
-  return said;
-}
-
-}  // namespace
 
 Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestSpec& spec) {
   auto plan = spec.workload.empty() ? make_trial_plan(spec) : make_plan(spec);
@@ -129,7 +103,7 @@ CertificateCell blank_record(const SuiteCell& cell) {
   const TestSpec& spec = cell.cell.spec;
   CertificateCell record;
   record.id = cell.cell.id;
-  record.word = "not played";
+  record.evidence.purpose = cell.purpose;
   record.target = spec.target;
   record.workload = spec.workload;
   if (spec.nemesis)
@@ -138,25 +112,28 @@ CertificateCell blank_record(const SuiteCell& cell) {
   if (record.faults.empty()) record.faults = "none";
   record.seed = spec.seed.value_or(0);
   record.nodes = spec.nodes.value_or(0);
-  record.canary_of = cell.canary_of;
+  record.control_for = cell.control_for;
   record.token_kind = cell.token_kind;
   return record;
 }
 
 CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
-                          const std::string& folder) {
+                          const Obligations& obligations, const std::string& folder) {
   CertificateCell record = blank_record(cell);
   record.key = key;
   record.rechecked = result.rechecked;
   record.requirements = requirements_from_value(result.printed["requirements"]);
-  record.word = result.word();
   record.reason = result.reason;
   record.witness = result.witness();
   const Value& operations = result.printed["operations"];
   record.ok = operations.int_or("ok", 0);
   record.fail = operations.int_or("fail", 0);
   record.info = operations.int_or("info", 0);
-  if (result.verdict) take_verdict(*result.verdict, record);
+  if (result.verdict && result.outcome() != RunOutcome::kFailed) {
+    take_verdict(*result.verdict, obligations, record);
+  } else {
+    record.evidence.completion = Status::kFailed;
+  }
   if (result.run_folder.empty()) return record;
   record.run_folder = relative_to(result.run_folder, folder);
   record.rerun = "assay rerun " + result.run_folder;
@@ -164,21 +141,31 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const R
   return record;
 }
 
-void take_verdict(const Verdict& verdict, CertificateCell& record) {
-  record.bit.clear();
-  record.healed.clear();
+void take_verdict(const Verdict& verdict, const Obligations& obligations, CertificateCell& record) {
   record.coverage.clear();
   if (const Verdict* coverage = verdict.find("coverage"))
     record.coverage.insert(coverage->counts.begin(), coverage->counts.end());
-  take_faults(verdict, record);
-  record.fingerprints = fingerprints(verdict);
-  record.fully_checked = is_fully_checked(verdict);
-  record.clauses = clauses_said(verdict, record.workload);
+  RunPurpose purpose = std::move(record.evidence.purpose);
+  record.evidence = evidence_of(verdict);
+  record.evidence.purpose = std::move(purpose);
+  record.clauses.clear();
+  for (const Obligation& obligation : obligations.guarantees) {
+    RunStatus said = status_in_run(record.evidence, obligations, obligation.guarantee);
+    if (obligation.is_claimed() && said.status != Status::kVacuous) record.clauses[obligation.guarantee] = std::move(said);
+  }
 }
 
-bool shows_violation(const CertificateCell& record) {
-  const auto outcome = parse_outcome(record.word);
-  return record.canary_of.empty() && outcome && is_violation(*outcome);
+void take_history(const History& history, CertificateCell& record) {
+  record.ok = record.fail = record.info = 0;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const OpType type = history[id].type();
+    ++(type == OpType::kOk ? record.ok : type == OpType::kFail ? record.fail : record.info);
+  }
+  record.requirements = check_requirements(history);
+}
+
+bool shows_violation(const CertificateCell& record, const KnownFailures& known) {
+  return !record.control_for && !without_excused(record.evidence, known).findings.empty();
 }
 
 void RecordSet::add(CertificateCell attempt) {
@@ -187,7 +174,7 @@ void RecordSet::add(CertificateCell attempt) {
     const auto last = slot->second;
     attempt.earlier_attempts = std::exchange(last->earlier_attempts, {});
     const bool is_recheck = !attempt.run_folder.empty() && attempt.run_folder == last->run_folder;
-    if (!is_recheck && parse_outcome(last->word)) attempt.earlier_attempts.push_back(std::move(*last));
+    if (!is_recheck && last->status() != Status::kNotRun) attempt.earlier_attempts.push_back(std::move(*last));
     records_.erase(last);
   }
   slot->second = records_.insert(records_.end(), std::move(attempt));
@@ -277,11 +264,11 @@ Result<Certificate> read_certificate(const std::string& path) {
 }
 
 Result<void> write_certificate(const std::string& folder, const Certificate& certificate) {
-  const std::pair<const char*, std::string> files[] = {
-      {"certificate.json", pretty_json(certificate_to_value(certificate))},
-      {"certificate.html", certificate_html(certificate)},
-      {"junit.xml", certificate_junit(certificate)},
-      {"summary.md", certificate_markdown(certificate)}};
+  const std::map<std::string, std::string> files = {{"certificate.html", certificate_html(certificate)},
+                                                    {"junit.xml", certificate_junit(certificate)},
+                                                    {"summary.md", certificate_markdown(certificate)}};
+  const std::string json = pretty_json(sealed(certificate_to_value(certificate), files));
+  if (auto written = write_file(folder + "/certificate.json", json); !written) return written;
   for (const auto& [name, text] : files)
     if (auto written = write_file(folder + "/" + name, text); !written) return written;
   return {};

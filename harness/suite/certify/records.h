@@ -24,13 +24,15 @@ CertificateCell blank_record(const SuiteCell& cell);
 
 // What a finished run says, as it stands in the certificate; paths relative to `folder`.
 CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
-                          const std::string& folder);
+                          const Obligations& obligations, const std::string& folder);
 
-// What the verdict of a run says in its record: the faults that bit and were healed, the clauses.
-void take_verdict(const Verdict& verdict, CertificateCell& record);
+// What a run's verdict says in its record: the evidence, the coverage and the status of each guarantee.
+void take_verdict(const Verdict& verdict, const Obligations& obligations, CertificateCell& record);
+// What its history says: the counts of operations and the measured requirements.
+void take_history(const History& history, CertificateCell& record);
 
-// Whether a run of the target, not of a negative control, was invalid or blocked.
-bool shows_violation(const CertificateCell& record);
+// Whether a run of the target has a violation that is neither known nor only a warning.
+bool shows_violation(const CertificateCell& record, const KnownFailures& known = {});
 
 // One record per test case, in the order in which their last attempts finished.
 class RecordSet {
@@ -64,6 +66,8 @@ Result<Records> read_records(const std::string& folder);
 Result<void> write_request(const std::string& folder, const CertifyRequest& request);
 Result<CertifyRequest> read_request(const std::string& folder);
 
+// A JSON file that must fit the schema of this name.
+Result<Value> read_document(const std::string& path, std::string_view schema);
 // A certificate.json; its form is checked.
 Result<Certificate> read_certificate(const std::string& path);
 

@@ -15,8 +15,7 @@ bool is_prunable(const CertificateCell& record) {
   // A requirement about a fault that this run did not have is left to the other runs.
   const auto missed = [](const RequirementResult& result) { return result.worst && !result.met(); };
   if (std::any_of(record.requirements.begin(), record.requirements.end(), missed)) return false;
-  return parse_outcome(record.word) == RunOutcome::kValid && record.canary_of.empty() &&
-         !record.history_hash.empty();
+  return record.status() == Status::kValid && !record.control_for && !record.history_hash.empty();
 }
 
 Retention::Retention(std::string suite_folder, std::optional<uint64_t> keep_valid_bytes)

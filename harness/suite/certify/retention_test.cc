@@ -17,9 +17,9 @@ class StoredRuns : public ::testing::Test {
     EXPECT_TRUE(run->write("spec.json", "{}").ok());
     EXPECT_TRUE(write_file(run->history_path(), std::string(200'000, 'x')).ok());
     EXPECT_TRUE(run->write_verdict({.name = "run", .safety = stored}, History()).ok());
-    return {.word = word,
-            .run_folder = "runs/" + run->name(),
-            .history_hash = *hash_file(run->history_path())};
+    return {.run_folder = "runs/" + run->name(),
+            .history_hash = *hash_file(run->history_path()),
+            .evidence = {.completion = parse_status(word).value_or(Status::kFailed)}};
   }
   RunFolder open(const CertificateCell& record) const {
     return *RunFolder::open(suite_ / record.run_folder, "");
@@ -44,13 +44,13 @@ TEST_F(StoredRuns, TheOldestValidRunIsPrunedFirst) {
 
 TEST_F(StoredRuns, OnlyValidRunsOfTheTargetArePruned) {
   std::vector runs = {add_run("valid"), add_run("valid", Safety::kInvalid)};
-  runs[0].canary_of = "H1";
+  runs[0].control_for = Guarantee::kLinearizableReads;
   for (const char* word : {"invalid", "blocked", "unknown", "vacuous", "failed"})
     runs.push_back(add_run(word));
   Retention retention(suite_.path(), 0);
   for (const CertificateCell& run : runs) {
     ASSERT_TRUE(retention.add(run).ok());
-    EXPECT_TRUE(has_history(run)) << run.word;
+    EXPECT_TRUE(has_history(run)) << to_string(run.status());
   }
 }
 

@@ -5,7 +5,6 @@
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/suite/certify/records.h"
-#include "harness/suite/certify/triage.h"
 #include "harness/suite/default_jobs.h"
 
 namespace assay {
@@ -34,7 +33,8 @@ class RoundRunner {
       if (round == 0) result_.first_round = *suite;
       if (suite->cells.empty()) break;
       if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
-      const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
+      auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
+      if (end && *end == SuiteEnd::kCompleted && !error_) end = run_follow_ups(*suite, round);
       if (!end) error_ = end.error();
       result_.end = error_ ? SuiteEnd::kStopped : *end;
       if (round > 0)
@@ -52,10 +52,10 @@ class RoundRunner {
  private:
   Result<SuiteEnd> run_round(const Suite& suite, int round) {
     const auto& cells = suite.cells;
-    SuiteOptions options{.size = cells.size(), .jobs = jobs()};
+    SuiteOptions options{.size = cells.size(), .jobs = suite_jobs(request_, options_.jobs)};
     options.test_case = [&](size_t index) {
       TestCase test_case = cells[index].cell;
-      test_case.spec.fail_fast |= options_.fail_fast;
+      test_case.spec.fail_fast |= options_.fail_fast && !cells[index].purpose.beyond_claims;
       // The first anomaly may be a known one.
       if (!options_.known_failures.entries.empty()) test_case.spec.fail_fast = false;
       test_case.spec.compress |= options_.storage.compress;
@@ -70,7 +70,7 @@ class RoundRunner {
     };
     options.lacks_evidence = [&](const RunAttempt& attempt) {
       const TestCase& test_case = cells[attempt.test_case].cell;
-      return test_case.negative_control ? !is_convicted(*recorded(test_case.id))
+      return test_case.negative_control ? !recorded(test_case.id)->full_evidence().is_detected()
                                         : is_inconclusive(attempt);
     };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
@@ -88,10 +88,22 @@ class RoundRunner {
     return run_suite(options, executor_, console_);
   }
 
-  int jobs() const {
-    if (!request_.hosts.empty()) return 1;  // concurrent runs would cut each other's links
-    if (options_.jobs > 0) return options_.jobs;
-    return default_jobs(request_.target, request_.backend, request_.profile.jobs_per_core);
+  // A failure beyond the store's claims is only a warning. Its test case runs again within them, so
+  // that a bug which does not need the harsher fault still counts.
+  Result<SuiteEnd> run_follow_ups(const Suite& suite, int round) {
+    Suite follow_ups;
+    for (const SuiteCell& cell : suite.cells) {
+      const CertificateCell* record = recorded(cell.cell.id);
+      if (!cell.purpose.beyond_claims || record == nullptr || !is_violation(record->status()))
+        continue;
+      SuiteCell& again = follow_ups.cells.emplace_back(cell);
+      again.cell.id += ".as-claimed";
+      again.cell.spec.set = cell.claimed_settings;
+      again.purpose.beyond_claims = false;
+    }
+    if (follow_ups.cells.empty()) return SuiteEnd::kCompleted;
+    if (auto keyed = compute_keys(follow_ups); !keyed) return keyed.error();
+    return run_round(follow_ups, round);
   }
 
   bool must_stop() const { return options_.fail_fast && has_new_failure_; }
@@ -99,7 +111,7 @@ class RoundRunner {
   // Keeps running totals, so that a test case costs the same however many came before it.
   void remember(CertificateCell record) {
     violated_ |= shows_violation(record);
-    has_new_failure_ |= shows_new_failure(record, options_.known_failures);
+    has_new_failure_ |= shows_violation(record, options_.known_failures);
     for (const auto& [situation, count] : total_coverage({record})) coverage_[situation] += count;
     records_.add(std::move(record));
   }
@@ -108,8 +120,7 @@ class RoundRunner {
   // Aiming at unreached ones alone would waste every round on those that a store cannot reach.
   std::optional<std::vector<std::string>> least_reached(const SuiteCell& cell) const {
     const CertificateCell* first = recorded(cell.name);
-    if (first == nullptr || !first->canary_of.empty() || first->coverage.empty())
-      return std::nullopt;
+    if (first == nullptr || first->control_for || first->coverage.empty()) return std::nullopt;
     std::vector<std::string> situations;
     situations.reserve(first->coverage.size());
     for (const auto& [name, count] : first->coverage) situations.push_back(name);
@@ -124,7 +135,7 @@ class RoundRunner {
 
   const CertificateCell* recorded(const std::string& id) const {
     const CertificateCell* record = records_.find(id);
-    return record != nullptr && parse_outcome(record->word) ? record : nullptr;
+    return record != nullptr && record->status() != Status::kNotRun ? record : nullptr;
   }
 
   std::optional<RunAttempt> last_attempt(const std::string& id, size_t index) const {
@@ -132,7 +143,7 @@ class RoundRunner {
     if (record == nullptr) return std::nullopt;
     RunAttempt attempt{.test_case = index,
                        .number = static_cast<int>(record->earlier_attempts.size()) + 1,
-                       .code = exit_code(parse_outcome(record->word).value_or(RunOutcome::kFailed)),
+                       .code = exit_code(record->status()),
                        .reason = record->reason,
                        .run_folder = options_.folder + "/" + record->run_folder,
                        .printed = cell_to_value(*record),  // for its operation counts
@@ -164,7 +175,8 @@ class RoundRunner {
         return environment_error(
             fmt::format("{}: not counted: the program of {} changed during the suite", cell.cell.id,
                         checked->cell.spec.target));
-    CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt, options_.folder);
+    CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt,
+                                       result_.first_round.obligations, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
     auto stored = append_record(options_.folder, record);
     if (stored) stored = retention_.add(record);
@@ -188,6 +200,12 @@ class RoundRunner {
 };
 
 }  // namespace
+
+int suite_jobs(const CertifyRequest& request, int wanted) {
+  if (!request.hosts.empty()) return 1;  // concurrent runs would cut each other's links
+  if (wanted > 0) return wanted;
+  return default_jobs(request.target, request.backend, request.profile.jobs_per_core);
+}
 
 Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,
                                 Executor& executor, Console& console) {

@@ -26,6 +26,9 @@ struct RoundsResult {
   bool disk_filled = false;              // after a violation; without one, a full disk is an error
 };
 
+// How many test cases run at once. `wanted` is as RoundsOptions::jobs.
+int suite_jobs(const CertifyRequest& request, int wanted);
+
 // An input error if the folder's records come from other programs or settings.
 Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,
                                 Executor& executor, Console& console);

@@ -3,8 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+
 #include "harness/suite/certify/records.h"
 #include "harness/suite/testing_executor.h"
+#include "results/assessment/testing_evidence.h"
 #include "results/temp_folder.h"
 
 namespace assay {
@@ -14,7 +17,7 @@ class RoundsTest : public ::testing::Test {
  protected:
   // A second call resumes the first.
   Certificate run(const std::string& profile, ScriptedExecutor& executor) {
-    CertifyRequest request{.target = "memory", .profile = *parse_profile(profile, "p.json")};
+    CertifyRequest request{.target = target_, .profile = *parse_profile(profile, "p.json")};
     request.time_limit = request.profile.time_budget.value_or(Nanos{});
     Console console({.verbosity = -1});
     const auto result =
@@ -23,7 +26,12 @@ class RoundsTest : public ::testing::Test {
     return make_certificate(request, result->first_round, result->records);
   }
 
+  static std::string details(const Certificate& certificate) {
+    return certificate_text(certificate, "");
+  }
+
   TempFolder folder_;
+  std::string target_ = "memory";
 };
 
 TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
@@ -33,13 +41,13 @@ TEST_F(RoundsTest, EveryAttemptIsShownEvenAfterResuming) {
         return Verdict{.safety = attempt.number == 1 ? Safety::kVacuous : Safety::kValid};
       });
   const std::string profile = R"({"cases": [{"name": "a"}]})";
-  EXPECT_EQ(run(profile, executor).word, "failed");
+  EXPECT_EQ(run(profile, executor).verdict(), Status::kFailed);
   const Certificate resumed =
       *certificate_from_value(certificate_to_value(run(profile, executor)), "");
-  EXPECT_EQ(resumed.cells.at(0).word, "valid");
-  EXPECT_THAT(resumed.sentence, ::testing::HasSubstr("the harness failed in 1 attempt"));
-  for (const auto render :
-       {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+  EXPECT_EQ(resumed.cells.at(0).status(), Status::kValid);
+  EXPECT_THAT(resumed.assessment.actual.reason,
+              ::testing::HasSubstr("the harness failed in 1 attempt"));
+  for (const auto render : {certificate_html, certificate_junit, certificate_markdown, details})
     for (const char* text : {"attempt 1 of 3", "attempt 2 of 3", "FAILED"})
       EXPECT_THAT(render(resumed), ::testing::HasSubstr(text));
 }
@@ -49,8 +57,30 @@ TEST_F(RoundsTest, AFullDiskStopsTheSuiteButAViolationStands) {
     std::filesystem::create_symlink("/dev/full", cells_path(folder_.path()));
     return Verdict{.safety = Safety::kInvalid};
   });
-  EXPECT_EQ(run(R"({"cases": [{"name": "a"}, {"name": "b"}]})", executor).word, "invalid");
+  EXPECT_EQ(run(R"({"cases": [{"name": "a"}, {"name": "b"}]})", executor).verdict(),
+            Status::kInvalid);
   EXPECT_EQ(executor.started.size(), 1u);
+}
+
+TEST_F(RoundsTest, AFailureBeyondTheClaimsCountsOnlyIfItRecursWithinThem) {
+  target_ = folder_ / "store.json";
+  std::ofstream(target_) << R"({"name": "mine", "start": ["true"], "client": ["true"],
+      "ops": ["read", "write"], "claims": {"read": "linearizable", "durable": "sync"}})";
+  for (const bool recurs : {false, true}) {
+    ScriptedExecutor executor([&](const TestCase& test_case, const RunAttempt&) {
+      Verdict run = testing_evidence::run_with(
+          {{.name = "non-vacuity", .faults = testing_evidence::passing().faults}});
+      if (recurs || !test_case.spec.set.empty()) run.add(testing_evidence::violation("durable"));
+      return run;
+    });
+    std::filesystem::remove(cells_path(folder_.path()));
+    const Certificate made = run(
+        R"({"cases": [{"name": "a", "nemesis": "power-loss", "set": {"power-loss.names": "posix"}}]})",
+        executor);
+    EXPECT_EQ(made.cells.at(1).id, "a.as-claimed");
+    EXPECT_EQ(made.assessment.warnings.size(), 1U);
+    EXPECT_EQ(made.verdict(), recurs ? Status::kInvalid : Status::kVacuous);
+  }
 }
 
 TEST_F(RoundsTest, LaterRoundsAimAtRareSituationsWithinTheBudget) {
@@ -68,8 +98,7 @@ TEST_F(RoundsTest, LaterRoundsAimAtRareSituationsWithinTheBudget) {
               ::testing::Optional(::testing::ElementsAre("never", "rare")));
   EXPECT_NE(executor.started[1].spec.seed, executor.started[2].spec.seed);
   EXPECT_EQ(certificate_to_value(made)["coverage"].int_or("common", 0), 27);
-  for (const auto render :
-       {certificate_html, certificate_junit, certificate_markdown, certificate_text})
+  for (const auto render : {certificate_html, certificate_junit, certificate_markdown, details})
     for (const char* text : {"never: not reached", "rare: 3 times"})
       EXPECT_THAT(render(made), ::testing::HasSubstr(text));
 

@@ -25,20 +25,14 @@ constexpr ExpectedRow kExpected[] = {
 
 }  // namespace
 
-std::string expected_of(std::string_view target, std::string_view clause) {
-  for (const ExpectedRow& row : kExpected) {
-    if (row.target != target) continue;
-    for (size_t i = 0; i < kColumns.size(); ++i) {
-      if (kColumns[i] != clause) continue;
-      switch (row.marks[i]) {
-        case 'F': return "invalid";
-        case 'p': return "valid";
-        case 'B': return "blocked";
-        default: return "";
-      }
-    }
-  }
-  return "";
+std::map<Guarantee, Status> expected_of(std::string_view target) {
+  static const std::map<char, Status> marks = {{'F', Status::kInvalid}, {'p', Status::kValid}, {'B', Status::kBlocked}};
+  std::map<Guarantee, Status> expected;
+  for (const ExpectedRow& row : kExpected)
+    for (size_t i = 0; i < kColumns.size(); ++i)
+      if (row.target == target && marks.contains(row.marks[i]))
+        expected[*parse_guarantee(kColumns[i])] = marks.at(row.marks[i]);
+  return expected;
 }
 
 const std::vector<std::string>& naive_designs() {

@@ -1,137 +1,97 @@
+// `assay verify`: makes the certificate again from its stored runs, and compares the two.
 #include <algorithm>
 #include <filesystem>
 #include <set>
 
-#include "checkers/clauses.h"
-#include "checkers/cluster/harness_failure.h"
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
-#include "harness/suite/certify/certify.h"
-#include "harness/suite/certify/records.h"
-#include "harness/suite/certify/retention.h"
-#include "harness/checking.h"
 #include "harness/plan/describe.h"
-#include "harness/suite/executor.h"
+#include "harness/suite/certify/certify.h"
+#include "harness/suite/certify/recheck.h"
+#include "harness/suite/certify/records.h"
+#include "harness/suite/certify/seal.h"
+#include "results/assessment/released.h"
+#include "results/json_lists.h"
+#include "results/report/certificate_lines.h"
+#include "results/report/markup.h"
+#include "results/store.h"
 
 namespace assay {
 namespace {
 
 namespace fs = std::filesystem;
 
-bool is_verdict(const std::string& word) { return word != "failed" && word != "not played"; }
-
-std::string differs(const std::string& what, const std::string& expected, const std::string& found) {
-  return what + ": expected " + expected + ", found " + found;
+std::string differs(const std::string& what, std::string_view expected, std::string_view found) {
+  return fmt::format("{}: expected {}, found {}", what, expected, found);
 }
 
-// What is said of the faults, where the clauses are counted by it.
-std::string numbers(const std::map<std::string, int64_t>& map) {
-  std::string text;
-  for (const auto& [name, number] : map) text += (text.empty() ? "" : ", ") + name + " " + std::to_string(number);
-  return text.empty() ? "nothing" : text;
+std::string shown_value(const Value& value) {
+  if (value.is_null()) return "nothing";
+  return report::shortened(value.is_string() ? std::string(value.as_text()) : value.to_json(), 200);
 }
 
 class Verification {
  public:
-  Verification(const Certificate& certificate, const std::string& folder, Console& console)
-      : certificate_(certificate), folder_(folder), console_(console) {}
+  Verification(const Value& document, const Certificate& certificate, const std::string& folder, Console& console)
+      : document_(document), certificate_(certificate), folder_(folder), console_(console),
+        released_(certificate.rules != CertificateRules::kObligations), again_(certificate), today_(certificate) {}
 
   ExitCode run() {
-    size_t same = 0, different = 0, without = 0, pruned = 0;
     std::set<std::string> ids;
-    const auto check = [&](CertificateCell& cell) {
-      const bool stored = !cell.history_hash.empty();
-      const std::string what = stored || is_verdict(cell.word) ? difference(cell) : "";
-      if (!what.empty()) say(cell.id + ": " + what);
-      if (!stored) ++without;
-      else if (what.empty() && is_pruned(cell)) ++pruned;
-      else (what.empty() ? same : different) += 1;
-    };
-    for (CertificateCell cell : certificate_.cells) {
-      if (!ids.insert(cell.id).second) {
-        say(cell.id + ": duplicate test case");
-        continue;
-      }
-      for (CertificateCell& attempt : cell.earlier_attempts) check(attempt);
-      check(cell);
-      seen_.push_back(std::move(cell));
+    for (size_t i = 0; i < again_.cells.size(); ++i) {
+      CertificateCell &cell = again_.cells[i], &today = today_.cells[i];
+      const Value& recorded = document_["cells"].as_array()[i];
+      if (!ids.insert(cell.id).second) say(cell.id + ": duplicate test case");
+      for (size_t n = 0; n < cell.earlier_attempts.size(); ++n)
+        check_attempt(recorded["earlier_attempts"].as_array()[n], cell.earlier_attempts[n], today.earlier_attempts[n]);
+      check_attempt(recorded, cell, today);
     }
-    const auto request = stored_request();
-    if (!request) say(request.error().message);
-    else if (request->profile.name != certificate_.profile)
-      say(differs("profile", certificate_.profile, request->profile.name));
-    const auto asked = request ? make_suite(*request, 0) : request.error();
-    if (asked) look_for_missing_runs(*asked);
-    else console_.note("cannot determine which test cases the suite requires: " + asked.error().message);
-    compare_clauses(asked ? &*asked : nullptr);
-    console_.say(counted(same, "history", "histories") + " checked again with the same verdict" +
-                 (different > 0 ? ", " + std::to_string(different) + " with a mismatch" : "") +
-                 (pruned > 0 ? fmt::format(", {} pruned and not checked again", pruned) : "") +
-                 (without > 0 ? ", " + std::to_string(without) + " without a history" : ""));
-    return wrong_ ? kExitUnexpected : kExitValid;
+    check_request();
+    check_obligations();
+    check_conclusion();
+    for (const std::string& line : broken_seals(document_, certificate_, folder_)) say(line);
+    if (released_ && !wrong_) warn_of_todays_verdict();
+    console_.say(counted(same_, "history", "histories") + " checked again with the same verdict" +
+                 (different_ > 0 ? fmt::format(", {} with a mismatch", different_) : "") +
+                 (pruned_ > 0 ? fmt::format(", {} pruned and not checked again", pruned_) : "") +
+                 (without_ > 0 ? fmt::format(", {} without a history", without_) : ""));
+    if (wrong_) {
+      console_.say("NOT VERIFIED: the certificate differs from its stored runs or was edited");
+      return kExitUnexpected;
+    }
+    for (const RequirementResult& result : certificate_.requirements)
+      if (!result.met()) console_.say(result.line());
+    console_.say(report::printable(fmt::format("verified: the verdict for {} is {}: {}", certificate_.target,
+                                               report::status_word(certificate_.verdict()), certificate_.assessment.actual.reason)));
+    return kExitValid;
   }
 
  private:
   void say(const std::string& line) {
     wrong_ = true;
-    console_.say(line);
+    console_.say(report::printable(line));
   }
 
-  bool is_pruned(const CertificateCell& cell) const {
-    const auto run = RunFolder::open(folder_ + "/" + cell.run_folder, "");
-    return run && is_prunable(cell) && run->pruned_hash() == cell.history_hash;
-  }
-
-  // Empty where the stored run says what the certificate says of it. In the end `cell` says what the
-  // stored run says.
-  std::string difference(CertificateCell& cell) const {
-    if (cell.history_hash.empty()) return "a verdict without a history";
-    const std::string run_folder = folder_ + "/" + cell.run_folder;
-    if (is_pruned(cell)) {
-      const auto stored = stored_verdict(run_folder);
-      return stored ? verdict_difference(*stored, cell) : "a pruned run without a readable verdict.json";
+  // Sentences may change between releases, so only members that hold data are compared. A member that
+  // the recorded object lacks came in a later release. False if one differs.
+  bool compare(const std::string& where, const Value& recorded, const Value& derived, std::initializer_list<const char*> names) {
+    for (const char* name : names) {
+      if (recorded[name].is_null() && released_) continue;
+      if (recorded[name].normalized() == derived[name].normalized()) continue;
+      say(differs(name == std::string_view("word") ? where : where + ": " + name, shown_value(recorded[name]), shown_value(derived[name])));
+      return false;
     }
-    const std::string history = history_path_in(run_folder);
-    auto hash = hash_history(history);
-    if (!hash) return hash.error().message;
-    if (*hash != cell.history_hash)
-      return "history hash mismatch: expected " + cell.history_hash + ", found " + *hash;
-    if (!is_verdict(cell.word)) return "";
-    CheckLimits limits;
-    if (cell.rechecked) limits.time = kRecheckBudget;
-    auto checked = check_file(history, {}, limits);
-    if (!checked) return checked.error().message;
-    const HistoryHeader& header = checked->history.header();
-    if (header.workload != cell.workload || header.seed != cell.seed ||
-        header.raw["spec"].text_or("target", "") != asked_target(cell.target))
-      return differs("the history belongs to a different run", cell.target + " " + cell.workload + " " + std::to_string(cell.seed),
-                     std::string(header.raw["spec"].text_or("target", "")) + " " + header.workload + " " +
-                         std::to_string(header.seed));
-    if (const bool simulated = header.raw["backend"] == Value("sim"); simulated != certificate_.simulated)
-      return differs("backend", simulated ? "process" : "sim", simulated ? "sim" : "process");
-    Verdict& verdict = checked->verdict;
-    // Of a run whose harness failed, only the proven violations were recorded.
-    if (harness_suspect_from(checked->history) != kNever)
-      std::erase_if(verdict.children, [](const Verdict& part) { return part.safety != Safety::kInvalid; });
-    return verdict_difference(verdict, cell);
+    return true;
   }
 
-  std::string verdict_difference(const Verdict& verdict, CertificateCell& cell) const {
-    const CertificateCell said = cell;
-    cell.word = to_string(verdict.word());
-    take_verdict(verdict, cell);
-    if (cell.word != said.word) return differs("verdict", said.word, cell.word) + ": " + verdict.reason;
-    if (!said.fingerprints.empty() && cell.fingerprints != said.fingerprints && said.fully_checked && cell.fully_checked)
-      return differs("fingerprints", listed(said.fingerprints), listed(cell.fingerprints));
-    if (cell.bit != said.bit) return differs("faults that took effect", numbers(said.bit), numbers(cell.bit));
-    if (cell.healed != said.healed) return differs("faults healed", numbers(said.healed), numbers(cell.healed));
-    for (const auto& [situation, count] : said.coverage)
-      if (cell.coverage[situation] != count) return differs("coverage", numbers(said.coverage), numbers(cell.coverage));
-    for (const Clause& clause : all_clauses()) {
-      const std::string id(clause.id), expected = word_in(said, id), found = word_in(cell, id);
-      if (expected != found) return differs(id, expected, found);
-    }
-    return "";
+  void check_attempt(const Value& recorded, CertificateCell& cell, CertificateCell& today) {
+    const bool has_verdict = cell.status() != Status::kFailed && cell.status() != Status::kNotRun;
+    if (cell.history_hash.empty()) ++without_;
+    if (cell.history_hash.empty() && !has_verdict) return;
+    const auto run = recheck_run(folder_, cell);
+    if (!run) say(cell.id + ": " + run.error().message);
+    const bool same = run && (!has_verdict || (belongs_to(*run, cell) && derive(*run, recorded, cell, today)));
+    if (!cell.history_hash.empty()) ++(!same ? different_ : has_verdict && !run->history ? pruned_ : same_);
   }
 
   // As a plan has it: a description by its whole path.
@@ -140,14 +100,94 @@ class Verification {
     return is_path ? fs::absolute(target).lexically_normal().string() : target;
   }
 
-  static std::string word_in(const CertificateCell& cell, const std::string& clause) {
-    const auto said = cell.clauses.find(clause);
-    return said == cell.clauses.end() ? "nothing" : said->second.word;
+  bool belongs_to(const RecheckedRun& run, const CertificateCell& cell) {
+    const bool was_wrong = std::exchange(wrong_, false);
+    if (run.history) {
+      const HistoryHeader& header = run.history->header();
+      const std::string_view target = header.raw["spec"].text_or("target", "");
+      // A relative path depends on where `certify` was started.
+      const bool same_target = target == asked_target(cell.target) ||
+                               (target.starts_with('/') && fs::path(target).filename() == fs::path(cell.target).filename());
+      if (header.workload != cell.workload || header.seed != cell.seed || !same_target)
+        say(differs(cell.id + ": the history belongs to a different run", fmt::format("{} {} {}", cell.target, cell.workload, cell.seed),
+                    fmt::format("{} {} {}", target, header.workload, header.seed)));
+      if (const bool simulated = header.raw["backend"] == Value("sim"); simulated != certificate_.simulated)
+        say(differs(cell.id + ": backend", simulated ? "process" : "sim", simulated ? "sim" : "process"));
+      settings_[cell.id] = header.raw["spec"]["set"];
+      if (!cell.control_for && cell.target == certificate_.target) headers_.push_back(header.raw);
+    }
+    if (!cell.control_for && cell.target == certificate_.target) check_programs(cell);
+    const bool belongs = !wrong_;
+    wrong_ |= was_wrong;
+    return belongs;
+  }
+
+  void check_programs(const CertificateCell& cell) {
+    const auto folder = RunFolder::open(folder_ + "/" + cell.run_folder, "");
+    const auto spec = folder ? folder->read_spec() : folder.error();
+    if (!spec) return say(cell.id + ": " + spec.error().message);
+    // An upgrade runs further programs.
+    const Value::Array& ran = items_in((*spec)["run"]["binaries"]);
+    const auto has_run = [&](const Value& program) { return std::ranges::count(ran, program) > 0; };
+    const Value::Array& certified = items_in(document_["binaries"]);
+    if (certified.empty() != ran.empty() || !std::ranges::all_of(certified, has_run))
+      say(differs(cell.id + ": programs", shown_value(document_["binaries"]), shown_value((*spec)["run"]["binaries"])));
+  }
+
+  // Makes `cell` say what the stored run says under the certificate's rules, and `today` under today's.
+  bool derive(const RecheckedRun& run, const Value& recorded, CertificateCell& cell, CertificateCell& today) {
+    take_verdict(run.verdict, certificate_.obligations, cell);
+    if (run.history) take_history(*run.history, cell);
+    today.evidence = cell.evidence;
+    if (released_) {
+      cell.clauses = released_statuses(run.verdict, cell.workload);
+      cell.evidence = released_evidence(status_of(run.verdict.word()), cell.clauses);
+      for (const FaultTally& tally : today.evidence.faults)
+        if (!recorded["bit"][tally.kind].is_null() || tally.took_effect > 0)
+          cell.evidence.faults.push_back(released_tally(tally.kind, tally.took_effect, tally.healed));
+    }
+    const Value derived = cell_to_value(cell);
+    if (!compare(cell.id + ": verdict", recorded, derived, {"word"}) ||
+        !compare(cell.id, recorded, derived, {"operations", "bit", "healed"}))
+      return false;
+    for (const GuaranteeInfo& info : all_guarantees()) {
+      const auto word_in = [&](const Value& record) {
+        const Value::Array& said = items_in(record["clauses"][info.id]);
+        return said.empty() ? "nothing" : shown_value(said.front());
+      };
+      if (word_in(recorded) == word_in(derived)) continue;
+      say(differs(fmt::format("{}: {}", cell.id, info.id), word_in(recorded), word_in(derived)));
+      return false;
+    }
+    return released_ ? has_recorded_fingerprints(recorded, run.verdict, cell) && has_recorded_measurements(recorded, derived, cell)
+                     : compare(cell.id, recorded, derived, {"coverage", "requirements"}) &&
+                           (cell.evidence.completion >= Status::kUnknown || compare(cell.id, recorded, derived, {"fingerprints"}));
+  }
+
+  bool has_recorded_fingerprints(const Value& recorded, const Verdict& verdict, const CertificateCell& cell) {
+    const std::vector<std::string> names = texts_in(recorded["fingerprints"]);
+    // A finding that is a consequence today may have had its own fingerprint then.
+    if (names.empty() || !recorded.bool_or("fully_checked", true) ||
+        std::ranges::any_of(names, [&](const std::string& name) { return has_fingerprint(verdict, name); }))
+      return true;
+    say(differs(cell.id + ": fingerprints", listed(names), fingerprint(verdict)));
+    return false;
+  }
+
+  // Earlier releases measured less, so a figure that they left out stays out.
+  bool has_recorded_measurements(const Value& recorded, const Value& derived, CertificateCell& cell) {
+    if (std::ranges::any_of(items_in(recorded["requirements"]), [](const Value& result) { return result["value"].is_null(); }) ||
+        recorded["requirements"].is_null()) {
+      cell.requirements = requirements_from_value(recorded["requirements"]);
+      return compare(cell.id, recorded, derived, {"coverage"});
+    }
+    return compare(cell.id, recorded, derived, {"coverage", "requirements"});
   }
 
   Result<CertifyRequest> stored_request() const {
-    if (certificate_.rules != CertificateRules::kClausesOnly) return read_request(folder_);
-    CertifyRequest request = requested();
+    if (certificate_.rules != CertificateRules::kClausesOnly || fs::exists(folder_ + "/certify.json")) return read_request(folder_);
+    CertifyRequest request{.target = certificate_.target, .settings = certificate_.settings, .contract = certificate_.contract,
+                           .seed = certificate_.seed, .released_planning = true};
     auto profile = legacy_profile(certificate_.profile);
     if (!profile) return profile.error();
     request.profile = std::move(*profile);
@@ -158,79 +198,93 @@ class Verification {
     return request;
   }
 
-  std::vector<std::string> kinds_seen() const {
-    std::vector<std::string> kinds;
-    for (const CertificateCell& cell : certificate_.cells)
-      if (!cell.token_kind.empty() && std::find(kinds.begin(), kinds.end(), cell.token_kind) == kinds.end())
-        kinds.push_back(cell.token_kind);
-    return kinds;
+  void check_request() {
+    const auto request = stored_request();
+    if (!request) return say(request.error().message);
+    const auto suite = make_suite(*request, 0);
+    Certificate asked = make_certificate(*request, suite ? *suite : Suite{}, again_.cells);
+    again_.requirements = asked.requirements;
+    const Value expected = certificate_to_value(asked);
+    compare("the certificate", document_, expected, {"target", "settings", "profile", "contract", "seed", "shard", "requirements"});
+    if (!suite) return console_.note("cannot determine which test cases the suite requires: " + suite.error().message);
+    if (!released_) compare("the certificate", document_, expected, {"untestable_faults"});
+    for (const SuiteCell& cell : suite->cells) check_planned_case(cell);
   }
 
-  // Of a run that is left out nothing can be wrong. (Which faults are possible depends on the place.)
-  void look_for_missing_runs(const Suite& suite) {
-    for (const SuiteCell& asked : suite.cells) {
-      const TestSpec& spec = asked.cell.spec;
-      const auto is_it = [&](const CertificateCell& cell) {
-        return cell.id == asked.cell.id || (cell.target == spec.target && cell.workload == spec.workload &&
-                                            cell.canary_of == asked.canary_of && cell.seed == spec.seed &&
-                                            cell.token_kind == asked.token_kind);
-      };
-      if (std::none_of(certificate_.cells.begin(), certificate_.cells.end(), is_it))
-        say(asked.cell.id + ": test case is missing from the certificate");
-    }
+  // Of a run that is left out nothing can be wrong.
+  void check_planned_case(const SuiteCell& asked) {
+    const TestSpec& spec = asked.cell.spec;
+    const auto cell = std::ranges::find_if(certificate_.cells, [&](const CertificateCell& one) {
+      return one.id == asked.cell.id || (one.target == spec.target && one.workload == spec.workload && one.control_for == asked.control_for &&
+                                         one.seed == spec.seed && one.token_kind == asked.token_kind);
+    });
+    if (cell == certificate_.cells.end()) return say(asked.cell.id + ": test case is missing from the certificate");
+    if (cell->target != spec.target || cell->control_for != asked.control_for ||
+        (cell->evidence.purpose.beyond_claims && !asked.purpose.beyond_claims))
+      say(asked.cell.id + ": test case differs from that of the profile");
+    const auto ran = settings_.find(cell->id);
+    if (ran == settings_.end()) return;
+    for (const auto& [name, value] : certificate_.settings)
+      if (spec.set.contains(name) && ran->second[name] != Value(spec.set.at(name)))
+        say(differs(cell->id + ": " + name, spec.set.at(name), shown_value(ran->second[name])));
   }
 
-  CertifyRequest requested() const {
-    CertifyRequest request;
-    request.target = certificate_.target;
-    request.settings = certificate_.settings;
-    request.profile.name = certificate_.profile;
-    request.contract = certificate_.contract;
-    request.seed = certificate_.seed;
-    if (certificate_.simulated) request.backend = BackendKind::kSim;
-    return request;
-  }
-
-  // The runs decide the clauses, and these the whole. What was not asked for is taken as it says.
-  void compare_clauses(const Suite* asked) {
-    Suite suite;
-    suite.token_kinds = asked ? asked->token_kinds : kinds_seen();
-    suite.requires_power_loss = asked && asked->requires_power_loss;
-    suite.exclusions = certificate_.exclusions;
-    for (const CertificateClause& clause : certificate_.clauses) {
-      const bool spoken_of = std::any_of(seen_.begin(), seen_.end(), [&](const CertificateCell& cell) {
-        return cell.canary_of.empty() && cell.clauses.count(clause.id) > 0;
+  // A test case's own settings may change the claims, so one history that agrees is enough.
+  void check_obligations() {
+    if (headers_.empty()) return;
+    const auto agrees = [&](const Value& header) {
+      const Obligations claimed = obligations_of(header, certificate_.obligations.token_kinds);
+      return std::ranges::all_of(claimed.guarantees, [&](const Obligation& obligation) {
+        const Obligation* recorded = certificate_.obligations.find(obligation.guarantee);
+        if (!released_)
+          return recorded != nullptr && recorded->is_claimed() == obligation.is_claimed() &&
+                 recorded->level == obligation.level && recorded->faults == obligation.faults;
+        // Earlier rules let the profile waive the guarantees from V6 on.
+        return obligation.guarantee >= Guarantee::kTokenIndependence || !obligation.is_claimed() ||
+               certificate_.obligations.claims(obligation.guarantee);
       });
-      if (clause.word == "not claimed" && !spoken_of) suite.not_claimed.push_back(clause.id);
-      for (const CertificateThreat& threat : clause.threats) suite.requires_power_loss |= threat.fault == "power-loss";
-      for (const CertificateThreat& threat : clause.threats)
-        for (const std::string& line : suite.exclusions)
-          if (line.starts_with(threat.fault + ": ")) suite.excluded_faults.push_back(threat.fault);
-    }
-    const bool predates_isolation = std::ranges::count(certificate_.clauses, "isolation", &CertificateClause::id) == 0;
-    if (predates_isolation) suite.not_claimed.emplace_back("isolation");
-    const CertifyRequest request = requested();
-    const Certificate again = make_certificate(request, suite, seen_, certificate_.rules);
-    for (const CertificateClause& clause : again.clauses) {
-      if (predates_isolation && clause.id == "isolation") continue;
-      const auto said = std::find_if(certificate_.clauses.begin(), certificate_.clauses.end(),
-                                     [&](const CertificateClause& one) { return one.id == clause.id; });
-      const std::string word = said == certificate_.clauses.end() ? "nothing" : said->word;
-      if (word != clause.word) say(differs("clause " + clause.id, word, clause.word));
-    }
-    if (again.word != certificate_.word) say(differs("the certificate", certificate_.word, again.word));
-    if (certificate_.rules == CertificateRules::kClausesOnly) {
-      if (const Certificate today = make_certificate(request, suite, seen_); today.word != again.word)
-        console_.say(fmt::format("warning: made under older rules; today it would be {}: {}", today.word, today.sentence));
-    } else if (asked && asked->untested_claims != certificate_.untested_claims) {
-      say(differs("untested claims", fmt::to_string(certificate_.untested_claims), fmt::to_string(asked->untested_claims)));
-    }
+    };
+    if (std::ranges::none_of(headers_, agrees)) say("the certificate's obligations differ from the claims in its histories");
   }
 
+  void check_conclusion() {
+    assess_certificate(again_, {});
+    const Value derived = certificate_to_value(again_);
+    const Value::Array &rows = items_in(document_["clauses"]), &derived_rows = items_in(derived["clauses"]);
+    if (rows.size() != derived_rows.size())
+      say(differs("guarantees", std::to_string(rows.size()), std::to_string(derived_rows.size())));
+    for (size_t i = 0; i < std::min(rows.size(), derived_rows.size()); ++i) {
+      const GuaranteeResult& row = certificate_.assessment.actual.guarantees[i];
+      // Earlier rules had no verdict on V6 if V2 to V5 failed with every type of token.
+      const bool changed = row.guarantee == Guarantee::kTokenIndependence && row.status != Status::kValid;
+      if (released_ && (changed || row.status == Status::kNotClaimed)) continue;
+      compare(fmt::format("clause {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
+              {"id", "word", "level", "accepted", "cells", "operations", "faults_bit", "recoveries", "threats"});
+    }
+    compare("the certificate", document_, derived, {"word", "coverage"});
+  }
+
+  void warn_of_todays_verdict() {
+    if (headers_.empty()) return;
+    today_.rules = CertificateRules::kObligations;
+    const auto& kinds = certificate_.obligations.token_kinds;
+    today_.obligations = obligations_of(headers_.front(), kinds);
+    std::erase_if(today_.untestable.accepted, [](FaultEffect fault) { return fault != FaultEffect::kPowerLoss; });
+    assess_certificate(today_, {});
+    if (today_.verdict() > certificate_.verdict())
+      console_.say(report::printable(fmt::format("warning: made under older rules; today it would be {}: {}",
+                                                 to_string(today_.verdict()), today_.assessment.actual.reason)));
+  }
+
+  const Value& document_;
   const Certificate& certificate_;
   const std::string& folder_;
   Console& console_;
-  std::vector<CertificateCell> seen_;  // as the stored runs say
+  const bool released_;         // made under the rules of an earlier release
+  Certificate again_, today_;   // as the stored runs say, under its own rules and under today's
+  std::vector<Value> headers_;  // of the target's histories
+  std::map<std::string, Value> settings_;  // in the history of each test case
+  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0;
   bool wrong_ = false;
 };
 
@@ -241,12 +295,13 @@ ExitCode verify_certificate(const std::string& path, Console& console) {
   const bool is_folder = fs::is_directory(path, ignored);
   const std::string file = is_folder ? path + "/certificate.json" : path;
   const std::string folder = is_folder ? path : fs::absolute(path).parent_path().string();
-  auto certificate = read_certificate(file);
+  const auto document = read_document(file, "certificate");
+  const auto certificate = document ? certificate_from_value(*document, file) : document.error();
   if (!certificate) {
     console.error(certificate.error().message);
     return exit_code(certificate.error());
   }
-  return Verification(*certificate, folder, console).run();
+  return Verification(*document, *certificate, folder, console).run();
 }
 
 }  // namespace assay

@@ -19,12 +19,18 @@ bool is_stored(const std::filesystem::path& path) {
 Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) {
   const auto certificate = read_certificate(folder / "certificate.json");
   if (!certificate) return certificate.error();
-  ComparedTarget target{.verdict = certificate->word, .skipped = certificate->exclusions};
-  for (const CertificateClause& clause : certificate->clauses)
-    target.certified[clause.id] = clause.word;
+  ComparedTarget target{.verdict = std::string(to_string(certificate->verdict())),
+                        .skipped = certificate->exclusions};
+  if (certificate->rules == CertificateRules::kObligations)
+    target.certified = certificate->assessment.actual.guarantees;
   for (const CertificateCell& cell : certificate->cells) {
-    if (!cell.canary_of.empty() || !parse_outcome(cell.word)) continue;
-    ComparedRun run{.verdict = cell.word, .witness = cell.witness, .clauses = cell.clauses};
+    // A failure that is only a portability warning must not decide the comparison.
+    const bool warns =
+        without_excused(cell.evidence, {}).findings.size() < cell.evidence.findings.size();
+    if (cell.control_for || cell.status() == Status::kNotRun || warns) continue;
+    ComparedRun run{.verdict = std::string(to_string(cell.status())),
+                    .witness = cell.witness,
+                    .evidence = cell.evidence};
     // Repetitions differ in their round or, in legacy profiles, in their seed.
     run.scenario = cell.id.substr(0, cell.id.rfind(".round"));
     const std::string seed = fmt::format("-{}", cell.seed);
@@ -74,12 +80,7 @@ Result<void> read_finished_run(ComparedRun& run) {
   if (spec) run.spec = *spec;
   if (run.verdict == word_of(kExitHarness)) return {};
   if (!spec) return spec.error();
-  if (const auto verdict = folder->read_verdict()) {
-    CertificateCell record;
-    record.workload = spec->text_or("workload", "");
-    take_verdict(*verdict, record);
-    run.clauses = std::move(record.clauses);
-  }
+  if (const auto verdict = folder->read_verdict()) run.evidence = evidence_of(*verdict);
   if (!is_stored(folder->history_path())) return {};
   const auto history = read_history(folder->history_path());
   if (!history) return history.error();

@@ -12,6 +12,7 @@
 #include "harness/plan/plan.h"
 #include "harness/suite/experiment/experiments_data.h"
 #include "harness/suite/experiment/quorum.h"
+#include "results/assessment/evidence.h"
 
 namespace assay {
 namespace {
@@ -41,7 +42,7 @@ Result<ExperimentRun> read_run(const Value& value, const std::string& file) {
   if (run.name.empty()) return input_error(file + ": a run has no name");
   if (value["clauses"].is_object()) {
     for (const auto& [clause, word] : value["clauses"].as_object()) {
-      if (!find_clause(clause.text()))
+      if (!parse_guarantee(clause.text()))
         return input_error(file + ": unknown clause \"" + std::string(clause.text()) + "\"");
       run.clauses.emplace_back(clause.text(), word.as_text());
     }
@@ -140,12 +141,6 @@ std::string two_digits(double number) {
 }
 
 // How a clause stands in a run, as a word.
-std::string word_of_clause(const ClauseVerdict& verdict) {
-  if (verdict.safety == Safety::kInvalid) return "invalid";
-  if (verdict.blocked) return "blocked";
-  return std::string(to_string(verdict.safety));
-}
-
 }  // namespace
 
 Result<Experiment> parse_experiment(const std::string& text, const std::string& name) {
@@ -235,13 +230,13 @@ std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result) {
   const bool other = run.expect == "sound" ? word == "invalid" : run.expect != "any" && word != run.expect;
   if (other)
     return "expected " + run.expect + ", got " + word + ": " + result.witness();
-  for (const ClauseVerdict& clause : judge_clauses(*result.verdict, planned.cell.spec.workload)) {
-    const std::string seen = word_of_clause(clause);
-    for (const auto& [id, expected] : run.clauses) {
-      if (id != clause.clause->id || seen == expected) continue;
-      return id + ": expected " + expected + ", got " + seen +
-             (clause.reason.empty() ? "" : ": " + clause.reason);
-    }
+  const RunEvidence evidence = evidence_of(*result.verdict);
+  const Obligations everything = obligations_of({});
+  for (const auto& [id, expected] : run.clauses) {
+    const RunStatus seen = status_in_run(evidence, everything, *parse_guarantee(id));
+    if (seen.status == parse_status(expected)) continue;
+    return id + ": expected " + expected + ", got " + std::string(to_string(seen.status)) +
+           (seen.reason.empty() ? "" : ": " + seen.reason);
   }
   return "";
 }

@@ -24,7 +24,6 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/clauses.h"
 #include "checkers/history/time.h"
 #include "harness/suite/attempt.h"
 

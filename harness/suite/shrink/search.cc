@@ -7,7 +7,7 @@
 #include "checkers/history/rng.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/runner.h"
-#include "results/fingerprint.h"
+#include "results/assessment/findings.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -172,7 +172,7 @@ class Shrinker {
       for (const auto& [kind, counts] : kinds.as_object()) faults += counts.int_or("started", 0);
     candidate.faults = std::max(candidate.faults, faults);
     if (is_violation(attempt.outcome()) && attempt.verdict &&
-        std::ranges::count(fingerprints(*attempt.verdict), options_.fingerprint) > 0) {
+        has_fingerprint(*attempt.verdict, options_.fingerprint)) {
       ++candidate.reproduced;
       candidate.example = attempt.run_folder;
     }

@@ -1,0 +1,115 @@
+// `assay certify --plan`.
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "harness/plan/plan.h"
+#include "harness/suite/certify/certify.h"
+#include "harness/suite/certify/probe.h"
+#include "harness/suite/certify/purpose.h"
+#include "harness/suite/certify/records.h"
+#include "harness/suite/certify/rounds.h"
+#include "results/report/certificate_lines.h"
+
+namespace assay {
+namespace {
+
+// A line for each sequence that a test case names, so that one which cannot run is noticed.
+std::string sequences_text(const TestSpec& spec, const Plan& plan) {
+  std::string text;
+  for (const std::string& name : spec.sequences.value_or(std::vector<std::string>{})) {
+    const FaultSequence* sequence = find_sequence(name);
+    text += "      sequence " + name;
+    if (!plan.pacing || std::ranges::count(plan.pacing->sequences, sequence) == 0)
+      text +=
+          " (skipped: needs paced faults without fixed victims; " + sequence->needs_text() + ")";
+    text += "\n";
+  }
+  return text;
+}
+
+// The record of a test case in which everything goes as planned.
+CertificateCell best_record(const SuiteCell& cell) {
+  CertificateCell record = blank_record(cell);
+  RunEvidence& evidence = record.evidence;
+  evidence.completion = Status::kValid;
+  for (const std::string& check : cell.purpose.checks) evidence.checks[check] = "";
+  for (const FaultEffect effect : cell.purpose.faults)
+    evidence.faults.push_back({.effect = effect, .took_effect = 1});
+  if (cell.control_for) evidence.findings.push_back({.violates = {*cell.control_for}});
+  return record;
+}
+
+std::string best_statuses_text(const CertifyRequest& request, const Suite& suite) {
+  const Conclusion best = best_conclusion(request, suite);
+  size_t width = 0;
+  for (const GuaranteeResult& row : best.guarantees)
+    width = std::max(width, report::row_label(row).size());
+  std::string text = "the best status that each guarantee can reach:\n";
+  for (const GuaranteeResult& row : best.guarantees) {
+    std::vector<std::string_view> faults;
+    faults.reserve(row.faults.size());
+    for (const RequiredFaultResult& required : row.faults)
+      faults.push_back(required_fault_name(required.fault));
+    text += fmt::format(
+        "  {:<11} {:<{}}  {}\n", report::status_word(row.status), report::row_label(row), width,
+        row.status == Status::kValid ? fmt::format("required faults: {}", fmt::join(faults, ", "))
+                                     : row.reason);
+  }
+  text += "best verdict: " + report::status_word(best.verdict);
+  const bool is_plain = best.verdict == Status::kValid && suite.untestable.reasons.empty();
+  return text + (is_plain ? "\n" : ": " + best.reason + "\n");
+}
+
+std::string duration_text(const CertifyRequest& request, Nanos work, size_t cases,
+                          int wanted_jobs) {
+  const int jobs = suite_jobs(request, wanted_jobs);
+  Nanos total = work / std::clamp<int64_t>(static_cast<int64_t>(cases), 1, jobs);
+  total =
+      request.profile.time_budget
+          ? std::clamp(request.time_limit, total, total * std::min(request.profile.rounds, 100'000))
+          : total * request.profile.rounds;
+  const int64_t in_seconds = std::max<int64_t>(1, total / seconds(1));
+  return fmt::format("expected duration: about {}, with {} at a time\n",
+                     in_seconds < 100 ? fmt::format("{} s", in_seconds)
+                                      : fmt::format("{} min", (in_seconds + 30) / 60),
+                     jobs);
+}
+
+}  // namespace
+
+Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite) {
+  std::vector<CertificateCell> records(suite.cells.size());
+  std::ranges::transform(suite.cells, records.begin(), best_record);
+  CertifyRequest unmeasured = request;
+  unmeasured.requirements.clear();
+  return make_certificate(unmeasured, suite, std::move(records)).assessment.actual;
+}
+
+Result<void> print_suite(CertifyRequest request, int jobs, Console& console) {
+  if (auto suite = make_suite(request, 0); !suite) return suite.error();
+  if (request.hosts.empty())  // a plan contacts no host
+    if (auto probed = probe_machines(request, console); !probed) return probed;
+  const auto suite = make_suite(request, 0);
+  if (!suite) return suite.error();
+  std::string text = "runs:\n";
+  Nanos work;
+  for (const SuiteCell& cell : suite->cells) {
+    const auto plan = make_plan(cell.cell.spec);
+    if (!plan) return plan.error();
+    work += expected_duration(*plan);
+    const CertificateCell run = blank_record(cell);
+    text += fmt::format(
+        "  {:<32} {}, {} node{}, {}, faults {}{}\n", run.id, run.workload, run.nodes,
+        run.nodes == 1 ? "" : "s", format_duration(cell.cell.spec.time_limit), run.faults,
+        run.control_for
+            ? fmt::format(" ({} must violate {})", run.target, info_of(*run.control_for).id)
+            : "");
+    text += sequences_text(cell.cell.spec, *plan);
+  }
+  for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
+  console.say(text + best_statuses_text(request, *suite) +
+              duration_text(request, work, suite->cells.size(), jobs));
+  return {};
+}
+
+}  // namespace assay

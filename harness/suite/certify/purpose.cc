@@ -1,0 +1,45 @@
+#include "harness/suite/certify/purpose.h"
+
+#include <algorithm>
+
+#include "checkers/history/vocabulary.h"
+#include "results/json_lists.h"
+
+namespace assay {
+
+RunPurpose purpose_of(const Plan& plan) {
+  RunPurpose purpose;
+  const Claims claims = plan.target->claims();
+  for (const PlannedFault& fault : plan.faults)
+    purpose.faults.insert(fault.nemesis->traits().effect);
+
+  std::set<std::string>& checks = purpose.checks;
+  const Value header = plan.header();
+  for (const char* list : {"checkers", "extra_checkers"})
+    for (const std::string& name : texts_in(header[list])) checks.insert(name);
+  // A header also lists checkers that the workload gives nothing to check.
+  const auto drop_unless = [&](bool applies, std::initializer_list<const char*> names) {
+    for (const char* name : names)
+      if (!applies) checks.erase(name);
+  };
+  drop_unless(plan.load->guarded(), {"update-chain", "conflicts", "reconcile"});
+  drop_unless(claims.orderable, {"one-history", "version-order"});
+  drop_unless(std::ranges::count(plan.load->ops(), f::watch) > 0, {"watch"});
+  drop_unless(plan.layout.nodes.size() > 1, {"convergence"});
+  if (checks.contains("revisions")) checks.insert("revisions/tokens");
+  return purpose;
+}
+
+Nanos expected_duration(const Plan& plan) {
+  constexpr int64_t kSimulatedSpeed = 100;
+  const Nanos election = plan.target->claims().election_timeout_min;
+  // Each paced fault waits for a failover and for the recovery.
+  const Nanos per_fault = seconds(1) + election * 3;
+  const Nanos load =
+      std::max(plan.spec.time_limit, per_fault * (plan.pacing ? plan.spec.min_faults : 0));
+  if (plan.is_simulated()) return load / kSimulatedSpeed;
+  if (!plan.starts_nodes) return load;
+  return load + seconds(plan.target->has_client_programs() ? 8 : 2) + election * 6;
+}
+
+}  // namespace assay

@@ -1,0 +1,110 @@
+// What follows from the runs of a certificate.
+#include <algorithm>
+#include <cmath>
+
+#include "checkers/history/formatting.h"
+#include "checkers/words.h"
+#include "results/certificate.h"
+
+namespace assay {
+namespace {
+
+// Under the first rules, a run without a safety violation counted only through the clauses.
+void count_through_clauses_only(RunEvidence& run) {
+  if (run.completion == Status::kVacuous || run.completion == Status::kUnknown)
+    run.completion = Status::kValid;
+  if (run.completion == Status::kFailed) run.completion = Status::kVacuous;
+  std::erase_if(run.findings, [](const RunFinding& finding) {
+    return finding.status == Status::kBlocked && finding.violates.empty();
+  });
+}
+
+void add_certificate_caveats(const Certificate& certificate, Conclusion& conclusion) {
+  if (certificate.simulated) conclusion.reason.insert(0, "in simulation, ");
+  const size_t missed =
+      std::ranges::count(certificate.requirements, false, &RequirementResult::met);
+  if (missed > 0)
+    conclusion.reason += fmt::format("; {} missed", counted(missed, "requirement", "requirements"));
+}
+
+}  // namespace
+
+RunEvidence CertificateCell::full_evidence() const {
+  RunEvidence full = evidence;
+  full.name = id;
+  full.run_folder = run_folder;
+  full.operations = ok;
+  full.control_for = control_for;
+  full.token_kind = token_kind;
+  full.pair = fmt::format("{} {} {}", workload, faults, seed);
+  return full;
+}
+
+void assess_certificate(Certificate& certificate, const KnownFailures& known) {
+  std::vector<RunEvidence> runs;
+  for (const CertificateCell& cell : certificate.cells) {
+    for (const CertificateCell* attempt : cell.attempts()) {
+      runs.push_back(attempt->full_evidence());
+      runs.back().superseded = attempt != &cell;
+      if (certificate.rules == CertificateRules::kClausesOnly)
+        count_through_clauses_only(runs.back());
+    }
+  }
+  Assessment& assessment = certificate.assessment;
+  assessment = assess(certificate.obligations, runs, known, certificate.untestable);
+  add_certificate_caveats(certificate, assessment.actual);
+  add_certificate_caveats(certificate, assessment.apart_from_known);
+  if (certificate.rules == CertificateRules::kObligations) return;
+  // Earlier rules had no such status.
+  for (GuaranteeResult& row : assessment.actual.guarantees)
+    if (row.status == Status::kNotTested)
+      row.status = row.accepted ? Status::kValid : Status::kVacuous;
+}
+
+std::vector<std::string> limits_of(const Certificate& certificate, Guarantee guarantee) {
+  struct Limit {
+    Guarantee guarantee;
+    const char* what;
+    std::optional<FaultEffect> lifted_by;
+  };
+  static constexpr Limit kLimits[] = {
+      {Guarantee::kSingleHistory, "loss of individual messages", FaultEffect::kMessages},
+      {Guarantee::kConvergence, "member replacement", FaultEffect::kMembership},
+      {Guarantee::kQuorumWrites, "loss of unsynced writes", FaultEffect::kPowerLoss},
+      {Guarantee::kUniqueVersions, "clock jumps", FaultEffect::kClock},
+      {Guarantee::kConflictDetection,
+       "duplicate requests above TCP (TCP itself discards duplicate packets)",
+       {}},
+      {Guarantee::kIsolation, "predicate reads", {}}};
+  std::vector<std::string> limits;
+  for (const Limit& limit : kLimits) {
+    const auto lifts = [&](const CertificateCell& cell) {
+      return !cell.control_for && cell.clauses.contains(guarantee) && limit.lifted_by &&
+             cell.evidence.took_effect(*limit.lifted_by) > 0;
+    };
+    if (limit.guarantee == guarantee && certificate.obligations.claims(guarantee) &&
+        std::ranges::none_of(certificate.cells, lifts))
+      limits.emplace_back(limit.what);
+  }
+  return limits;
+}
+
+// A bug that shows in a share p of runs goes unseen in n of them with probability (1-p)^n.
+std::string confidence_bound(const Certificate& certificate) {
+  size_t runs = 0, invalid = 0;
+  for (const CertificateCell& cell : certificate.cells) {
+    if (cell.control_for) continue;
+    const Status status = without_excused(cell.evidence, {}).outcome();
+    runs += cell.status() == Status::kValid || is_violation(status);
+    invalid += status == Status::kInvalid;
+  }
+  if (runs == 0) return "no run reached a verdict, so there is no confidence bound";
+  std::string text = fmt::format("{} of {} runs were invalid", invalid, runs);
+  if (invalid > 0) return text;
+  return fmt::format(
+      "{}: a bug that appears in at least {:.1f}% of such runs would have been detected with 95% "
+      "confidence",
+      text, 100 * (1 - std::pow(0.05, 1.0 / static_cast<double>(runs))));
+}
+
+}  // namespace assay

@@ -1,0 +1,100 @@
+#include "results/assessment/anomaly_kinds.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "checkers/anomalies.h"
+
+namespace assay {
+namespace {
+
+std::vector<AnomalyKind> make_anomaly_kinds() {
+  using enum Guarantee;
+  using namespace anomaly_variant;
+  const GuaranteeSet lost = {kNoSplitBrain, kQuorumWrites, kCommitBeforeAck};
+  const GuaranteeSet forked = {kSingleHistory, kNoSplitBrain, kQuorumWrites, kCommitBeforeAck};
+  const GuaranteeSet dirty = {kNoSplitBrain, kLinearizableReads, kWeakerReads};
+  const GuaranteeSet reads = {kLinearizableReads, kWeakerReads};
+  const GuaranteeSet guards = {kConflictDetection, kNoLostUpdates};
+  const unsigned divergence = kForkedLog | kWrongState, updates = kWrongState | kWrongUpdate;
+  const unsigned ordering = kWrongState | kWrongOrder;
+  // clang-format off
+  return {
+      {"node-exits", "", "crash", "", {kNoCrashes}, {}, kNoDamage, kNodeDown, VariantSuffix::kCrashName},
+      {"member-agreement/invariants", "", "raft-invariant", "raft-invariant", {kSingleHistory}, lost, kNoDamage, divergence, VariantSuffix::kSlash},
+      {"member-agreement/election-safety", "", "split-brain", "", {kSingleHistory, kNoSplitBrain}, {}, kNoDamage, divergence},
+      {"minority-silence/changes", "", "write-without-quorum", "", {kQuorumWrites, kCommitBeforeAck}, {}, kNoDamage, kWrongState},
+      {"member-agreement/chains", "", "divergent-history", "", {kSingleHistory, kConvergence, kNoSplitBrain, kQuorumWrites, kCommitBeforeAck}, {}, kForkedLog, divergence},
+      {"dirty-reads", "", "dirty-read", "", dirty, {}, kForkedLog, kWrongState},
+      {"one-history", "", "divergent-history", "", forked, {}, kWrongState, divergence},
+      {"convergence", "", "divergent-history/replicas", "divergent-history", {kConvergence}, {}, kWrongState, divergence},
+      {"revisions/tokens", "", "divergent-history/tokens", "divergent-history", {kUniqueVersions}, {}, kWrongState, kWrongState},
+      {"update-chain", "", "lost-update", "", {kConflictDetection, kNoLostUpdates, kRetryAfterConflict}, {}, kWrongState, kWrongUpdate | kWrongOrder},
+      {"durable", kUpdate, "lost-write/update", "lost-write", {kNoLostUpdates, kRetryAfterConflict}, lost, updates, kWrongUpdate | kWrongOrder},
+      {"durable", kUnwrittenValue, "dirty-read", "lost-write", dirty, {}, updates, kWrongOrder},
+      {"durable", "", "lost-write", "", lost, {}, updates, kWrongUpdate | kWrongOrder},
+      {"conflicts", "", "wrong-conflict", "", {kConflictDetection}, {}, updates, kWrongOrder},
+      {"bank", "", "", "", guards, lost, updates},
+      {"field-ownership", "", "", "", {kNoLostUpdates}, {}, updates},
+      // The holder acted on a stale view of the lock, and did not ask the store to check it.
+      {"lock", kUnguarded, "", "", {kLinearizableReads, kNoLostUpdates}, {}, updates},
+      {"lock", kBlockedVariant, "lock/blocked", "lock", {kRetryAfterConflict}, {}, updates},
+      {"lock", "", "", "", {kNoLostUpdates}, {}, updates},
+      {"object-count", "", "", "", {kNoLostUpdates}, {}, updates},
+      {"unique-names", "", "", "", {kNoLostUpdates}, {}, updates},
+      {"reconcile", "", "", "", {kRetryAfterConflict}},
+      {"minority-silence/reads", "", "stale-read", "", {kLinearizableReads}},
+      {"revisions/header-revision", kWrite, "revision-decreased", "stale-read", {kUniqueVersions}, {}, kWrongState, kWrongOrder},
+      {"revisions/header-revision", "", "stale-read", "", reads, {}, kWrongState},
+      {"version-order", kLostWrite, "lost-write", "non-linearizable", lost, {}, ordering, kWrongOrder},
+      {"version-order", kUnwrittenValue, "dirty-read", "non-linearizable", dirty, {}, ordering},
+      {"version-order", kCas, "non-linearizable/cas", "non-linearizable", guards, forked, ordering},
+      {"version-order", kRead, "stale-read", "non-linearizable", reads, {}, ordering},
+      {"version-order", "", "non-linearizable", "", {kSingleHistory, kLinearizableReads}, {}, ordering},
+      {"linearizable", kUnwrittenValue, "dirty-read", "non-linearizable", dirty, {}, ordering},
+      {"linearizable", kCas, "non-linearizable/cas", "non-linearizable", guards, forked, ordering},
+      {"linearizable", kRead, "stale-read", "non-linearizable", reads, lost, ordering},
+      {"linearizable", "", "non-linearizable", "", reads, forked, ordering},
+      {"sequential", "", "", "", reads, forked, ordering},
+      {"snapshot-reads", "", "", "", reads},
+      {"isolation/", "", "", "isolation", {kIsolation}, lost},
+      {"watch/resumable", "", "", "", {kWatch}, {}, kNoDamage, kExtraEvents},
+      {"watch/unique", "", "", "", {kWatch}, {}, kWrongState, kExtraEvents},
+      {"watch/bookmarkable", "", "", "", {kWatch}, {}, kNoDamage, kMissedEvents},
+      {"watch/origin", "", "", "", {kWatch}, {}, kWrongState},
+      {"watch/reliable", "", "", "", {kWatch}, {}, kWrongState | kMissedEvents, kMissedEvents},
+      {"watch/predecessor", "", "", "", {kWatch}, {}, kWrongState | kMissedEvents},
+      {"watch/agreement", "", "", "", {kWatch}, {}, kWrongState | kMissedEvents},
+      {"watch/atomic", "", "", "", {kWatch}, {}, kWrongState | kExtraEvents},
+      {"watch/compacted", "", "", "", {kWatch}, {}, kWrongState | kExtraEvents},
+      {"watch/", "", "", "", {kWatch}},
+      {"availability", "", "unavailable", "", {kAvailability}, {}, kNodeDown | kForkedLog},
+      {"member-agreement/convergence", "", "unavailable", "", {kConvergence}, {kAvailability}, kNodeDown | kForkedLog},
+      {},
+  };
+  // clang-format on
+}
+
+const std::vector<AnomalyKind>& anomaly_kinds() {
+  static const std::vector<AnomalyKind> kinds = make_anomaly_kinds();
+  return kinds;
+}
+
+}  // namespace
+
+const AnomalyKind& kind_of(std::string_view check, std::string_view variant) {
+  for (const AnomalyKind& kind : anomaly_kinds()) {
+    const bool any_rule = kind.check.ends_with('/') && check.starts_with(kind.check);
+    if ((kind.check == check || any_rule) && (kind.variant.empty() || kind.variant == variant))
+      return kind;
+  }
+  return anomaly_kinds().back();
+}
+
+bool has_rules(std::string_view checker) {
+  return std::ranges::any_of(anomaly_kinds(), [&](const AnomalyKind& kind) {
+    return kind.check.starts_with(checker) && kind.check.substr(checker.size()).starts_with('/');
+  });
+}
+
+}  // namespace assay

@@ -1,0 +1,51 @@
+// The kinds of anomaly: what each is called, which guarantees it violates, and what can cause it.
+// The kind decides, whatever workload exposed it.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "results/assessment/guarantee.h"
+
+namespace assay {
+
+// The damage through which one violation causes others, as bits.
+enum Damage : uint8_t {
+  kNoDamage = 0,
+  kNodeDown = 1,
+  kForkedLog = 2,
+  kWrongState = 4,
+  kWrongUpdate = 8,
+  kWrongOrder = 16,
+  kMissedEvents = 32,
+  kExtraEvents = 64,
+};
+
+// How the variant of an anomaly enters its fingerprint.
+enum class VariantSuffix : uint8_t { kNone, kSlash, kCrashName };
+
+struct AnomalyKind {
+  std::string_view check;    // its path in a verdict
+  std::string_view variant;  // empty: any other
+  // Users keep fingerprints in files. `released` is the coarser one of earlier releases, which
+  // keeps matching. An empty one is the check's path.
+  std::string_view fingerprint, released;
+  GuaranteeSet violates;
+  // It may be a symptom of violating these too; only ordered revisions would tell.
+  GuaranteeSet suspects = {};
+  unsigned explained_by = kNoDamage;
+  unsigned causes = kNoDamage;
+  VariantSuffix suffix = VariantSuffix::kNone;
+};
+
+// The variant of a check that failed for lack of progress and names no variant itself.
+inline constexpr std::string_view kBlockedVariant = "blocked";
+
+// Causes have lower addresses than their consequences. A check that is not listed gets a kind that
+// violates no particular guarantee.
+const AnomalyKind& kind_of(std::string_view check, std::string_view variant);
+
+// Whether a checker's children are rules with kinds of their own, rather than keys or nodes.
+bool has_rules(std::string_view checker);
+
+}  // namespace assay

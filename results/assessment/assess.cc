@@ -1,0 +1,197 @@
+#include "results/assessment/assess.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "checkers/words.h"
+#include "results/assessment/guarantee_status.h"
+
+namespace assay {
+namespace {
+
+using RunList = std::span<const RunEvidence>;
+
+class Concluder {
+ public:
+  Concluder(const Obligations& obligations, RunList runs, const UntestableFaults& untestable)
+      : runs_(runs), untestable_(untestable) {
+    conclusion_.verdict = Status::kValid;
+    for (const Obligation& obligation : obligations.guarantees)
+      conclusion_.guarantees.push_back(assess_guarantee(obligation, obligations, runs, untestable));
+  }
+
+  // Of equally bad reasons, the first is given.
+  Conclusion conclude() {
+    using enum Status;
+    worsen(kInvalid, "the store violates ", guarantees_that_are(kInvalid));
+    worsen(kInvalid, "a violation outside the claimed guarantees was found in ",
+           runs_that_are(kInvalid));
+    worsen(kFailed, "the harness failed in ", runs_that_are(kFailed));
+    worsen(kBlocked, "no safety violation, but the store made no progress in ",
+           runs_that_are(kBlocked));
+    worsen(kUnknown, "undecided: ", runs_that_are(kUnknown));
+    worsen(kUnknown, "undecided: ", guarantees_that_are(kUnknown));
+    worsen(kVacuous, "test cases were not run: ", runs_that_are(kNotRun));
+    worsen(kVacuous, "negative controls were not detected: ", missed_controls());
+    explain_vacuous_runs();
+    worsen(kVacuous, "not exercised: ", guarantees_that_are(kVacuous));
+    explain_untested();
+    if (conclusion_.verdict == kValid) explain_valid();
+    add_caveats();
+    return std::move(conclusion_);
+  }
+
+ private:
+  bool worsen(Status status, std::string_view lead, std::vector<std::string> names) {
+    constexpr size_t kNamesMax = 6;
+    if (names.empty() || status <= conclusion_.verdict) return false;
+    if (names.size() > kNamesMax) {
+      names[kNamesMax - 1] = fmt::format("{} more", names.size() - kNamesMax + 1);
+      names.resize(kNamesMax);
+    }
+    conclusion_.verdict = status;
+    conclusion_.reason = fmt::format("{}{}", lead, listed(names));
+    return true;
+  }
+
+  std::vector<std::string> guarantees_that_are(Status status) const {
+    std::vector<std::string> names;
+    for (const GuaranteeResult& result : conclusion_.guarantees) {
+      if (result.status != status || result.accepted) continue;
+      const GuaranteeInfo& info = info_of(result.guarantee);
+      names.push_back(info.id == info.name ? std::string(info.id)
+                                           : fmt::format("{} ({})", info.id, info.name));
+    }
+    return names;
+  }
+
+  // What a run means for the whole. A violation counts in any attempt.
+  static Status weight_of(const RunEvidence& run) {
+    const Status outcome = run.outcome();
+    const bool incomplete = outcome == Status::kFailed || outcome == Status::kNotRun;
+    if (run.control_for) return incomplete && !run.superseded ? outcome : Status::kValid;
+    if (is_violation(outcome)) return outcome;
+    return run.superseded || (run.purpose.beyond_claims && !incomplete) ? Status::kValid : outcome;
+  }
+
+  std::vector<std::string> runs_that_are(Status status) const {
+    std::vector<std::string> names;
+    for (const RunEvidence& run : runs_)
+      if (weight_of(run) == status && (names.empty() || names.back() != run.name))
+        names.push_back(run.name);
+    return names;
+  }
+
+  std::vector<std::string> missed_controls() const {
+    std::vector<std::string> names;
+    for (const RunEvidence& run : runs_)
+      if (run.control_for && !run.superseded && !run.is_detected()) names.push_back(run.name);
+    return names;
+  }
+
+  void explain_vacuous_runs() {
+    if (!worsen(Status::kVacuous, "insufficient coverage in ", runs_that_are(Status::kVacuous)))
+      return;
+    const auto first = std::ranges::find(runs_, Status::kVacuous, weight_of);
+    if (!first->reason.empty()) conclusion_.reason += fmt::format(" ({})", first->reason);
+  }
+
+  // The faults that are ruled out, required, and did not take effect anyway.
+  std::vector<FaultEffect> untested_faults() const {
+    std::set<FaultEffect> faults;
+    for (const GuaranteeResult& result : conclusion_.guarantees)
+      for (const RequiredFaultResult& required : result.faults)
+        if (required.untestable && required.took_effect == 0) faults.insert(required.fault);
+    return {faults.begin(), faults.end()};
+  }
+
+  void explain_untested() {
+    if (!worsen(Status::kVacuous, "not tested: ", guarantees_that_are(Status::kNotTested))) return;
+    std::vector<std::string_view> names;
+    for (const FaultEffect fault : untested_faults())
+      if (!untestable_.accepted.contains(fault)) names.push_back(required_fault_name(fault));
+    if (!names.empty())
+      conclusion_.reason +=
+          fmt::format(" (--allow-untested {} accepts the missing faults)", fmt::join(names, ","));
+  }
+
+  void explain_valid() {
+    const auto is_decided = [](const RunEvidence& run) {
+      return !run.control_for && !run.superseded && run.outcome() == Status::kValid;
+    };
+    const size_t held = guarantees_that_are(Status::kValid).size();
+    const size_t accepted =
+        std::ranges::count_if(conclusion_.guarantees, &GuaranteeResult::accepted);
+    const std::string runs = counted(std::ranges::count_if(runs_, is_decided), "run", "runs");
+    conclusion_.reason =
+        accepted == 0
+            ? fmt::format("all {} claimed guarantees held in {}", held, runs)
+            : fmt::format(
+                  "no violation in {}, but only {} of {} claimed guarantees were fully tested",
+                  runs, held, held + accepted);
+    if (const size_t controls = std::ranges::count_if(runs_, &RunEvidence::is_detected))
+      conclusion_.reason += fmt::format("; {} detected, as expected",
+                                        counted(controls, "negative control", "negative controls"));
+  }
+
+  // What a reader of the verdict's line alone must not miss.
+  void add_caveats() {
+    std::string& reason = conclusion_.reason;
+    const size_t blocked = runs_that_are(Status::kBlocked).size();
+    if (blocked > 0 && conclusion_.verdict != Status::kBlocked)
+      reason += fmt::format("; {} blocked", counted(blocked, "test case", "test cases"));
+    const size_t failures = std::ranges::count(runs_, Status::kFailed, &RunEvidence::outcome);
+    if (failures > 0 && conclusion_.verdict != Status::kFailed)
+      reason += "; the harness failed in " + counted(failures, "attempt", "attempts");
+    std::vector<std::string> properties;
+    for (const FaultEffect fault : untested_faults())
+      properties.emplace_back(property_under(fault));
+    if (!properties.empty()) reason += "; could not be tested here: " + listed(properties);
+  }
+
+  const RunList runs_;
+  const UntestableFaults& untestable_;
+  Conclusion conclusion_;
+};
+
+std::vector<RunEvidence> all_without_excused(RunList runs, const KnownFailures& known) {
+  std::vector<RunEvidence> rest;
+  for (const RunEvidence& run : runs) rest.push_back(without_excused(run, known));
+  return rest;
+}
+
+}  // namespace
+
+RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
+  if (run.control_for) return run;
+  const auto is_warning = [&](const RunFinding& finding) { return run.is_warning(finding); };
+  // The run broke under a fault that the store need not survive, so it shows nothing else.
+  if (std::erase_if(run.findings, is_warning) > 0) run.checks.clear();
+  std::erase_if(run.findings, [&](const RunFinding& finding) {
+    const KnownFailure* entry = entry_for(finding, known);
+    return entry != nullptr && !entry->expired;
+  });
+  return run;
+}
+
+Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,
+                  const KnownFailures& known, const UntestableFaults& untestable) {
+  const std::vector<RunEvidence> counted_runs = all_without_excused(runs, {});
+  Assessment assessment{
+      .actual = Concluder(obligations, counted_runs, untestable).conclude(),
+      .apart_from_known =
+          Concluder(obligations, all_without_excused(runs, known), untestable).conclude(),
+      .failures = summarize_failures(counted_runs, known)};
+  for (const RunEvidence& run : runs) {
+    const auto first = std::ranges::find_if(
+        run.findings, [&](const RunFinding& finding) { return run.is_warning(finding); });
+    if (first != run.findings.end())
+      assessment.warnings.push_back({run.name, run.run_folder, first->fingerprint, first->witness});
+  }
+  if (const size_t warnings = assessment.warnings.size())
+    assessment.actual.reason +=
+        "; " + counted(warnings, "portability warning", "portability warnings");
+  return assessment;
+}
+
+}  // namespace assay

@@ -1,0 +1,70 @@
+// From the evidence of runs to a status for each guarantee and one verdict. Every command and page
+// gets its verdicts here. No I/O, and no names of targets, workloads or faults.
+//
+// Adding a finding or removing evidence never improves a status.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "results/assessment/evidence.h"
+#include "results/assessment/obligations.h"
+#include "results/failure_summary.h"
+#include "results/known_failures.h"
+
+namespace assay {
+
+// The required faults that the machine or the deployment rules out.
+struct UntestableFaults {
+  std::map<FaultEffect, std::string> reasons;
+  std::set<FaultEffect> accepted;  // their absence does not prevent a valid verdict
+};
+
+struct RequiredFaultResult {
+  FaultEffect fault = FaultEffect::kOther;
+  int64_t took_effect = 0;
+  bool untestable = false;
+};
+
+struct GuaranteeResult {
+  Guarantee guarantee = Guarantee::kSingleHistory;
+  std::string level;
+  Status status = Status::kVacuous;
+  bool accepted = false;  // not tested, but only under faults whose absence was accepted
+  std::string reason;     // the witness, or what is missing
+  std::string check, test_case, run_folder;  // that decide
+  // Of the runs that say something about it.
+  int64_t runs = 0, operations = 0, faults_took_effect = 0, faults_healed = 0;
+  std::vector<std::string> checks;
+  std::vector<RequiredFaultResult> faults;
+};
+
+struct Conclusion {
+  Status verdict = Status::kVacuous;  // valid, vacuous, unknown, blocked, failed or invalid
+  std::string reason;
+  std::vector<GuaranteeResult> guarantees;  // as in the obligations
+};
+
+struct PortabilityWarning {
+  std::string test_case, run_folder, fingerprint, witness;
+};
+
+struct Assessment {
+  Conclusion actual;
+  Conclusion apart_from_known;  // decides the exit code and JUnit
+  FailureSummary failures;
+  std::vector<PortabilityWarning> warnings;
+};
+
+Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,
+                  const KnownFailures& known = {}, const UntestableFaults& untestable = {});
+
+// The run without the findings that `known` excuses or that are only warnings. Its outcome() is
+// then the next worst, which may be vacuous.
+RunEvidence without_excused(RunEvidence run, const KnownFailures& known);
+
+}  // namespace assay

@@ -1,0 +1,64 @@
+#include "results/assessment/crash_name.h"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+#include <vector>
+
+#include "checkers/anomalies.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+// "wal-0001-6e7d:" becomes "wal-#-#:". Names of months and days count as numbers.
+std::string mask_numbers(std::string_view word) {
+  constexpr std::string_view kDates =
+      " Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun ";
+  std::string masked;
+  while (!word.empty()) {
+    const auto end =
+        std::ranges::find_if(word, [](unsigned char c) { return std::isalnum(c) == 0; });
+    const std::string_view part = word.substr(0, std::max<size_t>(1, end - word.begin()));
+    const bool varies = part.find_first_of("0123456789") != std::string_view::npos ||
+                        kDates.find(fmt::format(" {} ", part)) != std::string_view::npos;
+    masked += varies ? "#" : part;
+    word.remove_prefix(part.size());
+  }
+  return masked;
+}
+
+// A log line without its timestamp, directories and numbers.
+std::string normalised_log_line(std::string line) {
+  if (const auto json = parse_json(line, ""); json && json->is_object())
+    line = std::string(json->text_or("msg", json->text_or("message", line)));
+  // The history cuts a long line short, such as one with a stack trace.
+  constexpr std::string_view kMessage = R"("msg":")";
+  if (const size_t at = line.find(kMessage); line.starts_with('{') && at != std::string::npos) {
+    line.erase(0, at + kMessage.size());
+    line.resize(std::min(line.size(), line.find('"')));
+  }
+  std::istringstream stream(report::printable(line));
+  std::vector<std::string> words;
+  for (std::string word; stream >> word;) {
+    if (std::ranges::count(word, '/') > 1) word.erase(0, word.rfind('/') + 1);
+    word = mask_numbers(word);
+    // A list of values, as in "node 2, follower of term 7", varies in more than its numbers.
+    if (word == "#," && words.size() >= 3) break;
+    const auto is_letter = [](unsigned char c) { return std::isalpha(c) != 0; };
+    if (!words.empty() || std::ranges::count_if(word, is_letter) > 1) words.push_back(word);
+  }
+  return report::shortened(fmt::format("{}", fmt::join(words, " ")), 200);
+}
+
+}  // namespace
+
+std::string crash_name(std::string_view variant) {
+  constexpr std::string_view kPrefix = anomaly_variant::kLoggedPrefix;
+  if (!variant.starts_with(kPrefix)) return std::string(variant);
+  return normalised_log_line(std::string(variant.substr(kPrefix.size())));
+}
+
+}  // namespace assay

@@ -1,0 +1,131 @@
+#include "results/assessment/evidence.h"
+
+#include <algorithm>
+
+#include "results/assessment/anomaly_kinds.h"
+
+namespace assay {
+namespace {
+
+// The part that an undecided check stopped at; nullptr if all are decided.
+const Verdict* undecided_part(const Verdict& check) {
+  for (const Verdict& child : check.children)
+    if (const Verdict* part = undecided_part(child)) return part;
+  return check.safety == Safety::kUnknown || check.progress == Progress::kUnknown ? &check
+                                                                                  : nullptr;
+}
+
+// A violation outranks these outcomes in the verdict's own word.
+void take_completion(const Verdict& run, RunEvidence& evidence) {
+  evidence.completion = status_of(run.word());
+  evidence.reason = run.reason;
+  if (!is_violation(evidence.completion)) return;
+  evidence.completion = Status::kValid;
+  const auto worsen = [&](Status status, const std::string& reason) {
+    if (status <= evidence.completion) return;
+    evidence.completion = status;
+    evidence.reason = reason;
+  };
+  for (const Verdict& checker : run.children) {
+    if (checker.safety == Safety::kVacuous) worsen(Status::kVacuous, checker.reason);
+    if (const Verdict* part = undecided_part(checker)) worsen(Status::kUnknown, part->reason);
+  }
+  // After a harness failure, a verdict keeps nothing but its proven violations.
+  const auto is_invalid = [](const Verdict& part) { return part.safety == Safety::kInvalid; };
+  if (std::ranges::all_of(run.children, is_invalid))
+    worsen(Status::kFailed, "the harness failed after the violation");
+}
+
+void take_check(const Verdict& check, const std::string& path, RunEvidence& evidence) {
+  if (check.safety == Safety::kVacuous) return;
+  const bool of_progress = kind_of(path, {}).violates.contains(Guarantee::kAvailability);
+  if (of_progress && check.progress == Progress::kNotDue) return;
+  const Verdict* undecided = undecided_part(check);
+  evidence.checks[path] = undecided != nullptr ? undecided->reason : "";
+}
+
+// Without a fault that can lose writes, an anomaly cannot be a lost write.
+bool may_follow_data_loss(const RunEvidence& run, const RunFinding& finding) {
+  return std::ranges::any_of(run.faults, [&](const FaultTally& fault) {
+    return fault.took_effect > 0 && (fault.first == kNever || fault.first <= finding.time);
+  });
+}
+
+// A finding whose own guarantees are not claimed counts against the next most likely one.
+bool counts_against(const RunFinding& finding, const Obligations& obligations,
+                    Guarantee guarantee) {
+  const auto is_claimed = [&](Guarantee one) { return obligations.claims(one); };
+  if (finding.violates.contains(guarantee)) return true;
+  if (std::ranges::any_of(finding.violates, is_claimed)) return false;
+  const auto first = std::ranges::find_if(finding.suspects, is_claimed);
+  return first != finding.suspects.end() && *first == guarantee;
+}
+
+}  // namespace
+
+Status RunEvidence::outcome() const {
+  Status worst = completion;
+  for (const RunFinding& finding : findings) worst = std::max(worst, finding.status);
+  return worst;
+}
+
+int64_t RunEvidence::took_effect(FaultEffect effect) const {
+  int64_t count = 0;
+  for (const FaultTally& fault : faults)
+    if (fault.effect == effect) count += fault.took_effect;
+  return count;
+}
+
+bool RunEvidence::is_detected() const {
+  return control_for && std::ranges::any_of(findings, [&](const RunFinding& finding) {
+           return finding.status == Status::kInvalid && finding.violates.contains(*control_for);
+         });
+}
+
+bool RunEvidence::is_warning(const RunFinding& finding) const {
+  return purpose.beyond_claims && std::ranges::any_of(faults, [&](const FaultTally& fault) {
+           return fault.effect == FaultEffect::kPowerLoss && fault.first <= finding.time;
+         });
+}
+
+RunEvidence evidence_of(const Verdict& run) {
+  RunEvidence evidence{.findings = findings_of(run)};
+  take_completion(run, evidence);
+  bool vacuous = run.safety == Safety::kVacuous;
+  for (const Verdict& checker : run.children) {
+    vacuous |= checker.safety == Safety::kVacuous;
+    evidence.faults.insert(evidence.faults.end(), checker.faults.begin(), checker.faults.end());
+    take_check(checker, checker.name, evidence);
+    if (!has_rules(checker.name)) continue;
+    for (const Verdict& rule : checker.children)
+      take_check(rule, checker.name + "/" + rule.name, evidence);
+  }
+  if (vacuous || evidence.completion == Status::kFailed)
+    std::erase_if(evidence.checks, [](const auto& check) { return check.second.empty(); });
+  return evidence;
+}
+
+RunStatus status_in_run(const RunEvidence& run, const Obligations& obligations,
+                        Guarantee guarantee) {
+  std::optional<RunStatus> worst;
+  const auto take = [&](Status status, const std::string& check, const std::string& reason) {
+    if (!worst || status > worst->status) worst = RunStatus{status, check, reason};
+  };
+  if (const Obligation* obligation = obligations.find(guarantee))
+    for (const auto& [check, undecided] : run.checks)
+      if (obligation->checks.contains(check))
+        take(undecided.empty() ? Status::kValid : Status::kUnknown, check, undecided);
+  for (const RunFinding& finding : run.findings) {
+    if (counts_against(finding, obligations, guarantee)) {
+      take(finding.status, finding.check, finding.witness);
+    } else if (!obligations.ordered_revisions && finding.status == Status::kInvalid &&
+               finding.suspects.contains(guarantee) && may_follow_data_loss(run, finding)) {
+      take(Status::kUnknown, finding.check,
+           "without ordered revisions, this anomaly cannot be told from a lost write: " +
+               finding.witness);
+    }
+  }
+  return worst.value_or(RunStatus{});
+}
+
+}  // namespace assay

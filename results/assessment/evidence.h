@@ -1,0 +1,64 @@
+// What one run contributes to an assessment.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checkers/checker.h"
+#include "results/assessment/findings.h"
+#include "results/assessment/obligations.h"
+#include "results/assessment/status.h"
+
+namespace assay {
+
+// What a test case was meant to do. It tells a vacuous guarantee from one that was not tested.
+struct RunPurpose {
+  std::set<std::string> checks;
+  std::set<FaultEffect> faults;
+  // Its power losses are harsher than the store claims to survive, so what they cause is a warning.
+  bool beyond_claims = false;
+};
+
+struct RunEvidence {
+  Status completion = Status::kNotRun;  // the run's outcome apart from its findings
+  std::string reason;                   // for a completion that is not valid
+  // The checks that had something to check, each with the reason if it stayed undecided. Empty
+  // for a run that exercised too little.
+  std::map<std::string, std::string> checks;
+  std::vector<FaultTally> faults;
+  std::vector<RunFinding> findings;
+  RunPurpose purpose;
+
+  std::string name;  // of the test case, or else the run's folder
+  std::string run_folder;
+  int64_t operations = 0;                // that succeeded
+  std::optional<Guarantee> control_for;  // of a negative control: what it must violate
+  std::string token_kind;                // where the store has several
+  std::string pair;                      // equal for runs that differ only in their token kind
+  bool superseded = false;               // by a later attempt: only its findings count
+
+  Status outcome() const;
+  int64_t took_effect(FaultEffect effect) const;
+  // Whether it is a negative control that violated its own guarantee.
+  bool is_detected() const;
+  // Whether a finding is no more than a portability warning.
+  bool is_warning(const RunFinding& finding) const;
+};
+
+// Fills in the members up to `findings`.
+RunEvidence evidence_of(const Verdict& run);
+
+// What one run says of one guarantee, whichever faults it had.
+struct RunStatus {
+  Status status = Status::kVacuous;  // it says nothing
+  std::string check;                 // that decides
+  std::string reason;                // unless it is valid
+};
+RunStatus status_in_run(const RunEvidence& run, const Obligations& obligations,
+                        Guarantee guarantee);
+
+}  // namespace assay

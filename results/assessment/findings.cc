@@ -1,0 +1,147 @@
+#include "results/assessment/findings.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/anomalies.h"
+#include "checkers/history/formatting.h"
+#include "results/assessment/anomaly_kinds.h"
+#include "results/assessment/crash_name.h"
+
+namespace assay {
+namespace {
+
+struct Sighting {
+  const AnomalyKind* kind;
+  Anomaly anomaly;
+  RunFinding finding;
+};
+
+std::string witness_sentence(const Verdict& node) {
+  const Verdict* worst = node.worst();
+  return worst->witness && !worst->witness->lines.empty() ? worst->witness->lines.front()
+                                                          : worst->reason;
+}
+
+Sighting sighting_of(const std::string& check, Status status, const Anomaly& anomaly,
+                     std::string witness) {
+  const bool plain_block = status == Status::kBlocked && anomaly.variant.empty();
+  const AnomalyKind& kind = kind_of(check, plain_block ? kBlockedVariant : anomaly.variant);
+  std::string name(kind.fingerprint.empty() ? check : kind.fingerprint);
+  if (!anomaly.variant.empty() && kind.suffix == VariantSuffix::kSlash)
+    name += "/" + anomaly.variant;
+  if (!anomaly.variant.empty() && kind.suffix == VariantSuffix::kCrashName)
+    name += ": " + crash_name(anomaly.variant);
+  return {&kind,
+          anomaly,
+          {.status = status,
+           .fingerprint = name,
+           .released = kind.released.empty() ? name : std::string(kind.released),
+           .violates = kind.violates,
+           .suspects = kind.suspects,
+           .check = check,
+           .witness = std::move(witness),
+           .time = anomaly.end}};
+}
+
+void collect_sightings(const Verdict& node, const std::string& check, std::vector<Sighting>& all) {
+  const Status status = status_of(node.word());
+  if (!is_violation(status)) return;
+  const size_t before = all.size();
+  for (const Verdict& child : node.children)
+    collect_sightings(child, has_rules(check) ? check + "/" + child.name : check, all);
+  for (const Anomaly& anomaly : node.anomalies)
+    all.push_back(sighting_of(check, status, anomaly, witness_sentence(node)));
+  // A check can be both invalid and blocked, and need not say where.
+  const auto add_if_missing = [&](Status missing, const std::string& witness) {
+    const auto has_it = [&](const Sighting& one) { return one.finding.status == missing; };
+    if (std::none_of(all.begin() + static_cast<std::ptrdiff_t>(before), all.end(), has_it))
+      all.push_back(sighting_of(check, missing, {}, witness));
+  };
+  add_if_missing(status, witness_sentence(node));
+  if (node.progress == Progress::kBlocked) add_if_missing(Status::kBlocked, "no progress");
+}
+
+// By values alone, a wrongly accepted compare-and-set can be reordered so that a later read gets
+// the blame. Revisions are exact, so their account of a key wins.
+void prefer_revisions(std::vector<Sighting>& all) {
+  const auto seen = [&](std::string_view variant, const std::vector<std::string>& keys) {
+    return std::ranges::any_of(all, [&](const Sighting& other) {
+      return other.kind == &kind_of("version-order", variant) && other.anomaly.keys == keys;
+    });
+  };
+  std::vector<Sighting> kept;
+  for (const Sighting& one : all) {
+    const bool blames_read = one.kind == &kind_of("linearizable", anomaly_variant::kRead);
+    if (!blames_read || !seen(anomaly_variant::kCas, one.anomaly.keys) ||
+        seen(anomaly_variant::kRead, one.anomaly.keys))
+      kept.push_back(one);
+  }
+  all = std::move(kept);
+}
+
+bool could_have_caused(const Sighting& cause, const Sighting& effect) {
+  if ((cause.kind->causes & effect.kind->explained_by) == 0 || cause.kind == effect.kind)
+    return false;
+  const Anomaly &first = cause.anomaly, &then = effect.anomaly;
+  if (first.begin == kNever || then.end == kNever || first.begin > then.end) return false;
+  const auto on_its_keys = [&](const std::string& key) {
+    return std::ranges::count(first.keys, key) > 0;
+  };
+  if (!first.keys.empty() && !then.keys.empty()) return std::ranges::all_of(then.keys, on_its_keys);
+  return then.nodes.empty() ||
+         std::ranges::find_first_of(then.nodes, first.nodes) != then.nodes.end();
+}
+
+}  // namespace
+
+std::vector<RunFinding> findings_of(const Verdict& run) {
+  std::vector<Sighting> all;
+  for (const Verdict& checker : run.children) collect_sightings(checker, checker.name, all);
+  if (all.empty()) collect_sightings(run, std::string(to_string(run.word())), all);
+  prefer_revisions(all);
+  std::ranges::stable_sort(all, {}, &Sighting::kind);
+
+  std::vector<RunFinding> findings;
+  for (auto one = all.begin(); one != all.end(); ++one) {
+    RunFinding& finding = one->finding;
+    const auto cause = std::find_if(
+        all.begin(), one, [&](const Sighting& other) { return could_have_caused(other, *one); });
+    if (cause != one) {
+      finding.consequence = true;
+      finding.fingerprint = cause->finding.fingerprint;
+      finding.released = cause->finding.released;
+    }
+    const auto same = std::ranges::find_if(findings, [&](const RunFinding& other) {
+      return other.fingerprint == finding.fingerprint && other.released == finding.released &&
+             other.consequence == finding.consequence && other.check == finding.check &&
+             other.violates == finding.violates && other.status == finding.status;
+    });
+    if (same == findings.end()) {
+      findings.push_back(finding);
+    } else {
+      same->time = std::min(same->time, finding.time);
+    }
+  }
+  return findings;
+}
+
+std::vector<std::string> fingerprints(const std::vector<RunFinding>& findings) {
+  std::set<std::string> names;
+  for (const RunFinding& finding : findings)
+    if (!finding.consequence) names.insert(finding.fingerprint);
+  return {names.begin(), names.end()};
+}
+
+std::vector<std::string> fingerprints(const Verdict& run) { return fingerprints(findings_of(run)); }
+
+std::string fingerprint(const Verdict& run) {
+  return fmt::format("{}", fmt::join(fingerprints(run), "; "));
+}
+
+bool has_fingerprint(const Verdict& run, std::string_view name) {
+  return std::ranges::any_of(findings_of(run),
+                             [&](const RunFinding& finding) { return finding.matches(name); });
+}
+
+}  // namespace assay

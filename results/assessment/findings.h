@@ -1,0 +1,42 @@
+// The violations in a run's verdict, with fingerprints: names that do not depend on seeds, keys,
+// nodes or times. See docs/failures.md.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/checker.h"
+#include "results/assessment/guarantee.h"
+#include "results/assessment/status.h"
+
+namespace assay {
+
+// The first violation of one kind in a run.
+struct RunFinding {
+  Status status = Status::kInvalid;  // or kBlocked
+  std::string fingerprint;
+  std::string released;      // the coarser fingerprint of earlier releases, or the same
+  bool consequence = false;  // another violation explains it, and the fingerprints are that one's
+  GuaranteeSet violates;
+  GuaranteeSet suspects;  // as in AnomalyKind
+  std::string check;
+  std::string witness;  // one sentence
+  Nanos time = kNever;  // by which it had shown
+
+  bool matches(std::string_view name) const { return name == fingerprint || name == released; }
+};
+
+// Causes come first. One violation explains another only if it is not later, and is on the same
+// keys or, without keys, on the same nodes. Empty unless the run is invalid or blocked.
+std::vector<RunFinding> findings_of(const Verdict& run);
+
+// Sorted, and without those of consequences.
+std::vector<std::string> fingerprints(const std::vector<RunFinding>& findings);
+std::vector<std::string> fingerprints(const Verdict& run);
+// All of them in one line, for display.
+std::string fingerprint(const Verdict& run);
+// Whether one of the run's violations has this fingerprint, today or in an earlier release.
+bool has_fingerprint(const Verdict& run, std::string_view name);
+
+}  // namespace assay

@@ -1,0 +1,15 @@
+// The status of one guarantee over many runs; a part of assess().
+#pragma once
+
+#include <span>
+
+#include "results/assessment/assess.h"
+
+namespace assay {
+
+// `runs` must be without excused findings.
+GuaranteeResult assess_guarantee(const Obligation& obligation, const Obligations& obligations,
+                                 std::span<const RunEvidence> runs,
+                                 const UntestableFaults& untestable);
+
+}  // namespace assay

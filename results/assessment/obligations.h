@@ -1,0 +1,49 @@
+// What a store must show, given its claims. Neither the profile nor the machine has a say.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "checkers/history/fault_effect.h"
+#include "checkers/history/value.h"
+#include "results/assessment/guarantee.h"
+
+namespace assay {
+
+struct Obligation {
+  Guarantee guarantee = Guarantee::kSingleHistory;
+  std::string not_claimed;          // why; empty: it is claimed
+  std::string level;                // "serializable"; empty where there is only one
+  std::set<std::string> checks;     // paths in a verdict; any of them exercises it
+  std::vector<FaultEffect> faults;  // each must take effect in a run that exercises it
+
+  bool is_claimed() const { return not_claimed.empty(); }
+};
+
+struct Obligations {
+  std::vector<Obligation> guarantees;
+  std::vector<std::string> token_kinds;  // that are compared, the store's usual one first
+  bool ordered_revisions = true;         // they tell a lost write from a stale read
+
+  const Obligation* find(Guarantee guarantee) const;  // nullptr: it has no row
+  bool claims(Guarantee guarantee) const;
+};
+
+// From a history's header (checkers/history/vocabulary.h). One that says nothing claims all that
+// the bundled store does.
+Obligations obligations_of(const Value& header, std::vector<std::string> token_kinds = {});
+
+// The checks that exercise a guarantee in a store that claims all it can.
+std::set<std::string> usual_checks(Guarantee guarantee);
+
+// The faults that a guarantee can require, and their names in certificates and --allow-untested.
+inline constexpr FaultEffect kRequiredFaults[] = {FaultEffect::kPartition, FaultEffect::kPause,
+                                                  FaultEffect::kCrash, FaultEffect::kPowerLoss};
+std::string_view required_fault_name(FaultEffect fault);
+std::optional<FaultEffect> parse_required_fault(std::string_view name);
+std::string_view property_under(FaultEffect fault);  // "crash recovery"
+
+}  // namespace assay

@@ -1,0 +1,180 @@
+#include "results/evidence_json.h"
+
+#include "results/json_lists.h"
+#include "results/text_map.h"
+
+namespace assay {
+namespace {
+
+// Leaves out nulls, so that absent times and empty lists take no room.
+Value sparse_object(std::initializer_list<std::pair<const char*, Value>> members) {
+  Value::Object object;
+  for (const auto& [name, value] : members)
+    if (!value.is_null() && value != Value("") && value != Value::array({}))
+      object.emplace_back(Symbol(name), value);
+  return Value::object(std::move(object));
+}
+
+Value time_or_null(Nanos time) { return time == kNever ? Value() : Value(time.count); }
+Nanos time_member(const Value& object, const char* name) {
+  return Nanos{object.int_or(name, kNever.count)};
+}
+std::string text_member(const Value& object, const char* name) {
+  return std::string(object.text_or(name, ""));
+}
+// A word that is not understood must not pass for a good one.
+Status status_member(const Value& object, const char* name) {
+  return parse_status(object.text_or(name, "")).value_or(Status::kFailed);
+}
+
+template <typename Set, typename Parse>
+Set parsed_names(const Value& list, const Parse& parse) {
+  Set all;
+  for (const std::string& name : texts_in(list))
+    if (const auto item = parse(name)) all.insert(all.end(), *item);
+  return all;
+}
+
+std::set<std::string> text_set(const Value& list) {
+  const std::vector<std::string> texts = texts_in(list);
+  return {texts.begin(), texts.end()};
+}
+
+std::string_view guarantee_id(Guarantee guarantee) { return info_of(guarantee).id; }
+
+Value finding_value(const RunFinding& finding) {
+  return sparse_object({{"word", to_string(finding.status)},
+                        {"fingerprint", finding.fingerprint},
+                        {"released", finding.released},
+                        {"consequence", finding.consequence},
+                        {"violates", list_to_value(finding.violates, guarantee_id)},
+                        {"suspects", list_to_value(finding.suspects, guarantee_id)},
+                        {"check", finding.check},
+                        {"witness", finding.witness},
+                        {"time", time_or_null(finding.time)}});
+}
+
+RunFinding finding_in(const Value& value) {
+  return {.status = status_member(value, "word"),
+          .fingerprint = text_member(value, "fingerprint"),
+          .released = text_member(value, "released"),
+          .consequence = value.bool_or("consequence", false),
+          .violates = parsed_names<GuaranteeSet>(value["violates"], parse_guarantee),
+          .suspects = parsed_names<GuaranteeSet>(value["suspects"], parse_guarantee),
+          .check = text_member(value, "check"),
+          .witness = text_member(value, "witness"),
+          .time = time_member(value, "time")};
+}
+
+}  // namespace
+
+Value anomalies_to_value(const std::vector<Anomaly>& anomalies) {
+  return list_to_value(anomalies, [](const Anomaly& anomaly) {
+    return sparse_object({{"variant", anomaly.variant},
+                          {"begin", time_or_null(anomaly.begin)},
+                          {"end", time_or_null(anomaly.end)},
+                          {"keys", list_to_value(anomaly.keys)},
+                          {"nodes", list_to_value(anomaly.nodes)}});
+  });
+}
+
+std::vector<Anomaly> anomalies_from_value(const Value& value) {
+  std::vector<Anomaly> anomalies;
+  for (const Value& item : items_in(value))
+    anomalies.push_back({text_member(item, "variant"), time_member(item, "begin"),
+                         time_member(item, "end"), texts_in(item["keys"]),
+                         texts_in(item["nodes"])});
+  return anomalies;
+}
+
+Value tallies_to_value(const std::vector<FaultTally>& tallies) {
+  return list_to_value(tallies, [](const FaultTally& tally) {
+    return sparse_object({{"kind", tally.kind},
+                          {"effect", to_string(tally.effect)},
+                          {"took_effect", tally.took_effect},
+                          {"healed", tally.healed},
+                          {"first", time_or_null(tally.first)}});
+  });
+}
+
+std::vector<FaultTally> tallies_from_value(const Value& value) {
+  std::vector<FaultTally> tallies;
+  for (const Value& item : items_in(value))
+    tallies.push_back({text_member(item, "kind"),
+                       parse_fault_effect(item.text_or("effect", "")).value_or(FaultEffect::kOther),
+                       item.int_or("took_effect", 0), item.int_or("healed", 0),
+                       time_member(item, "first")});
+  return tallies;
+}
+
+Value evidence_to_value(const RunEvidence& evidence) {
+  const auto effect_name = [](FaultEffect effect) { return to_string(effect); };
+  return sparse_object({{"completion", to_string(evidence.completion)},
+                        {"reason", evidence.completion == Status::kValid ? "" : evidence.reason},
+                        {"checks", text_map_to_value(evidence.checks)},
+                        {"faults", tallies_to_value(evidence.faults)},
+                        {"findings", list_to_value(evidence.findings, finding_value)},
+                        {"planned_checks", list_to_value(evidence.purpose.checks)},
+                        {"planned_faults", list_to_value(evidence.purpose.faults, effect_name)},
+                        {"beyond_claims", evidence.purpose.beyond_claims}});
+}
+
+RunEvidence evidence_from_value(const Value& value) {
+  RunEvidence evidence{
+      .completion = status_member(value, "completion"),
+      .reason = text_member(value, "reason"),
+      .checks = text_map_from_value(value["checks"]),
+      .faults = tallies_from_value(value["faults"]),
+      .purpose = {text_set(value["planned_checks"]),
+                  parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
+                  value.bool_or("beyond_claims", false)}};
+  for (const Value& item : items_in(value["findings"]))
+    evidence.findings.push_back(finding_in(item));
+  return evidence;
+}
+
+Value obligations_to_value(const Obligations& obligations) {
+  const auto obligation_value = [](const Obligation& obligation) {
+    return sparse_object({{"id", guarantee_id(obligation.guarantee)},
+                          {"not_claimed", obligation.not_claimed},
+                          {"level", obligation.level},
+                          {"checks", list_to_value(obligation.checks)},
+                          {"faults", list_to_value(obligation.faults, required_fault_name)}});
+  };
+  return sparse_object({{"guarantees", list_to_value(obligations.guarantees, obligation_value)},
+                        {"token_kinds", list_to_value(obligations.token_kinds)},
+                        {"ordered_revisions", obligations.ordered_revisions}});
+}
+
+Obligations obligations_from_value(const Value& value) {
+  Obligations obligations{.token_kinds = texts_in(value["token_kinds"]),
+                          .ordered_revisions = value.bool_or("ordered_revisions", false)};
+  for (const Value& item : items_in(value["guarantees"]))
+    if (const auto guarantee = parse_guarantee(item.text_or("id", "")))
+      obligations.guarantees.push_back(
+          {*guarantee, text_member(item, "not_claimed"), text_member(item, "level"),
+           text_set(item["checks"]),
+           parsed_names<std::vector<FaultEffect>>(item["faults"], parse_required_fault)});
+  return obligations;
+}
+
+Value untestable_to_value(const UntestableFaults& untestable) {
+  return list_to_value(untestable.reasons, [&](const auto& entry) {
+    return sparse_object({{"fault", required_fault_name(entry.first)},
+                          {"reason", entry.second},
+                          {"accepted", untestable.accepted.contains(entry.first)}});
+  });
+}
+
+UntestableFaults untestable_from_value(const Value& value) {
+  UntestableFaults untestable;
+  for (const Value& item : items_in(value)) {
+    const auto fault = parse_required_fault(item.text_or("fault", ""));
+    if (!fault) continue;
+    untestable.reasons[*fault] = text_member(item, "reason");
+    if (item.bool_or("accepted", false)) untestable.accepted.insert(*fault);
+  }
+  return untestable;
+}
+
+}  // namespace assay

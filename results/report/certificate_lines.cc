@@ -1,0 +1,134 @@
+#include "results/report/certificate_lines.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "checkers/history/formatting.h"
+#include "checkers/words.h"
+#include "results/report/markup.h"
+
+namespace assay::report {
+
+std::string status_word(Status status) {
+  std::string word(status == Status::kNotRun ? "not run" : to_string(status));
+  for (char& c : word) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  return word;
+}
+
+std::string row_label(const GuaranteeResult& row) {
+  return guarantee_label(row.guarantee, row.level);
+}
+
+std::string row_note(const GuaranteeResult& row) {
+  std::vector<std::string> faults;
+  for (const RequiredFaultResult& required : row.faults)
+    if (required.took_effect > 0) faults.emplace_back(required_fault_name(required.fault));
+  const std::string held = fmt::format("held in {}{}", counted(row.runs, "run", "runs"),
+                                       faults.empty() ? "" : " under " + listed(faults));
+  if (row.status == Status::kValid) return held;
+  return row.status == Status::kNotTested && row.runs > 0 ? row.reason + "; " + held : row.reason;
+}
+
+std::string required_faults_text(const GuaranteeResult& row) {
+  std::vector<std::string> parts;
+  parts.reserve(row.faults.size());
+  for (const auto& [fault, took_effect, untestable] : row.faults)
+    parts.push_back(fmt::format("{} {}", required_fault_name(fault),
+                                untestable && took_effect == 0 ? "skipped" : grouped(took_effect)));
+  return fmt::to_string(fmt::join(parts, ", "));
+}
+
+std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells) {
+  std::vector<AttemptRow> rows;
+  for (const CertificateCell& cell : cells) {
+    const auto attempts = cell.attempts();
+    for (size_t i = 0; i < attempts.size(); ++i)
+      rows.push_back({attempts.size() == 1
+                          ? cell.id
+                          : fmt::format("{} (attempt {} of {})", cell.id, i + 1, attempts.size()),
+                      *attempts[i]});
+  }
+  return rows;
+}
+
+bool attempt_passed(const CertificateCell& cell) {
+  return cell.control_for ? cell.full_evidence().is_detected() : cell.status() == Status::kValid;
+}
+
+bool is_missed_control(const CertificateCell& cell) {
+  return cell.control_for && !attempt_passed(cell) && cell.status() != Status::kFailed &&
+         cell.status() != Status::kNotRun;
+}
+
+std::string attempt_verdict(const CertificateCell& cell) {
+  if (is_missed_control(cell)) return fmt::format("NOT DETECTED ({})", to_string(cell.status()));
+  if (cell.control_for && attempt_passed(cell)) return "detected, as expected";
+  if (is_violation(cell.status()) && without_excused(cell.full_evidence(), {}).findings.empty())
+    return fmt::format("WARNING ({})", to_string(cell.status()));
+  return status_word(cell.status());
+}
+
+std::string attempt_note(const CertificateCell& cell) {
+  std::string note;
+  if (cell.control_for)
+    note = fmt::format("Negative control for {}. ", guarantee_label(*cell.control_for));
+  if (cell.rechecked) note += "Rechecked with a larger budget. ";
+  if (cell.status() != Status::kValid) note += cell.witness.empty() ? cell.reason : cell.witness;
+  return note;
+}
+
+std::string attempt_line(const AttemptRow& row) {
+  return printable(fmt::format("{}: {}. {}", row.name, attempt_verdict(row.cell),
+                               attempt_note(row.cell))) +
+         "\n";
+}
+
+std::vector<std::string> evidence_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  std::map<std::string, std::vector<std::string_view>> ids;
+  for (const GuaranteeResult& row : certificate.assessment.actual.guarantees) {
+    if (row.runs == 0) continue;
+    const std::string counts =
+        fmt::format("{}, {} ok operations, {} took effect, {} healed",
+                    counted(row.runs, "run", "runs"), grouped(row.operations),
+                    counted(row.faults_took_effect, "fault", "faults"), grouped(row.faults_healed));
+    if (!ids.contains(counts)) lines.push_back(counts);
+    ids[counts].push_back(info_of(row.guarantee).id);
+  }
+  for (std::string& line : lines) line = fmt::format("{}: {}", fmt::join(ids[line], ", "), line);
+  return lines;
+}
+
+std::vector<std::string> coverage_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  for (const auto& [situation, count] : total_coverage(certificate.cells))
+    lines.push_back(situation + ": " +
+                    (count == 0 ? "not reached" : counted(count, "time", "times")));
+  return lines;
+}
+
+std::string warning_line(const PortabilityWarning& warning) {
+  return fmt::format(
+      "portability warning: {} failed after a power loss under strict POSIX directory rules, which "
+      "the store does not claim to survive: {}",
+      warning.test_case, warning.witness);
+}
+
+std::string settings_text(const std::map<std::string, std::string>& settings) {
+  std::vector<std::string> parts;
+  parts.reserve(settings.size());
+  for (const auto& [name, value] : settings) parts.push_back(fmt::format("{}={}", name, value));
+  return fmt::to_string(fmt::join(parts, ", "));
+}
+
+std::string known_failures_note(const Certificate& certificate) {
+  const Assessment& assessment = certificate.assessment;
+  if (std::ranges::count(assessment.failures, FailureStatus::kKnown, &FailureGroup::status) == 0)
+    return "";
+  const Conclusion& rest = assessment.apart_from_known;
+  if (rest.verdict == Status::kValid) return "All failures are known.";
+  return fmt::format("Apart from the known failures, {}: {}", status_word(rest.verdict),
+                     rest.reason);
+}
+
+}  // namespace assay::report

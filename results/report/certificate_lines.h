@@ -1,0 +1,37 @@
+// The sentences that the pages of a certificate share.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "results/certificate.h"
+
+namespace assay::report {
+
+std::string status_word(Status status);  // "NOT TESTED"
+std::string row_label(const GuaranteeResult& row);
+// The reason for a row's status, or for a valid one the faults under which it held.
+std::string row_note(const GuaranteeResult& row);
+std::string required_faults_text(const GuaranteeResult& row);  // "partition 12, kill skipped"
+
+struct AttemptRow {
+  std::string name;  // "set-5 (attempt 1 of 2)"
+  const CertificateCell& cell;
+};
+std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells);
+bool is_missed_control(const CertificateCell& cell);
+bool attempt_passed(const CertificateCell& cell);
+std::string attempt_verdict(const CertificateCell& cell);
+std::string attempt_note(const CertificateCell& cell);
+std::string attempt_line(const AttemptRow& row);  // ends with a newline
+
+// One line for each group of guarantees with the same counts.
+std::vector<std::string> evidence_lines(const Certificate& certificate);
+std::vector<std::string> coverage_lines(const Certificate& certificate);
+std::string warning_line(const PortabilityWarning& warning);
+std::string settings_text(const std::map<std::string, std::string>& settings);
+// Explains an exit code that differs from the verdict; empty if no failure is known.
+std::string known_failures_note(const Certificate& certificate);
+
+}  // namespace assay::report

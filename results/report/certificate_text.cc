@@ -1,0 +1,156 @@
+// A certificate as text: summary.md, and two lengths for a terminal.
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "results/certificate.h"
+#include "results/report/certificate_lines.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+constexpr size_t kSummaryColumns = 120;
+
+// Without `details`, each guarantee gets one short line, and those not claimed share one.
+std::string guarantee_table(const Certificate& certificate, bool details) {
+  const std::vector<GuaranteeResult>& rows = certificate.assessment.actual.guarantees;
+  size_t width = 0;
+  for (const GuaranteeResult& row : rows) width = std::max(width, report::row_label(row).size());
+  std::string text =
+      certificate.simulated ? "SIMULATED: no real process, network or disk was tested\n" : "";
+  std::vector<std::string_view> not_claimed;
+  for (const GuaranteeResult& row : rows) {
+    if (!details && row.status == Status::kNotClaimed) {
+      not_claimed.push_back(info_of(row.guarantee).id);
+      continue;
+    }
+    const std::string line = report::printable(fmt::format(
+        "{:<11} {:<{}}  {}{}", report::status_word(row.status), report::row_label(row), width,
+        row.status >= Status::kUnknown ? row.test_case + ": " : "", report::row_note(row)));
+    text += (details ? line : report::shortened(line, kSummaryColumns)) + "\n";
+  }
+  if (!not_claimed.empty()) text += fmt::format("NOT CLAIMED {}\n", fmt::join(not_claimed, ", "));
+  return text;
+}
+
+std::string closing_lines(const Certificate& certificate, const std::string& folder) {
+  std::string text;
+  for (const std::string& line : requirement_lines(certificate.requirements)) text += line + "\n";
+  if (const std::string note = report::known_failures_note(certificate); !note.empty())
+    text += report::printable(note) + "\n";
+  text += report::printable(fmt::format("report: {}/certificate.html", folder)) + "\n";
+  text += report::printable(fmt::format("{}: {}", report::status_word(certificate.verdict()),
+                                        certificate.assessment.actual.reason));
+  return text + "\n";
+}
+
+}  // namespace
+
+const CertificateCell* first_problem(const Certificate& certificate) {
+  const FailureSummary& failures = certificate.assessment.failures;
+  const bool has_new = !failures.empty() && failures.front().status <= FailureStatus::kExpired;
+  for (const CertificateCell& cell : certificate.cells) {
+    for (const CertificateCell* attempt : cell.attempts())
+      if (has_new && attempt->run_folder == failures.front().runs.front().run_folder &&
+          !attempt->run_folder.empty())
+        return attempt;
+    const bool counts =
+        cell.control_for || (!is_violation(cell.status()) && !cell.evidence.purpose.beyond_claims);
+    if (!has_new && counts && !report::attempt_passed(cell) && !cell.run_folder.empty())
+      return &cell;
+  }
+  return nullptr;
+}
+
+std::string certificate_summary(const Certificate& certificate, const std::string& folder) {
+  constexpr size_t kFailuresMax = 3;
+  std::string text = guarantee_table(certificate, false);
+  const auto add = [&](const std::string& line, size_t columns) {
+    text += report::shortened(report::printable(line), columns) + "\n";
+  };
+  const FailureSummary& failures = certificate.assessment.failures;
+  for (size_t i = 0; i < std::min(failures.size(), kFailuresMax); ++i) {
+    const auto& [status, entry, runs, covered] = failures[i];
+    add(fmt::format("{}: {}{}", failure_status_name(status), entry.fingerprint,
+                    runs.empty() ? ""
+                                 : fmt::format(" ({}, first: {})",
+                                               report::counted(std::ssize(runs), "run", "runs"),
+                                               runs.front().name)),
+        2 * kSummaryColumns);
+  }
+  if (failures.size() > kFailuresMax)
+    text += fmt::format("and {} more fingerprints in the report\n", failures.size() - kFailuresMax);
+  for (const FailureGroup& group : failures)
+    if (!group.covered.empty()) add(coarse_entry_warning(group), 2 * kSummaryColumns);
+  if (const auto& warnings = certificate.assessment.warnings; !warnings.empty())
+    add(report::warning_line(warnings.front()), 2 * kSummaryColumns);
+  return text + closing_lines(certificate, folder);
+}
+
+std::string certificate_text(const Certificate& certificate, const std::string& folder) {
+  std::string text = guarantee_table(certificate, true);
+  const auto list = [&](const char* title, const std::vector<std::string>& lines) {
+    if (!lines.empty()) text += fmt::format("{}:\n  {}\n", title, fmt::join(lines, "\n  "));
+  };
+  for (const std::string& line : certificate.exclusions)
+    text += "skipped: " + report::printable(line) + "\n";
+  if (!certificate.store_version.empty())
+    text += "store: " + report::printable(certificate.store_version) + "\n";
+  list("evidence", report::evidence_lines(certificate));
+  list("coverage", report::coverage_lines(certificate));
+  for (const report::AttemptRow& row : report::attempt_rows(certificate.cells)) {
+    const CertificateCell& cell = row.cell;
+    if (cell.status() != Status::kNotRun &&
+        (cell.control_for || !report::attempt_passed(cell) || !cell.earlier_attempts.empty()))
+      text += report::attempt_line(row);
+  }
+  for (const PortabilityWarning& warning : certificate.assessment.warnings)
+    text += report::printable(report::warning_line(warning)) + "\n";
+  return text + failures_text(certificate.assessment.failures) + confidence_bound(certificate) +
+         "\n" + closing_lines(certificate, folder);
+}
+
+std::string certificate_markdown(const Certificate& certificate) {
+  const auto safe = [](std::string_view said) { return report::markdown_text(said); };
+  const Assessment& assessment = certificate.assessment;
+  std::string text = fmt::format(
+      "## {}: {}{}\n\n{}\n\n", report::status_word(certificate.verdict()), safe(certificate.target),
+      certificate.simulated ? " (simulated)" : "", safe(assessment.actual.reason));
+  text += "| guarantee | verdict | required faults that took effect | note |\n|---|---|---|---|\n";
+  for (const GuaranteeResult& row : assessment.actual.guarantees) {
+    const auto expected = certificate.expected.find(row.guarantee);
+    text += fmt::format(
+        "| {} | {}{} | {} | {} |\n", safe(report::row_label(row)), to_string(row.status),
+        expected == certificate.expected.end()
+            ? ""
+            : fmt::format(" (expected {})", to_string(expected->second)),
+        safe(report::required_faults_text(row)),
+        safe(row.status >= Status::kUnknown ? row.test_case + ": " + row.reason : row.reason));
+  }
+  text += "\n" + failures_markdown(assessment.failures);
+  if (const std::string note = report::known_failures_note(certificate); !note.empty())
+    text += safe(note) + "\n\n";
+  for (const PortabilityWarning& warning : assessment.warnings)
+    text += "- " + safe(report::warning_line(warning)) + "\n";
+  for (const std::string& line : requirement_lines(certificate.requirements))
+    text += "- " + safe(line) + "\n";
+  if (!certificate.settings.empty())
+    text += "- settings: " + safe(report::settings_text(certificate.settings)) + "\n";
+  for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
+  const auto list = [&](const char* title, const std::vector<std::string>& lines) {
+    if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
+    for (const std::string& line : lines) text += "- " + safe(line) + "\n";
+  };
+  list("Evidence", report::evidence_lines(certificate));
+  text +=
+      "\n| test case | verdict | workload | nodes | faults | note |\n|---|---|---|---|---|---|\n";
+  for (const auto& [name, cell] : report::attempt_rows(certificate.cells))
+    text += fmt::format("| {} | {} | {} | {} | {} | {} |\n", safe(name),
+                        safe(report::attempt_verdict(cell)), safe(cell.workload),
+                        cell.nodes > 0 ? std::to_string(cell.nodes) : "", safe(cell.faults),
+                        safe(report::attempt_note(cell)));
+  list("Coverage", report::coverage_lines(certificate));
+  return text + "\n" + confidence_bound(certificate) + "\n";
+}
+
+}  // namespace assay
