@@ -8,6 +8,7 @@
 #include "checkers/history/history_io.h"
 #include "harness/cli/command_info.h"
 #include "harness/cli/init.h"
+#include "harness/cli/repeated_options.h"
 #include "harness/cli/shrink.h"
 #include "harness/cli/verbs.h"
 #include "results/report/markup.h"
@@ -27,8 +28,8 @@ constexpr SpecFlag kSpecFlags[] = {
     {"target", "NAME", "store to test (default raft; see `assay list targets`)"},
     {"workload", "NAME", "client workload (default register; see `assay list workloads`)"},
     {"nemesis", "FAULTS",
-     "faults to inject, such as kill:leader,partition:halves,pause, or none (default: partition,pause,kill "
-     "where supported)"},
+     "faults to inject, such as kill:leader,partition:halves,pause, or none (repeatable; default: "
+     "partition,pause,kill where supported)"},
     {"nodes", "N", "size of the cluster (default 5)"},
     {"time-limit,time", "TIME", "duration of the load (default 30s); pending faults may extend it"},
     {"rate", "N", "total operations per second, or max (default 1000)"},
@@ -40,6 +41,8 @@ constexpr SpecFlag kSpecFlags[] = {
      "fixed time between faults of one kind (default: the next begins when the store has recovered)"},
     {"fault-duration", "TIME", "fixed length of a fault (default: until its effect is observed)"},
     {"op-timeout", "TIME", "operation timeout, after which the outcome is indeterminate (default 1s)"},
+    {"recovery-time", "TIME",
+     "longest outage allowed while a majority is healthy (default: the target's claim, or ten election timeouts and at least 4s)"},
     {"out", "DIR", "directory for run folders (default results/runs)"},
     {"deadline", "TIME", "timeout for the whole run: heal faults, save the history and report unknown (default 10m)"},
     {"set", "TARGET.OPTION=VALUE", "set a target, workload or nemesis option (repeatable)"},
@@ -64,7 +67,7 @@ constexpr SpecFlag kSpecFlags[] = {
     {"stress", "", "use store settings that force rare paths, such as frequent snapshots"},
     {"vary-values", "", "vary value sizes from empty to the target's limit, and verify them on read"},
     {"sequences", "NAMES",
-     "fault sequences to run, all (default) or none (see `assay list sequences`)"},
+     "fault sequences to run, all (default) or none (repeatable; see `assay list sequences`)"},
     {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
     {"max-faults", "N", "inject at most N faults or fault sequences"},
     {"fail-fast", "", "stop the workload at the first proven violation"},
@@ -100,6 +103,29 @@ void add_spec_flags(CLI::App& app, GivenFlags& given) {
   }
 }
 
+std::vector<std::string> merge_and_warn(std::string_view name, const std::vector<std::string>& values) {
+  MergedOption merged = merge_repeated(name, values);
+  for (const std::string& warning : merged.warnings)
+    std::fprintf(stderr, "assay: warning: %s\n", report::log_safe(report::printable(warning)).c_str());
+  return std::move(merged.values);
+}
+
+// CLI11 would refuse an equal value too, and name neither. refuse_second_values() decides instead.
+void defer_repeated_options(CLI::App& command) {
+  for (CLI::Option* option : command.get_options())
+    if (option->nonpositional() && option->get_items_expected_max() == 1 &&
+        option->get_multi_option_policy() == CLI::MultiOptionPolicy::Throw)
+      option->take_last();
+}
+
+Result<void> refuse_second_values(const CLI::App& command) {
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_expected_min() == 0 || option->get_multi_option_policy() != CLI::MultiOptionPolicy::TakeLast) continue;
+    if (auto one = require_one_value(option->get_name(), option->results()); !one) return one;
+  }
+  return {};
+}
+
 // Into the spec, and as text for child processes.
 Result<void> take_spec_flags(const GivenFlags& given, TestSpec& spec,
                              std::vector<std::string>& forwarded) {
@@ -107,7 +133,10 @@ Result<void> take_spec_flags(const GivenFlags& given, TestSpec& spec,
     const std::string name = long_name(kSpecFlags[i]);
     std::vector<std::string> values = given.values[i];
     if (given.on[i]) values = {"true"};
-    for (const std::string& value : values) {
+    TestSpec unused;  // a value that is replaced must be right too
+    for (const std::string& value : values)
+      if (auto set = set_option(unused, name, value); !set) return set;
+    for (const std::string& value : merge_and_warn(name, values)) {
       if (auto set = set_option(spec, name, value); !set) return set;
       forwarded.push_back("--" + name + (given.on[i] ? "" : "=" + value));
     }
@@ -268,6 +297,7 @@ class Cli {
   CommandInfo describe() const { return describe_command(app_); }
 
   int main() {
+    for (CLI::App* command : app_.get_subcommands([](CLI::App*) { return true; })) defer_repeated_options(*command);
     try {
       app_.parse(argc_, argv_);
     } catch (const CLI::CallForHelp& help) {
@@ -279,6 +309,10 @@ class Cli {
     } catch (const CLI::ParseError& error) {
       return fail(input_error(one_line(error.what())));
     }
+    for (const CLI::App* command : app_.get_subcommands())
+      if (auto single = refuse_second_values(*command); !single) return fail(single.error());
+    for (std::vector<std::string>* settings : {&try_settings_, &certify_.settings, &compare_.settings})
+      *settings = merge_and_warn("set", *settings);
     voice_.verbosity = quiet_ ? -1 : verbose_ ? 1 : 0;
     voice_.color = !no_color_;
     return act_();
@@ -407,7 +441,7 @@ class Cli {
         ->type_name("PROFILE")
         ->check(not_empty());
     suite_option(add_backend(*sub, certify_.backend, "process (default), or sim to simulate a bundled store"));
-    for (const std::string option : {"fault-duration", "nemesis-interval", "op-timeout"})
+    for (const std::string option : {"fault-duration", "nemesis-interval", "op-timeout", "recovery-time"})
       suite_option(sub->add_option_function<std::string>(
                        "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
                        "as for `assay run`; overrides the profile in every test case"))
@@ -501,10 +535,10 @@ class Cli {
         {"time-limit", "TIME", "duration of each run's load (default 3s)"},
         {"rate", "N", "operations per second in the fixed-rate scenarios (default 1000)"},
         {"concurrency", "N", "number of clients (default 64)"},
-        {"nemesis", "FAULTS", "one scenario for each kind, or none (default kill:leader,partition:leader,pause:leader)"},
         {"workload", "NAME", "client workload (default register)"},
         {"nodes", "N", "size of the cluster (default 3)"},
         {"op-timeout", "TIME", "operation timeout (default 1s)"},
+        {"recovery-time", "TIME", "longest outage allowed while a majority is healthy (default: each target's own)"},
         {"seed", "N", "random seed (default: random, printed first)"},
         {"net", "private|host|loopback", "network mode (default private)"},
         {"hosts", "FILE", "run the nodes on the SSH hosts in this JSON file (see `assay explain hosts`)"},
@@ -525,6 +559,14 @@ class Cli {
     sub->add_option("--profile", compare_.profile, "the scenarios: compare (default), or a JSON file")
         ->type_name("PROFILE")
         ->check(not_empty());
+    sub->add_option_function<std::vector<std::string>>(
+           "--nemesis",
+           [this](const std::vector<std::string>& lists) { compare_.run_options["nemesis"] = merge_and_warn("nemesis", lists).back(); },
+           "one scenario for each kind, or none (repeatable; default kill:leader,partition:leader,pause:leader)")
+        ->type_name("FAULTS")
+        ->expected(1)
+        ->allow_extra_args(false)
+        ->take_all();
     for (const SpecFlag& flag : kRunFlags)
       sub->add_option_function<std::string>(
              "--" + long_name(flag), [this, &flag](const std::string& value) { compare_.run_options[flag.name] = value; }, flag.help)

@@ -1,0 +1,61 @@
+#include "harness/cli/repeated_options.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+bool is_list_of_names(std::string_view option, std::string_view value) {
+  if (option == "nemesis") return value != "none";
+  return option == "sequences" && value != "none" && value != "all";
+}
+
+// Two values of an option compete if they have the same subject.
+std::string_view subject_of(std::string_view option, std::string_view value) {
+  if (option == "require") return value;
+  if (option == "set") return value.substr(0, value.find('='));
+  if (option == "expect") return value.substr(std::min(value.find(':'), value.size()));
+  return {};
+}
+
+}  // namespace
+
+MergedOption merge_repeated(std::string_view name, const std::vector<std::string>& values) {
+  MergedOption merged;
+  std::vector<std::string> replaced;
+  const auto rival_of = [&](const std::string& value) {
+    return std::ranges::find_if(merged.values, [&](const std::string& other) {
+      return subject_of(name, other) == subject_of(name, value);
+    });
+  };
+  for (const std::string& value : values) {
+    const auto earlier = rival_of(value);
+    if (earlier == merged.values.end()) {
+      merged.values.push_back(value);
+    } else if (*earlier == value) {
+      continue;
+    } else if (is_list_of_names(name, *earlier) && is_list_of_names(name, value)) {
+      *earlier += (earlier->ends_with(',') ? "" : ",") + value;
+    } else {
+      replaced.push_back(*earlier);
+      *earlier = value;
+    }
+  }
+  for (const std::string& value : replaced) {
+    if (const std::string& used = *rival_of(value); used != value)
+      merged.warnings.push_back(
+          fmt::format("--{} is given more than once: using {:?}, not {:?}", name, used, value));
+  }
+  return merged;
+}
+
+Result<void> require_one_value(std::string_view flag, const std::vector<std::string>& values) {
+  const auto first = std::ranges::adjacent_find(values, std::not_equal_to());
+  if (first == values.end()) return {};
+  return input_error(
+      fmt::format("{}: expected one value, found {:?} and {:?}", flag, first[0], first[1]));
+}
+
+}  // namespace assay
