@@ -122,7 +122,7 @@ RequestStats requests_in(const Repetition& runs, const std::string& scope) {
   return stats;
 }
 
-Samples figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions) {
+Samples all_figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions) {
   Samples samples;
   for (const Repetition& runs : repetitions) {
     if (metric_info(figure.metric).of_requests()) {
@@ -133,14 +133,15 @@ Samples figure_samples(const FigureId& figure, const std::vector<Repetition>& re
       add_run_sample(figure.metric, runs, samples);
     }
   }
-  prefer_exact(samples);
   return samples;
 }
 
-void prefer_exact(Samples& samples) {
+Samples figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions) {
+  Samples samples = all_figure_samples(figure, repetitions);
   if (std::ranges::count(samples, ValueBound::kExact, &Measurement::bound) > 0)
     std::erase_if(samples,
                   [](const Measurement& sample) { return sample.bound == ValueBound::kAtMost; });
+  return samples;
 }
 
 std::string_view bound_name(ValueBound bound) {

@@ -55,9 +55,9 @@ using Samples = std::vector<Measurement>;
 
 RequestStats requests_in(const Repetition& runs, const std::string& scope);
 // One sample per repetition, or per fault for write gaps. Empty: not measured.
+Samples all_figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions);
+// For medians and differences, where upper bounds are of use only if there is nothing better.
 Samples figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions);
-// Upper bounds are of use only if there is nothing better.
-void prefer_exact(Samples& samples);
 
 std::string_view bound_name(ValueBound bound);                            // "at-least"
 std::string measurement_text(const Measurement& value, MetricUnit unit);  // ">= 3.20 s"

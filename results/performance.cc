@@ -3,19 +3,13 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checkers/cluster/demand.h"
 #include "results/write_effects.h"
 
 namespace assay {
 namespace {
 
 constexpr double kLatencyBucketRatio = 1.01;
-
-// A failed comparison is the answer of a working store.
-bool was_answered(const Operation& op) {
-  const std::string_view cls = op.error_class().text();
-  return op.type() == OpType::kOk ||
-         (op.type() == OpType::kFail && (cls.empty() || cls == "conflict" || cls == "mismatch"));
-}
 
 class PerformanceMeter {
  public:
@@ -57,7 +51,7 @@ class PerformanceMeter {
       const Operation op = history_[id];
       if (op.invoke_time() < out_.begin || op.invoke_time() >= out_.end || op.f() == f::watch)
         continue;
-      answered_ += was_answered(op);
+      answered_ += demand::was_decided(op);
       if (!is_probe(op)) classify(op);
     }
   }
@@ -66,7 +60,7 @@ class PerformanceMeter {
     const Nanos due = op.scheduled().count < 0 ? op.invoke_time() : op.scheduled();
     const Nanos done = std::min(op.return_time(), out_.end);
     const auto step = static_cast<size_t>((done - out_.begin) / out_.timeline_step);
-    if (was_answered(op) && step < out_.timeline.size())
+    if (demand::was_decided(op) && step < out_.timeline.size())
       out_.timeline[step] += 1 / to_seconds(out_.timeline_step);
     if (done <= out_.begin + out_.healthy_time) return count(op, due, done, out_.healthy);
     std::vector<std::string_view> kinds;
@@ -80,7 +74,7 @@ class PerformanceMeter {
   }
 
   void count(const Operation& op, Nanos due, Nanos done, RequestStats& stats) const {
-    const bool answered = was_answered(op);
+    const bool answered = demand::was_decided(op);
     const std::string_view cls = op.error_class().text();
     ++(answered ? stats.answered : cls == "not-leader" ? stats.redirected : stats.errors);
     if (!answered && op.type() == OpType::kFail && cls != "timeout") return;

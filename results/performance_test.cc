@@ -58,6 +58,32 @@ TEST(MeasuredWriteGap, EndsWithTheMajoritysFirstWriteOrIsCensoredByTheHeal) {
   EXPECT_EQ(censored.bound, ValueBound::kAtLeast);
 }
 
+TEST(MeasuredWriteGap, WithoutProbesCountsWaitingButNotTheWorkloadsPauses) {
+  const auto gaps = [](const std::string& during) {
+    return measured(R"(
+      0 invoke write k 0 @n2
+      0 ok write k 0 @n2
+      nemesis info start-kill time=1s
+      nemesis info start-kill {"victims":["n1"],"installed":true,"bit":true}
+      )" + during + R"(
+      nemesis info stop-kill time=9s
+      nemesis info stop-kill {"healed":true})")
+        .write_gaps;
+  };
+  const auto reads = [](const std::string& outcome) {
+    std::string script;
+    for (int at = 2000; at < 5000; at += 500)
+      script += "0 invoke read k @n2 time=" + std::to_string(at) + "ms\n0 " + outcome + "\n";
+    return script;
+  };
+  const std::string write = "0 invoke write k 1 @n2 time=5s\n0 ok write k 1 @n2 time=5020ms";
+  const Measurement paused = gaps(reads("ok read k 0") + write).at(0).seconds;
+  EXPECT_DOUBLE_EQ(paused.value, 0.02);
+  EXPECT_EQ(paused.bound, ValueBound::kAtMost);
+  EXPECT_DOUBLE_EQ(gaps(reads("fail read k error=unavailable") + write).at(0).seconds.value, 3.02);
+  EXPECT_TRUE(gaps(reads("ok read k 0")).empty());
+}
+
 TEST(MeasuredLoss, CountsProbesThatWereReadBackAsAbsent) {
   EXPECT_FALSE(partitioned("").lost_writes);
   const Measurement lost = partitioned("", R"(

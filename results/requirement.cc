@@ -119,7 +119,7 @@ std::string RequirementResult::line() const {
 RequirementResults check_requirements(const std::vector<std::string>& texts,
                                       const std::vector<Repetition>& repetitions) {
   return check_worst_samples(texts, [&](const Requirement& requirement) {
-    return figure_samples(requirement.figure, repetitions);
+    return all_figure_samples(requirement.figure, repetitions);
   });
 }
 
@@ -136,7 +136,6 @@ RequirementResults combine_requirements(const std::vector<std::string>& texts,
     Samples samples;
     for (const RequirementResult& run : of_runs)
       if (run.requirement.text == requirement.text && run.worst) samples.push_back(*run.worst);
-    prefer_exact(samples);
     return samples;
   });
 }

@@ -30,6 +30,16 @@ TEST(Requirements, OnlyAMeasurementMeetsOne) {
     EXPECT_FALSE(met(text)) << text;
 }
 
+TEST(Requirements, AGapWithoutProbesCountsBesideExactOnes) {
+  const Measurement probed{0.4}, unprobed{3, ValueBound::kAtMost};
+  const Requirement gap = *parse_requirement("write-gap<2s");
+  EXPECT_EQ(combine_requirements({gap.text}, {{gap, probed}, {gap, unprobed}}).at(0).line(),
+            "requirement write-gap<2s: MISSED (<= 3.00 s)");
+  const Performance run{.write_gaps = {{"kill", true, probed}, {"kill", true, unprobed}}};
+  EXPECT_FALSE(check_requirements({gap.text}, {Repetition{&run}}).at(0).met());
+  EXPECT_TRUE(check_requirements({"write-gap<4s"}, {Repetition{&run}}).at(0).met());
+}
+
 TEST(Requirements, StoredRunsCombineToTheWorstThatWasMeasured) {
   const Requirement p99 = *parse_requirement("p99<50ms");
   const Value stored =

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/txn_steps.h"
+#include "checkers/cluster/demand.h"
 
 namespace assay {
 namespace {
@@ -11,10 +11,15 @@ namespace {
 bool sets_register(Symbol what) { return what == f::write || what == f::cas || what == f::delete_; }
 
 bool is_acknowledged_write(const Operation& op) {
-  const Symbol what = op.f();
-  if (is_multi_step(what)) return op.type() == OpType::kOk && has_write_step(op.argument());
-  return op.type() == OpType::kOk &&
-         (sets_register(what) || what == f::txn || what == f::add || what == f::append);
+  return op.type() == OpType::kOk && demand::is_write(op);
+}
+
+// Prompt reads and conflicts keep nobody waiting: a workload that has only those is pausing. A
+// read that hangs or fails does, because it holds up the write that would follow it.
+bool kept_client_waiting(const Operation& op) {
+  constexpr Nanos kPrompt = milliseconds(100);
+  return op.f() != f::watch && (!demand::was_decided(op) || is_acknowledged_write(op) ||
+                                op.return_time() - op.invoke_time() > kPrompt);
 }
 
 // The nodes whose last answer before `time` claimed to lead the highest term.
@@ -33,9 +38,16 @@ std::vector<Symbol> leaders_before(const std::vector<StatusSample>& samples, Nan
   return leaders;
 }
 
-// `acks` are ordered by completion.
-Measurement longest_write_gap(const std::vector<Operation>& acks, const FaultInterval& fault,
-                              const std::vector<Symbol>& majority) {
+// `acks` are ordered by completion. Without probes only time in which `clients` waited counts.
+std::optional<Measurement> longest_write_gap(const std::vector<Operation>& acks,
+                                             const FaultInterval& fault,
+                                             const std::vector<Symbol>& majority,
+                                             const std::optional<demand::Load>& clients) {
+  std::optional<demand::Demand> waiting;
+  if (clients) waiting.emplace(*clients, MajoritySpan{fault.asked, fault.end, majority});
+  const auto length = [&](Nanos from, Nanos to) {
+    return waiting ? waiting->within(from, to).value_or(demand::Gap{}).length() : to - from;
+  };
   Nanos last = fault.asked;
   Nanos longest;
   bool resumed = false;
@@ -44,14 +56,15 @@ Measurement longest_write_gap(const std::vector<Operation>& acks, const FaultInt
     // What an isolated node acknowledges is no sign of a failover.
     if (ack->return_time() > fault.begin && std::ranges::count(majority, ack->node()) == 0)
       continue;
-    longest = std::max(longest, ack->return_time() - last);
+    longest = std::max(longest, length(last, ack->return_time()));
     last = ack->return_time();
     resumed |= ack->invoke_time() > fault.begin;
   }
-  const Nanos open = fault.end - last;
+  const Nanos open = length(last, fault.end);
+  if (waiting && !resumed && open == Nanos{}) return std::nullopt;  // nobody tried to write
   const bool censored = !resumed || open > std::max(longest, milliseconds(250));
-  return {to_seconds(std::max(longest, open)),
-          censored ? ValueBound::kAtLeast : ValueBound::kExact};
+  const ValueBound ended = waiting ? ValueBound::kAtMost : ValueBound::kExact;
+  return Measurement{to_seconds(std::max(longest, open)), censored ? ValueBound::kAtLeast : ended};
 }
 
 Value value_set_by(const Operation& op) {
@@ -99,7 +112,8 @@ std::vector<WriteGap> measure_write_gaps(const History& history, Nanos load_end)
     if (is_acknowledged_write(history[id])) acks.push_back(history[id]);
   if (acks.empty()) return {};
   std::ranges::sort(acks, {}, &Operation::return_time);
-  const bool probed = std::ranges::any_of(acks, is_probe);
+  std::optional<demand::Load> clients;
+  if (std::ranges::none_of(acks, is_probe)) clients.emplace(history, kept_client_waiting);
   const auto samples = status_samples(history);
   const auto faults = fault_intervals(history);
 
@@ -113,10 +127,10 @@ std::vector<WriteGap> measure_write_gaps(const History& history, Nanos load_end)
     single_leader |= leaders.size() == 1;
     // A second leader left over from an earlier fault would pass for an instant failover.
     if (majority.empty() || (single_leader && leaders.size() > 1)) continue;
-    Measurement gap = longest_write_gap(acks, fault, majority);
-    if (!probed && gap.bound == ValueBound::kExact) gap.bound = ValueBound::kAtMost;
+    const auto gap = longest_write_gap(acks, fault, majority, clients);
+    if (!gap) continue;
     gaps.push_back(
-        {fault.kind, leaders.size() == 1 && std::ranges::count(majority, leaders[0]) == 0, gap});
+        {fault.kind, leaders.size() == 1 && std::ranges::count(majority, leaders[0]) == 0, *gap});
   }
   return gaps;
 }

@@ -5,7 +5,7 @@
 
 namespace assay {
 
-// One for each fault that took effect and left a healthy majority.
+// One for each fault that took effect and left a healthy majority, unless the workload paused.
 std::vector<WriteGap> measure_write_gaps(const History& history, Nanos load_end);
 
 // Acknowledged write probes that the most complete node lacks at the end.
