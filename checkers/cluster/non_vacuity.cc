@@ -1,7 +1,8 @@
 // non-vacuity: did the run exercise what it claims (K17)? A verdict of valid means little for a
 // run in which nothing happened.
 //
-// Of every history at least one operation must be ok. The rest is asked only where the header names
+// Of every history at least one operation must be ok, and some attempted change must have taken
+// effect (no_change.h). The rest is asked only where the header names
 // a workload or claims faults. The thresholds stand in the header (`thresholds`), else these hold:
 //   ok_per_f           10  ok operations of each f that was invoked
 //   conflicts_percent   2  of the guarded writes, where there are any
@@ -19,6 +20,8 @@
 #include <map>
 #include <set>
 
+#include "checkers/cluster/no_change.h"
+#include "checkers/cluster/recovery_time.h"
 #include "checkers/facts.h"
 #include "checkers/history/clock_offsets.h"
 #include "checkers/history/txn_steps.h"
@@ -33,6 +36,7 @@ constexpr Nanos kAfterHeal = seconds(5);
 constexpr Nanos kFelt = seconds(1);  // what a fault caused may show as late as this after its heal
 
 constexpr Nanos kSlow = milliseconds(100);
+constexpr const char* kNoChange = "no write succeeded";
 
 const Symbol kConflict{"conflict"};
 const Symbol kMismatch{"mismatch"};
@@ -119,6 +123,8 @@ class Audit {
       miss(name + ": " + std::to_string(number) + " ok of " + std::to_string(needed) + " needed",
            "a longer run or more load: `--time-limit 60s`, `--rate 2000`");
     }
+    if (missing_.empty() && needed > 0 && no_change_took_effect(history_))
+      miss(kNoChange, "see the errors of the failed writes");
   }
 
   void audit_conflicts() {
@@ -221,7 +227,7 @@ class Audit {
     }
     if (best.majority_after && best.ok_after_heal < after_needed) {
       miss(kind + ": " + std::to_string(best.ok_after_heal) + " ok of " +
-               std::to_string(after_needed) + " needed within 5 s after a heal",
+               std::to_string(after_needed) + " needed within " + format_duration(after_heal_) + " after a heal",
            "more time between faults: `--nemesis-interval 20s`");
     }
   }
@@ -242,7 +248,7 @@ class Audit {
         paced_ ? connected_majority(header_, {fault}, fault.begin, fault.end)
                : connected_majority(header_, faults_, fault.begin, fault.end);
     effect.majority = !members.empty();
-    const Nanos after_end = std::min(fault.healed_at + kAfterHeal, history_.end_time());
+    const Nanos after_end = std::min(fault.healed_at + after_heal_, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty();
     // Replication hides one slow disk from clients: that the store waited for a sync is enough.
@@ -355,6 +361,7 @@ class Audit {
   const std::vector<FaultInterval> faults_;
   const std::vector<StatusSample> samples_;
   const std::vector<ClockOffset> clocks_;
+  const Nanos after_heal_ = kAfterHeal + stated_recovery_time(header_);
   const bool paced_ = header_.raw["sequences"].is_array();
   Verdict verdict_;
   std::map<std::string, int64_t> thresholds_;
@@ -369,12 +376,17 @@ class NonVacuity : public Checker {
            "during and after them";
   }
   bool applies(const History& history) const override {
-    return makes_claims(history) || !any_ok(history);
+    return makes_claims(history) || !any_ok(history) || no_change_took_effect(history);
   }
   Verdict check(const History& history, const Budget&) const override {
     if (makes_claims(history) || history.size() == 0) return Audit(history).run();
     Verdict verdict{.name = "non-vacuity"};
     verdict.reason = "skipped: the history header names no workload or fault";
+    if (any_ok(history) && no_change_took_effect(history)) {
+      verdict.safety = Safety::kVacuous;
+      verdict.reason = std::string(kNoChange) + ", so only the initial state was observed";
+      verdict.facts.emplace_back(fact::kMissing, kNoChange);
+    }
     if (any_ok(history)) return verdict;
     verdict.safety = Safety::kVacuous;
     verdict.reason = "no operation succeeded, so nothing was observed";

@@ -12,10 +12,20 @@ inline constexpr Nanos kDefaultGapMax = seconds(5);
 // Failure detection, a few split votes with randomized timeouts, and catching up.
 inline Nanos failover_allowed(const Timing& timing) { return timing.election_timeout_min * 10; }
 
+// What the target's claim or --recovery-time allows; 0: not stated.
+inline Nanos stated_recovery_time(const HistoryHeader& header) {
+  return {std::max<int64_t>(0, header.raw["timing"].int_or("recovery_time", 0))};
+}
+
 // A request that was lost during the failover occupies its client until it times out.
 inline Nanos gap_allowed(const Timing& timing) {
   constexpr Nanos kFailoverMin = seconds(4);
   return std::max(kFailoverMin, failover_allowed(timing)) + timing.op_timeout;
+}
+
+// A run waits this long for an outage to end, in order to measure it.
+inline Nanos outage_limit(Nanos gap_max) {
+  return gap_max + std::clamp(gap_max * 3, seconds(15), seconds(60));
 }
 
 }  // namespace assay
