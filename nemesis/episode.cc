@@ -8,6 +8,7 @@ namespace {
 using step::Condition;
 
 constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
+constexpr Nanos kStallMargin = seconds(1);  // so that the checker is sure to see a stall
 
 bool awaits_election(const step::Await& await) {
   return await.condition == Condition::kLeader || await.condition == Condition::kCandidate;
@@ -72,6 +73,9 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   if (started) {
     in_force_.push_back(in_force_by(completion));
     result_.reached &= in_force_.back().bit;
+    if (!majority_under({in_force_.back()}).empty()) result_.left_majority.emplace(kind);
+    // A step that did not wait for this start has counted answers from before the fault.
+    shared_.traffic.restart_tally();
     ++faults_started_;
     --starts_open_;
   }
@@ -96,17 +100,21 @@ void Episode::begin_healing(Nanos now) {
   steps_.emplace_back(step::Await{Condition::kRecovered});
 }
 
+std::vector<Symbol> Episode::majority_under(const std::vector<FaultInterval>& faults) const {
+  HistoryHeader header;
+  for (const NodeInfo& node : shared_.cluster.nodes()) header.nodes.push_back(node.name);
+  return connected_majority(header, faults, {}, {});
+}
+
 void Episode::find_majority() {
   const auto& nodes = shared_.cluster.nodes();
-  HistoryHeader header;
-  for (const NodeInfo& node : nodes) header.nodes.push_back(node.name);
   // A network that a sequence has slowed everywhere still carries a majority.
   std::vector<FaultInterval> faults = in_force_;
   slowed_ =
       0 < std::erase_if(faults, [&](const FaultInterval& fault) {
         return !fault.delayed.empty() && fault.delayed.size() == nodes.size() * (nodes.size() - 1);
       });
-  const std::vector<Symbol> members = connected_majority(header, faults, {}, {});
+  const std::vector<Symbol> members = majority_under(faults);
   majority_.clear();
   clean_split_ = !members.empty() && !slowed_;
   for (const NodeInfo& node : nodes) {
@@ -173,11 +181,14 @@ Next Episode::run(const step::Then& then, const Context&) {
 
 Next Episode::run(const step::Await& await, const Context& context) {
   observe(context.now);
-  if (holds(await, context)) return Next::done();
-  if (context.now >= deadline(await)) {
-    time_out(await);
+  const bool reached = holds(await, context);
+  if (reached || context.now >= deadline(await)) {
+    if (!reached) time_out(await);
+    if (current_.overdue) shared_.outage.limit = {};
     return Next::done();
   }
+  current_.overdue |= stage_ == Stage::kFaults && awaits_failover() &&
+                      context.now - current_.began > shared_.stall_limit + kStallMargin;
   // Status samples arrive without a completion, so the condition is polled.
   const Nanos poll = shared_.tick / 15;
   if (awaits_election(await) && context.now >= current_.next_sample) {
@@ -191,6 +202,7 @@ void Episode::observe(Nanos now) {
   const Tally served = shared_.traffic.tally(majority_);
   if (served.ok > current_.ok && current_.ok < kServed) current_.progress = now;
   current_.ok = served.ok;
+  if (served.writes_ok > 0 && !std::exchange(current_.wrote, true)) current_.progress = now;
   if (served.writes_ok > 0 && leader_lost_ != kNever) {
     result_.failover = now - std::exchange(leader_lost_, kNever);
     shared_.failover = std::max(shared_.failover, *result_.failover);
@@ -202,8 +214,18 @@ void Episode::observe(Nanos now) {
   if (shared_.traffic.errors() == errors_before_ && in_force_.front().kind != kDiskDelayFault)
     return;
   // Under a slowed network, which sequences start first, no service is due.
-  if (slowed_ || (faults_started_ == 1 && served.ok >= kServed))
+  if (slowed_) {
+    result_.noticed.insert(in_force_.front().kind);
+  } else if (faults_started_ == 1 && served.ok >= kServed) {
     result_.exercised.insert(in_force_.front().kind);
+  }
+}
+
+// Reads may go on from a copy while writes wait for a new leader.
+bool Episode::awaits_failover() const {
+  const Tally served = shared_.traffic.tally(majority_);
+  return clean_split_ && shared_.outage.must_fail_over &&
+         ((served.asked && served.ok == 0) || (served.write_asked && !served.write_answered));
 }
 
 bool Episode::all_serve() const {
@@ -257,18 +279,21 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
 
 Nanos Episode::deadline(const step::Await& await) const {
   const Nanos began = current_.began;
-  const Nanos unavailable = shared_.stall_limit + seconds(1);
+  const Nanos unavailable = shared_.stall_limit + kStallMargin;
   const Nanos patient =
       std::min(std::max(shared_.tick * 8, shared_.failover * 2), shared_.stall_limit * 2 / 3);
   if (await.condition == Condition::kHealed) return kNever;  // the operations have their own limits
   if (await.condition == Condition::kRecovered && !all_serve())
     return std::max(began + unavailable * 2, shared_.load_end);
+  // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
+  // correct stores may stall too, so such a fault ends before that.
+  if (stage_ == Stage::kFaults && awaits_failover())
+    return std::max(began + unavailable,
+                    std::min(began + shared_.outage.limit, shared_.outage.latest));
   if (await.condition == Condition::kServing) return began + unavailable;
   if (current_.progress != kNever)
     return current_.progress + (awaits_election(await) ? shared_.tick * 2 : patient);
-  // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
-  // correct stores may stall too, so such a fault ends before that.
-  if (clean_split_ && shared_.means.has_leader) return began + unavailable;
+  if (clean_split_ && shared_.outage.must_fail_over) return began + unavailable;
   return began + patient;
 }
 

@@ -13,6 +13,13 @@
 
 namespace assay {
 
+// How long a fault stays in place while a cleanly separated majority is unavailable.
+struct OutageHold {
+  bool must_fail_over = false;  // then until the stall limit has passed
+  Nanos limit = {};             // and once in a run up to this long, to measure the outage
+  Nanos latest = kNever;        // but not past this time
+};
+
 // What the episodes of one run share.
 struct EpisodeContext {
   const Cluster& cluster;
@@ -22,6 +29,7 @@ struct EpisodeContext {
   Rng rng;
   Nanos tick;         // the store's shortest election timeout
   Nanos stall_limit;  // a healthy majority that answers nothing for longer is unavailable
+  OutageHold outage;
   std::function<void()> sample_now;  // asks all nodes for their status
   Nanos failover = {};  // the longest observed time from a fault to the next acknowledged write
   Nanos load_end = {};  // at the time limit
@@ -32,7 +40,10 @@ struct EpisodeResult {
   bool recovered = true;
   std::optional<Nanos> failover;    // from a fault that stopped the leader to the next write
   Nanos recovery;                   // from the start of the last heal until all nodes served
-  std::set<std::string> exercised;  // fault kinds that clients noticed while a majority served
+  // Kinds of fault. The non-vacuity checker wants service under each kind that ever left a majority.
+  std::set<std::string> exercised;      // clients noticed it while a majority served
+  std::set<std::string> noticed;        // clients noticed it, and it left no majority
+  std::set<std::string> left_majority;  // taken alone, however briefly it lasted
 };
 
 class Episode final : public Generator {
@@ -52,6 +63,8 @@ class Episode final : public Generator {
     Nanos began = kNever;
     Nanos progress = kNever;  // the latest of the first few ok operations
     int ok = 0;
+    bool wrote = false;
+    bool overdue = false;  // an outage has exceeded the stall limit, and is being measured
     Nanos next_sample;
     bool invoked = false;
   };
@@ -71,8 +84,10 @@ class Episode final : public Generator {
   Nanos deadline(const step::Await& await) const;
   void time_out(const step::Await& await);
   void observe(Nanos now);
+  bool awaits_failover() const;
   bool all_serve() const;
   bool minority_was_asked() const;
+  std::vector<Symbol> majority_under(const std::vector<FaultInterval>& faults) const;
   void find_majority();
   void begin_healing(Nanos now);
 

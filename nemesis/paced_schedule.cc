@@ -22,6 +22,7 @@ class PacedSchedule final : public Generator {
                 rng.stream("sequences"),
                 options_.tick,
                 options_.stall_limit,
+                options_.outage,
                 options_.sample_now},
         deck_(cards(options_), rng.stream("deck")) {
     for (const PacedFault& fault : options_.faults) {
@@ -59,8 +60,13 @@ class PacedSchedule final : public Generator {
     Deck<std::string> shapes;
     int tries_owed = kOwedTriesMax;  // 0 once it has been exercised
     int begun = 0;
+    bool noticed = false;  // as in EpisodeResult, by any episode
+    bool left_majority = false;
 
-    int owed() const { return std::max(tries_owed > 0 ? 1 : 0, fault->pattern.count_min - begun); }
+    int owed() const {
+      const bool untested = tries_owed > 0 && (left_majority || !noticed);
+      return std::max(untested ? 1 : 0, fault->pattern.count_min - begun);
+    }
   };
 
   static std::vector<Card> cards(const PacedOptions& options) {
@@ -98,8 +104,11 @@ class PacedSchedule final : public Generator {
     if (name_.empty()) return;  // the lead-in
     ++completed_;
     options_.report(name_, result);
-    for (FaultKind& kind : kinds_)
+    for (FaultKind& kind : kinds_) {
       if (result.exercised.contains(kind.fault->kind)) kind.tries_owed = 0;
+      kind.noticed |= result.noticed.contains(kind.fault->kind);
+      kind.left_majority |= result.left_majority.contains(kind.fault->kind);
+    }
   }
 
   void choose(Nanos elapsed) {

@@ -27,6 +27,7 @@ struct PacedOptions {
   bool single_faults = true;  // beside the sequences; each kind is tested once in any case
   Nanos tick;                 // as in EpisodeContext
   Nanos stall_limit;          // as in EpisodeContext
+  OutageHold outage;
   // From the start of the load. It lasts past `time_limit`, but begins nothing after `latest`,
   // until each kind has been tested and `min_faults` episodes are complete.
   Nanos lead_in;

@@ -28,6 +28,7 @@ class PacedRun {
     options.means = {nodes, true, true, {kinds.begin(), kinds.end()}};
     options.tick = milliseconds(300);
     options.stall_limit = seconds(5);
+    options.outage = {.must_fail_over = true};
     options.time_limit = seconds(30);
     options.report = [this](std::string_view name, const EpisodeResult& result) {
       reported.push_back({std::string(name), result});
@@ -282,6 +283,29 @@ TEST(PacedSchedule, ASituationIsNotReachedByFaultsWithoutEffectOrWithoutFailover
     EXPECT_FALSE(paced.reported[0].result.reached);
     EXPECT_TRUE(paced.is_whole());
   }
+}
+
+TEST(PacedSchedule, HoldsOneFaultUntilAnOutageEndsOrReachesTheLimit) {
+  const auto holds = [](Nanos failover) {
+    PacedRun paced(3, {"partition"});
+    paced.failover = failover;
+    paced.options.outage.limit = seconds(20);
+    paced.options.sequences = {find_sequence("leader-in-minority")};
+    paced.options.single_faults = false;
+    paced.options.min_faults = paced.options.max_faults = 2;
+    std::vector<double> seconds_held;
+    Nanos cut;
+    paced.answer_time = [&](const Op& op, Worker) {
+      if (op.f == start_of("partition")) cut = op.time;
+      if (op.f == stop_of("partition")) seconds_held.push_back(to_seconds(op.time - cut));
+      return Nanos{};
+    };
+    paced.run();
+    return seconds_held;
+  };
+  const auto about = [](double seconds) { return testing::DoubleNear(seconds, 0.5); };
+  EXPECT_THAT(holds(seconds(12)), testing::ElementsAre(about(12), about(6)));
+  EXPECT_THAT(holds(seconds(3600)), testing::ElementsAre(about(20), about(6)));
 }
 
 TEST(PacedSchedule, UpgradesEveryNodeHoweverShortTheRun) {

@@ -24,6 +24,7 @@ constexpr std::string_view kSpec = R"json({
     "keys": {"type": "integer", "minimum": 0},
     "ops_per_key": {"type": ["integer", "string"]},
     "op_timeout": {"$ref": "#/$defs/duration"},
+    "recovery_time": {"$ref": "#/$defs/duration"},
     "nemesis_interval": {"$ref": "#/$defs/duration"},
     "fault_duration": {"$ref": "#/$defs/duration"},
     "seed": {"type": "integer"},
@@ -526,7 +527,8 @@ constexpr std::string_view kRequest = R"json({
     "time_limit": {"type": "integer", "minimum": 0, "title": "time budget in ns, if the profile has one"},
     "profile_hash": {"type": "string", "title": "hash of profile.json in the same folder"},
     "timing": {"type": "object", "additionalProperties": false, "properties": {
-      "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"}
+      "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"},
+      "recovery-time": {"type": "string"}
     }},
     "require": {"type": "array", "items": {"type": "string"}},
     "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}

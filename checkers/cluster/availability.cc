@@ -7,8 +7,9 @@
 //             in which no request is offered does not count, nor does time under a degraded leader
 //   before    operations before the first fault, and none ok: blocked
 //   heal      operations after the last heal, and none ok: blocked
-//   writes    after the last heal, writes were offered for longer than `gap_ms_max` and none was
-//             answered any more, whatever reads did: blocked
+//   writes    the same of writes, whatever reads did, where it is certain that a node which could
+//             take them was asked; and after the last heal, where none was answered any more
+//   late      a node that answers only long after the recovery began: blocked
 //   final     a node whose final operations are not ok, tried for 5 s: blocked. One that says that
 //             another leads (error class "not-leader") has answered, if there is one that is ok
 //
@@ -19,8 +20,10 @@
 #include <optional>
 #include <set>
 
+#include "checkers/cluster/demand.h"
+#include "checkers/cluster/write_stalls.h"
 #include "checkers/facts.h"
-#include "checkers/history/txn_steps.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/registry.h"
@@ -32,100 +35,17 @@ namespace {
 const Symbol kNotLeader{"not-leader"}, kClientLied{"client-lied"}, kClientEnded{"client-ended"};
 constexpr Nanos kFinalSpan = seconds(5);
 constexpr Nanos kLeadMin = seconds(1);  // a shorter time before the first fault proves nothing
+constexpr Nanos kNotablyLonger = milliseconds(100);
 constexpr Nanos kWarmUp = seconds(3);   // clients may need this long to start and connect
-constexpr Nanos kRetryPauseMax = seconds(1);  // a client that retries this soon is still waiting
 
-struct Gap {
-  Nanos begin{};
-  Nanos end{};
-  Nanos idle{};  // within it, no request was offered
-  Nanos length() const { return end - begin - idle; }
-};
+using demand::Demand;
+using demand::Gap;
+using demand::Load;
 
 // A write that a follower turned away was never offered to a node that could take it.
 bool is_offered_write(const Operation& operation) {
-  const Symbol what = operation.f();
-  if (is_multi_step(what)) return has_write_step(operation.argument()) && operation.error_class() != kNotLeader;
-  return (what == f::write || what == f::cas || what == f::delete_ || what == f::txn ||
-          what == f::add || what == f::append) &&
-         operation.error_class() != kNotLeader;
+  return demand::is_write(operation) && !demand::was_redirected(operation);
 }
-
-// A failed comparison is an answer of a working store.
-bool was_decided(const Operation& operation) {
-  const std::string_view cls = operation.error_class().text();
-  return operation.type() == OpType::kOk ||
-         (operation.type() == OpType::kFail &&
-          (cls.empty() || cls == "conflict" || cls == "mismatch"));
-}
-
-// When client operations were under way, and when they were ok.
-struct Load {
-  explicit Load(const History& history, bool (*counts)(const Operation&) = nullptr) {
-    for (size_t id = 0; id < history.size(); ++id) {
-      const Operation operation = history[id];
-      if (operation.invoke_time().count < 0 || (counts && !counts(operation))) continue;
-      invoked.push_back(operation.invoke_time());
-      if (operation.type() == OpType::kOk) ok.push_back(operation.return_time());
-      // A watch stays open for as long as it was asked to.
-      if (operation.f() != f::watch || operation.type() != OpType::kOk)
-        requests.push_back({operation.invoke_time(), operation.return_time(), operation.node()});
-    }
-    std::sort(requests.begin(), requests.end(),
-              [](const Request& a, const Request& b) { return a.begin < b.begin; });
-    std::sort(invoked.begin(), invoked.end());
-    std::sort(ok.begin(), ok.end());
-  }
-  static size_t count(const std::vector<Nanos>& times, Nanos from, Nanos to) {
-    return static_cast<size_t>(std::upper_bound(times.begin(), times.end(), to) -
-                               std::lower_bound(times.begin(), times.end(), from));
-  }
-  std::optional<Nanos> first_ok(Nanos from) const {
-    const auto at = std::lower_bound(ok.begin(), ok.end(), from);
-    return at == ok.end() ? std::nullopt : std::optional(*at);
-  }
-
-  struct Request {
-    Nanos begin;
-    Nanos end;
-    Symbol node;
-  };
-  std::vector<Request> requests;  // by invocation
-  std::vector<Nanos> invoked;
-  std::vector<Nanos> ok;
-};
-
-// When requests were outstanding at a majority's nodes, or at a node that the history does not name.
-class Demand {
- public:
-  Demand(const Load& load, const MajoritySpan& span) {
-    for (const Load::Request& request : load.requests) {
-      if (request.begin > span.end) break;
-      if (request.end < span.begin) continue;
-      if (!request.node.empty() &&
-          std::count(span.members.begin(), span.members.end(), request.node) == 0)
-        continue;
-      if (busy_.empty() || request.begin > busy_.back().end) busy_.push_back({request.begin});
-      busy_.back().end = std::max(busy_.back().end, request.end);
-    }
-  }
-  // The part of [from, to] in which requests were offered.
-  std::optional<Gap> within(Nanos from, Nanos to) const {
-    auto at = std::partition_point(busy_.begin(), busy_.end(),
-                                   [&](const Gap& busy) { return busy.end <= from; });
-    if (from >= to || at == busy_.end() || at->begin >= to) return std::nullopt;
-    Gap gap{std::max(from, at->begin), std::min(to, at->end)};
-    for (++at; at != busy_.end() && at->begin < to; ++at) {
-      if (const Nanos pause = at->begin - gap.end; pause > kRetryPauseMax)
-        gap.idle = gap.idle + pause;
-      gap.end = std::min(to, at->end);
-    }
-    return gap;
-  }
-
- private:
-  std::vector<Gap> busy_;  // disjoint, in order
-};
 
 // Whether a fault can leave a leader sending heartbeats but unable to work.
 bool degrades(const FaultInterval& fault) {
@@ -141,8 +61,11 @@ class Progression {
         header_(history.header()),
         load_(history),
         faults_(outages(history)),
+        spans_(majority_spans(header_, faults_, history.end_time())),
         gap_max_(milliseconds(threshold_of(header_, "gap_ms_max", to_ms(kDefaultGapMax)))),
-        failover_(failover_allowed(timing_of(header_))),
+        failover_(stated_recovery_time(header_) > Nanos{} ? stated_recovery_time(header_)
+                                                          : failover_allowed(timing_of(header_))),
+        stalls_(find_write_stalls(history, spans_, gap_max_)),
         election_timeout_min_(timing_of(header_).election_timeout_min) {
     verdict_.name = "availability";
   }
@@ -152,6 +75,8 @@ class Progression {
     judge_lead();
     judge_heal();
     judge_final();
+    check_late_nodes();
+    check_write_stalls();
     check_writes();
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     const std::string stall = stalled(Nanos{0}, history_.end_time());
@@ -160,6 +85,12 @@ class Progression {
       verdict_.reason = "progress was not required: no healthy majority was verified";
     } else if (verdict_.progress == Progress::kOk) {
       verdict_.reason = listed(good_);
+      if (stalls_.longest > gap_max_)
+        verdict_.facts.emplace_back(
+            fact::kNotTested,
+            fmt::format("availability for writes: none succeeded for {}, but faults changed or "
+                        "degraded the majority, or not all of its nodes were asked",
+                        format_duration(stalls_.longest)));
     }
     return std::move(verdict_);
   }
@@ -229,12 +160,26 @@ class Progression {
     });
   }
 
+  // The length of an outage is known only if the store ended it.
+  std::string outage_text(Nanos length, bool recovered) const {
+    return fmt::format("{} {} (allowed: {})",
+                       recovered ? "the outage lasted" : "still unavailable after",
+                       format_duration(length), format_duration(gap_max_));
+  }
+  void lacking_service(const char* what, const Gap& gap, bool recovered) {
+    lacking(fmt::format("no {} succeeded from {} to {} although a majority was healthy: {}", what,
+                        format_point(gap.begin), format_point(gap.end),
+                        outage_text(gap.length(), recovered)),
+            gap.begin, gap.end);
+  }
+
   void judge_gaps() {
     std::optional<Gap> longest;
-    for (const MajoritySpan& span : majority_spans(header_, faults_, history_.end_time())) {
+    bool recovered = false;
+    for (const MajoritySpan& span : spans_) {
       const Demand demand(load_, span);
       Nanos last = span.begin;
-      auto consider = [&](Nanos until) {
+      auto consider = [&](Nanos until, bool served) {
         const std::optional<Gap> gap = demand.within(last, until);
         last = until;
         if (!gap) return;  // nobody waited: nothing was due
@@ -244,21 +189,84 @@ class Progression {
                                           format_duration(gap->length()));
           return;
         }
-        if (!longest || gap->length() > longest->length()) longest = gap;
+        if (longest && gap->length() <= longest->length()) return;
+        longest = gap;
+        recovered = served && until - gap->end <= demand::kRetryPauseMax;
       };
       const auto first = std::lower_bound(load_.ok.begin(), load_.ok.end(), span.begin);
-      for (auto at = first; at != load_.ok.end() && *at <= span.end; ++at) consider(*at);
-      consider(span.end);
+      for (auto at = first; at != load_.ok.end() && *at <= span.end; ++at) consider(*at, true);
+      consider(span.end, false);
     }
     if (!longest) return;
     verdict_.counts.emplace_back("longest gap ms", to_ms(longest->length()));
-    if (longest->length() > gap_max_) {
-      lacking("no operation succeeded from " + format_point(longest->begin) + " to " +
-                  format_point(longest->end) + " (" + format_duration(longest->length()) +
-                  ") although a majority was healthy",
-              longest->begin, longest->end);
-    } else {
-      seen("longest gap " + format_duration(longest->length()));
+    if (stalls_.longest > Nanos{})
+      verdict_.counts.emplace_back("longest write gap ms", to_ms(stalls_.longest));
+    if (longest->length() > gap_max_) return lacking_service("operation", *longest, recovered);
+    const bool writes_waited_longer = stalls_.longest > longest->length() + kNotablyLonger;
+    seen("longest gap " + format_duration(longest->length()) +
+         (writes_waited_longer ? " (" + format_duration(stalls_.longest) + " for writes)" : ""));
+  }
+
+  // A store may stop writing on purpose while any node is degraded, as etcd does when one disk is
+  // full. A primary without failover may wait for any of its replicas.
+  bool writes_were_due(const WriteStall& stall) const {
+    const bool fails_over = header_.raw["claims"].bool_or("failover", true);
+    const auto excuses = [&](const FaultInterval& fault) {
+      return fault.asked < stall.gap.end && fault.healed_at > stall.gap.begin &&
+             (degrades(fault) || !fails_over);
+    };
+    return stall.on_every_member && std::none_of(faults_.begin(), faults_.end(), excuses);
+  }
+
+  void check_write_stalls() {
+    if (verdict_.progress == Progress::kBlocked) return;
+    const WriteStall* longest = nullptr;
+    for (const WriteStall& stall : stalls_.too_long)
+      if (writes_were_due(stall) && (!longest || stall.gap.length() > longest->gap.length()))
+        longest = &stall;
+    if (longest) lacking_service("write", longest->gap, longest->recovered);
+  }
+
+  // For how long a node left requests unanswered when the recovery began.
+  struct Silence {
+    Gap gap;         // since the last heal, or the node's last answer after it
+    Nanos recovery;  // the part from the beginning of the recovery on
+    bool ended = false;
+  };
+  std::optional<Silence> silence_of(Symbol node) const {
+    const auto phases = phase_changes(history_);
+    const auto recovery = std::ranges::find(phases, "recovery", &PhaseChange::phase);
+    if (recovery == phases.end()) return std::nullopt;
+    MajoritySpan silent{Nanos{0}, history_.end_time(), {node}};
+    for (const FaultInterval& fault : faults_)
+      silent.begin = std::max(silent.begin, fault.healed_at);
+    for (size_t id = 0; id < history_.size(); ++id) {
+      const Operation op = history_[id];
+      if (op.node() != node || !(demand::was_decided(op) || demand::was_redirected(op))) continue;
+      if (op.return_time() < recovery->begin) {
+        silent.begin = std::max(silent.begin, op.return_time());
+      } else {
+        silent.end = std::min(silent.end, op.return_time());
+      }
+    }
+    const Demand asked(load_, silent);
+    const auto gap = asked.within(silent.begin, silent.end);
+    const auto part = asked.within(std::max(silent.begin, recovery->begin), silent.end);
+    if (!gap || !part) return std::nullopt;
+    return Silence{*gap, part->length(), silent.end < history_.end_time()};
+  }
+
+  // A run waits longer for a silent node than it is allowed to take. One node that catches up is
+  // no outage of the store, so it has the time of the final reads too.
+  void check_late_nodes() {
+    const Nanos allowed = std::max({gap_max_, failover_, kFinalSpan}) + kFinalSpan +
+                          timing_of(header_).op_timeout;
+    for (const std::string& node : header_.nodes) {
+      const auto silence = silence_of(Symbol(node));
+      if (!silence || !silence->ended || silence->recovery <= allowed) continue;
+      lacking(fmt::format("{} did not answer for {} after the last heal (allowed: {})", node,
+                          format_duration(silence->gap.length()), format_duration(allowed)),
+              silence->gap.begin, silence->gap.end);
     }
   }
 
@@ -301,7 +309,7 @@ class Progression {
     for (size_t id = 0; id < history_.size(); ++id) {
       const Operation operation = history_[id];
       if (!is_offered_write(operation)) continue;
-      if (was_decided(operation)) {
+      if (demand::was_decided(operation)) {
         healthy.begin = std::max(healthy.begin, operation.return_time());
         undecided = 0;
       } else {
@@ -312,8 +320,8 @@ class Progression {
     const auto gap =
         Demand(Load(history_, is_offered_write), healthy).within(healthy.begin, healthy.end);
     if (!gap || gap->length() <= gap_max_) return;
-    lacking("no write succeeded from " + format_point(gap->begin) + " to the end (" +
-                format_duration(gap->length()) + ") although no fault was active",
+    lacking("no write succeeded from " + format_point(gap->begin) + " to the end although no fault was active: " +
+                outage_text(gap->length(), false),
             gap->begin, gap->end);
   }
 
@@ -339,12 +347,15 @@ class Progression {
     });
     std::vector<std::string> silent;
     Nanos since = kNever;
+    Nanos silent_for;
     int64_t ok = 0;
     for (const auto& [name, asked] : nodes) ok += asked.ok;
     for (const auto& [name, asked] : nodes) {
       if (asked.ok > 0 || (asked.turned_away && ok > 0)) continue;
       silent.push_back(name.empty() ? "the store" : name);
       since = std::min(since, asked.since);
+      if (const auto silence = silence_of(Symbol(name)); silence && !silence->ended)
+        silent_for = std::max(silent_for, silence->gap.length());
     }
     verdict_.counts.emplace_back("final operations ok", ok);
     if (silent.empty()) {
@@ -352,6 +363,7 @@ class Progression {
     }
     // Who is still under a fault owes nothing; who is not cannot be told apart from it.
     lacking(listed(silent) + " did not answer within 5 s after the recovery" +
+                (silent_for > Nanos{} ? ": still unavailable after " + format_duration(silent_for) : "") +
                 (healed ? "" : "; a fault was not confirmed as healed"),
             since, since + kFinalSpan, healed ? at_the_end() : Progress::kUnknown);
   }
@@ -371,8 +383,10 @@ class Progression {
   const HistoryHeader& header_;
   const Load load_;
   const std::vector<FaultInterval> faults_;
+  const std::vector<MajoritySpan> spans_;
   const Nanos gap_max_;
   const Nanos failover_;
+  const WriteStalls stalls_;
   const Nanos election_timeout_min_;
   Verdict verdict_;
   std::vector<std::string> good_;

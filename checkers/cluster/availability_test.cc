@@ -68,6 +68,77 @@ TEST(Availability, AStoreThatOnlyReadsAfterTheLastHealIsBlocked) {
   EXPECT_EQ(verdict("not-leader", 12'000).word(), Word::kValid);
 }
 
+TEST(Availability, SaysHowLongAnOutageLastedOrThatItDidNotEnd) {
+  const auto reason = [](bool recovers) {
+    Script script;
+    script.load(100, 100, 50, kNodes)
+        .fault("kill", 5200, 15'000, kOneDown)
+        .op(6000, recovers ? 14'000 : 16'000, "read", "n1", recovers ? "ok" : "info")
+        .load(15'100, 100, 20, kNodes);
+    return judge(script).reason;
+  };
+  EXPECT_THAT(reason(true), HasSubstr("the outage lasted 8 s (allowed: 5 s)"));
+  EXPECT_THAT(reason(false), HasSubstr("still unavailable after 9 s"));
+}
+
+// Reads succeed throughout. From 3 s to 31 s the writes to `asked` fail with `error`.
+Script with_stalled_writes(const std::vector<std::string>& asked, const std::string& error) {
+  Script script;
+  script.load(100, 100, 20, kNodes).load(31'100, 100, 20, kNodes);
+  for (int64_t at = 3000; at <= 31'000; at += 200) {
+    script.op(at, at + 1, "read", "n1");
+    for (const std::string& node : asked)
+      script.op(at, at + 1, "write", node, "fail", "error=" + error);
+  }
+  return script;
+}
+
+TEST(Availability, AMajorityThatOnlyReadsIsBlocked) {
+  for (const char* error : {"unavailable", "not-leader"}) {
+    const Verdict verdict = judge(with_stalled_writes({"n1", "n2"}, error).fault("kill", 2900, 31'050, kOneDown));
+    EXPECT_EQ(verdict.word(), Word::kBlocked) << error;
+    EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3 s to 31 s"));
+  }
+}
+
+TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
+  const auto both = [] { return with_stalled_writes({"n1", "n2"}, "unavailable"); };
+  Script changing = both();
+  for (int64_t at = 2900; at < 31'000; at += 6000) changing.fault("kill", at, at + 3000, kOneDown);
+  for (const Verdict& verdict :
+       {judge(both().fault("disk-full", 2900, 31'050, kOneDown)), judge(changing),
+        judge(with_stalled_writes({"n2"}, "unavailable").fault("kill", 2900, 31'050, kOneDown)),
+        judge(both().fault("kill", 2900, 31'050, kOneDown),
+              R"({"nodes":["n1","n2","n3"],"claims":{"failover":false}})")}) {
+    EXPECT_EQ(verdict.word(), Word::kValid) << verdict.reason;
+    EXPECT_THAT(verdict.reason, testing::ContainsRegex(R"(\(2[78][.0-9]* s for writes\))"));
+  }
+}
+
+TEST(Availability, WritesThatOnlyFollowersRedirectAreNoOutage) {
+  const Verdict verdict = judge(with_stalled_writes({"n2", "n3"}, "not-leader"));
+  EXPECT_EQ(verdict.word(), Word::kValid);
+  EXPECT_THAT(verdict.reason, testing::Not(HasSubstr("for writes")));
+}
+
+TEST(Availability, WaitingLongerForANodeDoesNotExcuseIt) {
+  const auto back_at = [](int64_t back) {
+    Script script;
+    script.load(100, 100, 300, {"n1", "n2"})
+        .fault("kill", 2000, 3990, kOneDown)
+        .observe(5000, "phase", R"({"phase":"recovery"})")
+        .op(30'200, 30'201, "read", "n1", "ok", "phase=final");
+    for (int64_t at = 4000; at < 30'000; at += 500)
+      script.op(at, at + 1, "read", "n3", at < back ? "info" : "ok");
+    script.op(30'000, 30'001, "read", "n3", back < 30'000 ? "ok" : "info", "phase=final");
+    return judge(script.observe(30'300, "phase", R"({"phase":"end"})"));
+  };
+  EXPECT_EQ(back_at(12'000).word(), Word::kValid);
+  EXPECT_THAT(back_at(20'000).reason, HasSubstr("n3 did not answer for 16 s after the last heal"));
+  EXPECT_EQ(back_at(20'000).word(), Word::kBlocked);
+  EXPECT_THAT(back_at(99'000).reason, HasSubstr("still unavailable after 26 s"));
+}
+
 TEST(Availability, OnlyWhoAsksTheMajorityIsOwedAnAnswer) {
   const std::string one_cut = R"({"victims":["n3"],"cut":[["n1","n3"],["n3","n1"],["n2","n3"],)"
                               R"(["n3","n2"]],"installed":true,"bit":true})";

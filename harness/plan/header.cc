@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
+#include "harness/plan/recovery.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {
@@ -78,9 +79,8 @@ Value Plan::header() const {
         thresholds[std::string(counter.text())] = number;
     }
   }
-  const Nanos gap_max = gap_allowed({.election_timeout_min = target->claims().election_timeout_min,
-                                     .op_timeout = spec.op_timeout});
-  if (gap_max > kDefaultGapMax) thresholds["gap_ms_max"] = Value(to_ms(gap_max));
+  const RecoveryTimes recovery = recovery_times(*this);
+  if (recovery.gap_max != kDefaultGapMax) thresholds["gap_ms_max"] = Value(to_ms(recovery.gap_max));
   if (!contends) thresholds["conflicts_percent"] = Value(0);
   for (const auto& [name, number] : spec.thresholds) thresholds[name] = Value(number);
   const Claims claims = target->claims();
@@ -128,6 +128,7 @@ Value Plan::header() const {
   };
   time("election_timeout_min", claims.election_timeout_min);
   time("op_timeout", spec.op_timeout);
+  if (recovery.stated > Nanos{}) time("recovery_time", recovery.stated);
   time("lead_in", lead_in);
   time("load", spec.time_limit);
   put("timing", Value::object(std::move(timing)));

@@ -10,6 +10,7 @@
 #include "harness/plan/faults.h"
 #include "harness/plan/nodes.h"
 #include "harness/plan/notes.h"
+#include "harness/plan/recovery.h"
 #include "harness/plan/settings.h"
 #include "harness/plan/swarm.h"
 #include "harness/plan/upgrade.h"
@@ -192,6 +193,7 @@ Result<Plan> plan_target(const TestSpec& spec) {
   for (const auto& [option, value] : plan.target->drawn())
     plan.spec.set[spec.target + "." + option] = value;
 
+  plan_recovery(plan);
   if (auto planned = plan_backend(plan); !planned) return planned.error();
   if (auto planned = plan_nodes(plan); !planned) return planned.error();
   const NodePlacement placement = plan.hosts.empty() ? NodePlacement::kThisMachine : NodePlacement::kHosts;

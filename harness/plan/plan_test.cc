@@ -366,6 +366,15 @@ TEST(Plan, AddsTheGeneralCheckersThatTheContractAsksFor) {
   EXPECT_EQ(extra(), R"(["dirty-reads"])");
 }
 
+TEST(Plan, AStatedRecoveryTimeSetsTheAllowedGapAndFitsBeforeTheDeadline) {
+  const auto quick = make_plan(spec_of({{"recovery-time", "2s"}}));
+  EXPECT_EQ(quick->header()["thresholds"].int_or("gap_ms_max", 0), 3000);
+  EXPECT_EQ(quick->header()["spec"].text_or("recovery_time", ""), "2s");
+  EXPECT_EQ(quick->spec.deadline, TestSpec{}.deadline);
+  EXPECT_GT(make_plan(spec_of({{"recovery-time", "15m"}}))->spec.deadline, seconds(3600));
+  EXPECT_EQ(make_plan(spec_of({{"recovery-time", "15m"}, {"deadline", "1m"}}))->spec.deadline, seconds(60));
+}
+
 TEST(Plan, AllowsLongerGapsWithLongerTimeouts) {
   TestSpec spec = spec_of({{"op-timeout", "10s"}});
   const auto gap = [&] { return make_plan(spec)->header()["thresholds"].int_or("gap_ms_max", 0); };

@@ -211,6 +211,12 @@ const Option kOptions[] = {
      [](TestSpec& s, const std::string& v) {
        return put(duration("op-timeout", v, milliseconds(1)), s.op_timeout);
      }},
+    {"recovery-time",
+     [](TestSpec& s, const std::string& v) -> Result<void> {
+       const auto time = duration("recovery-time", v, milliseconds(1));
+       if (time && *time > seconds(86'400)) return expected("recovery-time", "at most 24h", v);
+       return put(time, s.recovery_time);
+     }},
     {"seed", [](TestSpec& s,
                 const std::string& v) { return put(integer("seed", v, 0, INT64_MAX), s.seed); }},
     {"out",
@@ -478,6 +484,7 @@ Value spec_to_value(const TestSpec& spec) {
   if (spec.nemesis_interval) time("nemesis-interval", *spec.nemesis_interval);
   if (spec.fault_duration) time("fault-duration", *spec.fault_duration);
   time("op-timeout", spec.op_timeout);
+  if (spec.recovery_time) time("recovery-time", *spec.recovery_time);
   if (spec.seed) put("seed", static_cast<int64_t>(*spec.seed));
   time("deadline", spec.deadline);
   const auto object = [&](const char* name, const auto& map) {

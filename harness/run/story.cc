@@ -4,7 +4,9 @@
 
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
+#include "harness/plan/recovery.h"
 #include "harness/run/observer.h"
+#include "harness/run/recovery_wait.h"
 #include "harness/run/write_probes.h"
 #include "nemesis/paced_schedule.h"
 #include "workloads/churn.h"
@@ -14,8 +16,7 @@ namespace assay {
 namespace {
 
 constexpr Nanos kQuiet = milliseconds(500);  // before the final reads
-constexpr int kServedPerNode = 20;          // ok operations after which a node has recovered
-constexpr Nanos kRecoveryMax = seconds(5);  // or until then
+constexpr Nanos kRecoveryUsual = seconds(5);
 constexpr Nanos kTickWithoutElections = milliseconds(400);
 
 // Says once that a phase begins.
@@ -59,31 +60,6 @@ class Until : public Generator {
   Gen gen_;
 };
 
-// Done when each of the workers' nodes has answered ok so many times.
-class UntilServed : public Generator {
- public:
-  UntilServed(int nodes, int times, Gen gen) : left_(nodes), times_(times), gen_(std::move(gen)) {}
-
-  Next next(const Context& context) override {
-    return left_ == 0 ? Next::done() : gen_->next(context);
-  }
-  void taken(const Context& context, const Next& next) override { gen_->taken(context, next); }
-  void update(const Context& context, Worker worker, const Op& done) override {
-    gen_->update(context, worker, done);
-    if (done.type != OpType::kOk) return;
-    const auto found = std::find_if(served_.begin(), served_.end(),
-                                    [&](const auto& s) { return s.first == done.node; });
-    int& count = found == served_.end() ? served_.emplace_back(done.node, 0).second : found->second;
-    if (++count == times_) --left_;
-  }
-
- private:
-  int left_;
-  int times_;
-  Gen gen_;
-  std::vector<std::pair<Symbol, int>> served_;
-};
-
 Gen in_phase(std::string_view phase, Gen gen) {
   return gen::map(
       [phase](Op& op) {
@@ -96,7 +72,7 @@ Gen in_phase(std::string_view phase, Gen gen) {
 class Story {
  public:
   Story(const Plan& plan, const StoryParts& parts)
-      : plan_(plan), parts_(parts), rng_(Rng(plan.seed).stream("story")) {}
+      : plan_(plan), parts_(parts), recovery_(recovery_times(plan)), rng_(Rng(plan.seed).stream("story")) {}
 
   Gen whole() const {
     std::vector<Gen> phases;
@@ -135,14 +111,10 @@ class Story {
     return pace(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
   }
 
-  // After which the availability checker calls a silent majority blocked.
-  Nanos stall_limit() const {
-    return milliseconds(plan_.header()["thresholds"].int_or("gap_ms_max", to_ms(kDefaultGapMax)));
-  }
-
   Gen paced_by_observation(const Pacing& pacing) const {
     const TestSpec& spec = plan_.spec;
     const Nanos election = plan_.target->claims().election_timeout_min;
+    const bool fails_over = plan_.target->claims().failover;
     const bool open_loop = plan_.measuring.open_loop;  // then the load paces itself
     PacedOptions options{
         .traffic = {.rate = open_loop ? 0 : spec.rate, .workers = plan_.concurrency, .nodes = pacing.means.nodes},
@@ -150,7 +122,10 @@ class Story {
         .sequences = pacing.sequences,
         .single_faults = !spec.sequences,
         .tick = election > Nanos{} ? election : kTickWithoutElections,
-        .stall_limit = stall_limit(),
+        .stall_limit = recovery_.gap_max,
+        .outage = {.must_fail_over = pacing.means.has_leader || (fails_over && recovery_.stated > Nanos{}),
+                   .limit = fails_over ? recovery_.outage_limit : Nanos{},
+                   .latest = recovery_.latest},
         .lead_in = plan_.lead_in,
         .time_limit = spec.time_limit,
         .latest = std::max(spec.time_limit, spec.deadline / 2),
@@ -210,10 +185,15 @@ class Story {
   bool scripted_faults() const { return plan_.starts_nodes && parts_.workload.lanes() > 0; }
 
   Gen recovery() const {
-    return clients(gen::time_limit(
-        std::max(kRecoveryMax, failover_allowed({plan_.target->claims().election_timeout_min})),
-        std::make_unique<UntilServed>(static_cast<int>(plan_.layout.nodes.size()), kServedPerNode,
-                                      in_phase("recovery", paced("recovery")))));
+    const int nodes = static_cast<int>(plan_.layout.nodes.size());
+    const Nanos usual = std::max(kRecoveryUsual, failover_allowed({plan_.target->claims().election_timeout_min}));
+    const auto can_recover = [cluster = parts_.cluster, is_over = parts_.load_is_over, nodes] {
+      for (int node = 0; cluster && node < nodes; ++node)
+        if (!cluster->runs(node)) return false;
+      return !is_over();
+    };
+    return clients(until_recovered({nodes, usual, recovery_.outage_limit, recovery_.latest, can_recover},
+                                   in_phase("recovery", paced("recovery"))));
   }
 
   // Whatever answers from copies is given time for the last changes to come.
@@ -226,6 +206,7 @@ class Story {
 
   const Plan& plan_;
   const StoryParts& parts_;
+  const RecoveryTimes recovery_;
   Rng rng_;
 };
 

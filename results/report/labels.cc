@@ -38,6 +38,7 @@ constexpr DisplayLabel kDisplayLabels[] = {
     {"final ok", "final operations ok"},
     {"heal to first ok ms", "time from heal to first ok operation (ms)"},
     {"longest gap ms", "longest unavailability (ms)"},
+    {"longest write gap ms", "longest unavailability for writes (ms)"},
     {"operations asked there", "operations sent to minority nodes"},
     {"reads on nodes cut off", "reads on isolated nodes"},
     {"spans of a node cut off from every majority", "intervals with a node in a minority"},

@@ -231,6 +231,9 @@ class Reader {
     d.options_json = json["options"];
     if (claims.text_or("clock", "none") != "none") d.claims.clock = claims["clock"].as_text();
     d.claims.election_timeout_min = duration(json, {"claims", "election_timeout_min"}, Nanos{});
+    d.claims.recovery_time = duration(json, {"claims", "recovery_time"}, Nanos{});
+    if (d.claims.recovery_time > seconds(86'400))
+      wrong({"claims", "recovery_time"}, "expected at most 24h, found " + claims["recovery_time"].to_json());
     d.claims.value_bytes_max = claims.normalized().int_or("value_bytes_max", 0);
     const bool has_status = d.client_status || !d.status.empty();
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {

@@ -95,7 +95,8 @@ std::string_view description_schema() {
         "durable": {"enum": ["sync", "process", "none"]},
         "clock": {"description": "how to skew the daemon's clock: libfaketime works for programs that read the time through the C library (Go programs do not); hook for those that read ASSAY_CLOCK_FILE", "enum": ["libfaketime", "hook", "none"]},
         "value_bytes_max": {"description": "the largest value that it stores, in bytes of JSON text; --vary-values writes values up to this size", "type": "integer", "minimum": 16},
-        "election_timeout_min": {"$ref": "#/$defs/duration"}
+        "election_timeout_min": {"$ref": "#/$defs/duration"},
+        "recovery_time": {"description": "the longest outage while a majority is healthy", "$ref": "#/$defs/duration"}
       },
       "additionalProperties": false
     },

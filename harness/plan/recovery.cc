@@ -1,0 +1,36 @@
+#include "harness/plan/recovery.h"
+
+#include <algorithm>
+
+#include "checkers/cluster/recovery_time.h"
+#include "harness/plan/plan.h"
+
+namespace assay {
+
+RecoveryTimes recovery_times(const Plan& plan) {
+  const TestSpec& spec = plan.spec;
+  const Claims claims = plan.target->claims();
+  RecoveryTimes times{.stated = spec.recovery_time.value_or(claims.recovery_time)};
+  if (const auto given = spec.thresholds.find("gap_ms_max"); given != spec.thresholds.end()) {
+    times.gap_max = milliseconds(given->second);
+  } else if (times.stated > Nanos{}) {
+    times.gap_max = times.stated + spec.op_timeout;  // see gap_allowed()
+  } else {
+    const Timing timing{claims.election_timeout_min, spec.op_timeout};
+    times.gap_max = std::max(kDefaultGapMax, gap_allowed(timing));
+  }
+  times.outage_limit = outage_limit(std::max(times.gap_max, times.stated));
+  times.latest = spec.deadline - std::min(spec.deadline / 2, seconds(60));
+  return times;
+}
+
+void plan_recovery(Plan& plan) {
+  const RecoveryTimes times = recovery_times(plan);
+  if (times.stated == Nanos{} || plan.spec.deadline != TestSpec{}.deadline) return;
+  // Faults begin until half of the deadline. One outage under the last of them, the wait for
+  // every node after its heal, and the final recovery must fit into the other half.
+  if (const Nanos needed = times.outage_limit * 8; needed > plan.spec.deadline)
+    plan.spec.deadline = needed + plan.spec.time_limit;
+}
+
+}  // namespace assay

@@ -1,0 +1,22 @@
+// How long the store of a run may be unavailable, and how long the run waits for it.
+#pragma once
+
+#include "checkers/history/time.h"
+
+namespace assay {
+
+struct Plan;
+
+struct RecoveryTimes {
+  Nanos stated;        // by --recovery-time, else by the target's claim; 0: by neither
+  Nanos gap_max;       // a healthy majority that is silent for longer is unavailable
+  Nanos outage_limit;  // an outage is measured for up to this long
+  Nanos latest;        // but not past this time of the run, which leaves room before the deadline
+};
+
+RecoveryTimes recovery_times(const Plan& plan);
+
+// Moves a default deadline so that a stated recovery time fits in.
+void plan_recovery(Plan& plan);
+
+}  // namespace assay

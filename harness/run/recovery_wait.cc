@@ -1,0 +1,71 @@
+#include "harness/run/recovery_wait.h"
+
+#include <algorithm>
+#include <map>
+
+#include "checkers/cluster/demand.h"
+
+namespace assay {
+namespace {
+
+class UntilRecovered final : public Generator {
+ public:
+  UntilRecovered(RecoveryWait wait, Gen load) : wait_(std::move(wait)), load_(std::move(load)) {}
+
+  Next next(const Context& context) override {
+    if (began_ == kNever) began_ = context.now;
+    if (serving_ == wait_.nodes && !is_unavailable()) return Next::done();
+    Nanos end = began_ + wait_.usual;
+    if (context.now >= end && is_unavailable() && wait_.can_recover())
+      end = std::min(began_ + wait_.limit, wait_.latest);
+    if (context.now >= end) return Next::done();
+    Next next = load_->next(context);
+    if (next.kind == Next::Kind::kOp && next.op.time >= end) return Next::pending(end);
+    next.wake = std::min(next.wake, end);
+    return next;
+  }
+
+  void taken(const Context& context, const Next& next) override {
+    load_->taken(context, next);
+    write_asked_ |= demand::is_write(next.op);
+  }
+
+  void update(const Context& context, Worker worker, const Op& done) override {
+    load_->update(context, worker, done);
+    Node& node = nodes_[done.node];
+    node.answered |= demand::was_decided(done) || demand::was_redirected(done);
+    if (done.type == OpType::kOk && ++node.ok == kServedPerNode) ++serving_;
+    served_ |= done.type == OpType::kOk;
+    write_decided_ |= demand::was_decided(done) && demand::is_write(done);
+  }
+
+ private:
+  static constexpr int kServedPerNode = 20;
+
+  struct Node {
+    int ok = 0;
+    bool answered = false;
+  };
+
+  bool is_unavailable() const {
+    const auto silent = [](const auto& node) { return !node.second.answered; };
+    return !served_ || (write_asked_ && !write_decided_) || std::ranges::any_of(nodes_, silent);
+  }
+
+  const RecoveryWait wait_;
+  Gen load_;
+  Nanos began_ = kNever;
+  std::map<Symbol, Node> nodes_;  // those that were asked
+  int serving_ = 0;
+  bool served_ = false;
+  bool write_asked_ = false;
+  bool write_decided_ = false;
+};
+
+}  // namespace
+
+Gen until_recovered(RecoveryWait wait, Gen load) {
+  return std::make_unique<UntilRecovered>(std::move(wait), std::move(load));
+}
+
+}  // namespace assay
