@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <ctime>
 
 #include "results/report/markup.h"
@@ -20,12 +21,14 @@ void Console::log_to(const std::string& path) {
   if (log_) std::setvbuf(log_, nullptr, _IOLBF, 0);
 }
 
-void Console::say(std::string_view text) {
+void Console::say(std::string_view text) { say(text, text); }
+
+void Console::say(std::string_view brief, std::string_view full) {
   clear_progress();
   std::FILE* out = options_.json ? stderr : stdout;
-  std::fprintf(out, "%s\n", report::log_safe(text).c_str());
+  std::fprintf(out, "%s\n", report::log_safe(verbose() ? full : brief).c_str());
   std::fflush(out);
-  log(text);
+  log(full);
 }
 
 void Console::note(std::string_view line) {
@@ -51,7 +54,15 @@ void Console::detail(std::string_view line) {
 }
 
 void Console::progress(std::string_view line) {
-  if (!terminal_ || options_.verbosity < 0) return;
+  if (options_.verbosity < 0) return;
+  if (!terminal_) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now - last_progress_ < options_.silence_max) return;
+    last_progress_ = now;
+    options_.silence_max = std::min(options_.silence_max * 2, std::chrono::seconds(60));
+    std::fprintf(stderr, "%s\n", report::log_safe(line).c_str());
+    return;
+  }
   std::fprintf(stderr, "\r\x1b[K%.*s", static_cast<int>(line.size()), line.data());
   std::fflush(stderr);
   progress_shown_ = true;
