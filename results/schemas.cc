@@ -72,6 +72,8 @@ constexpr std::string_view kSpec = R"json({
         "environment": {"type": "string"},
         "not_claimed": {"type": "array", "items": {"type": "string"}},
         "not_tested": {"type": "array", "items": {"type": "string"}},
+        "replaced_defaults": {"title": "the settings that differ from their default, each with that default",
+                              "type": "object", "additionalProperties": {"type": "string"}},
         "host": {"type": "object"},
         "binaries": {"type": "array", "items": {
           "type": "object",
@@ -228,7 +230,9 @@ constexpr std::string_view kIndex = R"json({
         "info": {"type": "integer", "minimum": 0}
       }
     },
-    "duration_ms": {"type": "integer", "minimum": 0}
+    "duration_ms": {"type": "integer", "minimum": 0},
+    "failures": {"title": "with --known-failures: the status of each fingerprint", "type": "object",
+                 "additionalProperties": {"type": "string"}}
   }
 }
 )json";

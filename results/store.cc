@@ -9,6 +9,7 @@
 #include "checkers/history/output_file.h"
 #include "results/files.h"
 #include "results/schema.h"
+#include "results/text_map.h"
 #include "results/verdict_json.h"
 
 namespace assay {
@@ -26,9 +27,9 @@ constexpr std::string_view kPrunedReport =
     "logs and report were pruned to save disk space. Its <a href=\"verdict.json\">verdict</a> and "
     "<a href=\"spec.json\">spec</a> remain.</p></html>\n";
 
-std::string sanitised(std::string_view part) {
+std::string sanitised(std::string_view part, size_t max = kPartMax) {
   std::string out;
-  for (char c : part.substr(0, kPartMax)) {
+  for (char c : part.substr(0, max)) {
     const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                        c == '.' || c == '_' || c == '+';
     out += plain ? c : '-';
@@ -67,7 +68,7 @@ Value index_value(const IndexLine& line) {
     for (const auto& [name, value] : members) out.emplace_back(Symbol(name), value);
     return Value::object(std::move(out));
   };
-  return object(
+  const Value always = object(
       {{"format", "assay-index"},
        {"version", 1},
        {"folder", line.folder},
@@ -80,6 +81,9 @@ Value index_value(const IndexLine& line) {
        {"reason", line.reason},
        {"operations", object({{"ok", line.ok}, {"fail", line.fail}, {"info", line.info}})},
        {"duration_ms", line.duration_ms}});
+  Value::Object members = always.as_object();
+  if (!line.failures.empty()) members.emplace_back(Symbol("failures"), text_map_to_value(line.failures));
+  return Value::object(std::move(members));
 }
 
 IndexLine index_line(const Value& value) {  // of the schema's form
@@ -97,6 +101,7 @@ IndexLine index_line(const Value& value) {  // of the schema's form
   line.fail = value["operations"]["fail"].as_int();
   line.info = value["operations"]["info"].as_int();
   line.duration_ms = value["duration_ms"].as_int();
+  line.failures = text_map_from_value(value["failures"]);
   return line;
 }
 
@@ -120,6 +125,8 @@ std::string utc_stamp(std::time_t now) {
 }
 
 std::string run_folder_name(const RunName& name, std::time_t now) {
+  if (!name.test_case.empty())
+    return fmt::format("{}-{}-{}", utc_stamp(now), sanitised(name.test_case, 100), name.seed);
   return utc_stamp(now) + "-" + sanitised(name.target) + "-" + sanitised(name.workload) + "-" +
          sanitised(name.faults) + "-" + std::to_string(name.seed);
 }

@@ -12,6 +12,7 @@
 
 #include <cstdint>
 #include <ctime>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,12 +32,13 @@ struct RunName {
   std::string workload;
   std::string faults;  // "partition+pause+kill"; "none"
   uint64_t seed = 0;
+  std::string test_case = {};  // replaces the target, workload and faults
 };
 
 // "20260102T150405Z"
 std::string utc_stamp(std::time_t now);
 // The folder's name: characters other than letters, digits, '.', '_', '+' become '-', each part is
-// capped at 40 characters.
+// capped at 40 characters, a test case at 100.
 std::string run_folder_name(const RunName& name, std::time_t now);
 
 // The history of the run in this folder: history.jsonl, unless there is only history.jsonl.zst.
@@ -106,6 +108,7 @@ struct IndexLine {
   int64_t fail = 0;
   int64_t info = 0;
   int64_t duration_ms = 0;
+  std::map<std::string, std::string> failures = {};  // with --known-failures: fingerprint -> status
 
   friend bool operator==(const IndexLine&, const IndexLine&) = default;
 };

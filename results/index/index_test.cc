@@ -5,6 +5,7 @@
 #include "results/files.h"
 #include "results/fingerprint.h"
 #include "results/index/page.h"
+#include "results/index/suites.h"
 #include "results/index/trends.h"
 #include "results/report/testing_chromium.h"
 #include "results/store.h"
@@ -27,6 +28,18 @@ class IndexScan : public ::testing::Test {
     RunFolder run = *RunFolder::open(path, "");
     EXPECT_TRUE(!verdict || run.write_verdict(*verdict, History()).ok());
     return run;
+  }
+  // `members` are further members of certificate.json.
+  void add_certificate(const std::string& folder, const std::string& word, const std::string& run,
+                       const std::string& members) {
+    std::filesystem::create_directories(root_ / folder);
+    const std::string text = fmt::format(
+        R"({{"format": "assay-certificate", "version": 1, "word": "{}", "sentence": "", "seed": 1,
+        "target": "raft", "profile": "quick", "contract": "strong", "clauses": [], {}, "cells": [
+        {{"id": "case", "key": "", "target": "raft", "workload": "", "faults": "", "word": "valid",
+        "run_folder": "{}", "history_hash": ""}}]}})",
+        word, members, run);
+    ASSERT_TRUE(write_file(root_ / (folder + "/certificate.json"), text).ok());
   }
   ResultIndex scan() const { return *scan_results(root_.path()); }
 
@@ -92,6 +105,58 @@ TEST_F(IndexScan, ANegativeControlIsNotAFailureOfTheStore) {
     EXPECT_TRUE(index.runs[1].fingerprints.empty());
     EXPECT_EQ(version_trends(index).at("raft").at(0).runs.at(EntryState::kInvalid), 1);
   }
+}
+
+TEST_F(IndexScan, SaysWhichFailuresAreKnown) {
+  Verdict invalid{.name = "run"};
+  invalid.add({.name = "bank", .safety = Safety::kInvalid});
+  const std::string name = fingerprint(invalid);
+  for (const char* run : {"a-in-suite", "b-single", "c-untriaged"}) add_run(run, invalid);
+  add_certificate(".", "invalid", "runs/a-in-suite",
+                  fmt::format(R"("failures": [{{"fingerprint": "{}", "status": "known",
+                                                "runs": ["case"]}}])",
+                              name));
+  const IndexLine single{.folder = "b-single", .verdict = "invalid", .failures = {{name, "new"}}};
+  ASSERT_TRUE(append_index(root_ / "runs", single).ok());
+  const ResultIndex index = scan();
+  using ::testing::Pair;
+  EXPECT_THAT(index.certificates.at(0).statuses, ElementsAre(Pair(name, FailureStatus::kKnown)));
+  EXPECT_THAT(index.runs.at(0).statuses, ElementsAre(Pair(name, FailureStatus::kKnown)));
+  EXPECT_THAT(index.runs.at(1).statuses, ElementsAre(Pair(name, FailureStatus::kNew)));
+  EXPECT_TRUE(index.runs.at(2).statuses.empty());
+  for (const char* status : {">known<", ">new<", ">not triaged<"})
+    EXPECT_THAT(index_html(index), HasSubstr(status));
+}
+
+TEST(IndexPage, ACoarserRecordedFingerprintCoversAFinerOne) {
+  IndexEntry run{.fingerprints = {"isolation/G1a", "stale-read"}};
+  take_failure_statuses({{"isolation", FailureStatus::kKnown}}, run);
+  EXPECT_THAT(run.statuses, ElementsAre(::testing::Pair("isolation/G1a", FailureStatus::kKnown)));
+}
+
+TEST_F(IndexScan, FoldsAShardIntoItsMergeAndNoOther) {
+  add_certificate("merged", "valid", "../one/runs/a", R"("shard": "")");
+  add_certificate("one", "vacuous", "runs/a", R"("shard": "1/2")");
+  add_certificate("other", "vacuous", "runs/a", R"("shard": "2/2")");
+  add_certificate("wrong", "invalid", "runs/a", R"("shard": "2/2")");
+  const ResultIndex index = scan();
+  ASSERT_EQ(index.certificates.size(), 3U);
+  EXPECT_EQ(index.certificates[0].state, EntryState::kValid);
+  EXPECT_THAT(index.certificates[0].shards, ElementsAre("one"));
+  EXPECT_EQ(index.certificates[1].state, EntryState::kUnfinished);
+  EXPECT_EQ(index.certificates[2].state, EntryState::kInvalid);
+  EXPECT_THAT(index_html(index), HasSubstr(R"(merge of 1 shard: <a href="one/certificate.html")"));
+}
+
+TEST_F(IndexScan, KeepsSimulatedLatenciesApartAndLabelsThem) {
+  add_run("real");
+  const std::string path = add_run("simulated").spec_path();
+  ASSERT_TRUE(write_file(path, read_file(path)->insert(1, R"("backend": "sim",)")).ok());
+  const ResultIndex index = scan();
+  EXPECT_THAT(version_trends(index).at("raft").at(0).read_us, ElementsAre(406));
+  EXPECT_THAT(version_trends(index).at("raft (simulated)").at(0).read_us, ElementsAre(406));
+  EXPECT_THAT(index_html(index), HasSubstr("These times are simulated"));
+  EXPECT_THAT(index_html(index), HasSubstr("406 us (sim)"));
 }
 
 TEST(IndexPage, TrendsFollowVersionsInTimeAndMeasureOnlyValidRuns) {

@@ -19,6 +19,7 @@ constexpr size_t kRowsPerPage = 100;
 constexpr std::string_view kIndexStyle = R"css(
 .damaged { --tone: var(--ink); } .unfinished, .control { --tone: var(--faint); }
 .failed { --tone: var(--other); }
+.status { white-space: nowrap; font-weight: 650; color: var(--bad); } .status.settled { font-weight: 400; color: var(--soft); }
 .trends svg { display: block; margin-top: 4px; }
 .trends rect { fill: var(--tone, var(--follower)); } .trends line { stroke: var(--ink); }
 .listing a { white-space: nowrap; } .listing input, .listing select { margin-right: 8px; }
@@ -47,10 +48,10 @@ std::string number_td(std::optional<int64_t> number) {
   return number ? fmt::format(R"(<td class="n" data-number="{0}">{0}</td>)", *number) : text_td("");
 }
 
-std::string duration_td(std::optional<int64_t> us) {
+std::string duration_td(const IndexEntry& run, std::optional<int64_t> us) {
   if (!us) return text_td("");
-  return fmt::format(R"(<td class="n" data-number="{}">{}</td>)", *us,
-                     format_duration(microseconds(*us)));
+  return fmt::format(R"(<td class="n" data-number="{}">{}{}</td>)", *us,
+                     format_duration(microseconds(*us)), run.simulated ? " (sim)" : "");
 }
 
 std::string link_td(const IndexEntry& entry) {
@@ -71,9 +72,36 @@ std::string reason_td(const IndexEntry& entry) {
                      entry.pruned ? " (pruned)" : "");
 }
 
+std::string status_html(const IndexEntry& entry, const std::string& fingerprint) {
+  const auto found = entry.statuses.find(fingerprint);
+  if (found == entry.statuses.end()) return R"(<span class="status">not triaged</span>)";
+  return fmt::format(R"(<span class="status{}">{}</span>)",
+                     found->second == FailureStatus::kKnown ? " settled" : "",
+                     failure_status_name(found->second));
+}
+
+std::string fingerprints_td(const IndexEntry& entry, const std::vector<std::string>& names) {
+  std::vector<std::string> parts;
+  parts.reserve(names.size());
+  for (const std::string& name : names)
+    parts.push_back(fmt::format("{} {}", report::escape(name), status_html(entry, name)));
+  return fmt::format("<td>{}</td>", fmt::join(parts, "<br>"));
+}
+
+std::string test_td(const IndexEntry& entry) {
+  std::string html = report::escape(entry.test);
+  if (!entry.shards.empty())
+    html +=
+        fmt::format(", merge of {}:", report::counted(std::ssize(entry.shards), "shard", "shards"));
+  for (const std::string& shard : entry.shards)
+    html += fmt::format(R"( <a href="{}/certificate.html" title="{}">{}</a>)", url_path(shard),
+                        report::escape(shard), &shard - entry.shards.data() + 1);
+  return fmt::format("<td>{}</td>", html);
+}
+
 std::string identity_tds(const IndexEntry& entry) {
-  return link_td(entry) + verdict_td(entry) + text_td(entry.store) + text_td(entry.version) +
-         text_td(entry.test) + number_td(entry.seed);
+  return link_td(entry) + verdict_td(entry) + text_td(entry.store_label()) +
+         text_td(entry.version) + test_td(entry) + number_td(entry.seed);
 }
 
 // Shows the rows in reverse, so that the newest comes first.
@@ -92,40 +120,46 @@ std::string listing_html(std::string_view title, const std::vector<std::string_v
 std::string failures_listing(const ResultIndex& index) {
   std::map<std::pair<std::string, std::string>, std::vector<const IndexEntry*>> groups;
   for (const IndexEntry& run : index.runs)
-    for (const std::string& name : run.fingerprints) groups[{run.store, name}].push_back(&run);
+    for (const std::string& name : run.fingerprints)
+      groups[{run.store_label(), name}].push_back(&run);
   std::vector<std::string> rows;
   for (const IndexEntry& run : index.runs) {
     for (const std::string& name : run.fingerprints) {
-      const auto& group = groups[{run.store, name}];
+      const auto& group = groups[{run.store_label(), name}];
       if (&run != group.back()) continue;
-      rows.push_back(text_td(name) + verdict_td(run) + text_td(run.store) +
-                     number_td(std::ssize(group)) + link_td(*group.front()) +
-                     text_td(group.front()->version) + link_td(run) + reason_td(run));
+      rows.push_back(text_td(name) + fmt::format("<td>{}</td>", status_html(run, name)) +
+                     verdict_td(run) + text_td(run.store_label()) + number_td(std::ssize(group)) +
+                     link_td(*group.front()) + text_td(group.front()->version) + link_td(run) +
+                     reason_td(run));
     }
   }
   return listing_html("Failures",
-                      {"fingerprint", "verdict", "store", "runs", "first seen", "first version",
-                       "last seen", "last reason"},
+                      {"fingerprint", "last status", "verdict", "store", "runs", "first seen",
+                       "first version", "last seen", "last reason"},
                       rows);
 }
 
 std::string certificates_listing(const ResultIndex& index) {
   std::vector<std::string> rows;
   rows.reserve(index.certificates.size());
-  for (const IndexEntry& entry : index.certificates)
-    rows.push_back(identity_tds(entry) + reason_td(entry));
-  return listing_html("Certificates",
-                      {"started", "verdict", "store", "version", "profile", "seed", "reason"},
-                      rows);
+  for (const IndexEntry& entry : index.certificates) {
+    std::vector<std::string> names;
+    names.reserve(entry.statuses.size());
+    for (const auto& [name, status] : entry.statuses) names.push_back(name);
+    rows.push_back(identity_tds(entry) + fingerprints_td(entry, names) + reason_td(entry));
+  }
+  return listing_html(
+      "Certificates",
+      {"started", "verdict", "store", "version", "profile", "seed", "failures", "reason"}, rows);
 }
 
 std::string runs_listing(const ResultIndex& index) {
   std::vector<std::string> rows;
   rows.reserve(index.runs.size());
   for (const IndexEntry& run : index.runs)
-    rows.push_back(identity_tds(run) + duration_td(run.read_us) + duration_td(run.write_us) +
-                   duration_td(run.recovery_us) +
-                   text_td(fmt::format("{}", fmt::join(run.fingerprints, ", "))) + reason_td(run));
+    rows.push_back(identity_tds(run) + duration_td(run, run.read_us) +
+                   duration_td(run, run.write_us) + duration_td(run, run.recovery_us) +
+                   fingerprints_td(run, run.fingerprints) + reason_td(run));
   return listing_html("Runs",
                       {"started", "verdict", "store", "version", "workload, faults", "seed", "read",
                        "write", "recovery", "fingerprint", "reason"},

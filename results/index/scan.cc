@@ -15,6 +15,7 @@
 #include "checkers/history/json_text.h"
 #include "results/files.h"
 #include "results/fingerprint.h"
+#include "results/index/suites.h"
 #include "results/schema.h"
 #include "results/store.h"
 
@@ -66,6 +67,7 @@ void take_identity(const Value& document, const Value& binaries, IndexEntry& ent
   // A description's directory differs between checkouts.
   entry.store = fs::path(document.text_or("target", "")).filename();
   if (document["seed"].is_int()) entry.seed = document["seed"].as_int();
+  entry.simulated = document.text_or("backend", "") == "sim";
   std::vector<std::string_view> hashes;
   if (binaries.is_array()) {
     for (const Value& binary : binaries.as_array()) {
@@ -134,7 +136,7 @@ Result<void> read_run(IndexEntry& entry) {
   return {};
 }
 
-Result<void> read_suite(IndexEntry& entry) {
+Result<void> read_suite(IndexEntry& entry, SuiteLinks& links) {
   if (has(entry.folder, "certificate.html")) entry.page = "certificate.html";
   const bool finished = !entry.page.empty() || has(entry.folder, "certificate.json");
   const char* form = finished ? "certificate" : "certify";
@@ -146,8 +148,10 @@ Result<void> read_suite(IndexEntry& entry) {
   take_identity(*document, (*document)["binaries"], entry);
   if (entry.started.empty()) entry.started = time_in_name(document->text_or("started", ""));
   entry.test = document->text_or("profile", "");
-  if (const auto shard = document->text_or("shard", ""); !shard.empty())
-    entry.test += fmt::format(", shard {}", shard);
+  const std::string_view shard = document->text_or("shard", "");
+  entry.is_shard = !shard.empty();
+  if (entry.is_shard) entry.test += fmt::format(", shard {}", shard);
+  links = read_suite_links(*document, entry);
   entry.state = finished ? state_named(document->text_or("word", "")) : EntryState::kUnfinished;
   entry.reason =
       document->text_or("sentence", "no certificate: the suite is in progress or was stopped");
@@ -165,11 +169,14 @@ class ResultScanner {
     visit(root_);
     for (IndexEntry& run : index_.runs) run.negative_control = controls_.contains(run.folder);
     read_entries();
-    refine_unknown_runs();
+    consult_run_lists();
+    link_suites(links_, index_);
     index_.runs.insert(index_.runs.end(), unreadable_.begin(), unreadable_.end());
     for (auto* entries : {&index_.runs, &index_.certificates}) {
-      for (IndexEntry& entry : *entries)
+      for (IndexEntry& entry : *entries) {
         entry.folder = fs::path(entry.folder).lexically_relative(root_);
+        for (std::string& shard : entry.shards) shard = fs::path(shard).lexically_relative(root_);
+      }
       std::sort(entries->begin(), entries->end(), [](const IndexEntry& a, const IndexEntry& b) {
         return std::tie(a.started, a.folder) < std::tie(b.started, b.folder);
       });
@@ -204,11 +211,12 @@ class ResultScanner {
 
   void read_entries() {
     const size_t suites = index_.certificates.size();
+    links_.resize(suites);
     std::atomic<size_t> next = 0;
     const auto work = [&] {
       for (size_t i = next++; i < suites + index_.runs.size(); i = next++) {
         IndexEntry& entry = i < suites ? index_.certificates[i] : index_.runs[i - suites];
-        const auto read = i < suites ? read_suite(entry) : read_run(entry);
+        const auto read = i < suites ? read_suite(entry, links_[i]) : read_run(entry);
         if (read) continue;
         entry.state = EntryState::kDamaged;
         entry.reason = read.error().message;
@@ -221,10 +229,11 @@ class ResultScanner {
   }
 
   // A failed or interrupted run stores the verdict unknown; the list beside it says which it was.
-  void refine_unknown_runs() {
+  // That list also says which failures of a single run were known.
+  void consult_run_lists() {
     std::map<fs::path, std::map<std::string, IndexEntry*>> by_parent;
     for (IndexEntry& run : index_.runs) {
-      if (run.state != EntryState::kUnknown) continue;
+      if (run.state != EntryState::kUnknown && run.fingerprints.empty()) continue;
       const fs::path path = run.folder;
       by_parent[path.parent_path()][path.filename()] = &run;
     }
@@ -232,16 +241,22 @@ class ResultScanner {
       const auto list = read_index(parent);
       if (!list) continue;
       for (const IndexLine& line : list->lines) {
+        if (!runs.contains(line.folder)) continue;
+        IndexEntry& run = *runs.at(line.folder);
         const EntryState state = state_named(line.verdict);
-        if ((state == EntryState::kFailed || state == EntryState::kInterrupted) &&
-            runs.contains(line.folder))
-          runs.at(line.folder)->state = state;
+        if (run.state == EntryState::kUnknown &&
+            (state == EntryState::kFailed || state == EntryState::kInterrupted))
+          run.state = state;
+        FailureStatuses statuses;
+        for (const auto& [name, status] : line.failures) add_failure_status(statuses, name, status);
+        take_failure_statuses(statuses, run);
       }
     }
   }
 
   const fs::path root_;
-  ResultIndex index_;  // with absolute folders until the end
+  ResultIndex index_;              // with absolute folders until the end
+  std::vector<SuiteLinks> links_;  // by certificate, as they were found
   std::vector<IndexEntry> unreadable_;
   std::set<std::string> controls_;
 };

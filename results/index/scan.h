@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "results/failure_summary.h"
 
 namespace assay {
 
@@ -35,6 +37,12 @@ struct IndexEntry {
   std::string version;  // the shortened hashes of the store's programs
   std::string test;     // workload and faults, or profile and shard
   std::optional<int64_t> seed;
+  bool simulated = false;
+  std::map<std::string, FailureStatus> statuses;  // by fingerprint, as far as they were recorded
+
+  // Of certificates only.
+  bool is_shard = false;
+  std::vector<std::string> shards;  // of a merge: their folders, which have no entries
 
   // Of runs only.
   bool negative_control = false;
@@ -42,6 +50,9 @@ struct IndexEntry {
   std::vector<std::string> fingerprints;
   std::optional<int64_t> read_us, write_us;  // median latencies
   std::optional<int64_t> recovery_us;        // the longest gap in service while progress was due
+
+  // Simulated and real results are never pooled.
+  std::string store_label() const { return simulated ? store + " (simulated)" : store; }
 };
 
 struct ResultIndex {

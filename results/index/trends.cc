@@ -60,10 +60,12 @@ std::map<std::string, std::vector<VersionTrend>> version_trends(const ResultInde
   std::map<std::pair<std::string, std::string>, size_t> positions;
   for (const IndexEntry& run : index.runs) {
     if (run.negative_control || run.store.empty()) continue;
-    auto& versions = stores[run.store];
+    auto& versions = stores[run.store_label()];
     const auto [position, is_new] =
-        positions.try_emplace({run.store, run.version}, versions.size());
-    if (is_new) versions.push_back({.version = run.version, .first_run = run.started});
+        positions.try_emplace({run.store_label(), run.version}, versions.size());
+    if (is_new)
+      versions.push_back(
+          {.version = run.version, .first_run = run.started, .simulated = run.simulated});
     VersionTrend& trend = versions[position->second];
     ++trend.runs[run.state];
     if (run.state != EntryState::kValid) continue;
@@ -84,11 +86,14 @@ std::string trends_html(const ResultIndex& index) {
     const auto shown = std::span(versions).last(std::min(versions.size(), kVersionsShown));
     html += fmt::format(
         "<h2>Trends of {}</h2><p class=\"reason\">{} of {}, oldest first. Times are medians over "
-        "the valid runs, with the 10th to 90th percentile.</p>"
+        "the valid runs, with the 10th to 90th percentile.{}</p>"
         "<table class=\"trends\"><tr><th>version</th><th>first run</th><th>verdicts</th><th>read "
         "latency</th><th>write latency</th><th>recovery</th></tr>\n",
         report::escape(store), shown.size(),
-        report::counted(std::ssize(versions), "version", "versions"));
+        report::counted(std::ssize(versions), "version", "versions"),
+        versions.front().simulated
+            ? " These times are simulated, and say nothing about the store's real speed."
+            : "");
     for (const VersionTrend& trend : shown) {
       html +=
           fmt::format("<tr><td><code>{}</code></td><td>{}</td>{}", report::escape(trend.version),

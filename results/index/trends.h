@@ -12,6 +12,7 @@ namespace assay {
 struct VersionTrend {
   std::string version;
   std::string first_run;  // its start time
+  bool simulated = false;
   std::map<EntryState, int64_t> runs;
   std::vector<int64_t> read_us, write_us, recovery_us;  // of valid runs, sorted
 };
