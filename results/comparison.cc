@@ -6,6 +6,7 @@
 #include "checkers/clauses.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
+#include "results/run_info.h"
 
 namespace assay {
 namespace {
@@ -14,8 +15,8 @@ using ComparedTargets = std::vector<ComparedTarget>;
 using SpecValues = std::map<std::string, std::set<std::string>>;  // option -> its values in any run
 
 void add_spec_values(const Value& object, SpecValues& values) {
-  static const std::set<std::string_view> irrelevant = {"target",  "run",     "set",   "deadline",
-                                                        "bin_dir", "require", "expect"};
+  static const std::set<std::string_view> irrelevant = {"target",  "run",     "set",    "deadline",
+                                                        "bin_dir", "require", "expect", "out"};
   if (!object.is_object()) return;
   for (const auto& [key, value] : object.as_object())
     if (!irrelevant.contains(key.text()))
@@ -38,12 +39,19 @@ SpecValues spec_values(const ComparedTarget& target) {
   return values;
 }
 
-std::vector<std::string> find_spec_differences(const ComparedTargets& targets) {
+bool describes_a_store(const std::string& option, const ComparedTargets& targets) {
+  return option == "programs" || std::ranges::any_of(targets, [&](const ComparedTarget& target) {
+           return std::ranges::any_of(target.runs, [&](const ComparedRun& run) {
+             return option.starts_with(fmt::format("{}.", run.header.text_or("target", "")));
+           });
+         });
+}
+
+void find_spec_differences(const ComparedTargets& targets, TargetComparison& comparison) {
   std::vector<SpecValues> values(targets.size());
   std::ranges::transform(targets, values.begin(), spec_values);
   SpecValues options;
   for (const SpecValues& one : values) options.insert(one.begin(), one.end());
-  std::vector<std::string> lines;
   for (const auto& [option, first] : options) {
     bool differs = false;
     std::vector<std::string> parts;
@@ -52,13 +60,17 @@ std::vector<std::string> find_spec_differences(const ComparedTargets& targets) {
       differs |= own != first;
       if (own.empty()) continue;
       parts.push_back(fmt::format(
-          "{} has {}", targets[i].name,
+          "{} for {}",
           own.size() > 4 ? fmt::format("{} different values", own.size())
-                         : report::shortened(fmt::to_string(fmt::join(own, " / ")), 160)));
+                         : report::shortened(fmt::to_string(fmt::join(own, " / ")), 160),
+          targets[i].name));
     }
-    if (differs) lines.push_back(fmt::format("{}: {}", option, fmt::join(parts, "; ")));
+    if (!differs) continue;
+    comparison.spec_differences.push_back(fmt::format(
+        "{}: {}{}", option, fmt::join(parts, "; "), parts.size() < targets.size() ? " only" : ""));
+    if (!describes_a_store(option, targets))
+      comparison.unequal_conditions.push_back(comparison.spec_differences.back());
   }
-  return lines;
 }
 
 std::string bottleneck_note(const CpuLoad& cpu) {
@@ -238,9 +250,41 @@ std::string ComparedTarget::claims() const {
                                             : "");
 }
 
+std::string ComparedTarget::version() const {
+  if (!store_version.empty()) return store_version;
+  std::set<std::string> programs;
+  for (const ComparedRun& run : runs) {
+    RunInfo info;
+    take_spec(run.spec, info);
+    for (const auto& [program, hash] : info.binaries)
+      programs.insert(fmt::format("{} {:.8}", program, hash.substr(hash.find(':') + 1)));
+  }
+  return programs.empty() ? "not recorded" : fmt::to_string(fmt::join(programs, ", "));
+}
+
+std::string ComparedTarget::machine() const {
+  std::set<std::string> machines;
+  for (const ComparedRun& run : runs)
+    if (const Value& origin = run.spec["run"]; origin["environment"].is_string())
+      machines.insert(fmt::format("{} ({})", origin["host"].text_or("name", "unnamed"),
+                                  origin["environment"].as_text()));
+  return machines.empty() ? "not recorded" : fmt::to_string(fmt::join(machines, "; "));
+}
+
+std::string ComparedTarget::date() const {
+  std::set<std::string_view> days;
+  for (const ComparedRun& run : runs)
+    if (const std::string_view started = run.spec["run"].text_or("started", ""); !started.empty())
+      days.insert(started.substr(0, started.find('T')));
+  if (days.empty()) return "not recorded";
+  return days.size() == 1 ? std::string(*days.begin())
+                          : fmt::format("{} to {}", *days.begin(), *days.rbegin());
+}
+
 TargetComparison make_comparison(std::vector<ComparedTarget> targets,
                                  const std::vector<std::string>& requirements) {
-  TargetComparison comparison{.spec_differences = find_spec_differences(targets)};
+  TargetComparison comparison;
+  find_spec_differences(targets, comparison);
   for (ComparedTarget& target : targets) {
     target.requirements = check_requirements(requirements, target.repetitions());
     add_target_notes(target, comparison.notes);

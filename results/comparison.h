@@ -30,12 +30,16 @@ struct ComparedTarget {
   std::vector<ComparedRun> runs;
   RequirementResults requirements;
   std::map<std::string, std::string> certified;  // clause -> verdict, if read from a certificate
+  std::string store_version;                     // as the store prints it; empty: not known
 
   // The Nth holds the Nth measured run of each scenario. Points into `runs`.
   std::vector<Repetition> repetitions() const;
   const ComparedRun* deciding_run() const;  // null for a valid target
   std::string protocol() const;
-  std::string claims() const;
+  std::string claims() const;   // whether or not these runs tested them
+  std::string version() const;  // the store's own, or else the hashes of its programs
+  std::string machine() const;
+  std::string date() const;  // "2026-01-02", or the first and the last day
 };
 
 struct ComparedFigure {
@@ -57,9 +61,10 @@ struct ComparedGuarantee {
 };
 
 struct TargetComparison {
-  std::vector<ComparedTarget> targets;        // the first is the baseline
-  std::vector<std::string> spec_differences;  // sentences
-  std::vector<std::string> notes;             // on bottlenecks and what was skipped
+  std::vector<ComparedTarget> targets;          // the first is the baseline
+  std::vector<std::string> spec_differences;    // sentences
+  std::vector<std::string> unequal_conditions;  // those of them that are not about a store itself
+  std::vector<std::string> notes;               // on bottlenecks and what was skipped
   std::vector<ComparedGuarantee> guarantees;
   std::vector<ComparedFigure> figures;
 };
@@ -69,6 +74,8 @@ TargetComparison make_comparison(std::vector<ComparedTarget> targets,
 
 Value comparison_to_value(const TargetComparison& comparison);
 std::string_view comparison_schema();
+std::string comparison_verdicts(const TargetComparison& comparison);  // "raft VALID, etcd INVALID"
+std::string comparison_summary_text(const TargetComparison& comparison);
 std::string comparison_text(const TargetComparison& comparison);
 std::string comparison_markdown(const TargetComparison& comparison);
 std::string comparison_html(const TargetComparison& comparison);

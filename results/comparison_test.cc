@@ -3,7 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/json_schema.h"
+#include "checkers/history/json_text.h"
+#include "results/report/comparison_table.h"
 #include "results/report/sample_comparison.h"
 #include "results/report/well_formed.h"
 
@@ -63,7 +66,71 @@ TEST(ComparisonForms, ShowTheViolationBesideTheSpeed) {
     for (const char* part : {"INVALID", "Stale read", "0x higher", "within noise", "not measured",
                              "MISSED", "the driver was the bottleneck"})
       EXPECT_THAT(text, HasSubstr(part));
-    EXPECT_LT(text.find("The specs differ"), text.find("INVALID"));
+    EXPECT_LT(text.find("INVALID"), text.find("The specs differ"));
+  }
+}
+
+// The first store answers fast but refuses more; the second has an option of its own.
+TargetComparison fast_refuser_and_slow_store() {
+  std::vector<ComparedTarget> targets{sample::compared_target("a", 8, 3),
+                                      sample::compared_target("etcd", 1, 3)};
+  for (ComparedTarget& target : targets) {
+    const bool first = target.name == "a";
+    for (ComparedRun& run : target.runs) {
+      Performance measured = run.performance.value_or(Performance{});
+      measured.under_faults = {.answered = first ? 47 : 68, .errors = first ? 53 : 32};
+      measured.under_faults.latency.add(milliseconds(first ? 1 : 100), 100);
+      run.performance = measured;
+      run.header = *parse_json(
+          fmt::format(R"({{"target": "{}", "claims": {{"durable": "sync"}}}})", target.name), "");
+      run.spec = *parse_json(fmt::format(R"({{"nodes": {}, "set": {{{}}}, "run": {{
+          "started": "2026-03-04T05:06:07Z", "host": {{"name": "box"}}, "environment": "2 cores",
+          "binaries": [{{"name": "server", "hash": "sha256:0123456789ab"}}]}}}})",
+                                         first ? 3 : 5, first ? "" : R"("etcd.compaction": "off")"),
+                             "");
+    }
+  }
+  targets[1].store_version = "etcd Version: 3.4.23";
+  return make_comparison(targets, {});
+}
+
+TEST(ComparisonForms, EveryLatencyRatioHasTheErrorRatesBesideIt) {
+  for (const auto render :
+       {comparison_summary_text, comparison_text, comparison_markdown, comparison_html})
+    EXPECT_THAT(render(fast_refuser_and_slow_store()),
+                HasSubstr("x higher (errors 32.0% vs 53.0%)"));
+  int ratios = 0;
+  for (const auto& row : report::comparison_detail_rows(fast_refuser_and_slow_store())) {
+    const report::ComparisonCell& cell = row.cells[1];
+    if (!row.label.starts_with("p") || cell.difference.find("x ") == std::string::npos) continue;
+    ++ratios;
+    EXPECT_THAT(cell.difference, HasSubstr("(errors ")) << row.label;
+    EXPECT_EQ(cell.tone, row.label.ends_with("@faults") ? "" : "worse") << row.label;
+  }
+  EXPECT_GE(ratios, 6);
+}
+
+TEST(ComparisonForms, OpenWithAShortSummaryOfWhatRanWhereAndWhen) {
+  const TargetComparison comparison = fast_refuser_and_slow_store();
+  const std::string summary = comparison_summary_text(comparison);
+  EXPECT_LE(std::ranges::count(summary, '\n'), 20) << summary;
+  EXPECT_THAT(summary, HasSubstr("Unequal conditions: nodes: 3 for a; 5 for etcd"));
+  EXPECT_THAT(summary, testing::Not(HasSubstr("compaction")));
+  for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
+    const std::string text = render(comparison);
+    for (const char* part :
+         {"server 01234567", "etcd Version: 3.4.23", "box (2 cores)", "2026-03-04", "not tested"})
+      EXPECT_LT(text.find(part), text.find("p99.9")) << part;
+    EXPECT_GT(text.find("etcd.compaction"), text.find("p99.9"));
+    EXPECT_THAT(text, HasSubstr("etcd.compaction: off for etcd only"));
+  }
+}
+
+TEST(ComparisonForms, DoNotSayThatAClaimWasChecked) {
+  for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
+    const std::string text = render(fast_refuser_and_slow_store());
+    EXPECT_THAT(text, testing::Not(HasSubstr("checked against")));
+    EXPECT_THAT(text, testing::ContainsRegex("claims, tested or not[^\n]*survives power loss"));
   }
 }
 

@@ -16,11 +16,11 @@ namespace {
 std::string compared_cell_html(const ComparisonCell& content) {
   std::string html = text_html(content.text);
   const std::string style = content.tone.empty() ? "" : "word " + escape(content.tone);
-  html = element("span", style, html);
+  html = element("span", content.difference.empty() ? style : "", html);
   if (!content.link.empty()) html += fmt::format(" <a href=\"{}\">report</a>", content.link);
   if (!content.spread.empty()) html += " " + element("span", "reason", text_html(content.spread));
   if (!content.difference.empty())
-    html += " " + element("span", style.empty() ? "reason" : style, content.difference);
+    html += " " + element("span", style.empty() ? "reason" : "ratio " + style, content.difference);
   return cell(html);
 }
 
@@ -32,7 +32,12 @@ std::string compared_table_html(const TargetComparison& comparison,
   html = element("tr", "", html);
   for (const ComparisonRow& row : rows) {
     std::string cells = element("th", "", text_html(row.label));
-    for (const ComparisonCell& content : row.cells) cells += compared_cell_html(content);
+    if (row.is_shared()) {
+      cells += fmt::format("<td colspan=\"{}\">{}</td>", row.cells.size(),
+                           text_html(row.cells.front().text));
+    } else {
+      for (const ComparisonCell& content : row.cells) cells += compared_cell_html(content);
+    }
     html += element("tr", "", cells) + "\n";
   }
   return element("table", "figures", html);
@@ -97,27 +102,31 @@ std::string compared_runs_html(const TargetComparison& comparison) {
 }
 
 std::string compared_body_html(const TargetComparison& comparison) {
-  return compared_list("The specs differ", comparison.spec_differences) +
-         compared_section("Results", "div", "",
-                          element("p", "reason", text_html(comparison_key(comparison))) +
-                              compared_table_html(comparison, comparison_rows(comparison))) +
-         compared_list("Notes", comparison.notes) + compared_plots_html(comparison) +
-         compared_runs_html(comparison);
+  const auto table = [&](const char* title, const std::vector<ComparisonRow>& rows,
+                         const std::string& key) {
+    return compared_section(
+        title, "div", "",
+        element("p", "reason", text_html(key)) + compared_table_html(comparison, rows));
+  };
+  return table("Summary", comparison_summary_rows(comparison), comparison_summary_key(comparison)) +
+         compared_list("Unequal conditions", comparison.unequal_conditions) +
+         compared_list("Notes", comparison.notes) +
+         table("All figures", comparison_detail_rows(comparison), comparison_key(comparison)) +
+         compared_list("The specs differ", comparison.spec_differences) +
+         compared_plots_html(comparison) + compared_runs_html(comparison);
 }
 
 }  // namespace
 }  // namespace report
 
 std::string comparison_html(const TargetComparison& comparison) {
-  std::vector<std::string> names(comparison.targets.size());
-  std::ranges::transform(comparison.targets, names.begin(), &ComparedTarget::name);
   return fmt::format(
       "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n"
       "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>\n"
       "<title>{0}</title>\n<style>{1}</style>\n</head>\n<body>\n"
       "<h1><span class=\"sentence\">{0}</span></h1>\n{2}</body>\n</html>\n",
-      report::text_html(fmt::format("Comparison of {}", fmt::join(names, ", "))),
-      report::html_style(), report::compared_body_html(comparison));
+      report::text_html("Comparison: " + comparison_verdicts(comparison)), report::html_style(),
+      report::compared_body_html(comparison));
 }
 
 }  // namespace assay

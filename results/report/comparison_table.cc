@@ -10,6 +10,45 @@
 namespace assay::report {
 namespace {
 
+// Refusals have no latency, so a store that refuses more can look faster.
+void add_error_rates(const TargetComparison& comparison, const ComparedFigure& latency,
+                     size_t target, ComparisonCell& cell) {
+  const auto errors = std::ranges::find_if(comparison.figures, [&](const ComparedFigure& figure) {
+    return figure.id.metric == Metric::kErrors && figure.id.scope == latency.id.scope;
+  });
+  if (errors == comparison.figures.end() || errors->cells[0].samples.empty() ||
+      errors->cells[target].samples.empty()) {
+    cell.difference += " (errors not measured)";
+    return;
+  }
+  const Measurement own = spread_of(errors->cells[target].samples).median;
+  const Measurement baseline = spread_of(errors->cells[0].samples).median;
+  cell.difference += fmt::format(" (errors {} vs {})", measurement_text(own, MetricUnit::kPercent),
+                                 measurement_text(baseline, MetricUnit::kPercent));
+  const bool slower = latency.cells[target].difference == Difference::kHigher;
+  const double more_errors_of_faster = (baseline.value - own.value) * (slower ? 1 : -1);
+  if (more_errors_of_faster > metric_info(Metric::kErrors).resolution) cell.tone.clear();
+}
+
+bool is_summary_figure(const ComparedFigure& figure) {
+  const auto& [metric, scope] = figure.id;
+  const auto is_measured = [](const ComparedFigure::Cell& cell) { return !cell.samples.empty(); };
+  if (std::ranges::none_of(figure.cells, is_measured)) return false;
+  if (metric == Metric::kP99 || metric == Metric::kErrors) return scope != kScopeSaturated;
+  if (metric == Metric::kWriteGap) return scope == kScopeLeader;
+  return metric == Metric::kThroughput || metric == Metric::kLostWrites;
+}
+
+// "1 invalid, 9 not tested, 2 valid"
+std::string guarantee_tally(const TargetComparison& comparison, size_t target) {
+  std::map<std::string, int> counts;
+  for (const ComparedGuarantee& row : comparison.guarantees) ++counts[row.cells[target].verdict];
+  std::vector<std::string> parts;
+  parts.reserve(counts.size());
+  for (const auto& [verdict, count] : counts) parts.push_back(fmt::format("{} {}", count, verdict));
+  return fmt::to_string(fmt::join(parts, ", "));
+}
+
 ComparisonCell compared_figure_cell(const TargetComparison& comparison,
                                     const ComparedFigure& figure, size_t target) {
   const auto& [samples, difference] = figure.cells[target];
@@ -39,6 +78,7 @@ ComparisonCell compared_figure_cell(const TargetComparison& comparison,
     cell.difference = fmt::format("{:.1f}x ", higher ? own / baseline : baseline / own);
   cell.difference += higher ? "higher" : "lower";
   cell.tone = higher == (figure.id.metric == Metric::kThroughput) ? "better" : "worse";
+  if (metric_info(figure.id.metric).quantile > 0) add_error_rates(comparison, figure, target, cell);
   return cell;
 }
 
@@ -52,10 +92,10 @@ ComparisonCell compared_verdict_cell(const std::string& verdict, const std::stri
 
 ComparisonCell compared_requirement_cell(const RequirementResult& result) {
   const MetricUnit unit = metric_info(result.requirement.figure.metric).unit;
-  return {.text = result.met() ? "met" : "MISSED",
-          .spread = fmt::format(
-              "({})", result.worst ? measurement_text(*result.worst, unit) : "not measured"),
-          .tone = result.met() ? "better" : "worse"};
+  return {
+      .text = fmt::format("{} ({})", result.met() ? "met" : "MISSED",
+                          result.worst ? measurement_text(*result.worst, unit) : "not measured"),
+      .tone = result.met() ? "better" : "worse"};
 }
 
 // It explains most of a write gap, and some targets choose it at random for each seed.
@@ -69,8 +109,6 @@ std::string election_timeout_text(const ComparedTarget& target) {
   if (least == kNever) return "not stated";
   return format_duration(least) + (most == least ? "" : " to " + format_duration(most));
 }
-
-}  // namespace
 
 std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
   const auto& targets = comparison.targets;
@@ -88,22 +126,60 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
       if (run == nullptr) return {};
       return {.text = shortened(run->witness, 300), .link = run_report_url(run->folder)};
     }).prose = true;
-  add("checked against", [&](size_t i) { return ComparisonCell{targets[i].claims()}; }).prose =
-      true;
+  add("version", [&](size_t i) { return ComparisonCell{targets[i].version()}; }).prose = true;
+  add("machine", [&](size_t i) { return ComparisonCell{targets[i].machine()}; }).prose = true;
+  add("date", [&](size_t i) { return ComparisonCell{targets[i].date()}; }).prose = true;
+  add("guarantees", [&](size_t i) { return ComparisonCell{guarantee_tally(comparison, i)}; });
+  for (ComparisonRow& row : rows) row.in_summary = true;
+  add("claims, tested or not", [&](size_t i) {
+    return ComparisonCell{targets[i].claims()};
+  }).prose = true;
   add("protocol", [&](size_t i) { return ComparisonCell{targets[i].protocol()}; }).prose = true;
   add("min. election timeout",
       [&](size_t i) { return ComparisonCell{election_timeout_text(targets[i])}; });
-  add("repetitions",
-      [&](size_t i) { return ComparisonCell{std::to_string(targets[i].repetitions().size())}; });
+  add("repetitions", [&](size_t i) {
+    return ComparisonCell{std::to_string(targets[i].repetitions().size())};
+  }).in_summary = true;
   for (size_t r = 0; r < targets.front().requirements.size(); ++r)
-    add("require " + targets.front().requirements[r].requirement.text,
-        [&](size_t i) { return compared_requirement_cell(targets[i].requirements[r]); });
+    add("require " + targets.front().requirements[r].requirement.text, [&](size_t i) {
+      return compared_requirement_cell(targets[i].requirements[r]);
+    }).in_summary = true;
   for (const ComparedFigure& figure : comparison.figures)
-    add(figure.id.name(), [&](size_t i) { return compared_figure_cell(comparison, figure, i); });
+    add(figure.id.name(), [&](size_t i) {
+      return compared_figure_cell(comparison, figure, i);
+    }).in_summary = is_summary_figure(figure);
   for (const ComparedGuarantee& row : comparison.guarantees)
     add(fmt::format("{} {}", row.clause, clause_name(row.clause)),
         [&](size_t i) { return compared_verdict_cell(row.cells[i].verdict, row.cells[i].folder); });
   return rows;
+}
+
+}  // namespace
+
+bool ComparisonRow::is_shared() const {
+  return prose && std::ranges::all_of(cells, [&](const ComparisonCell& cell) {
+           return cell.text == cells.front().text && cell.link.empty();
+         });
+}
+
+std::vector<ComparisonRow> comparison_summary_rows(const TargetComparison& comparison) {
+  std::vector<ComparisonRow> rows = comparison_rows(comparison);
+  std::erase_if(rows, [](const ComparisonRow& row) { return !row.in_summary; });
+  for (ComparisonRow& row : rows)
+    for (ComparisonCell& cell : row.cells) cell.spread.clear();
+  return rows;
+}
+
+std::vector<ComparisonRow> comparison_detail_rows(const TargetComparison& comparison) {
+  std::vector<ComparisonRow> rows = comparison_rows(comparison);
+  std::erase_if(rows, [](const ComparisonRow& row) { return row.prose && row.in_summary; });
+  return rows;
+}
+
+std::string comparison_summary_key(const TargetComparison& comparison) {
+  return fmt::format(
+      "Medians, compared with {}. Refused requests count as errors and have no latency.",
+      printable(comparison.targets.front().name));
 }
 
 std::string comparison_key(const TargetComparison& comparison) {

@@ -8,7 +8,9 @@
 #include "harness/suite/certify/records.h"
 #include "harness/suite/compare/finished_runs.h"
 #include "harness/suite/runner.h"
+#include "results/report/markup.h"
 #include "results/store.h"
+#include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
 namespace {
@@ -23,7 +25,9 @@ Result<ComparedTarget> prepare_contender(Contender& contender, Console& console)
   if (auto programs = programs_of(target_spec(contender.request)); !programs)
     return programs.error();
   if (auto probed = probe_machines(contender.request, console); !probed) return probed.error();
-  return ComparedTarget{};
+  Certificate identity;
+  identify_store(target_spec(contender.request), identity);
+  return ComparedTarget{.store_version = identity.store_version};
 }
 
 Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& folder,
@@ -57,6 +61,26 @@ void conclude_target(ComparedTarget& target, SuiteEnd end, const std::string& fo
   target.verdict = word_of(code);
 }
 
+// The worst run is worth a closer look. Without one, these short runs call for a certificate.
+std::string command_after(const TargetComparison& comparison, const std::string& folder) {
+  const ComparedRun* worst = nullptr;
+  for (const ComparedTarget& target : comparison.targets) {
+    const ComparedRun* run = target.deciding_run();
+    if (run == nullptr || run->folder.empty()) continue;
+    const ExitCode before = worst == nullptr ? kExitValid : compared_code(worst->verdict);
+    if (worse(before, compared_code(run->verdict)) != before) worst = run;
+  }
+  if (worst != nullptr) {
+    const bool violated = is_violation(parse_outcome(worst->verdict).value_or(RunOutcome::kFailed));
+    const auto path = (std::filesystem::path(folder) / worst->folder).lexically_normal();
+    return shell_line({"assay", violated ? "shrink" : "explain", path});
+  }
+  for (const ComparedRun& run : comparison.targets.back().runs)
+    if (const std::string store(run.spec.text_or("target", "")); !store.empty())
+      return shell_line({"assay", "certify", "--target", store});
+  return "assay doctor";
+}
+
 ExitCode publish_comparison(const TargetComparison& comparison, const std::string& folder,
                             Console& console) {
   ExitCode code = kExitValid;
@@ -66,7 +90,12 @@ ExitCode publish_comparison(const TargetComparison& comparison, const std::strin
   auto written = write_file(folder + "/comparison.json", json);
   if (written) written = write_file(folder + "/summary.md", comparison_markdown(comparison));
   if (written) written = write_file(folder + "/comparison.html", comparison_html(comparison));
-  console.say(comparison_text(comparison) + (written ? folder + "/comparison.html" : ""));
+  const std::string end = fmt::format("{}Verdict: {}{}\nNext: {}",
+                                      written ? "Report: " + folder + "/comparison.html\n" : "",
+                                      report::printable(comparison_verdicts(comparison)),
+                                      console.verbose() ? "" : ". Add -v for all figures.",
+                                      report::printable(command_after(comparison, folder)));
+  console.say(comparison_summary_text(comparison) + end, comparison_text(comparison) + end);
   if (console.json()) std::fputs(json.c_str(), stdout);
   if (!written) {
     console.error(written.error().message);

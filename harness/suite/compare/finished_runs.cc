@@ -20,6 +20,7 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
   const auto certificate = read_certificate(folder / "certificate.json");
   if (!certificate) return certificate.error();
   ComparedTarget target{.verdict = certificate->word, .skipped = certificate->exclusions};
+  target.store_version = certificate->store_version;
   for (const CertificateClause& clause : certificate->clauses)
     target.certified[clause.id] = clause.word;
   for (const CertificateCell& cell : certificate->cells) {
