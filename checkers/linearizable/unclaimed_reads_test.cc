@@ -261,7 +261,7 @@ TEST(UnclaimedReads, TheSensitivityTestEditsOnlyWhatIsJudged) {
   EXPECT_EQ(number_of(verdict, "illegal edits"), number_of(verdict, "illegal edits caught"));
   const std::string caught(fact::kCouldHaveBeenCaught);
   EXPECT_THAT(verdict.facts,
-              Contains(Pair(caught, HasSubstr("injected anomalies in the writes were detected: "))));
+              Contains(Pair(caught, HasSubstr("put into the writes in copies of this history: "))));
   EXPECT_THAT(verdict.facts, Not(Contains(Pair(caught, HasSubstr("stale reads")))));
   EXPECT_THAT(verdict.facts, Not(Contains(Pair(caught, HasSubstr("lost writes")))));
 }

@@ -104,10 +104,15 @@ class ListInference {
     }
     const auto upto = static_cast<size_t>(mine - list.begin()) + 1;
     evidence_.note(ReadAnomaly::kIncompatibleOrder, {longest.reader, txn}, [&] {
-      return fmt::format("{} read {} starting with {}, and {} starting with {}",
-                         evidence_.name(longest.reader), evidence_.key_text(key),
-                         list_text(std::span(longest.elements).first(upto)), evidence_.name(txn),
-                         list_text(list.first(upto)));
+      const auto found = [&](Id reader, Scalar element) {
+        const Id write = writes_.find(key, element);
+        return fmt::format("{} read {}, appended by {}", evidence_.name(reader),
+                           value_text(element),
+                           write == kNoId ? "no transaction" : evidence_.name(writes_[write].txn));
+      };
+      return fmt::format(
+          "two reads of {} differ at element {}: {}, but {}", evidence_.key_text(key), upto,
+          found(longest.reader, longest.elements[upto - 1]), found(txn, list[upto - 1]));
     });
     keys_[key].incompatible.push_back({txn, {list.begin(), list.end()}, {}});
     keys_[key].is_broken = true;

@@ -304,8 +304,8 @@ std::string Sensitivity::sentence(const SensitivityOptions& options) const {
                                                format_duration(stale_most) + ")";
     }
   }
-  std::string text = std::to_string(caught()) + " of " + std::to_string(made()) +
-                     " injected anomalies " + (reads ? "" : "in the writes ") + "were detected: " + parts;
+  std::string text = "self-test: the checker found " + std::to_string(caught()) + " of " + std::to_string(made()) +
+                     " anomalies that Assay put into " + (reads ? "" : "the writes in ") + "copies of this history: " + parts;
   if (made() < options.edits_min) {
     text += cut_short ? "; the time budget ran out before more were injected"
                       : "; no more could be injected into this history";

@@ -79,7 +79,7 @@ TEST(Sensitivity, ThirtyEditsInEqualPartsAreCaught) {
   EXPECT_EQ(count_of(verdict, "illegal edits caught"), 30);
   bool told = false;
   for (const auto& [name, text] : verdict.facts) {
-    if (text.find("30 of 30 injected anomalies were detected") == std::string::npos) continue;
+    if (text.find("self-test: the checker found 30 of 30 anomalies") == std::string::npos) continue;
     told = true;
     EXPECT_THAT(text, HasSubstr("10 of 10 stale reads (by "));
     EXPECT_THAT(text, HasSubstr("10 of 10 lost writes"));
@@ -139,8 +139,8 @@ TEST(Sensitivity, FewerThanTenPossibleEditsAreAdmitted) {
   Sensitivity four;
   four.kinds[1] = {4, 3};
   EXPECT_EQ(four.sentence(options),
-            "3 of 4 injected anomalies were detected: 3 of 4 lost writes; no more could be "
-            "injected into this history");
+            "self-test: the checker found 3 of 4 anomalies that Assay put into copies of this history: "
+            "3 of 4 lost writes; no more could be injected into this history");
 }
 
 TEST(Sensitivity, TheSeedDrawsTheEdits) {
