@@ -1,5 +1,7 @@
 #include "results/run_info.h"
 
+#include "results/text_map.h"
+
 namespace assay {
 namespace {
 
@@ -39,6 +41,7 @@ Value run_member(const RunInfo& info) {
   put("binaries", binaries_value(info.binaries));
   put("not_claimed", Value::array(texts(info.not_claimed)));
   put("not_tested", Value::array(texts(info.not_tested)));
+  if (info.replaced_defaults) put("replaced_defaults", text_map_to_value(*info.replaced_defaults));
   return Value::object(std::move(members));
 }
 
@@ -68,6 +71,7 @@ void take_spec(const Value& spec_json, RunInfo& info) {
   }
   info.not_claimed = lines_of(run["not_claimed"]);
   info.not_tested = lines_of(run["not_tested"]);
+  if (run["replaced_defaults"].is_object()) info.replaced_defaults = text_map_from_value(run["replaced_defaults"]);
 }
 
 }  // namespace assay

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -33,6 +34,8 @@ struct RunInfo {
   Value host;                            // name, kernel, cores, …: an object or null
   std::vector<std::string> not_claimed;  // by the target; sentences, from the plan
   std::vector<std::string> not_tested;   // the same
+  // The settings that differ from their default -> that default, or "" if it is not known.
+  std::optional<std::map<std::string, std::string>> replaced_defaults;
   std::optional<uint64_t> seed;
   std::string folder;  // of the run; empty: a history without one
   std::string rerun;   // "assay rerun results/runs/…": printed as it is

@@ -50,6 +50,22 @@ std::string network_of(const Plan& plan) {
   return plan.spec.net == NetMode::kHost ? "host network (127.0.0.1)" : "private network";
 }
 
+// What the target picks by the seed is its default behaviour, and is left out.
+std::map<std::string, std::string> replaced_defaults(const Plan& plan) {
+  std::map<std::string, std::string> replaced;
+  for (const auto& [path, value] : plan.spec.set) replaced[path] = "";
+  for (const auto& [option, value] : plan.target->drawn()) replaced.erase(plan.spec.target + "." + option);
+  const auto info = load_target(plan.spec.target);
+  if (!info) return replaced;
+  for (const TargetOption& option : info->options) {
+    const std::string path = info->name + "." + option.name;
+    if (!replaced.contains(path)) continue;
+    replaced[path] = option.fallback;
+    if (plan.spec.set.at(path) == option.fallback) replaced.erase(path);
+  }
+  return replaced;
+}
+
 }  // namespace
 
 std::string own_program() {
@@ -144,6 +160,7 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
   info.not_claimed = plan.not_claimed;
   info.not_tested = plan.not_tested;
   if (auto sizes = untested_value_sizes(plan)) info.not_tested.push_back(std::move(*sizes));
+  info.replaced_defaults = replaced_defaults(plan);
   info.seed = plan.seed;
   info.folder = folder.path();
   info.rerun = "assay rerun " + folder.path();

@@ -51,6 +51,8 @@ void count_operations(const History& history, Digest& digest) {
   std::sort(digest.by_error.begin(), digest.by_error.end(), [](const auto& a, const auto& b) {
     return a.second != b.second ? a.second > b.second : a.first.text() < b.first.text();
   });
+  for (size_t id = 0; id < history.size() && !errors.empty() && digest.error_example.empty(); ++id)
+    if (history[id].error_class() == digest.by_error[0].first) digest.error_example = history[id].error_text();
 }
 
 std::vector<FaultCount> count_faults(const History& history, const Digest& digest) {
@@ -103,8 +105,8 @@ std::string outcomes_text(const Outcomes& outcomes) {
 }
 
 std::string fault_text(const FaultCount& count) {
-  std::string out = count.kind + " " + (count.started == 0 ? "none" : grouped(count.started));
-  if (count.started == 0) return out;
+  std::string out = count.kind + " " + grouped(count.started);
+  if (count.started == 0) return out + " (never injected)";
   if (count.bit == count.started) return out + " (all took effect)";
   return out + " (" + grouped(count.bit) + " took effect)";
 }

@@ -36,6 +36,7 @@ struct Digest {
   std::vector<std::pair<Symbol, Outcomes>> by_f;     // in order of first appearance
   std::vector<std::pair<Symbol, Outcomes>> by_node;  // the header's order, then of appearance
   std::vector<std::pair<Symbol, int64_t>> by_error;  // error classes, most frequent first
+  std::string_view error_example;                    // a message of the most frequent class
   int64_t keys = 0;
   int64_t unknown_updates = 0;           // info, and not a read
   std::vector<Symbol> nodes;             // of the header, else of the operations
@@ -52,7 +53,7 @@ Digest digest_of(const History& history);
 
 // "20,412 ok, 312 fail, 57 info"
 std::string outcomes_text(const Outcomes& outcomes);
-// "partition 6 (5 took effect)", "pause 5 (all took effect)", "kill none"
+// "partition 6 (5 took effect)", "pause 5 (all took effect)", "kill 0 (never injected)"
 std::string fault_text(const FaultCount& count);
 
 }  // namespace assay::report

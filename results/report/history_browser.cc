@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "checkers/history/formatting.h"
+#include "results/report/fault_reach.h"
 #include "results/report/html_elements.h"
 #include "results/report/lanes.h"
 #include "results/report/markup.h"
@@ -137,7 +138,7 @@ std::vector<std::string> faults_json(const Report& report, int64_t origin) {
   for (const FaultInterval& fault : report.digest.intervals) {
     if (faults.size() == kFaultsMax || fault.begin == kNever) continue;
     std::string label = fault.kind;
-    for (const Symbol victim : fault.victims) label.append(" ").append(victim.text());
+    for (const Symbol victim : affected_nodes(fault)) label.append(" ").append(victim.text());
     faults.push_back(fmt::format(R"({{"style":"{}","label":{},"start":{},"end":{}}})",
                                  fault_class(fault.effect), script_string(shortened(label, 80)),
                                  fault.begin.count - origin,

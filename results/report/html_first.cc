@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "results/fingerprint.h"
 #include "results/report/drawings.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
@@ -108,13 +109,20 @@ std::string witness_caption(const Report& report) {
   return out;
 }
 
+constexpr std::string_view kDependencyKey =
+    "T12 is the transaction invoked at index 12. An arrow says why one transaction must precede the next. "
+    "<b>wr</b>: the next read its write. <b>ww</b>: the next overwrote its write. "
+    "<b>rw</b>: it did not see the write of the next. <b>realtime</b>: it was acknowledged before the next began. "
+    "<b>process</b>: the same client ran it first.";
+
 std::string left_html(const Report& report, const Timeline& timeline) {
   const bool invalid = report.headline.outcome == Outcome::kInvalid;
   if (invalid && !report.witness_operations.empty()) {
     const std::string drawing = figure(witness_caption(report), witness_drawing(report, kWidth));
     const std::string cycle = cycle_drawing(report, kWidth);
-    if (cycle.empty()) return drawing + story_html(report);
-    return figure("The cycle of dependencies", cycle) + story_html(report) + drawing;
+    if (cycle.empty())
+      return (report.divergence ? divergence_html(report.history, *report.divergence) : "") + drawing + story_html(report);
+    return figure("The cycle of dependencies", cycle) + element("p", "key", kDependencyKey) + story_html(report) + drawing;
   }
   const bool nothing = report.history.size() == 0 && report.digest.samples.empty();
   const std::string strip = nothing ? ""
@@ -175,9 +183,12 @@ std::string headline_html(const Report& report) {
                        (report.info.as_expected ? ": as expected." : ": not as expected."));
   }
   out += "<dl class=\"scope\">";
-  for (const auto& [name, value] : report.scope) {
-    out += element("div", "", element("dt", "", name) + element("dd", "", text_html(value, 400)));
-  }
+  const auto put = [&](std::string_view name, const std::string& html) {
+    out += element("div", "", element("dt", "", name) + element("dd", "", html));
+  };
+  if (const std::string names = fingerprint(report.verdict); !names.empty())
+    put("fingerprint", element("code", "", text_html(names, 400)));
+  for (const auto& [name, value] : report.scope) put(name, text_html(value, 400));
   return out + "</dl></header>\n";
 }
 

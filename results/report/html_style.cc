@@ -47,6 +47,9 @@ p { margin: 0 0 8px; }
 figure { margin: 0; overflow-x: auto; } figure svg { display: block; width: 100%; height: auto; }
 figcaption { margin: 0 0 8px; color: var(--soft); font-size: 12.5px; }
 .story { margin: 10px 0 0; padding-left: 20px; } .story li { margin: 0 0 3px; }
+.key { margin: 2px 0 10px; color: var(--soft); font-size: 12.5px; }
+.divergence { margin: 0 0 16px; } .divergence td { white-space: nowrap; }
+mark { padding: 0 4px; border: 2px solid var(--bad); border-radius: 4px; background: none; color: var(--bad); font-weight: 700; }
 .nothing { padding: 60px 20px; border: 1px dashed var(--line); border-radius: 8px; text-align: center; color: var(--soft); }
 aside { display: grid; gap: 14px; }
 .card { padding: 11px 14px 10px; background: var(--panel); border: 1px solid var(--line); border-radius: 8px; font-size: 13px;
@@ -145,7 +148,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
 .curve { fill: none; stroke: var(--hue); stroke-width: 2; } .swatch { fill: var(--hue); }
 .t0 { --hue: var(--leader); } .t1 { --hue: var(--info); } .t2 { --hue: var(--ok); } .t3 { --hue: var(--partition); } .t4 { --hue: var(--down); }
 .curve.t1 { stroke-dasharray: 7 2; } .curve.t3 { stroke-dasharray: 2 2; }
-.figures td { min-width: 14em; max-width: 26em; } .better { --tone: var(--good); } .worse { --tone: var(--bad); }
+.figures td { min-width: 14em; max-width: 26em; } .word.ratio { display: inline; white-space: normal; } .better { --tone: var(--good); } .worse { --tone: var(--bad); }
 .pair { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(520px, 100%), 1fr)); gap: 16px 24px; }
 .pair figure svg { min-width: 520px; }
 
@@ -160,6 +163,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
   .clauses th { display: none; } .clauses tbody, .clauses tr, .clauses td { display: block; }
   .clauses tr { padding: 6px 0; border-bottom: 1px solid var(--line); } .clauses td { padding: 1px 0; border: 0; }
   .operations td { white-space: nowrap; }
+  .figures th { white-space: normal; } .figures td { min-width: 7.5em; }
 }
 @media print {
   td { overflow-wrap: anywhere; } .clauses td:first-child { white-space: nowrap; }

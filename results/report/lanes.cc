@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "results/report/fault_reach.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -79,7 +80,8 @@ void draw_stretch(Svg& svg, Symbol node, const Stretch& stretch, double x, doubl
       return;
     case Role::kLeader: {
       bar(thick, "r-leader");
-      const std::string term = "T" + std::to_string(stretch.term);
+      std::string term = "term " + std::to_string(stretch.term);
+      if (width <= text_width(term, 10) + 6) term = std::to_string(stretch.term);
       if (stretch.term >= 0 && width > text_width(term, 10) + 6 && thick >= 12) {
         svg.text({x + 4, middle + 4}, term, "in-bar");
       }
@@ -124,13 +126,7 @@ LegendItem fault_legend(FaultEffect effect) {
 std::string_view fault_class(FaultEffect effect) { return fault_legend(effect).swatch.substr(2); }
 
 std::string fault_title(const FaultInterval& fault) {
-  std::string out = fault.kind;
-  if (!fault.shape.empty()) out += " (" + fault.shape + ")";
-  std::string victims;
-  for (Symbol victim : fault.victims) {
-    victims.append(victims.empty() ? " of " : ", ").append(victim.text());
-  }
-  out += shortened(victims, 100);
+  std::string out = fault_label(fault);
   if (!fault.completed) return out + ", requested at " + point_text(fault.asked, 3) + ", not confirmed";
   out += ", active from " + point_text(fault.begin, 3);
   out += fault.end == kNever ? ", never healed" : " to " + point_text(fault.end, 3);
@@ -150,13 +146,7 @@ bool Thinning::draws(double x) {
 }
 
 bool hits(const FaultInterval& fault, Symbol node) {
-  if (std::find(fault.victims.begin(), fault.victims.end(), node) != fault.victims.end()) {
-    return true;
-  }
-  const auto ends = [&](const auto& link) { return link.first == node || link.second == node; };
-  return fault.victims.empty() && (std::any_of(fault.cut.begin(), fault.cut.end(), ends) ||
-                                   std::any_of(fault.delayed.begin(), fault.delayed.end(), ends) ||
-                                   std::any_of(fault.faulty.begin(), fault.faulty.end(), ends));
+  return std::ranges::count(affected_nodes(fault), node) > 0;
 }
 
 bool certain_within(const FaultInterval& fault, const Axis& axis, double& from, double& to) {
@@ -189,7 +179,7 @@ void draw_node_faults(Svg& svg, const std::vector<FaultInterval>& faults, Symbol
   for (const FaultInterval& fault : faults) {
     double from = 0;
     double to = 0;
-    if (!hits(fault, node) || !certain_within(fault, axis, from, to)) continue;
+    if (!certain_within(fault, axis, from, to) || !hits(fault, node)) continue;
     const double x = axis.x(from);
     if (!thinning.draws(x)) continue;
     const Box band{x, lane.y, std::max(1.0, axis.x(to) - x), lane.height};

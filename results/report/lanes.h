@@ -46,7 +46,7 @@ class Thinning {
 };
 inline constexpr size_t kFaultsDrawnMax = 500;
 
-// What a fault hit: its victims, or every node of a cut.
+// Whether the node is among affected_nodes().
 bool hits(const FaultInterval& fault, Symbol node);
 // The part of the certain interval that lies within the axis; false when there is none.
 bool certain_within(const FaultInterval& fault, const Axis& axis, double& from, double& to);

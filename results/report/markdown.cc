@@ -1,6 +1,7 @@
 #include "results/report/markdown.h"
 
 #include "results/report/markup.h"
+#include "results/report/outage_timeline.h"
 #include "results/report/run_failures.h"
 #include "results/report/words.h"
 
@@ -48,7 +49,7 @@ void put_witness(std::string& out, const Report& report) {
     const bool returned = operation.return_position() != kOpen;
     out += "| " + std::to_string(operation.invoke_index()) + " | p" +
            std::to_string(operation.process().id) + " | " + plain(operation.node().text()) + " | " +
-           plain(operation.key().text()) + " | " + plain(report::operation_text(operation, 60)) +
+           plain(operation.key().text()) + " | " + plain(report::operation_text(operation, 60, report.divergence)) +
            " | " + plain(report::outcome_text(operation)) + " | " +
            (timed ? report::point_text(operation.invoke_time(), 4) : "") + " | " +
            (timed && returned ? report::point_text(operation.return_time(), 4) : "") + " |\n";
@@ -56,6 +57,14 @@ void put_witness(std::string& out, const Report& report) {
   if (report.witness_operations.size() > kOperationsMax) {
     out += "\nand " + std::to_string(report.witness_operations.size() - kOperationsMax) + " more\n";
   }
+}
+
+void put_outage(std::string& out, const Report& report) {
+  const std::vector<report::OutageRow> rows = report::outage_timeline(report, 30);
+  if (rows.empty()) return;
+  out += "\n### Timeline of the outage\n\n| from | faults | roles |\n|---|---|---|\n";
+  for (const auto& [time, faults, roles] : rows)
+    out += "| " + time + " | " + plain(faults) + " | " + plain(roles) + " |\n";
 }
 
 void put_checkers(std::string& out, const Verdict& verdict) {
@@ -126,6 +135,7 @@ std::string markdown_report(const Report& report) {
   out += failures_markdown(run_failures(report.verdict, report.info));
   put_list(out, "Requirements", requirement_lines(report.requirements));
   put_witness(out, report);
+  put_outage(out, report);
   out += report::crashes_markdown(report.crashes, report.info);
   put_checkers(out, report.verdict);
   const auto& evidence = report.evidence;

@@ -1,5 +1,7 @@
 #include "results/report/report.h"
 
+#include "results/report/run_facts.h"
+
 namespace assay {
 namespace {
 
@@ -21,7 +23,7 @@ Report::Report(const History& history, const Verdict& verdict, const RunInfo& in
       digest(report::digest_of(history)),
       headline(report::headline_of(verdict, info)),
       evidence(report::evidence_of(verdict, digest, info)),
-      scope(report::scope_of(history, digest, info)),
+      scope(report::run_facts(history, digest, info)),
       witness(report::find_witness(verdict)),
       witness_operations(operations_of(history, witness)) {}
 

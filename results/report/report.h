@@ -10,6 +10,7 @@
 #include "results/report/crashes.h"
 #include "results/report/digest.h"
 #include "results/report/headline.h"
+#include "results/report/list_divergence.h"
 #include "results/requirement.h"
 #include "results/run_info.h"
 
@@ -32,6 +33,7 @@ struct Report {
   const std::vector<Operation> witness_operations;  // those of the witness that are there
   const RequirementResults requirements = check_requirements(history);
   const std::vector<report::NodeCrash> crashes = report::find_crashes(history);
+  const std::optional<report::ListDivergence> divergence = report::find_divergence(history, witness_operations);
 };
 
 }  // namespace assay

@@ -44,7 +44,7 @@ class SpaceTime {
       extend_lifeline(static_cast<int>(node), bottom);
     svg_.text({8, bottom + 18},
               fmt::format("Time runs down, not to scale. Thick line: leader; orange: candidate; "
-                          "dotted: down; T: term. "
+                          "dotted: down. "
                           "{} of {} messages are drawn; most heartbeats and repeats are left out.",
                           std::ranges::count(trace_.events, TraceKind::kMessage, &TraceEvent::kind),
                           trace_.messages),
@@ -117,7 +117,8 @@ class SpaceTime {
     style = event.role == "leader"     ? "st-leader"
             : event.role == "follower" ? "st-follower"
                                        : "st-candidate";
-    svg_.text({x_of(event.node) + 8, y + 4}, fmt::format("T{}", event.term), "st-text st-strong");
+    svg_.text({x_of(event.node) + 8, y + 4}, fmt::format("term {}", event.term),
+              "st-text st-strong");
   }
 
   void extend_lifeline(int node, double y) {

@@ -1,10 +1,13 @@
 #include "results/report/text.h"
 
 #include <algorithm>
+#include <span>
 #include <string_view>
 
+#include "checkers/history/formatting.h"
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
+#include "results/report/outage_timeline.h"
 #include "results/report/run_failures.h"
 #include "results/report/words.h"
 
@@ -16,6 +19,8 @@ using report::Outcome;
 constexpr size_t kLabelWidth = 14;
 constexpr size_t kPartsMax = 8;  // children of a checker that are shown: those that are not valid
 constexpr size_t kTextMax = 500;
+constexpr size_t kAll = SIZE_MAX;
+constexpr size_t kSummaryTextMax = 160;  // two lines
 
 std::string_view ansi(Outcome outcome) {
   switch (outcome) {
@@ -87,6 +92,15 @@ class Page {
     }
   }
 
+  // The first items as rows under one label.
+  void short_list(std::string_view label, const std::vector<std::string>& items, size_t max) {
+    for (size_t i = 0; i < std::min(items.size(), max); ++i) {
+      const size_t more = i + 1 == max ? items.size() - max : 0;
+      row(i == 0 ? label : "", report::shortened(items[i], kSummaryTextMax - (more == 0 ? 0 : 15)) +
+                                   (more == 0 ? "" : fmt::format(" (and {} more)", more)));
+    }
+  }
+
   std::string colored(Outcome outcome, std::string_view text) const {
     if (!options_.color) return std::string(text);
     return std::string(ansi(outcome)) + std::string(text) + "\033[0m";
@@ -109,11 +123,18 @@ class Page {
   std::string out_;
 };
 
-void put_headline(const Report& report, Page& page) {
+void put_headline(const Report& report, Page& page, size_t lines_max) {
   const auto& headline = report.headline;
   page.raw(page.colored(headline.outcome, headline.word) + ": ");
   page.wrapped(headline.sentence, headline.word.size() + 2);
   std::vector<std::string> lines = headline.lines;
+  if (lines_max == 0) lines.clear();
+  if (lines.size() > lines_max) {
+    lines.resize(lines_max - 1);
+    lines.push_back(fmt::format("and {} more lines", headline.lines.size() - lines.size()));
+  }
+  if (lines_max != kAll)
+    for (std::string& line : lines) line = report::shortened(line, kSummaryTextMax + 30);
   if (!headline.note.empty()) lines.push_back(headline.note);
   for (const std::string& line : lines) {
     page.raw("  ");
@@ -121,15 +142,18 @@ void put_headline(const Report& report, Page& page) {
   }
 }
 
-void put_witness(const Report& report, Page& page) {
+// Of more than `max` operations it shows the last ones, where the violation appears.
+void put_witness(const Report& report, Page& page, size_t max) {
   if (report.witness_operations.empty()) return;
-  page.raw("  witness (" + printable(report.witness.path) + ")\n");
-  for (const Operation& operation : report.witness_operations) {
-    std::string line = "#" + std::to_string(operation.invoke_index());
+  const size_t size = report.witness_operations.size();
+  page.raw("  witness (" + printable(report.witness.path) + ")" +
+           (size > max ? fmt::format(", the last {} of {} operations", max, size) : "") + "\n");
+  for (const Operation& operation : std::span(report.witness_operations).last(std::min(size, max))) {
+    std::string line = (report::is_transaction(operation) ? "T" : "#") + std::to_string(operation.invoke_index());
     line += "  p" + std::to_string(operation.process().id);
     if (!operation.node().empty()) line += " on " + std::string(operation.node().text());
     if (!operation.key().empty()) line += "  " + std::string(operation.key().text());
-    line += "  " + report::operation_text(operation, 40);
+    line += "  " + report::operation_text(operation, 40, report.divergence);
     line += "  " + report::outcome_text(operation);
     if (report.digest.timed) {
       line += "  " + report::point_text(operation.invoke_time(), 4);
@@ -140,6 +164,43 @@ void put_witness(const Report& report, Page& page) {
     page.raw("    ");
     page.wrapped(line, 6);
   }
+}
+
+void put_outage(const Report& report, Page& page, size_t rows_max) {
+  const std::vector<report::OutageRow> rows = report::outage_timeline(report, rows_max);
+  if (!rows.empty()) page.raw("  timeline\n");
+  for (const auto& [time, faults, roles] : rows) {
+    page.raw(fmt::format("  {:>10}    ", time));
+    page.wrapped(faults + (roles.empty() ? "" : ": ") + roles, kLabelWidth + 2);
+  }
+}
+
+void put_first_crash(const Report& report, Page& page) {
+  if (report.crashes.empty()) return;
+  const report::NodeCrash& crash = report.crashes.front();
+  page.row("crash", report::shortened(crash.title + (crash.faults.empty() ? "" : ", " + crash.faults.front()),
+                                      kSummaryTextMax));
+  const auto log = std::ranges::find(report.info.crash_logs, crash.node, &NodeLog::node);
+  if (log == report.info.crash_logs.end()) return;
+  std::vector<std::string> lines;
+  for (const StampedLine& line : std::span(log->lines).last(std::min<size_t>(log->lines.size(), 2)))
+    lines.push_back(line.text);
+  page.short_list("last logged", lines, kAll);
+}
+
+// Joins the short rows of the scope, and leaves out the machine and the date.
+void put_short_scope(const Report& report, Page& page) {
+  const HistoryHeader& header = report.history.header();
+  std::vector<std::string> run;
+  if (!header.target.empty())
+    run.push_back(header.target + (header.raw.text_or("backend", "") == "sim" ? " (simulated)" : ""));
+  if (!report.digest.nodes.empty()) run.push_back(report::counted(std::ssize(report.digest.nodes), "node", "nodes"));
+  if (!header.workload.empty()) run.push_back("workload " + header.workload);
+  if (report.info.seed) run.push_back(fmt::format("seed {}", *report.info.seed));
+  if (!run.empty()) page.row("run", fmt::to_string(fmt::join(run, ", ")));
+  for (const auto& [name, text] : report.scope)
+    if (name == "settings" || name == "faults" || name == "operations" || name == "errors")
+      page.row(name, report::shortened(text, kSummaryTextMax));
 }
 
 void put_checkers(const Report& report, Page& page) {
@@ -178,8 +239,9 @@ std::string times_text(const RunInfo& info) {
 
 std::string text_report(const Report& report, const TextOptions& options) {
   Page page(options);
-  put_headline(report, page);
-  put_witness(report, page);
+  put_headline(report, page, kAll);
+  put_witness(report, page, kAll);
+  put_outage(report, page, 30);
   page.raw(report::crashes_text(report.crashes, report.info));
   for (const auto& [name, text] : report.scope) page.row(name, text);
   if (const std::string clauses = report::clauses_line(report); !clauses.empty())
@@ -209,6 +271,46 @@ std::string text_report(const Report& report, const TextOptions& options) {
   if (!report.info.folder.empty()) page.row("folder", report.info.folder);
   if (!report.info.rerun.empty()) page.row("rerun", report.info.rerun);
   return page.take() + failures_text(run_failures(report.verdict, report.info));
+}
+
+std::string text_summary(const Report& report, const TextOptions& options) {
+  Page page(options);
+  const Outcome outcome = report.headline.outcome;
+  const auto& evidence = report.evidence;
+  // A witness's sentences mostly retell its operations or the crashes, unless they explain a cycle.
+  const bool has_operations = !report.witness_operations.empty();
+  const bool by_operations = has_operations && report.witness.verdict->witness->cycle.empty();
+  put_headline(report, page, by_operations || (!has_operations && !report.crashes.empty()) ? 0 : 5);
+  if (outcome == Outcome::kInvalid && by_operations) put_witness(report, page, 5);
+  put_outage(report, page, 6);
+  put_first_crash(report, page);
+  put_short_scope(report, page);
+  if (const std::string clauses = report::clauses_line(report); !clauses.empty()) page.row("clauses", clauses);
+  if (!evidence.isolation.empty()) page.row("isolation", fmt::to_string(fmt::join(evidence.isolation, "; ")));
+  if (outcome == Outcome::kValid) {
+    page.short_list("not claimed", evidence.not_claimed, 1);
+    page.short_list("not tested", evidence.not_tested, 2);
+  } else if (outcome != Outcome::kInvalid) {
+    std::vector<std::string> missing = evidence.missing;
+    std::erase(missing, report.verdict.reason);  // the headline has it
+    page.short_list("missing", missing, 2);
+    page.short_list("what to try", evidence.remedies, 2);
+  }
+  // Assay's own histories state their conventions; those of others are guessed.
+  if (report.info.folder.empty()) page.short_list("conventions", evidence.conventions, 5);
+  page.short_list("warnings", report.history.warnings(), 2);
+  FailureSummary failures = run_failures(report.verdict, report.info);
+  std::erase_if(failures, [](const FailureGroup& group) { return group.runs.empty(); });
+  return page.take() + failures_text(failures);
+}
+
+std::string text_verdict(const Report& report, const TextOptions& options) {
+  std::string text = Page(options).colored(report.headline.outcome, report.headline.word);
+  if (const std::string names = fingerprint(report.verdict); !names.empty()) text += " (" + printable(names) + ")";
+  if (is_known_failure(report.verdict, report.info)) text += ", a known failure";
+  if (!report.info.expected.empty()) text += report.info.as_expected ? ", as expected" : ", not as expected";
+  if (!all_met(report.requirements)) text += ", and a requirement was missed";
+  return text;
 }
 
 std::string text_line(const Report& report, const TextOptions& options) {

@@ -16,6 +16,12 @@ struct TextOptions {
 // was not tested, conventions, times, and how to run it again.
 std::string text_report(const Report& report, const TextOptions& options);
 
+// About 15 lines of text_report(): what was found, in which run, and what limits the verdict.
+std::string text_summary(const Report& report, const TextOptions& options);
+
+// "INVALID (stale-read), a known failure"
+std::string text_verdict(const Report& report, const TextOptions& options);
+
 // One line, for runs of many seeds: "VALID    seed 3   20,412 ok …   reason".
 std::string text_line(const Report& report, const TextOptions& options);
 

@@ -67,7 +67,7 @@ TEST(Digest, CountsWhatTheHistoryHolds) {
   EXPECT_FALSE(digest_of(sample::foreign().history).timed);
   EXPECT_EQ(fault_text({"kill", 3, 3, 2, 3}), "kill 3 (2 took effect)");
   EXPECT_EQ(fault_text({"kill", 3, 3, 3, 3}), "kill 3 (all took effect)");
-  EXPECT_EQ(fault_text({"kill"}), "kill none");
+  EXPECT_EQ(fault_text({"kill"}), "kill 0 (never injected)");
 }
 
 }  // namespace

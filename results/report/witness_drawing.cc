@@ -183,7 +183,8 @@ class Drawing {
 
   std::string label_of(const Operation& o) const {
     std::string text = several_keys_ && !o.key().empty() ? std::string(o.key().text()) + " " : "";
-    text += operation_text(o, 14);
+    if (is_transaction(o)) text += "T" + std::to_string(o.invoke_index()) + ": ";
+    text += operation_text(o, 14, report_.divergence);
     if (o.type() != OpType::kOk) text += o.type() == OpType::kFail ? ", failed" : ", info";
     return text;
   }
@@ -260,7 +261,7 @@ class Drawing {
     for (const FaultInterval& fault : report_.digest.intervals) {
       double from = 0;
       double to = 0;
-      if (!hits(fault, node) || !certain_within(fault, axis_, from, to)) continue;
+      if (!certain_within(fault, axis_, from, to) || !hits(fault, node)) continue;
       const std::string kind(fault_class(fault.effect));
       svg_.box({axis_.x(from), band.y, axis_.x(to) - axis_.x(from), band.height}, "tint f-" + kind,
                fault_title(fault));

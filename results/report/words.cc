@@ -10,10 +10,10 @@ std::string value_text(const Value& value, size_t max) {
   return shortened(bare ? std::string(value.as_text()) : value.to_json(), max);
 }
 
-static std::string steps_text(const Operation& operation, size_t value_max) {
+static std::string steps_text(const Operation& operation, size_t value_max,
+                              const std::optional<ListDivergence>& divergence) {
   const bool ok = operation.type() == OpType::kOk && is_list_of_steps(operation.result());
   const Value steps = ok ? operation.result() : operation.argument();
-  if (!is_list_of_steps(steps)) return "";
   const auto name = [&](const Value& key) {
     return key.is_string() ? shortened(key.as_text(), value_max) : value_text(key, value_max);
   };
@@ -25,7 +25,10 @@ static std::string steps_text(const Operation& operation, size_t value_max) {
     const Value& value = step.as_array()[2];
     out += (i == 0 ? "" : ", ") + name(step.as_array()[0]) + " " + name(step.as_array()[1]);
     if (step_kind(step) == StepKind::kRead && !ok) continue;
-    if (!value.is_array() || value.as_array().size() <= kElementsMax) {
+    if (divergence && step.as_array()[1] == divergence->key && value.is_array() &&
+        value.as_array().size() > divergence->index) {
+      out += " " + marked_list_text(value.as_array(), divergence->index);
+    } else if (!value.is_array() || value.as_array().size() <= kElementsMax) {
       out += " " + value_text(value, value_max);
     } else {  // the newest elements of a list matter most
       const Value::Array& list = value.as_array();
@@ -35,10 +38,14 @@ static std::string steps_text(const Operation& operation, size_t value_max) {
   return out;
 }
 
-std::string operation_text(const Operation& operation, size_t value_max) {
-  if (is_multi_step(operation.f()) || (operation.f() == f::txn && operation.invoke_extra()["guards"].is_null())) {
-    if (const std::string steps = steps_text(operation, value_max); !steps.empty()) return "txn " + steps;
-  }
+bool is_transaction(const Operation& operation) {
+  return (is_multi_step(operation.f()) || (operation.f() == f::txn && operation.invoke_extra()["guards"].is_null())) &&
+         is_list_of_steps(operation.argument());
+}
+
+std::string operation_text(const Operation& operation, size_t value_max,
+                           const std::optional<ListDivergence>& divergence) {
+  if (is_transaction(operation)) return "txn " + steps_text(operation, value_max, divergence);
   const std::string_view f = operation.f().text();
   std::string out(f);
   const Value argument = operation.argument();

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "checkers/history/history.h"
+#include "results/report/list_divergence.h"
 
 namespace assay::report {
 
@@ -13,8 +14,13 @@ namespace assay::report {
 std::string value_text(const Value& value, size_t max);
 
 // What was asked and what came back: "read → 4", "write 5", "cas 1 → 2", "txn […] → […]".
-// An outcome that is not ok is said by outcome_text, not here.
-std::string operation_text(const Operation& operation, size_t value_max);
+// An outcome that is not ok is said by outcome_text, not here. The two reads of `divergence` show
+// the element that differs instead of their ends.
+std::string operation_text(const Operation& operation, size_t value_max,
+                           const std::optional<ListDivergence>& divergence = std::nullopt);
+
+// Whether it has a list of steps. Witnesses call it "T" and the index of its invocation.
+bool is_transaction(const Operation& operation);
 
 // "ok", "fail (conflict)", "info (timeout)", "info (never returned)"
 std::string outcome_text(const Operation& operation);

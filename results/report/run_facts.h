@@ -1,0 +1,18 @@
+// The rows that describe a run at the top of every form of its report.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "results/report/digest.h"
+#include "results/run_info.h"
+
+namespace assay::report {
+
+// scope_of(), with the settings that differ from their defaults and the most frequent errors.
+std::vector<std::pair<std::string, std::string>> run_facts(const History& history,
+                                                           const Digest& digest,
+                                                           const RunInfo& info);
+
+}  // namespace assay::report
