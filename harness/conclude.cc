@@ -8,6 +8,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/print_report.h"
 #include "harness/render.h"
 #include "results/files.h"
 #include "results/report/drawings.h"
@@ -56,6 +57,8 @@ IndexLine index_line(const Plan& plan, const RunFolder& folder, const Recorded& 
   line.fail = recorded.counts.fail;
   line.info = recorded.counts.info;
   line.duration_ms = to_ms(recorded.duration);
+  for (const FailureGroup& group : run_failures(verdict, info))
+    if (!group.runs.empty()) line.failures[group.entry.fingerprint] = failure_status_name(group.status);
   return line;
 }
 
@@ -140,9 +143,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
 
   // Of a set-up that failed there is nothing to tell but why.
   const bool played = recorded.counts.ok + recorded.counts.fail + recorded.counts.info > 0;
-  if (judged.failure.empty() || played)
-    console.say(console.brief() ? text_line(report, {.color = console.color()})
-                                : text_report(report, {.color = console.color()}));
+  const bool reported = judged.failure.empty() || played;
+  if (reported) print_report(report, console);
   if (!judged.failure.empty()) console.error(judged.failure);
   if (!mismatch.empty()) console.say(mismatch);
   for (const std::string& line : requirement_lines(report.requirements)) console.say(line);
@@ -153,6 +155,8 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   bool disk_full_told = reports_full_disk(judged.failure);
   for (const std::string& problem : problems)
     if (!reports_full_disk(problem) || !std::exchange(disk_full_told, true)) console.error(problem);
+  if (reported && problems.empty())
+    print_conclusion(report, {.page = recorded.impatient ? "" : folder.report_path(), .run_folder = folder.path()}, console);
   return problems.empty() ? code : worse(code, kExitHarness);
 }
 

@@ -53,11 +53,11 @@ ExitCode failed(const Error& error, Console& console) {
 }  // namespace
 
 ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& console,
-                      const KnownFailures& known) {
+                      const KnownFailures& known, const std::string& test_case) {
   const std::time_t now = std::time(nullptr);
   auto folder = RunFolder::create(
       plan.spec.out,
-      {std::string(plan.target->name()), plan.spec.workload, plan.faults_name(), plan.seed}, now);
+      {std::string(plan.target->name()), plan.spec.workload, plan.faults_name(), plan.seed, test_case}, now);
   if (!folder) return failed(folder.error(), console);
   console.log_to(folder->log_path());
 

@@ -11,6 +11,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/cli/watchdog.h"
 #include "harness/console.h"
+#include "harness/print_report.h"
 #include "harness/render.h"
 #include "harness/signal_exit.h"
 #include "harness/signal_flag.h"
@@ -18,6 +19,7 @@
 #include "results/proof_file.h"
 #include "results/report/html.h"
 #include "results/report/markup.h"
+#include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
 namespace {
@@ -115,6 +117,14 @@ Result<void> write_whole(OutputFile& file, const std::string& text) {
 std::string page_of(const CheckArgs& args, const Checked& checked, RunInfo info) {
   if (info.rerun.empty() && args.path != "-") info.rerun = "assay check " + args.path;
   return html_report(Report(checked.history, checked.verdict, info));
+}
+
+ReportLinks links_of(const CheckArgs& args, const RunInfo& info) {
+  ReportLinks links;
+  if (args.out && *args.out != "-") links.page = *args.out;
+  if (info.spec.is_object() && !args.is_partial()) links.run_folder = info.folder;
+  if (!args.out && args.path != "-") links.page_command = "assay " + shell_line(args.arguments) + " --html -o report.html";
+  return links;
 }
 
 Console console_for(const CheckArgs& args) {
@@ -258,19 +268,22 @@ int check_verb(const CheckArgs& args) {
   Console console = console_for(args);
   for (const std::string& warning : checked->history.warnings())
     console.note("warning: " + report::printable(warning));
-  console.say(console.brief() ? text_line(report, {.color = console.color()})
-                              : text_report(report, {.color = console.color()}));
+  print_report(report, console);
   if (!mismatch.empty()) console.say(mismatch);
   if (args.voice.json) std::fputs(json_report(report).c_str(), stdout);
+  bool all_written = true;
   if (outputs->page) {
     auto written = write_whole(*outputs->page, page);
     if (!written) code = worse(code, static_cast<ExitCode>(fail(written.error())));
+    all_written &= written.ok();
   }
   if (outputs->proof) {
     if (const std::string none = unproven_sentence(checked->proof); !none.empty()) console.say(none);
     auto written = write_whole(*outputs->proof, proof);
     if (!written) code = worse(code, static_cast<ExitCode>(fail(written.error())));
+    all_written &= written.ok();
   }
+  if (all_written) print_conclusion(report, links_of(args, info), console);
   return code;
 }
 

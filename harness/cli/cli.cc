@@ -133,7 +133,7 @@ Result<std::pair<uint64_t, uint64_t>> parse_seeds(const std::string& text) {
 void add_voice(CLI::App& app, Voice& voice, bool& quiet, bool& verbose, bool& no_color) {
   app.add_flag("--json", voice.json, "print one JSON object to standard output and logs to standard error");
   app.add_flag("-q,--quiet", quiet, "print only the verdict");
-  app.add_flag("-v,--verbose", verbose, "log each step");
+  app.add_flag("-v,--verbose", verbose, "log each step, and print the full result");
   app.add_flag("--no-color", no_color, "disable colored output");
 }
 
@@ -317,6 +317,8 @@ class Cli {
                     "random seed (default: random, printed first)");
     sub->add_option("--seeds", seeds_, "run once for each seed from A to B")->type_name("A..B");
     sub->add_option("--jobs", run_.jobs, "number of parallel runs (requires --seeds)")->check(CLI::Range(1, 64));
+    sub->add_option("--name", run_.name, "name the run folder after this instead of the target, workload and faults")
+        ->type_name("NAME");
     add_known_failures(*sub, run_.known_failures);
     sub->add_option("--stop-on", run_.stop_on, "stop at the first run with this verdict (requires --seeds)")
         ->check(CLI::IsMember({"valid", "invalid", "unknown", "blocked", "vacuous"}));
@@ -619,6 +621,7 @@ class Cli {
   void define_check() {
     CLI::App* sub = define("check", "check a recorded history", [this] {
       check_.voice = voice_;
+      check_.arguments.assign(argv_ + 1, argv_ + argc_);
       return check_verb(check_);
     });
     sub->add_option("PATH", check_.path,

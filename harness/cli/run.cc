@@ -46,7 +46,8 @@ int run_verb(RunArgs args) {
       args.forwarded.emplace_back("--net=loopback");
     }
   }
-  if (!args.seeds) return run_pipeline(*plan, args.command_line, console, *known);
+  if (!args.seeds) return run_pipeline(*plan, args.command_line, console, *known, args.name);
+  if (!args.name.empty()) args.forwarded.push_back("--name=" + args.name);
 
   SeriesOptions series{.size = args.seeds->second - args.seeds->first + 1,
                        .jobs = args.jobs,

@@ -28,6 +28,7 @@ std::optional<Plan> loopback_fallback(TestSpec spec, Console& console);
 
 struct RunArgs {
   std::string known_failures;  // a file; empty: none
+  std::string name;            // of the run folder; empty: target, workload and faults
   bool net_chosen = false;  // by a flag or a spec file
   TestSpec spec;
   std::optional<std::pair<uint64_t, uint64_t>> seeds;  // A..B, both included
@@ -115,6 +116,7 @@ int merge_verb(const MergeArgs& args);
 int verify_verb(const std::string& path);
 
 struct CheckArgs {
+  std::vector<std::string> arguments;  // as typed, from "check" on
   std::string path;
   ReadArgs read;
   std::optional<std::string> model;

@@ -264,7 +264,7 @@ TEST_F(ExecRun, WhatIsNotClaimedIsNotJudged) {
 
 TEST_F(ExecRun, StaleReadsAreInvalidOnlyWhereTheyAreClaimedToBeLinearizable) {
   describe(speaking("caching"));
-  const std::vector<std::string> options{"--time-limit", "3s", "--nemesis", "none"};
+  const std::vector<std::string> options{"--time-limit", "3s", "--nemesis", "none", "-v"};
   Ended ended = run(options);
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   const std::string not_claimed = "linearizable reads are not claimed: ";
@@ -274,7 +274,7 @@ TEST_F(ExecRun, StaleReadsAreInvalidOnlyWhereTheyAreClaimedToBeLinearizable) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_THAT(ended.err, HasSubstr(not_claimed));
   // The history alone says so as well.
-  Launch check = assay({"check", "results/runs/latest/history.jsonl"});
+  Launch check = assay({"check", "results/runs/latest/history.jsonl", "-v"});
   check.folder = scratch_.path();
   const Ended checked = e2e::run(check);
   EXPECT_EQ(checked.code, 0) << checked.out << checked.err;

@@ -275,7 +275,7 @@ TEST_F(RealRun, EtcdThatRunsAlreadyIsTestedByItsAddresses) {
   }
   const Launch launch = in_scratch(
       {"run", "--out", scratch_.path() + "/outside", "--target", "etcd-endpoints", "--set",
-       "etcd-endpoints.endpoints=" + endpoints, "--time-limit", "5s", "--seed", "1"});
+       "etcd-endpoints.endpoints=" + endpoints, "--time-limit", "5s", "--seed", "1", "-v"});
   // Twice: what the first left in the store is not the second's.
   for (int i = 0; i < 2; ++i) {
     const Ended ended = e2e::run(launch);
@@ -495,7 +495,7 @@ TEST_F(RealRun, PastItsDeadlineARunIsSavedAndUnknown) {
 
 TEST_F(RealRun, ADriverThatStoodStillSaysSo) {
   Program program(in_scratch({"run", "--nodes", "3", "--time-limit", "8s", "--seed", "1",
-                              "--nemesis", "none", "--net", "host"}));
+                              "--nemesis", "none", "--net", "host", "-v"}));
   ASSERT_TRUE(eventually(
       [&] { return text_of_file(latest("history.jsonl")).find("\"ok\"") != std::string::npos; },
       seconds(30)));

@@ -37,6 +37,21 @@ enum class RunState : uint8_t {
   kTearingDown,
 };
 
+std::string_view activity_of(RunState state) {
+  switch (state) {
+    case RunState::kStarting:
+      return "starting the cluster";
+    case RunState::kLoading:
+      return "load and faults";
+    case RunState::kRecovering:
+      return "recovery and final reads";
+    case RunState::kSettling:
+      return "waiting for the nodes to converge";
+    default:
+      return "stopping the cluster";
+  }
+}
+
 }  // namespace
 
 class LiveRun::Impl {
@@ -89,6 +104,7 @@ class LiveRun::Impl {
 
   void begin() {
     if (is_aborted()) return;
+    show_progress();
     if (plan_.in_process) {
       observe({});
       return play();
@@ -133,7 +149,6 @@ class LiveRun::Impl {
                                    .on_phase = [this](std::string_view phase) { enter(phase); },
                                    .load_is_over = load_is_over}),
                  [this] { settle(); });
-    show_progress();
   }
 
   void enter(std::string_view phase) {
@@ -295,12 +310,15 @@ class LiveRun::Impl {
   }
 
   void show_progress() {
-    if (state_ >= RunState::kSettling) return;
-    const RunnerCounts& counts = runner_->counts();
-    const int leader = observer_->leader();
-    console_.progress(format_point(loop_.now()) + "  ok " + std::to_string(counts.ok) + "  fail " +
-                      std::to_string(counts.fail) + "  info " + std::to_string(counts.info) +
-                      (leader < 0 ? "" : "  leader " + plan_.layout.nodes[leader].name));
+    if (state_ == RunState::kChecking || state_ == RunState::kLeftRunning) return;
+    std::string line = format_point(loop_.now()) + "  " + std::string(activity_of(state_));
+    if (runner_) {
+      const RunnerCounts& counts = runner_->counts();
+      const int leader = observer_->leader();
+      line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
+              std::to_string(counts.info) + (leader < 0 ? "" : "  leader " + plan_.layout.nodes[leader].name);
+    }
+    console_.progress(line);
     loop_.at(loop_.now() + seconds(plan_.is_simulated() ? 30 : 1), [this] { show_progress(); });
   }
 

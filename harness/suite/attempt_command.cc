@@ -64,13 +64,13 @@ Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const RunA
                                            const std::string& folder) {
   std::vector<std::string> arguments = test_case.arguments;
   if (arguments.empty()) {
-    const std::string path =
-        fmt::format("{}/specs/{}{}.json", folder, test_case.id,
-                    attempt.number > 1 ? fmt::format(".attempt{}", attempt.number) : "");
+    const std::string name =
+        test_case.id + (attempt.number > 1 ? fmt::format(".attempt{}", attempt.number) : "");
+    const std::string path = fmt::format("{}/specs/{}.json", folder, name);
     auto written = make_folders(folder + "/specs");
     if (written) written = write_file(path, pretty_json(spec_to_value(test_case.spec)));
     if (!written) return written.error();
-    arguments = {path, fmt::format("--out={}/runs", folder)};
+    arguments = {path, fmt::format("--out={}/runs", folder), "--name=" + name};
   }
 
   arguments.insert(arguments.begin(), "run");

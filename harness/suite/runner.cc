@@ -10,6 +10,8 @@
 namespace assay {
 namespace {
 
+constexpr size_t kWitnessShown = 80;  // characters in a progress line
+
 bool is_safety_undecided(const RunAttempt& attempt) {
   return attempt.outcome() == RunOutcome::kUnknown &&
          (!attempt.verdict || attempt.verdict->safety == Safety::kUnknown);
@@ -138,7 +140,8 @@ class SuiteRunner {
   }
 
   std::string progress_line(const TestCase& test_case, const RunAttempt& attempt) const {
-    std::string line = fmt::format("[{}/{}", done_, options_.size);
+    std::string line = fmt::format("[{}{}{}/{}", options_.label, options_.label.empty() ? "" : ", ",
+                                   done_, options_.size);
     if (done_ < options_.size && !stopping()) {
       const int64_t left = time_left() / seconds(1) + 1;
       line += fmt::format(", {}:{:02} left", left / 60, left % 60);
@@ -149,7 +152,11 @@ class SuiteRunner {
                         detected ? "detected, as expected," : attempt.word(),
                         format_point(attempt.took));
     if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);
-    if (attempt.outcome() != RunOutcome::kValid) line += ": " + attempt.witness();
+    // A failure's message is its only record on the terminal; a witness is also in the result.
+    const bool whole = console_.verbose() || attempt.outcome() == RunOutcome::kFailed;
+    if (attempt.outcome() != RunOutcome::kValid && (whole || !detected))
+      line +=
+          ": " + (whole ? attempt.witness() : report::shortened(attempt.witness(), kWitnessShown));
     return report::printable(line);
   }
 

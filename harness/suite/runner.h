@@ -35,6 +35,7 @@ struct SuiteOptions {
   std::function<bool(const RunAttempt&)> lacks_evidence = is_inconclusive;
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
   std::function<std::optional<RunAttempt>(size_t index)> previous;
+  std::string label = {};  // "round 2/4": begins each progress line
   int jobs = 1;
   int attempts_max = 3;
   // On the executor's clock. A test case that would end later is not started.

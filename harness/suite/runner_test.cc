@@ -86,5 +86,12 @@ TEST_F(SuiteRunnerTest, ShowsProgressWithTheTimeLeft) {
   EXPECT_THAT(progress_, ::testing::HasSubstr("[4/4] case: valid"));
 }
 
+TEST_F(SuiteRunnerTest, ProgressNamesTheRoundAndShortensAWitness) {
+  options_.label = "round 2/4";
+  run({Verdict{.safety = Safety::kInvalid, .reason = std::string(300, 'x')}});
+  EXPECT_THAT(progress_, ::testing::StartsWith("[round 2/4, 1/1] case: invalid"));
+  EXPECT_LT(progress_.size(), 140u) << progress_;
+}
+
 }  // namespace
 }  // namespace assay

@@ -77,7 +77,12 @@ class RoundRunner {
 
     std::string heading = fmt::format(
         "{}, {} at a time", counted(cells.size(), "test case", "test cases"), options.jobs);
-    if (request_.profile.rounds > 1) heading = fmt::format("round {}: {}", round + 1, heading);
+    if (request_.profile.rounds > 1) {
+      heading = fmt::format("round {}: {}", round + 1, heading);
+      options.label = request_.profile.time_budget
+                          ? fmt::format("round {}", round + 1)
+                          : fmt::format("round {}/{}", round + 1, request_.profile.rounds);
+    }
     if (request_.profile.time_budget) {
       const Nanos deadline = request_.time_limit - spent_before_;
       if (round > 0) options.deadline = deadline;
