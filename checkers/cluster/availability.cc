@@ -127,7 +127,8 @@ class Progression {
     return broken;
   }
   // No progress in [from, to]: blocked, unless the host was at fault.
-  void lacking(std::string what, Nanos from, Nanos to, Progress progress = Progress::kBlocked) {
+  void lacking(std::string what, Nanos from, Nanos to, Progress progress = Progress::kBlocked,
+               const std::vector<std::string>& nodes = {}) {
     if (const std::string stall = stalled(from, to); !stall.empty()) {
       progress = Progress::kUnknown;
       what += "; " + stall;
@@ -136,6 +137,12 @@ class Progression {
       what += "; but " + broken;
     }
     verdict_.facts.emplace_back(fact::kMissing, what);
+    if (progress == Progress::kBlocked) {
+      const Nanos overdue = std::min(to, from + gap_max_);
+      if (nodes.empty()) verdict_.anomalies.push_back({.begin = from, .end = overdue});
+      for (const std::string& node : nodes)
+        verdict_.anomalies.push_back({.begin = from, .end = overdue, .nodes = {node}});
+    }
     if (progress > verdict_.progress) {
       verdict_.progress = progress;
       verdict_.reason = std::move(what);
@@ -265,7 +272,7 @@ class Progression {
       if (!silence || !silence->ended || silence->recovery <= allowed) continue;
       lacking(fmt::format("{} did not answer for {} after the last heal (allowed: {})", node,
                           format_duration(silence->gap.length()), format_duration(allowed)),
-              silence->gap.begin, silence->gap.end);
+              silence->gap.begin, silence->gap.end, Progress::kBlocked, {std::string(node)});
     }
   }
 
@@ -364,7 +371,7 @@ class Progression {
     lacking(listed(silent) + " did not answer within 5 s after the recovery" +
                 (silent_for > Nanos{} ? ": still unavailable after " + format_duration(silent_for) : "") +
                 (healed ? "" : "; a fault was not confirmed as healed"),
-            since, since + kFinalSpan, healed ? at_the_end() : Progress::kUnknown);
+            since, since + kFinalSpan, healed ? at_the_end() : Progress::kUnknown, silent);
   }
   // What a run owes at its end is not owed by one that was cut short.
   // Nor by a store with long timeouts that was not asked for long enough after the last heal.

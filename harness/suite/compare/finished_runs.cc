@@ -23,6 +23,7 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
                         .skipped = certificate->exclusions};
   if (certificate->rules == CertificateRules::kObligations)
     target.certified = certificate->assessment.actual.guarantees;
+  target.store_version = certificate->store_version;
   for (const CertificateCell& cell : certificate->cells) {
     // A failure that is only a portability warning must not decide the comparison.
     const bool warns =
