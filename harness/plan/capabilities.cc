@@ -17,7 +17,7 @@ std::string why_no_membership(const Plan& plan) {
                             : "";
 }
 
-FaultNetwork network_of(const Plan& plan) {
+FaultNetwork fault_network(const Plan& plan) {
   if (plan.is_simulated()) return FaultNetwork::kSimulated;
   if (plan.has_proxies()) return FaultNetwork::kProxies;
   return plan.has_packets() ? FaultNetwork::kPackets : FaultNetwork::kUncontrolled;
@@ -68,7 +68,7 @@ Powers powers_of(const Plan& plan) {
       options_in(plan.spec.set, standard_nemesis(FaultEffect::kCorruption))["files"].empty())
     rule_out(FaultEffect::kCorruption,
              "it needs the names of the store's log files (--set corruption.files=GLOB)");
-  add_network_powers(network_of(plan), plan.layout.nodes.size(), powers);
+  add_network_powers(fault_network(plan), plan.layout.nodes.size(), powers);
   return powers;
 }
 
