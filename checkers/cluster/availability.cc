@@ -219,7 +219,7 @@ class Progression {
     const bool fails_over = header_.raw["claims"].bool_or("failover", true);
     const auto excuses = [&](const FaultInterval& fault) {
       return fault.asked < stall.gap.end && fault.healed_at > stall.gap.begin &&
-             (degrades(fault) || !fails_over);
+             (degrades(header_, fault) || !fails_over);
     };
     return stall.on_every_member && std::none_of(faults_.begin(), faults_.end(), excuses);
   }
