@@ -41,7 +41,8 @@ constexpr std::string_view kProfileSchema = R"json({
       "properties": {
         "name": {"type": "string"},
         "description": {"type": "string"},
-        "fallback": {"type": "string", "title": "workloads, separated by commas, for a target that cannot serve the case's own"},
+        "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
+        "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_remaining_fault": {"type": "boolean", "title": "repeat for each fault that no case names"}
       }
@@ -61,13 +62,6 @@ constexpr std::string_view kProfileSchema = R"json({
   "additionalProperties": false
 })json";
 
-std::vector<std::string> comma_separated(std::string_view list) {
-  std::vector<std::string> items;
-  std::istringstream stream{std::string(list)};
-  for (std::string item; std::getline(stream, item, ',');) items.push_back(item);
-  return items;
-}
-
 class ProfileReader {
  public:
   ProfileReader(const std::string& text, const std::string& file) : file_(file) {
@@ -83,10 +77,10 @@ class ProfileReader {
     if (done) done = read_limits(*json);
     if (done) done = read_members((*json)["defaults"], {"defaults"}, {}, profile_.defaults);
     if (done)
-      done =
-          read_cases(*json, "cases",
-                     {"name", "description", "fallback", "each_token_kind", "each_remaining_fault"},
-                     profile_.cases);
+      done = read_cases(*json, "cases",
+                        {"name", "description", "fallback", "with_transactions", "each_token_kind",
+                         "each_remaining_fault"},
+                        profile_.cases);
     if (done)
       done = read_cases(*json, "negative_controls", {"name", "description", "target", "clause"},
                         profile_.negative_controls);
@@ -153,16 +147,9 @@ class ProfileReader {
         return error_at(path, name, message.substr(message.find(' ') + 1));
       }
     }
-    for (const char* member : {"workload", "fallback"}) {
-      const std::vector<std::string> names = comma_separated(object.text_or(member, ""));
-      const auto is_workload = [](const std::string& name) {
-        return find_workload(name) != nullptr;
-      };
-      const bool too_many = names.size() > 1 && member == std::string_view("workload");
-      if (!object[member].is_null() &&
-          (names.empty() || too_many || !std::ranges::all_of(names, is_workload)))
+    for (const char* member : {"workload", "fallback", "with_transactions"})
+      if (!object[member].is_null() && find_workload(object.text_or(member, "")) == nullptr)
         return expected(object, path, member, "a name from `assay list workloads`");
-    }
     return {};
   }
 
@@ -174,7 +161,8 @@ class ProfileReader {
       const Path path{list, std::to_string(cases.size())};
       ProfileCase entry{.name = std::string(item["name"].as_text()),
                         .spec = profile_.defaults,
-                        .fallbacks = comma_separated(item.text_or("fallback", "")),
+                        .fallback = std::string(item.text_or("fallback", "")),
+                        .with_transactions = std::string(item.text_or("with_transactions", "")),
                         .each_token_kind = item.bool_or("each_token_kind", false),
                         .each_remaining_fault = item.bool_or("each_remaining_fault", false),
                         .control_for = parse_guarantee(item.text_or("clause", ""))};
@@ -203,7 +191,8 @@ Result<std::set<FaultEffect>> parse_required_faults(const std::string& list) {
   std::vector<std::string_view> known;
   for (const FaultEffect fault : kRequiredFaults) known.push_back(required_fault_name(fault));
   std::set<FaultEffect> faults;
-  for (const std::string& name : comma_separated(list + ",")) {
+  std::istringstream names(list + ",");
+  for (std::string name; std::getline(names, name, ',');) {
     const auto fault = parse_required_fault(name);
     if (!fault)
       return input_error(

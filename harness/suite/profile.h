@@ -15,7 +15,8 @@ namespace assay {
 struct ProfileCase {
   std::string name;
   TestSpec spec;                         // with the profile's defaults applied
-  std::vector<std::string> fallbacks;    // workloads for a target that cannot serve the spec's
+  std::string fallback;                  // the workload for a target that cannot serve the spec's
+  std::string with_transactions;         // the workload for a target that has its own transactions
   bool each_token_kind = false;          // also runs with the target's other kinds of token
   bool each_remaining_fault = false;     // one test case per fault that no other case names
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate

@@ -334,12 +334,10 @@ class SuitePlanner {
   }
 
   std::optional<Plan> choose_workload(const ProfileCase& entry, TestSpec& minimal) {
-    std::vector<std::string> workloads = entry.fallbacks;
-    // Transactions built from guarded writes would only test those writes in a slower way.
-    if (!has_own_transactions_ && workloads.size() > 1) std::erase_if(workloads, has_transactions);
-    workloads.insert(workloads.begin(), entry.spec.workload);
-    for (const std::string& workload : workloads) {
-      if (request_.contract == "weak" && has_transactions(workload)) continue;
+    const bool transactional = has_own_transactions_ && request_.contract != "weak";
+    for (const std::string& workload :
+         {transactional ? entry.with_transactions : "", entry.spec.workload, entry.fallback}) {
+      if (workload.empty()) continue;
       minimal.workload = workload;
       minimal.script = workload == "script" ? entry.spec.script : Value();
       auto plan = make_plan(minimal);

@@ -146,15 +146,15 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
       R"("ops": ["read", "write", "cas", "delete"], "claims": {"read": "linearizable", "guarded_write": true, "durable": "sync"})");
   quick_plan(
       R"("ops": ["list-txn"], "claims": {"read": "linearizable", "isolation": "strict-serializable", "durable": "sync"})");
-  const Suite sql = quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "list-txn"],
+  const Suite sql = quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "delete", "list-txn"],
       "claims": {"read": "linearizable", "isolation": "serializable", "durable": "sync"})");
-  size_t transactions = 0;
+  std::map<std::string, int> cases;  // by workload
   for (const SuiteCell& cell : sql.cells) {
     if (cell.control_for) continue;
-    transactions += cell.cell.spec.workload == "list-append";
+    ++cases[cell.cell.spec.workload];
     EXPECT_NE(blank_record(cell).faults, "none") << cell.cell.id;
   }
-  EXPECT_GT(2 * transactions, sql.cells.size());
+  EXPECT_GT(cases["list-append"], std::max(cases["churn"], cases["register"]));
   EXPECT_THAT(sql.exclusions,
               testing::Contains("test case short-terms: none of its faults is possible"));
   EXPECT_THAT(sql.exclusions,

@@ -43,7 +43,8 @@ Result<CertifyRequest> shared_compare_request(const CompareOptions& options) {
   profile->negative_controls.clear();
   if (given.nemesis) replace_fault_scenarios(*profile, *given.nemesis);
   for (ProfileCase& scenario : profile->cases) {
-    scenario.fallbacks.clear();  // another workload would not be comparable
+    scenario.fallback = scenario.with_transactions =
+        "";  // another workload would not be comparable
     scenario.each_token_kind = false;
     scenario.spec.measure = true;
     scenario.spec.require = given.require;  // so that planning checks them against the target
