@@ -5,7 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "nemesis/registry.h"
-#include "nemesis/script_words.h"
+#include "workloads/gen/script_words.h"
 
 namespace assay {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "checkers/history/time.h"
 #include "checkers/history/vocabulary.h"
-#include "nemesis/script_words.h"
+#include "workloads/gen/script_words.h"
 
 namespace assay {
 namespace {

@@ -29,7 +29,7 @@ const std::vector<Rule>& rules() {
       {"checkers/history/", {}},
       {"checkers/", {"checkers/"}},
       {"workloads/gen/", {"checkers/history/"}},
-      {"workloads/", {"workloads/", "checkers/", "nemesis/script_words.h"}},
+      {"workloads/", {"workloads/", "checkers/"}},
       {"targets/api/", {"checkers/history/"}},
       {"targets/encoding/", {}},
       {"targets/asio/", {"targets/api/loop.h"}},
@@ -250,6 +250,8 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/adapters/exec/description_schema.cc", effects},
       // The data of released profiles, as in harness/suite/profiles/*.json.
       {"harness/suite/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
+      // The words of scripts, with the fault that each starts or stops.
+      {"workloads/gen/script_words.h", {"partition", "kill", "pause", "delay", "messages"}},
       // The names of hatchings.
       {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
       // A finding in a log.

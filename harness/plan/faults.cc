@@ -7,23 +7,25 @@
 #include "harness/plan/settings.h"
 #include "nemesis/messages.h"
 #include "nemesis/own.h"
-#include "nemesis/script_words.h"
 #include "nemesis/selection.h"
 #include "nemesis/victims.h"
+#include "workloads/gen/script_words.h"
 
 namespace assay {
 namespace {
 
 std::string known_fault_names(const Plan& plan) {
   std::vector<const Nemesis*> known = all_nemeses();
-  std::erase_if(known, [&](const Nemesis* n) { return find_nemesis(n->kind(), plan.own_faults) != n; });
+  std::erase_if(known,
+                [&](const Nemesis* n) { return find_nemesis(n->kind(), plan.own_faults) != n; });
   for (const auto& own : plan.own_faults) known.push_back(own.get());
   return names_of(known, [](const Nemesis* n) { return std::string(n->kind()); });
 }
 
 Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
   const Nemesis* nemesis = find_nemesis(fault.kind, plan.own_faults);
-  if (nemesis == nullptr) return unknown_name("nemesis", fault.kind, "none, " + known_fault_names(plan));
+  if (nemesis == nullptr)
+    return unknown_name("nemesis", fault.kind, "none, " + known_fault_names(plan));
   const auto shapes = nemesis->shapes();
   for (const std::string& shape : fault.shapes) {
     if (nemesis->takes_nodes() && listed_nodes(shape, plan.layout.nodes)) continue;
@@ -53,7 +55,8 @@ Result<void> check_message_step(const Plan& plan, const Value& step) {
   const Nemesis& nemesis = *find_nemesis(word->kind);
   if (nemesis.traits().effect != FaultEffect::kMessages) return {};
   if (const Powers powers = powers_of(plan); !nemesis.available(powers))
-    return input_error("message faults are not possible: " + why_not_possible(plan, powers, nemesis));
+    return input_error("message faults are not possible: " +
+                       why_not_possible(plan, powers, nemesis));
   if (!word->starts) return {};
   const auto rule = read_message_step(step);
   return rule ? check_message_types(fault_site(plan), *rule) : rule.error();
@@ -77,9 +80,10 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     if (!fault) return fault.error();
     if (auto fits = fault->nemesis->fits(site, fault->settings); !fits) return fits;
     if (!chosen && !plan.in_process && !fault->nemesis->beyond(site.claims, {}).empty()) {
-      plan.not_tested.push_back(fmt::format(
-          "{0}: the target {1} does not claim to keep its data (use --nemesis {0} to test it anyway)",
-          asked.kind, plan.spec.target));
+      plan.not_tested.push_back(
+          fmt::format("{0}: the target {1} does not claim to keep its data (use --nemesis {0} to "
+                      "test it anyway)",
+                      asked.kind, plan.spec.target));
       continue;
     }
     if (fault->nemesis->available(powers)) {

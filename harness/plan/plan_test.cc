@@ -308,7 +308,7 @@ TEST(Plan, EveryNemesisHasALookInTheReport) {
   for (const Nemesis* nemesis : all_nemeses()) {
     const std::string look(report::fault_class(nemesis->traits().effect));
     EXPECT_NE(look, "other") << nemesis->kind();
-    for (const std::string rule : {".f-" + look + " { fill", ".x-" + look + " { fill", ".h-" + look + " { stroke"})
+    for (const std::string& rule : {".f-" + look + " { fill", ".x-" + look + " { fill", ".h-" + look + " { stroke"})
       EXPECT_NE(style.find(rule), std::string::npos) << rule;
     EXPECT_NE(hatchings.find("hatch(\"" + look + "\""), std::string::npos) << look;
     looks.insert(look);

@@ -1,4 +1,4 @@
-// The words of a script's fault steps. Header-only, so that the script's parser can read it.
+// The words of a script's fault steps, for the script's parser and for nemesis/.
 #pragma once
 
 #include <array>
