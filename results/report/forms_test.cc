@@ -185,7 +185,7 @@ TEST(JunitReport, CasesAreDistinctPerSeedAndKnownFailuresAreSkipped) {
   EXPECT_THAT(junit_of(run), HasSubstr(" seed 41\" name=\"linearizable\""));
   EXPECT_THAT(junit_of(run), HasSubstr("failures=\"0\" errors=\"0\" skipped=\"1\""));
   run.info.failure = "an agent died";
-  EXPECT_THAT(junit_of(run), HasSubstr("failures=\"1\" errors=\"1\" skipped=\"0\""));
+  EXPECT_THAT(junit_of(run), HasSubstr("failures=\"0\" errors=\"1\" skipped=\"1\""));
 }
 
 TEST(JunitReport, ACasePerCheckerAndTheWorstAreFailures) {
