@@ -8,6 +8,7 @@ namespace {
 using step::Condition;
 
 constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
+constexpr Nanos kRetryPause = seconds(1);   // as in the availability checker
 constexpr Nanos kStallMargin = seconds(1);  // so that the checker is sure to see a stall
 
 bool awaits_election(const step::Await& await) {
@@ -182,12 +183,12 @@ Next Episode::run(const step::Then& then, const Context&) {
 Next Episode::run(const step::Await& await, const Context& context) {
   observe(context.now);
   const bool reached = holds(await, context);
-  if (reached || context.now >= deadline(await)) {
+  if (reached || context.now >= deadline(await, context.now)) {
     if (!reached) time_out(await);
     if (current_.overdue) shared_.outage.limit = {};
     return Next::done();
   }
-  current_.overdue |= stage_ == Stage::kFaults && awaits_failover() &&
+  current_.overdue |= stage_ == Stage::kFaults && awaits_failover(context.now) &&
                       context.now - current_.began > shared_.stall_limit + kStallMargin;
   // Status samples arrive without a completion, so the condition is polled.
   const Nanos poll = shared_.tick / 15;
@@ -221,11 +222,14 @@ void Episode::observe(Nanos now) {
   }
 }
 
-// Reads may go on from a copy while writes wait for a new leader.
-bool Episode::awaits_failover() const {
+// Reads may go on from a copy while writes wait for a new leader. A workload that lost a write and
+// has stopped writing waits for nothing.
+bool Episode::awaits_failover(Nanos now) const {
   const Tally served = shared_.traffic.tally(majority_);
+  const bool writing =
+      served.write_asked && (served.writes_open > 0 || now - served.write_ended <= kRetryPause);
   return clean_split_ && shared_.outage.must_fail_over &&
-         ((served.asked && served.ok == 0) || (served.write_asked && !served.write_answered));
+         ((served.asked && served.ok == 0) || (writing && !served.write_answered));
 }
 
 bool Episode::all_serve() const {
@@ -277,7 +281,7 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
   return busy && all_serve() && (leader >= 0 || !shared_.means.has_leader);
 }
 
-Nanos Episode::deadline(const step::Await& await) const {
+Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   const Nanos began = current_.began;
   const Nanos unavailable = shared_.stall_limit + kStallMargin;
   const Nanos patient =
@@ -287,7 +291,7 @@ Nanos Episode::deadline(const step::Await& await) const {
     return std::max(began + unavailable * 2, shared_.load_end);
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
-  if (stage_ == Stage::kFaults && awaits_failover())
+  if (stage_ == Stage::kFaults && awaits_failover(now))
     return std::max(began + unavailable,
                     std::min(began + shared_.outage.limit, shared_.outage.latest));
   if (await.condition == Condition::kServing) return began + unavailable;

@@ -38,9 +38,10 @@ struct EpisodeContext {
 struct EpisodeResult {
   bool reached = true;  // every fault took effect, and every awaited condition came true
   bool recovered = true;
-  std::optional<Nanos> failover;    // from a fault that stopped the leader to the next write
-  Nanos recovery;                   // from the start of the last heal until all nodes served
-  // Kinds of fault. The non-vacuity checker wants service under each kind that ever left a majority.
+  std::optional<Nanos> failover;  // from a fault that stopped the leader to the next write
+  Nanos recovery;                 // from the start of the last heal until all nodes served
+  // Kinds of fault. The non-vacuity checker wants service under each kind that ever left a
+  // majority.
   std::set<std::string> exercised;      // clients noticed it while a majority served
   std::set<std::string> noticed;        // clients noticed it, and it left no majority
   std::set<std::string> left_majority;  // taken alone, however briefly it lasted
@@ -81,10 +82,10 @@ class Episode final : public Generator {
   Next invoke(const std::string& kind, Op op, bool wait, const Context& context) const;
 
   bool holds(const step::Await& await, const Context& context) const;
-  Nanos deadline(const step::Await& await) const;
+  Nanos deadline(const step::Await& await, Nanos now) const;
   void time_out(const step::Await& await);
   void observe(Nanos now);
-  bool awaits_failover() const;
+  bool awaits_failover(Nanos now) const;
   bool all_serve() const;
   bool minority_was_asked() const;
   std::vector<Symbol> majority_under(const std::vector<FaultInterval>& faults) const;

@@ -308,6 +308,30 @@ TEST(PacedSchedule, HoldsOneFaultUntilAnOutageEndsOrReachesTheLimit) {
   EXPECT_THAT(holds(seconds(3600)), testing::ElementsAre(about(20), about(6)));
 }
 
+TEST(PacedSchedule, HoldsAFaultForFailingWritesOnlyWhileTheyAreOffered) {
+  const auto held = [](Nanos writes_until) {
+    PacedRun paced(3, {"partition"});
+    paced.load = gen::map(
+        [count = 0, writes_until](Op& op) mutable {
+          if (++count % 2 == 0 || op.time > writes_until) op.f = f::read;
+        },
+        std::move(paced.load));
+    paced.writes_fail_from = {};
+    paced.options.outage.limit = seconds(20);
+    paced.options.time_limit = milliseconds(100);
+    paced.options.max_faults = 1;
+    Nanos healed;
+    paced.answer_time = [&](const Op& op, Worker) {
+      if (op.f == stop_of("partition")) healed = op.time;
+      return Nanos{};
+    };
+    paced.run();
+    return to_seconds(healed);
+  };
+  EXPECT_NEAR(held(kNever), 20, 0.5);
+  EXPECT_LT(held(milliseconds(500)), 4);
+}
+
 TEST(PacedSchedule, UpgradesEveryNodeHoweverShortTheRun) {
   PacedRun paced(5, {"upgrade"});
   paced.options.time_limit = seconds(1);

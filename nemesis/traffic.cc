@@ -92,11 +92,13 @@ Next Traffic::next_probe(const Context& context) const {
 void Traffic::taken(const Context& context, const Next& next) {
   // A watch stays open by design, and may end ok on a node that is cut off.
   const bool telling = next.op.f != f::watch;
-  slots_[next.worker] = {.open = telling, .tallied = telling, .invoked = context.now};
+  slots_[next.worker] = {
+      .open = telling, .tallied = telling, .writes = is_write(next.op), .invoked = context.now};
   Tally& tally = tallies_[options_.node_of_worker[next.worker]];
   tally.asked |= telling;
   tally.invoked |= telling;
   tally.write_asked |= is_write(next.op);
+  tally.writes_open += is_write(next.op);
   if (next.worker < options_.workers) {
     paced_->taken(context.within(0, options_.workers), next);
   } else {
@@ -117,6 +119,10 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   Tally& tally = tallies_[options_.node_of_worker[worker]];
   tally.answered |= working;
   tally.write_answered |= working && is_write(completion);
+  if (slots_[worker].writes) {
+    --tally.writes_open;
+    tally.write_ended = context.now;
+  }
   tally.ok += ok;
   tally.writes_ok += ok && is_write(completion);
   tally.compactions += ok && completion.f == f::compact;
@@ -144,6 +150,8 @@ Tally Traffic::tally(const NodeSet& nodes) const {
     sum.answered |= tallies_[node].answered;
     sum.write_asked |= tallies_[node].write_asked;
     sum.write_answered |= tallies_[node].write_answered;
+    sum.writes_open += tallies_[node].writes_open;
+    sum.write_ended = std::max(sum.write_ended, tallies_[node].write_ended);
     sum.ok += tallies_[node].ok;
     sum.writes_ok += tallies_[node].writes_ok;
     sum.compactions += tallies_[node].compactions;

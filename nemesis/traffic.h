@@ -31,6 +31,8 @@ struct Tally {
   bool answered = false;  // ok, or a refusal that only a working node gives
   bool write_asked = false;
   bool write_answered = false;
+  int writes_open = 0;
+  Nanos write_ended;  // the latest
   int ok = 0;
   int writes_ok = 0;
   int compactions = 0;
@@ -62,6 +64,7 @@ class Traffic final : public Generator {
   struct Slot {
     bool open = false;
     bool tallied = false;  // its operation was invoked since restart_tally
+    bool writes = false;
     Nanos invoked;
   };
 

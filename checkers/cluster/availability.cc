@@ -75,6 +75,8 @@ class Progression {
     judge_lead();
     judge_heal();
     judge_final();
+    // Final reads that wait for one silent node leave a gap too, which says less than its silence.
+    if (final_gap_) lacking_service("operation", final_gap_->first, final_gap_->second);
     check_late_nodes();
     check_write_stalls();
     check_writes();
@@ -160,6 +162,12 @@ class Progression {
     });
   }
 
+  Nanos phase_begin(std::string_view name) const {
+    const auto phases = phase_changes(history_);
+    const auto phase = std::ranges::find(phases, name, &PhaseChange::phase);
+    return phase == phases.end() ? kNever : phase->begin;
+  }
+
   // The length of an outage is known only if the store ended it.
   std::string outage_text(Nanos length, bool recovered) const {
     return fmt::format("{} {} (allowed: {})",
@@ -201,7 +209,11 @@ class Progression {
     verdict_.counts.emplace_back("longest gap ms", to_ms(longest->length()));
     if (stalls_.longest > Nanos{})
       verdict_.counts.emplace_back("longest write gap ms", to_ms(stalls_.longest));
-    if (longest->length() > gap_max_) return lacking_service("operation", *longest, recovered);
+    if (longest->length() > gap_max_) {
+      if (longest->begin < phase_begin("final")) return lacking_service("operation", *longest, recovered);
+      final_gap_ = {*longest, recovered};
+      return;
+    }
     const bool writes_waited_longer = stalls_.longest > longest->length() + kNotablyLonger;
     seen("longest gap " + format_duration(longest->length()) +
          (writes_waited_longer ? " (" + format_duration(stalls_.longest) + " for writes)" : ""));
@@ -234,16 +246,15 @@ class Progression {
     bool ended = false;
   };
   std::optional<Silence> silence_of(Symbol node) const {
-    const auto phases = phase_changes(history_);
-    const auto recovery = std::ranges::find(phases, "recovery", &PhaseChange::phase);
-    if (recovery == phases.end()) return std::nullopt;
+    const Nanos recovery = phase_begin("recovery");
+    if (recovery == kNever) return std::nullopt;
     MajoritySpan silent{Nanos{0}, history_.end_time(), {node}};
     for (const FaultInterval& fault : faults_)
       silent.begin = std::max(silent.begin, fault.healed_at);
     for (size_t id = 0; id < history_.size(); ++id) {
       const Operation op = history_[id];
       if (op.node() != node || !(demand::was_decided(op) || demand::was_redirected(op))) continue;
-      if (op.return_time() < recovery->begin) {
+      if (op.return_time() < recovery) {
         silent.begin = std::max(silent.begin, op.return_time());
       } else {
         silent.end = std::min(silent.end, op.return_time());
@@ -251,7 +262,7 @@ class Progression {
     }
     const Demand asked(load_, silent);
     const auto gap = asked.within(silent.begin, silent.end);
-    const auto part = asked.within(std::max(silent.begin, recovery->begin), silent.end);
+    const auto part = asked.within(std::max(silent.begin, recovery), silent.end);
     if (!gap || !part) return std::nullopt;
     return Silence{*gap, part->length(), silent.end < history_.end_time()};
   }
@@ -390,6 +401,7 @@ class Progression {
   const Nanos election_timeout_min_;
   Verdict verdict_;
   std::vector<std::string> good_;
+  std::optional<std::pair<Gap, bool>> final_gap_;  // too long; whether the store ended it
 };
 
 class Availability : public Checker {

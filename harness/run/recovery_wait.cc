@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "checkers/cluster/demand.h"
 
@@ -14,9 +15,9 @@ class UntilRecovered final : public Generator {
 
   Next next(const Context& context) override {
     if (began_ == kNever) began_ = context.now;
-    if (serving_ == wait_.nodes && !is_unavailable()) return Next::done();
+    if (serving_ == wait_.nodes && !is_unavailable(context.now)) return Next::done();
     Nanos end = began_ + wait_.usual;
-    if (context.now >= end && is_unavailable() && wait_.can_recover())
+    if (context.now >= end && is_unavailable(context.now) && wait_.can_recover())
       end = std::min(began_ + wait_.limit, wait_.latest);
     if (context.now >= end) return Next::done();
     Next next = load_->next(context);
@@ -27,7 +28,7 @@ class UntilRecovered final : public Generator {
 
   void taken(const Context& context, const Next& next) override {
     load_->taken(context, next);
-    write_asked_ |= demand::is_write(next.op);
+    if (demand::is_write(next.op)) writers_.insert(next.worker);
   }
 
   void update(const Context& context, Worker worker, const Op& done) override {
@@ -35,6 +36,7 @@ class UntilRecovered final : public Generator {
     Node& node = nodes_[done.node];
     node.answered |= demand::was_decided(done) || demand::was_redirected(done);
     if (done.type == OpType::kOk && ++node.ok == kServedPerNode) ++serving_;
+    if (writers_.erase(worker) > 0) retry_until_ = context.now + demand::kRetryPauseMax;
     served_ |= done.type == OpType::kOk;
     write_decided_ |= demand::was_decided(done) && demand::is_write(done);
   }
@@ -47,9 +49,10 @@ class UntilRecovered final : public Generator {
     bool answered = false;
   };
 
-  bool is_unavailable() const {
+  bool is_unavailable(Nanos now) const {
     const auto silent = [](const auto& node) { return !node.second.answered; };
-    return !served_ || (write_asked_ && !write_decided_) || std::ranges::any_of(nodes_, silent);
+    const bool writing = !writers_.empty() || now < retry_until_;
+    return !served_ || (writing && !write_decided_) || std::ranges::any_of(nodes_, silent);
   }
 
   const RecoveryWait wait_;
@@ -58,7 +61,8 @@ class UntilRecovered final : public Generator {
   std::map<Symbol, Node> nodes_;  // those that were asked
   int serving_ = 0;
   bool served_ = false;
-  bool write_asked_ = false;
+  std::set<Worker> writers_;  // with an open write
+  Nanos retry_until_;
   bool write_decided_ = false;
 };
 
