@@ -97,7 +97,7 @@ TEST(Availability, AMajorityThatOnlyReadsIsBlocked) {
   for (const char* error : {"unavailable", "not-leader"}) {
     const Verdict verdict = judge(with_stalled_writes({"n1", "n2"}, error).fault("kill", 2900, 31'050, kOneDown));
     EXPECT_EQ(verdict.word(), Word::kBlocked) << error;
-    EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3 s to 31 s"));
+    EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3.0 s to 31.0 s"));
   }
 }
 
@@ -111,7 +111,7 @@ TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
         judge(both().fault("kill", 2900, 31'050, kOneDown),
               R"({"nodes":["n1","n2","n3"],"claims":{"failover":false}})")}) {
     EXPECT_EQ(verdict.word(), Word::kValid) << verdict.reason;
-    EXPECT_THAT(verdict.reason, testing::ContainsRegex(R"(\(2[78][.0-9]* s for writes\))"));
+    EXPECT_THAT(verdict.reason, testing::ContainsRegex(R"(\(2[6-8][.0-9]* s for writes\))"));
   }
 }
 

@@ -15,6 +15,7 @@ struct ModelCase {
   const char* ask;
   const char* unchanged;  // the answer to `ask`
   const char* changed;
+  Word failed_but_seen = Word::kInvalid;  // Jepsen's set checkers accept any attempted element
 };
 
 constexpr ModelCase kCases[] = {
@@ -22,8 +23,8 @@ constexpr ModelCase kCases[] = {
     {"cas-register", "cas k [null,1]", "read k", "read k null", "read k 1"},
     {"kv", R"(append k "a")", "get k", "get k null", R"(get k "a")"},
     {"linearizable-set", "add k 1", "read k", "read k []", "read k [1]"},
-    {"set-full", "add k 1", "read k", "read k []", "read k [1]"},
-    {"set-final", "add k 1", "read k", "read k []", "read k [1]"},
+    {"set-full", "add k 1", "read k", "read k []", "read k [1]", Word::kVacuous},
+    {"set-final", "add k 1", "read k", "read k []", "read k [1]", Word::kVacuous},
     {"counter", "add k 1", "read k", "read k 0", "read k 1"},
     {"multi-register", R"(txn [["w","x",1]])", R"(txn [["r","x",null]])", R"(txn [["r","x",null]])",
      R"(txn [["r","x",1]])"},
@@ -50,7 +51,7 @@ TEST(NoChange, IsVacuousInEveryModelAndHidesNoViolation) {
     SCOPED_TRACE(test.model);
     EXPECT_EQ(checked(test, "fail", test.unchanged), Word::kVacuous);
     EXPECT_EQ(checked(test, "info", test.unchanged), Word::kVacuous);
-    EXPECT_EQ(checked(test, "fail", test.changed), Word::kInvalid);
+    EXPECT_EQ(checked(test, "fail", test.changed), test.failed_but_seen);
     EXPECT_EQ(checked(test, "info", test.changed), Word::kValid);
     EXPECT_EQ(checked(test, "ok", test.changed), Word::kValid);
   }

@@ -384,7 +384,7 @@ class NonVacuity : public Checker {
     verdict.reason = "skipped: the history header names no workload or fault";
     if (any_ok(history) && no_change_took_effect(history)) {
       verdict.safety = Safety::kVacuous;
-      verdict.reason = std::string(kNoChange) + ", so only the initial state was observed";
+      verdict.reason = std::string(kNoChange) + ", so no change of state was tested";
       verdict.facts.emplace_back(fact::kMissing, kNoChange);
     }
     if (any_ok(history)) return verdict;
