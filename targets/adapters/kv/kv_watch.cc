@@ -158,7 +158,9 @@ void WatchCollector::take(std::string_view line) {
   }
   const JsonNode* events = result->find("events");
   if (events == nullptr || events->children.empty()) {
-    if (is_true(*result, "created")) return;
+    // etcd can send a requested notification before the watch is created. It is addressed to the
+    // watches that exist, and the events of this one are still held back.
+    if (is_true(*result, "created") || !created_) return;
     seen_.progress.push_back({*revision, seen_.events.size()});
     seen_.next = std::max(seen_.next, *revision + 1);
     return;

@@ -101,6 +101,11 @@ TEST_F(WatchCollectorTest, ProgressMovesOnWhereToResume) {
   EXPECT_EQ(watch_next(to_value(fed(40, created + message(9, "")).seen(WatchEnd::kCut))), 40);
 }
 
+TEST_F(WatchCollectorTest, ANotificationBeforeTheWatchIsCreatedDoesNotCoverIt) {
+  EXPECT_EQ(show(fed(4, message(4, "") + message(4, ",\"created\":true") + events({4}))),
+            R"({"events":[[4,"w/1","put",7]],"progress":[],"next":5,"end":"done"})");
+}
+
 TEST_F(WatchCollectorTest, ACompactionIsAnEndThatSaysWhereItIs) {
   for (int i = 0; i < 5; ++i) put("w/1", "5");
   store_.service().apply(kv::CompactionRequest{{5}});
