@@ -23,9 +23,10 @@ constexpr uintmax_t kDataBytesMax = 256 << 20;  // of all nodes' data folders, w
 
 uintmax_t bytes_below(const fs::path& folder) {
   uintmax_t bytes = 0;
-  std::error_code ignored;
-  for (const auto& entry : fs::recursive_directory_iterator(folder, ignored)) {
-    if (entry.is_regular_file(ignored)) bytes += entry.file_size(ignored);
+  std::error_code error, ignored;
+  // A lost agent can leave a dead mount behind, at which a range loop would throw.
+  for (fs::recursive_directory_iterator entry(folder, error), end; !error && entry != end; entry.increment(error)) {
+    if (entry->is_regular_file(ignored)) bytes += entry->file_size(ignored);
   }
   return bytes;
 }
