@@ -47,19 +47,25 @@ std::string closing_lines(const Certificate& certificate, const std::string& fol
 }  // namespace
 
 const CertificateCell* first_problem(const Certificate& certificate) {
-  const FailureSummary& failures = certificate.assessment.failures;
-  const bool has_new = !failures.empty() && failures.front().status <= FailureStatus::kExpired;
+  std::set<std::string> with_new_failure;  // run folders
+  for (const FailureGroup& group : certificate.assessment.failures)
+    for (const FailedRun& run : group.runs)
+      if (group.status <= FailureStatus::kExpired) with_new_failure.insert(run.run_folder);
+  const CertificateCell* worst = nullptr;
   for (const CertificateCell& cell : certificate.cells) {
-    for (const CertificateCell* attempt : cell.attempts())
-      if (has_new && attempt->run_folder == failures.front().runs.front().run_folder &&
-          !attempt->run_folder.empty())
-        return attempt;
-    const bool counts =
-        cell.control_for || (!is_violation(cell.status()) && !cell.evidence.purpose.beyond_claims);
-    if (!has_new && counts && !report::attempt_passed(cell) && !cell.run_folder.empty())
-      return &cell;
+    for (const CertificateCell* attempt : cell.attempts()) {
+      const bool is_incomplete = attempt == &cell && !report::attempt_passed(cell) &&
+                                 (cell.control_for || (!is_violation(cell.status()) &&
+                                                       !cell.evidence.purpose.beyond_claims));
+      if (attempt->run_folder.empty() ||
+          !(is_incomplete || with_new_failure.contains(attempt->run_folder)))
+        continue;
+      if (worst == nullptr ||
+          (!attempt->control_for && (worst->control_for || attempt->status() > worst->status())))
+        worst = attempt;
+    }
   }
-  return nullptr;
+  return worst;
 }
 
 std::string certificate_summary(const Certificate& certificate, const std::string& folder) {
