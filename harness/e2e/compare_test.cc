@@ -70,7 +70,7 @@ TEST_F(CompareCommand, ACertificateKeepsItsMissedRequirementThroughResumeAndMerg
   }
   EXPECT_THAT(command({"verify", folder}).out, testing::HasSubstr("requirement p99<1ns: MISSED"));
   std::string edited = text_of_file(scratch_.path() + "/merged/certificate.json");
-  edited.replace(edited.find("\"met\": false"), 12, "\"met\": true");
+  edited.replace(edited.find("\"met\":false"), 11, "\"met\":true");
   std::ofstream(scratch_.path() + "/merged/certificate.json") << edited;
   EXPECT_THAT(command({"verify", "merged"}).out, testing::HasSubstr("requirements: expected"));
   const Ended compared = command({"compare", folder, "merged", "--json"});

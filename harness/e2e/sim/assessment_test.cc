@@ -56,8 +56,8 @@ TEST_F(Assessed, ALostWriteViolatesDurabilityUnderAnyWorkload) {
 }
 
 TEST_F(Assessed, AWrongCompareAndSetIsNoViolationOfReads) {
-  const Ended ended =
-      certify(R"({"name": "a", "nemesis": "none"})", "--set sim.bug=guard-checked-before-proposal");
+  const Ended ended = certify(R"({"name": "a", "nemesis": "none", "rate": 1000})",
+                              "--set sim.bug=guard-checked-before-proposal");
   EXPECT_EQ(rows(ended, "invalid"), "V3 V4") << ended.err;
 }
 
@@ -145,8 +145,8 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
       {"certificate.json", R"("target": "raft")", R"("target": "etcd")",
        "target: expected etcd, found raft"},
       {"certificate.json", R"("hash": "sha256:)", R"("hash": "sha256:0)", "a: programs: expected"},
-      {"certificate.json", R"(reads": "true")", R"(reads": "false")", "settings: expected"},
-      {"certificate.json", R"("ok": )", R"("ok": 9)", "a: operations: expected"},
+      {"certificate.json", R"(reads":"true")", R"(reads":"false")", "settings: expected"},
+      {"certificate.json", R"("ok":)", R"("ok":9)", "a: operations: expected"},
       {"certificate.json", R"("faults_bit": )", R"("faults_bit": 9)",
        "clause H1: faults_bit: expected 9"},
       {"certificate.json", R"("host": ")", R"("host": "x)", "certificate.json: changed"},
@@ -187,7 +187,7 @@ TEST_F(Assessed, CertificatesOfTheLastReleaseVerifyRenderAndMerge) {
   EXPECT_EQ(command("verify merged").code, 0);
 
   std::string json = text_of_file(path("simulated/certificate.json"));
-  write("simulated/certificate.json", json.replace(json.find("\"ok\": "), 6, "\"ok\": 9"));
+  write("simulated/certificate.json", json.replace(json.find("\"ok\":"), 5, "\"ok\":9"));
   EXPECT_THAT(command("verify simulated").out, HasSubstr("operations: expected"));
   write("sequential/summary.md", "## VALID: store");
   EXPECT_EQ(command("verify sequential").code, 5);

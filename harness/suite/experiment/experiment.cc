@@ -230,7 +230,11 @@ std::string mismatch_of(const PlannedRun& planned, const RunAttempt& result) {
   const bool other = run.expect == "sound" ? word == "invalid" : run.expect != "any" && word != run.expect;
   if (other)
     return "expected " + run.expect + ", got " + word + ": " + result.witness();
-  const RunEvidence evidence = evidence_of(*result.verdict);
+  // An experiment asks what each checker found, also of a store that never reports a conflict and
+  // so misses a threshold.
+  Verdict checked = *result.verdict;
+  std::erase_if(checked.children, [](const Verdict& part) { return part.safety == Safety::kVacuous; });
+  const RunEvidence evidence = evidence_of(checked);
   const Obligations everything = obligations_of({});
   for (const auto& [id, expected] : run.clauses) {
     const RunStatus seen = status_in_run(evidence, everything, *parse_guarantee(id));
