@@ -30,7 +30,7 @@ struct ComparedTarget {
   std::vector<ComparedRun> runs;
   RequirementResults requirements;
   std::vector<GuaranteeResult> certified;  // if read from a certificate under today's rules
-  std::string store_version;                     // as the store prints it; empty: not known
+  std::string store_version;               // as the store prints it; empty: not known
 
   // The Nth holds the Nth measured run of each scenario. Points into `runs`.
   std::vector<Repetition> repetitions() const;

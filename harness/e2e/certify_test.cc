@@ -186,8 +186,8 @@ TEST_F(CertifyTest, WhatWasImprovedByHandIsNotVerified) {
   };
   expect_refused(R"("word": "vacuous")", R"("word": "valid")", "the certificate: expected valid, found vacuous");
   const size_t clauses = text.find("\"clauses\": [");
-  const std::string to_a_word = text.substr(clauses, text.find("\"vacuous\"", clauses) - clauses);
-  expect_refused(to_a_word + "\"vacuous\"", to_a_word + "\"valid\"", ": expected valid, found vacuous");
+  const std::string to_a_word = text.substr(clauses, text.find("\"not tested\"", clauses) - clauses);
+  expect_refused(to_a_word + "\"not tested\"", to_a_word + "\"valid\"", ": expected valid, found not tested");
   const size_t hash = text.find("sha256:", text.find("history_hash"));
   expect_refused(text.substr(hash, text.find('"', hash) - hash), "", "a verdict without a history");
   const size_t cells = text.find("\"cells\": [");

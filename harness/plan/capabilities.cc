@@ -62,8 +62,9 @@ Powers powers_of(const Plan& plan) {
   if (std::string why = why_no_membership(plan); !why.empty())
     rule_out(FaultEffect::kMembership, std::move(why));
   if (!plan.upgraded)
-    rule_out(FaultEffect::kUpgrade,
-             "it needs a new value for an option of the target, such as --set upgrade.program=FILE");
+    rule_out(
+        FaultEffect::kUpgrade,
+        "it needs a new value for an option of the target, such as --set upgrade.program=FILE");
   if (claims.checked_log.empty() &&
       options_in(plan.spec.set, standard_nemesis(FaultEffect::kCorruption))["files"].empty())
     rule_out(FaultEffect::kCorruption,

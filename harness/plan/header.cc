@@ -5,8 +5,8 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
-#include "nemesis/selection.h"
 #include "harness/plan/recovery.h"
+#include "nemesis/selection.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {

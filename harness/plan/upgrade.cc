@@ -16,7 +16,9 @@ void add_new_paths(std::vector<std::string>& paths, const std::vector<std::strin
     if (std::ranges::count(paths, path) == 0) paths.push_back(path);
 }
 
-std::string upgrade_prefix() { return fmt::format("{}.", standard_nemesis(FaultEffect::kUpgrade).kind()); }
+std::string upgrade_prefix() {
+  return fmt::format("{}.", standard_nemesis(FaultEffect::kUpgrade).kind());
+}
 
 // Applies one `upgrade.OPTION=VALUE`.
 Result<void> apply_upgrade_setting(const std::string& option, const std::string& value,
@@ -28,9 +30,9 @@ Result<void> apply_upgrade_setting(const std::string& option, const std::string&
   }
   std::vector<std::string> known;
   for (const auto& other : settings) known.push_back(upgrade_prefix() + other.first);
-  return input_error(fmt::format("unknown setting {:?}: expected an option of the target{}{}",
-                                 upgrade_prefix() + option, known.empty() ? ", which has none" : ": ",
-                                 fmt::join(known, ", ")));
+  return input_error(fmt::format(
+      "unknown setting {:?}: expected an option of the target{}{}", upgrade_prefix() + option,
+      known.empty() ? ", which has none" : ": ", fmt::join(known, ", ")));
 }
 
 Error of_new_version(const Error& error) {

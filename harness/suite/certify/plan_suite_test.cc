@@ -146,7 +146,8 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
       R"("ops": ["read", "write", "cas", "delete"], "claims": {"read": "linearizable", "guarded_write": true, "durable": "sync"})");
   quick_plan(
       R"("ops": ["list-txn"], "claims": {"read": "linearizable", "isolation": "strict-serializable", "durable": "sync"})");
-  const Suite sql = quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "delete", "list-txn"],
+  const Suite sql =
+      quick_plan(R"("nodes_max": 1, "ops": ["read", "write", "cas", "delete", "list-txn"],
       "claims": {"read": "linearizable", "isolation": "serializable", "durable": "sync"})");
   std::map<std::string, int> cases;  // by workload
   for (const SuiteCell& cell : sql.cells) {

@@ -236,12 +236,13 @@ class Verification {
       const Obligations claimed = obligations_of(header, certificate_.obligations.token_kinds);
       return std::ranges::all_of(claimed.guarantees, [&](const Obligation& obligation) {
         const Obligation* recorded = certificate_.obligations.find(obligation.guarantee);
+        // A merge of older runs may demand more than their headers state.
+        if (!obligation.is_claimed()) return true;
         if (!released_)
-          return recorded != nullptr && recorded->is_claimed() == obligation.is_claimed() &&
-                 recorded->level == obligation.level && recorded->faults == obligation.faults;
+          return recorded != nullptr && recorded->is_claimed() && recorded->level == obligation.level &&
+                 recorded->faults == obligation.faults;
         // Earlier rules let the profile waive the guarantees from V6 on.
-        return obligation.guarantee >= Guarantee::kTokenIndependence || !obligation.is_claimed() ||
-               certificate_.obligations.claims(obligation.guarantee);
+        return obligation.guarantee >= Guarantee::kTokenIndependence || certificate_.obligations.claims(obligation.guarantee);
       });
     };
     if (std::ranges::none_of(headers_, agrees)) say("the certificate's obligations differ from the claims in its histories");
