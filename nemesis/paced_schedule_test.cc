@@ -319,7 +319,7 @@ TEST(PacedSchedule, HoldsAFaultForFailingWritesOnlyWhileTheyAreOffered) {
     paced.writes_fail_from = {};
     paced.options.outage.limit = seconds(20);
     paced.options.time_limit = milliseconds(100);
-    paced.options.max_faults = 1;
+    paced.options.min_faults = paced.options.max_faults = 1;
     Nanos healed;
     paced.answer_time = [&](const Op& op, Worker) {
       if (op.f == stop_of("partition")) healed = op.time;

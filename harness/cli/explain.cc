@@ -4,7 +4,6 @@
 #include <cctype>
 #include <cstdio>
 
-#include "checkers/clauses.h"
 #include "checkers/history/formatting.h"
 #include "checkers/models/registry.h"
 #include "harness/cli/glossary.h"
@@ -12,8 +11,8 @@
 #include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
-#include "results/store.h"
 #include "results/assessment/obligations.h"
+#include "results/store.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"
 
@@ -80,8 +79,7 @@ std::string explain_term(std::string_view topic) {
     if (matches(entry.name) || std::ranges::any_of(entry.aliases, matches))
       meanings.push_back(fmt::format("{}:\n{}", entry.name, entry.text));
   for (const GuaranteeInfo& info : all_guarantees())
-    if (matches(info.id) || matches(info.name) || matches(clause_name(info.id)))
-      meanings.push_back(explain_guarantee(info));
+    if (matches(info.id) || matches(info.name)) meanings.push_back(explain_guarantee(info));
 
   const auto add = [&](std::string_view kind, std::string_view name, std::string_view summary) {
     meanings.push_back(fmt::format("{} ({}): {}\n", name, kind, summary));

@@ -4,9 +4,9 @@
 
 #include <sstream>
 
-#include "checkers/clauses.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
+#include "results/assessment/obligations.h"
 
 namespace assay {
 namespace {
@@ -42,10 +42,11 @@ TEST(Explain, KnowsEveryCheckerClauseNemesisAndSequence) {
     expect_explained(nemesis->kind(), nemesis->summary());
   for (const FaultSequence& sequence : all_sequences())
     expect_explained(sequence.name, sequence.summary);
-  for (const Clause& clause : all_clauses()) {
-    expect_explained(clause.id, clause_name(clause.id));
-    expect_explained(clause_name(clause.id), clause.passage);
-    for (const ClauseCheck& check : clause.checks) expect_explained(check.checker, "(checker)");
+  for (const GuaranteeInfo& info : all_guarantees()) {
+    expect_explained(info.id, info.name);
+    expect_explained(info.name, info.passage);
+    for (const std::string& check : usual_checks(info.guarantee))
+      expect_explained(check, "(checker)");
   }
 }
 
