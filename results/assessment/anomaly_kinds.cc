@@ -68,7 +68,7 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"watch/atomic", "", "", "", {kWatch}, {}, kWrongState | kExtraEvents},
       {"watch/compacted", "", "", "", {kWatch}, {}, kWrongState | kExtraEvents},
       {"watch/", "", "", "", {kWatch}},
-      {"availability", "", "unavailable", "", {kAvailability}, {}, kNodeDown | kForkedLog},
+      {"availability", "", "unavailable", "", {kAvailability}, {}, kNodeDown},
       {"member-agreement/convergence", "", "unavailable", "", {kConvergence}, {kAvailability}, kNodeDown | kForkedLog},
       {},
   };

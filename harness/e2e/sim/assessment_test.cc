@@ -34,13 +34,15 @@ class Assessed : public SimulationTest {
     return fmt::to_string(fmt::join(ids, " "));
   }
 
-  Ended run_knowing(const std::vector<std::string>& known, const std::string& options) const {
+  Ended run_knowing(const std::vector<std::string>& known, const std::string& options,
+                    int seed = 1) const {
     write("known.json",
           list_to_value(known, [](const std::string& name) {
             return Value::object({{Symbol("fingerprint"), name}, {Symbol("reason"), "known"}});
           }).to_json());
-    return simulate("--nodes 3 --rate 200 --time-limit 10s --seed 1 --known-failures known.json " +
-                    options);
+    return simulate(fmt::format(
+        "--nodes 3 --rate 200 --time-limit 10s --seed {} --known-failures known.json {}", seed,
+        options));
   }
   static std::vector<std::string> fingerprints_of(const Ended& ended) {
     return texts_in(ended.json()["fingerprints"]);
@@ -94,8 +96,13 @@ TEST_F(Assessed, NoKnownBugExcusesAnotherWithOtherSymptoms) {
     const Ended planted = run_knowing({}, "--set " + bug);
     if (planted.code != 1 && planted.code != 3) continue;
     const std::vector<std::string> of_bug = fingerprints_of(planted);
+    // A bug's symptoms vary with the seed.
+    std::vector<std::string> possible = of_bug;
+    for (const int seed : {2, 3})
+      std::ranges::copy(fingerprints_of(run_knowing({}, "--set " + bug, seed)),
+                        std::back_inserter(possible));
     for (const std::string& option : switches) {
-      if (alone[option].empty() || shares_one(alone[option], of_bug)) continue;
+      if (alone[option].empty() || shares_one(alone[option], possible)) continue;
       ++pairs;
       const std::string both = fmt::format("--set {} --set {}", option, bug);
       EXPECT_NE(run_knowing(alone[option], both).code, 0) << option << " excuses " << bug;
