@@ -4,6 +4,7 @@
 
 #include <sstream>
 
+#include "checkers/checker.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
 #include "results/assessment/obligations.h"

@@ -5,6 +5,7 @@
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/formatting.h"
 #include "harness/checking.h"
+#include "harness/plan/describe.h"
 #include "harness/suite/certify/records.h"
 #include "harness/suite/certify/retention.h"
 #include "harness/suite/executor.h"
