@@ -226,12 +226,14 @@ class Progression {
   }
 
   // A store may stop writing on purpose while any node is degraded, as etcd does when one disk is
-  // full. A primary without failover may wait for any of its replicas.
+  // full, and a fault that declares no effect may have stopped writes. A primary without failover
+  // may wait for any of its replicas.
   bool writes_were_due(const WriteStall& stall) const {
     const bool fails_over = header_.raw["claims"].bool_or("failover", true);
     const auto excuses = [&](const FaultInterval& fault) {
       return fault.asked < stall.gap.end && fault.healed_at > stall.gap.begin &&
-             (degrades(header_, fault) || !fails_over);
+             (degrades(header_, fault) || !fails_over ||
+              traits_of(header_, fault.kind).effect == FaultEffect::kOther);
     };
     return stall.on_every_member && std::none_of(faults_.begin(), faults_.end(), excuses);
   }

@@ -107,6 +107,7 @@ TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
   for (int64_t at = 2900; at < 31'000; at += 6000) changing.fault("kill", at, at + 3000, kOneDown);
   for (const Verdict& verdict :
        {judge(both().fault("disk-full", 2900, 31'050, kOneDown)), judge(changing),
+        judge(both().fault("read-only-mode", 2900, 31'050, kOneDown)),
         judge(with_stalled_writes({"n2"}, "unavailable").fault("kill", 2900, 31'050, kOneDown)),
         judge(both().fault("kill", 2900, 31'050, kOneDown),
               R"({"nodes":["n1","n2","n3"],"claims":{"failover":false}})")}) {
