@@ -24,7 +24,7 @@ std::string row_note(const GuaranteeResult& row) {
   for (const RequiredFaultResult& required : row.faults)
     if (required.took_effect > 0) faults.emplace_back(required_fault_name(required.fault));
   std::string held = fmt::format("held in {}{}", counted(row.runs, "run", "runs"),
-                                 faults.empty() ? "" : " under " + listed(faults));
+                                 faults.empty() ? "" : ", with " + listed(faults));
   if (row.status == Status::kValid) return held;
   return row.status == Status::kNotTested && row.runs > 0 ? row.reason + "; " + held : row.reason;
 }
