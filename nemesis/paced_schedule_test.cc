@@ -309,27 +309,30 @@ TEST(PacedSchedule, HoldsOneFaultUntilAnOutageEndsOrReachesTheLimit) {
 }
 
 TEST(PacedSchedule, HoldsAFaultForFailingWritesOnlyWhileTheyAreOffered) {
-  const auto held = [](Nanos writes_until) {
+  // Writes fail from the cut on, and are offered for `offered` more.
+  const auto held = [](Nanos offered) {
     PacedRun paced(3, {"partition"});
+    Nanos cut = kNever, healed;
     paced.load = gen::map(
-        [count = 0, writes_until](Op& op) mutable {
-          if (++count % 2 == 0 || op.time > writes_until) op.f = f::read;
+        [count = 0, offered, &cut](Op& op) mutable {
+          if (++count % 2 == 0 || (cut != kNever && op.time - cut > offered)) op.f = f::read;
         },
         std::move(paced.load));
-    paced.writes_fail_from = {};
     paced.options.outage.limit = seconds(20);
-    paced.options.time_limit = milliseconds(100);
+    paced.options.sequences = {find_sequence("leader-in-minority")};
+    paced.options.single_faults = false;
     paced.options.min_faults = paced.options.max_faults = 1;
-    Nanos healed;
     paced.answer_time = [&](const Op& op, Worker) {
+      if (op.f == start_of("partition")) paced.writes_fail_from = cut = op.time;
       if (op.f == stop_of("partition")) healed = op.time;
       return Nanos{};
     };
     paced.run();
-    return to_seconds(healed);
+    EXPECT_GT(healed, cut);
+    return to_seconds(healed - cut);
   };
-  EXPECT_NEAR(held(kNever), 20, 0.5);
-  EXPECT_LT(held(milliseconds(500)), 4);
+  EXPECT_NEAR(held(seconds(3600)), 20, 0.5);
+  EXPECT_LT(held(milliseconds(500)), 10);
 }
 
 TEST(PacedSchedule, UpgradesEveryNodeHoweverShortTheRun) {
