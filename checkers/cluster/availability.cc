@@ -4,7 +4,8 @@
 //   gaps      in no span in which a majority stands does it take longer than `gap_ms_max`
 //             (threshold, default 5,000) until an operation is ok, while some are waiting for the
 //             nodes of that majority: who asks a node that is cut off may wait for ever. Time
-//             in which no request is offered does not count, nor does time under a degraded leader
+//             in which no request is offered does not count, nor does time under a degraded leader.
+//             A stated recovery time includes start-up
 //   before    operations before the first fault, and none ok: blocked
 //   heal      operations after the last heal, and none ok: blocked
 //   writes    the same of writes, whatever reads did, where it is certain that a node which could
@@ -53,6 +54,20 @@ bool degrades(const HistoryHeader& header, const FaultInterval& fault) {
   return !fault.delayed.empty() || !fault.faulty.empty() || traits_of(header, fault.kind).degrades;
 }
 
+// A recovery time that the user states is the outage that clients may see, so a crashed node counts
+// from its restart on. The default is derived from election timeouts, which say nothing of start-up.
+std::vector<FaultInterval> with_start_up_counted(const HistoryHeader& header,
+                                                 std::vector<FaultInterval> faults) {
+  if (stated_recovery_time(header) == Nanos{}) return faults;
+  for (FaultInterval& fault : faults) {
+    const bool restarts =
+        fault.effect == FaultEffect::kCrash || fault.effect == FaultEffect::kPowerLoss;
+    if (restarts && fault.healed && !traits_of(header, fault.kind).flaps)
+      fault.healed_at = fault.end;
+  }
+  return faults;
+}
+
 class Progression {
  public:
   explicit Progression(const History& history)
@@ -60,7 +75,8 @@ class Progression {
         header_(history.header()),
         load_(history),
         faults_(outages(history)),
-        spans_(majority_spans(header_, faults_, history.end_time())),
+        spans_(
+            majority_spans(header_, with_start_up_counted(header_, faults_), history.end_time())),
         gap_max_(milliseconds(threshold_of(header_, "gap_ms_max", to_ms(kDefaultGapMax)))),
         failover_(stated_recovery_time(header_) > Nanos{} ? stated_recovery_time(header_)
                                                           : failover_allowed(timing_of(header_))),
@@ -181,8 +197,11 @@ class Progression {
                        format_duration(length), format_duration(gap_max_));
   }
   void lacking_service(const char* what, const Gap& gap, bool recovered) {
-    lacking(fmt::format("no {} succeeded from {} to {} although a majority was healthy: {}", what,
+    const Nanos inside = gap.begin + Nanos{1};
+    const bool starting = connected_majority(header_, faults_, inside, inside).empty();
+    lacking(fmt::format("no {} succeeded from {} to {} although a majority {}: {}", what,
                         format_point(gap.begin), format_point(gap.end),
+                        starting ? "had been restarted" : "was healthy",
                         outage_text(gap.length(), recovered)),
             gap.begin, gap.end);
   }

@@ -51,6 +51,30 @@ TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
   EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 8000)));
 }
 
+TEST(Availability, AStatedRecoveryTimeIncludesStartUp) {
+  const auto verdict = [](const std::string& kind, int64_t start_up, bool stated) {
+    Script script;
+    const int64_t ready = 6000 + start_up;
+    script.load(100, 100, 40, kNodes)
+        .fault(kind, 5000, 6000, kAllDown, R"({"healed":true})", start_up)
+        .load(ready, 100, 20, kNodes);
+    for (int64_t at = 5000; at < ready; at += 100) script.op(at, at + 1, "read", "n1", "fail");
+    return judge(script, !stated ? kHeader
+                                 : R"({"nodes":["n1","n2","n3"],"thresholds":{"gap_ms_max":3000},)"
+                                   R"("timing":{"recovery_time":2000000000}})");
+  };
+  for (const char* kind : {"kill", "power-loss"}) {
+    EXPECT_EQ(verdict(kind, 8000, true).word(), Word::kBlocked) << kind;
+    EXPECT_THAT(verdict(kind, 8000, true).reason,
+                HasSubstr("a majority had been restarted: the outage lasted 8 s (allowed: 3 s)"));
+    EXPECT_EQ(verdict(kind, 2000, true).word(), Word::kValid) << kind;
+    EXPECT_EQ(verdict(kind, 8000, false).word(), Word::kValid) << kind;
+  }
+  // The time that it takes to end other faults is not the store's.
+  for (const char* kind : {"crash-loop", "pause"})
+    EXPECT_EQ(verdict(kind, 8000, true).word(), Word::kValid) << kind;
+}
+
 TEST(Availability, AStoreThatOnlyReadsAfterTheLastHealIsBlocked) {
   const auto verdict = [](const std::string& error, int64_t writes_until) {
     Script script;

@@ -42,11 +42,11 @@ class Script {
     return *this;
   }
   Script& fault(const std::string& kind, int64_t from, int64_t to, const std::string& effect,
-                const std::string& end = R"({"healed":true})") {
+                const std::string& end = R"({"healed":true})", int64_t heal_takes = 10) {
     lines_.push_back({from - 10, "nemesis info start-" + kind + " {\"shape\":\"one\"}"});
     lines_.push_back({from, "nemesis info start-" + kind + " " + effect});
     lines_.push_back({to, "nemesis info stop-" + kind});
-    lines_.push_back({to + 10, "nemesis info stop-" + kind + " " + end});
+    lines_.push_back({to + heal_takes, "nemesis info stop-" + kind + " " + end});
     return *this;
   }
   Script& observe(int64_t at, const std::string& f, const std::string& value) {
