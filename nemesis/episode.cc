@@ -211,8 +211,8 @@ void Episode::observe(Nanos now) {
   // Once the heal was invoked, a store may serve only because its node is back.
   if (stage_ == Stage::kHealing) return;
   if (in_force_.empty() || !in_force_.front().bit) return;
-  // Clients need not notice a slow disk.
-  if (shared_.traffic.errors() == errors_before_ && in_force_.front().kind != kDiskDelayFault)
+  if (shared_.traffic.errors() == errors_before_ &&
+      !shared_.silent_kinds.contains(in_force_.front().kind))
     return;
   // Under a slowed network, which sequences start first, no service is due.
   if (slowed_) {

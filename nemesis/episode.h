@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "checkers/history/vocabulary.h"
@@ -33,6 +34,7 @@ struct EpisodeContext {
   std::function<void()> sample_now;  // asks all nodes for their status
   Nanos failover = {};  // the longest observed time from a fault to the next acknowledged write
   Nanos load_end = {};  // at the time limit
+  std::set<std::string> silent_kinds = {};  // clients need not notice them
 };
 
 struct EpisodeResult {

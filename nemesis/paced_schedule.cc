@@ -27,6 +27,7 @@ class PacedSchedule final : public Generator {
         deck_(cards(options_), rng.stream("deck")) {
     for (const PacedFault& fault : options_.faults) {
       shared_.lanes[fault.kind] = fault.lane;
+      if (fault.silent) shared_.silent_kinds.insert(fault.kind);
       kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
     }
   }

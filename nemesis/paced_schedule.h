@@ -17,6 +17,7 @@ struct PacedFault {
   FaultPattern pattern;
   Worker lane = 0;
   bool takes_nodes = false;  // as in Nemesis
+  bool silent = false;       // as in FaultTraits
 };
 
 struct PacedOptions {

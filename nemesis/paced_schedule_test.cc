@@ -163,6 +163,17 @@ TEST(PacedSchedule, ExercisesEveryKindHoweverShortTheRun) {
   EXPECT_THAT(exercised, testing::ElementsAre("partition", "pause", "kill"));
 }
 
+TEST(PacedSchedule, AFaultThatClientsDoNotNoticeIsExercisedOnlyIfItIsSilent) {
+  for (const bool silent : {false, true}) {
+    PacedRun unnoticed(3, {"clock"});
+    unnoticed.options.faults[0].silent = silent;
+    unnoticed.options.time_limit = milliseconds(100);
+    unnoticed.run();
+    ASSERT_FALSE(unnoticed.reported.empty());
+    EXPECT_EQ(unnoticed.reported.back().result.exercised.contains("clock"), silent);
+  }
+}
+
 TEST(PacedSchedule, TurnsToAFollowerIfNothingIsServedWithoutTheLeader) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     PacedRun primary(3, {"kill"});

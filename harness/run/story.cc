@@ -142,7 +142,7 @@ class Story {
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
-           plan_.faults[i].nemesis->takes_nodes()});
+           plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
                           open_loop ? paced("load") : parts_.workload.load());
   }
