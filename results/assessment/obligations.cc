@@ -12,6 +12,7 @@ struct StoreClaims {
   std::string read, isolation;
   bool weak_contract, survives_crash, survives_power_loss, tokens, watch, replicated, quorum_writes,
       replica_reads, single_keys, cas, own_transactions, real_time_transactions;
+  Nanos recovery_time;  // 0: not stated
 };
 
 StoreClaims store_claims(const Value& header) {
@@ -36,7 +37,8 @@ StoreClaims store_claims(const Value& header) {
           .single_keys = serves("read", true),
           .cas = serves("cas", true),
           .own_transactions = serves("list-txn", false) || serves("register-txn", false),
-          .real_time_transactions = model && model->order == TxnOrder::kRealTime};
+          .real_time_transactions = model && model->order == TxnOrder::kRealTime,
+          .recovery_time = {header["timing"].int_or("recovery_time", 0)}};
 }
 
 // The checks that notice a lost or reordered write.
@@ -97,7 +99,10 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
         return needs({"sequential"}, {kPartition, kPause, kCrash}, claims.read);
       return needs({"snapshot-reads", "dirty-reads"}, {kPartition, kPause, kCrash}, claims.read);
     case Guarantee::kAvailability:
-      return needs({"availability"}, {kPartition, kPause, kCrash});
+      return needs({"availability"}, {kPartition, kPause, kCrash},
+                   claims.recovery_time > Nanos{}
+                       ? "recovery in " + format_duration(claims.recovery_time)
+                       : "");
     case Guarantee::kNoCrashes:
       return needs({"node-exits"}, {kPartition, kPause, kCrash});
   }

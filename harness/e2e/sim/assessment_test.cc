@@ -141,6 +141,12 @@ TEST_F(Assessed, ARunWithoutFaultsCallsNoGuaranteeValid) {
                                         Not(HasSubstr("valid: H1"))));
 }
 
+TEST_F(Assessed, ACertificateStatesTheAllowedRecoveryTime) {
+  certify(R"({"name": "a", "nemesis": "partition,pause,kill"})", "--recovery-time 7s");
+  EXPECT_THAT(text_of_file(folder() + "/summary.md"), HasSubstr("Availability: recovery in 7 s"));
+  EXPECT_EQ(command("verify " + folder()).code, 0);
+}
+
 TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
   certify(R"({"name": "a", "nemesis": "partition"})", "--set raft.local-reads=true");
   const Ended genuine = command("verify " + folder());

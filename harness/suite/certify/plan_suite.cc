@@ -135,6 +135,8 @@ class SuitePlanner {
               "the target does not claim an election_timeout_min");
 
     spec.weak_contract = request_.contract == "weak";
+    if (const auto given = request_.timing.find("recovery-time"); given != request_.timing.end())
+      if (auto set = set_option(spec, given->first, given->second); !set) return set.error();
     for (const Workload* workload : all_workloads()) {
       spec.workload = workload->name();
       const auto served = make_plan(spec);
