@@ -1,7 +1,7 @@
 # A module is one folder (and the folders named by DIRS, relative to it): every .cc in it, except that
 #   main.cc belongs to assay_program, *_test.cc becomes <name>_test (a ctest test per case),
 #   *_bench.cc becomes <name>_bench, and each x_fuzz.cc becomes the fuzzer x_fuzz.
-# DEPS are modules or imported targets; they are the arrows of docs/architecture.md.
+# DEPS are modules or imported targets; they are the arrows of docs/internals/architecture.md.
 # TEST_DEPS are for the tests alone. SERIAL tests (real clusters) run one at a time, except that
 # those which match the GoogleTest filter SECOND_LANE queue separately: they mostly wait.
 # In a module with two lanes, the suite Alone has the machine to itself.

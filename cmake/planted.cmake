@@ -1,4 +1,5 @@
-# The Raft store with its planted bugs, for assay-raft-planted and the simulator (docs/planted-bugs.md).
+# The Raft store with its planted bugs, for assay-raft-planted and the simulator
+# (docs/internals/planted-bugs.md).
 
 # Only the files that call planted() are compiled again. The linker takes these objects in place of
 # the libraries' own, which therefore must not share a unity file with other sources.

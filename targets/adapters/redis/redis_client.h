@@ -42,7 +42,7 @@ Op redis_completion_of(const Op& op, const RedisReply& reply);
 Op redis_wait_completion_of(const Op& op, const RedisClientOptions& options,
                             const RedisReply& reply);
 
-// The table of docs/redis.md.
+// The table of docs/stores/redis.md.
 struct RedisErrorMeaning {
   std::string_view begins;  // of the error's text
   std::string_view cls;     // the operation's error class (targets/api/target.h)

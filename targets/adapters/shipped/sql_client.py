@@ -1,4 +1,4 @@
-"""Assay client for PostgreSQL and MariaDB; docs/transactions.md explains the mapping.
+"""Assay client for PostgreSQL and MariaDB; docs/reference/transactions.md explains the mapping.
 
 Usage: sql_client.py postgres|mariadb ISOLATION [primary|replica]
 

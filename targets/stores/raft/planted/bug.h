@@ -1,5 +1,5 @@
-// The switch for planted bugs (docs/planted-bugs.md). Without ASSAY_PLANTED_BUGS, planted() is the
-// constant false and the compiler removes the faulty branches.
+// The switch for planted bugs (docs/internals/planted-bugs.md). Without ASSAY_PLANTED_BUGS,
+// planted() is the constant false and the compiler removes the faulty branches.
 //
 // Call planted() only from the .cc files listed in cmake/planted.cmake, and never inside a
 // RAFT_CHECK, which would print the bug's name.

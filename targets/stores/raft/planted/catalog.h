@@ -23,7 +23,7 @@ struct BugInfo {
   Bug bug;
   std::string_view name;
   BugClass needs;
-  int row;  // the kind of known bug (docs/planted-bugs.md); 0: specific to this store
+  int row;  // the kind of known bug (docs/internals/planted-bugs.md); 0: specific to this store
   std::string_view summary;  // printed in JSON as is: no double quotes or backslashes
 };
 
