@@ -1,4 +1,6 @@
-"""Assay client for PostgreSQL and MariaDB; docs/reference/transactions.md explains the mapping.
+"""Assay client for PostgreSQL and MariaDB.
+
+docs/stores/postgresql.md and docs/stores/mariadb.md explain the mapping.
 
 Usage: sql_client.py postgres|mariadb ISOLATION [primary|replica]
 
