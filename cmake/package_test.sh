@@ -19,6 +19,7 @@ for prefix in deb/usr 'my tools'; do
   bash -c '. "$0" && complete -p assay' "$prefix/share/bash-completion/completions/assay"
   test -f "$prefix/share/assay/examples/copies/copies.json"
   test -f "$prefix/share/assay/examples/ci/gitlab-ci.yml"
+  diff -r "$root/docs" "$prefix/share/doc/assay/docs"
   test -f "$prefix/lib/cmake/assay/assay-config.cmake"
   if grep -rF -e "$root" -e /usr/lib "$prefix/lib/cmake"; then exit 1; fi
 done
