@@ -1,5 +1,5 @@
 // The shared corpus of recorded histories with known verdicts, for tests. It is not part of the
-// repository: ASSAY_SHARED, else ../shared beside it; tests skip where it is absent.
+// repository: it is under $ASSAY_SHARED, and tests skip without it.
 #pragma once
 
 #include <cstdlib>
@@ -17,7 +17,8 @@ using ManifestRow = std::map<std::string, std::string>;  // cells by the name of
 
 inline std::string histories_folder() {
   const char* set = std::getenv("ASSAY_SHARED");
-  return (set != nullptr ? set : std::string(ASSAY_SOURCE_DIR) + "/../shared") + "/histories/";
+  // Without the variable, its name stands in: no such folder exists, and skip messages show it.
+  return std::string(set != nullptr ? set : "$ASSAY_SHARED") + "/histories/";
 }
 
 inline std::vector<std::string> cells_of(const std::string& line) {
