@@ -28,7 +28,7 @@ struct Clause {
   std::vector<ClauseCheck> checks;
   // Faults, by kind, that must have bitten before a store may be called sound in this clause.
   std::vector<std::string_view> threats;
-  // What contracts.md names besides and no run can do yet.
+  // Parts of the clause that no run can exercise yet.
   std::vector<std::string_view> not_exercised;
   // Of a clause without checks: those clauses whose verdicts must be the same with every sound kind of
   // token. No single run speaks for it.

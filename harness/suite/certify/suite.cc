@@ -5,7 +5,7 @@
 namespace assay {
 namespace {
 
-// Rows: N1 … N9. F, p, B and - as contracts.md has them; "?" where it depends (p/F, p*, F*).
+// Rows: N1 … N9. F must fail, p must pass, B is safe but blocked, - does not apply, ? depends.
 struct ExpectedRow {
   const char* target;
   const char* marks;  // V1 V2 V3 V4 V5 watch H1 H2 H3 H4 H5
