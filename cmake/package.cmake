@@ -59,6 +59,8 @@ add_test(NAME AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage
 set_tests_properties(AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage PROPERTIES LABELS checkers TIMEOUT 300)
 add_test(NAME InstallingPackagesLeavesNoServiceEnabled COMMAND ${PROJECT_SOURCE_DIR}/cmake/install_packages_test.py)
 set_tests_properties(InstallingPackagesLeavesNoServiceEnabled PROPERTIES LABELS harness TIMEOUT 120)
+add_test(NAME EveryLinkInTheManualResolves COMMAND ${PROJECT_SOURCE_DIR}/harness/e2e/docs_test.py)
+set_tests_properties(EveryLinkInTheManualResolves PROPERTIES LABELS harness TIMEOUT 120)
 if(NOT ASSAY_SANITIZE)
   add_test(NAME ThePackagesWorkOutsideTheSourceTree COMMAND ${PROJECT_SOURCE_DIR}/cmake/package_test.sh ${PROJECT_BINARY_DIR})
   add_test(NAME TheLibraryIsUsableThroughFetchContent COMMAND ${PROJECT_SOURCE_DIR}/cmake/fetch_content_test.sh)
