@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "nemesis/nemesis.h"
+#include "targets/api/target.h"
 
 namespace {
 
@@ -285,6 +286,34 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"workloads/script_steps.cc", {"delay"}},                         // an action on a message
       {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash
   };
+}
+
+// Whether a line of code compares with the name of a target, or with the beginning of such names.
+bool compares_a_target_name(const std::string& line) {
+  for (size_t open = line.find('"'); open != line.npos; open = line.find('"', open + 1)) {
+    const size_t close = line.find('"', open + 1);
+    if (close == line.npos) break;
+    const std::string_view before(line.data(), open), after(line.data() + close + 1);
+    const bool compared = before.ends_with("== ") || before.ends_with("!= ") || before.ends_with("starts_with(") ||
+                          after.starts_with(" ==") || after.starts_with(" !=");
+    const std::string text = line.substr(open + 1, close - open - 1);
+    for (const assay::TargetInfo& target : assay::all_targets())
+      if (compared && (target.name == text || (text.ends_with('-') && target.name.starts_with(text)))) return true;
+    open = close;
+  }
+  return false;
+}
+
+TEST(Layering, OnlyTheTargetsCompareTheirNames) {
+  EXPECT_TRUE(compares_a_target_name(R"(if (kind == "x" && name != "raft"))"));
+  EXPECT_TRUE(compares_a_target_name(R"(return target.starts_with("naive-");)"));
+  EXPECT_FALSE(compares_a_target_name(R"(std::string target = "raft";)"));
+  for (const std::string& path : source_files()) {
+    if (path.starts_with("targets/") || is_test(path)) continue;
+    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    for (std::string line; std::getline(file, line);)
+      EXPECT_FALSE(compares_a_target_name(line)) << path << " must ask for a trait instead: " << line;
+  }
 }
 
 TEST(Layering, OnlyTheirOwnersNameFaults) {

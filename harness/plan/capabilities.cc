@@ -43,7 +43,7 @@ Result<void> plan_backend(Plan& plan) {
   if (!settings) return settings.error();
   plan.simulation = *settings;
   if (settings->bug == Bug::kNone) return {};
-  if (plan.target->name() != "raft")
+  if (const TargetInfo* info = find_target(spec.target); info == nullptr || !info->planted_bugs)
     return input_error(fmt::format("sim.bug: expected --target raft, found {:?}", spec.target));
   plan.canaries.emplace_back("sim.bug");
   return {};

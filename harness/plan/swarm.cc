@@ -14,9 +14,8 @@ std::vector<FaultSpec> known_faults(const TestSpec& spec, const TargetInfo& targ
   const FaultNetwork network = spec.backend == BackendKind::kSim ? FaultNetwork::kSimulated
                                : spec.net == NetMode::kLoopback  ? FaultNetwork::kProxies
                                                                  : FaultNetwork::kPackets;
-  const bool simulated_disk = target.name == "raft";  // the other store keeps nothing on disk
   std::vector<FaultSpec> all;
-  for (const Nemesis* nemesis : swarm_nemeses(network, simulated_disk))
+  for (const Nemesis* nemesis : swarm_nemeses(network, target.simulated_disk))
     all.push_back({std::string(nemesis->kind()), {}});
   return all;
 }

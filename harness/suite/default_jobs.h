@@ -16,7 +16,7 @@ namespace assay {
 inline int default_jobs(const std::string& target, BackendKind backend, double per_core) {
   if (backend == BackendKind::kSim) per_core = 1;  // a simulation never waits
   const TargetInfo* known = find_target(target);
-  if (target != "raft" && target != "memory" && !target.starts_with("naive-"))
+  if (known == nullptr || !known->bundled)
     per_core = std::min(per_core, known != nullptr && !known->described ? 1.0 : 0.5);
   return std::max(1, static_cast<int>(std::lround(per_core * std::thread::hardware_concurrency())));
 }

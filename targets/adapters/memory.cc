@@ -155,7 +155,8 @@ TargetInfo memory_target() {
                   {"watch-from-now", "0",
                    "one watch in N ignores its start revision", true},
               },
-          .make = make};
+          .make = make,
+          .bundled = true};
 }
 
 }  // namespace assay

@@ -66,6 +66,7 @@ std::vector<RaftPolicy> policies() {
 std::vector<TargetInfo> naive_policies() {
   std::vector<TargetInfo> targets;
   for (RaftPolicy& policy : policies()) targets.push_back(raft_target_as(std::move(policy)));
+  for (TargetInfo& target : targets) target.flawed = true;
   return targets;
 }
 

@@ -99,7 +99,9 @@ std::vector<TargetInfo> naive_targets() {
         {.name = std::string("naive-") + design.name,
          .summary = design.summary,
          .options = options_of(design),
-         .make = [&design](const TargetSettings& given, uint64_t) { return make(design, given); }});
+         .make = [&design](const TargetSettings& given, uint64_t) { return make(design, given); },
+         .bundled = true,
+         .flawed = true});
   }
   return targets;
 }

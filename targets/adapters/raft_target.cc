@@ -221,7 +221,10 @@ TargetInfo raft_target_as(RaftPolicy policy) {
                    {"1", "4", "64"}},
                   {"append-bytes", "1048576", "maximum payload of one append message", false, {},
                    {"512", "4096", "65536"}}},
-      .workload = policy.workload};
+      .workload = policy.workload,
+      .bundled = true,
+      .simulated_disk = true,
+      .base = "raft"};
   if (policy.clock_offset_ms_max >= 0) {
     info.options.push_back({"clock-offset-ms", std::to_string(policy.clock_offset_ms_max),
                             "maximum random offset of each node's clock"});
@@ -239,6 +242,7 @@ TargetInfo raft_target_as(RaftPolicy policy) {
 TargetInfo raft_target() {
   TargetInfo info =
       raft_target_as({.name = "raft", .summary = "the bundled Raft store (assay-raft)"});
+  info.planted_bugs = true;
   for (const Canary& canary : kCanaries)
     info.options.push_back({canary.option, "false", canary.summary, true});
   return info;

@@ -172,6 +172,11 @@ struct TargetInfo {
   using Settings = TargetSettings;
   std::function<Result<std::unique_ptr<Target>>(const Settings&, uint64_t seed)> make;
   bool described = false;  // made from a description
+  bool bundled = false;    // one of Assay's own stores, which are light enough to run many at once
+  bool flawed = false;     // wrong by design: a negative control, which needs none of its own
+  bool simulated_disk = false;  // the simulator can inject disk faults
+  bool planted_bugs = false;    // sim.bug applies to it
+  std::string base = {};        // with a fixed workload: the target that serves the others
 };
 
 // The targets, in the order in which they are shown (targets/registry.cc).

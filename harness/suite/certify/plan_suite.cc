@@ -102,14 +102,12 @@ class SuitePlanner {
   }
 
  private:
-  bool needs_controls() const {
-    return !request_.target.starts_with("naive-") && request_.contract == "strong";
-  }
+  bool needs_controls() const { return !info_.flawed && request_.contract == "strong"; }
   std::string token_option() const { return info_.name + ".token"; }
 
   // A target with a fixed workload is a client recipe on top of the bundled store.
   std::string target_for(const std::string& workload) const {
-    return info_.workload.empty() || workload == info_.workload ? request_.target : "raft";
+    return info_.workload.empty() || workload == info_.workload ? request_.target : info_.base;
   }
 
   Result<void> examine_target() {
