@@ -10,7 +10,9 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
+#include "harness/suite/profile_merge.h"
 #include "results/files.h"
+#include "results/json_lists.h"
 #include "results/report/markup.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"
@@ -22,19 +24,20 @@ constexpr std::string_view kProfileSchema = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "a profile: the test cases of `assay certify` and `assay calibrate`",
   "type": "object",
-  "required": ["cases"],
   "properties": {
     "$schema": {"type": "string"},
     "format": {"const": "assay-profile"},
     "version": {"const": 1},
     "description": {"type": "string"},
+    "extends": {"type": "string", "title": "a built-in profile, or a file relative to this one"},
+    "without": {"type": "array", "items": {"type": "string"}, "title": "cases and negative controls that are not inherited"},
     "jobs_per_core": {"type": "number", "title": "concurrent runs per CPU core (default 1)"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
     "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
     "allow_untested": {"type": "string", "title": "as --allow-untested, such as power-loss"},
     "defaults": {"type": "object", "title": "spec members (`assay schema spec`) for every case"},
-    "cases": {"type": "array", "minItems": 1, "items": {
+    "cases": {"type": "array", "title": "required unless the profile extends another", "items": {
       "title": "all other members are spec members",
       "type": "object",
       "required": ["name"],
@@ -62,9 +65,28 @@ constexpr std::string_view kProfileSchema = R"json({
   "additionalProperties": false
 })json";
 
+constexpr int kExtendsDepthMax = 8;
+
+bool names_a_profile_file(const std::string& name) {
+  return name.find('/') != std::string::npos || name.ends_with(".json");
+}
+
+// The error says what was expected and found.
+Result<std::string> profile_text(const std::string& name_or_file) {
+  if (names_a_profile_file(name_or_file)) return read_file(name_or_file);
+  std::vector<std::string_view> known;
+  for (const auto& [file, text] : profile_files()) {
+    known.push_back(file.substr(0, file.rfind('.')));
+    if (known.back() == name_or_file) return std::string(text);
+  }
+  return input_error(fmt::format("expected {} or a JSON file, found {}", fmt::join(known, ", "),
+                                 Value(name_or_file).to_json()));
+}
+
 class ProfileReader {
  public:
-  ProfileReader(const std::string& text, const std::string& file) : file_(file) {
+  ProfileReader(const std::string& text, const std::string& file, int depth = 0)
+      : file_(file), depth_(depth) {
     profile_.name = std::filesystem::path(file).filename();
     profile_.text = text;
     profile_.defaults.workload = "register";
@@ -85,6 +107,11 @@ class ProfileReader {
       done = read_cases(*json, "negative_controls", {"name", "description", "target", "clause"},
                         profile_.negative_controls);
     if (!done) return done.error();
+    if (!(*json)["extends"].is_null()) return extended(*json);
+    if (!(*json)["without"].is_null())
+      return error_at({}, "without", "without: expected only beside \"extends\", found it alone");
+    if (profile_.cases.empty())
+      return error_at({}, "cases", "cases: expected at least one test case, found none");
     return std::move(profile_);
   }
 
@@ -103,6 +130,29 @@ class ProfileReader {
     return error_at(
         path, member,
         fmt::format("{}: expected {}, found {}", member, what, object[member].to_json()));
+  }
+
+  // Each file was read by itself before, so that a mistake is reported where it was made.
+  Result<Profile> extended(const Value& json) const {
+    if (depth_ == kExtendsDepthMax)
+      return expected(json, {}, "extends",
+                      fmt::format("at most {} levels and no cycle", kExtendsDepthMax));
+    std::string name(json["extends"].as_text());
+    if (names_a_profile_file(name)) name = std::filesystem::path(file_).parent_path() / name;
+    const auto text = profile_text(name);
+    if (!text) return error_at({}, "extends", "extends: " + text.error().message);
+    const auto base = ProfileReader(*text, name, depth_ + 1).read();
+    if (!base) return base.error();
+    std::set<std::string> inherited;
+    for (const auto* list : {&base->cases, &base->negative_controls})
+      for (const ProfileCase& entry : *list) inherited.insert(entry.name);
+    for (const std::string& left_out : texts_in(json["without"]))
+      if (!inherited.contains(left_out))
+        return error_at({}, "without",
+                        fmt::format("without: expected a case of {}, found {:?}", name, left_out));
+    const auto base_json = parse_config(base->text, name);
+    if (!base_json) return base_json.error();
+    return ProfileReader(pretty_json(merge_profiles(*base_json, json)), file_).read();
   }
 
   Result<void> read_limits(const Value& json) {
@@ -182,6 +232,7 @@ class ProfileReader {
   }
 
   const std::string& file_;
+  const int depth_;  // of "extends"
   Profile profile_;
 };
 
@@ -215,18 +266,10 @@ Result<Profile> parse_profile(const std::string& text, const std::string& file) 
 }
 
 Result<Profile> load_profile(const std::string& name_or_file) {
-  if (name_or_file.find('/') != std::string::npos || name_or_file.ends_with(".json")) {
-    const auto text = read_file(name_or_file);
-    if (!text) return text.error();
-    return parse_profile(*text, name_or_file);
-  }
-  std::vector<std::string_view> known;
-  for (const auto& [file, text] : profile_files()) {
-    known.push_back(file.substr(0, file.rfind('.')));
-    if (known.back() == name_or_file) return parse_profile(std::string(text), name_or_file);
-  }
-  return input_error(fmt::format("--profile: expected {} or a JSON file, found {}",
-                                 fmt::join(known, ", "), Value(name_or_file).to_json()));
+  const auto text = profile_text(name_or_file);
+  if (text) return parse_profile(*text, name_or_file);
+  if (names_a_profile_file(name_or_file)) return text.error();
+  return input_error("--profile: " + text.error().message);
 }
 
 }  // namespace assay

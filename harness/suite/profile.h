@@ -24,7 +24,7 @@ struct ProfileCase {
 
 struct Profile {
   std::string name;  // of a built-in profile, or the name of the file
-  std::string text;  // the JSON as it was read
+  std::string text;  // the JSON as it was read, or merged with the profile that it extends
   TestSpec defaults;
   std::vector<ProfileCase> cases;
   std::vector<ProfileCase> negative_controls;
