@@ -1,15 +1,12 @@
 #include "results/performance.h"
 
 #include <algorithm>
-#include <cmath>
 
 #include "checkers/cluster/demand.h"
 #include "results/write_effects.h"
 
 namespace assay {
 namespace {
-
-constexpr double kLatencyBucketRatio = 1.01;
 
 class PerformanceMeter {
  public:
@@ -124,27 +121,6 @@ class PerformanceMeter {
 };
 
 }  // namespace
-
-void LatencyDistribution::add(Nanos latency, int64_t times) {
-  const double bucket =
-      std::log(std::max<int64_t>(1, latency.count)) / std::log(kLatencyBucketRatio);
-  buckets_[static_cast<int>(std::ceil(bucket))] += times;
-  count_ += times;
-}
-
-void LatencyDistribution::merge(const LatencyDistribution& other) {
-  for (const auto& [bucket, count] : other.buckets_) buckets_[bucket] += count;
-  count_ += other.count_;
-}
-
-Nanos LatencyDistribution::quantile(double q) const {
-  int64_t seen = 0;
-  for (const auto& [bucket, count] : buckets_) {
-    seen += count;
-    if (seen >= q * count_) return {std::llround(std::pow(kLatencyBucketRatio, bucket))};
-  }
-  return kNever;
-}
 
 void RequestStats::merge(const RequestStats& other) {
   latency.merge(other.latency);

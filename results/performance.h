@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/cluster/latency.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -19,19 +20,6 @@ inline bool is_probe(const Operation& op) { return op.key().text().starts_with(k
 inline bool missed_its_leader(const FaultInterval& fault) {
   return fault.shape == "leader" && fault.evidence.starts_with("no leader was known");
 }
-
-// Latencies in buckets 1% wide. The bins of report::LatencyHistogram are too coarse to compare.
-class LatencyDistribution {
- public:
-  void add(Nanos latency, int64_t times = 1);
-  void merge(const LatencyDistribution& other);
-  int64_t count() const { return count_; }
-  Nanos quantile(double q) const;  // rounded up; requires count() > 0
-
- private:
-  std::map<int, int64_t> buckets_;
-  int64_t count_ = 0;
-};
 
 // The requests of one part of a run.
 struct RequestStats {

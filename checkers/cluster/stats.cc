@@ -1,10 +1,10 @@
 // stats: how many operations of each kind ended how, how long they took, by kind and by node, and
 // with which errors. It judges nothing; without client operations there is nothing to tell.
-#include <algorithm>
 #include <map>
 #include <string>
 #include <unordered_map>
 
+#include "checkers/cluster/latency.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
@@ -15,14 +15,14 @@ struct Outcomes {
   int64_t ok = 0;
   int64_t fail = 0;
   int64_t info = 0;
-  std::vector<int64_t> latencies;  // ns, of those that are ok
+  LatencyDistribution latencies;  // of those that are ok
 
   void add(const Operation& operation) {
     switch (operation.type()) {
       case OpType::kOk:
         ++ok;
         if (operation.invoke_time().count >= 0) {
-          latencies.push_back((operation.return_time() - operation.invoke_time()).count);
+          latencies.add(operation.return_time() - operation.invoke_time());
         }
         break;
       case OpType::kFail:
@@ -34,14 +34,9 @@ struct Outcomes {
   }
 };
 
-std::string quantile(std::vector<int64_t>& sorted, size_t percent) {
-  return format_duration(Nanos{sorted[(sorted.size() - 1) * percent / 100]});
-}
-
-std::string latency_text(std::vector<int64_t>& latencies) {
-  std::sort(latencies.begin(), latencies.end());
-  return "median " + quantile(latencies, 50) + ", 95 % " + quantile(latencies, 95) + ", 99 % " +
-         quantile(latencies, 99) + ", max " + quantile(latencies, 100);
+std::string latency_text(const LatencyDistribution& latencies) {
+  const auto at = [&](double q) { return format_duration(latencies.quantile(q)); };
+  return "median " + at(0.5) + ", 95 % " + at(0.95) + ", 99 % " + at(0.99) + ", max " + at(1);
 }
 
 // By text, so that the order of the report does not depend on that of interning.
@@ -49,7 +44,7 @@ using Table = std::map<std::string, Outcomes>;
 
 void put_latencies(Table& table, const std::string& what, Verdict& verdict) {
   for (auto& [name, outcomes] : table) {
-    if (outcomes.latencies.empty()) continue;
+    if (outcomes.latencies.count() == 0) continue;
     verdict.facts.emplace_back(what + name, latency_text(outcomes.latencies));
   }
 }
@@ -93,9 +88,8 @@ class Stats : public Checker {
       verdict.counts.emplace_back(name + " ok", outcomes.ok);
     }
     for (auto& [name, outcomes] : by_f) {
-      if (outcomes.latencies.empty()) continue;
-      std::sort(outcomes.latencies.begin(), outcomes.latencies.end());
-      verdict.counts.emplace_back(name + " median us", outcomes.latencies[(outcomes.latencies.size() - 1) / 2] / 1000);
+      if (outcomes.latencies.count() == 0) continue;
+      verdict.counts.emplace_back(name + " median us", outcomes.latencies.quantile(0.5).count / 1000);
     }
     for (const auto& [name, count] : errors) verdict.counts.emplace_back("error " + name, count);
     put_latencies(by_f, "latency of ", verdict);

@@ -91,7 +91,7 @@ std::string latency_table(const Report& report, const Timeline& timeline) {
     const auto& [f, outcomes] = report.digest.by_f[i];
     std::string row = cell(text_html(f.text(), 60));
     for (int64_t n : {outcomes.ok, outcomes.fail, outcomes.info}) row += number_cell(grouped(n));
-    const LatencyHistogram& latency = timeline.by_f[i].second;
+    const LatencyDistribution& latency = timeline.by_f[i].second;
     const Nanos times[] = {latency.quantile(0.5), latency.quantile(0.95), latency.quantile(0.99),
                            latency.max()};
     for (size_t k = 0; timed && k < std::size(times); ++k) {

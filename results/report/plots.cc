@@ -14,7 +14,8 @@ constexpr double kLeft = 74;
 constexpr double kRight = 52;
 constexpr double kTop = 6;
 constexpr double kAxisRow = 22;
-constexpr int kBinsPerRow = 2;  // of the latency raster
+constexpr int kRowsPerDecade = 10;  // of the latency raster, from 1 us to 1,000 s
+constexpr int kRasterRows = 9 * kRowsPerDecade;
 constexpr int kShades = 5;
 
 struct Plot {
@@ -37,46 +38,45 @@ std::string latency_text(double seconds) {
                          : fixed(seconds, 0) + " s";
 }
 
-// The rows of the raster that hold anything, as bins [first, last).
-std::pair<int, int> used_bins(const Timeline& timeline) {
-  int first = LatencyHistogram::kBins;
-  int last = 0;
-  for (const LatencyHistogram& histogram : timeline.latency) {
-    for (int i = 0; i < LatencyHistogram::kBins; ++i) {
-      if (histogram.bin(i) == 0) continue;
-      first = std::min(first, i);
-      last = std::max(last, i + 1);
-    }
-  }
-  // Whole factors of ten, so that the axis has round numbers at its ends.
-  const int decade = LatencyHistogram::kBinsPerDecade;
-  return {first / decade * decade, (last + decade - 1) / decade * decade};
+double row_seconds(int row) { return std::pow(10.0, static_cast<double>(row) / kRowsPerDecade) * 1e-6; }
+
+int raster_row(Nanos latency) {
+  const double us = std::max(1.0, static_cast<double>(latency.count) / 1e3);
+  return std::min(kRasterRows - 1, static_cast<int>(std::log10(us) * kRowsPerDecade));
 }
 
-int64_t row_count(const LatencyHistogram& histogram, int bin) {
-  int64_t count = 0;
-  for (int i = bin; i < bin + kBinsPerRow; ++i) count += histogram.bin(i);
-  return count;
+// The rows of the raster that hold anything: [first, last).
+std::pair<int, int> used_bins(const Timeline& timeline) {
+  int first = kRasterRows;
+  int last = 0;
+  for (const LatencyDistribution& latency : timeline.latency) {
+    if (latency.count() == 0) continue;
+    first = std::min(first, raster_row(latency.quantile(0)));
+    last = std::max(last, raster_row(latency.max()) + 1);
+  }
+  // Whole factors of ten, so that the axis has round numbers at its ends.
+  const int decade = kRowsPerDecade;
+  return {first / decade * decade, (last + decade - 1) / decade * decade};
 }
 
 void draw_raster(Svg& svg, const Timeline& timeline, std::pair<int, int> bins, const Box& area) {
   int64_t most = 1;
-  for (const LatencyHistogram& histogram : timeline.latency) {
-    for (int bin = bins.first; bin < bins.second; bin += kBinsPerRow) {
-      most = std::max(most, row_count(histogram, bin));
-    }
+  std::vector<std::array<int64_t, kRasterRows>> counts(timeline.latency.size());
+  for (size_t column = 0; column < counts.size(); ++column) {
+    for (const auto& [index, bucket] : timeline.latency[column].buckets())
+      most = std::max(most, counts[column][raster_row(bucket.largest)] += bucket.count);
   }
   std::array<Path, kShades> shades;
   const double width = area.width / static_cast<double>(timeline.latency.size());
-  const double height = area.height * kBinsPerRow / (bins.second - bins.first);
+  const double height = area.height / (bins.second - bins.first);
   for (size_t column = 0; column < timeline.latency.size(); ++column) {
-    for (int bin = bins.first; bin < bins.second; bin += kBinsPerRow) {
-      const int64_t count = row_count(timeline.latency[column], bin);
+    for (int bin = bins.first; bin < bins.second; ++bin) {
+      const int64_t count = counts[column][bin];
       if (count == 0) continue;
       // By the logarithm: one slow operation must be seen beside a thousand fast ones.
       const double shade = std::log1p(static_cast<double>(count)) /
                            std::log1p(static_cast<double>(most)) * (kShades - 1);
-      const double y = area.y + area.height - height * ((bin - bins.first) / kBinsPerRow + 1);
+      const double y = area.y + area.height - height * (bin - bins.first + 1);
       shades[static_cast<size_t>(std::lround(shade))].box(
           {area.x + width * static_cast<double>(column), y, width, height});
     }
@@ -88,15 +88,15 @@ void draw_raster(Svg& svg, const Timeline& timeline, std::pair<int, int> bins, c
 
 void draw_quantile(Svg& svg, const Timeline& timeline, double q, std::string_view cls,
                    std::pair<int, int> bins, const Box& area, std::vector<double>& taken) {
-  const double low = LatencyHistogram::bin_seconds(bins.first);
-  const double high = LatencyHistogram::bin_seconds(bins.second);
+  const double low = row_seconds(bins.first);
+  const double high = row_seconds(bins.second);
   const double width = area.width / static_cast<double>(timeline.latency.size());
   Path path;
   bool drawing = false;
   double y = 0;
   double last_y = -1;
   for (size_t column = 0; column < timeline.latency.size(); ++column) {
-    const LatencyHistogram& histogram = timeline.latency[column];
+    const LatencyDistribution& histogram = timeline.latency[column];
     if (histogram.count() == 0) {
       drawing = false;
       continue;
@@ -139,11 +139,11 @@ std::string latency_plot(const Report& report, const Timeline& timeline, double 
     return plot.svg.finish(width, kTop + kHeight + kAxisRow, "Latency");
   }
   draw_raster(plot.svg, timeline, bins, plot.area);
-  for (int bin = bins.first; bin <= bins.second; bin += LatencyHistogram::kBinsPerDecade) {
+  for (int bin = bins.first; bin <= bins.second; bin += kRowsPerDecade) {
     const double y =
         plot.area.y + plot.area.height * (bins.second - bin) / (bins.second - bins.first);
     plot.svg.line({kLeft, y}, {kLeft + plot.area.width, y}, "grid");
-    plot.svg.text({kLeft - 8, y + 4}, latency_text(LatencyHistogram::bin_seconds(bin)), "tick end");
+    plot.svg.text({kLeft - 8, y + 4}, latency_text(row_seconds(bin)), "tick end");
   }
   std::vector<double> taken;
   draw_quantile(plot.svg, timeline, 0.50, "q q50", bins, plot.area, taken);

@@ -1,35 +1,9 @@
 #include "results/report/timeline.h"
 
 #include <algorithm>
-#include <cmath>
 #include <unordered_map>
 
 namespace assay::report {
-
-void LatencyHistogram::add(Nanos duration) {
-  const double us = std::max(1.0, static_cast<double>(duration.count) / 1e3);
-  const int bin = std::min(kBins - 1, static_cast<int>(std::log10(us) * kBinsPerDecade));
-  ++bins_[static_cast<size_t>(bin)];
-  ++count_;
-  max_ = std::max(max_, duration);
-}
-
-double LatencyHistogram::bin_seconds(int i) {
-  return std::pow(10.0, static_cast<double>(i) / kBinsPerDecade) * 1e-6;
-}
-
-Nanos LatencyHistogram::quantile(double q) const {
-  if (count_ == 0) return {};
-  const auto wanted = static_cast<int64_t>(std::ceil(q * static_cast<double>(count_)));
-  int64_t seen = 0;
-  for (int i = 0; i < kBins; ++i) {
-    seen += bin(i);
-    if (seen >= wanted) {
-      return std::min(max_, Nanos{static_cast<int64_t>(bin_seconds(i + 1) * 1e9)});
-    }
-  }
-  return max_;
-}
 
 Timeline timeline_of(const History& history, const Digest& digest, size_t columns) {
   Timeline timeline;
@@ -42,7 +16,7 @@ Timeline timeline_of(const History& history, const Digest& digest, size_t column
   std::unordered_map<Symbol, size_t> fs;
   for (const auto& [f, outcomes] : digest.by_f) {
     fs.emplace(f, fs.size());
-    timeline.by_f.emplace_back(f, LatencyHistogram());
+    timeline.by_f.emplace_back(f, LatencyDistribution());
   }
   if (!digest.timed) return timeline;
   const double scale = static_cast<double>(columns) / static_cast<double>(timeline.end.count);

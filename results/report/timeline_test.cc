@@ -7,29 +7,6 @@
 namespace assay::report {
 namespace {
 
-TEST(LatencyHistogram, QuantilesAreWithinABin) {
-  LatencyHistogram histogram;
-  for (int i = 1; i <= 1000; ++i) histogram.add(microseconds(i));
-  for (double q : {0.5, 0.95, 0.99}) {
-    const double exact = q * 1000 * 1e-6;
-    EXPECT_GE(to_seconds(histogram.quantile(q)), exact * 0.999);
-    EXPECT_LE(to_seconds(histogram.quantile(q)), exact * 1.13);
-  }
-  EXPECT_EQ(histogram.quantile(1), microseconds(1000));
-  EXPECT_EQ(histogram.max(), microseconds(1000));
-}
-
-TEST(LatencyHistogram, TheExtremesFindABin) {
-  LatencyHistogram histogram;
-  EXPECT_EQ(histogram.quantile(0.5), Nanos{0});
-  histogram.add(Nanos{-5});
-  histogram.add(Nanos{0});
-  histogram.add(seconds(1'000'000));
-  EXPECT_EQ(histogram.count(), 3);
-  EXPECT_EQ(histogram.bin(0), 2);
-  EXPECT_EQ(histogram.bin(LatencyHistogram::kBins - 1), 1);
-}
-
 TEST(Timeline, CountsEveryOperationOnce) {
   const sample::SampleRun run = sample::valid();
   const Digest digest = digest_of(run.history);
