@@ -586,7 +586,7 @@ class Cli {
     CLI::App* sub = define("calibrate", "measure which planted bugs a profile finds, and how fast", [this] {
       if (auto taken = take_seed(calibrate_.seed); !taken) return fail(taken.error());
       calibrate_.voice = voice_;
-      return calibrate_verb(calibrate_, bugs_);
+      return calibrate_verb(calibrate_, bugs_, min_found_);
     });
     const std::vector<CLI::Option*> stored = {
         sub->add_option("--profile", calibrate_.profile, "quick (default), release, nightly, simulation (default with --backend sim), or a JSON file")
@@ -603,6 +603,7 @@ class Cli {
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
+    sub->add_option("--min-found", min_found_, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
     sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
         ->check(CLI::Range(1, 64));
     sub->add_option("--bin-dir", calibrate_.bin_dir,
@@ -865,6 +866,7 @@ class Cli {
   CompareOptions compare_;
   CertifyArgs calibrate_{.out = "results/calibrations"};
   std::vector<std::string> bugs_;
+  int min_found_ = 0;
   MergeArgs merge_;
   ExperimentArgs experiment_;
   RerunArgs rerun_;

@@ -104,7 +104,7 @@ struct CertifyArgs {
   Voice voice;
 };
 int certify_verb(const CertifyArgs& args);
-int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs);
+int calibrate_verb(const CertifyArgs& args, const std::vector<std::string>& bugs, int min_found);
 
 int compare_verb(CompareOptions options, const Voice& voice);
 

@@ -138,10 +138,7 @@ TEST_F(CertifyTest, TwoAtOnceOnOneMachineDoNotDisturbEachOther) {
     EXPECT_NE(ended.code, 255) << ended.err;
     const Value cells = ended.json()["cells"];
     ASSERT_TRUE(cells.is_array()) << ended.out << ended.err;
-    // On a crowded machine a run may be too short for its faults; it is never failed or accused.
-    EXPECT_THAT(std::string(cells.as_array()[0].text_or("word", "")),
-                ::testing::AnyOf("valid", "vacuous", "unknown"))
-        << ended.out;
+    EXPECT_EQ(cells.as_array()[0].text_or("word", ""), "valid") << ended.out;
   }
 }
 

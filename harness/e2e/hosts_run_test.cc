@@ -190,10 +190,9 @@ TEST_F(HostsRun, AWrongStoreIsConvictedThere) {
 
 TEST_F(HostsRun, OfAPowerLossNothingIsLeftThere) {
   ASSAY_SKIP_IF(prerequisites::missing_fuse());
-  const Ended ended = run(on_lab({"--nemesis", "power-loss:all", "--time-limit", "5s", "--nemesis-interval", "2s",
-                                  "--fault-duration", "800ms"}),
-                          seconds(60));
-  EXPECT_TRUE(ended.code == 0 || ended.code == 4) << ended.out << ended.err;
+  const Ended ended = run(on_lab({"--nemesis", "power-loss:all", "--time-limit", "3s", "--min-faults", "2"}),
+                          seconds(120));
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   expect_clean("after a run");
   for (const LabNode& node : lab_.nodes) EXPECT_TRUE(fs::is_empty(node.folder + "/cache/assay-runs"));
 }

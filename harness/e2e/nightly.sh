@@ -71,7 +71,8 @@ for group in "$@"; do
       part release $bin/assay certify --target raft --profile release
       ;;
     calibrate)
-      part calibrate ./assay calibrate
+      # A little below the figure in the README: the rarest bugs depend on the seed and the machine.
+      part calibrate ./assay calibrate --min-found 55
       ;;
     fuzz)
       part fuzz harness/e2e/fuzz.sh "$root" 600

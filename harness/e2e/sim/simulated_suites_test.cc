@@ -38,10 +38,21 @@ TEST_F(SimulatedSuite, TheProfileFitsAStoreWithoutMessageTypesOrALog) {
 }
 
 TEST_F(SimulatedSuite, CalibrationFindsABugThatNeedsSingleMessages) {
-  const Ended ended =
-      command("calibrate --backend sim --seed 1 --jobs 1 --json --bug duplicate-votes-counted");
+  const Ended ended = command(
+      "calibrate --backend sim --seed 1 --jobs 1 --json --bug duplicate-votes-counted --min-found "
+      "1");
   ASSERT_EQ(ended.code, 0) << ended.out;
   EXPECT_EQ(ended.json()["found"], Value(1)) << ended.out;
+}
+
+TEST_F(SimulatedSuite, ACalibrationThatFindsTooFewBugsFails) {
+  write("idle.json", R"({"cases": [{"name": "a", "nemesis": "none", "time_limit": "1s"}]})");
+  const std::string calibrate =
+      "calibrate --backend sim --seed 1 --profile idle.json --bug duplicate-votes-counted";
+  EXPECT_EQ(command(calibrate).code, 0);
+  const Ended ended = command(calibrate + " --min-found 1");
+  EXPECT_EQ(ended.code, 5);
+  EXPECT_THAT(ended.err, testing::HasSubstr("--min-found: expected at least 1, found 0"));
 }
 
 TEST_F(SimulatedSuite, CalibrationFindsEveryBugInSimulatedCode) {

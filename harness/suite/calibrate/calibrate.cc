@@ -59,7 +59,7 @@ class Calibration {
         program_(options_.request.bin_dir + "/" + kPlantedProgram),
         console_(console) {}
 
-  Result<ExitCode> run(const std::vector<std::string>& names) {
+  Result<ExitCode> run(const std::vector<std::string>& names, int min_found) {
     if (auto ready = prepare(names); !ready) return ready.error();
     console_.note(fmt::format("seed {}, folder {}", folder_.request.seed, folder_.path));
     ScoreCard card{.profile = folder_.request.profile.name,
@@ -90,6 +90,12 @@ class Calibration {
     }
     console_.say(score_card_markdown(card) + folder_.path + "/summary.md");
     if (console_.json()) std::fputs(pretty_json(score_card_to_value(card)).c_str(), stdout);
+    const auto found = std::ranges::count_if(
+        card.bugs, [](const StoreScore& score) { return !score.detections.empty(); });
+    if (found < min_found) {
+      console_.error(fmt::format("--min-found: expected at least {}, found {}", min_found, found));
+      if (code == kExitValid) code = kExitUnexpected;
+    }
     return card.correct_store.detections.empty() ? code : kExitUnexpected;
   }
 
@@ -210,8 +216,8 @@ class Calibration {
 }  // namespace
 
 Result<ExitCode> calibrate(const CertifyOptions& options, const std::vector<std::string>& bugs,
-                           Console& console) {
-  return Calibration(options, console).run(bugs);
+                           int min_found, Console& console) {
+  return Calibration(options, console).run(bugs, min_found);
 }
 
 }  // namespace assay

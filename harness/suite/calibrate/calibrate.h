@@ -10,8 +10,9 @@
 namespace assay {
 
 // `bugs`: names of planted bugs, or "none" for the correct store. Empty: all of these.
-// Returns 5 after a false alarm and 255 after a harness failure. A missed bug is a result: 0.
+// Returns 5 after a false alarm or if it found fewer bugs than `min_found`, and 255 after a harness
+// failure.
 Result<ExitCode> calibrate(const CertifyOptions& options, const std::vector<std::string>& bugs,
-                           Console& console);
+                           int min_found, Console& console);
 
 }  // namespace assay
