@@ -147,6 +147,11 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
       console.error(fmt::format("apart from the known failures, the run is {}: {}", to_string(rest.outcome()), rest.reason));
   }
 
+  if (console.brief())  // the full report says so itself
+    for (const FailureGroup& group : run_failures(verdict, info))
+      if (group.status == FailureStatus::kExpired && !group.runs.empty())
+        console.error(fmt::format("the known failure {} expired on {}", group.entry.fingerprint, group.entry.expires));
+
   // Of a set-up that failed there is nothing to tell but why.
   const bool played = recorded.counts.ok + recorded.counts.fail + recorded.counts.info > 0;
   const bool reported = judged.failure.empty() || played;

@@ -34,6 +34,31 @@ Result<void> take_executor(const CertifyArgs& args, CertifyOptions& options) {
   return {};
 }
 
+// The suite that `given` stands for: "latest" or "DIR/latest" for the newest, or a folder that holds
+// only one. Any other path is returned as it is.
+Result<std::string> suite_folder_of(const std::string& given) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const auto is_suite = [](const fs::path& folder) {
+    std::error_code ignored;
+    return fs::exists(folder / "certify.json", ignored) || fs::exists(folder / "certificate.json", ignored);
+  };
+  const bool latest = fs::path(given).filename() == "latest" && !fs::exists(given, error);
+  if (!latest && (is_suite(given) || !fs::is_directory(given, error))) return given;
+  fs::path parent = latest ? fs::path(given).parent_path() : fs::path(given);
+  if (parent.empty()) parent = CertifyArgs{}.out;
+  // certify.json is written once, when a suite begins.
+  std::vector<std::pair<fs::file_time_type, std::string>> suites;
+  for (fs::directory_iterator entry(parent, error), end; !error && entry != end; entry.increment(error)) {
+    std::error_code ignored;
+    if (is_suite(entry->path())) suites.emplace_back(fs::last_write_time(entry->path() / "certify.json", ignored), entry->path());
+  }
+  if (suites.empty()) return input_error(fmt::format("{}: expected a certificate in this folder, found none", parent.string()));
+  if (!latest && suites.size() > 1)
+    return input_error(fmt::format("{}: expected one certificate, found {}: name one, or {}", given, suites.size(), (parent / "latest").string()));
+  return std::ranges::max(suites).second;
+}
+
 Result<CertifyRequest> request_of(const CertifyArgs& args) {
   CertifyRequest request;
   request.backend = args.backend;
@@ -123,6 +148,13 @@ int certify_verb(const CertifyArgs& args) {
   const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
   if (!failures) return fail(failures.error());
   options.known_failures = *failures;
+  if (!args.resume.empty()) {
+    const auto folder = suite_folder_of(args.resume);
+    if (!folder) return fail(folder.error());
+    options.resume = *folder;
+  }
+  if (request->shards > 1 && !args.seed && !args.plan)
+    console.error(fmt::format("warning: `assay merge` needs the same --seed in every shard; this one has {}", request->seed));
   if (auto taken = take_executor(args, options); !taken) return fail(taken.error());
   options.storage.compress = args.compress;
   if (args.keep_valid) {
@@ -187,7 +219,10 @@ int merge_verb(const MergeArgs& args) {
 
 int verify_verb(const std::string& path) {
   Console console({});
-  return verify_certificate(path, console);
+  const auto folder = suite_folder_of(path);
+  if (!folder) return fail(folder.error());
+  if (*folder != path) console.note("verifying " + *folder);
+  return verify_certificate(*folder, console);
 }
 
 }  // namespace assay

@@ -7,6 +7,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "harness/cli/command_info.h"
+#include "harness/cli/help.h"
 #include "harness/cli/init.h"
 #include "harness/cli/repeated_options.h"
 #include "harness/cli/shrink.h"
@@ -238,13 +239,16 @@ OptionInfo describe_option(const CLI::Option& option) {
   } else if (option.get_expected_min() > 0) {
     // Validators follow a colon; the one in VERDICT[:CHECKER] belongs to the placeholder.
     info.value = type.find("[:") == std::string::npos ? type.substr(0, type.find(':')) : type;
+    if (info.value == "INT") info.value = "N";
+    if (info.value == "TEXT") info.value = "VALUE";
   }
   return info;
 }
 
 CommandInfo describe_command(const CLI::App& app) {
   CommandInfo info{.name = app.get_name(), .help = app.get_description(), .exit_status = app.get_footer()};
-  for (const CLI::Option* option : app.get_options()) info.options.push_back(describe_option(*option));
+  for (const CLI::Option* option : app.get_options())
+    if (!option->get_group().empty()) info.options.push_back(describe_option(*option));
   for (const CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
     if (!sub->get_name().empty()) {
       info.commands.push_back(describe_command(*sub));
@@ -269,7 +273,6 @@ class Cli {
     app_.set_help_flag("-h,--help", "print this help and exit");
     app_.set_version_flag("--version", std::string(ASSAY_VERSION))->description("print the version and commit");
     app_.option_defaults()->always_capture_default(false);
-    app_.get_formatter()->column_width(34);
     app_.footer(
         "Exit codes: 0 valid, 1 invalid, 2 unknown, 3 blocked, 4 vacuous, 5 not as expected,\n"
         "130 interrupted, 254 bad input, 255 harness failure. See `assay explain exit-codes`.");
@@ -298,12 +301,17 @@ class Cli {
 
   int main() {
     for (CLI::App* command : app_.get_subcommands([](CLI::App*) { return true; })) defer_repeated_options(*command);
+    std::vector<const char*> words(argv_, argv_ + argc_);
+    if (argc_ > 1 && std::string_view(argv_[1]) == "help") {
+      words.erase(words.begin() + 1);
+      if (words.size() > 1 && !is_command(words[1])) return fail(input_error(unknown_command(words[1])));
+      words.push_back("--help");
+    }
     try {
-      app_.parse(argc_, argv_);
-    } catch (const CLI::CallForHelp& help) {
-      return app_.exit(help) == 0 ? kExitValid : kExitHarness;
-    } catch (const CLI::CallForAllHelp& help) {
-      return app_.exit(help) == 0 ? kExitValid : kExitHarness;
+      app_.parse(static_cast<int>(words.size()), words.data());
+    } catch (const CLI::CallForHelp&) {
+      const std::vector<CLI::App*> chosen = app_.get_subcommands();
+      return print_document(chosen.empty() ? program_help(describe()) : command_help(describe_command(*chosen.front())));
     } catch (const CLI::CallForVersion&) {
       return version_verb();
     } catch (const CLI::ParseError& error) {
@@ -319,20 +327,27 @@ class Cli {
   }
 
  private:
+  static bool is_command(std::string_view word) { return !example_of(word).empty(); }
+
+  static std::string unknown_command(std::string_view word) {
+    return fmt::format("unknown command {:?}: expected run, certify, check or another from `assay --help`", word);
+  }
+
   // CLI11 speaks in several lines, and in its own way of an unknown command.
   std::string one_line(std::string text) const {
-    if (argc_ > 1 && argv_[1][0] != '-' && app_.get_subcommands().empty()) {
-      std::string known;
-      for (const CLI::App* sub : app_.get_subcommands([](const CLI::App*) { return true; })) {
-        known += (known.empty() ? "" : ", ") + sub->get_name();
-      }
-      return "unknown command \"" + std::string(argv_[1]) + "\": expected one of " + known;
-    }
+    if (argc_ < 2) return "expected a command such as run or certify, found none: see `assay --help`";
+    const std::vector<CLI::App*> chosen = app_.get_subcommands();
+    if (argv_[1][0] != '-' && chosen.empty()) return unknown_command(argv_[1]);
     for (char& c : text) {
       if (c == '\n') c = ' ';
     }
+    if (chosen.empty() || chosen.front()->get_option_no_throw("--target") == nullptr) return text;
+    for (const std::string& extra : chosen.front()->remaining())
+      if (find_target(extra) != nullptr || extra.ends_with(".json")) return text + target_hint(extra);
     return text;
   }
+
+  static std::string target_hint(const std::string& word) { return "; to choose a store, use --target " + word; }
 
   CLI::App* define(const char* name, const char* help, std::function<int()> act) {
     CLI::App* sub = app_.add_subcommand(name, help);
@@ -354,6 +369,7 @@ class Cli {
     sub->add_option("--name", run_.name, "name the run folder after this instead of the target, workload and faults")
         ->type_name("NAME");
     add_known_failures(*sub, run_.known_failures);
+    sub->add_flag("--plan", run_.plan, "print the cluster, load, faults and checkers of the run, then exit");
     sub->add_option("--stop-on", run_.stop_on, "stop at the first run with this verdict (requires --seeds)")
         ->check(CLI::IsMember({"valid", "invalid", "unknown", "blocked", "vacuous"}));
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
@@ -361,7 +377,8 @@ class Cli {
 
   int run() {
     if (!spec_path_.empty()) {
-      if (auto read = read_spec(spec_path_, run_.spec); !read) return fail(read.error());
+      if (auto read = read_spec(spec_path_, run_.spec); !read)
+        return fail(load_target(spec_path_) ? input_error(read.error().message + target_hint(spec_path_)) : read.error());
       run_.forwarded.push_back(spec_path_);
     }
     if (auto taken = take_spec_flags(flags_, run_.spec, run_.forwarded); !taken)
@@ -500,7 +517,7 @@ class Cli {
         ->type_name("DIR")
         ->check(not_empty());
     auto* resume = sub->add_option("--resume", certify_.resume,
-                                   "resume the suite in this folder with its original options")
+                                   "resume the suite in this folder, or the latest, with its original options")
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : of_the_suite) resume->excludes(option);
@@ -516,7 +533,7 @@ class Cli {
     add_known_failures(*merge, merge_.known_failures);
     CLI::App* verify = define("verify", "verify a certificate by rechecking its stored histories",
                               [this] { return verify_verb(topic_); });
-    verify->add_option("CERT", topic_, "the certificate's folder, or its certificate.json")
+    verify->add_option("CERT", topic_, "the certificate's folder, its certificate.json, or latest")
         ->required()
         ->check(not_empty());
   }
@@ -754,10 +771,12 @@ class Cli {
 
   void define_list() {
     CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
-    sub->add_option("WHAT", list_.what, "targets, workloads, nemeses, sequences, checkers, models, experiments, clauses, bugs or runs")
+    sub->add_option("WHAT", list_.what,
+                    "targets, workloads, faults (or nemeses), sequences, checkers, models, experiments, clauses, bugs or runs")
         ->required()
-        ->check(CLI::IsMember({"targets", "workloads", "nemeses", "sequences", "checkers", "models", "experiments",
-                               "clauses", "bugs", "runs"}));
+        ->check(CLI::IsMember({"targets", "workloads", "faults", "nemeses", "sequences", "checkers", "models",
+                               "experiments", "clauses", "bugs", "runs"}));
+    sub->add_option("TARGET", list_.target, "with targets: the one to show, with its options and their defaults");
     auto* json = sub->add_flag("--json", list_.json, "print JSON");
     sub->add_flag("--markdown", list_.markdown, "print a Markdown table")->excludes(json);
     sub->add_option("--out", list_.runs, "directory of the runs to list (default results/runs)")

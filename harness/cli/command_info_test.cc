@@ -2,11 +2,14 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <cstdio>
+#include <sstream>
 
 #include "checkers/history/formatting.h"
 #include "harness/build_commit.h"
 #include "harness/cli/cli.h"
+#include "harness/cli/help.h"
 
 namespace assay {
 namespace {
@@ -53,6 +56,39 @@ TEST(CommandLine, ExplainTakesSeveralWordsAndOptionNames) {
   EXPECT_THAT(output_of({"explain", "negative", "control"}), HasSubstr("deliberate bug"));
   EXPECT_THAT(output_of({"explain", "rate"}),
               testing::AllOf(HasSubstr("rate (nemesis)"), HasSubstr("assay run --rate")));
+}
+
+TEST(Help, ShowsEveryCommandInAGroupAndWithAnExampleOfItsOwnOptions) {
+  const std::string overview = output_of({"--help"});
+  EXPECT_EQ(output_of({"help"}), overview);
+  EXPECT_THAT(overview, testing::ContainsRegex("Test:\n  run .*Inspect:.*Set up:.*Advanced:"));
+  for (const CommandInfo& command : describe_command_line().commands) {
+    SCOPED_TRACE(command.name);
+    EXPECT_THAT(overview, HasSubstr("\n  " + command.name + " "));
+    const std::string help = output_of({command.name, "--help"});
+    EXPECT_EQ(output_of({"help", command.name}), help);
+    EXPECT_THAT(help, HasSubstr("Example:\n  assay " + command.name));
+    EXPECT_THAT(help, testing::Not(testing::ContainsRegex("Excludes|INT|TEXT|[^\n]{101}")));
+    std::istringstream example{std::string(example_of(command.name))};
+    for (std::string word; example >> word;) {
+      const auto has_flag = [&](const OptionInfo& option) {
+        return std::ranges::count(option.flags, word) > 0;
+      };
+      EXPECT_TRUE(word == "-" || word[0] != '-' || std::ranges::any_of(command.options, has_flag))
+          << word;
+    }
+  }
+}
+
+TEST(List, TakesFaultsAndFitsTargetsIntoATerminal) {
+  EXPECT_EQ(output_of({"list", "faults"}), output_of({"list", "nemeses"}));
+  const std::string all = output_of({"list", "targets"}),
+                    one = output_of({"list", "targets", "raft"});
+  EXPECT_THAT(all + one, testing::Not(testing::ContainsRegex("[^\n]{101}")));
+  EXPECT_THAT(all, HasSubstr("raft.heartbeat-ms"));
+  EXPECT_THAT(one,
+              testing::ContainsRegex("raft.heartbeat-ms +leader heartbeat interval .default 50"));
+  EXPECT_THAT(one, testing::Not(HasSubstr("redis")));
 }
 
 TEST(ManPage, DocumentsCommandsArgumentsAndGroupedOptions) {

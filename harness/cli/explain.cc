@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstdio>
+#include <set>
 
 #include "checkers/history/formatting.h"
 #include "checkers/models/registry.h"
@@ -11,6 +12,7 @@
 #include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
+#include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
 #include "results/store.h"
 #include "targets/api/target.h"
@@ -45,6 +47,28 @@ std::string explain_guarantee(const GuaranteeInfo& info) {
   return text + "Next: `assay certify --plan`, `assay list experiments`.\n";
 }
 
+// Empty if the topic is no fingerprint, and no finer form of one.
+std::string explain_fingerprint(std::string_view topic) {
+  std::set<std::string_view> checks, violated;
+  for (const AnomalyKind& kind : anomaly_kinds()) {
+    const bool finer = kind.suffix != VariantSuffix::kNone && topic.substr(0, topic.find_first_of("/:")) == kind.fingerprint;
+    if (kind.fingerprint != topic && !finer) continue;
+    checks.insert(kind.check);
+    for (const Guarantee guarantee : kind.violates) violated.insert(info_of(guarantee).name);
+  }
+  if (checks.empty()) return "";
+  return fmt::format("{} (fingerprint): found by {}\n  violates: {}\n", topic, fmt::join(checks, ", "), fmt::join(violated, ", "));
+}
+
+// "isolation/G2-item-realtime" is a G2-item.
+std::string_view plain_anomaly(std::string_view topic) {
+  constexpr std::string_view kPrefix = "isolation/";
+  if (topic.starts_with(kPrefix)) topic.remove_prefix(kPrefix.size());
+  for (const std::string_view suffix : {"-realtime", "-process"})
+    if (topic.starts_with('G') && topic.ends_with(suffix)) topic.remove_suffix(suffix.size());
+  return topic;
+}
+
 std::string explain_experiment(const Experiment& experiment) {
   std::string text = fmt::format("{} (experiment): {}\n{}\n", experiment.name, experiment.title,
                                  experiment.passage);
@@ -71,7 +95,7 @@ std::string topic_list() {
 std::string explain_term(std::string_view topic) {
   if (topic.empty()) return "";
   const bool is_number = topic.find_first_not_of("0123456789") == std::string_view::npos;
-  const std::string key = lookup_key(is_number ? "exit-codes" : topic);
+  const std::string key = lookup_key(is_number ? "exit-codes" : plain_anomaly(topic));
   const auto matches = [&](std::string_view name) { return lookup_key(name) == key; };
 
   std::vector<std::string> meanings;
@@ -80,6 +104,7 @@ std::string explain_term(std::string_view topic) {
       meanings.push_back(fmt::format("{}:\n{}", entry.name, entry.text));
   for (const GuaranteeInfo& info : all_guarantees())
     if (matches(info.id) || matches(info.name)) meanings.push_back(explain_guarantee(info));
+  if (std::string text = explain_fingerprint(topic); !text.empty()) meanings.push_back(std::move(text));
 
   const auto add = [&](std::string_view kind, std::string_view name, std::string_view summary) {
     meanings.push_back(fmt::format("{} ({}): {}\n", name, kind, summary));

@@ -7,6 +7,7 @@
 #include "checkers/checker.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/sequences.h"
+#include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
 
 namespace assay {
@@ -49,6 +50,15 @@ TEST(Explain, KnowsEveryCheckerClauseNemesisAndSequence) {
     for (const std::string& check : usual_checks(info.guarantee))
       expect_explained(check, "(checker)");
   }
+}
+
+TEST(Explain, KnowsEveryFingerprint) {
+  for (const AnomalyKind& kind : anomaly_kinds())
+    if (!kind.fingerprint.empty()) expect_explained(kind.fingerprint, kind.check);
+  expect_explained("raft-invariant/single-vote", "(fingerprint)");
+  for (const char* anomaly : {"G2-item", "g2-item", "isolation/G-single-item-realtime", "G1a"})
+    expect_explained(anomaly, "write skew");
+  expect_explained("gap_ms_max", "--recovery-time");
 }
 
 TEST(Explain, OldTermsLeadToTheirReplacements) {

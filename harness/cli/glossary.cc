@@ -309,6 +309,55 @@ const std::vector<GlossaryEntry>& glossary() {
        "read\n"
        "(wr) a write of the one before, or overwrote what that one had read (rw).\n"
        "Next: `assay check FILE --consistency-models serializable`.\n"},
+      {"isolation-anomalies",
+       {"G0",
+        "G1a",
+        "G1b",
+        "G1c",
+        "G-single-item",
+        "G-single",
+        "G-nonadjacent-item",
+        "G2-item",
+        "G2",
+        "write skew",
+        "dirty-update",
+        "duplicate-elements",
+        "garbage-read",
+        "incompatible-order",
+        "internal",
+        "non-repeatable-read",
+        "torn-append",
+        "ww",
+        "wr",
+        "rw"},
+       "Cycles of transactions, where each overwrote (ww) or read (wr) a write of the one\n"
+       "before, or overwrote what that one had read (rw):\n"
+       "  G0                   only ww edges\n"
+       "  G1c                  ww and wr edges\n"
+       "  G-single-item        one rw edge (read skew)\n"
+       "  G-nonadjacent-item   several rw edges, no two in a row (long fork)\n"
+       "  G2-item              two rw edges in a row (write skew); snapshot isolation allows it\n"
+       "With -realtime or -process, the cycle also needs the order in time or in a session.\n"
+       "Reads that are wrong by themselves:\n"
+       "  G1a                  saw a write of an aborted transaction\n"
+       "  G1b                  saw a value that its writer replaced before it committed\n"
+       "  dirty-update         saw a committed append on top of an aborted one\n"
+       "  duplicate-elements   saw one element twice\n"
+       "  garbage-read         saw a value that nobody wrote\n"
+       "  incompatible-order   saw two lists of which neither is a prefix of the other\n"
+       "  internal             contradicts its own transaction's writes\n"
+       "  non-repeatable-read  differs from an earlier read in its transaction\n"
+       "  torn-append          saw an append without the one that its writer made before\n"},
+      {"gap_ms_max",
+       {"recovery time", "outage"},
+       "The longest outage, in milliseconds, that is allowed while a majority is healthy: the\n"
+       "recovery time plus the operation timeout. A longer one is BLOCKED.\n"
+       "Next: state your store's with --recovery-time, or claims.recovery_time in its\n"
+       "description.\n"},
+      {"raft-invariant",
+       {},
+       "A rule of Raft, such as one vote per term, that the simulator checks inside the bundled\n"
+       "store. The part after the slash names the rule.\n"},
       {"witness",
        {"witnesses"},
        "The operations that demonstrate a violation. For linearizability, it is a minimized\n"

@@ -3,10 +3,11 @@
 #include <vector>
 
 #include "checkers/checker.h"
-#include "checkers/words.h"
+#include "checkers/history/formatting.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
+#include "harness/cli/help.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
@@ -33,9 +34,9 @@ std::string joined_symbols(const std::vector<Symbol>& symbols) {
   return joined(symbols, [](Symbol s) { return s.text(); });
 }
 
-Table targets() {
+Table targets(const std::vector<TargetInfo>& shown) {
   Table table{{"target", "what", "options"}};
-  for (const TargetInfo& target : all_targets()) {
+  for (const TargetInfo& target : shown) {
     table.push_back({std::string(target.name), std::string(target.summary), ""});
     for (const TargetOption& option : target.options) {
       table.push_back({"  " + std::string(target.name) + "." + option.name,
@@ -44,6 +45,30 @@ Table targets() {
     }
   }
   return table;
+}
+
+// As a table, they would be too long and too wide for a terminal.
+std::string targets_overview() {
+  constexpr size_t kIndent = 18;
+  std::string text;
+  for (const TargetInfo& target : all_targets()) {
+    text += labelled_paragraph(target.name, target.summary, kIndent);
+    const auto full_name = [&](const TargetOption& option) { return target.name + "." + option.name; };
+    if (!target.flawed && !target.options.empty())
+      text += labelled_paragraph("", "options: " + joined(target.options, full_name), kIndent);
+  }
+  return text + "\n`assay list targets NAME` explains a target's options.\n";
+}
+
+std::string target_details(const Table& table) {
+  constexpr size_t kIndent = 34;
+  std::string text;
+  for (size_t i = 1; i < table.size(); ++i) {
+    const Row& row = table[i];
+    const bool has_default = !row[2].empty() && !row[2].ends_with(' ');
+    text += labelled_paragraph(row[0], row[1] + (has_default ? " (" + row[2] + ")" : ""), kIndent);
+  }
+  return text;
 }
 
 Table workloads() {
@@ -198,9 +223,17 @@ void print_json(const Table& table) {
 
 int list_verb(const ListArgs& args) {
   Table table;
-  if (args.what == "targets") table = targets();
+  const bool of_targets = args.what == "targets";
+  if (of_targets) table = targets(all_targets());
+  if (!args.target.empty()) {
+    if (!of_targets)
+      return fail(input_error(fmt::format("list {}: expected no further argument, found {:?}", args.what, args.target)));
+    const auto target = load_target(args.target);
+    if (!target) return fail(target.error());
+    table = targets({*target});
+  }
   if (args.what == "workloads") table = workloads();
-  if (args.what == "nemeses") table = nemeses();
+  if (args.what == "nemeses" || args.what == "faults") table = nemeses();
   if (args.what == "sequences") table = sequences();
   if (args.what == "checkers") table = checkers();
   if (args.what == "models") table = models();
@@ -216,6 +249,8 @@ int list_verb(const ListArgs& args) {
     print_json(table);
   else if (args.markdown)
     print_markdown(with_headings(table));
+  else if (of_targets)
+    std::fputs((args.target.empty() ? targets_overview() : target_details(table)).c_str(), stdout);
   else
     print_plain(with_headings(table));
   return kExitValid;

@@ -2,6 +2,7 @@
 
 #include "checkers/history/formatting.h"
 #include "harness/cli/command_info.h"
+#include "harness/cli/help.h"
 
 namespace assay {
 namespace {
@@ -50,16 +51,6 @@ std::string roff_options(const CommandInfo& command) {
   return text;
 }
 
-std::string roff_usage(const CommandInfo& command) {
-  std::string usage = command.name + " [OPTIONS]";
-  for (const OptionInfo& option : command.options) {
-    if (!option.flags.empty()) continue;
-    const std::string argument = option.value + (option.repeated ? "..." : "");
-    usage += option.required ? " " + argument : fmt::format(" [{}]", argument);
-  }
-  return roff_text(usage);
-}
-
 }  // namespace
 
 std::string man_page(const CommandInfo& program, std::string_view version) {
@@ -75,7 +66,7 @@ std::string man_page(const CommandInfo& program, std::string_view version) {
       ".SH COMMANDS\n",
       title, program.name, version, roff_text(program.help), roff_options(program));
   for (const CommandInfo& command : program.commands)
-    page += fmt::format(".SS \"{} {}\"\n{}\n{}", program.name, roff_usage(command),
+    page += fmt::format(".SS \"{} {}\"\n{}\n{}", program.name, roff_text(usage_of(command)),
                         roff_text(command.help), roff_options(command));
   return page + fmt::format(".SH \"EXIT STATUS\"\n{}\n", roff_text(program.exit_status));
 }

@@ -1,5 +1,6 @@
 #include <filesystem>
 
+#include "harness/cli/run_plan.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
 #include "harness/pipeline.h"
@@ -25,6 +26,7 @@ std::optional<Plan> loopback_fallback(TestSpec spec, Console& console) {
 int run_verb(RunArgs args) {
   if (args.seeds && args.spec.leave_running)
     return fail(input_error("--leave-running cannot be used with --seeds"));
+  if (args.seeds && args.plan) return fail(input_error("--plan cannot be used with --seeds: give one --seed"));
   if (args.jobs > 1 && !args.spec.hosts.empty())
     return fail(input_error("--hosts requires --jobs 1 because runs share the hosts' network, found " +
                             std::to_string(args.jobs)));
@@ -45,6 +47,10 @@ int run_verb(RunArgs args) {
       *plan = std::move(*fallback);
       args.forwarded.emplace_back("--net=loopback");
     }
+  }
+  if (args.plan) {
+    print_run_plan(*plan, console);
+    return kExitValid;
   }
   if (!args.seeds) return run_pipeline(*plan, args.command_line, console, *known, args.name);
   if (!args.name.empty()) args.forwarded.push_back("--name=" + args.name);

@@ -30,6 +30,7 @@ struct RunArgs {
   std::string known_failures;  // a file; empty: none
   std::string name;            // of the run folder; empty: target, workload and faults
   bool net_chosen = false;  // by a flag or a spec file
+  bool plan = false;        // print what would run instead
   TestSpec spec;
   std::optional<std::pair<uint64_t, uint64_t>> seeds;  // A..B, both included
   int jobs = 1;
@@ -167,6 +168,7 @@ int report_verb(const ReportArgs& args);
 
 struct ListArgs {
   std::string what;
+  std::string target;  // empty: all
   bool json = false;
   bool markdown = false;
   std::string runs = "results/runs";

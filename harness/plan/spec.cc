@@ -340,7 +340,9 @@ class Reader {
       auto done =
           known ? member(name, value)
                 : Result<void>(input_error(
-                      "expected a long option name with underscores instead of hyphens, found \"" + name + "\""));
+                      is_member(underscored(name))
+                          ? "expected " + underscored(name) + ", with underscores instead of hyphens, found \"" + name + "\""
+                          : "expected a member from `assay schema spec`, found \"" + name + "\""));
       if (!done)
         return input_error(file + ":" + locate_json(text, {name}, !known) + ": " +
                            done.error().message);

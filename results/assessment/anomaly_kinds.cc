@@ -75,12 +75,12 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
   // clang-format on
 }
 
+}  // namespace
+
 const std::vector<AnomalyKind>& anomaly_kinds() {
   static const std::vector<AnomalyKind> kinds = make_anomaly_kinds();
   return kinds;
 }
-
-}  // namespace
 
 const AnomalyKind& kind_of(std::string_view check, std::string_view variant) {
   for (const AnomalyKind& kind : anomaly_kinds()) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "results/assessment/guarantee.h"
 
@@ -40,6 +41,8 @@ struct AnomalyKind {
 
 // The variant of a check that failed for lack of progress and names no variant itself.
 inline constexpr std::string_view kBlockedVariant = "blocked";
+
+const std::vector<AnomalyKind>& anomaly_kinds();
 
 // Causes have lower addresses than their consequences. A check that is not listed gets a kind that
 // violates no particular guarantee.

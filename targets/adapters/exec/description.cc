@@ -30,7 +30,8 @@ std::optional<std::string> file_text(const std::string& file) {
   std::ifstream stream(file);
   std::ostringstream text;
   std::error_code ignored;
-  if (!stream || fs::is_directory(file, ignored) || !(text << stream.rdbuf())) return std::nullopt;
+  if (!stream || fs::is_directory(file, ignored)) return std::nullopt;
+  if (stream.peek() != EOF && !(text << stream.rdbuf())) return std::nullopt;
   return text.str();
 }
 
@@ -301,6 +302,7 @@ Result<Description> parse_description(std::string_view text, const std::string& 
 Result<Description> read_description(const std::string& file) {
   const auto text = file_text(file);
   if (!text) return input_error(file + ": expected a target description, found no readable file");
+  if (text->empty()) return input_error(file + ": expected a target description, found an empty file");
   return parse_description(*text, file);
 }
 

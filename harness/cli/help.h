@@ -1,0 +1,25 @@
+// What --help prints.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "harness/cli/command_info.h"
+
+namespace assay {
+
+// The commands, in groups.
+std::string program_help(const CommandInfo& program);
+// Usage, options and an example.
+std::string command_help(const CommandInfo& command);
+
+// "shell [OPTIONS] RUN NODE [CMD...]"
+std::string usage_of(const CommandInfo& command);
+
+// A command line that starts with "assay COMMAND"; empty for an unknown command.
+std::string_view example_of(std::string_view command);
+
+// `label`, and `text` in a column that starts at `indent`, in lines of at most 100 columns.
+std::string labelled_paragraph(std::string_view label, std::string_view text, size_t indent);
+
+}  // namespace assay

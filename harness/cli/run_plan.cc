@@ -1,0 +1,64 @@
+#include "harness/cli/run_plan.h"
+
+#include <cstdio>
+#include <string>
+#include <vector>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "checkers/words.h"
+#include "harness/cli/help.h"
+#include "harness/plan/recovery.h"
+#include "results/json_lists.h"
+#include "results/report/markup.h"
+
+namespace assay {
+
+void print_run_plan(const Plan& plan, Console& console) {
+  constexpr size_t kIndent = 13;
+  const TestSpec& spec = plan.spec;
+  const Value header = plan.header();
+  std::string text;
+  const auto put = [&](const char* label, const std::vector<std::string>& items) {
+    if (items.empty()) return;
+    text += labelled_paragraph(label, report::printable(fmt::to_string(fmt::join(items, ", "))),
+                               kIndent);
+  };
+  put("target",
+      {std::string(plan.target->name()), counted(plan.layout.nodes.size(), "node", "nodes"),
+       plan.is_simulated()  ? "simulated"
+       : plan.hosts.empty() ? "on this machine"
+                            : "on SSH hosts"});
+  std::vector<std::string> settings, faults, sequences;
+  for (const auto& [name, value] : plan.settings)
+    if (!value.empty()) settings.push_back(fmt::format("{}={}", name, value));
+  put("settings", settings);
+  put("workload",
+      {spec.workload, counted(plan.concurrency, "client", "clients"),
+       spec.rate > 0 ? fmt::format("{} operations per second", spec.rate) : "no rate limit",
+       "for " + format_duration(spec.time_limit)});
+  for (const PlannedFault& fault : plan.faults)
+    faults.push_back(fmt::format("{}{}{}", fault.nemesis->kind(), fault.shapes.empty() ? "" : ":",
+                                 fmt::join(fault.shapes, ":")));
+  put("faults", faults.empty() ? std::vector<std::string>{"none"} : faults);
+  if (plan.pacing)
+    for (const FaultSequence* sequence : plan.pacing->sequences)
+      sequences.emplace_back(sequence->name);
+  if (!faults.empty())
+    put("timing",
+        {plan.pacing ? "each fault begins when the store has recovered"
+                     : fmt::format("a fault of {} every {}", format_duration(plan.duration),
+                                   format_duration(plan.interval))});
+  put("sequences", sequences);
+  std::vector<std::string> checkers = texts_in(header["checkers"]);
+  for (const std::string& name : texts_in(header["extra_checkers"])) checkers.push_back(name);
+  put("checkers", checkers);
+  put("outage", {"at most " + format_duration(recovery_times(plan).gap_max)});
+  for (const std::string& sentence : plan.not_claimed) put("not claimed", {sentence});
+  for (const std::string& sentence : plan.not_tested) put("not tested", {sentence});
+  put("seed", {std::to_string(plan.seed)});
+  console.say(text);
+  if (console.json()) std::fputs(pretty_json(header).c_str(), stdout);
+}
+
+}  // namespace assay
