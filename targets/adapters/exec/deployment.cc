@@ -27,7 +27,8 @@ constexpr const char* kCheckFile = R"sh(
 case $1 in */*) test -e "$1" ;; *) PATH=$PATH:/usr/sbin:/sbin command -v "$1" >/dev/null ;; esac ||
   { printf '%s\n' "$2" >&2; exit 1; })sh";
 constexpr const char* kHandOver = R"sh(why=$(chown -- "$1" . data 2>&1) ||
-  { echo "running as $1 requires root and an account of that name:" $why >&2; exit 1; })sh";
+  { echo "running as $1 requires root and an account of that name; without root, use --net host" \
+      "and an empty user, as in --set postgres.user= ($(echo "$why" | head -n 1))" >&2; exit 1; })sh";
 
 bool has_slash(const std::string& path) { return path.find('/') != std::string::npos; }
 
