@@ -76,7 +76,7 @@ class Delay : public Nemesis {
     return "delays packets between nodes";
   }
   std::vector<std::string_view> shapes() const override { return partition_nemesis().shapes(); }
-  std::vector<NemesisOption> options() const override { return delay_options(); }
+  std::vector<SettingInfo> options() const override { return delay_options(); }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
     const auto how = read_delay(settings);
     return how ? Result<void>() : how.error();
@@ -111,7 +111,7 @@ class Delay : public Nemesis {
 
 }  // namespace
 
-std::vector<NemesisOption> delay_options() {
+std::vector<SettingInfo> delay_options() {
   return {{"by", "100ms", "delay added to every packet"},
           {"jitter", "100ms", "maximum extra random delay per packet"},
           {"reorder", "false", "allow packet reordering"},
@@ -120,7 +120,7 @@ std::vector<NemesisOption> delay_options() {
 
 Result<LinkDelay> read_delay(const std::map<std::string, std::string>& settings) {
   std::map<std::string, std::string> used = settings;
-  for (const NemesisOption& option : delay_options()) used.emplace(option.name, option.fallback);
+  for (const SettingInfo& option : delay_options()) used.emplace(option.name, option.fallback);
   const auto wrong = [&](const char* name, const std::string& expected) {
     return input_error("delay." + std::string(name) + ": expected " + expected + ", found \"" +
                        used[name] + "\"");

@@ -21,7 +21,7 @@ class Kill : public Nemesis {
     return {"one", "minority", "majority", "leader", "all"};
   }
   bool takes_nodes() const override { return true; }
-  std::vector<NemesisOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     return {{"tree", "false", "also kill descendants that run in their own sessions"},
             {"restart_after", "", "downtime before the restart (default: the duration of other "
                                   "faults)"}};

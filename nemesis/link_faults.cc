@@ -71,7 +71,7 @@ struct Kind {
   const char* kind;
   FaultEffect effect;
   const char* summary;
-  NemesisOption option;                              // none where its name is empty
+  SettingInfo option;                              // none where its name is empty
   const char* setting;                               // of the LinkFault
   Result<int64_t> (*read)(const std::string& text);  // an error says what was expected
   const char* needs;
@@ -86,7 +86,7 @@ class LinkFaultNemesis : public Nemesis {
   std::string_view summary() const override { return kind_.summary; }
   std::string_view needs() const override { return kind_.needs; }
   std::vector<std::string_view> shapes() const override { return partition_nemesis().shapes(); }
-  std::vector<NemesisOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     if (kind_.option.name.empty()) return {};
     return {kind_.option};
   }

@@ -96,7 +96,7 @@ class MembershipNemesis : public Nemesis {
   std::vector<std::string_view> shapes() const override {
     return {"remove", "remove-leader", "replace", "replace-leader"};
   }
-  std::vector<NemesisOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     return {{"timeout", kDefaultChangeTimeout, "how long a removal or a rejoin is repeated"}};
   }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {

@@ -71,7 +71,7 @@ class MessagesNemesis : public Nemesis {
     return all;
   }
   std::vector<std::string_view> deck() const override { return {"all", "leader", "one"}; }
-  std::vector<NemesisOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     return {{"action", "mixed", "drop, delay, duplicate, reorder, or mixed for all four"},
             {"type", "all", "message types, such as vote+vote-reply"},
             {"percent", "30", "percentage of these messages affected"},
@@ -118,7 +118,7 @@ Result<void> check_message_types(const FaultSite& site, const MessageRule& rule)
 
 Result<MessageRule> read_message_rule(const std::map<std::string, std::string>& settings) {
   std::map<std::string, std::string> used = settings;
-  for (const NemesisOption& option : messages_nemesis().options())
+  for (const SettingInfo& option : messages_nemesis().options())
     used.emplace(option.name, option.fallback);
   const auto wrong = [&](const char* name, std::string_view expected) {
     return wrong_option(kMessagesFault, name, expected, used[name]);

@@ -13,6 +13,7 @@
 #include "checkers/history/error.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rng.h"
+#include "checkers/history/setting_info.h"
 #include "targets/api/cluster.h"
 #include "workloads/gen/generator.h"
 
@@ -22,13 +23,6 @@ struct FaultSite;  // nemesis/fault_site.h
 
 // Options of one fault by name, without the "KIND." prefix.
 using FaultSettings = std::map<std::string, std::string>;
-
-// An option, set by `--set nemesis.name=value`.
-struct NemesisOption {
-  std::string name;
-  std::string fallback;  // its default
-  std::string summary;
-};
 
 struct NemesisOptions {
   explicit NemesisOptions(Rng rng) : rng(rng) {}
@@ -72,7 +66,7 @@ class Nemesis {
   virtual std::vector<std::string_view> deck() const { return shapes(); }
   // Whether a list of nodes may stand for a shape: "n1+n3".
   virtual bool takes_nodes() const { return false; }
-  virtual std::vector<NemesisOption> options() const { return {}; }
+  virtual std::vector<SettingInfo> options() const { return {}; }
   // Whether the values of its options are right: else an input error.
   virtual Result<void> accepts(const std::map<std::string, std::string>&) const { return {}; }
   // Whether options that it accepts can also be used at a site: else an input error.

@@ -31,7 +31,7 @@ std::unique_ptr<NemesisRun> NodeFaultNemesis::start(Cluster& cluster,
 std::map<std::string, std::string> NodeFaultNemesis::used(
     const std::map<std::string, std::string>& given) const {
   std::map<std::string, std::string> settings = given;
-  for (const NemesisOption& option : kind_.options) settings.emplace(option.name, option.fallback);
+  for (const SettingInfo& option : kind_.options) settings.emplace(option.name, option.fallback);
   return settings;
 }
 

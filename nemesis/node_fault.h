@@ -18,7 +18,7 @@ struct NodeFaultKind {
   std::string_view summary;
   std::string_view needs;
   std::vector<std::string_view> deck;  // the shapes that are drawn where none is asked for
-  std::vector<NemesisOption> options = {};
+  std::vector<SettingInfo> options = {};
   Strikes strikes = Strikes::kRunningFirst;
   bool ends_daemon = false;   // as in NodeFault
   bool stops_daemon = false;  // as in NodeFault
@@ -41,7 +41,7 @@ class NodeFaultNemesis : public Nemesis {
   std::vector<std::string_view> shapes() const override { return process_victims(); }
   std::vector<std::string_view> deck() const override { return kind_.deck; }
   bool takes_nodes() const override { return true; }
-  std::vector<NemesisOption> options() const override { return kind_.options; }
+  std::vector<SettingInfo> options() const override { return kind_.options; }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override;
   bool available(const Powers& powers) const override {
     return powers.fault(std::string(kind_.kind));

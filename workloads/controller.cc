@@ -104,7 +104,7 @@ class Controller final : public Workload {
         {{Symbol("thresholds"), Value::object({{Symbol("ok_per_f"), Value(3)},
                                                 {Symbol("conflicts_percent"), Value(0)}})}});
   }
-  std::vector<WorkloadOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     auto options = intent_options();
     options.push_back({"creation", "guarded", "how objects are written: guarded (conditional on "
                                               "what was read) or plain"});

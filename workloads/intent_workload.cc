@@ -4,7 +4,7 @@
 
 namespace assay {
 
-std::vector<WorkloadOption> IntentWorkload::options() const {
+std::vector<SettingInfo> IntentWorkload::options() const {
   auto options = intent_options();
   options.push_back({"writers", "0", "writers per key; 0: half of the key's workers"});
   return options;

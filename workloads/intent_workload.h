@@ -15,7 +15,7 @@ namespace assay {
 class IntentWorkload : public Workload {
  public:
   bool guarded() const override { return true; }
-  std::vector<WorkloadOption> options() const override;
+  std::vector<SettingInfo> options() const override;
   int group_min(const std::map<std::string, std::string>& settings) const override;
   bool contends(const std::map<std::string, std::string>& settings) const override {
     return group_min(settings) != 1;

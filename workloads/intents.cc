@@ -116,7 +116,7 @@ class Reader final : public Actor {
 
 }  // namespace
 
-std::vector<WorkloadOption> intent_options() {
+std::vector<SettingInfo> intent_options() {
   return {{"retry", "default",
            "retry policy after a conflict: default (5 attempts, 10 ms apart), backoff (4 "
            "attempts, from 10 ms, factor 5), forever, never"},

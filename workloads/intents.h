@@ -25,7 +25,7 @@ struct Retry {
 };
 
 // The options "retry", "think" and "rest" of a workload whose writers are intents.
-std::vector<WorkloadOption> intent_options();
+std::vector<SettingInfo> intent_options();
 
 struct IntentOptions {
   Retry retry;

@@ -251,7 +251,7 @@ class Lock final : public Workload {
     return Value::object(
         {{Symbol("thresholds"), Value::object({{Symbol("lock_ms_max"), Value(2000)}})}});
   }
-  std::vector<WorkloadOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     return {{"ttl", kind_.ttl, "take over a lock that is unchanged for this long; 0: never"},
             {"work", "20ms", "maximum delay between a holder's steps"},
             {"slow", kind_.slow, "percentage of holders that pause"},

@@ -10,7 +10,7 @@ namespace assay {
 std::string SettingsReader::text(const char* name) const {
   const auto given = options_.settings.find(name);
   if (given != options_.settings.end()) return given->second;
-  for (const WorkloadOption& option : workload_.options()) {
+  for (const SettingInfo& option : workload_.options()) {
     if (option.name == name) return option.fallback;
   }
   ASSAY_CHECK(false, "the workload %s has no option %s", std::string(workload_.name()).c_str(),

@@ -132,7 +132,7 @@ class Transactions final : public Workload {
     return names;
   }
   Value header() const override { return Value::object({{Symbol("model"), name_}}); }
-  std::vector<WorkloadOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     return {{"max-steps", "4", "most reads and writes in one transaction"},
             {"live-keys", "10", "keys in use at a time"},
             {"writes-per-key", "32", "writes after which a key retires"},

@@ -384,7 +384,7 @@ class WatchWorkload final : public Workload {
     return with_usual_checkers({"watch", "revisions"});
   }
   Value header() const override { return Value::object({}); }
-  std::vector<WorkloadOption> options() const override {
+  std::vector<SettingInfo> options() const override {
     return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"},
             {"txn", "true", "also change two keys in one transaction"},
             {"compact-every", "100", "writes per compaction, roughly"},

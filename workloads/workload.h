@@ -10,16 +10,10 @@
 
 #include "checkers/history/error.h"
 #include "checkers/history/rng.h"
+#include "checkers/history/setting_info.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
-
-// An option, set by `--set workload.name=value`.
-struct WorkloadOption {
-  std::string name;
-  std::string fallback;  // its default
-  std::string summary;
-};
 
 struct WorkloadOptions {
   explicit WorkloadOptions(Rng rng) : rng(rng) {}
@@ -82,7 +76,7 @@ class Workload {
   // Members for the history's header: model, initial, failed_cas, null_read; thresholds where it
   // sets its own.
   virtual Value header() const = 0;
-  virtual std::vector<WorkloadOption> options() const { return {}; }
+  virtual std::vector<SettingInfo> options() const { return {}; }
   // So many workers must be on one key for these settings to mean what they say.
   virtual int group_min(const std::map<std::string, std::string>& settings) const {
     (void)settings;

@@ -38,7 +38,7 @@ Table targets(const std::vector<TargetInfo>& shown) {
   Table table{{"target", "what", "options"}};
   for (const TargetInfo& target : shown) {
     table.push_back({std::string(target.name), std::string(target.summary), ""});
-    for (const TargetOption& option : target.options) {
+    for (const SettingInfo& option : target.options) {
       table.push_back({"  " + std::string(target.name) + "." + option.name,
                        (option.canary ? "negative control (adds a bug): " : "") + option.summary,
                        "default " + option.fallback});
@@ -53,7 +53,7 @@ std::string targets_overview() {
   std::string text;
   for (const TargetInfo& target : all_targets()) {
     text += labelled_paragraph(target.name, target.summary, kIndent);
-    const auto full_name = [&](const TargetOption& option) { return target.name + "." + option.name; };
+    const auto full_name = [&](const SettingInfo& option) { return target.name + "." + option.name; };
     if (!target.flawed && !target.options.empty())
       text += labelled_paragraph("", "options: " + joined(target.options, full_name), kIndent);
   }
@@ -75,7 +75,7 @@ Table workloads() {
   Table table{{"workload", "what", "operations"}};
   for (const Workload* w : all_workloads()) {
     table.push_back({std::string(w->name()), std::string(w->summary()), joined_symbols(w->ops())});
-    for (const WorkloadOption& option : w->options())
+    for (const SettingInfo& option : w->options())
       table.push_back({"  " + std::string(w->name()) + "." + option.name, option.summary,
                        "default " + option.fallback});
   }
@@ -89,7 +89,7 @@ Table nemeses() {
                      joined(n->shapes(), [](std::string_view s) { return s; }) +
                          (n->takes_nodes() ? ", or nodes: n1+n3" : ""),
                      std::string(n->needs())});
-    for (const NemesisOption& option : n->options())
+    for (const SettingInfo& option : n->options())
       table.push_back({"  " + std::string(n->kind()) + "." + option.name, option.summary,
                        option.fallback.empty() ? "" : "default " + option.fallback, ""});
   }

@@ -57,7 +57,7 @@ std::map<std::string, std::string> replaced_defaults(const Plan& plan) {
   for (const auto& [option, value] : plan.target->drawn()) replaced.erase(plan.spec.target + "." + option);
   const auto info = load_target(plan.spec.target);
   if (!info) return replaced;
-  for (const TargetOption& option : info->options) {
+  for (const SettingInfo& option : info->options) {
     const std::string path = info->name + "." + option.name;
     if (!replaced.contains(path)) continue;
     replaced[path] = option.fallback;

@@ -50,7 +50,7 @@ std::string why_no_compaction(const Plan& plan) {
 // An explicit setting is left for check_vocabulary() to refuse.
 void skip_optional_operations(Plan& plan, WorkloadOptions& options) {
   const auto used = plan.workload->ops(), served = plan.target->ops();
-  for (const WorkloadOption& option : plan.workload->options()) {
+  for (const SettingInfo& option : plan.workload->options()) {
     const Symbol op(option.name);
     if (std::ranges::count(used, op) == 0 || std::ranges::count(served, op) > 0) continue;
     options.settings.emplace(option.name, "false");
@@ -181,7 +181,7 @@ Result<Plan> plan_target(const TestSpec& spec) {
   auto settings = settings_of(plan.spec, *info);
   if (!settings) return settings.error();
   plan.settings = std::move(*settings);
-  for (const TargetOption& option : info->options) {
+  for (const SettingInfo& option : info->options) {
     if (!option.canary) continue;
     for (const auto& [name, value] : plan.settings) {
       if (name == option.name && value != option.fallback) plan.canaries.push_back(name);

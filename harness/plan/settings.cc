@@ -2,13 +2,43 @@
 
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
 #include "nemesis/selection.h"
 
 namespace assay {
+namespace {
+
+// The entries for `owner`, without its name.
+std::map<std::string, std::string> settings_given(const TestSpec& spec, std::string_view owner) {
+  const std::string prefix = fmt::format("{}.", owner);
+  std::map<std::string, std::string> settings;
+  for (const auto& [path, value] : spec.set)
+    if (path.starts_with(prefix)) settings[path.substr(prefix.size())] = value;
+  return settings;
+}
+
+// The same, if the owner declares them all. `kind` is what messages call it.
+Result<std::map<std::string, std::string>> declared_settings(
+    const TestSpec& spec, std::string_view owner, std::string_view kind,
+    const std::vector<SettingInfo>& known) {
+  auto settings = settings_given(spec, owner);
+  const auto path_of = [&](const SettingInfo& setting) {
+    return fmt::format("{}.{}", owner, setting.name);
+  };
+  for (const auto& [name, value] : settings)
+    if (std::ranges::count(known, name, &SettingInfo::name) == 0)
+      return unknown_name("setting", path_of({name}),
+                          known.empty()
+                              ? fmt::format("the target's options (the {} has none)", kind)
+                              : names_of(known, path_of));
+  return settings;
+}
+
+}  // namespace
 
 Result<TargetInfo::Settings> settings_of(const TestSpec& spec, const TargetInfo& info) {
   TargetInfo::Settings settings;
-  for (const TargetOption& option : info.options)
+  for (const SettingInfo& option : info.options)
     settings.emplace_back(option.name, option.fallback);
   const std::string prefix = info.name + ".";
   for (const auto& [set, value] : spec.set) {
@@ -24,7 +54,7 @@ Result<TargetInfo::Settings> settings_of(const TestSpec& spec, const TargetInfo&
     if (found == settings.end()) {
       if (!ours && path.starts_with(sim::kSettingPrefix))
         return input_error("the setting " + path + " has no effect without --backend sim");
-      return unknown_name("setting", path, names_of(info.options, [&](const TargetOption& o) {
+      return unknown_name("setting", path, names_of(info.options, [&](const SettingInfo& o) {
                             return prefix + o.name;
                           }));
     }
@@ -35,41 +65,18 @@ Result<TargetInfo::Settings> settings_of(const TestSpec& spec, const TargetInfo&
 
 Result<std::map<std::string, std::string>> workload_settings_of(const TestSpec& spec,
                                                                 const Workload& workload) {
-  std::map<std::string, std::string> settings;
-  const std::string prefix = spec.workload + ".";
-  const auto known = workload.options();
-  for (const auto& [path, value] : spec.set) {
-    if (!path.starts_with(prefix)) continue;
-    const std::string name = path.substr(prefix.size());
-    if (std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
-      return unknown_name("setting", path,
-                          known.empty() ? "the target's options (the workload has none)"
-                                        : names_of(known, [&](const WorkloadOption& o) {
-                                            return prefix + o.name;
-                                          }));
-    settings[name] = value;
-  }
-  return settings;
+  return declared_settings(spec, spec.workload, "workload", workload.options());
 }
 
 Result<std::map<std::string, std::string>> fault_settings_of(const TestSpec& spec,
                                                              const Nemesis& nemesis) {
-  std::map<std::string, std::string> settings;
-  const std::string prefix = std::string(nemesis.kind()) + ".";
-  const auto known = nemesis.options();
-  for (const auto& [path, value] : spec.set) {
-    if (!path.starts_with(prefix)) continue;
-    const std::string name = path.substr(prefix.size());
-    // An upgrade's options are the target's: see plan_upgrade.
-    if (&nemesis != &standard_nemesis(FaultEffect::kUpgrade) &&
-        std::none_of(known.begin(), known.end(), [&](const auto& o) { return o.name == name; }))
-      return unknown_name(
-          "setting", path,
-          known.empty() ? "the target's options (the nemesis has none)"
-                        : names_of(known, [&](const NemesisOption& o) { return prefix + o.name; }));
-    settings[name] = value;
-  }
-  if (auto accepted = nemesis.accepts(settings); !accepted) return accepted.error();
+  // An upgrade's options are the target's: see plan_upgrade.
+  const bool is_upgrade = &nemesis == &standard_nemesis(FaultEffect::kUpgrade);
+  auto settings =
+      is_upgrade ? Result<std::map<std::string, std::string>>(settings_given(spec, nemesis.kind()))
+                 : declared_settings(spec, nemesis.kind(), "nemesis", nemesis.options());
+  if (!settings) return settings;
+  if (auto accepted = nemesis.accepts(*settings); !accepted) return accepted.error();
   return settings;
 }
 

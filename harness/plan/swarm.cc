@@ -49,8 +49,8 @@ TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& targe
   const int64_t quarters = times.between(5, 12);
   if (!spec.nemesis_interval)
     drawn.nemesis_interval = std::min(*drawn.fault_duration * quarters / 4, spec.time_limit / 4);
-  const auto draw_settings = [&](const std::string& owner, const std::vector<TargetOption>& options) {
-    for (const TargetOption& option : options) {
+  const auto draw_settings = [&](const std::string& owner, const std::vector<SettingInfo>& options) {
+    for (const SettingInfo& option : options) {
       if (option.swarm.empty()) continue;
       drawn.set.emplace(owner + "." + option.name, option.swarm[rng.stream(option.name).below(option.swarm.size())]);
     }
@@ -62,7 +62,7 @@ TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& targe
 
 TestSpec with_stress_settings(TestSpec spec, uint64_t seed, const TargetInfo& target) {
   const Rng rng = Rng(seed).stream("stress");
-  for (const TargetOption& option : target.options) {
+  for (const SettingInfo& option : target.options) {
     if (option.stress.empty()) continue;
     spec.set.emplace(target.name + "." + option.name,
                      option.stress[rng.stream(option.name).below(option.stress.size())]);

@@ -51,7 +51,7 @@ TEST(Swarm, EveryValueOfEveryOptionIsDrawnAndFits) {
     for (const auto& [option, value] : plan->spec.set) values.insert(option + "=" + value);
   }
   size_t known = 0;
-  for (const TargetOption& option : raft.options) {
+  for (const SettingInfo& option : raft.options) {
     for (const std::string& value : option.swarm) {
       EXPECT_TRUE(values.contains("raft." + option.name + "=" + value)) << option.name << value;
       ++known;
@@ -72,7 +72,7 @@ TEST(Stress, EveryDeclaredValueIsPickedAndAccepted) {
       ASSERT_TRUE(plan.ok()) << plan.error().message;
       picked.insert(plan->settings.begin(), plan->settings.end());
     }
-    for (const TargetOption& option : find_target(target)->options)
+    for (const SettingInfo& option : find_target(target)->options)
       for (const std::string& value : option.stress)
         EXPECT_TRUE(picked.contains({option.name, value})) << option.name << "=" << value;
   }

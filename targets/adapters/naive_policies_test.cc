@@ -18,7 +18,7 @@ const TargetInfo& info_of(const std::string& name) {
 
 TargetSettings defaults(const TargetInfo& info) {
   TargetSettings settings;
-  for (const TargetOption& option : info.options)
+  for (const SettingInfo& option : info.options)
     settings.emplace_back(option.name, option.fallback);
   return settings;
 }

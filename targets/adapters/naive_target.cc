@@ -14,7 +14,7 @@ constexpr const char* kNaiveServer = "assay-naive";
 struct NaiveDesign {
   const char* name;  // of the target, without "naive-"; the program knows it by the same
   const char* summary;
-  std::vector<TargetOption> options;  // flags of the program, without "--"
+  std::vector<SettingInfo> options;  // flags of the program, without "--"
 };
 
 const std::vector<NaiveDesign>& designs() {
@@ -33,8 +33,8 @@ const std::vector<NaiveDesign>& designs() {
   return all;
 }
 
-std::vector<TargetOption> options_of(const NaiveDesign& design) {
-  std::vector<TargetOption> options = design.options;
+std::vector<SettingInfo> options_of(const NaiveDesign& design) {
+  std::vector<SettingInfo> options = design.options;
   options.push_back({"guards", "true", "false: conditional writes ignore their conditions"});
   return options;
 }

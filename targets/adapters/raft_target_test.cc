@@ -9,7 +9,7 @@ namespace {
 
 TargetInfo::Settings defaults() {
   TargetInfo::Settings settings;
-  for (const TargetOption& option : raft_target().options) {
+  for (const SettingInfo& option : raft_target().options) {
     settings.emplace_back(option.name, option.fallback);
   }
   return settings;
@@ -57,7 +57,7 @@ TEST(RaftTarget, PassesBatchLimitsToTheServer) {
 }
 
 TEST(RaftTarget, ServerAcceptsEveryStressValue) {
-  for (const TargetOption& option : raft_target().options) {
+  for (const SettingInfo& option : raft_target().options) {
     for (const std::string& value : option.stress) {
       const auto target = made_with(option.name, value);
       ASSERT_TRUE(target.ok()) << option.name << "=" << value;

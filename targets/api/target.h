@@ -16,6 +16,7 @@
 
 #include "checkers/history/error.h"
 #include "checkers/history/op.h"
+#include "checkers/history/setting_info.h"
 #include "targets/api/abilities.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"
@@ -61,18 +62,6 @@ struct Powers {
   bool messages = false;                           // faults of single messages
 
   bool fault(const std::string& kind) const { return faults && !absent.contains(kind); }
-};
-
-// An option, set by `--set target.name=value`.
-struct TargetOption {
-  std::string name;
-  std::string fallback;  // its default
-  std::string summary;
-  bool canary = false;  // makes the target wrong on purpose
-  std::vector<std::string> swarm =
-      {};  // values of which --swarm draws one; empty: it is left alone
-  std::vector<std::string> stress = {};  // values that force rare paths; --stress picks one
-  std::string compared = {};  // replaces a random default in `compare`, where it would add noise
 };
 
 // One client connection of one worker, pinned to one node. invoke() is called again only after
@@ -163,7 +152,7 @@ class Target {
 struct TargetInfo {
   std::string name;
   std::string summary;
-  std::vector<TargetOption> options;
+  std::vector<SettingInfo> options;
   std::string workload;  // the only one that it is run with; empty: any
   // Kinds of token of which each is sound: what its option "token" takes, its default first; empty:
   // it has no such option.

@@ -74,7 +74,7 @@ void identify_store(const TestSpec& spec, Certificate& certificate) {
   const auto info = load_target(spec.target);
   const auto plan = make_trial_plan(spec);
   if (!info || !plan || !plan->starts_nodes) return;
-  for (const TargetOption& option : info->options) {
+  for (const SettingInfo& option : info->options) {
     const std::string name = info->name + "." + option.name;
     if (!option.fallback.empty() && !certificate.settings.contains(name))
       certificate.default_settings[name] = option.fallback;

@@ -190,7 +190,7 @@ Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
   for (const auto& [path, value] : given.set)
     if (auto assigned = assign_setting(path, value, contenders); !assigned) return assigned.error();
   for (Contender& contender : contenders)
-    for (const TargetOption& option : contender.store_options)
+    for (const SettingInfo& option : contender.store_options)
       if (!option.compared.empty())
         contender.request.settings.emplace(contender.store + "." + option.name, option.compared);
   return contenders;

@@ -22,7 +22,7 @@ struct Contender {
   std::string name;
   std::string folder;  // of finished runs; empty: `request` is to be run
   std::string store;   // the prefix of the target's own options
-  std::vector<TargetOption> store_options;
+  std::vector<SettingInfo> store_options;
   CertifyRequest request;
 };
 Result<std::vector<Contender>> find_contenders(const CompareOptions& options);

@@ -22,7 +22,7 @@ using Changes = TargetSettings;
 
 Result<std::unique_ptr<Target>> made_with(const Changes& changes, uint64_t seed = 7) {
   TargetSettings settings;
-  for (const TargetOption& option : etcd_target().options)
+  for (const SettingInfo& option : etcd_target().options)
     settings.emplace_back(option.name, option.fallback);
   for (auto& [option, value] : settings) {
     for (const auto& [changed, text] : changes) {

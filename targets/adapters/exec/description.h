@@ -104,7 +104,7 @@ struct Description {
   Claims claims;
   Value options_json;  // for the claims that depend on options (described_claims.h)
 
-  std::vector<TargetOption> options;
+  std::vector<SettingInfo> options;
   std::vector<DescribedFault> faults;
   std::optional<MembershipCommands> membership;
 };

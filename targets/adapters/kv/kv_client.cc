@@ -568,7 +568,7 @@ std::optional<KvTokens> find_sound_kv_tokens(std::string_view wanted) {
   return std::nullopt;
 }
 
-TargetOption kv_token_option() {
+SettingInfo kv_token_option() {
   return {"token", sound_kv_tokens().front(),
           "version token: revision (store-wide, ordered) or key-version (creation revision and "
           "per-key version, compared for equality only)"};

@@ -55,7 +55,7 @@ struct KvClientOptions {
 std::vector<std::string> sound_kv_tokens();
 std::optional<KvTokens> find_sound_kv_tokens(std::string_view name);
 // The option of a target that chooses one of them.
-TargetOption kv_token_option();
+SettingInfo kv_token_option();
 
 // Whether a watch has a place to begin at: a revision of the store, or now where there are no tokens.
 bool kv_client_watches(KvTokens tokens);

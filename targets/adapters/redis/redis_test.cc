@@ -17,7 +17,7 @@ using testing::StartsWith;
 
 Result<std::unique_ptr<Target>> made_with(const TargetSettings& changes, uint64_t seed = 7) {
   TargetSettings settings;
-  for (const TargetOption& option : redis_target().options)
+  for (const SettingInfo& option : redis_target().options)
     settings.emplace_back(option.name, option.fallback);
   for (auto& [option, value] : settings) {
     for (const auto& [changed, text] : changes) {
@@ -118,7 +118,7 @@ TEST_F(RedisTarget, WhatIsLeftOpenIsDrawnFromTheSeed) {
 }
 
 TEST_F(RedisTarget, ReadsOfAnyNodeAreACanary) {
-  for (const TargetOption& option : redis_target().options)
+  for (const SettingInfo& option : redis_target().options)
     EXPECT_EQ(option.canary, option.name == "reads") << option.name;
   const Claims claims = (*made_with({}))->claims();
   EXPECT_EQ(claims.read, "linearizable");

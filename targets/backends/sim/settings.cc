@@ -49,15 +49,15 @@ Result<void> read_setting(std::string_view name, std::string_view text, Settings
     return {};
   }
   std::vector<std::string> known;
-  for (const TargetOption& option : options()) known.push_back("sim." + option.name);
+  for (const SettingInfo& option : options()) known.push_back("sim." + option.name);
   return input_error(
       fmt::format("unknown setting \"sim.{}\": expected one of {}", name, fmt::join(known, ", ")));
 }
 
 }  // namespace
 
-const std::vector<TargetOption>& options() {
-  static const std::vector<TargetOption> all = {
+const std::vector<SettingInfo>& options() {
+  static const std::vector<SettingInfo> all = {
       {.name = "latency",
        .fallback = "50us-300us",
        .summary = "one-way time of a message",
@@ -86,7 +86,7 @@ const std::vector<TargetOption>& options() {
 
 Result<Settings> read_settings(const std::map<std::string, std::string>& set) {
   std::map<std::string, std::string> values;
-  for (const TargetOption& option : options()) values[option.name] = option.fallback;
+  for (const SettingInfo& option : options()) values[option.name] = option.fallback;
   for (const auto& [path, value] : set)
     if (path.starts_with(kSettingPrefix)) values[path.substr(kSettingPrefix.size())] = value;
   Settings settings;

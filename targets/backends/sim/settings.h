@@ -26,7 +26,7 @@ struct Settings {
   Bug bug = Bug::kNone;
 };
 
-const std::vector<TargetOption>& options();
+const std::vector<SettingInfo>& options();
 
 // Takes the entries that begin with kSettingPrefix.
 Result<Settings> read_settings(const std::map<std::string, std::string>& set);

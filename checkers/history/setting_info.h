@@ -1,0 +1,21 @@
+// The declaration of a setting of a target, a workload or a fault: `--set OWNER.NAME=VALUE`.
+// It is here because these three share no other module.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace assay {
+
+struct SettingInfo {
+  std::string name;
+  std::string fallback;  // its default
+  std::string summary;
+  // The rest applies only to targets and the simulator.
+  bool canary = false;                   // makes the target wrong on purpose
+  std::vector<std::string> swarm = {};   // --swarm draws one of these; empty: it is left alone
+  std::vector<std::string> stress = {};  // values that force rare paths; --stress picks one
+  std::string compared = {};  // replaces a random default in `compare`, where it would add noise
+};
+
+}  // namespace assay
