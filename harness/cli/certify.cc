@@ -4,7 +4,7 @@
 
 #include "harness/suite/calibrate/calibrate.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/certify/on_slurm.h"
+#include "harness/suite/on_slurm.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"

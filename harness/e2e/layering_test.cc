@@ -184,6 +184,13 @@ TEST(Layering, OutsideLibrariesEnterInTheirPlaces) {
   }
 }
 
+TEST(Layering, OnlyTheCommandLineUsesCertify) {
+  const std::string certify = "harness/suite/certify/";
+  for (const Include& include : includes_of_the_house())
+    EXPECT_TRUE(!include.target.starts_with(certify) || starts_with_any(include.file, {certify, "harness/cli/"}) || is_test(include.file))
+        << include.file << " includes " << include.target << ": what suites share belongs in harness/suite/";
+}
+
 TEST(Layering, ThePureRoomsUseTheStandardLibraryAlone) {
   for (const Include& include : includes_of_the_house()) {
     if (!starts_with_any(include.file,

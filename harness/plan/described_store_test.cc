@@ -4,7 +4,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
-#include "harness/suite/certify/records.h"
+#include "harness/suite/records.h"
 #include "results/evidence_json.h"
 #include "results/temp_folder.h"
 #include "targets/testing_prerequisites.h"

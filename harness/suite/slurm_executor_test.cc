@@ -8,8 +8,8 @@
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
-#include "harness/suite/certify/on_slurm.h"
-#include "harness/suite/certify/records.h"
+#include "harness/suite/on_slurm.h"
+#include "harness/suite/records.h"
 #include "harness/suite/runner.h"
 #include "results/files.h"
 #include "results/store.h"

@@ -9,8 +9,8 @@
 #include "harness/plan/describe.h"
 #include "harness/suite/calibrate/score_card.h"
 #include "harness/suite/captured_process.h"
-#include "harness/suite/certify/records.h"
-#include "harness/suite/certify/rounds.h"
+#include "harness/suite/records.h"
+#include "harness/suite/rounds.h"
 #include "targets/backends/sim/settings.h"
 #include "targets/stores/raft/planted/catalog.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/certify/certify.h"
+#include "harness/suite/suite_folder.h"
 
 namespace assay {
 

@@ -7,18 +7,15 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
-#include "harness/suite/certify/on_slurm.h"
-#include "harness/suite/certify/probe.h"
+#include "harness/suite/on_slurm.h"
 #include "harness/suite/certify/recheck.h"
-#include "harness/suite/certify/records.h"
-#include "harness/suite/certify/rounds.h"
+#include "harness/suite/records.h"
+#include "harness/suite/rounds.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "results/files.h"
-#include "results/json_lists.h"
 #include "results/report/markup.h"
 #include "results/store.h"
-#include "results/text_map.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
@@ -40,20 +37,6 @@ void print_certificate(const Certificate& certificate, const std::string& folder
   console.say(certificate_summary(certificate, folder) + next, certificate_text(certificate, folder) + next);
 }
 
-// Nothing is created for a suite that cannot run.
-Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOptions& options, Console& console) {
-  const auto suite = make_suite(request, 0);
-  if (!suite) return suite.error();
-  for (const SuiteCell& cell : suite->cells)
-    if (auto key = key_of(cell); !key) return key.error();
-  const auto probed = options.slurm ? probe_slurm_node(request, options.out, *options.slurm, console)
-                                    : probe_machines(request, console);
-  if (!probed) return probed.error();
-  return make_new_folder(
-      fs::absolute(options.out).lexically_normal().string() + "/" +
-      run_folder_name({request.target, request.profile.name, request.contract, request.seed}, std::time(nullptr)));
-}
-
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
 Value shared_by_shards(CertifyRequest request) {
   for (auto& [fault, why] : request.unavailable_faults) why.clear();
@@ -61,22 +44,6 @@ Value shared_by_shards(CertifyRequest request) {
 }
 
 }  // namespace
-
-Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console) {
-  CertifyRequest request = options.request;
-  const bool is_new = options.resume.empty();
-  const auto path = is_new ? create_suite_folder(request, options, console)
-                           : fs::absolute(options.resume).lexically_normal().string();
-  if (!path) return path.error();
-  auto lock = FolderLock::take(*path);
-  if (!lock) return lock.error();
-  if (is_new)
-    if (auto written = write_request(*path, request); !written) return written.error();
-  auto stored = read_request(*path);
-  if (!stored) return stored.error();
-  stored->bin_dir = request.bin_dir;
-  return SuiteFolder{*path, std::move(*stored), std::move(*lock)};
-}
 
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
   const auto folder = open_suite_folder(options, console);
@@ -175,55 +142,6 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   if (auto written = write_certificate(to, certificate); !written) return failed(written.error(), console);
   print_certificate(certificate, to, console);
   return with_requirements(exit_code(certificate.assessment.apart_from_known.verdict), all_met(certificate.requirements));
-}
-
-Value request_to_value(const CertifyRequest& request) {
-  Value::Object members{{Symbol("format"), Value("assay-certify")},
-                        {Symbol("version"), Value(1)},
-                        {Symbol("target"), Value(request.target)},
-                        {Symbol("settings"), text_map_to_value(request.settings)},
-                        {Symbol("profile"), Value(request.profile.name)},
-                        {Symbol("contract"), Value(request.contract)},
-                        {Symbol("seed"), Value(static_cast<int64_t>(request.seed))},
-                        {Symbol("shard"), Value(request.shard)},
-                        {Symbol("shards"), Value(request.shards)},
-                        {Symbol("time_limit"), Value(request.time_limit.count)}};
-  if (request.backend != BackendKind::kProcess) members.emplace_back(Symbol("backend"), Value(name_of(request.backend)));
-  if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
-  if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
-  if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
-  if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
-  if (const auto& texts = request.requirements; !texts.empty())
-    members.emplace_back(Symbol("require"), Value::array(Value::Array(texts.begin(), texts.end())));
-  if (!request.released_planning) members.emplace_back(Symbol("rules"), Value(static_cast<int>(CertificateRules::kObligations)));
-  if (!request.allow_untested.empty())
-    members.emplace_back(Symbol("allow_untested"), list_to_value(request.allow_untested, required_fault_name));
-  members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
-  members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
-  return Value::object(std::move(members));
-}
-
-CertifyRequest request_from_value(const Value& value) {
-  CertifyRequest request;
-  request.target = value.text_or("target", "");
-  request.profile.name = value.text_or("profile", "quick");
-  request.contract = value.text_or("contract", "strong");
-  if (value["backend"] == Value("sim")) request.backend = BackendKind::kSim;
-  request.net = value.text_or("net", "");
-  request.hosts = value.text_or("hosts", "");
-  request.seed = static_cast<uint64_t>(value.int_or("seed", 0));
-  request.shard = static_cast<int>(value.int_or("shard", 1));
-  request.shards = static_cast<int>(value.int_or("shards", 1));
-  request.time_limit = Nanos{value.int_or("time_limit", 0)};
-  if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
-  request.settings = text_map_from_value(value["settings"]);
-  request.requirements = requirement_texts(value);
-  request.released_planning = value["rules"].is_null();
-  for (const std::string& name : texts_in(value["allow_untested"]))
-    if (const auto fault = parse_required_fault(name)) request.allow_untested.insert(*fault);
-  request.timing = text_map_from_value(value["timing"]);
-  request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
-  return request;
 }
 
 }  // namespace assay

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/certify/records.h"
+#include "harness/suite/records.h"
 #include "results/assessment/testing_evidence.h"
 
 namespace assay {

@@ -4,10 +4,10 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/certify/probe.h"
-#include "harness/suite/certify/purpose.h"
-#include "harness/suite/certify/records.h"
-#include "harness/suite/certify/rounds.h"
+#include "harness/suite/probe.h"
+#include "harness/suite/purpose.h"
+#include "harness/suite/records.h"
+#include "harness/suite/rounds.h"
 #include "results/report/certificate_lines.h"
 
 namespace assay {

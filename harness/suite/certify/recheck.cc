@@ -6,9 +6,9 @@
 #include "checkers/history/formatting.h"
 #include "harness/checking.h"
 #include "harness/plan/describe.h"
-#include "harness/suite/certify/records.h"
-#include "harness/suite/certify/retention.h"
 #include "harness/suite/executor.h"
+#include "harness/suite/records.h"
+#include "harness/suite/retention.h"
 #include "results/store.h"
 
 namespace assay {

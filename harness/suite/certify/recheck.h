@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/certify/suite.h"
+#include "harness/suite/suite.h"
 #include "results/certificate.h"
 
 namespace assay {

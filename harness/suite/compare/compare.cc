@@ -4,9 +4,9 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
-#include "harness/suite/certify/probe.h"
-#include "harness/suite/certify/records.h"
 #include "harness/suite/compare/finished_runs.h"
+#include "harness/suite/probe.h"
+#include "harness/suite/records.h"
 #include "harness/suite/runner.h"
 #include "results/report/markup.h"
 #include "results/store.h"

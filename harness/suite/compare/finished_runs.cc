@@ -5,7 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
-#include "harness/suite/certify/records.h"
+#include "harness/suite/records.h"
 #include "results/store.h"
 
 namespace assay {

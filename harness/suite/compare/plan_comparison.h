@@ -1,7 +1,7 @@
 // Turns the command line of `assay compare` into a sequence of runs. Starts nothing.
 #pragma once
 
-#include "harness/suite/certify/suite.h"
+#include "harness/suite/suite.h"
 #include "targets/api/target.h"
 
 namespace assay {

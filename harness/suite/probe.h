@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/console.h"
-#include "harness/suite/certify/suite.h"
+#include "harness/suite/suite.h"
 
 namespace assay {
 

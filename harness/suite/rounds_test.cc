@@ -1,11 +1,12 @@
-#include "harness/suite/certify/rounds.h"
+#include "harness/suite/rounds.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "harness/suite/certify/records.h"
+#include "harness/suite/certify/certify.h"
+#include "harness/suite/records.h"
 #include "harness/suite/testing_executor.h"
 #include "results/assessment/testing_evidence.h"
 #include "results/temp_folder.h"

@@ -1,4 +1,4 @@
-#include "harness/suite/certify/probe.h"
+#include "harness/suite/probe.h"
 
 #include <unistd.h>
 

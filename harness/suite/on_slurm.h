@@ -1,8 +1,8 @@
 // The steps that certifying through Slurm adds before and after the rounds.
 #pragma once
 
-#include "harness/suite/certify/suite.h"
 #include "harness/suite/slurm_executor.h"
+#include "harness/suite/suite.h"
 #include "results/certificate.h"
 
 namespace assay {

@@ -1,4 +1,4 @@
-#include "harness/suite/certify/seal.h"
+#include "harness/suite/seal.h"
 
 #include <algorithm>
 

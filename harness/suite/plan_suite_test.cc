@@ -3,7 +3,8 @@
 
 #include <fstream>
 
-#include "harness/suite/certify/records.h"
+#include "harness/suite/certify/certify.h"
+#include "harness/suite/records.h"
 #include "nemesis/nemesis.h"
 #include "results/temp_folder.h"
 

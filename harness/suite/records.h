@@ -6,7 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/certify/certify.h"
+#include "harness/console.h"
+#include "harness/suite/suite.h"
+#include "results/certificate.h"
+#include "results/files.h"
 
 namespace assay {
 
@@ -73,5 +76,9 @@ Result<Certificate> read_certificate(const std::string& path);
 
 // certificate.json, .html, junit.xml, summary.md.
 Result<void> write_certificate(const std::string& folder, const Certificate& certificate);
+
+// The file form of a request.
+Value request_to_value(const CertifyRequest& request);
+CertifyRequest request_from_value(const Value& value);  // of the schema's form
 
 }  // namespace assay

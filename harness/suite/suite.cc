@@ -1,4 +1,4 @@
-#include "harness/suite/certify/suite.h"
+#include "harness/suite/suite.h"
 
 #include <array>
 

@@ -1,4 +1,4 @@
-#include "harness/suite/certify/on_slurm.h"
+#include "harness/suite/on_slurm.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,9 +6,8 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/signal_flag.h"
-#include "harness/suite/certify/certify.h"
-#include "harness/suite/certify/probe.h"
-#include "harness/suite/certify/records.h"
+#include "harness/suite/probe.h"
+#include "harness/suite/records.h"
 #include "results/files.h"
 
 namespace assay {

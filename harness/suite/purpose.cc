@@ -1,4 +1,4 @@
-#include "harness/suite/certify/purpose.h"
+#include "harness/suite/purpose.h"
 
 #include <algorithm>
 

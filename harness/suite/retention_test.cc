@@ -1,4 +1,4 @@
-#include "harness/suite/certify/retention.h"
+#include "harness/suite/retention.h"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "harness/suite/certify/rounds.h"
+#include "harness/suite/rounds.h"
 
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
-#include "harness/suite/certify/records.h"
 #include "harness/suite/default_jobs.h"
+#include "harness/suite/records.h"
 
 namespace assay {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/certify/redundant_cases.h"
+#include "harness/suite/redundant_cases.h"
 
 #include <algorithm>
 

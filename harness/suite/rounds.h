@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/certify/retention.h"
-#include "harness/suite/certify/suite.h"
+#include "harness/suite/retention.h"
 #include "harness/suite/runner.h"
+#include "harness/suite/suite.h"
 #include "results/certificate.h"
 
 namespace assay {

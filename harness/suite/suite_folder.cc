@@ -1,0 +1,52 @@
+#include "harness/suite/suite_folder.h"
+
+#include <ctime>
+#include <filesystem>
+#include <utility>
+
+#include "harness/suite/on_slurm.h"
+#include "harness/suite/probe.h"
+#include "harness/suite/records.h"
+#include "results/store.h"
+
+namespace assay {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Nothing is created for a suite that cannot run.
+Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOptions& options,
+                                        Console& console) {
+  const auto suite = make_suite(request, 0);
+  if (!suite) return suite.error();
+  for (const SuiteCell& cell : suite->cells)
+    if (auto key = key_of(cell); !key) return key.error();
+  const auto probed = options.slurm
+                          ? probe_slurm_node(request, options.out, *options.slurm, console)
+                          : probe_machines(request, console);
+  if (!probed) return probed.error();
+  return make_new_folder(
+      fs::absolute(options.out).lexically_normal().string() + "/" +
+      run_folder_name({request.target, request.profile.name, request.contract, request.seed},
+                      std::time(nullptr)));
+}
+
+}  // namespace
+
+Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console) {
+  CertifyRequest request = options.request;
+  const bool is_new = options.resume.empty();
+  const auto path = is_new ? create_suite_folder(request, options, console)
+                           : fs::absolute(options.resume).lexically_normal().string();
+  if (!path) return path.error();
+  auto lock = FolderLock::take(*path);
+  if (!lock) return lock.error();
+  if (is_new)
+    if (auto written = write_request(*path, request); !written) return written.error();
+  auto stored = read_request(*path);
+  if (!stored) return stored.error();
+  stored->bin_dir = request.bin_dir;
+  return SuiteFolder{*path, std::move(*stored), std::move(*lock)};
+}
+
+}  // namespace assay

@@ -1,0 +1,45 @@
+// The folder of a suite, for certificates and calibrations:
+//
+//   certify.json        the request (format "assay-certify", version 1)
+//   profile.json        a copy of the profile
+//   cells.jsonl         one line per run that has ended: a cell of the certificate
+//   runs/ specs/        the run folders, and the specs they were played from
+//   certificate.json certificate.html junit.xml summary.md
+//
+// A run belongs to the suite by its key: a hash of the target's programs, its settings, Assay's
+// version and the spec. A folder is continued only with the same keys.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "harness/console.h"
+#include "harness/suite/retention.h"
+#include "harness/suite/slurm_queue.h"
+#include "harness/suite/suite.h"
+#include "results/files.h"
+#include "results/known_failures.h"
+
+namespace assay {
+
+struct CertifyOptions {
+  CertifyRequest request;
+  std::string out = "results/certificates";
+  std::string resume;  // a folder; empty: a new one
+  int jobs = 0;        // 0: as the profile says
+  KnownFailures known_failures;
+  bool fail_fast = false;
+  StorageOptions storage;
+  std::optional<SlurmSite> slurm;  // unset: run on this machine
+};
+
+struct SuiteFolder {
+  std::string path;  // absolute
+  CertifyRequest request;
+  FolderLock lock;
+};
+
+// Opens the folder to resume, or probes the machines and creates a folder that holds the request.
+Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console);
+
+}  // namespace assay
