@@ -9,7 +9,8 @@ if [ "$1" = install ]; then
   [ "$INDEX" = 1 ] || exit 0
   "$BIN/initdb" --pgdata data/pg --username postgres --encoding UTF8 --no-locale --wal-segsize 1 --no-sync
   "$2" --single -D data/pg -c exit_on_error=on postgres <schema.sql
-  exec "$BIN/initdb" --pgdata data/pg --sync-only
+  "$BIN/initdb" --pgdata data/pg --sync-only
+  exec sync data # initdb does not sync the entry of the directory that it creates
 fi
 
 NODES=$4
