@@ -7,16 +7,18 @@ namespace assay {
 
 void LatencyDistribution::add(Nanos latency, int64_t times) {
   constexpr double kBucketRatio = 1.01;
-  const double index =
-      std::log(static_cast<double>(std::max<int64_t>(1, latency.count))) / std::log(kBucketRatio);
-  Bucket& bucket = buckets_[static_cast<int>(std::ceil(index))];
+  const double index = std::ceil(
+      std::log(static_cast<double>(std::max<int64_t>(1, latency.count))) / std::log(kBucketRatio));
+  Bucket& bucket = buckets_[static_cast<int>(index)];
+  if (bucket.count == 0) bucket.largest = {std::llround(std::pow(kBucketRatio, index))};
   bucket.count += times;
-  bucket.largest = std::max(bucket.largest, latency);
   count_ += times;
 }
 
 void LatencyDistribution::merge(const LatencyDistribution& other) {
-  for (const auto& [index, bucket] : other.buckets_) add(bucket.largest, bucket.count);
+  for (const auto& [index, bucket] : other.buckets_)
+    buckets_[index] = {buckets_[index].count + bucket.count, bucket.largest};
+  count_ += other.count_;
 }
 
 Nanos LatencyDistribution::quantile(double q) const {

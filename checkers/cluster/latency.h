@@ -13,14 +13,14 @@ class LatencyDistribution {
  public:
   struct Bucket {
     int64_t count = 0;
-    Nanos largest;
+    Nanos largest;  // that it can hold
   };
 
   void add(Nanos latency, int64_t times = 1);
   void merge(const LatencyDistribution& other);
 
   int64_t count() const { return count_; }
-  // A latency that was added, at most 1% above the nearest-rank quantile; 0 if there is none.
+  // By nearest rank, rounded up by at most 1%; 0 if empty. Certificates store the exact result.
   Nanos quantile(double q) const;
   Nanos max() const { return quantile(1); }
   const std::map<int, Bucket>& buckets() const { return buckets_; }  // fastest first

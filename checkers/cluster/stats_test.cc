@@ -46,7 +46,8 @@ TEST(Stats, LatenciesAreQuantilesOfWhatWasOk) {
   script += "0 invoke read k @n1 time=" + std::to_string(at) + "ms\n";
   script += "0 info read k @n1 time=" + std::to_string(at + 9000) + "ms\n";
   const Verdict verdict = judge(script);
-  const std::string expected = "median 51 ms, 95 % 96 ms, 99 % 100 ms, max 101 ms";
+  // 51, 96, 100 and 101 ms, rounded up by at most 1%.
+  const std::string expected = "median 51 ms, 95 % 97 ms, 99 % 101 ms, max 102 ms";
   EXPECT_THAT(verdict.facts, Contains(Pair("latency of read", expected)));
   EXPECT_THAT(verdict.facts, Contains(Pair("latency on n1", expected)));
 }

@@ -31,9 +31,8 @@ std::string latency_distributions(const TargetComparison& comparison, const std:
     LatencyDistribution& all = histograms.emplace_back();
     for (const Repetition& runs : target.repetitions()) all.merge(requests_in(runs, scope).latency);
     if (all.count() == 0) continue;
-    low = std::min(low, static_cast<int>(std::log10(std::max(Nanos{1}, all.quantile(0)).count)));
-    high = std::max(
-        high, static_cast<int>(std::log10(std::max(Nanos{1}, all.quantile(0.999)).count)) + 1);
+    low = std::min(low, static_cast<int>(std::log10(all.quantile(0).count)));
+    high = std::max(high, static_cast<int>(std::log10(all.quantile(0.999).count)) + 1);
   }
   if (low >= high) return "";
 
@@ -59,8 +58,7 @@ std::string latency_distributions(const TargetComparison& comparison, const std:
     if (histograms[i].count() == 0) continue;
     Path curve;
     for (int step = 0; step <= 120; ++step) {
-      const Nanos latency =
-          std::max(Nanos{1}, histograms[i].quantile(1 - std::pow(10, -step / 40.0)));
+      const Nanos latency = histograms[i].quantile(1 - std::pow(10, -step / 40.0));
       extend_curve(curve, {nines.x(step / 40.0), y(std::log10(latency.count))});
     }
     svg.path(curve, target_class("curve", i), comparison.targets[i].name);
