@@ -1,6 +1,7 @@
 #include "harness/cli/run_plan.h"
 
 #include <cstdio>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -9,7 +10,7 @@
 #include "checkers/words.h"
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"
-#include "results/json_lists.h"
+#include "harness/suite/purpose.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -17,7 +18,6 @@ namespace assay {
 void print_run_plan(const Plan& plan, Console& console) {
   constexpr size_t kIndent = 13;
   const TestSpec& spec = plan.spec;
-  const Value header = plan.header();
   std::string text;
   const auto put = [&](const char* label, const std::vector<std::string>& items) {
     if (items.empty()) return;
@@ -50,15 +50,14 @@ void print_run_plan(const Plan& plan, Console& console) {
                      : fmt::format("a fault of {} every {}", format_duration(plan.duration),
                                    format_duration(plan.interval))});
   put("sequences", sequences);
-  std::vector<std::string> checkers = texts_in(header["checkers"]);
-  for (const std::string& name : texts_in(header["extra_checkers"])) checkers.push_back(name);
-  put("checkers", checkers);
+  const std::set<std::string> checks = purpose_of(plan).checks;
+  put("checkers", {checks.begin(), checks.end()});
   put("outage", {"at most " + format_duration(recovery_times(plan).gap_max)});
   for (const std::string& sentence : plan.not_claimed) put("not claimed", {sentence});
   for (const std::string& sentence : plan.not_tested) put("not tested", {sentence});
   put("seed", {std::to_string(plan.seed)});
   console.say(text);
-  if (console.json()) std::fputs(pretty_json(header).c_str(), stdout);
+  if (console.json()) std::fputs(pretty_json(plan.header()).c_str(), stdout);
 }
 
 }  // namespace assay
