@@ -35,20 +35,28 @@ struct ClientPool::Starting {
   Callback<void> done;  // of fill(); may be empty
 };
 
+struct ClientPool::Filling {
+  int unstarted;
+  int unanswered;
+  Callback<void> done;
+};
+
+// Starting a program blocks the loop, the longer the more others are starting. All at once, they
+// could hold up the agents' heartbeats.
 void ClientPool::fill(int count, Callback<void> done) {
-  struct Filling {
-    int left;
-    Callback<void> done;
-  };
-  const auto filling = std::make_shared<Filling>(Filling{count, std::move(done)});
+  const auto filling = std::make_shared<Filling>(Filling{count, count, std::move(done)});
   size_ += static_cast<size_t>(count);
-  for (int i = 0; i < count; ++i) {
-    start();
-    starting_.back()->done = [filling](Result<void> result) {
-      if (result && --filling->left > 0) return;
-      if (auto first = std::exchange(filling->done, nullptr)) first(std::move(result));
-    };
-  }
+  for (int i = 0; i < std::min(count, options_.fills_at_once); ++i) fill_next(filling);
+}
+
+void ClientPool::fill_next(const std::shared_ptr<Filling>& filling) {
+  --filling->unstarted;
+  start();
+  starting_.back()->done = [this, filling](Result<void> result) {
+    if (result && filling->done && filling->unstarted > 0) fill_next(filling);
+    if (result && --filling->unanswered > 0) return;
+    if (auto first = std::exchange(filling->done, nullptr)) first(std::move(result));
+  };
 }
 
 void ClientPool::take(Callback<std::unique_ptr<Client>> done) {

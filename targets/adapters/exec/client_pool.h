@@ -21,6 +21,7 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
     std::function<Result<std::unique_ptr<Client>>()> start;  // a new program
     Op first_request;              // any answer will do; an operation that changes nothing
     Nanos patience = seconds(30);  // for that answer
+    int fills_at_once = 2;         // programs that fill() lets start at the same time
   };
   ClientPool(Loop& loop, Options options) : loop_(loop), options_(std::move(options)) {}
 
@@ -34,6 +35,8 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
  private:
   class Lent;
   struct Starting;
+  struct Filling;
+  void fill_next(const std::shared_ptr<Filling>& filling);
   void start();
   void started(const std::shared_ptr<Starting>& starting, Result<void> result);
   void returned(std::unique_ptr<Client> client, bool in_order);

@@ -85,6 +85,18 @@ TEST_F(ClientPoolTest, WhatWaitsIsGivenOutBeforeAnotherIsStarted) {
   EXPECT_EQ(count_.started, 3);
 }
 
+TEST_F(ClientPoolTest, FillingStartsAFewAtATimeAndStopsAtAFailure) {
+  bool full = false;
+  pool_->fill(7, [&](const Result<void>& result) { full = result.ok(); });
+  EXPECT_EQ(count_.started, 2);
+  loop_.run();
+  EXPECT_TRUE(full);
+  EXPECT_EQ(count_.alive, 7);
+  count_.broken = true;
+  EXPECT_FALSE(filled(7).ok());
+  EXPECT_EQ(count_.started, 9);
+}
+
 TEST_F(ClientPoolTest, AClientDroppedBetweenOperationsComesBack) {
   auto client = taken();
   bool done = false;
