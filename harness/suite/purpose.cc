@@ -32,14 +32,20 @@ RunPurpose purpose_of(const Plan& plan) {
 
 Nanos expected_duration(const Plan& plan) {
   constexpr int64_t kSimulatedSpeed = 100;
-  const Nanos election = plan.target->claims().election_timeout_min;
-  // Each paced fault waits for a failover and for the recovery.
-  const Nanos per_fault = seconds(1) + election * 3;
-  const Nanos load =
-      std::max(plan.spec.time_limit, per_fault * (plan.pacing ? plan.spec.min_faults : 0));
+  const Claims claims = plan.target->claims();
+  const Nanos election = claims.election_timeout_min;
+  // Each paced fault waits for a failover, or for requests to time out, and for the recovery.
+  const Nanos per_fault = seconds(1) + (election > Nanos{} ? election * 3 : plan.spec.op_timeout);
+  // Without failover, a kind is repeated until it hits a node that the store can do without.
+  const int owed = static_cast<int>(plan.faults.size()) * (claims.failover ? 1 : 3);
+  const int faults = plan.pacing ? std::max(plan.spec.min_faults, owed) : 0;
+  const Nanos load = std::max(plan.spec.time_limit, per_fault * faults);
   if (plan.is_simulated()) return load / kSimulatedSpeed;
   if (!plan.starts_nodes) return load;
-  return load + seconds(plan.target->has_client_programs() ? 8 : 2) + election * 6;
+  // The recovery and the final reads each wait in vain for replicas that serve nothing.
+  const bool idle_replicas = !claims.replica_reads && plan.layout.nodes.size() > 1;
+  return load + seconds(plan.target->has_client_programs() ? 8 : 2) + election * 6 +
+         seconds(idle_replicas ? 10 : 0);
 }
 
 }  // namespace assay
