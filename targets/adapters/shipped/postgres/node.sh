@@ -28,7 +28,7 @@ until [ -e data/pg/standby.signal ]; do
     touch data/pg/standby.signal
     sync data/pg/standby.signal data/pg data
   else
-    sleep 0.1
+    sleep 0.5
   fi
 done
 exec "$2" -c config_file=server.conf -c "primary_conninfo=$PRIMARY"
