@@ -2,14 +2,17 @@
 
 #include <algorithm>
 
+#include "checkers/history/backoff.h"
+
 namespace assay {
 namespace {
 
 using step::Condition;
 
 constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
-constexpr Nanos kRetryPause = seconds(1);   // as in the availability checker
-constexpr Nanos kStallMargin = seconds(1);  // so that the checker is sure to see a stall
+constexpr Nanos kRetryPause = seconds(1);    // as in the availability checker
+constexpr Nanos kStallMargin = seconds(1);   // so that the checker is sure to see a stall
+constexpr Nanos kShortBackoff = seconds(2);  // not worth a wait
 
 bool awaits_election(const step::Await& await) {
   return await.condition == Condition::kLeader || await.condition == Condition::kCandidate;
@@ -58,8 +61,11 @@ Next Episode::next(const Context& context) {
     current_ = {};
     if (std::exchange(abandoned_, false)) steps_.clear();
   }
-  result_.recovery = context.now - healing_began_;
-  return Next::done();
+  if (!std::exchange(measured_, true)) result_.recovery = context.now - healing_began_;
+  // The next partition could drop the retransmission too. The waits would then add up, until a link
+  // that the majority needs is silent for a minute.
+  const Nanos resumed = std::min(links_resume_, shared_.outage.latest);
+  return context.now < resumed ? Next::pending(resumed) : Next::done();
 }
 
 void Episode::taken(const Context&, const Next& next) {
@@ -71,6 +77,9 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   const bool started = !started_fault(completion.f).empty();
   const std::string_view kind = started ? started_fault(completion.f) : stopped_fault(completion.f);
   std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
+  for (const FaultInterval& backoff : backoffs_after(completion))
+    if (const Nanos left = backoff.end - backoff.begin; left > kShortBackoff)
+      links_resume_ = std::max(links_resume_, context.now + left);
   if (started) {
     in_force_.push_back(in_force_by(completion));
     result_.reached &= in_force_.back().bit;

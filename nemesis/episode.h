@@ -109,6 +109,8 @@ class Episode final : public Generator {
   int leader_before_;
   Nanos leader_lost_ = kNever;
   Nanos healing_began_;
+  Nanos links_resume_;     // when TCP has retransmitted on all healed links
+  bool measured_ = false;  // the recovery
   EpisodeResult result_;
 };
 

@@ -145,6 +145,19 @@ TEST(PacedSchedule, WaitsUntilASlowStoreHasRecovered) {
   EXPECT_NEAR(to_seconds(recovery), 4, 0.3);
 }
 
+TEST(PacedSchedule, BeginsNoFaultWhileTcpBacksOffForLong) {
+  const auto duration = [](Nanos backoff) {
+    PacedRun run(3, {"partition"});
+    run.cluster.backoffs = {{"n1", "n2", backoff}};
+    run.options.min_faults = run.options.max_faults = 3;
+    const Nanos end = run.run().end;
+    for (const auto& [name, result] : run.reported) EXPECT_LT(result.recovery, seconds(2));
+    return end;
+  };
+  EXPECT_GT(duration(seconds(20)), seconds(60));
+  EXPECT_EQ(duration(seconds(1)), duration(Nanos{}));
+}
+
 TEST(PacedSchedule, AFastStoreGetsMoreFaultsInTheSameTime) {
   PacedRun fast(3, {"kill"}), slow(3, {"kill"});
   slow.restart = seconds(4);

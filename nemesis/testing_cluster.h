@@ -60,8 +60,10 @@ class FakeCluster : public Cluster,
   }
   void heal_cuts(Callback<Effect> done) override {
     cuts.clear();
-    answer(done);
+    if (backoffs.empty()) return answer(done);
+    done(Effect{true, true, "", backoffs});
   }
+  std::vector<Backoff> backoffs;  // after each heal
 
   void delay(const std::vector<SlowLink>& links, Callback<Effect> done) override {
     slow = links;

@@ -85,6 +85,14 @@ static void put(Value::Object& members, const char* name, Value value) {
   members.emplace_back(Symbol(name), std::move(value));
 }
 
+static void put_backoffs(Value::Object& members, const Result<Effect>& effect) {
+  if (!effect || effect->backoffs.empty()) return;
+  Value::Array links;
+  for (const Backoff& link : effect->backoffs)
+    links.push_back(Value::array({link.from, link.to, link.left.count}));
+  put(members, "backoff", Value::array(std::move(links)));
+}
+
 Op fault_started(const Op& op, const Cluster& cluster, const std::vector<int>& victims,
                  const std::vector<Cut>& links, const Result<Effect>& effect,
                  const char* links_name) {
@@ -103,6 +111,7 @@ Op fault_started(const Op& op, const Cluster& cluster, const std::vector<int>& v
   put(members, "bit", effect && effect->bit);
   if (effect) put(members, "evidence", effect->evidence);
   if (!effect) put(members, "error", effect.error().message);
+  put_backoffs(members, effect);
   Op done = complete(op, OpType::kInfo);
   done.value = Value::object(std::move(members));
   return done;
@@ -114,6 +123,7 @@ Op fault_stopped(const Op& op, const Result<Effect>& effect, bool tells) {
   if (effect && tells) put(members, "bit", effect->bit);
   if (effect) put(members, "evidence", effect->evidence);
   if (!effect) put(members, "error", effect.error().message);
+  put_backoffs(members, effect);
   Op done = complete(op, OpType::kInfo);
   done.value = Value::object(std::move(members));
   return done;

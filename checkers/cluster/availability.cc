@@ -24,6 +24,7 @@
 #include "checkers/cluster/demand.h"
 #include "checkers/cluster/write_stalls.h"
 #include "checkers/facts.h"
+#include "checkers/history/backoff.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
@@ -75,14 +76,17 @@ class Progression {
         header_(history.header()),
         load_(history),
         faults_(outages(history)),
-        spans_(
-            majority_spans(header_, with_start_up_counted(header_, faults_), history.end_time())),
+        spans_(majority_spans(header_,
+                              with_backoffs(history, with_start_up_counted(header_, faults_)),
+                              history.end_time())),
         gap_max_(milliseconds(threshold_of(header_, "gap_ms_max", to_ms(kDefaultGapMax)))),
         failover_(stated_recovery_time(header_) > Nanos{} ? stated_recovery_time(header_)
                                                           : failover_allowed(timing_of(header_))),
         stalls_(find_write_stalls(history, spans_, gap_max_)),
         election_timeout_min_(timing_of(header_).election_timeout_min) {
     verdict_.name = "availability";
+    for (const FaultInterval& backoff : with_backoffs(history, {}))
+      links_resumed_ = std::max(links_resumed_, backoff.healed_at);
   }
 
   Verdict run() {
@@ -275,7 +279,7 @@ class Progression {
   std::optional<Silence> silence_of(Symbol node) const {
     const Nanos recovery = phase_begin("recovery");
     if (recovery == kNever) return std::nullopt;
-    MajoritySpan silent{Nanos{0}, history_.end_time(), {node}};
+    MajoritySpan silent{links_resumed_, history_.end_time(), {node}};
     for (const FaultInterval& fault : faults_)
       silent.begin = std::max(silent.begin, fault.healed_at);
     for (size_t id = 0; id < history_.size(); ++id) {
@@ -339,7 +343,7 @@ class Progression {
 
   void check_writes() {
     if (verdict_.progress != Progress::kOk) return;
-    MajoritySpan healthy{Nanos{0}, history_.end_time(), {}};
+    MajoritySpan healthy{links_resumed_, history_.end_time(), {}};
     for (const std::string& node : header_.nodes) healthy.members.emplace_back(node);
     for (const FaultInterval& fault : faults_)
       healthy.begin = std::max(healthy.begin, fault.healed_at);
@@ -407,7 +411,11 @@ class Progression {
   }
   // What a run owes at its end is not owed by one that was cut short.
   // Nor by a store with long timeouts that was not asked for long enough after the last heal.
+  // Nor by one whose connections had hardly resumed.
   Progress at_the_end() const {
+    if (links_resumed_ > Nanos{} && !load_.invoked.empty() &&
+        load_.invoked.back() - links_resumed_ < gap_max_)
+      return Progress::kUnknown;
     const auto too_recent = [&](const FaultInterval& fault) {
       return fault.healed && !load_.invoked.empty() &&
              load_.invoked.back() + timing_of(header_).op_timeout - fault.healed_at < failover_;
@@ -426,6 +434,7 @@ class Progression {
   const Nanos failover_;
   const WriteStalls stalls_;
   const Nanos election_timeout_min_;
+  Nanos links_resumed_{};  // the end of TCP's last backoff
   Verdict verdict_;
   std::vector<std::string> good_;
   std::optional<std::pair<Gap, bool>> final_gap_;  // too long; whether the store ended it

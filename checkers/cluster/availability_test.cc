@@ -51,6 +51,38 @@ TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
   EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 8000)));
 }
 
+TEST(Availability, ALinkIsNotHealthyWhileTcpBacksOffOnIt) {
+  // n1 and n2 are the majority while n3 is down.
+  const auto verdict = [](const std::string& backoff) {
+    Script script;
+    script.load(100, 100, 50, kNodes)
+        .fault("partition", 1000, 3000, R"({"cut":[["n1","n2"]],"installed":true,"bit":true})",
+               R"({"healed":true,"backoff":[)" + backoff + "]}")
+        .fault("kill", 5200, 15'000, kOneDown)
+        .op(6000, 14'000, "read", "n1", "info")
+        .load(15'100, 100, 20, kNodes);
+    return judge(script).word();
+  };
+  EXPECT_EQ(verdict(R"(["n1","n2",9000000000])"), Word::kValid);
+  EXPECT_EQ(verdict(R"(["n1","n2",4000000000])"), Word::kBlocked);
+  EXPECT_EQ(verdict(R"(["n1","n3",9000000000])"), Word::kBlocked);
+  EXPECT_EQ(verdict(R"(7,["n1","n2"],["n1","n2","9s"])"), Word::kBlocked);
+}
+
+TEST(Availability, ANodeThatIsSilentAtTheEndIsUnknownIfItsLinkHadNotResumed) {
+  const auto verdict = [](int64_t backoff_s) {
+    Script script;
+    script.load(100, 100, 200, {"n1", "n2"})
+        .fault("partition", 1000, 3000, R"({"cut":[["n1","n3"]],"installed":true,"bit":true})",
+               R"({"healed":true,"backoff":[["n1","n3",)" + std::to_string(backoff_s) + "000000000]]}")
+        .op(21'000, 21'001, "read", "n1", "ok", "phase=final")
+        .op(21'000, 26'000, "read", "n3", "info", "phase=final");
+    return judge(script).word();
+  };
+  EXPECT_EQ(verdict(30), Word::kUnknown);
+  EXPECT_EQ(verdict(3), Word::kBlocked);
+}
+
 TEST(Availability, AStatedRecoveryTimeIncludesStartUp) {
   const auto verdict = [](const std::string& kind, int64_t start_up, bool stated) {
     Script script;

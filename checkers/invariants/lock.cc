@@ -26,6 +26,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
+#include "checkers/history/backoff.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -60,7 +61,8 @@ Value somebody(const Operation& op) {
 class Outages {
  public:
   explicit Outages(const History& history) : known_(!history.header().nodes.empty()) {
-    if (known_) spans_ = majority_spans(history.header(), outages(history), history.end_time());
+    if (!known_) return;
+    spans_ = majority_spans(history.header(), with_backoffs(history, outages(history)), history.end_time());
   }
   Nanos within(Nanos begin, Nanos end) const {
     if (!known_) return {};

@@ -209,6 +209,8 @@ TEST_F(RealRun, EtcdIsValidUnderPartitionsAndKills) {
   ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
   for (const char* kind : {"partition", "kill"})
     EXPECT_GE(ended.json()["faults"][kind].int_or("bit", 0), 1) << ended.out;
+  // etcd keeps its connections through a short partition, so the agents see TCP back off.
+  EXPECT_NE(text_of_file(latest("history.jsonl")).find(R"("backoff":[["n)"), std::string::npos);
   EXPECT_NE(text_of_file(latest("spec.json")).find("etcd.snapshot-count"), std::string::npos);
   EXPECT_NE(text_of_file(latest("nodes/n1/node.log")).find("starting an etcd server"),
             std::string::npos);

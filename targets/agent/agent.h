@@ -76,6 +76,7 @@ class Agent {
   void do_resume(Request request, const Responder& responder);
   void do_cut(Request request, const Responder& responder);
   void do_heal(Request request, const Responder& responder);
+  void do_backoff(Request request, const Responder& responder);
   void do_delay(Request request, const Responder& responder);
   void do_undelay(Request request, const Responder& responder);
   void do_prepare(Request request, const Responder& responder);

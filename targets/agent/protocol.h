@@ -36,6 +36,7 @@
 //   cut     from:[address…]                       from now on drops packets FROM exactly these
 //                                                 addresses; -> installed
 //   heal                                          -> dropped {address: packets}
+//   backoff                                       -> left_ms {address: until TCP retransmits to it}
 //   delay   links:[{from delay_ms [jitter_ms reorder duplicate_percent seed]}…]
 //                                                 from now on exactly the packets FROM these IPv4
 //                                                 addresses come late (link_delay.h); what is held

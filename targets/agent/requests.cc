@@ -12,6 +12,7 @@
 #include "targets/encoding/base64.h"
 #include "targets/agent/files.h"
 #include "targets/agent/net/own_net.h"
+#include "targets/agent/net/tcp_backoff.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -83,7 +84,7 @@ void Agent::dispatch(Request request, const Responder& responder) {
       {"untail", &Agent::do_untail},   {"fsync", &Agent::do_fsync},     {"net", &Agent::do_net},
       {"close", &Agent::do_close},     {"prepare", &Agent::do_prepare}, {"fault", &Agent::do_fault},
       {"unfault", &Agent::do_unfault}, {"look", &Agent::do_look},       {"break", &Agent::do_break},
-      {"mend", &Agent::do_mend},
+      {"mend", &Agent::do_mend},       {"backoff", &Agent::do_backoff},
   };
   const std::string word = request.at("do");
   const auto it = handlers.find(word);
@@ -225,6 +226,10 @@ void Agent::do_heal(Request, const Responder& responder) {
   if (!dropped) return responder.fail(dropped.error().message);
   unbitten_.erase("cut");
   responder.ok({{"dropped", *dropped}});
+}
+
+void Agent::do_backoff(Request, const Responder& responder) {
+  responder.ok({{"left_ms", tcp_backoffs_ms()}});
 }
 
 void Agent::do_delay(Request request, const Responder& responder) {

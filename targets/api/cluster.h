@@ -16,11 +16,19 @@
 
 namespace assay {
 
+// A link that works again, but on which TCP sends nothing until its next retransmission.
+struct Backoff {
+  std::string from;  // node names
+  std::string to;
+  Nanos left;
+};
+
 // What was seen of a fault or of its healing.
 struct Effect {
   bool installed = false;  // the rule is present; the signal was taken
   bool bit = false;        // counters rose; the state was T; the exit was seen and the port refuses
   std::string evidence;    // for people: "n1: 12 packets from n3 dropped"
+  std::vector<Backoff> backoffs = {};
 };
 
 // A directed cut: packets from `from` to `to` are lost at `to`.

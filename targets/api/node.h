@@ -236,6 +236,8 @@ class Node : public DaemonHost {
   virtual void cut(const std::vector<std::string>& from, Done<void> done) = 0;
   // Nothing is dropped any more. The packets dropped since the cut, by source address.
   virtual void heal(Done<std::map<std::string, uint64_t>> done) = 0;
+  // By peer address: milliseconds until the TCP connections that are backing off retransmit.
+  virtual void tcp_backoffs(Done<std::map<std::string, int64_t>> done) = 0;
   // Peers whose packets were seen to be dropped since the last cut(), as on_bite reported them.
   virtual const std::map<std::string, uint64_t>& bitten() const = 0;
   // From now on exactly the packets from these addresses come late; those to them leave as before.

@@ -1,5 +1,6 @@
 #include "targets/backends/process/agent_links.h"
 
+#include <algorithm>
 #include <functional>
 #include <iterator>
 #include <optional>
@@ -69,6 +70,28 @@ Packets::Words in_words(const std::string& did) {
   };
 }
 
+// Adds the links between nodes on which TCP is backing off, except those that are `cut`. It asks once
+// every node has healed, because a retransmission before that is lost too and doubles the wait.
+Callback<Effect> adding_backoffs(std::vector<Node*> nodes, std::vector<Cut> cut, Callback<Effect> done) {
+  return [nodes = std::move(nodes), cut = std::move(cut), done = std::move(done)](const Result<Effect>& seen) {
+    if (!seen || nodes.empty()) return done(seen);
+    const auto effect = std::make_shared<Result<Effect>>(seen);
+    const auto unanswered = std::make_shared<size_t>(nodes.size());
+    for (int from = 0; from < std::ssize(nodes); ++from) {
+      nodes[from]->tcp_backoffs([=](const Result<std::map<std::string, int64_t>>& left_ms) {
+        if (!left_ms) *effect = environment_error(nodes[from]->name() + ": " + left_ms.error().message);
+        for (int to = 0; *effect && to < std::ssize(nodes); ++to) {
+          const auto left = left_ms->find(nodes[to]->address());
+          const bool is_cut = std::ranges::count(cut, Cut{from, to}) + std::ranges::count(cut, Cut{to, from}) > 0;
+          if (to != from && left != left_ms->end() && !is_cut)
+            (*effect)->backoffs.push_back({nodes[from]->name(), nodes[to]->name(), milliseconds(left->second)});
+        }
+        if (--*unanswered == 0) done(*effect);
+      });
+    }
+  };
+}
+
 }  // namespace
 
 AgentLinks::AgentLinks(Loop& loop, const std::vector<std::unique_ptr<Node>>& nodes) : loop_(loop) {
@@ -82,11 +105,14 @@ Powers AgentLinks::powers() const {
 }
 
 void AgentLinks::cut(const std::vector<Cut>& cuts, Callback<Effect> done) {
+  // It heals the links that only the cut before it had.
+  if (std::exchange(is_cut_, true)) done = adding_backoffs(nodes_, cuts, std::move(done));
   cut_links(loop_, nodes_, directed(cuts), kLinkPatience,
             effect_of(!cuts.empty(), std::move(done)));
 }
 
 void AgentLinks::heal_cuts(Callback<Effect> done) {
+  if (std::exchange(is_cut_, false)) done = adding_backoffs(nodes_, {}, std::move(done));
   Packets::of(
       nodes_, [](Node& node, auto healed) { node.heal(std::move(healed)); }, add_packets,
       in_words(" packets were dropped"), std::move(done));
@@ -130,7 +156,7 @@ void AgentLinks::mend_links(const std::string& kind, Callback<Effect> done) {
                                                  : " packets were dropped";
   Packets::of(
       nodes_, [kind](Node& node, auto mended) { node.mend_links(kind, std::move(mended)); },
-      add_packets, in_words(did), std::move(done));
+      add_packets, in_words(did), adding_backoffs(nodes_, {}, std::move(done)));
 }
 
 void AgentLinks::release(int node, std::function<void()> done) {

@@ -31,6 +31,7 @@ class AgentLinks : public LinkControl {
   Loop& loop_;
   std::vector<Node*> nodes_;
   std::set<std::string> kinds_;  // that were ever in force
+  bool is_cut_ = false;
 };
 
 }  // namespace assay

@@ -180,6 +180,13 @@ void AgentNode::heal(Done<std::map<std::string, uint64_t>> done) {
              }));
 }
 
+void AgentNode::tcp_backoffs(Done<std::map<std::string, int64_t>> done) {
+  using Waits = std::map<std::string, int64_t>;
+  link_->ask("backoff", Json::object(), reading<Waits>(std::move(done), [](const Json& reply) {
+               return reply.at("left_ms").get<Waits>();
+             }));
+}
+
 void AgentNode::delay(const std::map<std::string, LinkDelay>& from, Done<void> done) {
   if (from == link_->delays())
     return link_->loop().post([done = std::move(done)] { done(Result<void>()); });

@@ -56,6 +56,7 @@ class FakeNode : public Node {
   void resume(const std::string&, Done<ResumeReport>) override {}
   void cut(const std::vector<std::string>&, Done<void>) override {}
   void heal(Done<std::map<std::string, uint64_t>>) override {}
+  void tcp_backoffs(Done<std::map<std::string, int64_t>>) override {}
   const std::map<std::string, uint64_t>& bitten() const override { return bitten_; }
   void delay(const std::map<std::string, LinkDelay>&, Done<void>) override {}
   void undelay(Done<std::map<std::string, HeldPackets>>) override {}
