@@ -57,6 +57,15 @@ TEST_F(Assessed, ALostWriteViolatesDurabilityUnderAnyWorkload) {
   EXPECT_THAT(rows(ended, "invalid"), testing::ContainsRegex("H3.*H5 V1"));
 }
 
+// In a whole check, the reused revisions violate these guarantees as well.
+TEST_F(Assessed, ALostWriteAloneViolatesDurabilityUnderChurn) {
+  simulate(
+      "--nodes 3 --rate 100 --time-limit 5s --seed 1 --workload churn --nemesis power-loss:all "
+      "--min-faults 3 --set sim.invariants=false --set sim.bug=log-flushed-by-timer");
+  EXPECT_THAT(command("check results/runs/latest --checker durable -v").out,
+              testing::ContainsRegex("invalid: H3[^:]*H5[^:]*V1"));
+}
+
 TEST_F(Assessed, AWrongCompareAndSetIsNoViolationOfReads) {
   const Ended ended = certify(R"({"name": "a", "nemesis": "none", "rate": 1000})",
                               "--set sim.bug=guard-checked-before-proposal");
