@@ -3,7 +3,7 @@
 //   certify.json        the request (format "assay-certify", version 1)
 //   profile.json        a copy of the profile
 //   cells.jsonl         one line per run that has ended: a cell of the certificate
-//   runs/ specs/        the run folders, and the specs they were played from
+//   runs/ specs/        the run folders, and the specs that they ran
 //   certificate.json certificate.html junit.xml summary.md
 //
 // A run belongs to the suite by its key: a hash of the target's programs, its settings, Assay's
