@@ -153,7 +153,7 @@ Table bugs() {
   Table table{{"bug", "class", "simulated", "what"}};
   for (const BugInfo& bug : kBugCatalog)
     table.push_back({std::string(bug.name), std::string(1, static_cast<char>(bug.needs)),
-                     sim::is_simulated(bug.name) ? "yes" : "no", std::string(bug.summary)});
+                     bug.simulated ? "yes" : "no", std::string(bug.summary)});
   return table;
 }
 

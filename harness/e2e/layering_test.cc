@@ -34,14 +34,12 @@ const std::vector<Rule>& rules() {
       {"targets/api/", {"checkers/history/"}},
       {"targets/encoding/", {}},
       {"targets/asio/", {"targets/api/loop.h"}},
-      {"targets/stores/raft/core/", {"targets/stores/raft/planted/bug.h"}},
-      {"targets/stores/kv/service/", {"targets/stores/raft/planted/bug.h"}},
-      {"targets/stores/raft/storage/",
-       {"targets/stores/raft/core/", "targets/stores/kv/service/",
-        "targets/stores/raft/planted/bug.h"}},
+      {"targets/stores/raft/core/", {}},
+      {"targets/stores/kv/service/", {}},
+      {"targets/stores/raft/storage/", {"targets/stores/raft/core/", "targets/stores/kv/service/"}},
+      {"targets/stores/raft/disk/", {"targets/stores/raft/storage/"}},
       {"targets/stores/raft/replica/",
-       {"targets/stores/raft/core/", "targets/stores/raft/storage/", "targets/stores/kv/service/",
-        "targets/stores/raft/planted/bug.h"}},
+       {"targets/stores/raft/core/", "targets/stores/raft/storage/", "targets/stores/kv/service/"}},
       {"targets/stores/raft/sim/",
        {"targets/stores/raft/core/", "targets/stores/raft/storage/", "targets/stores/raft/replica/",
         "targets/stores/kv/service/"}},
@@ -189,6 +187,14 @@ TEST(Layering, OnlyTheCommandLineUsesCertify) {
   for (const Include& include : includes_of_the_house())
     EXPECT_TRUE(!include.target.starts_with(certify) || starts_with_any(include.file, {certify, "harness/cli/"}) || is_test(include.file))
         << include.file << " includes " << include.target << ": what suites share belongs in harness/suite/";
+}
+
+TEST(Layering, TheStoresDoNotKnowThePlantedBugs) {
+  const std::string planted = "targets/stores/raft/planted/";
+  for (const Include& include : includes_of_the_house())
+    if (include.file.starts_with("targets/stores/") && !include.file.starts_with(planted)) {
+      EXPECT_FALSE(include.target.starts_with(planted)) << include.file;
+    }
 }
 
 TEST(Layering, ThePureRoomsUseTheStandardLibraryAlone) {

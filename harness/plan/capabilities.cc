@@ -42,7 +42,7 @@ Result<void> plan_backend(Plan& plan) {
   auto settings = sim::read_settings(spec.set);
   if (!settings) return settings.error();
   plan.simulation = *settings;
-  if (settings->bug == Bug::kNone) return {};
+  if (settings->bug == nullptr) return {};
   if (const TargetInfo* info = find_target(spec.target); info == nullptr || !info->planted_bugs)
     return input_error(fmt::format("sim.bug: expected --target raft, found {:?}", spec.target));
   plan.canaries.emplace_back("sim.bug");

@@ -11,7 +11,6 @@
 #include "harness/suite/captured_process.h"
 #include "harness/suite/records.h"
 #include "harness/suite/rounds.h"
-#include "targets/backends/sim/settings.h"
 #include "targets/stores/raft/planted/catalog.h"
 
 namespace assay {
@@ -23,8 +22,7 @@ constexpr const char* kCorrectStore = "none";
 // The planted bugs, followed by the correct store.
 Result<std::vector<PlantedBug>> list_planted_bugs(const std::string& program) {
   auto process = CapturedProcess::start(program, {kPlantedProgram, "--list-bugs"});
-  if (!process) return process.error();
-  const auto list = parse_json(process->finish().output, program);
+  const auto list = parse_json(process ? process->finish().output : "", program);
   if (!list || !list->is_array())
     return environment_error(fmt::format(
         "cannot run {} --list-bugs (pass its directory with --bin-dir; in a source tree, "
@@ -126,7 +124,7 @@ class Calibration {
     const auto known = is_simulated() ? built_in_bugs() : list_planted_bugs(program_);
     if (!known) return known.error();
     const auto is_beyond = [&](const PlantedBug& bug) {
-      return is_simulated() && !sim::is_simulated(bug.name);
+      return is_simulated() && find_bug(bug.name) != nullptr && !find_bug(bug.name)->simulated;
     };
     for (const PlantedBug& bug : *known) {
       if (is_beyond(bug)) not_simulated_.push_back(bug.name);

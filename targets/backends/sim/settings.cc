@@ -1,9 +1,6 @@
 #include "targets/backends/sim/settings.h"
 
-#include <algorithm>
-
 #include "checkers/history/formatting.h"
-#include "targets/stores/raft/planted/catalog.h"
 
 namespace assay::sim {
 namespace {
@@ -23,14 +20,13 @@ Result<void> read_range(std::string_view name, std::string_view text, TimeRange&
   return {};
 }
 
-Result<void> read_bug(std::string_view text, Bug& bug) {
+Result<void> read_bug(std::string_view text, const BugInfo*& bug) {
   if (text == "none") return {};
-  const auto* found = std::ranges::find(kBugCatalog, text, &BugInfo::name);
-  if (found == std::end(kBugCatalog))
+  bug = find_bug(text);
+  if (bug == nullptr)
     return bad_setting("bug", "none or a name from `assay list bugs`", text);
-  if (!is_simulated(text))
+  if (!bug->simulated)
     return bad_setting("bug", "a bug outside the file system code, which is not simulated", text);
-  bug = found->bug;
   return {};
 }
 
@@ -93,10 +89,6 @@ Result<Settings> read_settings(const std::map<std::string, std::string>& set) {
   for (const auto& [name, value] : values)
     if (auto read = read_setting(name, value, settings); !read) return read.error();
   return settings;
-}
-
-bool is_simulated(std::string_view bug) {
-  return bug != "write-error-ignored" && bug != "sync-error-ignored";
 }
 
 }  // namespace assay::sim

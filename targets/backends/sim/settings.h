@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "targets/api/target.h"
-#include "targets/stores/raft/planted/bug.h"
+#include "targets/stores/raft/planted/catalog.h"
 
 namespace assay::sim {
 
@@ -23,15 +23,12 @@ struct Settings {
   bool aim_crashes = false;
   bool invariants = true;
   bool trace = false;
-  Bug bug = Bug::kNone;
+  const BugInfo* bug = nullptr;
 };
 
 const std::vector<SettingInfo>& options();
 
 // Takes the entries that begin with kSettingPrefix.
 Result<Settings> read_settings(const std::map<std::string, std::string>& set);
-
-// False for a planted bug in code that the simulator replaces.
-bool is_simulated(std::string_view bug);
 
 }  // namespace assay::sim

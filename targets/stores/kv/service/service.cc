@@ -3,7 +3,6 @@
 #include <optional>
 
 #include "targets/stores/kv/service/validate.h"
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay::kv {
 namespace {
@@ -112,7 +111,6 @@ class Path {
   std::optional<Error> decide(const Store& store, const TxnRequest& txn) {
     bool all = true;
     for (const Compare& compare : txn.compare) {
-      if (planted(Bug::kTxnChecksLastGuardOnly)) all = true;
       all = all && (ignores(compare) || holds(store, compare));
     }
     taken_.push_back(all);

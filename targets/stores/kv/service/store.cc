@@ -4,7 +4,6 @@
 #include <limits>
 
 #include "targets/stores/kv/service/hash.h"
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay::kv {
 namespace {
@@ -53,7 +52,6 @@ Store::Found Store::range(std::string_view key, std::string_view range_end, Revi
   const auto [first, last] = bounds(key, range_end);
   for (auto it = first; it != last; ++it) {
     const KeyValuePtr* seen = seen_at(it->second.versions, at);
-    if (planted(Bug::kRangeStopsAtDeletedKey) && seen == nullptr) break;
     if (seen == nullptr) continue;
     ++found.count;
     if (found.kvs.size() < limit) found.kvs.push_back(*seen);
@@ -63,10 +61,6 @@ Store::Found Store::range(std::string_view key, std::string_view range_end, Revi
 
 KeyValuePtr Store::get(std::string_view key) const {
   const auto it = keys_.find(key);
-  if (planted(Bug::kGuardSeesDeletedKey) && it != keys_.end()) {
-    const auto& versions = it->second.versions;
-    if (versions.size() > 1 && versions.back()->tombstone()) return versions[versions.size() - 2];
-  }
   if (it == keys_.end() || it->second.versions.back()->tombstone()) return nullptr;
   return it->second.versions.back();
 }
@@ -111,7 +105,6 @@ KeyValuePtr Store::put(std::string key, std::string value) {
   }
   auto version = std::make_shared<KeyValue>();
   version->key = std::move(key);
-  if (planted(Bug::kValueLengthWraps)) value.resize(static_cast<uint16_t>(value.size()));
   version->value = std::move(value);
   version->mod_revision = revision_ + 1;
   version->create_revision = before ? before->create_revision : version->mod_revision;
@@ -155,14 +148,11 @@ void Store::compact(Revision at) {
     it = versions.empty() ? keys_.erase(it) : std::next(it);
   }
   while (!events_.empty() && events_.front()->mod_revision < at) events_.pop_front();
-  if (planted(Bug::kCompactionDropsDeleteEvent)) {
-    std::erase_if(events_, [at](const auto& kv) { return kv->tombstone() && kv->mod_revision == at; });
-  }
 }
 
 Store::Frozen Store::freeze() const {
   Frozen frozen{revision_, compacted_, {}, events_};
-  if (compacted_.value == 0 || planted(Bug::kSnapshotOmitsOldKeys)) return frozen;
+  if (compacted_.value == 0) return frozen;
   for (const auto& [key, history] : keys_) {
     const KeyValuePtr& oldest = history.versions.front();
     if (oldest->mod_revision < compacted_) frozen.kept.push_back(oldest);
@@ -206,12 +196,6 @@ void Store::become(Store other) {
   const TokenKind tokens = tokens_;
   *this = std::move(other);
   tokens_ = tokens;
-  if (planted(Bug::kRestoreLowersRevision)) {
-    revision_ = Revision{1};
-    for (const auto& [key, history] : keys_) {
-      if (const KeyValuePtr live = get(key)) revision_ = std::max(revision_, live->mod_revision);
-    }
-  }
 }
 
 std::vector<KeyValuePtr> Store::events(Revision from, size_t limit) const {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "targets/stores/kv/service/bytes.h"
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay::kv {
 namespace {
@@ -39,7 +38,6 @@ void put_version(std::string& out, const KeyValue& kv) {
     if (kv.tombstone()) return;
     put_number(writer, kv.create_revision.value);
     put_number(writer, kv.token);
-    if (planted(Bug::kSnapshotTruncatesValues)) return writer.raw(kv.value.substr(0, 4096));
     writer.raw(kv.value);
   });
 }
@@ -52,7 +50,6 @@ KeyValuePtr read_version(std::string_view item) {
   kv->mod_revision.value = read_number(reader);
   kv->version = read_number(reader);
   if (kv->tombstone()) return reader.done() ? kv : nullptr;
-  if (planted(Bug::kRestoreResetsVersions)) kv->version = 1;
   kv->create_revision.value = read_number(reader);
   kv->token = read_number(reader);
   if (!reader.ok()) return nullptr;

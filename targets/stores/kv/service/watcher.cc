@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "targets/stores/raft/planted/bug.h"
-
 namespace assay::kv {
 namespace {
 
@@ -26,7 +24,6 @@ Watcher::Watcher(WatchRequest request, const Store& store, WatchCanary canary)
   if (request_.key.empty()) request_.key = kZero;
   const bool now = request_.start_revision.value == 0 || canary.wrong_from_now;
   next_ = now ? store.revision() + 1 : request_.start_revision;
-  if (planted(Bug::kWatchRewindsOnLaggingNode)) next_ = std::min(next_, store.revision() + 1);
 }
 
 bool Watcher::is_empty_range() const {
@@ -69,7 +66,6 @@ WatchResponse Watcher::cancel_compacted(const Store& store) {
 std::optional<WatchResponse> Watcher::next(const Store& store, size_t events_max) {
   if (ended_) return std::nullopt;
   if (!created_) return begin(store);
-  if (planted(Bug::kWatchSkipsCompacted)) next_ = std::max(next_, store.compacted());
   if (next_ < store.compacted() || next_.value < 0) return cancel_compacted(store);
   WatchResponse response = answer(store.revision());
   while (next_ <= store.revision() && response.events.size() < events_max) {
@@ -81,17 +77,13 @@ std::optional<WatchResponse> Watcher::next(const Store& store, size_t events_max
     }
   }
   if (response.events.empty()) return std::nullopt;
-  if (planted(Bug::kWatchRepeatsAfterBacklog)) {
-    const Revision last = response.events.back().kv->mod_revision;
-    if (response.events.front().kv->mod_revision < last) next_ = last;
-  }
   return response;
 }
 
 std::optional<WatchResponse> Watcher::progress(const Store& store) const {
   if (!created_ || ended_ || !request_.progress_notify) return std::nullopt;
   if (next_ <= store.revision() || next_ < store.compacted()) return std::nullopt;
-  return answer(planted(Bug::kWatchProgressAhead) ? next_ : store.revision());
+  return answer(store.revision());
 }
 
 }  // namespace assay::kv

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "targets/stores/raft/core/check.h"
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay::raft {
 namespace {
@@ -23,22 +22,11 @@ T reached_by(std::vector<T> values, size_t quorum) {
   return *nth;
 }
 
+// A leader must hold every committed entry. A voter's log has them if it was in the committing
+// quorum, so it refuses a candidate whose log ends earlier: by term first, then by index.
 bool is_up_to_date(const Message& candidate, const Log& log) {
-  const bool long_enough = candidate.index >= log.last_index();
-  if (planted(Bug::kVoteIgnoresLog)) return true;
-  if (planted(Bug::kVoteComparesIndexOnly)) return long_enough;
-  if (planted(Bug::kVoteNeedsTermAndIndex) && !long_enough) return false;
   return candidate.log_term > log.last_term() ||
-         (candidate.log_term == log.last_term() && long_enough);
-}
-
-// Planted bug: fills a batch with an entry from beyond the one that did not fit.
-void fill_past_large_entry(std::vector<Entry>& batch, const Log& log, const Config& config) {
-  const LogIndex next = batch.back().index + 2;
-  if (!log.holds(next) || batch.size() >= config.append_entries_max) return;
-  size_t bytes = log.at(next).bytes().size();
-  for (const Entry& entry : batch) bytes += entry.bytes().size();
-  if (bytes <= config.append_bytes_max) batch.push_back(log.at(next));
+         (candidate.log_term == log.last_term() && candidate.index >= log.last_index());
 }
 
 }  // namespace
@@ -147,9 +135,6 @@ void Core::step(Message message) {
   if (message.term > term_ && !step_higher_term(message)) return;
   const bool about_the_future =
       message.type == MessageType::kPreVote || message.type == MessageType::kPreVoteReply;
-  if (planted(Bug::kOldVotesCounted) && message.type == MessageType::kVoteReply && !message.reject) {
-    message.term = term_;
-  }
   if (message.term < term_) {
     step_lower_term(message);
     return;
@@ -180,9 +165,6 @@ void Core::step(Message message) {
 
 // False when the message is to be dropped.
 bool Core::step_higher_term(const Message& message) {
-  if (planted(Bug::kHigherTermReplyIgnored) && message.type == MessageType::kAppendReply) {
-    return false;
-  }
   switch (message.type) {
     case MessageType::kPreVote:
     case MessageType::kVote:
@@ -247,7 +229,7 @@ bool Core::hears_leader() const {
 void Core::become_follower(Term term, NodeId leader) {
   RAFT_CHECK(term >= term_, describe() + " went back to term " + std::to_string(term.value));
   if (role_ == Role::kLeader) abandon_leadership();
-  if (term > term_ || planted(Bug::kVoteForgottenInTerm)) {
+  if (term > term_) {  // a vote binds for its whole term
     term_ = term;
     vote_ = kNobody;
   }
@@ -258,7 +240,7 @@ void Core::become_follower(Term term, NodeId leader) {
 
 void Core::become_pre_candidate() {
   role_ = Role::kPreCandidate;
-  if (!planted(Bug::kPreCandidateKeepsLeader)) leader_ = kNobody;
+  leader_ = kNobody;
   granted_.clear();
   refused_.clear();
   // Asking changes nothing, so ask again soon: others may have heard the dead leader a little
@@ -268,7 +250,7 @@ void Core::become_pre_candidate() {
 
 void Core::become_candidate() {
   ++term_;
-  vote_ = planted(Bug::kOwnVoteNotRecorded) ? kNobody : config_.id;
+  vote_ = config_.id;
   role_ = Role::kCandidate;
   leader_ = kNobody;
   granted_.clear();
@@ -277,7 +259,6 @@ void Core::become_candidate() {
 }
 
 void Core::become_leader() {
-  if (planted(Bug::kOwnVoteNotRecorded)) vote_ = config_.id;
   RAFT_CHECK(role_ == Role::kCandidate && vote_ == config_.id, describe());
   marks_.hit(Mark::kElectionWon);
   role_ = Role::kLeader;
@@ -366,7 +347,7 @@ void Core::handle_vote_request(const Message& message) {
   RAFT_CHECK(message.term == term_ && role_ != Role::kLeader, describe());
   vote_ = message.from;
   election_elapsed_ = 0;
-  if (planted(Bug::kVoteBeforeSync)) return send(std::move(reply));
+  // A vote that a crash erases could be cast again, for another candidate.
   send_after_sync(std::move(reply));
 }
 
@@ -375,8 +356,7 @@ void Core::handle_vote_reply(const Message& message) {
   const Role asking = pre_vote ? Role::kPreCandidate : Role::kCandidate;
   const Term asked = pre_vote ? term_ + 1 : term_;
   if (role_ != asking || (!message.reject && message.term != asked)) return;
-  const bool counted = contains(granted_, message.from) || contains(refused_, message.from);
-  if (counted && !planted(Bug::kDuplicateVotesCounted)) return;
+  if (contains(granted_, message.from) || contains(refused_, message.from)) return;
   (message.reject ? refused_ : granted_).push_back(message.from);
   if (granted_.size() >= quorum()) {
     pre_vote ? start_campaign(false) : become_leader();
@@ -401,15 +381,11 @@ void Core::handle_from_leader(Message message) {
     handle_append(std::move(message));
     return;
   }
-  if (planted(Bug::kHeartbeatCommitsUnchecked)) {
-    message.commit = std::min(message.commit, log_.last_index());
-  }
   // The leader never names an index beyond what this node acknowledged as durable.
   commit_to(message.commit);
   if (message.type == MessageType::kHeartbeat) {
     Message reply = message_to(message.from, MessageType::kHeartbeatReply);
     reply.round = message.round;
-    if (planted(Bug::kFollowerAcksOwnTail)) reply.index = log_.last_index();
     // Says only that this node had not left the term when it answered: needs no sync.
     send(std::move(reply));
   }
@@ -436,18 +412,14 @@ void Core::handle_append(Message message) {
     send_after_sync(std::move(reply));
     return;
   }
-  const bool unchecked =
-      planted(Bug::kPreviousTermUnchecked) && message.index <= log_.last_index();
-  if (!log_.matches(message.index, message.log_term) && !unchecked) {
+  if (!log_.matches(message.index, message.log_term)) {
     refuse_append(message);
     return;
   }
   append_from_leader(std::move(message.entries));
-  if (planted(Bug::kCutMatchingTail) && last_sent > commit_) log_.truncate(last_sent + 1);
   // Only what was checked against this leader's log may be committed: a longer tail may differ.
   commit_to(std::max(commit_, std::min(message.commit, last_sent)));
   reply.index = last_sent;
-  if (planted(Bug::kAppendAckBeforeSync)) return send(std::move(reply));
   send_after_sync(std::move(reply));
 }
 
@@ -466,7 +438,7 @@ void Core::refuse_append(const Message& append) {
 void Core::append_from_leader(std::vector<Entry> entries) {
   for (Entry& entry : entries) {
     if (log_.holds(entry.index)) {
-      if (log_.term_at(entry.index) == entry.term || planted(Bug::kConflictingEntryKept)) continue;
+      if (log_.term_at(entry.index) == entry.term) continue;
       RAFT_CHECK(entry.index > commit_, describe() + " was told to replace committed entry " +
                                             std::to_string(entry.index.value));
       marks_.hit(Mark::kTailTruncated);
@@ -519,7 +491,6 @@ void Core::broadcast_heartbeat() {
     heartbeat.commit = std::min(progress.match, commit_);
     heartbeat.round = round_;
     progress.commit_told = std::max(progress.commit_told, heartbeat.commit);
-    if (planted(Bug::kHeartbeatCommitsUnchecked)) heartbeat.commit = commit_;
     send(std::move(heartbeat));
   }
 }
@@ -571,7 +542,6 @@ void Core::handle_append_reply(const Message& message) {
 void Core::handle_refused_append(Progress& progress, const Message& message) {
   if (progress.state == Progress::State::kSnapshot) return;
   if (progress.state == Progress::State::kReplicate) {
-    if (planted(Bug::kRejectionIgnored)) return;
     if (message.index > progress.match) progress.become_probe(log_.first_index());
     return;
   }
@@ -596,26 +566,21 @@ void Core::handle_heartbeat_reply(const Message& message) {
   if (progress == nullptr || message.round > round_) return;
   progress->active = true;
   progress->probe_sent = false;
-  if (planted(Bug::kFollowerAcksOwnTail) &&
-      progress->acknowledge(std::min(message.index, log_.last_index()))) {
-    count_copies();
-  }
-  const Round round = planted(Bug::kOldHeartbeatConfirmsRead) ? round_ : message.round;
-  if (round > progress->round) {
-    progress->round = round;
+  if (message.round > progress->round) {
+    progress->round = message.round;
     confirm_reads();
   }
 }
 
 void Core::count_copies() {
   std::vector<LogIndex> copies{own_match_};
-  if (planted(Bug::kLeaderCountsUnsynced)) copies[0] = log_.last_index();
   for (const Progress& progress : others_) copies.push_back(progress.match);
   const LogIndex index = reached_by(std::move(copies), quorum());
   if (index <= commit_) return;
+  // An entry of an older term can be overwritten even if a quorum has it (the Raft paper, figure 8).
   if (log_.term_at(index) != term_) {
     marks_.hit(Mark::kCommitCounted);
-    if (!planted(Bug::kCommitOlderTermByCounting)) return;
+    return;
   }
   const LogIndex before = commit_;
   commit_to(index);
@@ -675,7 +640,6 @@ void Core::send_append(Progress& progress, bool with_entries) {
   if (with_entries && progress.next <= log_.last_index()) {
     message.entries = log_.slice(progress.next, log_.last_index(), config_.append_bytes_max,
                                  config_.append_entries_max);
-    if (planted(Bug::kBatchSkipsLargeEntry)) fill_past_large_entry(message.entries, log_, config_);
   }
   if (progress.state == Progress::State::kReplicate && !message.entries.empty()) {
     const LogIndex last_sent = message.entries.back().index;
@@ -732,7 +696,7 @@ void Core::acknowledge_to_leader(LogIndex index) {
 }
 
 bool Core::wants_snapshot(LogIndex index) {
-  if (index > commit_ || planted(Bug::kOldSnapshotInstalled)) return true;
+  if (index > commit_) return true;
   marks_.hit(Mark::kSnapshotOlder);
   acknowledge_to_leader(commit_);
   return false;
@@ -757,13 +721,7 @@ bool Core::install(LogIndex index, Term term) {
 // --- Reads -------------------------------------------------------------------------------------
 
 bool Core::committed_in_own_term() const {
-  return log_.term_at(commit_) == term_ || planted(Bug::kReadBeforeOwnTermCommit);
-}
-
-bool Core::recently_confirmed() const {
-  size_t active = 1;
-  for (const Progress& progress : others_) active += progress.active ? 1 : 0;
-  return role_ == Role::kLeader && committed_in_own_term() && active >= quorum();
+  return log_.term_at(commit_) == term_;
 }
 
 bool Core::read_index(ReadId id) {

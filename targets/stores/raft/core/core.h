@@ -154,9 +154,6 @@ class Core {
   // The snapshot on its way there makes headway.
   void snapshot_moves(NodeId node);
 
-  // Whether this node leads and heard from a quorum since its last check. Not safe for reads.
-  bool recently_confirmed() const;
-
   NodeId id() const { return config_.id; }
   Role role() const { return role_; }
   Term term() const { return term_; }

@@ -1,10 +1,10 @@
-// Names and descriptions of the planted bugs.
+// The planted bugs of bugs.cmake, and the switch that enables one. Only programs that are built
+// with the mutated store can link this (docs/internals/planted-bugs.md).
 #pragma once
 
-#include <iterator>
+#include <algorithm>
+#include <span>
 #include <string_view>
-
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay {
 
@@ -20,140 +20,34 @@ enum class BugClass : char {
 };
 
 struct BugInfo {
-  Bug bug;
   std::string_view name;
   BugClass needs;
-  int row;  // the kind of known bug (docs/internals/planted-bugs.md); 0: specific to this store
-  std::string_view summary;  // printed in JSON as is: no double quotes or backslashes
+  int row;                   // the kind of bug reported elsewhere; 0: specific to this store
+  bool simulated;            // false if it is in code that the simulator replaces
+  std::string_view summary;  // has no double quotes or backslashes
 };
 
-inline constexpr BugInfo kBugCatalog[] = {
-    {Bug::kVoteIgnoresLog, "vote-ignores-log", BugClass::kPartitionOrKill, 1,
-     "A voter does not compare the candidate's log with its own"},
-    {Bug::kVoteComparesIndexOnly, "vote-compares-index-only", BugClass::kPartitionOrKill, 2,
-     "A voter compares the last index but not the last term"},
-    {Bug::kVoteNeedsTermAndIndex, "vote-needs-term-and-index", BugClass::kPartitionOrKill, 3,
-     "A vote is refused if either the last term or the last index is lower"},
-    {Bug::kVoteForgottenInTerm, "vote-forgotten-in-term", BugClass::kMessageTiming, 4,
-     "A node forgets its vote whenever it becomes a follower"},
-    {Bug::kTermAndVoteInMemory, "term-and-vote-in-memory", BugClass::kMessageTiming, 5,
-     "Term and vote are never written to disk"},
-    {Bug::kVoteBeforeSync, "vote-before-sync", BugClass::kPowerLoss, 6,
-     "A vote is granted before it is durable"},
-    {Bug::kOwnVoteNotRecorded, "own-vote-not-recorded", BugClass::kMessageTiming, 8,
-     "A candidate can also vote for a rival"},
-    {Bug::kDuplicateVotesCounted, "duplicate-votes-counted", BugClass::kMessageTiming, 9,
-     "Votes are counted per message instead of per voter"},
-    {Bug::kOldVotesCounted, "old-votes-counted", BugClass::kMessageTiming, 10,
-     "A candidate counts votes that were granted in an earlier term"},
-    {Bug::kHigherTermReplyIgnored, "higher-term-reply-ignored", BugClass::kInterleaving, 11,
-     "A leader ignores a higher term in append replies"},
-    {Bug::kCommitOlderTermByCounting, "commit-older-term-by-counting", BugClass::kInterleaving, 13,
-     "Entries of an older term are committed by counting copies"},
-    {Bug::kPreviousTermUnchecked, "previous-term-unchecked", BugClass::kPartitionOrKill, 14,
-     "An append checks the previous index but not its term"},
-    {Bug::kCutMatchingTail, "cut-matching-tail", BugClass::kMessageTiming, 15,
-     "An append truncates later entries even if they match"},
-    {Bug::kConflictingEntryKept, "conflicting-entry-kept", BugClass::kPartitionOrKill, 16,
-     "A follower keeps entries that conflict with the leader's"},
-    {Bug::kHeartbeatCommitsUnchecked, "heartbeat-commits-unchecked", BugClass::kPartitionOrKill, 17,
-     "A heartbeat commits entries that were not matched with the leader's"},
-    {Bug::kFollowerAcksOwnTail, "follower-acks-own-tail", BugClass::kPartitionOrKill, 19,
-     "The leader counts a follower's last index as replicated"},
-    {Bug::kBatchSkipsLargeEntry, "batch-skips-large-entry", BugClass::kNoFault, 21,
-     "An append skips an entry that exceeds its size limit"},
-    {Bug::kAppendAckBeforeSync, "append-ack-before-sync", BugClass::kPowerLoss, 23,
-     "A follower acknowledges entries before they are durable"},
-    {Bug::kLeaderCountsUnsynced, "leader-counts-unsynced", BugClass::kPowerLoss, 24,
-     "The leader counts its own copy before it is durable"},
-    {Bug::kWriteErrorIgnored, "write-error-ignored", BugClass::kDiskError, 25,
-     "A failed file write counts as successful"},
-    {Bug::kRejectionIgnored, "rejection-ignored", BugClass::kPartitionOrKill, 27,
-     "A rejected pipelined append does not rewind the next index"},
-    {Bug::kAckBeforeCommit, "ack-before-commit", BugClass::kPartitionOrKill, 28,
-     "The leader answers a write after its local append"},
-    {Bug::kWaiterCompletedByIndex, "waiter-completed-by-index", BugClass::kPartitionOrKill, 29,
-     "A client gets the result of whichever entry takes its index"},
-    {Bug::kStepDownReportsFailure, "step-down-reports-failure", BugClass::kPartitionOrKill, 30,
-     "Pending writes fail definitely when the leader changes"},
-    {Bug::kForwardRetriedOnNewLeader, "forward-retried-on-new-leader", BugClass::kPartitionOrKill,
-     31, "An unanswered write is sent again to the next leader"},
-    {Bug::kForwardAcceptedTwice, "forward-accepted-twice", BugClass::kMessageTiming, 31,
-     "A forwarded write is resent after 200 ms and not deduplicated"},
-    {Bug::kGuardCheckedBeforeProposal, "guard-checked-before-proposal", BugClass::kNoFault, 34,
-     "The leader evaluates guards before it appends a transaction"},
-    {Bug::kForwardAppendedTwice, "forward-appended-twice", BugClass::kNoFault, 35,
-     "A forwarded write is appended again as a local one"},
-    {Bug::kAbandonedWriteNotApplied, "abandoned-write-not-applied", BugClass::kPartitionOrKill, 36,
-     "A node skips its own write if the client no longer waits"},
-    {Bug::kRestoreResetsVersions, "restore-resets-versions", BugClass::kPartitionOrKill, 37,
-     "Per-key versions restart at 1 in a restored snapshot"},
-    {Bug::kAppliedIndexAhead, "applied-index-ahead", BugClass::kPartitionOrKill, 38,
-     "The first entry after a restored snapshot counts as applied"},
-    {Bug::kReadWithoutQuorum, "read-without-quorum", BugClass::kPartitionOrKill, 39,
-     "The leader serves reads without confirming its leadership"},
-    {Bug::kLocalReads, "local-reads", BugClass::kNoFault, 40,
-     "Any node serves reads from its own state"},
-    {Bug::kReadBeforeOwnTermCommit, "read-before-own-term-commit", BugClass::kPartitionOrKill, 41,
-     "A new leader serves reads before it commits an entry"},
-    {Bug::kReadBeforeApply, "read-before-apply", BugClass::kPartitionOrKill, 42,
-     "A read does not wait until its index is applied"},
-    {Bug::kOldHeartbeatConfirmsRead, "old-heartbeat-confirms-read", BugClass::kMessageTiming, 43,
-     "A reply to an earlier heartbeat confirms a later read"},
-    {Bug::kLeaseCountedInTicks, "lease-counted-in-ticks", BugClass::kPauseOrClock, 44,
-     "The leader serves reads under a lease that stops while it is paused"},
-    {Bug::kOldSnapshotInstalled, "old-snapshot-installed", BugClass::kMessageTiming, 47,
-     "A snapshot older than the commit index is installed"},
-    {Bug::kInstallMerges, "install-merges", BugClass::kPartitionOrKill, 49,
-     "An installed snapshot is merged into the old state"},
-    {Bug::kLogDroppedTooFar, "log-dropped-too-far", BugClass::kPartitionOrKill, 51,
-     "Segments are removed that a snapshot covers only in part"},
-    {Bug::kPartSnapshotLoaded, "part-snapshot-loaded", BugClass::kPartitionOrKill, 52,
-     "A partly written snapshot is loaded"},
-    {Bug::kSnapshotNotSynced, "snapshot-not-synced", BugClass::kPowerLoss, 53,
-     "Neither a snapshot nor its name is synced"},
-    {Bug::kDirectoryNotSynced, "directory-not-synced", BugClass::kPowerLoss, 53,
-     "The name of a new log segment is not synced"},
-    {Bug::kLogNotSynced, "log-not-synced", BugClass::kPowerLoss, 54, "The log is never synced"},
-    {Bug::kLogFlushedByTimer, "log-flushed-by-timer", BugClass::kPartitionOrKill, 54,
-     "Acknowledged records stay in a process buffer for 100 ms"},
-    {Bug::kTornEntryAccepted, "torn-entry-accepted", BugClass::kPowerLoss, 55,
-     "Recovery accepts an incomplete last entry"},
-    {Bug::kTornTailFatal, "torn-tail-fatal", BugClass::kPowerLoss, 56,
-     "A torn last record prevents startup"},
-    {Bug::kTornTailKept, "torn-tail-kept", BugClass::kPowerLoss, 57,
-     "Recovery appends after a torn record without removing it"},
-    {Bug::kCorruptionEndsLog, "corruption-ends-log", BugClass::kDiskError, 58,
-     "A bad record inside the last segment is taken for the end of the log"},
-    {Bug::kSyncErrorIgnored, "sync-error-ignored", BugClass::kDiskError, 59,
-     "A failed sync counts as successful"},
-    {Bug::kPreCandidateKeepsLeader, "pre-candidate-keeps-leader", BugClass::kPartitionOrKill, 63,
-     "A pre-candidate ignores rivals as if its leader were alive"},
-    {Bug::kCompactionDropsDeleteEvent, "compaction-drops-delete-event", BugClass::kNoFault, 64,
-     "Compaction at the revision of a delete loses its event"},
-    {Bug::kWatchRewindsOnLaggingNode, "watch-rewinds-on-lagging-node", BugClass::kPartitionOrKill,
-     64, "A watch from a future revision starts at the node's own"},
-    {Bug::kWatchProgressAhead, "watch-progress-ahead", BugClass::kNoFault, 64,
-     "A progress notification names a revision that was not sent yet"},
-    {Bug::kWatchRepeatsAfterBacklog, "watch-repeats-after-backlog", BugClass::kNoFault, 64,
-     "A watch repeats the last revision of a backlog"},
-    {Bug::kRestoreLowersRevision, "restore-lowers-revision", BugClass::kPartitionOrKill, 64,
-     "The revision is restored from the newest live key"},
-    {Bug::kWatchSkipsCompacted, "watch-skips-compacted", BugClass::kNoFault, 0,
-     "A watch skips compacted events instead of failing"},
-    {Bug::kValueLengthWraps, "value-length-wraps", BugClass::kNoFault, 0,
-     "The length of a value is kept in 16 bits"},
-    {Bug::kSnapshotTruncatesValues, "snapshot-truncates-values", BugClass::kPartitionOrKill, 0,
-     "A snapshot keeps only the first 4 KiB of a value"},
-    {Bug::kSnapshotOmitsOldKeys, "snapshot-omits-old-keys", BugClass::kPartitionOrKill, 0,
-     "A snapshot omits keys last written before the compaction"},
-    {Bug::kGuardSeesDeletedKey, "guard-sees-deleted-key", BugClass::kNoFault, 0,
-     "A guard on a deleted key is compared with its last live version"},
-    {Bug::kRangeStopsAtDeletedKey, "range-stops-at-deleted-key", BugClass::kNoFault, 0,
-     "A range read ends at the first deleted key"},
-    {Bug::kTxnChecksLastGuardOnly, "txn-checks-last-guard-only", BugClass::kNoFault, 0,
-     "Only the last guard of a transaction decides"},
+extern const std::span<const BugInfo> kBugCatalog;
+
+// Null if no bug has this name.
+inline const BugInfo* find_bug(std::string_view name) {
+  const auto found = std::ranges::find(kBugCatalog, name, &BugInfo::name);
+  return found == kBugCatalog.end() ? nullptr : &*found;
+}
+
+// Enables a bug, or none for null, in the whole process. Create it before any thread of the store.
+class ScopedBug {
+ public:
+  explicit ScopedBug(const BugInfo* bug) : previous_(active_) { active_ = bug; }
+  ~ScopedBug() { active_ = previous_; }
+  ScopedBug(const ScopedBug&) = delete;
+  ScopedBug& operator=(const ScopedBug&) = delete;
+
+  static const BugInfo* active() { return active_; }
+
+ private:
+  static inline const BugInfo* active_ = nullptr;
+  const BugInfo* previous_;
 };
-static_assert(std::size(kBugCatalog) == static_cast<size_t>(Bug::kNone));
 
 }  // namespace assay

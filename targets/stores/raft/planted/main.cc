@@ -1,5 +1,4 @@
 // assay-raft-planted: assay-raft with one planted bug enabled.
-#include <algorithm>
 #include <cstdio>
 
 #include "checkers/history/formatting.h"
@@ -23,7 +22,7 @@ void list_bugs() {
 
 int run_planted(const std::vector<std::string>& arguments) {
   constexpr std::string_view kBugFlag = "--bug=";
-  Bug bug = Bug::kNone;
+  const BugInfo* bug = nullptr;
   std::vector<std::string> server_arguments;
   for (const std::string& argument : arguments) {
     if (argument == "--list-bugs") {
@@ -38,14 +37,12 @@ int run_planted(const std::vector<std::string>& arguments) {
       continue;
     }
     const std::string name = argument.substr(kBugFlag.size());
-    const auto* found = std::find_if(std::begin(kBugCatalog), std::end(kBugCatalog),
-                                     [&](const BugInfo& info) { return info.name == name; });
-    if (found == std::end(kBugCatalog)) {
+    bug = find_bug(name);
+    if (bug == nullptr) {
       fmt::print(stderr,
                  "assay-raft-planted: --bug: expected a name from --list-bugs, found {:?}\n", name);
       return kBadInputExit;
     }
-    bug = found->bug;
   }
   const ScopedBug enabled(bug);
   return raft::server_main(server_arguments);

@@ -6,7 +6,6 @@
 #include "targets/stores/kv/service/codec.h"
 #include "targets/stores/kv/service/validate.h"
 #include "targets/stores/raft/core/check.h"
-#include "targets/stores/raft/planted/bug.h"
 #include "targets/stores/raft/replica/command.h"
 
 namespace assay::raft {
@@ -39,24 +38,6 @@ Restored restored(WalRecovery& recovery) {
   restored.applied = recovery.snapshot.index;
   restored.entries = std::move(recovery.entries);
   return restored;
-}
-
-// Some planted bugs are also negative controls. Enabling them here keeps them out of the log.
-void enable_planted_controls(Canary& canary) {
-  canary.wrong_forget_term_and_vote |= planted(Bug::kTermAndVoteInMemory);
-  canary.wrong_acknowledge_before_commit |= planted(Bug::kAckBeforeCommit);
-  canary.wrong_read_without_quorum |= planted(Bug::kReadWithoutQuorum);
-  canary.wrong_local_reads_from_any_node |= planted(Bug::kLocalReads);
-  canary.wrong_acknowledge_from_process_buffer |= planted(Bug::kLogFlushedByTimer);
-}
-
-// Planted bug: guards that hold now are not checked again when the entry is applied.
-void drop_satisfied_guards(kv::Request& request, const kv::Service& service) {
-  auto* txn = std::get_if<kv::TxnRequest>(&request);
-  if (txn == nullptr) return;
-  const kv::Result result = service.query(kv::TxnRequest{.compare = txn->compare});
-  const auto* response = std::get_if<kv::Response>(&result);
-  if (response && std::get<kv::TxnResponse>(response->body).succeeded) txn->compare.clear();
 }
 
 }  // namespace
@@ -164,7 +145,6 @@ std::string_view to_string(ReplicaMark mark) {
 // --- Start -------------------------------------------------------------------------------------
 
 std::unique_ptr<Replica> Replica::open(ReplicaOptions options, Env& env, std::string& error) {
-  enable_planted_controls(options.canary);
   options.raft.wrong_read_without_quorum = options.canary.wrong_read_without_quorum;
   SnapshotRecovery snapshot;
   WalRecovery recovery;
@@ -242,9 +222,6 @@ void Replica::propose(kv::Request request, Done done) {
   if (auto error = kv::validate(request)) return done(done_with(*error, {}));
   if (overloaded()) return done(refused(Reason::kOverloaded));
   if (!core_.leader()) return done(refused(Reason::kNoLeader));
-  if (planted(Bug::kGuardCheckedBeforeProposal) && core_.role() == Role::kLeader) {
-    drop_satisfied_guards(request, service_);
-  }
   const uint64_t sequence = next_sequence_++;
   const bool timed = options_.canary.service.token == kv::TokenKind::kWallClock;
   const int64_t wall_ms = timed ? options_.wall_ms() : 0;
@@ -264,9 +241,6 @@ void Replica::propose(kv::Request request, Done done) {
     if (early_service_) write.early = early_service_->apply(std::move(request), wall_ms);
   } else {
     marks_.hit(ReplicaMark::kWriteForwarded);
-    if (planted(Bug::kForwardRetriedOnNewLeader) || planted(Bug::kForwardAcceptedTwice)) {
-      write.resend = command;
-    }
     env_.net().send(write.leader, encode(ForwardWrite{write.term, std::move(command)}));
   }
   write.done = std::move(done);
@@ -281,10 +255,6 @@ void Replica::read(kv::Request request, Done done) {
   }
   if (overloaded()) return done(refused(Reason::kOverloaded));
   if (!core_.leader()) return done(refused(Reason::kNoLeader));
-  if (planted(Bug::kLeaseCountedInTicks) && core_.recently_confirmed() &&
-      core_.commit() == chain_.index()) {
-    return done(done_with(service_.query(request), chain_.index()));
-  }
   ++waiting_readers_;
   new_readers_.push_back({std::move(request), std::move(done)});
   env_.request_pump();
@@ -292,9 +262,6 @@ void Replica::read(kv::Request request, Done done) {
 
 void Replica::on_tick() {
   core_.tick();
-  if (planted(Bug::kForwardRetriedOnNewLeader) || planted(Bug::kForwardAcceptedTwice)) {
-    resend_forwards();
-  }
   expire_writes();
   expire_reads();
   tick_streams();
@@ -407,15 +374,8 @@ void Replica::apply_command(const Entry& entry) {
                                                             "knows");
   const RequestName& name = command->name;
   const bool own = name.node == core_.id() && name.incarnation == options_.incarnation;
-  // The chain reaches back only to a restored snapshot.
-  if ((planted(Bug::kAppliedIndexAhead) && !chain_.at(entry.index - 2)) ||
-      (planted(Bug::kAbandonedWriteNotApplied) && own && !writes_.contains(name.sequence))) {
-    if (options_.on_applied) options_.on_applied(entry, service_);
-    return;
-  }
   kv::Result result = service_.apply(std::move(command->request), command->wall_ms);
   if (options_.on_applied) options_.on_applied(entry, service_);
-  if (planted(Bug::kWaiterCompletedByIndex)) finish_write_at(entry.index, result);
   if (own) finish_write(name.sequence, done_with(std::move(result), entry.index));
 }
 
@@ -434,13 +394,12 @@ void Replica::on_forward(ForwardWrite forward) {
     marks_.hit(ReplicaMark::kMalformedMessage);
     return;
   }
-  if (!forward_filter_.first_time(command->name) && !planted(Bug::kForwardAcceptedTwice)) {
+  if (!forward_filter_.first_time(command->name)) {
     marks_.hit(ReplicaMark::kForwardRepeated);
     return;
   }
   if (core_.role() == Role::kLeader && core_.term() == forward.term) {
     prepare_early_results();
-    if (planted(Bug::kForwardAppendedTwice)) append(forward.command);
     if (append(std::move(forward.command))) {
       if (early_service_) early_service_->apply(std::move(command->request), command->wall_ms);
       return;
@@ -499,8 +458,6 @@ void Replica::notice_leader_change() {
   std::vector<uint64_t> lost_writes;
   for (const auto& [sequence, write] : writes_) {
     if (!changed(write.term, write.leader)) continue;
-    if (planted(Bug::kWaiterCompletedByIndex) && write.leader == core_.id()) continue;
-    if (planted(Bug::kForwardRetriedOnNewLeader) && !write.resend.empty() && !leads) continue;
     marks_.hit(write.leader == core_.id() ? ReplicaMark::kOwnWriteAnsweredUnknown
                                           : ReplicaMark::kForwardAnsweredUnknown);
     lost_writes.push_back(sequence);
@@ -512,9 +469,8 @@ void Replica::notice_leader_change() {
       lost_reads.push_back(id);
     }
   }
-  const Answer lost = planted(Bug::kStepDownReportsFailure) ? refused(Reason::kNotLeader)
-                                                            : unknown(Reason::kLeaderChanged);
-  for (uint64_t sequence : lost_writes) finish_write(sequence, lost);
+  // The next leader may still commit these writes.
+  for (uint64_t sequence : lost_writes) finish_write(sequence, unknown(Reason::kLeaderChanged));
   for (uint64_t id : lost_reads) refuse_batch(ReadId{id}, Reason::kLeaderChanged);
 }
 
@@ -606,7 +562,7 @@ void Replica::serve_granted() {
     const auto batch = it++;
     const auto& index = batch->second.index;
     if (!index) continue;
-    if (*index <= chain_.index() || planted(Bug::kReadBeforeApply)) serve_batch(batch);
+    if (*index <= chain_.index()) serve_batch(batch);
   }
 }
 
@@ -796,7 +752,6 @@ void Replica::on_whole_snapshot(const SnapshotHead& head, kv::Store store, size_
 
 void Replica::install(const SnapshotHead& head, kv::Store store, size_t bytes) {
   marks_.hit(ReplicaMark::kSnapshotInstalled);
-  if (planted(Bug::kInstallMerges)) store = merged(store);
   service_.restore(std::move(store));
   chain_.begin_behind(head.last.index, head.chain);
   applied_bytes_ = 0;
@@ -814,45 +769,6 @@ std::vector<uint64_t> Replica::pending_writes() const {
   std::vector<uint64_t> sequences;
   for (const auto& [sequence, write] : writes_) sequences.push_back(sequence);
   return sequences;
-}
-
-// --- Planted bugs ------------------------------------------------------------------------------
-
-void Replica::resend_forwards() {
-  constexpr std::chrono::milliseconds kResendAfter{200};
-  if (!core_.leader() || core_.leader() == core_.id()) return;
-  for (auto& [sequence, write] : writes_) {
-    const bool due = planted(Bug::kForwardAcceptedTwice)
-                         ? deadline() - write.deadline >= kResendAfter
-                         : write.term != core_.term();
-    if (!due || write.resend.empty()) continue;
-    write.term = core_.term();
-    write.leader = core_.leader();
-    env_.net().send(write.leader, encode(ForwardWrite{write.term, std::exchange(write.resend, {})}));
-  }
-}
-
-void Replica::finish_write_at(LogIndex index, const kv::Result& result) {
-  for (const auto& [sequence, write] : writes_) {
-    if (write.index == index) return finish_write(sequence, done_with(result, index));
-  }
-}
-
-// The planted bug: keys stay of which the snapshot says nothing any more.
-kv::Store Replica::merged(const kv::Store& installed) const {
-  auto frozen = installed.freeze();
-  const kv::Store& old = service_.store();
-  const std::string all(1, '\0');
-  auto versions = old.range(all, all, old.revision(), 0).kvs;
-  versions.insert(versions.end(), frozen.kept.begin(), frozen.kept.end());
-  versions.insert(versions.end(), frozen.events.begin(), frozen.events.end());
-  std::stable_sort(versions.begin(), versions.end(),
-                   [](const auto& a, const auto& b) { return a->mod_revision < b->mod_revision; });
-  kv::Store store;
-  store.begin_restore(frozen.revision, {});
-  for (auto& version : versions) store.restore_event(std::move(version));
-  store.compact(frozen.compacted);
-  return store;
 }
 
 // --- The canary that acknowledges before the commit ----------------------------------------------

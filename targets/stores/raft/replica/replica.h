@@ -180,7 +180,6 @@ class Replica {
     LogIndex index;  // appended here: of its entry
     std::chrono::nanoseconds deadline{0};
     std::optional<kv::Result> early;  // canary: the result that does not wait for the commit
-    std::string resend;               // the command, kept only by planted bugs that retry
   };
   struct Reader {
     kv::Request request;
@@ -262,11 +261,6 @@ class Replica {
   void on_whole_snapshot(const SnapshotHead& head, kv::Store store, size_t bytes);
   void install(const SnapshotHead& head, kv::Store store, size_t bytes);
   std::vector<uint64_t> pending_writes() const;
-
-  // Reached only through planted bugs (planted/bug.h).
-  void resend_forwards();
-  void finish_write_at(LogIndex index, const kv::Result& result);
-  kv::Store merged(const kv::Store& installed) const;
 
   // The canary that acknowledges before the commit.
   void prepare_early_results();

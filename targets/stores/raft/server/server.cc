@@ -13,7 +13,7 @@
 #include <optional>
 
 #include "targets/stores/raft/server/data_folder.h"
-#include "targets/stores/raft/server/file_disk.h"
+#include "targets/stores/raft/disk/file_disk.h"
 #include "targets/stores/raft/server/log_line.h"
 #include "targets/stores/raft/server/peer_net.h"
 #include "targets/stores/raft/server/raft_daemon.h"

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "targets/stores/raft/planted/bug.h"
-
 namespace assay::raft {
 namespace {
 
@@ -24,9 +22,7 @@ bool load(Disk& disk, const std::string& file, SnapshotRecovery& recovery,
   error = disk.read(file, bytes);
   if (!error.empty()) return false;
   SnapshotReader reader;
-  const bool fits = reader.feed(bytes);
-  const bool any_part = planted(Bug::kPartSnapshotLoaded) && reader.head_known();
-  if (!any_part && (!fits || !reader.complete())) return false;
+  if (!reader.feed(bytes) || !reader.complete()) return false;
   if (snapshot_file_name(reader.head().last.index) != file) return false;
   recovery.head = reader.head();
   recovery.store = reader.release();
@@ -72,9 +68,7 @@ std::string SnapshotRecovery::make_durable(Disk& disk) const {
 SnapshotFile::SnapshotFile(Env& env, LogIndex index, const std::string& tag)
     : env_(env),
       name_(snapshot_file_name(index)),
-      part_(name_ + ".part-" + tag) {
-  if (planted(Bug::kPartSnapshotLoaded)) part_ = name_;
-}
+      part_(name_ + ".part-" + tag) {}
 
 void SnapshotFile::submit(std::vector<DiskOp> ops, std::function<void()> done) {
   env_.disk().submit(std::move(ops), [&env = env_, done = std::move(done),
@@ -89,18 +83,14 @@ void SnapshotFile::append(std::string bytes, std::function<void()> done) {
   if (!created_) ops.push_back({DiskOp::Kind::kCreate, part_, ""});
   created_ = true;
   ops.push_back({DiskOp::Kind::kAppend, part_, std::move(bytes)});
-  if (!planted(Bug::kSnapshotNotSynced)) {
-    ops.push_back({DiskOp::Kind::kSync, part_, ""});
-  }
+  ops.push_back({DiskOp::Kind::kSync, part_, ""});
   submit(std::move(ops), std::move(done));
 }
 
 void SnapshotFile::finish(std::function<void()> done) {
   std::vector<DiskOp> ops;
-  if (part_ != name_) ops.push_back({DiskOp::Kind::kRename, part_, name_});
-  if (!planted(Bug::kSnapshotNotSynced)) {
-    ops.push_back({DiskOp::Kind::kSyncDirectory, "", ""});
-  }
+  ops.push_back({DiskOp::Kind::kRename, part_, name_});
+  ops.push_back({DiskOp::Kind::kSyncDirectory, "", ""});
   submit(std::move(ops), std::move(done));
 }
 

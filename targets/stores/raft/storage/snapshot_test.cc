@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include "targets/stores/kv/service/service.h"
-#include "targets/stores/raft/planted/bug.h"
 #include "targets/stores/raft/storage/snapshot_files.h"
 #include "targets/stores/raft/storage/testing_wal.h"
 
@@ -129,32 +128,6 @@ TEST_F(SnapshotFilesTest, ATornOneIsRefusedAndTheOlderUsed) {
   EXPECT_EQ(recovered().refused, 1u);
   EXPECT_EQ(recovered().make_durable(disk_), "");
   EXPECT_EQ(disk_.files().size(), 1u);
-}
-
-// Row 52: canonical/raft#184.
-TEST_F(SnapshotFilesTest, WithItsNameTooEarlyAPartIsLoaded) {
-  ASSERT_TRUE(write_snapshot(5));
-  const ScopedBug bug(Bug::kPartSnapshotLoaded);
-  ASSERT_FALSE(write_snapshot(9, 3));
-  const SnapshotRecovery recovery = recovered();
-  EXPECT_EQ(recovery.head.last.index, LogIndex{9});
-  EXPECT_NE(recovery.store.state_hash(), service_.state_hash());
-  const ScopedBug correct(Bug::kNone);
-  EXPECT_EQ(newest(), 5u) << "by the checksum it would have been noticed";
-}
-
-// Row 53: hashicorp/raft#229.
-TEST_F(SnapshotFilesTest, WithoutASyncAPowerLossTakesIt) {
-  const ScopedBug bug(Bug::kSnapshotNotSynced);
-  bool lost = false;
-  for (uint64_t seed = 1; seed <= 20; ++seed) {
-    SimRandom random(seed, "power");
-    disk_ = SimDisk();
-    ASSERT_TRUE(write_snapshot(9));
-    disk_.lose_power(random);
-    lost = lost || newest() == 0;
-  }
-  EXPECT_TRUE(lost);
 }
 
 TEST_F(SnapshotFilesTest, DiscardedOnesLeaveNothing) {

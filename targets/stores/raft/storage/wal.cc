@@ -5,7 +5,6 @@
 
 #include "targets/stores/kv/service/hash.h"
 #include "targets/stores/raft/core/check.h"
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay::raft {
 namespace {
@@ -77,8 +76,6 @@ class Recoverer {
     if (std::string error = scan_segment(bytes, name, handler, scan); !error.empty()) {
       return file + ": " + error;
     }
-    if (planted(Bug::kCorruptionEndsLog)) scan.batch_after_damage = false;
-    if (planted(Bug::kTornTailFatal)) scan.batch_after_damage = true;
     if (scan.damaged && (!last || scan.batch_after_damage)) {
       return file + ": corrupt at byte " + std::to_string(scan.valid_bytes) +
              ", before records that were made durable later";
@@ -214,7 +211,7 @@ class Recoverer {
     }
     recovery_.cut_torn_tail = torn_tail_;
     if (error.empty() && recovery_.segment) {
-      if (!planted(Bug::kTornTailKept)) segment_text_.resize(recovery_.segment_bytes);
+      segment_text_.resize(recovery_.segment_bytes);
       error = disk_.rewrite(recovery_.segment->to_string(), segment_text_);
     }
     if (error.empty() && !segments_.empty()) error = disk_.sync_directory();
@@ -293,8 +290,7 @@ void Wal::note_snapshot(const LogPosition& snapshot, LogIndex drop_through,
                         std::vector<std::string> older) {
   RAFT_CHECK(drop_through <= snapshot.index, "dropping entries that no snapshot covers");
   mark_.snapshot = snapshot;
-  const bool too_far = planted(Bug::kLogDroppedTooFar);
-  while (!closed_.empty() && (closed_.front().last <= drop_through || too_far)) {
+  while (!closed_.empty() && closed_.front().last <= drop_through) {
     mark_.first_segment = closed_.front().name.sequence + 1;
     obsolete_.push_back(closed_.front().name.to_string());
     closed_.pop_front();
@@ -361,11 +357,9 @@ void Wal::submit() {
   crc_ = seal_records(out, crc_);
   segment_bytes_ += out.size();
   ops.push_back({DiskOp::Kind::kAppend, file, std::move(out)});
-  if (!planted(Bug::kLogNotSynced)) ops.push_back({DiskOp::Kind::kSync, file, ""});
+  ops.push_back({DiskOp::Kind::kSync, file, ""});
   // Without this a power loss takes the whole file, synced as its contents are.
-  if (new_segment && !planted(Bug::kDirectoryNotSynced)) {
-    ops.push_back({DiskOp::Kind::kSyncDirectory, "", ""});
-  }
+  if (new_segment) ops.push_back({DiskOp::Kind::kSyncDirectory, "", ""});
   in_flight_ = true;
   env_.disk().submit(std::move(ops), [this, position = appended_](const std::string& error) {
     if (!error.empty()) env_.fatal("cannot write the log: " + error);

@@ -5,7 +5,6 @@
 #include <cstring>
 
 #include "targets/stores/kv/service/bytes.h"
-#include "targets/stores/raft/planted/bug.h"
 #include "targets/stores/raft/storage/crc32c.h"
 
 namespace assay::raft {
@@ -231,11 +230,6 @@ std::string scan_segment(std::string_view bytes, const SegmentName& name,
   const std::string_view rest = bytes.substr(scan.valid_bytes);
   scan.damaged = !rest.empty();
   scan.batch_after_damage = scan.damaged && holds_later_batch(rest, name.salt);
-  if (planted(Bug::kTornEntryAccepted) && rest.size() > kLengthBytes &&
-      static_cast<RecordType>(rest[kLengthBytes]) == RecordType::kEntry) {
-    const std::string_view payload = rest.substr(kLengthBytes + 1, read_u32(rest) - 1);
-    hand_out({RecordType::kEntry, payload, 0, 0}, name.salt, handler);
-  }
   return "";
 }
 

@@ -1,7 +1,5 @@
 #include "targets/stores/raft/storage/testing_wal.h"
 
-#include "targets/stores/raft/planted/bug.h"
-
 namespace assay::raft {
 namespace {
 
@@ -194,15 +192,6 @@ TEST_F(LogBehindASnapshot, MayBeginWithEntriesThatWereReplaced) {
   EXPECT_FALSE(recovery.begins_anew);
   EXPECT_EQ(recovery.before_first, (LogPosition{LogIndex{8}, Term{3}}));
   EXPECT_EQ(shown(recovery.entries), "9/3=new9 ");
-}
-
-// Row 51: RedisLabs/redisraft#43.
-TEST_F(LogBehindASnapshot, NoticesThatTooMuchWasDropped) {
-  const ScopedBug bug(Bug::kLogDroppedTooFar);
-  begin();
-  note(kAt7, 7);
-  write({entry(11, 2, "11")});
-  EXPECT_EQ(recovery_error(), "the entries from 8 to 9 are missing");
 }
 
 TEST_F(LogBehindASnapshot, RandomCrashesKeepWhatWasDurable) {

@@ -1,4 +1,4 @@
-#include "targets/stores/raft/server/file_disk.h"
+#include "targets/stores/raft/disk/file_disk.h"
 
 #include <gtest/gtest.h>
 

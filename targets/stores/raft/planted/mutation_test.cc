@@ -15,7 +15,7 @@
 #include "targets/stores/raft/replica/replica.h"
 #include "targets/stores/raft/sim/sim_disk.h"
 #include "targets/stores/raft/storage/testing_wal.h"
-#include "targets/stores/raft/server/file_disk.h"
+#include "targets/stores/raft/disk/file_disk.h"
 
 namespace assay {
 void PrintTo(const BugInfo& info, std::ostream* out) { *out << info.name; }
@@ -173,38 +173,96 @@ bool sync_of_pipe_fails() {
   return failed;
 }
 
-const std::map<Bug, bool (*)()> kScenarios = {
-    {Bug::kVoteBeforeSync, vote_waits_for_sync},
-    {Bug::kOldHeartbeatConfirmsRead, read_needs_fresh_heartbeat},
-    {Bug::kWriteErrorIgnored, write_to_sealed_file_fails},
-    {Bug::kSyncErrorIgnored, sync_of_pipe_fails},
-    {Bug::kGuardCheckedBeforeProposal, one_of_two_creates_wins},
-    {Bug::kCorruptionEndsLog, corruption_prevents_startup},
-    {Bug::kCompactionDropsDeleteEvent, watch_survives_compaction},
-    {Bug::kWatchSkipsCompacted, watch_survives_compaction},
-    {Bug::kWatchRewindsOnLaggingNode, watch_keeps_its_position},
-    {Bug::kWatchProgressAhead, watch_keeps_its_position},
-    {Bug::kWatchRepeatsAfterBacklog, watch_keeps_its_position},
-    {Bug::kValueLengthWraps, large_value_survives_snapshot},
-    {Bug::kSnapshotTruncatesValues, large_value_survives_snapshot},
-    {Bug::kGuardSeesDeletedKey, stale_guard_fails},
-    {Bug::kTxnChecksLastGuardOnly, stale_guard_fails},
-    {Bug::kRangeStopsAtDeletedKey, range_passes_deleted_key},
+// Unless it is whole, the writer stops before the last byte.
+void write_snapshot(SimDisk& disk, bool whole) {
+  const std::string bytes =
+      SnapshotWriter({{LogIndex{9}, Term{1}}}, after_delete().store()).next(1 << 20);
+  TestEnv env(disk);
+  SnapshotFile file(env, LogIndex{9}, "1");
+  const size_t cut = bytes.size() - 1;
+  file.append(bytes.substr(0, cut), {});
+  if (whole) {
+    file.append(bytes.substr(cut), {});
+    file.finish({});
+  }
+  disk.do_all();
+}
+
+bool has_snapshot(SimDisk& disk) {
+  SnapshotRecovery recovery;
+  EXPECT_EQ(SnapshotRecovery::recover(disk, recovery), "");
+  return recovery.head.last.index == LogIndex{9};
+}
+
+bool partial_snapshot_is_ignored() {
+  SimDisk disk;
+  write_snapshot(disk, false);
+  return !has_snapshot(disk);
+}
+
+bool snapshot_survives_power_loss() {
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    SimDisk disk;
+    write_snapshot(disk, true);
+    SimRandom random(seed, "power");
+    disk.lose_power(random);
+    if (!has_snapshot(disk)) return false;
+  }
+  return true;
+}
+
+bool log_reaches_back_to_snapshot() {
+  SimDisk disk;
+  TestEnv env(disk);
+  Wal wal({.node = NodeId{1}, .segment_bytes = 1}, env, {}, [] {});
+  const LogPosition snapshot{LogIndex{7}, Term{1}};
+  for (uint64_t index = 1; index <= 11; ++index) {
+    if (index == 11) wal.note_snapshot(snapshot, snapshot.index, {});
+    wal.append({entry(index, 1, "x")});
+    wal.flush();
+    disk.do_all();
+  }
+  WalRecovery recovery;
+  const std::string error = Wal::recover(disk, NodeId{1}, recovery, snapshot);
+  if (error.empty()) return true;
+  EXPECT_EQ(error, "the entries from 8 to 9 are missing");
+  return false;
+}
+
+const std::map<std::string_view, bool (*)()> kScenarios = {
+    {"part-snapshot-loaded", partial_snapshot_is_ignored},
+    {"snapshot-not-synced", snapshot_survives_power_loss},
+    {"log-dropped-too-far", log_reaches_back_to_snapshot},
+    {"vote-before-sync", vote_waits_for_sync},
+    {"old-heartbeat-confirms-read", read_needs_fresh_heartbeat},
+    {"write-error-ignored", write_to_sealed_file_fails},
+    {"sync-error-ignored", sync_of_pipe_fails},
+    {"guard-checked-before-proposal", one_of_two_creates_wins},
+    {"corruption-ends-log", corruption_prevents_startup},
+    {"compaction-drops-delete-event", watch_survives_compaction},
+    {"watch-skips-compacted", watch_survives_compaction},
+    {"watch-rewinds-on-lagging-node", watch_keeps_its_position},
+    {"watch-progress-ahead", watch_keeps_its_position},
+    {"watch-repeats-after-backlog", watch_keeps_its_position},
+    {"value-length-wraps", large_value_survives_snapshot},
+    {"snapshot-truncates-values", large_value_survives_snapshot},
+    {"guard-sees-deleted-key", stale_guard_fails},
+    {"txn-checks-last-guard-only", stale_guard_fails},
+    {"range-stops-at-deleted-key", range_passes_deleted_key},
 };
 
 std::vector<BugInfo> bugs_with_scenarios() {
   std::vector<BugInfo> bugs;
-  for (const BugInfo& info : kBugCatalog)
-    if (kScenarios.contains(info.bug)) bugs.push_back(info);
+  for (const auto& [name, scenario] : kScenarios) bugs.push_back({.name = name});
   return bugs;
 }
 
 class PlantedBug : public ::testing::TestWithParam<BugInfo> {};
 
 TEST_P(PlantedBug, IsFound) {
-  const auto scenario = kScenarios.at(GetParam().bug);
+  const auto scenario = kScenarios.at(GetParam().name);
   EXPECT_TRUE(scenario());
-  const ScopedBug enabled(GetParam().bug);
+  const ScopedBug enabled(find_bug(GetParam().name));
   EXPECT_FALSE(scenario());
 }
 

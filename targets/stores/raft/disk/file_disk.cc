@@ -1,4 +1,4 @@
-#include "targets/stores/raft/server/file_disk.h"
+#include "targets/stores/raft/disk/file_disk.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -13,8 +13,6 @@
 #include <mutex>
 #include <thread>
 #include <utility>
-
-#include "targets/stores/raft/planted/bug.h"
 
 namespace assay::raft {
 namespace {
@@ -139,15 +137,13 @@ struct FileDisk::Writer {
         return open(op.file, O_CREAT | O_EXCL);
       case DiskOp::Kind::kAppend:
         if (std::string error = open(op.file, 0); !error.empty()) return error;
-        if (!write_all(file.fd(), op.bytes) && !planted(Bug::kWriteErrorIgnored)) {
-          return failed("write to", path_of(op.file));
-        }
+        if (!write_all(file.fd(), op.bytes)) return failed("write to", path_of(op.file));
         grow(op.file, op.bytes.size());
         return "";
       case DiskOp::Kind::kSync:
         if (std::string error = open(op.file, 0); !error.empty()) return error;
         if (!syncs) return "";
-        if (::fdatasync(file.fd()) == 0 || planted(Bug::kSyncErrorIgnored)) return "";
+        if (::fdatasync(file.fd()) == 0) return "";
         return failed("sync", path_of(op.file));
       case DiskOp::Kind::kSyncDirectory:
         if (!directory.ok()) directory = File(folder, O_RDONLY | O_DIRECTORY);
