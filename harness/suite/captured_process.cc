@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,7 +11,7 @@
 #include <cstring>
 
 #include "checkers/history/formatting.h"
-#include "harness/exit_code.h"
+#include "targets/agent/process/child.h"
 
 namespace assay {
 namespace {
@@ -31,31 +30,27 @@ std::string last_line_in(int fd) {
 
 Result<CapturedProcess> CapturedProcess::start(const std::string& program,
                                                std::vector<std::string> argv) {
-  std::vector<char*> pointers(argv.size() + 1, nullptr);
-  for (size_t i = 0; i < argv.size(); ++i) pointers[i] = argv[i].data();
-
   CapturedProcess child;
   int ends[2] = {-1, -1};
-  const pid_t parent = ::getpid();
   child.error_fd_ = ::memfd_create("stderr", MFD_CLOEXEC);
-  if (child.error_fd_ >= 0 && ::pipe2(ends, O_CLOEXEC) == 0) child.pid_ = ::fork();
-  if (child.pid_ == 0) {
-    std::signal(SIGTERM, SIG_DFL);  // the parent's handler would swallow an early terminate()
-    ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-    if (::getppid() != parent) ::_exit(kExitHarness);
-    ::dup2(ends[1], STDOUT_FILENO);
-    ::dup2(child.error_fd_, STDERR_FILENO);
-    ::unsetenv("GITHUB_ACTIONS");  // workflow annotations would corrupt the captured JSON
-    ::execv(program.c_str(), pointers.data());
-    ::_exit(kExitHarness);
-  }
-  const int error = errno;
+  const Result<pid_t> pid =
+      child.error_fd_ < 0 || ::pipe2(ends, O_CLOEXEC) != 0
+          ? environment_error(fmt::format("cannot start {}: {}", argv[0], std::strerror(errno)))
+          : agent::spawn({.argv = std::move(argv),
+                          .env = {{"GITHUB_ACTIONS", ""}},  // annotations would corrupt the JSON
+                          .out = ends[1],
+                          .err = child.error_fd_,
+                          .program = program,
+                          .same_job = true});
   ::close(ends[1]);
+  if (!pid) {
+    ::close(ends[0]);
+    ::close(child.error_fd_);
+    return pid.error();
+  }
+  child.pid_ = *pid;
   child.output_fd_ = ends[0];
-  if (child.pid_ > 0) return child;
-  ::close(child.output_fd_);
-  ::close(child.error_fd_);
-  return environment_error(fmt::format("cannot start {}: {}", argv.front(), std::strerror(error)));
+  return child;
 }
 
 bool CapturedProcess::read_some() {

@@ -54,8 +54,9 @@ void close_from(int first) {
   for (int fd = first; fd < limit; ++fd) close(fd);
 }
 
-void reset_signals() {
-  for (int number = 1; number < NSIG; ++number) signal(number, SIG_DFL);
+void reset_signals(bool only_sigterm) {
+  for (int number = 1; number < NSIG; ++number)
+    if (!only_sigterm || number == SIGTERM) signal(number, SIG_DFL);
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
@@ -100,11 +101,11 @@ struct Prepared {
     if (write(report, &error, sizeof error) < 0) _exit(126);
     _exit(127);
   };
-  setsid();
+  if (!child.spec.same_job) setsid();
   if (child.account && !switch_to(*child.account)) give_up(child.report);  // clears PDEATHSIG
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  reset_signals(child.spec.same_job);
+  prctl(PR_SET_PDEATHSIG, child.spec.same_job ? SIGTERM : SIGKILL);
   if (getppid() != child.parent) _exit(127);  // it ended before the line above
-  reset_signals();
   const int wanted[] = {child.spec.in, child.spec.out, child.spec.err};
   for (int fd = 0; fd < 3; ++fd) {
     if (dup2(wanted[fd] < 0 ? child.nothing : wanted[fd], fd) < 0) give_up(child.report);
@@ -159,7 +160,7 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   if (!spec.body) {
     if (spec.argv.empty() || spec.argv[0].empty()) return environment_error("no program specified");
     const bool is_path = spec.argv[0].find('/') != std::string::npos;
-    child.program = is_path ? spec.argv[0] : find_tool(spec.argv[0]);
+    child.program = !spec.program.empty() ? spec.program : is_path ? spec.argv[0] : find_tool(spec.argv[0]);
     if (child.program.empty())
       return environment_error("cannot run " + spec.argv[0] + ": not found in PATH");
   }

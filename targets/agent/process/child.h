@@ -23,10 +23,14 @@ struct ChildSpec {
   int in = -1, out = -1, err = -1;         // -1: nothing to read, and output goes nowhere
   std::function<int()> body;  // instead of argv: runs in the child; returns its exit code
   std::string user;           // to run as, with its groups; empty: the caller's
+  std::string program;        // to run under the name argv[0]; empty: argv[0] itself
+  // Stays in the caller's job: the terminal's signals reach it unless the caller ignores them, and
+  // it gets SIGTERM instead of SIGKILL when the caller ends.
+  bool same_job = false;
 };
 
-// Returns after the program has been executed, or says why it could not be. The child's pid is
-// also the number of its session and of its process group.
+// Returns after the program has been executed, or says why it could not be. Unless same_job, the
+// child's pid is also the number of its session and of its process group.
 Result<pid_t> spawn(const ChildSpec& spec);
 
 // How a process ended.
