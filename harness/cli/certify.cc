@@ -123,11 +123,10 @@ std::map<std::string, std::string> settings_for(const std::string& target, const
 std::vector<std::string> targets_of(const CertifyArgs& args) {
   std::vector<std::string> targets;
   for (const std::string& target : args.targets) {
-    if (target == "naive") {
-      targets.insert(targets.end(), naive_designs().begin(), naive_designs().end());
-    } else {
-      targets.push_back(target);
-    }
+    const size_t before = targets.size();
+    for (const TargetInfo& info : all_targets())
+      if (!target.empty() && info.group == target) targets.push_back(info.name);
+    if (targets.size() == before) targets.push_back(target);
   }
   if (targets.empty()) targets.push_back("raft");
   return targets;
@@ -193,10 +192,7 @@ int certify_verb(const CertifyArgs& args) {
   console.say(design_table(made, wrong));
   console.note("`assay compare` shows latency and recovery too, of these certificate folders or of new runs");
   if (wrong > 0) return kExitUnexpected;
-  const auto& known = naive_designs();
-  const bool all_known = std::all_of(targets.begin(), targets.end(), [&](const std::string& target) {
-    return std::find(known.begin(), known.end(), target) != known.end();
-  });
+  const bool all_known = std::ranges::none_of(made, [](const Certificate& one) { return one.expected.empty(); });
   return all_known ? with_requirements(kExitValid, met) : worst;  // a table against what is known
 }
 

@@ -1,5 +1,4 @@
-// The suite of a certificate: which runs a profile is made of, and what is known beforehand of the
-// naive designs (contracts: design x clause).
+// The suite of a certificate: which runs a profile is made of.
 #pragma once
 
 #include <cstdint>
@@ -58,10 +57,5 @@ Result<Suite> make_suite(const CertifyRequest& request, int round);
 
 // The request's target at its location, without workload or faults.
 TestSpec target_spec(const CertifyRequest& request);
-
-// What must come out of a naive design; without the guarantees of which nothing is known.
-std::map<Guarantee, Status> expected_of(std::string_view target);
-// N1 to N9 by their targets' names, in order.
-const std::vector<std::string>& naive_designs();
 
 }  // namespace assay

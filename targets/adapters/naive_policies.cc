@@ -9,22 +9,32 @@ std::vector<RaftPolicy> policies() {
   return {
       {.name = "naive-last-writer-wins",
        .summary = "writes go through consensus, but a write based on a stale read is never rejected",
-       .flags = {"--unsafe-canary-ignored-guards"}},
+       .flags = {"--unsafe-canary-ignored-guards"},
+       .expected = {.invalid = {"V3", "V4", "V5"},
+                    .valid = {"V1", "V2", "watch", "H1", "H2", "H3", "H4", "H5"}}},
       {.name = "naive-lock-without-timeout",
        .summary = "the bundled store; writers hold a lock that never expires",
-       .workload = "lock-without-timeout"},
+       .workload = "lock-without-timeout",
+       .expected = {.valid = {"V1", "V2", "V4", "watch", "H1", "H2", "H3", "H4", "H5"},
+                    .blocked = {"V5"}}},
       {.name = "naive-lock-with-timeout",
        .summary = "the bundled store; writers hold a lock that expires by the contender's clock",
-       .workload = "lock-with-timeout"},
+       .workload = "lock-with-timeout",
+       .expected = {.invalid = {"V4", "H4"},
+                    .valid = {"V1", "V2", "watch", "H1", "H2", "H3", "H5"}}},
       {.name = "naive-local-reads",
        .summary = "writes go through consensus, but any node serves reads from its local state",
-       .flags = {"--unsafe-canary-local-reads"}},
+       .flags = {"--unsafe-canary-local-reads"},
+       .expected = {.invalid = {"H4"},
+                    .valid = {"V1", "V2", "V3", "V4", "V5", "H1", "H3", "H5"}}},
       {.name = "naive-unversioned",
        .summary = "responses carry no version: writers can only compare values, and watches "
                   "cannot resume",
        .flags = {"--unsafe-canary-watch-from-now"},
        .client = {.tokens = KvTokens::kNone},
-       .orderable = false},
+       .orderable = false,
+       .expected = {.invalid = {"V2", "V3", "V4", "V5", "watch"},
+                    .valid = {"V1", "H1", "H2", "H3", "H4", "H5"}}},
       {.name = "naive-content-hash",
        .summary = "a key's version is the hash of its value, so a restored value looks unchanged "
                   "(ABA)",
@@ -65,8 +75,12 @@ std::vector<RaftPolicy> policies() {
 
 std::vector<TargetInfo> naive_policies() {
   std::vector<TargetInfo> targets;
-  for (RaftPolicy& policy : policies()) targets.push_back(raft_target_as(std::move(policy)));
-  for (TargetInfo& target : targets) target.flawed = true;
+  for (const RaftPolicy& policy : policies()) {
+    TargetInfo& target = targets.emplace_back(raft_target_as(policy));
+    target.flawed = true;
+    target.expected = policy.expected;
+    if (!policy.expected.valid.empty()) target.group = "naive";
+  }
   return targets;
 }
 

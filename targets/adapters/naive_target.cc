@@ -15,20 +15,23 @@ struct NaiveDesign {
   const char* name;  // of the target, without "naive-"; the program knows it by the same
   const char* summary;
   std::vector<SettingInfo> options;  // flags of the program, without "--"
+  ExpectedVerdicts expected;
 };
 
 const std::vector<NaiveDesign>& designs() {
+  static const ExpectedVerdicts diverges = {.invalid = {"V1", "V2", "V3", "V4", "watch", "H1", "H3", "H4", "H5"}};
   static const std::vector<NaiveDesign> all = {
       {"broadcast-copies",
        "every node accepts writes and broadcasts each one once",
-       {}},
+       {},
+       {.invalid = {"V1", "V2", "V3", "V4", "watch", "H1", "H2", "H3", "H4", "H5"}}},
       {"both-sides-accept",
        "every node accepts writes; histories are merged when a partition heals",
-       {{"merge", "longest", "which history survives: longest, newest-clock or union"}}},
+       {{"merge", "longest", "which history survives: longest, newest-clock or union"}}, diverges},
       {"timeout-failover",
        "primary and backups; the next node takes over after a timeout, without an election",
-       {{"failover-ms", "500", "primary silence that triggers a failover"}}},
-      {"reachable-group", "the reachable nodes decide, even without a majority", {}},
+       {{"failover-ms", "500", "primary silence that triggers a failover"}}, diverges},
+      {"reachable-group", "the reachable nodes decide, even without a majority", {}, diverges},
   };
   return all;
 }
@@ -101,7 +104,9 @@ std::vector<TargetInfo> naive_targets() {
          .options = options_of(design),
          .make = [&design](const TargetSettings& given, uint64_t) { return make(design, given); },
          .bundled = true,
-         .flawed = true});
+         .flawed = true,
+         .group = "naive",
+         .expected = design.expected});
   }
   return targets;
 }

@@ -17,6 +17,7 @@ struct RaftPolicy {
   int64_t clock_offset_ms_max =
       -1;                // 0 or more: it has the option clock-offset-ms, with that default
   std::string workload;  // the only one that it is run with; empty: any
+  ExpectedVerdicts expected = {};
 };
 
 TargetInfo raft_target();

@@ -149,6 +149,12 @@ class Target {
   }
 };
 
+// What a certificate of a flawed design must say, by the ids of guarantees. It may say anything of
+// those that are not listed.
+struct ExpectedVerdicts {
+  std::vector<std::string> invalid, valid, blocked;
+};
+
 struct TargetInfo {
   std::string name;
   std::string summary;
@@ -166,6 +172,8 @@ struct TargetInfo {
   bool simulated_disk = false;  // the simulator can inject disk faults
   bool planted_bugs = false;    // sim.bug applies to it
   std::string base = {};        // with a fixed workload: the target that serves the others
+  std::string group = {};       // a name that selects it and others for `certify --target`
+  ExpectedVerdicts expected = {};
 };
 
 // The targets, in the order in which they are shown (targets/registry.cc).

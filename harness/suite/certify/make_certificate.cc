@@ -4,6 +4,21 @@
 #include "harness/suite/certify/certify.h"
 
 namespace assay {
+namespace {
+
+std::map<Guarantee, Status> expected_of(std::string_view target) {
+  std::map<Guarantee, Status> expected;
+  const TargetInfo* info = find_target(target);
+  if (info == nullptr) return expected;
+  for (const auto& [ids, status] : {std::pair{&info->expected.invalid, Status::kInvalid},
+                                    std::pair{&info->expected.valid, Status::kValid},
+                                    std::pair{&info->expected.blocked, Status::kBlocked}})
+    for (const std::string& id : *ids)
+      if (const auto guarantee = parse_guarantee(id)) expected[*guarantee] = status;
+  return expected;
+}
+
+}  // namespace
 
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                              std::vector<CertificateCell> cells, const KnownFailures& known) {
