@@ -131,6 +131,9 @@ class Checker {
   // For those who follow a run: no witness, nothing for people. Of each key it holds every line so
   // far, or none. False also means: not known, not within the budget, this checker does not tell.
   virtual bool refutes(const History& /*prefix*/, const Budget&) const { return false; }
+  // The same for an excerpt that holds every line of the nemesis so far, but only some status
+  // samples and some completed operations.
+  virtual bool refutes_excerpt(const History& /*excerpt*/) const { return false; }
 };
 
 // The checkers by name, in the order in which they run and are shown (checkers/registry.cc).

@@ -72,7 +72,8 @@ void tell_github(const Report& report) {
   if (const char* summary = std::getenv("GITHUB_STEP_SUMMARY")) {
     std::ofstream(summary, std::ios::app) << markdown_report(report);
   }
-  if (std::getenv("GITHUB_ACTIONS")) std::fputs(github_error_line(report).c_str(), stdout);
+  if (const char* set = std::getenv("GITHUB_ACTIONS"); set && *set)
+    std::fputs(github_error_line(report).c_str(), stdout);
 }
 
 }  // namespace
@@ -94,9 +95,9 @@ Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded) {
   if (recorded.proof && !proof_stored && proven.children.empty()) {
     proven.add({.name = recorded.proof->checker,
                 .safety = Safety::kInvalid,
-                .reason = fmt::format("a violation on key \"{}\" was proven during the run at index "
+                .reason = fmt::format("{} was proven during the run at index "
                                       "{}, but that part of the history could not be stored",
-                                      recorded.proof->key.text(), recorded.proof->index)});
+                                      recorded.proof->what(), recorded.proof->index)});
   }
   return proven;
 }

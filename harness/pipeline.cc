@@ -35,8 +35,7 @@ Judged judge(const RunFolder& folder, const Recorded& recorded,
   // Invalid prefixes stay invalid. One of the two is wrong, and nobody knows which.
   if (recorded.proof && !recorded.interrupted && !recorded.failure &&
       judged.verdict.safety != Safety::kInvalid) {
-    judged.failure = "a violation on key \"" + std::string(recorded.proof->key.text()) +
-                     "\" was proven during the run (" + recorded.proof->checker + ", index " +
+    judged.failure = recorded.proof->what() + " was proven during the run (" + recorded.proof->checker + ", index " +
                      std::to_string(recorded.proof->index) + "), but the final check did not find it";
     judged.verdict = undecided(judged.failure);
     return judged;

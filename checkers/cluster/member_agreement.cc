@@ -249,6 +249,11 @@ class MemberAgreement : public Checker {
     }
     return verdict;
   }
+
+  bool refutes_excerpt(const History& excerpt) const override {
+    const auto elections = check_elections(status_samples(excerpt));
+    return elections && elections->safety == Safety::kInvalid;
+  }
 };
 
 }  // namespace

@@ -227,6 +227,12 @@ class MinoritySilence : public Checker {
                        (left.empty() ? "" : "; " + left);
     return verdict;
   }
+  // Only a heal confirms that its cut had held.
+  bool refutes_excerpt(const History& excerpt) const override {
+    const auto in_force = [](const FaultInterval& fault) { return !fault.cut.empty() && !fault.healed; };
+    return std::ranges::none_of(fault_intervals(excerpt), in_force) &&
+           check(excerpt, {}).safety == Safety::kInvalid;
+  }
 
  private:
   static const Span* around(const std::vector<Span>& spans, Nanos time) {

@@ -653,6 +653,14 @@ TEST_F(RealRun, FailFastLetsAHealthyRunTakeItsWholeTime) {
   EXPECT_GE(end.time, assay::seconds(3).count);
 }
 
+TEST_F(RealRun, FailFastEndsTheLoadAfterAWriteWithoutQuorum) {
+  const Ended ended = run_json({"--target", "naive-reachable-group", "--nodes", "3", "--workload", "set", "--nemesis", "partition",
+                                "--nemesis-interval", "3s", "--fault-duration", "2s", "--time-limit", "120s", "--fail-fast"});
+  ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
+  EXPECT_NE(ended.err.find("is proven (minority-silence)"), std::string::npos) << ended.err;
+  EXPECT_LT(end_of_load(latest("history.jsonl")).time, assay::seconds(120).count);
+}
+
 TEST_F(RealRun, FailFastHealsTheFaultsInForceAndGoesOnAsEver) {
   const Ended ended = run_json({"--set", "raft.local-reads=true", "--nemesis", "partition",
                                 "--time-limit", "60s", "--seed", "1", "--fail-fast"});

@@ -20,6 +20,7 @@ Nanos thread_time() {
 
 // What no judgement rests on stays behind.
 Op slim(const Op& line) {
+  if (!line.process.is_client()) return line;
   Op copy;
   copy.index = line.index;
   copy.time = line.time;
@@ -33,6 +34,7 @@ Op slim(const Op& line) {
   copy.at = line.at;
   copy.expected = line.expected;
   if (line.error) copy.error = OpError{line.error->cls, "", line.error->current, {}};
+  if (line.extra.bool_or("stale", false)) copy.extra = line.extra;
   return copy;
 }
 
@@ -117,7 +119,7 @@ void FailFast::take(const Op& line) {
   if (shared_->ended) return;
   Op copy = slim(line);
   const std::lock_guard lock(shared_->mutex);
-  if (shared_->queue.size() < shared_->options.queue_max) {
+  if (shared_->queue.size() < shared_->options.queue_max || !line.process.is_client()) {
     shared_->queue.push_back(std::move(copy));
   } else {
     shared_->lost.insert(line.key);

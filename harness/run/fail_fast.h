@@ -29,7 +29,7 @@ class FailFast {
            const FailFastOptions& options = {});
   ~FailFast();  // waits for the thread
 
-  void take(const Op& line);  // of a client
+  void take(const Op& line);
   // Looks no more; does not wait.
   void end();
   size_t left_out() const;  // keys so far

@@ -12,6 +12,11 @@ Follower::Follower(HistoryHeader header, std::function<Nanos()> clock,
       options_(options) {}
 
 void Follower::take(Op line) {
+  if (!of_cluster_ && excerpt_.take(line) && !stopping_()) {
+    if (const Checker* checker = excerpt_.refuting(header_))
+      of_cluster_ = ProvenAnomaly{std::string(checker->name()), {}, line.index, line.time};
+  }
+  if (!line.process.is_client()) return;
   now_ = std::max(now_, line.time);
   (line.key.empty() ? some_not_ : some_keyed_) = true;
   if (left_out_.contains(line.key)) return;
@@ -26,6 +31,7 @@ void Follower::take(Op line) {
 }
 
 void Follower::lose(Symbol key) {
+  excerpt_.note_gap();
   (key.empty() ? some_not_ : some_keyed_) = true;
   leave_out(key);
 }
@@ -63,7 +69,7 @@ std::optional<ProvenAnomaly> Follower::look() {
     if (auto proof = look_at(key)) return proof;
   }
   forget_idle();
-  return std::nullopt;
+  return of_cluster_;
 }
 
 std::optional<ProvenAnomaly> Follower::look_at(Symbol key) {

@@ -5,7 +5,7 @@
 // judged with every line that it ever had, or not at all: one that has been idle for long, that
 // takes too long, or of which a line was lost is left out for good, since of a part of its lines
 // its last reads would seem to come out of thin air. So memory stays bounded, however long the run.
-// Single-threaded.
+// Anomalies of the cluster as a whole are looked for in an Excerpt. Single-threaded.
 #pragma once
 
 #include <functional>
@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "harness/run/excerpt.h"
 
 namespace assay {
 
@@ -24,12 +25,17 @@ struct ProvenAnomaly {
   Symbol key;
   int64_t index = 0;  // of the completion with which it was proven
   Nanos time;         // … its time in the history
+
+  std::string what() const {
+    return key.empty() ? "a violation" : "a violation on key \"" + std::string(key.text()) + "\"";
+  }
 };
 
 struct FollowerOptions {
   Nanos idle_max = seconds(30);       // of a key, in the history's time
   size_t lines_max = 200'000;         // of all keys; some 250 bytes each
   Nanos key_max = milliseconds(100);  // for one look at one key
+  size_t excerpt_lines_max = 20'000;
 };
 
 class Follower {
@@ -39,7 +45,7 @@ class Follower {
       HistoryHeader header, std::function<Nanos()> clock,
       std::function<bool()> stopping = [] { return false; }, FollowerOptions options = {});
 
-  // The next line of a client.
+  // The next line.
   void take(Op line);
   // There was a line of this key that take() does not get.
   void lose(Symbol key);
@@ -64,6 +70,8 @@ class Follower {
   const std::function<Nanos()> clock_;
   const std::function<bool()> stopping_;
   const FollowerOptions options_;
+  Excerpt excerpt_{options_.excerpt_lines_max};
+  std::optional<ProvenAnomaly> of_cluster_;
   std::unordered_map<Symbol, Key> keys_;
   std::vector<Symbol> changed_;  // in the order in which they changed
   std::unordered_set<Symbol> left_out_;

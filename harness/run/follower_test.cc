@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/test_history.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/testing/run_script.h"
 #include "harness/run/fail_fast.h"
 #include "harness/run/real_loop.h"
 #include "workloads/registry.h"
@@ -57,6 +59,49 @@ TEST(Follower, NamesTheCompletionWhenItLooksOnlyLater) {
   const auto proof = one.look();
   ASSERT_TRUE(proof);
   EXPECT_EQ(proof->index, 6);
+}
+
+constexpr const char* kCluster =
+    R"({"nodes":["n1","n2","n3"],"checkers":["minority-silence","member-agreement"],"claims":{"quorum-reads":true}})";
+constexpr const char* kFirstIsolated =
+    R"({"victims":["n1"],"installed":true,"bit":true,"cut":[["n1","n2"],["n1","n3"]]})";
+
+std::optional<ProvenAnomaly> follow_cluster(const run_script::Script& script, const char* json = kCluster) {
+  Follower one{header(json), no_time};
+  return follow(one, ops_of(script.text()));
+}
+
+TEST(Follower, ProvesAWriteWithoutQuorumWhenItsPartitionIsHealed) {
+  const auto write = [](int from, int to, const char* node) {
+    return run_script::Script().fault("partition", 1000, 5000, kFirstIsolated).op(from, to, "write", node);
+  };
+  const auto proof = follow_cluster(write(2000, 2001, "n1"));
+  ASSERT_TRUE(proof);
+  EXPECT_EQ(proof->checker, "minority-silence");
+  EXPECT_GE(proof->time, milliseconds(5000));
+  EXPECT_FALSE(follow_cluster(write(2000, 2001, "n2")));
+  EXPECT_FALSE(follow_cluster(write(900, 2001, "n1")));
+  EXPECT_FALSE(follow_cluster(write(2000, 5010, "n1")));
+  EXPECT_FALSE(follow_cluster(write(2000, 2001, "n1"), R"({"nodes":["n1","n2","n3"],"checkers":["stats"]})"));
+}
+
+TEST(Follower, ProvesTwoLeadersOfOneTerm) {
+  const auto second_leader_in = [](int term) {
+    Follower one{header(kCluster), no_time};
+    std::vector<Op> lines;
+    for (const auto& [node, in] : {std::pair{"n1", 3}, {"n1", 3}, {"n2", term}}) {
+      const auto index = static_cast<int64_t>(lines.size());
+      lines.push_back({.index = index, .time = seconds(index), .process = kObserver, .type = OpType::kInfo, .f = f::status,
+                       .value = Value::object({{Symbol("node"), Value(node)}, {Symbol("role"), Value("leader")},
+                                               {Symbol("term"), Value(int64_t{in})}})});
+    }
+    return follow(one, lines);
+  };
+  EXPECT_FALSE(second_leader_in(4));
+  const auto proof = second_leader_in(3);
+  ASSERT_TRUE(proof);
+  EXPECT_EQ(proof->checker, "member-agreement");
+  EXPECT_EQ(proof->index, 2);
 }
 
 TEST(Follower, AnOpenOperationMayHaveHappened) {

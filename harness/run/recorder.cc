@@ -18,7 +18,7 @@ void Recorder::record(Op& line) {
     loop_.post([this, error = added.error()] { on_error_(error); });
   }
   flush_soon();
-  if (follow_ && line.process.is_client()) follow_(line);
+  if (follow_) follow_(line);
 }
 
 void Recorder::observe(Symbol f, Value value) {

@@ -23,7 +23,7 @@ class Recorder {
   void record(Op& line);  // sets index and time; a nemesis's line is typed info
   // An observation: process observer, type info.
   void observe(Symbol f, Value value);
-  // Calls fn with every line of a client, as it is recorded. fn must not record.
+  // Calls fn with every line, as it is recorded. fn must not record.
   void follow(std::function<void(const Op&)> fn) { follow_ = std::move(fn); }
   void flush();
   void close() { closed_ = true; }  // later lines are ignored

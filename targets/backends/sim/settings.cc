@@ -23,8 +23,7 @@ Result<void> read_range(std::string_view name, std::string_view text, TimeRange&
 Result<void> read_bug(std::string_view text, const BugInfo*& bug) {
   if (text == "none") return {};
   bug = find_bug(text);
-  if (bug == nullptr)
-    return bad_setting("bug", "none or a name from `assay list bugs`", text);
+  if (bug == nullptr) return bad_setting("bug", "none or a name from `assay list bugs`", text);
   if (!bug->simulated)
     return bad_setting("bug", "a bug outside the file system code, which is not simulated", text);
   return {};

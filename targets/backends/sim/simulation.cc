@@ -21,7 +21,9 @@ void abort_process(const std::string& message) {
 }  // namespace
 
 struct Simulation::Globals {
-  explicit Globals(const BugInfo* enabled) : bug(enabled) { raft::set_check_handler(abort_process); }
+  explicit Globals(const BugInfo* enabled) : bug(enabled) {
+    raft::set_check_handler(abort_process);
+  }
   ~Globals() { raft::set_check_handler(nullptr); }
 
   ScopedBug bug;
