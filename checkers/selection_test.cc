@@ -4,6 +4,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/test_history.h"
+#include "checkers/testing/testing_paths.h"
 
 namespace assay::selection_test {
 namespace {
@@ -15,8 +16,8 @@ Verdict check_read_of(const std::string& value, std::string_view header,
 }
 
 TEST(CheckerSelection, ChecksTheWatchesOfAScriptThatAnOlderVersionRecorded) {
-  const auto history = read_history(std::string(ASSAY_SOURCE_DIR) +
-                                    "/checkers/testdata/etcd-watch-lost-delete.jsonl");
+  const auto history =
+      read_history(source_dir() + "/checkers/testdata/etcd-watch-lost-delete.jsonl");
   ASSERT_TRUE(history.ok()) << history.error().message;
   const auto verdict = check_history(*history, {}, Budget{});
   ASSERT_TRUE(verdict.ok());

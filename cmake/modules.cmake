@@ -1,116 +1,146 @@
-# A module is one folder (and the folders named by DIRS, relative to it): every .cc in it, except that
-#   main.cc belongs to assay_program, *_test.cc becomes <name>_test (a ctest test per case),
-#   *_bench.cc becomes <name>_bench, and each x_fuzz.cc becomes the fuzzer x_fuzz.
-# DEPS are modules or imported targets; they are the arrows of docs/internals/architecture.md.
-# TEST_DEPS are for the tests alone. SERIAL tests (real clusters) run one at a time, except that
-# those which match the GoogleTest filter SECOND_LANE queue separately: they mostly wait.
-# In a module with two lanes, the suite Alone has the machine to itself.
-function(assay_module dir)
-  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL" "SECOND_LANE" "DIRS;DEPS;TEST_DEPS;TEST_NEEDS")
-  string(REPLACE "/" "_" name ${dir})
-  set(patterns ${dir}/*.cc)
-  foreach(folder ${M_DIRS})
-    cmake_path(SET folder NORMALIZE ${dir}/${folder})
-    list(APPEND patterns ${folder}/*.cc)
+# The functions that each folder's CMakeLists.txt uses. No source file is listed anywhere.
+include(GoogleTest)
+
+# assay_sources(OUT KIND folder...): the files of these folders that are of one kind: LIBRARY,
+# TEST (x_test.cc), BENCH (x_bench.cc) or FUZZ (x_fuzz.cc). A main.cc belongs to assay_program.
+function(assay_sources out kind)
+  list(TRANSFORM ARGN APPEND /*.cc)
+  file(GLOB files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${ARGN})
+  if(kind STREQUAL LIBRARY)
+    list(FILTER files EXCLUDE REGEX "(_test|_bench|_fuzz|(^|/)main)\\.cc$")
+  else()
+    string(TOLOWER ${kind} suffix)
+    list(FILTER files INCLUDE REGEX "_${suffix}\\.cc$")
+  endif()
+  set(${out} ${files} PARENT_SCOPE)
+endfunction()
+
+# The one rule of unity builds: a target's files from one folder are one unit.
+function(assay_add_sources target)
+  target_sources(${target} PRIVATE ${ARGN})
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+  foreach(file ${ARGN})
+    cmake_path(GET file PARENT_PATH folder)
+    string(REPLACE "${CMAKE_CURRENT_BINARY_DIR}/" "" folder "${folder}")
+    string(MAKE_C_IDENTIFIER "in/${folder}" unit)
+    set_source_files_properties(${file} PROPERTIES UNITY_GROUP ${unit})
   endforeach()
-  file(GLOB sources CONFIGURE_DEPENDS ${patterns})
-  set(tests ${sources})
-  set(benches ${sources})
-  set(fuzzers ${sources})
-  list(FILTER sources EXCLUDE REGEX "(_test|_bench|_fuzz|/main)\\.cc$")
-  list(FILTER tests INCLUDE REGEX "_test\\.cc$")
-  list(FILTER benches INCLUDE REGEX "_bench\\.cc$")
-  list(FILTER fuzzers INCLUDE REGEX "_fuzz\\.cc$")
+endfunction()
+
+# assay_module(NAME FOLDERS folder... [DEPS library...] ...): the library NAME, the programs
+# NAME_test and NAME_bench, and a fuzzer per x_fuzz.cc.
+#   DEPS         the arrows of docs/internals/architecture.md
+#   TEST_DEPS    further libraries, and TEST_NEEDS programs, for tests and benchmarks
+#   PLANTED      its tests and benchmarks get the store with planted bugs (targets/CMakeLists.txt)
+#   SERIAL       its tests start clusters and run one at a time, except that those which match the
+#   SECOND_LANE  GoogleTest filter queue separately, and the suite Alone has the machine to itself
+function(assay_module name)
+  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL;PLANTED" "SECOND_LANE" "FOLDERS;DEPS;TEST_DEPS;TEST_NEEDS")
+  assay_sources(sources LIBRARY ${M_FOLDERS})
   if(sources)
-    add_library(${name} STATIC ${sources})
+    add_library(${name} STATIC)
+    assay_add_sources(${name} ${sources})
     target_link_libraries(${name} PUBLIC ${M_DEPS} Threads::Threads)
-    set_target_properties(${name} PROPERTIES UNITY_BUILD_MODE GROUP)
-    foreach(source ${sources})
-      get_source_file_property(unit ${source} UNITY_GROUP)
-      if(NOT unit)
-        set_source_files_properties(${source} PROPERTIES UNITY_GROUP first)
-      endif()
-    endforeach()
-    if(TARGET precompiled)
-      target_precompile_headers(${name} REUSE_FROM precompiled)
-    endif()
   else()
     add_library(${name} INTERFACE)
-    target_link_libraries(${name} INTERFACE ${M_DEPS} Threads::Threads)
-  endif()
-  if(NOT ASSAY_PROGRAMS)
-    return()
+    target_link_libraries(${name} INTERFACE ${M_DEPS})
   endif()
   if(ASSAY_FUZZ)
+    assay_sources(fuzzers FUZZ ${M_FOLDERS})
     foreach(source ${fuzzers})
-      get_filename_component(fuzzer ${source} NAME_WE)
+      cmake_path(GET source STEM fuzzer)
       add_executable(${fuzzer} ${source})
-      target_compile_options(${fuzzer} PRIVATE -fsanitize=fuzzer)
       target_link_options(${fuzzer} PRIVATE -fsanitize=fuzzer)
       target_link_libraries(${fuzzer} PRIVATE ${name})
       add_dependencies(fuzzers ${fuzzer})
     endforeach()
-    return()
-  endif()
-  if(tests AND GTest_FOUND)
-    add_executable(${name}_test ${tests})
-    target_link_libraries(${name}_test PRIVATE ${name} ${M_TEST_DEPS} GTest::gmock GTest::gtest_main)
-    target_compile_definitions(${name}_test PRIVATE ASSAY_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-                               ASSAY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-    if(TARGET precompiled_test)
-      target_precompile_headers(${name}_test REUSE_FROM precompiled_test)
-      target_compile_options(${name}_test PRIVATE -O0)
+  elseif(ASSAY_PROGRAMS)
+    assay_sources(tests TEST ${M_FOLDERS})
+    if(tests AND GTest_FOUND)
+      assay_module_executable(${name}_test tests "GTest::gmock;GTest::gtest_main" ${tests})
+      assay_module_tests()
     endif()
-    if(M_TEST_NEEDS)
-      add_dependencies(${name}_test ${M_TEST_NEEDS})
+    assay_sources(benches BENCH ${M_FOLDERS})
+    if(benches AND benchmark_FOUND)
+      assay_module_executable(${name}_bench benches benchmark::benchmark_main ${benches})
+      set_target_properties(${name}_bench PROPERTIES EXCLUDE_FROM_ALL ON)
     endif()
-    set(properties TIMEOUT 600 LABELS "${dir}")
-    set(filter "*")
-    if(M_SECOND_LANE)
-      set(filter "-Alone.*:${M_SECOND_LANE}")
-      gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-                           TEST_FILTER Alone.* PROPERTIES ${properties} RUN_SERIAL ON)
-      gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-                           TEST_FILTER ${M_SECOND_LANE} PROPERTIES ${properties} RESOURCE_LOCK second_cluster COST 100)
-    endif()
-    if(M_SERIAL)
-      list(APPEND properties RESOURCE_LOCK cluster COST 100)  # first, and all else beside them
-    endif()
-    gtest_discover_tests(${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
-                         TEST_FILTER ${filter} PROPERTIES ${properties})
-    add_dependencies(tests ${name}_test)
-  endif()
-  if(benches AND benchmark_FOUND)
-    add_executable(${name}_bench ${benches})
-    target_link_libraries(${name}_bench PRIVATE ${name} ${M_TEST_DEPS} benchmark::benchmark_main)
-    target_compile_definitions(${name}_bench PRIVATE ASSAY_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-    if(M_TEST_NEEDS)
-      add_dependencies(${name}_bench ${M_TEST_NEEDS})
-    endif()
-    add_dependencies(benches ${name}_bench)
   endif()
 endfunction()
 
-# A program is the main.cc of a module's folder. STATIC ones run on nodes that have nothing;
-# TEST_ONLY ones are built when a test needs them.
-function(assay_program name dir)
-  cmake_parse_arguments(PARSE_ARGV 2 P "STATIC;TEST_ONLY" "" "DEPS")
-  if(ASSAY_FUZZ OR NOT EXISTS ${PROJECT_SOURCE_DIR}/${dir}/main.cc)
+# These two read the arguments of assay_module.
+function(assay_module_executable target group framework)
+  add_executable(${target})
+  assay_add_sources(${target} ${ARGN})
+  target_link_libraries(${target} PRIVATE ${name} ${M_TEST_DEPS} testing_paths ${framework})
+  set_target_properties(${target} PROPERTIES ASSAY_PLANTED ${M_PLANTED})
+  if(M_TEST_NEEDS)
+    add_dependencies(${target} ${M_TEST_NEEDS})
+  endif()
+  add_dependencies(${group} ${target})
+endfunction()
+
+function(assay_module_tests)
+  # Optimizing a test takes longer than running it (docs/internals/benchmarks.md).
+  target_compile_options(${name}_test PRIVATE -O0)
+  set(discover ${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
+  set(properties TIMEOUT 600 LABELS ${name})
+  set(filter "*")
+  if(M_SECOND_LANE)
+    set(filter "-Alone.*:${M_SECOND_LANE}")
+    gtest_discover_tests(${discover} TEST_FILTER Alone.* PROPERTIES ${properties} RUN_SERIAL ON)
+    gtest_discover_tests(${discover} TEST_FILTER ${M_SECOND_LANE} PROPERTIES ${properties} RESOURCE_LOCK second_cluster COST 100)
+  endif()
+  if(M_SERIAL)
+    list(APPEND properties RESOURCE_LOCK cluster COST 100)  # first, and all else beside them
+  endif()
+  gtest_discover_tests(${discover} TEST_FILTER ${filter} PROPERTIES ${properties})
+endfunction()
+
+# assay_program(NAME MAIN [DEPS library...] ...). STATIC ones run on nodes that have no libraries.
+# EXTRA ones are not among `programs`, which `./assay` builds before every command.
+function(assay_program name main)
+  cmake_parse_arguments(PARSE_ARGV 2 P "STATIC;EXTRA;PLANTED" "" "DEPS")
+  if(ASSAY_FUZZ)
     return()
   endif()
-  add_executable(${name} ${dir}/main.cc)
+  add_executable(${name} ${main})
   target_link_libraries(${name} PRIVATE ${P_DEPS})
-  if(P_STATIC AND ASSAY_STATIC)
-    target_link_options(${name} PRIVATE -static -s -Wl,--gc-sections)  # they are sent to nodes
+  set_target_properties(${name} PROPERTIES ASSAY_PLANTED ${P_PLANTED})
+  if(P_STATIC AND ASSAY_STATIC AND NOT ASSAY_SANITIZE)
+    target_link_options(${name} PRIVATE -static -s -Wl,--gc-sections)
   endif()
-  if(NOT P_TEST_ONLY)
+  if(NOT P_EXTRA)
     add_dependencies(programs ${name})
   endif()
 endfunction()
 
-# assay_optimize(LEVEL module...): the optimization level of these modules in a Release build.
-function(assay_optimize level)
-  foreach(module ${ARGN})
-    target_compile_options(${module} PRIVATE $<$<CONFIG:Release>:${level}>)
+# assay_embed(TARGET HEADER FUNCTION pattern...): defines FUNCTION, which HEADER declares, to return
+# the names and texts of the matching files.
+function(assay_embed target header function)
+  file(GLOB files CONFIGURE_DEPENDS ${ARGN})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
+  set(entries "")
+  foreach(file ${files})
+    cmake_path(GET file FILENAME name)
+    file(READ ${file} content)
+    string(APPEND entries "      {\"${name}\", R\"embedded(${content})embedded\"},\n")
   endforeach()
+  file(CONFIGURE OUTPUT ${function}.cc @ONLY CONTENT [[
+// Generated from the files named below.
+#include "@header@"
+
+const std::vector<std::pair<std::string_view, std::string_view>>& assay::@function@() {
+  static const std::vector<std::pair<std::string_view, std::string_view>> files = {
+@entries@  };
+  return files;
+}
+]])
+  target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${function}.cc)
+endfunction()
+
+# assay_script_test(NAME TIMEOUT command...)
+function(assay_script_test name timeout)
+  add_test(NAME ${name} COMMAND ${ARGN})
+  set_tests_properties(${name} PROPERTIES LABELS scripts TIMEOUT ${timeout})
 endfunction()

@@ -53,17 +53,10 @@ set(flags)
 if(ASSAY_SANITIZE)
   set(flags -fsanitize=${ASSAY_SANITIZE})
 endif()
-add_test(NAME AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage
-         COMMAND ${PROJECT_SOURCE_DIR}/checkers/models/example/test.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}
-                 ${CMAKE_CXX_COMPILER} "${flags}")
-set_tests_properties(AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage PROPERTIES LABELS checkers TIMEOUT 300)
-add_test(NAME InstallingPackagesLeavesNoServiceEnabled COMMAND ${PROJECT_SOURCE_DIR}/cmake/install_packages_test.py)
-set_tests_properties(InstallingPackagesLeavesNoServiceEnabled PROPERTIES LABELS harness TIMEOUT 120)
-add_test(NAME EveryLinkInTheManualResolves COMMAND ${PROJECT_SOURCE_DIR}/harness/e2e/docs_test.py)
-set_tests_properties(EveryLinkInTheManualResolves PROPERTIES LABELS harness TIMEOUT 120)
+assay_script_test(AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage 300 ${PROJECT_SOURCE_DIR}/checkers/models/example/test.sh
+                  ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${flags})
+assay_script_test(InstallingPackagesLeavesNoServiceEnabled 120 ${CMAKE_CURRENT_LIST_DIR}/install_packages_test.py)
 if(NOT ASSAY_SANITIZE)
-  add_test(NAME ThePackagesWorkOutsideTheSourceTree COMMAND ${PROJECT_SOURCE_DIR}/cmake/package_test.sh ${PROJECT_BINARY_DIR})
-  add_test(NAME TheLibraryIsUsableThroughFetchContent COMMAND ${PROJECT_SOURCE_DIR}/cmake/fetch_content_test.sh)
-  set_tests_properties(ThePackagesWorkOutsideTheSourceTree TheLibraryIsUsableThroughFetchContent
-                       PROPERTIES LABELS package TIMEOUT 900)
+  assay_script_test(ThePackagesWorkOutsideTheSourceTree 900 ${CMAKE_CURRENT_LIST_DIR}/package_test.sh ${PROJECT_BINARY_DIR})
+  assay_script_test(TheLibraryIsUsableThroughFetchContent 900 ${CMAKE_CURRENT_LIST_DIR}/fetch_content_test.sh)
 endif()

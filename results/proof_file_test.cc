@@ -11,6 +11,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/rng.h"
 #include "checkers/history/test_history.h"
+#include "checkers/testing/testing_paths.h"
 #include "results/schema.h"
 #include "results/temp_folder.h"
 
@@ -38,7 +39,7 @@ class ProofFile : public testing::Test {
   std::string verify(const std::string& history, const std::string& proof) {
     std::ofstream(folder_ / "history.jsonl") << history;
     std::ofstream(folder_ / "proof.jsonl") << proof;
-    const std::string command = std::string("python3 ") + ASSAY_SOURCE_DIR +
+    const std::string command = std::string("python3 ") + source_dir() +
                                 "/checkers/verify_proof.py " + folder_.path() +
                                 "/history.jsonl " + folder_.path() + "/proof.jsonl 2>&1";
     std::FILE* pipe = ::popen(command.c_str(), "r");

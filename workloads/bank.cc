@@ -9,7 +9,7 @@ namespace {
 constexpr int kAccounts = 5;
 constexpr int64_t kEach = 10;
 
-std::string prefix_of(Symbol key) { return std::string(key.text()) + "/"; }
+std::string bank_prefix(Symbol key) { return std::string(key.text()) + "/"; }
 
 Value write_of(Symbol key, int64_t balance) {
   return Value::array({Value("w"), Value(key), Value(balance)});
@@ -26,7 +26,7 @@ Op txn_of(Value::Array writes, Value::Array guards) {
 
 class Transfer final : public Change {
  public:
-  Transfer(Symbol key, Rng rng) : prefix_(prefix_of(key)), rng_(rng) {}
+  Transfer(Symbol key, Rng rng) : prefix_(bank_prefix(key)), rng_(rng) {}
   void begin() override {
     from_ = rng_.below(kAccounts);
     to_ = (from_ + 1 + rng_.below(kAccounts - 1)) % kAccounts;
@@ -78,7 +78,7 @@ class Bank final : public IntentWorkload {
   MakeChange changes() const override {
     return [](Symbol key, int, Rng rng) { return std::make_unique<Transfer>(key, rng); };
   }
-  Op look(Symbol key) const override { return list_of_prefix(prefix_of(key)); }
+  Op look(Symbol key) const override { return list_of_prefix(bank_prefix(key)); }
 };
 
 }  // namespace

@@ -11,7 +11,7 @@
 namespace assay {
 namespace {
 
-constexpr std::array kFields = {"replicas", "labels", "image", "paused", "selector", "strategy"};
+constexpr std::array kOwnedFields = {"replicas", "labels", "image", "paused", "selector", "strategy"};
 
 // The object with one member set.
 Value with_member(const Value& object, Symbol field, Value value) {
@@ -63,10 +63,10 @@ class FieldOwnership final : public IntentWorkload {
  protected:
   MakeChange changes() const override {
     return [values = std::make_shared<Numbers>()](Symbol, int writer, Rng) {
-      return std::make_unique<SetField>(Symbol(kFields[writer]), values);
+      return std::make_unique<SetField>(Symbol(kOwnedFields[writer]), values);
     };
   }
-  int writers_max() const override { return static_cast<int>(kFields.size()); }
+  int writers_max() const override { return static_cast<int>(kOwnedFields.size()); }
 };
 
 }  // namespace

@@ -18,7 +18,7 @@ namespace assay {
 namespace {
 
 constexpr Nanos kPoll = milliseconds(20);
-constexpr Nanos kRest = milliseconds(5);  // between two holds
+constexpr Nanos kLockRest = milliseconds(5);  // between two holds
 constexpr int kWritesPerHold = 2;
 
 enum class Effects { kPlain, kFenced, kGuarded };
@@ -134,7 +134,7 @@ class Contender final : public Actor {
 
   void rest(Nanos now) {
     step_ = Step::kRest;
-    not_before_ = now + kRest;
+    not_before_ = now + kLockRest;
   }
   void wait(Nanos now, Nanos span) { not_before_ = now + span; }
   void look_again(Nanos now) {

@@ -5,6 +5,7 @@
 #include "checkers/history/test_history.h"
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
+#include "checkers/testing/testing_paths.h"
 
 namespace assay {
 namespace {
@@ -361,7 +362,7 @@ TEST(Availability, IsNotAskedWhereNobodySaysWhichNodesThereAre) {
 
 TEST(Availability, TimeWithoutRequestsIsNotHeldAgainstTheStore) {
   const auto history =
-      read_history(std::string(ASSAY_SOURCE_DIR) + "/checkers/testdata/false-blocked.jsonl.gz");
+      read_history(source_dir() + "/checkers/testdata/false-blocked.jsonl.gz");
   ASSERT_TRUE(history.ok()) << history.error().message;
   const Verdict verdict = availability_checker().check(*history, Budget{});
   EXPECT_EQ(verdict.progress, Progress::kOk) << verdict.reason;

@@ -13,11 +13,11 @@ using testing::Contains;
 using testing::HasSubstr;
 using testing::Pair;
 
-const std::string kHeader =
+const std::string kExposureHeader =
     R"({"workload":"register","nodes":["n1","n2","n3"],"faults":["partition"]})";
 
-Verdict judge(const Script& script) {
-  return exposure_checker().check(history_of(script.text(), kHeader), Budget{});
+Verdict judge_exposure(const Script& script) {
+  return exposure_checker().check(history_of(script.text(), kExposureHeader), Budget{});
 }
 
 TEST(Exposure, CountsWhatCouldHaveGoneWrong) {
@@ -34,7 +34,7 @@ TEST(Exposure, CountsWhatCouldHaveGoneWrong) {
       .op(8500, 8501, "read", "n3")  // healed, deposed not long ago
       .op(20'000, 20'001, "read", "n3")
       .op(4300, 5300, "write", "n2", "info");
-  const Verdict verdict = judge(script);
+  const Verdict verdict = judge_exposure(script);
   EXPECT_EQ(verdict.word(), Word::kValid);
   EXPECT_THAT(verdict.counts, Contains(Pair("reads on nodes cut off", 2)));
   EXPECT_THAT(verdict.counts, Contains(Pair("reads on deposed leaders", 2)));
@@ -59,7 +59,7 @@ TEST(Exposure, ALeaderThatWasElectedAgainIsNotDeposed) {
       .op(2100, 2101, "read", "n1")
       .op(2900, 2901, "read", "n1")  // it may be leading already
       .op(3100, 3101, "read", "n1");
-  EXPECT_THAT(judge(script).counts, Contains(Pair("reads on deposed leaders", 1)));
+  EXPECT_THAT(judge_exposure(script).counts, Contains(Pair("reads on deposed leaders", 1)));
 }
 
 // n1 goes on saying that it leads.
@@ -71,7 +71,7 @@ TEST(Exposure, WithoutTermsAnElectionIsANodeThatBeginsToLead) {
   for (int64_t at : {1000, 2000, 3000, 4000, 5000}) leads(at, "n1");
   for (int64_t at : {3100, 4100, 5100}) leads(at, "n2");
   script.op(4200, 4201, "read", "n1").op(4300, 4301, "read", "n2");
-  const Verdict verdict = judge(script);
+  const Verdict verdict = judge_exposure(script);
   EXPECT_THAT(verdict.counts, Contains(Pair("leader changes", 1)));
   EXPECT_THAT(verdict.counts, Contains(Pair("reads on deposed leaders", 1)));
 }
@@ -84,7 +84,7 @@ TEST(Exposure, ReadsThatMayBeStaleAreNoChanceToCatchAnything) {
              R"("installed":true,"bit":true})")
       .op(3000, 3001, "read", "n3");
   const std::string header =
-      kHeader.substr(0, kHeader.size() - 1) + R"(,"claims":{"read":"stale"}})";
+      kExposureHeader.substr(0, kExposureHeader.size() - 1) + R"(,"claims":{"read":"stale"}})";
   const Verdict verdict = exposure_checker().check(history_of(script.text(), header), Budget{});
   EXPECT_THAT(verdict.counts, Contains(Pair("reads on nodes cut off", 1)));
   EXPECT_THAT(verdict.facts,
@@ -95,7 +95,7 @@ TEST(Exposure, ReadsThatMayBeStaleAreNoChanceToCatchAnything) {
 TEST(Exposure, SaysWhatWasNotTested) {
   Script script;
   script.op(100, 101, "read", "n1");
-  const Verdict verdict = judge(script);
+  const Verdict verdict = judge_exposure(script);
   EXPECT_EQ(verdict.word(), Word::kValid) << "it judges nothing";
   EXPECT_THAT(verdict.facts,
               Contains(Pair("not tested", HasSubstr("reads on isolated nodes: none"))));

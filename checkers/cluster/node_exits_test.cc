@@ -12,12 +12,12 @@ using testing::Contains;
 using testing::HasSubstr;
 using testing::Pair;
 
-Verdict judge(std::string_view script) {
+Verdict judge_exits(std::string_view script) {
   return node_exits_checker().check(history_of(script), Budget{});
 }
 
 TEST(NodeExits, ThatWereAskedForAreValid) {
-  const Verdict verdict = judge(R"(
+  const Verdict verdict = judge_exits(R"(
     observer info exit {"node":"n1","code":-1,"signal":9,"expected":true} time=1s
     observer info exit {"node":"n2","code":0,"signal":0,"expected":true} time=2s
   )");
@@ -26,7 +26,7 @@ TEST(NodeExits, ThatWereAskedForAreValid) {
 }
 
 TEST(NodeExits, ACrashIsInvalidAndNamesTheLogLine) {
-  const Verdict verdict = judge(R"(
+  const Verdict verdict = judge_exits(R"(
     observer info log {"node":"n2","line":"apply: index went back","finding":"panic"} time=13s
     observer info exit {"node":"n2","code":-1,"signal":6,"expected":false} time=13200ms
   )");
@@ -40,7 +40,7 @@ TEST(NodeExits, ACrashIsInvalidAndNamesTheLogLine) {
 
 TEST(NodeExits, OnlyTheVictimOfTheCorruptionFaultMayReportCorruption) {
   const auto verdict_of = [](const std::string& kind, const std::string& node) {
-    return judge("nemesis info start-" + kind + " null time=1s\n" +
+    return judge_exits("nemesis info start-" + kind + " null time=1s\n" +
                  "nemesis info start-" + kind + R"( {"victims":["n1"],"installed":true,"bit":true} time=2s
       observer info log {"node":")" + node + R"(","line":"bad checksum","finding":"corruption"} time=3s)").safety;
   };
@@ -58,26 +58,26 @@ TEST(NodeExits, APanicOverACorruptedFileIsFailStopUntilTheBitIsRestored) {
     observer info start {"node":"n1"} time=3100ms
     nemesis info stop-corruption {"healed":true} time=3200ms
   )";
-  EXPECT_EQ(judge(fault).safety, Safety::kValid);
-  const Verdict again = judge(
+  EXPECT_EQ(judge_exits(fault).safety, Safety::kValid);
+  const Verdict again = judge_exits(
       fault + R"(observer info log {"node":"n1","line":"lost entries","finding":"panic"} time=3300ms)");
   EXPECT_EQ(again.safety, Safety::kInvalid);
   EXPECT_THAT(again.reason, HasSubstr("lost entries"));
 }
 
 TEST(NodeExits, AGraveFindingIsInvalidOthersAreShown) {
-  const Verdict grave = judge(
+  const Verdict grave = judge_exits(
       R"(observer info log {"node":"n2","line":"record 7: bad checksum","finding":"corruption"})");
   EXPECT_EQ(grave.safety, Safety::kInvalid);
   EXPECT_THAT(grave.reason, HasSubstr("record 7: bad checksum"));
   const Verdict other =
-      judge(R"(observer info log {"node":"n2","line":"took 2 s","finding":"slow"})");
+      judge_exits(R"(observer info log {"node":"n2","line":"took 2 s","finding":"slow"})");
   EXPECT_EQ(other.safety, Safety::kValid);
   EXPECT_THAT(other.facts, Contains(Pair("finding slow", HasSubstr("took 2 s"))));
 }
 
 TEST(NodeExits, WithoutObserverIsVacuous) {
-  EXPECT_EQ(judge("0 invoke read k\n0 ok read k 1\n").word(), Word::kVacuous);
+  EXPECT_EQ(judge_exits("0 invoke read k\n0 ok read k 1\n").word(), Word::kVacuous);
 }
 
 TEST(NodeExits, AnExitJustBeforeAHarnessFailureProvesNothing) {
@@ -86,7 +86,7 @@ TEST(NodeExits, AnExitJustBeforeAHarnessFailureProvesNothing) {
     script.op(100, 101, "read", "n1")
         .observe(1000, "exit", R"({"node":"n1","signal":9,"expected":false})")
         .observe(at, "phase", R"({"phase":"end","why":")" + why + "\"}");
-    return judge(script.text()).word();
+    return judge_exits(script.text()).word();
   };
   EXPECT_EQ(ended(2000, "the harness failed: agent lost"), Word::kUnknown);
   EXPECT_EQ(ended(20'000, "the harness failed: agent lost"), Word::kInvalid);
@@ -99,7 +99,7 @@ TEST(NodeExits, ANodeMayPanicOnABrokenDiskButNotAfterItsRestart) {
     script.fault(fault, 1000, 3000, R"({"victims":["n1"],"installed":true,"bit":true})")
         .observe(3005, "start", R"({"node":"n1"})")
         .observe(at, "log", R"({"line":"panic","finding":"panic","node":")" + node + "\"}");
-    return judge(script.text()).word();
+    return judge_exits(script.text()).word();
   };
   EXPECT_EQ(panic("disk-full", "n1", 2000), Word::kValid);
   EXPECT_EQ(panic("disk-full", "n2", 2000), Word::kInvalid);

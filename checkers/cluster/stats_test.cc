@@ -10,12 +10,12 @@ namespace {
 using testing::Contains;
 using testing::Pair;
 
-Verdict judge(std::string_view script) {
+Verdict judge_stats(std::string_view script) {
   return stats_checker().check(history_of(script), Budget{});
 }
 
 TEST(Stats, CountsOutcomesByKindNodeAndErrorClass) {
-  const Verdict verdict = judge(R"(
+  const Verdict verdict = judge_stats(R"(
     0 invoke read k @n1
     0 ok read k 1 @n1
     0 invoke write k 1 @n2
@@ -45,14 +45,14 @@ TEST(Stats, LatenciesAreQuantilesOfWhatWasOk) {
   }
   script += "0 invoke read k @n1 time=" + std::to_string(at) + "ms\n";
   script += "0 info read k @n1 time=" + std::to_string(at + 9000) + "ms\n";
-  const Verdict verdict = judge(script);
+  const Verdict verdict = judge_stats(script);
   // 51, 96, 100 and 101 ms, rounded up by at most 1%.
   const std::string expected = "median 51 ms, 95 % 97 ms, 99 % 101 ms, max 102 ms";
   EXPECT_THAT(verdict.facts, Contains(Pair("latency of read", expected)));
   EXPECT_THAT(verdict.facts, Contains(Pair("latency on n1", expected)));
 }
 
-TEST(Stats, WithoutOperationsAreVacuous) { EXPECT_EQ(judge("").word(), Word::kVacuous); }
+TEST(Stats, WithoutOperationsAreVacuous) { EXPECT_EQ(judge_stats("").word(), Word::kVacuous); }
 
 }  // namespace
 }  // namespace assay

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
@@ -197,7 +198,7 @@ TEST_F(CertifyTest, WhatWasImprovedByHandIsNotVerified) {
 
 // The fixture is `assay certify --shard 1/40 --seed 3` of commit 35a200f, without reports and logs.
 TEST_F(CertifyTest, AFolderWithoutAStoredProfileStillVerifiesAndMerges) {
-  const std::string archive = ASSAY_SOURCE_DIR "/harness/suite/certify/testdata/certificate-35a200f.tar.gz";
+  const std::string archive = source_dir() + "/harness/suite/certify/testdata/certificate-35a200f.tar.gz";
   ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", scratch_.path()}}).code, 0);
   const std::string old = certificate_in(scratch_.path()), merged = scratch_.path() + "/merged";
   EXPECT_EQ(run(assay({"merge", old, "-o", merged})).code, 4);

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 
 namespace assay::e2e {
@@ -63,7 +64,7 @@ TEST_F(Check, JsonNamesTheWitnessAndTheOrderByIndexes) {
 TEST_F(Check, AProofIsWrittenAndStandsUpInPython) {
   const Ended ended = check({in("valid.jsonl"), "--proof", in("proof.jsonl")});
   EXPECT_EQ(ended.code, 0) << ended.err;
-  const Ended verified = run({.argv = {"/usr/bin/python3", ASSAY_SOURCE_DIR "/checkers/verify_proof.py",
+  const Ended verified = run({.argv = {"/usr/bin/python3", source_dir() + "/checkers/verify_proof.py",
                                        in("valid.jsonl"), in("proof.jsonl")}});
   EXPECT_EQ(verified.code, 0) << verified.err;
   EXPECT_THAT(verified.out, StartsWith("verified: 2 operations in 1 orders"));
@@ -80,7 +81,7 @@ TEST_F(Check, AProofOfOneKeySaysWhatItLeavesOut) {
 )";
   EXPECT_EQ(check({file, "--key", "other", "--proof", in("proof.jsonl")}).code, 0);
   const auto verify = [&] {
-    return run({.argv = {"/usr/bin/python3", ASSAY_SOURCE_DIR "/checkers/verify_proof.py", file,
+    return run({.argv = {"/usr/bin/python3", source_dir() + "/checkers/verify_proof.py", file,
                          in("proof.jsonl")}});
   };
   const Ended verified = verify();

@@ -2,13 +2,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
 namespace {
 
-constexpr const char* kFindingSpecs = ASSAY_SOURCE_DIR "/targets/adapters/examples/findings/";
+const std::string kFindingSpecs = source_dir() + "/targets/adapters/examples/findings/";
 
 class EtcdFaults : public testing::Test {
  protected:
@@ -41,7 +42,7 @@ TEST_F(EtcdFaults, TheLeaderIsRemovedAndJoinsAgain) {
 
 TEST_F(EtcdFaults, ADescriptionChangesMembersUnderPartitions) {
   expect_valid_with_a_new_member(
-      run_on(ASSAY_SOURCE_DIR "/targets/adapters/examples/etcd/etcd.json",
+      run_on(source_dir() + "/targets/adapters/examples/etcd/etcd.json",
              {"--nemesis", "membership,partition", "--sequences",
               "partition-during-reconfiguration", "--min-faults", "3", "--time-limit", "5s"}));
 }

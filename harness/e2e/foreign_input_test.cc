@@ -10,6 +10,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/testing/testing_manifest.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 
 namespace assay::e2e {
@@ -26,7 +27,7 @@ struct InputCase {
 };
 
 std::string input_path(const std::string& file) {
-  return std::string(ASSAY_SOURCE_DIR) + "/harness/e2e/testdata/inputs/" + file;
+  return source_dir() + "/harness/e2e/testdata/inputs/" + file;
 }
 
 Ended check_with(const std::string& path, std::vector<std::string> options = {}) {

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
@@ -32,7 +33,7 @@ bool is_run_here(std::string line) {
 std::vector<Command> commands_of(const std::string& guide) {
   std::vector<Command> commands;
   bool in_block = false;
-  std::istringstream lines(text_of_file(std::string(ASSAY_SOURCE_DIR) + "/" + guide));
+  std::istringstream lines(text_of_file(source_dir() + "/" + guide));
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("```")) in_block = line == "```sh";
     if (!in_block || !is_run_here(line)) continue;
@@ -49,7 +50,7 @@ void expect_commands_work(const std::string& guide, size_t at_least) {
   ASSERT_GE(commands.size(), at_least) << guide;
   ScratchFolder scratch;
   fs::create_symlink(bin_dir() + "/assay", scratch.path() + "/assay");
-  fs::create_symlink(std::string(ASSAY_SOURCE_DIR) + "/targets", scratch.path() + "/targets");
+  fs::create_symlink(source_dir() + "/targets", scratch.path() + "/targets");
   for (const Command& command : commands) {
     const Launch launch{.argv = {"/bin/sh", "-c", "PATH=$PWD:$PATH; " + command.line},
                         .folder = scratch.path()};

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/testing/testing_paths.h"
 #include "nemesis/nemesis.h"
 #include "targets/api/target.h"
 
@@ -106,7 +107,7 @@ struct Include {
 // Relative to the root of the repository.
 std::vector<std::string> source_files() {
   std::vector<std::string> files;
-  const fs::path root = ASSAY_SOURCE_DIR;
+  const fs::path root = assay::source_dir();
   for (const char* folder : {"checkers", "workloads", "targets", "nemesis", "results", "harness"})
     for (const auto& entry : fs::recursive_directory_iterator(root / folder))
       if (entry.path().extension() == ".h" || entry.path().extension() == ".cc")
@@ -118,7 +119,7 @@ std::vector<Include> includes_of_the_house() {
   std::vector<Include> includes;
   const std::regex pattern("^\\s*#\\s*include\\s*[<\"]([^>\"]+)[>\"]");
   for (const std::string& path : source_files()) {
-    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    std::ifstream file(fs::path(assay::source_dir()) / path);
     std::smatch match;
     for (std::string line; std::getline(file, line);)
       if (std::regex_search(line, match, pattern, std::regex_constants::match_continuous))
@@ -155,7 +156,7 @@ TEST(Layering, NoTwoFilesDefineTheSameType) {
   const std::regex defines(R"((?:class|struct|enum class|enum) (\w+) (?:final|:|\{).*)");
   std::map<std::string, std::string> defined_in;
   for (const std::string& path : source_files()) {
-    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    std::ifstream file(fs::path(assay::source_dir()) / path);
     std::vector<std::string> scopes{""};
     std::smatch match;
     for (std::string line; std::getline(file, line);) {
@@ -323,7 +324,7 @@ TEST(Layering, OnlyTheTargetsCompareTheirNames) {
   EXPECT_FALSE(compares_a_target_name(R"(std::string target = "raft";)"));
   for (const std::string& path : source_files()) {
     if (path.starts_with("targets/") || is_test(path)) continue;
-    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    std::ifstream file(fs::path(assay::source_dir()) / path);
     for (std::string line; std::getline(file, line);)
       EXPECT_FALSE(compares_a_target_name(line)) << path << " must ask for a trait instead: " << line;
   }
@@ -339,7 +340,7 @@ TEST(Layering, OnlyTheirOwnersNameFaults) {
   for (const std::string& path : source_files()) {
     const bool fixture = path.starts_with("checkers/testing/") || path.starts_with("results/report/sample_");
     if (starts_with_any(path, owners) || is_test(path) || fixture) continue;
-    std::ifstream file(fs::path(ASSAY_SOURCE_DIR) / path);
+    std::ifstream file(fs::path(assay::source_dir()) / path);
     int number = 0;
     for (std::string line; ++number, std::getline(file, line);) {
       for (const std::string& name : fault_names_in(line)) {

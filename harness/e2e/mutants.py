@@ -9,7 +9,7 @@ ROOT = os.path.abspath(sys.argv[1])
 HISTORIES = int(sys.argv[2]) if len(sys.argv) > 2 else 200000
 WORDS = sys.argv[3:]
 ENGINE = os.path.join(ROOT, "checkers/linearizable")
-FLAGS = ["-std=c++20", "-O1", "-w", "-DNDEBUG", "-DASSAY_SOURCE_DIR=\"" + ROOT + "\""]
+FLAGS = ["-std=c++20", "-O1", "-w", "-DNDEBUG"]
 PARTS = ["linearizable/" + name for name in (
     "register/search", "register/unique", "explain/mending", "register/problem", "register/judge",
     "register/order", "register/key_history", "generic/general_search", "generic/general_problem",

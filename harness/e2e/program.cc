@@ -131,8 +131,6 @@ Ended Program::wait(std::chrono::seconds limit) {
 
 Ended run(const Launch& launch, std::chrono::seconds limit) { return Program(launch).wait(limit); }
 
-std::string bin_dir() { return fs::read_symlink("/proc/self/exe").parent_path(); }
-
 Launch assay(std::vector<std::string> arguments) {
   Launch launch;
   launch.argv = std::move(arguments);

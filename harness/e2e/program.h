@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/history/value.h"
+#include "checkers/testing/testing_paths.h"
 
 namespace assay::e2e {
 
@@ -57,7 +58,6 @@ class Program {
 Ended run(const Launch& launch, std::chrono::seconds limit = std::chrono::seconds(300));
 // `assay` of this build with these arguments.
 Launch assay(std::vector<std::string> arguments);
-std::string bin_dir();  // the folder of this very program
 
 constexpr uid_t kNobody = 65534;  // an ordinary user, on every machine
 

@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
@@ -56,7 +57,7 @@ TEST_F(RedisRun, IsConvictedWhereItFailsOver) {
 
 TEST_F(RedisRun, LosesAnAcknowledgedWriteOfAPrimaryThatWasCutOff) {
   std::string spec =
-      text_of_file(ASSAY_SOURCE_DIR "/targets/adapters/examples/redis/lost_write.json");
+      text_of_file(source_dir() + "/targets/adapters/examples/redis/lost_write.json");
   // A longer partition than the example's, so that a busy machine also fails over in time.
   const std::string wait = R"("for": "5s")";
   ASSERT_THAT(spec, HasSubstr(wait));

@@ -13,7 +13,7 @@ export ASSAY_HISTORIES="${ASSAY_HISTORIES:-20000}"
 cd "$root" && cmake --preset "$preset" >/dev/null && cmake --build "$build" --target programs tests || exit 255
 # Without GoogleTest a few script tests would still be found, and pass.
 [ -x "$build/bin/checkers_test" ] || { echo "sanitized.sh: no unit tests were built: run ./assay deps" >&2; exit 255; }
-ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 -LE 'e2e|fuzz|seeded' "$@" || exit 1
+ctest --test-dir "$build" --output-on-failure --no-tests=error --parallel 2 -LE e2e -E '^Fuzzers' "$@" || exit 1
 
 out=$(mktemp -d) || exit 255
 trap 'rm -rf "$out"' EXIT

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "checkers/history/formatting.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/backends/process/ssh/test_sshd.h"
 #include "targets/testing_prerequisites.h"
@@ -22,7 +23,7 @@ class SecuredEtcd : public testing::Test {
       ASSAY_SKIP_IF(prerequisites::missing_program(program));
     }
     etcd_ = std::make_unique<Program>(
-        Launch{.argv = {"/bin/sh", ASSAY_SOURCE_DIR "/harness/e2e/secured_etcd.sh", port_},
+        Launch{.argv = {"/bin/sh", source_dir() + "/harness/e2e/secured_etcd.sh", port_},
                .folder = scratch_.path()});
     ASSERT_TRUE(etcd_->wait_for([](const Ended& so_far) { return so_far.out == "ready\n"; },
                                 std::chrono::seconds(60)))

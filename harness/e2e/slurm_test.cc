@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
@@ -17,11 +18,10 @@ std::string missing_slurm() {
 // Runs the script on the submit host, in a scratch folder. Any command that fails ends it.
 Ended run_with_slurm(const std::string& script, std::chrono::seconds limit) {
   const ScratchFolder scratch;
-  return run(
-      {.argv = {"/usr/bin/env", "TMPDIR=" + scratch.path(), "assay=" + bin_dir() + "/assay",
-                std::string(ASSAY_SOURCE_DIR) + "/harness/e2e/with_slurm.sh", "sh", "-ec", script},
-       .folder = scratch.path()},
-      limit);
+  return run({.argv = {"/usr/bin/env", "TMPDIR=" + scratch.path(), "assay=" + bin_dir() + "/assay",
+                       source_dir() + "/harness/e2e/with_slurm.sh", "sh", "-ec", script},
+              .folder = scratch.path()},
+             limit);
 }
 
 TEST(SlurmRun, CtrlCCancelsOnlyTheSuiteAndResumeCompletesIt) {

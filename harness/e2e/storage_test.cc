@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
@@ -66,7 +67,7 @@ TEST_F(Storage, ACertificateIsCompressedPrunedAndIndexed) {
   expect_exit(assay({"report", latest}), 0);
   expect_exit(assay({"convert", latest, "-o", in("h.edn")}), 0);
   expect_exit(assay({"check", latest, "--proof", in("proof")}), 0, "VALID");
-  const std::string verifier = ASSAY_SOURCE_DIR "/checkers/verify_proof.py";
+  const std::string verifier = source_dir() + "/checkers/verify_proof.py";
   expect_exit({.argv = {"/usr/bin/env", "python3", verifier, history, in("proof")}}, 0);
 
   std::filesystem::resize_file(history, std::filesystem::file_size(history) - 1);

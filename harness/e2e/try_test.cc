@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
 #include "targets/testing_prerequisites.h"
 
@@ -23,7 +24,7 @@ class Try : public testing::Test {
   }
   // The example in a folder of its own, with one line of one file changed.
   void copy_example(const std::string& file, const std::string& from, const std::string& to) const {
-    fs::copy(std::string(ASSAY_SOURCE_DIR) + "/targets/adapters/examples/etcd", folder(),
+    fs::copy(source_dir() + "/targets/adapters/examples/etcd", folder(),
              fs::copy_options::recursive);
     if (file.empty()) return;
     std::string text = text_of_file(folder() + "/" + file);

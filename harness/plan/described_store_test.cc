@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "checkers/history/vocabulary.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/records.h"
 #include "results/evidence_json.h"
@@ -33,7 +34,7 @@ std::vector<std::string> planned_cases(const std::string& target) {
 
 TEST(DescribedStore, TheEtcdExampleGetsTheTestCasesOfTheBuiltInTarget) {
   ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
-  EXPECT_THAT(planned_cases(ASSAY_SOURCE_DIR "/targets/adapters/examples/etcd/etcd.json"),
+  EXPECT_THAT(planned_cases(source_dir() + "/targets/adapters/examples/etcd/etcd.json"),
               testing::ElementsAreArray(planned_cases("etcd")));
 }
 

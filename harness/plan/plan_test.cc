@@ -12,6 +12,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/testing/testing_paths.h"
 #include "results/report/lanes.h"
 #include "workloads/gen/simulate.h"
 
@@ -28,7 +29,7 @@ TestSpec spec_of(std::vector<std::pair<std::string, std::string>> options) {
 }
 
 std::string text_of(const std::string& path) {
-  std::ifstream file(std::string(ASSAY_SOURCE_DIR) + "/" + path);
+  std::ifstream file(source_dir() + "/" + path);
   return {std::istreambuf_iterator<char>(file), {}};
 }
 

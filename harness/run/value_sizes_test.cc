@@ -6,6 +6,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/plan/plan.h"
 #include "workloads/churn.h"
 
@@ -93,7 +94,7 @@ TEST_F(ValueSizesTest, WhatIsLeftOutIsReportedAsNotTested) {
   EXPECT_NE(plan_value_sizes(*limited), nullptr);
   EXPECT_THAT(untested_value_sizes(*limited).value_or(""),
               testing::StartsWith("values over 64 KiB"));
-  spec.target = ASSAY_SOURCE_DIR "/targets/adapters/examples/copies/copies.json";
+  spec.target = source_dir() + "/targets/adapters/examples/copies/copies.json";
   auto unstated = make_plan(spec);
   ASSERT_TRUE(unstated.ok());
   EXPECT_EQ(plan_value_sizes(*unstated), nullptr);

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
+#include "checkers/testing/testing_paths.h"
 #include "results/files.h"
 #include "results/index/page.h"
 
@@ -16,8 +17,7 @@ void index_runs(benchmark::State& state) {
   std::string root = fs::temp_directory_path() / "assay-index-XXXXXX";
   ASSAY_CHECK(::mkdtemp(root.data()) != nullptr, "cannot create %s", root.c_str());
   for (int64_t i = 0; i < state.range(0); ++i)
-    fs::copy(ASSAY_SOURCE_DIR "/results/index/testdata/released_run",
-             fmt::format("{}/{}", root, i));
+    fs::copy(source_dir() + "/results/index/testdata/released_run", fmt::format("{}/{}", root, i));
   while (state.KeepRunning()) {
     const auto index = scan_results(root);
     ASSAY_CHECK(write_file(root + "/index.html", index_html(*index)).ok(), "cannot write the page");

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/formatting.h"
+#include "checkers/testing/testing_paths.h"
 #include "results/assessment/findings.h"
 #include "results/files.h"
 #include "results/index/page.h"
@@ -24,7 +25,7 @@ class IndexScan : public ::testing::Test {
   RunFolder add_run(const std::string& name, const std::optional<Verdict>& verdict = {}) {
     const std::string path = root_ / ("runs/" + name);
     std::filesystem::create_directories(path + "/nodes");
-    std::filesystem::copy(ASSAY_SOURCE_DIR "/results/index/testdata/released_run", path);
+    std::filesystem::copy(source_dir() + "/results/index/testdata/released_run", path);
     RunFolder run = *RunFolder::open(path, "");
     EXPECT_TRUE(!verdict || run.write_verdict(*verdict, History()).ok());
     return run;
@@ -199,7 +200,7 @@ TEST(IndexPage, FiltersAndSortsTenThousandRunsInChromium) {
   index.runs.back().read_us.reset();
   const auto shown =
       load_in_chromium(fmt::format("{}<script>{}</script>", index_html(index),
-                                   *read_file(ASSAY_SOURCE_DIR "/results/index/page_test.js")));
+                                   *read_file(source_dir() + "/results/index/page_test.js")));
   ASSERT_TRUE(shown.ok()) << shown.error().message;
   EXPECT_THAT(*shown, HasSubstr("[loaded: 100 of 10000 shown: 10000 9999 9998]"
                                 "[more: 200 of 10000 shown: 10000 9999 9998]"

@@ -12,8 +12,8 @@ namespace {
 using report::escape;
 using report::Outcome;
 
-constexpr size_t kPartsMax = 50;
-constexpr size_t kTextMax = 2000;
+constexpr size_t kJunitPartsMax = 50;
+constexpr size_t kJunitTextMax = 2000;
 
 struct Case {
   std::string name;
@@ -41,11 +41,11 @@ void describe(const Verdict& verdict, size_t depth, size_t& left, std::string& o
   --left;
   out.append(2 * depth, ' ').append(report::shortened(verdict.name, 100)).append(": ");
   out += to_string(verdict.word());
-  if (!verdict.reason.empty()) out += ", " + report::shortened(verdict.reason, kTextMax);
+  if (!verdict.reason.empty()) out += ", " + report::shortened(verdict.reason, kJunitTextMax);
   out += '\n';
   if (verdict.witness) {
     for (const std::string& line : verdict.witness->lines) {
-      out.append(2 * depth + 2, ' ').append(report::shortened(line, kTextMax)).append("\n");
+      out.append(2 * depth + 2, ' ').append(report::shortened(line, kJunitTextMax)).append("\n");
     }
   }
   for (const Verdict& child : verdict.children) {
@@ -59,7 +59,7 @@ Case case_of(const Verdict& verdict, bool judged) {
   if (judged) out.element = element_of(verdict.word());
   out.type = to_string(verdict.word());
   out.message = verdict.reason;
-  size_t left = kPartsMax;
+  size_t left = kJunitPartsMax;
   describe(verdict, 0, left, out.text);
   return out;
 }
@@ -121,7 +121,7 @@ std::string case_xml(const Case& c, const std::string& classname) {
   } else {
     const std::string name(c.element);
     out += "      <" + name + (name == "skipped" ? "" : attribute("type", c.type)) +
-           attribute("message", report::shortened(c.message, kTextMax)) + ">" + escape(c.text.empty() ? c.message : c.text) +
+           attribute("message", report::shortened(c.message, kJunitTextMax)) + ">" + escape(c.text.empty() ? c.message : c.text) +
            "</" + name + ">\n";
   }
   return out + "    </testcase>\n";

@@ -10,12 +10,12 @@ namespace {
 
 using report::Outcome;
 
-constexpr size_t kTextMax = 600;
+constexpr size_t kMarkdownTextMax = 600;
 constexpr size_t kOperationsMax = 20;
-constexpr size_t kPartsMax = 20;
+constexpr size_t kMarkdownPartsMax = 20;
 
 std::string plain(std::string_view text) {
-  return report::markdown_text(report::shortened(text, kTextMax));
+  return report::markdown_text(report::shortened(text, kMarkdownTextMax));
 }
 
 // The same, but what stands in backquotes stays code.
@@ -70,7 +70,7 @@ void put_outage(std::string& out, const Report& report) {
 void put_checkers(std::string& out, const Verdict& verdict) {
   if (verdict.children.empty()) return;
   out += "\n### Checkers\n\n| checker | verdict | reason |\n|---|---|---|\n";
-  size_t left = kPartsMax;
+  size_t left = kMarkdownPartsMax;
   const auto row = [&](const std::string& name, const Verdict& v) {
     out += "| " + plain(name) + " | " + std::string(to_string(v.word())) + " | " + plain(v.reason) +
            " |\n";
@@ -161,7 +161,7 @@ std::string github_error_line(const Report& report) {
   const auto& header = report.history.header();
   std::string title = "assay " + report.headline.word;
   if (!header.target.empty()) title += ": " + header.target + " " + header.workload;
-  std::string message = report::shortened(report.headline.sentence, kTextMax);
+  std::string message = report::shortened(report.headline.sentence, kMarkdownTextMax);
   if (!report.info.expected.empty()) message = "expected " + report.info.expected + ". " + message;
   if (!report.info.rerun.empty()) message += " Run it again: " + report.info.rerun;
   return "::error title=" + escaped_for_github(title, true) +

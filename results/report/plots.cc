@@ -10,10 +10,10 @@
 namespace assay::report {
 namespace {
 
-constexpr double kLeft = 74;
-constexpr double kRight = 52;
+constexpr double kPlotLeft = 74;
+constexpr double kPlotRight = 52;
 constexpr double kTop = 6;
-constexpr double kAxisRow = 22;
+constexpr double kPlotAxisRow = 22;
 constexpr int kRowsPerDecade = 10;  // of the latency raster, from 1 us to 1,000 s
 constexpr int kRasterRows = 9 * kRowsPerDecade;
 constexpr int kShades = 5;
@@ -25,8 +25,8 @@ struct Plot {
 };
 
 Plot begin_plot(const Report& report, double width, double height) {
-  Plot plot{{}, Axis::linear(0, to_seconds(report.digest.end), kLeft, width - kRight), {}};
-  plot.area = {kLeft, kTop, width - kRight - kLeft, height};
+  Plot plot{{}, Axis::linear(0, to_seconds(report.digest.end), kPlotLeft, width - kPlotRight), {}};
+  plot.area = {kPlotLeft, kTop, width - kPlotRight - kPlotLeft, height};
   draw_time_axis(plot.svg, plot.axis, plot.area);
   draw_fault_bands(plot.svg, report.digest.intervals, plot.axis, plot.area);
   return plot;
@@ -126,8 +126,8 @@ std::string throughput_plot(const Report& report, const Timeline& timeline, doub
   draw_stacked_rate(plot.svg, timeline.all, timeline.column_seconds(), plot.area);
   const double legend =
       draw_legend(plot.svg, {{"s-ok", "ok"}, {"s-fail", "fail"}, {"s-info", "info (indeterminate)"}},
-                  {kLeft, kTop + kHeight + kAxisRow}, plot.area.width);
-  return plot.svg.finish(width, kTop + kHeight + kAxisRow + legend, "Operations per second");
+                  {kPlotLeft, kTop + kHeight + kPlotAxisRow}, plot.area.width);
+  return plot.svg.finish(width, kTop + kHeight + kPlotAxisRow + legend, "Operations per second");
 }
 
 std::string latency_plot(const Report& report, const Timeline& timeline, double width) {
@@ -135,21 +135,21 @@ std::string latency_plot(const Report& report, const Timeline& timeline, double 
   Plot plot = begin_plot(report, width, kHeight);
   const std::pair<int, int> bins = used_bins(timeline);
   if (bins.first >= bins.second) {
-    plot.svg.text({kLeft + 12, kTop + 24}, "no successful operations", "tick");
-    return plot.svg.finish(width, kTop + kHeight + kAxisRow, "Latency");
+    plot.svg.text({kPlotLeft + 12, kTop + 24}, "no successful operations", "tick");
+    return plot.svg.finish(width, kTop + kHeight + kPlotAxisRow, "Latency");
   }
   draw_raster(plot.svg, timeline, bins, plot.area);
   for (int bin = bins.first; bin <= bins.second; bin += kRowsPerDecade) {
     const double y =
         plot.area.y + plot.area.height * (bins.second - bin) / (bins.second - bins.first);
-    plot.svg.line({kLeft, y}, {kLeft + plot.area.width, y}, "grid");
-    plot.svg.text({kLeft - 8, y + 4}, latency_text(row_seconds(bin)), "tick end");
+    plot.svg.line({kPlotLeft, y}, {kPlotLeft + plot.area.width, y}, "grid");
+    plot.svg.text({kPlotLeft - 8, y + 4}, latency_text(row_seconds(bin)), "tick end");
   }
   std::vector<double> taken;
   draw_quantile(plot.svg, timeline, 0.50, "q q50", bins, plot.area, taken);
   draw_quantile(plot.svg, timeline, 0.95, "q q95", bins, plot.area, taken);
   draw_quantile(plot.svg, timeline, 0.99, "q q99", bins, plot.area, taken);
-  return plot.svg.finish(width, kTop + kHeight + kAxisRow,
+  return plot.svg.finish(width, kTop + kHeight + kPlotAxisRow,
                          "Latency of ok operations: heat map and percentiles");
 }
 
@@ -163,17 +163,17 @@ std::string availability_plot(const Report& report, const Timeline& timeline, do
   Plot plot = begin_plot(report, width, height);
   for (size_t i = 0; i < shown; ++i) {
     const double y = kTop + row * static_cast<double>(i);
-    const Box lane{kLeft, y + 2, plot.area.width, row - 4};
+    const Box lane{kPlotLeft, y + 2, plot.area.width, row - 4};
     draw_stacked_share(plot.svg, timeline.by_node[i], lane);
     draw_node_faults(plot.svg, report.digest.intervals, nodes[i], plot.axis,
                      {lane.x, y, lane.width, 2}, shown);
-    plot.svg.text({kLeft - 8, y + row / 2 + 4}, shortened(nodes[i].text(), 10), "label strong end");
+    plot.svg.text({kPlotLeft - 8, y + row / 2 + 4}, shortened(nodes[i].text(), 10), "label strong end");
   }
   if (shown < nodes.size()) {
-    plot.svg.text({kLeft, kTop + height + kAxisRow + 12},
+    plot.svg.text({kPlotLeft, kTop + height + kPlotAxisRow + 12},
                   "and " + std::to_string(nodes.size() - shown) + " more nodes", "legend");
   }
-  return plot.svg.finish(width, kTop + height + kAxisRow + (shown < nodes.size() ? 18 : 0),
+  return plot.svg.finish(width, kTop + height + kPlotAxisRow + (shown < nodes.size() ? 18 : 0),
                          "Outcomes per node over time");
 }
 
@@ -196,7 +196,7 @@ std::string clock_plot(const Report& report, double width) {
   for (size_t i = 0; i < shown; ++i) {
     const double top = kTop + kRow * static_cast<double>(i) + 5, room = kRow - 10;
     const auto y_of = [&](double seconds) { return top + room * (most - seconds) / span; };
-    plot.svg.line({kLeft, y_of(0)}, {kLeft + plot.area.width, y_of(0)}, "grid");
+    plot.svg.line({kPlotLeft, y_of(0)}, {kPlotLeft + plot.area.width, y_of(0)}, "grid");
     Path path;
     double y = y_of(0);
     double peak = 0;
@@ -210,15 +210,15 @@ std::string clock_plot(const Report& report, double width) {
     }
     if (!path.empty()) plot.svg.path(path, "q");
     draw_node_faults(plot.svg, report.digest.intervals, nodes[i], plot.axis,
-                     {kLeft, top - 5, plot.area.width, 2}, shown);
-    plot.svg.text({kLeft - 8, top + room / 2 + 4}, shortened(nodes[i].text(), 10),
+                     {kPlotLeft, top - 5, plot.area.width, 2}, shown);
+    plot.svg.text({kPlotLeft - 8, top + room / 2 + 4}, shortened(nodes[i].text(), 10),
                   "label strong end");
-    plot.svg.text({kLeft + plot.area.width + 6, top + room / 2 + 4}, fixed(peak, 1) + " s", "tick");
+    plot.svg.text({kPlotLeft + plot.area.width + 6, top + room / 2 + 4}, fixed(peak, 1) + " s", "tick");
   }
   if (shown < nodes.size())
-    plot.svg.text({kLeft, kTop + height + kAxisRow + 12},
+    plot.svg.text({kPlotLeft, kTop + height + kPlotAxisRow + 12},
                   "and " + std::to_string(nodes.size() - shown) + " more nodes", "legend");
-  return plot.svg.finish(width, kTop + height + kAxisRow + (shown < nodes.size() ? 18 : 0),
+  return plot.svg.finish(width, kTop + height + kPlotAxisRow + (shown < nodes.size() ? 18 : 0),
                          "Offsets of the nodes' clocks over time");
 }
 

@@ -12,13 +12,13 @@
 namespace assay::report {
 namespace {
 
-constexpr double kLeft = 74;
-constexpr double kRight = 8;
+constexpr double kStripLeft = 74;
+constexpr double kStripRight = 8;
 constexpr double kFaultRow = 20;
 constexpr double kOperations = 76;
 constexpr double kGap = 8;
 constexpr double kPhaseRow = 16;
-constexpr double kAxisRow = 20;
+constexpr double kStripAxisRow = 20;
 constexpr Nanos kStallShown = milliseconds(300);
 constexpr size_t kStallsMax = 50;
 constexpr size_t kMarksMax = 100;
@@ -34,8 +34,8 @@ void draw_fault_rows(Svg& svg, const Report& report, const Axis& axis, double y)
   size_t rows = 0;
   for (const FaultCount& count : report.digest.faults) {
     const double top = y + kFaultRow * static_cast<double>(rows++);
-    svg.text({kLeft - 8, top + 14}, shortened(count.kind, 10), "label end");
-    svg.line({kLeft, top + kFaultRow / 2}, {axis.x_to(), top + kFaultRow / 2}, "grid");
+    svg.text({kStripLeft - 8, top + 14}, shortened(count.kind, 10), "label end");
+    svg.line({kStripLeft, top + kFaultRow / 2}, {axis.x_to(), top + kFaultRow / 2}, "grid");
     Thinning thinning(report.digest.intervals.size(), kFaultsDrawnMax, rows_width);
     for (const FaultInterval& fault : report.digest.intervals) {
       const double asked = axis.x(to_seconds(fault.asked));
@@ -86,13 +86,13 @@ void draw_lanes(Svg& svg, const Report& report, const Axis& axis, double y, doub
   const size_t lanes = report.digest.nodes.size();
   size_t marks_left = kMarksMax;
   for (Symbol node : report.digest.nodes) {
-    const Box lane{kLeft, y, axis.x_to() - kLeft, height};
+    const Box lane{kStripLeft, y, axis.x_to() - kStripLeft, height};
     svg.box(lane, "lane");
     const Box inner{lane.x, lane.y + 1, lane.width, lane.height - 2};
     draw_node_faults(svg, report.digest.intervals, node, axis, inner, lanes);
     draw_roles(svg, report.digest.samples, node, axis, inner, report.digest.end, lanes);
     draw_marks(svg, report, node, axis, inner, marks_left);
-    svg.text({kLeft - 8, y + height / 2 + 4}, shortened(node.text(), 10), "label strong end");
+    svg.text({kStripLeft - 8, y + height / 2 + 4}, shortened(node.text(), 10), "label strong end");
     y += height;
   }
 }
@@ -160,7 +160,7 @@ std::vector<LegendItem> legend_of(const Report& report) {
 std::string run_strip(const Report& report, const Timeline& timeline, double width) {
   if (!report.digest.timed || report.digest.end <= Nanos{0}) return "";
   Svg svg;
-  const Axis axis = Axis::linear(0, to_seconds(report.digest.end), kLeft, width - kRight);
+  const Axis axis = Axis::linear(0, to_seconds(report.digest.end), kStripLeft, width - kStripRight);
   const size_t nodes = report.digest.nodes.size();
   const double lane = nodes == 0 ? 0 : lane_height(nodes);
   double y = kPhaseRow;
@@ -168,18 +168,18 @@ std::string run_strip(const Report& report, const Timeline& timeline, double wid
   const double lanes_top = y + fault_rows + (fault_rows > 0 ? 4 : 0);
   const double operations_top = lanes_top + lane * static_cast<double>(nodes) + kGap;
   const double bottom = operations_top + kOperations;
-  draw_time_axis(svg, axis, {kLeft, y, axis.x_to() - kLeft, bottom - y});
+  draw_time_axis(svg, axis, {kStripLeft, y, axis.x_to() - kStripLeft, bottom - y});
   draw_stalls(svg, report, axis, y, bottom);
   draw_fault_rows(svg, report, axis, y);
   draw_lanes(svg, report, axis, lanes_top, lane);
-  const Box operations{kLeft, operations_top, axis.x_to() - kLeft, kOperations};
+  const Box operations{kStripLeft, operations_top, axis.x_to() - kStripLeft, kOperations};
   draw_stacked_rate(svg, timeline.all, timeline.column_seconds(), operations);
-  svg.text({kLeft - 8, operations_top + kOperations - 4}, "ops/s", "label end");
+  svg.text({kStripLeft - 8, operations_top + kOperations - 4}, "ops/s", "label end");
   draw_phases(svg, report, axis, 0, bottom);
   draw_witness_mark(svg, report, axis, y, bottom);
   const double legend =
-      draw_legend(svg, legend_of(report), {kLeft, bottom + kAxisRow + 2}, axis.x_to() - kLeft);
-  return svg.finish(width, bottom + kAxisRow + 4 + legend,
+      draw_legend(svg, legend_of(report), {kStripLeft, bottom + kStripAxisRow + 2}, axis.x_to() - kStripLeft);
+  return svg.finish(width, bottom + kStripAxisRow + 4 + legend,
                     "Timeline: faults, node roles, operations per second");
 }
 

@@ -48,9 +48,9 @@ std::string printable(std::string_view text) {
   return report::printable(report::shortened(text, kTextMax));
 }
 
-class Page {
+class TextPage {
  public:
-  explicit Page(const TextOptions& options) : options_(options) {}
+  explicit TextPage(const TextOptions& options) : options_(options) {}
 
   // The text after what is already on the line, further lines indented.
   void wrapped(std::string_view text, size_t indent) {
@@ -123,7 +123,7 @@ class Page {
   std::string out_;
 };
 
-void put_headline(const Report& report, Page& page, size_t lines_max) {
+void put_headline(const Report& report, TextPage& page, size_t lines_max) {
   const auto& headline = report.headline;
   page.raw(page.colored(headline.outcome, headline.word) + ": ");
   page.wrapped(headline.sentence, headline.word.size() + 2);
@@ -143,7 +143,7 @@ void put_headline(const Report& report, Page& page, size_t lines_max) {
 }
 
 // Of more than `max` operations it shows the last ones, where the violation appears.
-void put_witness(const Report& report, Page& page, size_t max) {
+void put_witness(const Report& report, TextPage& page, size_t max) {
   if (report.witness_operations.empty()) return;
   const size_t size = report.witness_operations.size();
   page.raw("  witness (" + printable(report.witness.path) + ")" +
@@ -166,7 +166,7 @@ void put_witness(const Report& report, Page& page, size_t max) {
   }
 }
 
-void put_outage(const Report& report, Page& page, size_t rows_max) {
+void put_outage(const Report& report, TextPage& page, size_t rows_max) {
   const std::vector<report::OutageRow> rows = report::outage_timeline(report, rows_max);
   if (!rows.empty()) page.raw("  timeline\n");
   for (const auto& [time, faults, roles] : rows) {
@@ -175,7 +175,7 @@ void put_outage(const Report& report, Page& page, size_t rows_max) {
   }
 }
 
-void put_first_crash(const Report& report, Page& page) {
+void put_first_crash(const Report& report, TextPage& page) {
   if (report.crashes.empty()) return;
   const report::NodeCrash& crash = report.crashes.front();
   page.row("crash", report::shortened(crash.title + (crash.faults.empty() ? "" : ", " + crash.faults.front()),
@@ -189,7 +189,7 @@ void put_first_crash(const Report& report, Page& page) {
 }
 
 // Joins the short rows of the scope, and leaves out the machine and the date.
-void put_short_scope(const Report& report, Page& page) {
+void put_short_scope(const Report& report, TextPage& page) {
   const HistoryHeader& header = report.history.header();
   std::vector<std::string> run;
   if (!header.target.empty())
@@ -203,7 +203,7 @@ void put_short_scope(const Report& report, Page& page) {
       page.row(name, report::shortened(text, kSummaryTextMax));
 }
 
-void put_checkers(const Report& report, Page& page) {
+void put_checkers(const Report& report, TextPage& page) {
   if (report.verdict.children.empty()) return;
   page.raw("  checkers\n");
   for (const Verdict& checker : report.verdict.children) {
@@ -238,7 +238,7 @@ std::string times_text(const RunInfo& info) {
 }  // namespace
 
 std::string text_report(const Report& report, const TextOptions& options) {
-  Page page(options);
+  TextPage page(options);
   put_headline(report, page, kAll);
   put_witness(report, page, kAll);
   put_outage(report, page, 30);
@@ -274,7 +274,7 @@ std::string text_report(const Report& report, const TextOptions& options) {
 }
 
 std::string text_summary(const Report& report, const TextOptions& options) {
-  Page page(options);
+  TextPage page(options);
   const Outcome outcome = report.headline.outcome;
   const auto& evidence = report.evidence;
   // A witness's sentences mostly retell its operations or the crashes, unless they explain a cycle.
@@ -305,7 +305,7 @@ std::string text_summary(const Report& report, const TextOptions& options) {
 }
 
 std::string text_verdict(const Report& report, const TextOptions& options) {
-  std::string text = Page(options).colored(report.headline.outcome, report.headline.word);
+  std::string text = TextPage(options).colored(report.headline.outcome, report.headline.word);
   if (const std::string names = fingerprint(report.verdict); !names.empty()) text += " (" + printable(names) + ")";
   if (is_known_failure(report.verdict, report.info)) text += ", a known failure";
   if (!report.info.expected.empty()) text += report.info.as_expected ? ", as expected" : ", not as expected";
@@ -314,7 +314,7 @@ std::string text_verdict(const Report& report, const TextOptions& options) {
 }
 
 std::string text_line(const Report& report, const TextOptions& options) {
-  Page page(options);
+  TextPage page(options);
   const auto& headline = report.headline;
   std::string line = page.colored(headline.outcome, headline.word);
   line.append(12 - std::min<size_t>(11, headline.word.size()), ' ');

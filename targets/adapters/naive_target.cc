@@ -66,7 +66,7 @@ class NaiveTarget : public BundledTarget {
   const Nanos election_timeout_;
 };
 
-Error expected(const std::string& option, const std::string& what, const std::string& found) {
+Error bad_design_option(const std::string& option, const std::string& what, const std::string& found) {
   return input_error(option + ": expected " + what + ", found \"" + found + "\"");
 }
 
@@ -77,14 +77,14 @@ Result<std::unique_ptr<Target>> make(const NaiveDesign& design, const TargetSett
   if (name == "naive-reachable-group") election_timeout = milliseconds(300);
   for (const auto& [option, text] : given) {
     if (option == "guards" && text != "true" && text != "false")
-      return expected(name + ".guards", "true or false", text);
+      return bad_design_option(name + ".guards", "true or false", text);
     if (option == "merge" && text != "longest" && text != "newest-clock" && text != "union")
-      return expected(name + ".merge", "longest, newest-clock or union", text);
+      return bad_design_option(name + ".merge", "longest, newest-clock or union", text);
     if (option == "failover-ms") {
       int64_t ms = 0;
       const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ms);
       if (error != std::errc() || end != text.data() + text.size() || ms < 1 || ms > 600'000)
-        return expected(name + ".failover-ms", "milliseconds from 1 to 600000", text);
+        return bad_design_option(name + ".failover-ms", "milliseconds from 1 to 600000", text);
       election_timeout = milliseconds(ms);
     }
     flags.push_back("--" + option + "=" + text);

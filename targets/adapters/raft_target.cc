@@ -15,7 +15,7 @@ constexpr const char* kRaftServer = "assay-raft";
 // The store limits whole requests; 1 KiB is left for the key, a guard and the encoding.
 constexpr int64_t kValueBytesMax = kv::kRequestBytesMax - 1024;
 
-struct Settings {
+struct RaftSettings {
   int64_t heartbeat_ms = 50;
   int64_t election_ms_min = 300;
   int64_t election_ms_max = 600;
@@ -46,7 +46,7 @@ constexpr Canary kCanaries[] = {
 
 class RaftTarget : public BundledTarget {
  public:
-  RaftTarget(const RaftPolicy& policy, Settings settings, uint64_t seed)
+  RaftTarget(const RaftPolicy& policy, RaftSettings settings, uint64_t seed)
       : BundledTarget(kRaftServer), policy_(policy), settings_(std::move(settings)), seed_(seed) {
     if (const auto chosen = find_sound_kv_tokens(settings_.token_kind)) {
       policy_.client.tokens = *chosen;
@@ -100,7 +100,7 @@ class RaftTarget : public BundledTarget {
   }
 
   RaftPolicy policy_;
-  Settings settings_;
+  RaftSettings settings_;
   uint64_t seed_;
 };
 
@@ -116,7 +116,7 @@ Error expected(const std::string& option, const std::string& what, const std::st
   return input_error(option + ": expected " + what + ", found \"" + found + "\"");
 }
 
-Result<void> set(Settings& settings, const std::string& target, const std::string& name,
+Result<void> set(RaftSettings& settings, const std::string& target, const std::string& name,
                  const std::string& text) {
   const std::string option = target + "." + name;
   for (const Canary& canary : kCanaries) {
@@ -186,7 +186,7 @@ Result<void> set(Settings& settings, const std::string& target, const std::strin
 
 Result<std::unique_ptr<Target>> make(const RaftPolicy& policy, const TargetSettings& given,
                                      uint64_t seed) {
-  Settings settings;
+  RaftSettings settings;
   settings.flags = policy.flags;
   for (const auto& [option, text] : given) {
     if (auto done = set(settings, policy.name, option, text); !done) return done.error();

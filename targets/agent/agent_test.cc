@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/agent/agent_under_test.h"
 #include "targets/encoding/base64.h"
 #include "targets/agent/protocol.h"
@@ -348,7 +349,7 @@ TEST(Agent, FsyncTellsHowLongADiskTakes) {
 
 // Nodes have nothing: no shell, no library, no /proc, no /dev.
 TEST(Agent, RunsInAnEmptyChroot) {
-  const std::string program = std::string(ASSAY_BIN_DIR) + "/assay-agent";
+  const std::string program = bin_dir() + "/assay-agent";
   if (!is_static(program)) GTEST_SKIP() << "not linked statically";
   if (!namespaces_work()) GTEST_SKIP() << "no user namespaces for this user";
   ScratchFolder folder;
@@ -364,7 +365,7 @@ TEST(Agent, RunsInAnEmptyChroot) {
 }
 
 TEST(Agent, IsSmallEnoughToUpload) {
-  const std::string program = std::string(ASSAY_BIN_DIR) + "/assay-agent";
+  const std::string program = bin_dir() + "/assay-agent";
   if (!is_static(program)) GTEST_SKIP() << "not linked statically";
   EXPECT_LT(std::filesystem::file_size(program), 3'000'000u);
 }

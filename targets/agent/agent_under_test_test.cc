@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -19,7 +20,7 @@ AgentUnderTest::AgentUnderTest(const Options& options) {
   out_ = out[0];
   const bool in_chroot = !options.chroot.empty();
   std::vector<std::string> argv{in_chroot ? "/assay-agent"
-                                          : std::string(ASSAY_BIN_DIR) + "/assay-agent"};
+                                          : bin_dir() + "/assay-agent"};
   argv.insert(argv.end(), options.args.begin(), options.args.end());
   if (options.own_network) argv.push_back("--own-net");
   if (!options.own_network && !options.links) argv.push_back("--no-links");

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
 #include "results/json_lists.h"
 #include "targets/stores/raft/planted/catalog.h"
@@ -195,7 +196,7 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
 // commit could not verify itself, and one with token pairs, a negative control and a violation.
 TEST_F(Assessed, CertificatesOfTheLastReleaseVerifyRenderAndMerge) {
   const std::string archive =
-      ASSAY_SOURCE_DIR "/harness/suite/certify/testdata/certificates-b1c5eba.tar.gz";
+      source_dir() + "/harness/suite/certify/testdata/certificates-b1c5eba.tar.gz";
   ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", path("")}}).code, 0);
   const Ended sequential = command("verify sequential");
   EXPECT_EQ(sequential.code, 0) << sequential.out;

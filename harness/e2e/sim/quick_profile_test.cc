@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checkers/history/formatting.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e {
@@ -28,7 +29,7 @@ INSTANTIATE_TEST_SUITE_P(All, QuickProfile,
 
 TEST_P(QuickProfile, ACaseFindsItsBugAndPassesTheCorrectStore) {
   const auto profile =
-      nlohmann::json::parse(text_of_file(ASSAY_SOURCE_DIR "/harness/suite/profiles/quick.json"));
+      nlohmann::json::parse(text_of_file(source_dir() + "/harness/suite/profiles/quick.json"));
   nlohmann::json spec = profile["defaults"];
   for (const auto& test_case : profile["cases"])
     if (test_case["name"] == GetParam().name) spec.update(test_case);

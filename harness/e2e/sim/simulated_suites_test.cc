@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
 #include "results/report/testing_chromium.h"
 
@@ -13,7 +14,7 @@ namespace {
 using SimulatedSuite = SimulationTest;
 
 TEST_F(SimulatedSuite, ACertificateSaysSoInItsFirstLineAndCannotPassForARealOne) {
-  std::string profile = text_of_file(ASSAY_SOURCE_DIR "/harness/suite/profiles/simulation.json");
+  std::string profile = text_of_file(source_dir() + "/harness/suite/profiles/simulation.json");
   write("one-round.json", profile.replace(profile.find("\"rounds\": 3"), 11, "\"rounds\": 1"));
   const Ended ended =
       command("certify --backend sim --profile one-round.json --seed 1 --jobs 1 --out out");

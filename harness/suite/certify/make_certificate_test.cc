@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "checkers/testing/testing_paths.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/records.h"
 #include "results/assessment/testing_evidence.h"
@@ -35,7 +36,7 @@ TEST(DesignTable, ShowsExpectedBesideSeenAndCountsWhatDiffers) {
 
 TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
   CertifyRequest request = raft();
-  request.bin_dir = ASSAY_BIN_DIR;
+  request.bin_dir = bin_dir();
   auto suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   std::set<std::string> canaries, workloads;
@@ -50,7 +51,7 @@ TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
 
 TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
   CertifyRequest request = raft();
-  request.bin_dir = ASSAY_BIN_DIR;
+  request.bin_dir = bin_dir();
   request.profile = *parse_profile(R"({"cases": [{"name": "a", "workload": "counter", "each_token_kind": true},
       {"name": "b", "workload": "register", "each_token_kind": true}, {"name": "c", "workload": "bank"}]})", "p.json");
   auto suite = make_suite(request, 0);
@@ -89,7 +90,7 @@ TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {
 
 TEST(Suite, ShardsAreDisjointAndTogetherTheWhole) {
   CertifyRequest request = raft();
-  request.bin_dir = ASSAY_BIN_DIR;
+  request.bin_dir = bin_dir();
   auto whole = make_suite(request, 0);
   ASSERT_TRUE(whole.ok());
   std::set<std::string> ids;
@@ -123,7 +124,7 @@ TEST(Suite, TheLargestSeedHasSuccessorsThatASpecCanHold) {
 TEST(Suite, OfTheMemoryTargetSaysWhatItCannotDo) {
   CertifyRequest request;
   request.target = "memory";
-  request.bin_dir = ASSAY_BIN_DIR;
+  request.bin_dir = bin_dir();
   auto suite = make_suite(request, 0);
   ASSERT_TRUE(suite.ok());
   EXPECT_THAT(suite->untestable.reasons, ::testing::ElementsAre(::testing::Key(FaultEffect::kPartition),

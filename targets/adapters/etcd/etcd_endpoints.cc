@@ -82,12 +82,12 @@ class EtcdEndpointsTarget : public Target, ExistingCluster {
   EtcdMembers members_;
 };
 
-Error expected(const std::string& option, const std::string& what, const std::string& found) {
+Error bad_endpoint_option(const std::string& option, const std::string& what, const std::string& found) {
   return input_error("etcd-endpoints." + option + ": expected " + what + ", found \"" + found +
                      "\"");
 }
 
-Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t) {
+Result<std::unique_ptr<Target>> make_endpoints(const TargetInfo::Settings& given, uint64_t) {
   std::string token = sound_kv_tokens().front();
   std::string serializable = "false", compaction = "false";
   for (const auto& [option, text] : given) {
@@ -96,10 +96,10 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
     if (option == "allow-compaction") compaction = text;
   }
   if (compaction != "true" && compaction != "false")
-    return expected("allow-compaction", "true or false", compaction);
+    return bad_endpoint_option("allow-compaction", "true or false", compaction);
   if (serializable != "true" && serializable != "false")
-    return expected("serializable-reads", "true or false", serializable);
-  if (!find_sound_kv_tokens(token)) return expected("token", "revision or key-version", token);
+    return bad_endpoint_option("serializable-reads", "true or false", serializable);
+  if (!find_sound_kv_tokens(token)) return bad_endpoint_option("token", "revision or key-version", token);
   auto nodes = read_etcd_endpoints(given);
   if (!nodes) return nodes.error();
   return std::unique_ptr<Target>(std::make_unique<EtcdEndpointsTarget>(
@@ -127,7 +127,7 @@ TargetInfo etcd_endpoints_target() {
                "let workloads compact, which discards old revisions of ALL keys in the cluster"},
           },
       .token_kinds = sound_kv_tokens(),
-      .make = make};
+      .make = make_endpoints};
 }
 
 }  // namespace assay

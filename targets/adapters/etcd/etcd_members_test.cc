@@ -5,12 +5,14 @@
 #include <fstream>
 #include <sstream>
 
+#include "checkers/testing/testing_paths.h"
+
 namespace assay {
 namespace {
 
 // Recorded from etcd 3.4.23.
 std::string recorded(const std::string& name) {
-  std::ifstream file(ASSAY_SOURCE_DIR "/targets/adapters/etcd/testdata/" + name + ".json");
+  std::ifstream file(source_dir() + "/targets/adapters/etcd/testdata/" + name + ".json");
   EXPECT_TRUE(file) << name;
   std::stringstream text;
   text << file.rdbuf();

@@ -20,7 +20,7 @@ using testing::StartsWith;
 
 using Changes = TargetSettings;
 
-Result<std::unique_ptr<Target>> made_with(const Changes& changes, uint64_t seed = 7) {
+Result<std::unique_ptr<Target>> etcd_with(const Changes& changes, uint64_t seed = 7) {
   TargetSettings settings;
   for (const SettingInfo& option : etcd_target().options)
     settings.emplace_back(option.name, option.fallback);
@@ -60,7 +60,7 @@ class EtcdTarget : public testing::Test {
 
   std::vector<std::string> argv_of(Changes changes, const Layout& layout, int node) {
     changes.emplace_back("program", program_);
-    const auto target = made_with(changes);
+    const auto target = etcd_with(changes);
     EXPECT_TRUE(target.ok()) << target.error().message;
     const auto spec = (*target)->daemons()->daemon(layout, layout.nodes[node]);
     EXPECT_TRUE(spec.ok()) << spec.error().message;
@@ -136,10 +136,10 @@ TEST_F(EtcdTarget, VariablesOfTheUsersOwnEtcdAreKeptFromIt) {
 TEST_F(EtcdTarget, WhatIsLeftOpenIsDrawnFromTheSeed) {
   std::set<std::string> seen;
   for (uint64_t seed = 1; seed <= 50; ++seed) {
-    const auto target = made_with({}, seed);
+    const auto target = etcd_with({}, seed);
     ASSERT_TRUE(target.ok()) << target.error().message;
     const TargetSettings drawn = (*target)->drawn();
-    EXPECT_EQ(drawn, (*made_with({}, seed))->drawn());
+    EXPECT_EQ(drawn, (*etcd_with({}, seed))->drawn());
     EXPECT_EQ(drawn.size(), 4u);
     for (const auto& [option, value] : drawn) {
       seen.insert(option + "=" + value);
@@ -149,7 +149,7 @@ TEST_F(EtcdTarget, WhatIsLeftOpenIsDrawnFromTheSeed) {
         EXPECT_TRUE(std::stoi(value) >= 500 && std::stoi(value) <= 1000) << value;
     }
     // Said again, they are the same settings.
-    const auto again = made_with(drawn, seed + 1);
+    const auto again = etcd_with(drawn, seed + 1);
     ASSERT_TRUE(again.ok()) << again.error().message;
     EXPECT_TRUE((*again)->drawn().empty());
     EXPECT_EQ((*again)->claims().election_timeout_min, (*target)->claims().election_timeout_min);
@@ -162,13 +162,13 @@ TEST_F(EtcdTarget, WhatIsLeftOpenIsDrawnFromTheSeed) {
 
 TEST_F(EtcdTarget, OneTimeThatIsGivenLeavesRoomForTheOther) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
-    EXPECT_TRUE(made_with({{"heartbeat-ms", "400"}}, seed).ok());
-    EXPECT_TRUE(made_with({{"election-timeout-ms", "100"}}, seed).ok());
+    EXPECT_TRUE(etcd_with({{"heartbeat-ms", "400"}}, seed).ok());
+    EXPECT_TRUE(etcd_with({{"election-timeout-ms", "100"}}, seed).ok());
   }
 }
 
 TEST_F(EtcdTarget, ElectionsAreClaimedInWholeHeartbeats) {
-  const auto target = made_with({{"heartbeat-ms", "80"}, {"election-timeout-ms", "500"}});
+  const auto target = etcd_with({{"heartbeat-ms", "80"}, {"election-timeout-ms", "500"}});
   ASSERT_TRUE(target.ok());
   EXPECT_EQ((*target)->claims().election_timeout_min, milliseconds(480));
 }
@@ -194,16 +194,16 @@ TEST_F(EtcdTarget, SettingsThatMakeNoSenseAreTheUsersFault) {
       {"serializable-reads", "yes"},
   };
   for (const auto& [name, value] : cases) {
-    const auto target = made_with({{name, value}});
+    const auto target = etcd_with({{name, value}});
     ASSERT_FALSE(target.ok()) << name << "=" << value;
     EXPECT_EQ(target.error().fault, Fault::kInput);
     EXPECT_THAT(target.error().message, StartsWith(std::string("etcd.") + name + ": expected"));
   }
-  EXPECT_FALSE(made_with({{"heartbeat-ms", "100"}, {"election-timeout-ms", "400"}}).ok());
+  EXPECT_FALSE(etcd_with({{"heartbeat-ms", "100"}, {"election-timeout-ms", "400"}}).ok());
 }
 
 TEST_F(EtcdTarget, AProgramThatIsMissingIsTheEnvironments) {
-  const auto target = made_with({{"program", folder_ + "/none"}});
+  const auto target = etcd_with({{"program", folder_ + "/none"}});
   ASSERT_TRUE(target.ok());
   const Layout layout = layout_of(1);
   const auto spec = (*target)->daemons()->daemon(layout, layout.nodes[0]);
@@ -214,9 +214,9 @@ TEST_F(EtcdTarget, AProgramThatIsMissingIsTheEnvironments) {
 
   const std::string path = ::getenv("PATH");
   ::setenv("PATH", (folder_ + "/nowhere").c_str(), 1);
-  const auto missing = (*made_with({}))->daemons()->daemon(layout, layout.nodes[0]);
+  const auto missing = (*etcd_with({}))->daemons()->daemon(layout, layout.nodes[0]);
   ::setenv("PATH", folder_.c_str(), 1);
-  const auto found = (*made_with({}))->daemons()->daemon(layout, layout.nodes[0]);
+  const auto found = (*etcd_with({}))->daemons()->daemon(layout, layout.nodes[0]);
   ::setenv("PATH", path.c_str(), 1);
   ASSERT_FALSE(missing.ok());
   EXPECT_THAT(missing.error().message, HasSubstr("package etcd-server"));
@@ -225,7 +225,7 @@ TEST_F(EtcdTarget, AProgramThatIsMissingIsTheEnvironments) {
 }
 
 TEST_F(EtcdTarget, LinesOfABrokenServerAreFindings) {
-  const auto target = made_with({});
+  const auto target = etcd_with({});
   const std::pair<const char*, const char*> cases[] = {
       {R"({"level":"panic","ts":"x","caller":"a.go:1","msg":"failed to recover"})", "panic"},
       {R"({"level":"fatal","ts":"x","caller":"a.go:1","msg":"discovery failed"})", "fatal"},

@@ -5,6 +5,7 @@
 
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/testing/testing_paths.h"
 #include "targets/adapters/exec/exec_target.h"
 #include "targets/adapters/exec/running_cluster.h"
 #include "targets/agent/process/child.h"
@@ -112,7 +113,7 @@ TEST_F(DeploymentTest, EndpointsMakeItASharedRunningCluster) {
 }
 
 TEST(DescribedTargets, EveryShippedOneIsValid) {
-  const auto targets = described_targets(ASSAY_BIN_DIR "/../share/assay/targets");
+  const auto targets = described_targets(bin_dir() + "/../share/assay/targets");
   ASSERT_FALSE(targets.empty());
   for (const TargetInfo& target : targets) EXPECT_TRUE(target.described) << target.summary;
 }

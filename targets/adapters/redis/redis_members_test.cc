@@ -32,27 +32,27 @@ std::string replica(const std::string& port, const std::string& link) {
          "\r\nmaster_link_status:" + link + "\r\nslave_repl_offset:1190\r\n";
 }
 
-std::string status(const std::string& text) {
+std::string member_status(const std::string& text) {
   const Layout layout = three_redis_nodes();
   const auto said = redis_status_of(layout, layout.nodes[1], text);
   return said ? said->to_json() : said.error().message;
 }
 
 TEST(RedisStatus, IsRoleAndPrimary) {
-  EXPECT_EQ(status(info(kPrimary)), R"({"role":"leader","leader":"n2"})");
-  EXPECT_EQ(status(info(replica("20000", "up"))), R"({"role":"follower","leader":"n1"})");
-  EXPECT_EQ(status(info(replica("20004", "up"))), R"({"role":"follower","leader":"n3"})");
+  EXPECT_EQ(member_status(info(kPrimary)), R"({"role":"leader","leader":"n2"})");
+  EXPECT_EQ(member_status(info(replica("20000", "up"))), R"({"role":"follower","leader":"n1"})");
+  EXPECT_EQ(member_status(info(replica("20004", "up"))), R"({"role":"follower","leader":"n3"})");
 }
 
 TEST(RedisStatus, AReplicaFollowsNobodyWhileItsLinkIsDown) {
-  EXPECT_EQ(status(info(replica("20000", "down"))), R"({"role":"follower","leader":""})");
-  EXPECT_EQ(status(info(replica("6379", "up"))), R"({"role":"follower","leader":""})");
+  EXPECT_EQ(member_status(info(replica("20000", "down"))), R"({"role":"follower","leader":""})");
+  EXPECT_EQ(member_status(info(replica("6379", "up"))), R"({"role":"follower","leader":""})");
 }
 
 TEST(RedisStatus, IsNoneWhileItLoadsAndOfWhatIsNoAnswer) {
-  EXPECT_EQ(status(info(kPrimary, "1")), "loading");
+  EXPECT_EQ(member_status(info(kPrimary, "1")), "loading");
   for (const char* text : {"", "role", "role:sentinel\r\n", "ERR unknown command"})
-    EXPECT_EQ(status(text), "no answer to INFO") << text;
+    EXPECT_EQ(member_status(text), "no answer to INFO") << text;
 }
 
 std::vector<std::string> instance(const std::string& port, const std::string& flags,

@@ -7,6 +7,7 @@
 #include <random>
 #include <utility>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/test_support.h"
 
@@ -23,7 +24,7 @@ class Rehearsed {
     run_ = "kill-matrix-" + std::to_string(getpid()) + "-" + std::to_string(++count);
     int out[2];
     if (pipe2(out, O_CLOEXEC) != 0) abort();
-    const std::string bin = ASSAY_BIN_DIR;
+    const std::string bin = bin_dir();
     const std::vector<std::string> words{bin + "/assay-rehearsal",
                                          "--run",
                                          run_,

@@ -13,6 +13,7 @@
 #include <optional>
 #include <set>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/protocol.h"
@@ -25,7 +26,7 @@ namespace {
 
 using agent::process_runs;
 
-constexpr char kAgent[] = ASSAY_BIN_DIR "/assay-agent";
+const std::string kAgent = bin_dir() + "/assay-agent";
 
 // Nodes and the loop that drives them.
 class Stage {

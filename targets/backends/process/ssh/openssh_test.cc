@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "checkers/history/formatting.h"
+#include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/child.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/backends/process/ssh/remote_node.h"
@@ -312,7 +313,7 @@ TEST_F(OpenSsh, RealSudoRunsTheAgentAsRootUnlessItWantsAPassword) {
   host_.env = {{"KEPT", "a b"}};
   const RemoteNodeOptions options{.host = host_,
                                   .run_id = fmt::format("sudo-test-{}", ::getpid()),
-                                  .programs = {ASSAY_BIN_DIR "/assay-agent"}};
+                                  .programs = {bin_dir() + "/assay-agent"}};
   const auto start = [&](const auto& done) {
     start_remote_node(loop_.context(), loop_, options, done);
   };

@@ -15,6 +15,7 @@
 #include <map>
 #include <optional>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/agent/process/child.h"
 #include "targets/backends/process/ssh/remote_shell.h"
@@ -31,7 +32,7 @@ using agent::process_runs;
 using testing::AllOf;
 using testing::HasSubstr;
 
-constexpr char kRemoteAgent[] = ASSAY_BIN_DIR "/assay-agent";
+const std::string kRemoteAgent = bin_dir() + "/assay-agent";
 
 // Each in a network of its own, where permitted: one run at a time uses a host.
 class RemoteNodes : public testing::Test {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/stores/kv/http/testing_gateway.h"
 
 namespace assay::kv {
@@ -12,7 +13,7 @@ HttpResponse post(std::string_view target, std::string_view body) {
 }
 
 std::string path_of(const char* file) {
-  return std::string(ASSAY_SOURCE_DIR) + "/targets/stores/kv/http/testdata/" + file;
+  return source_dir() + "/targets/stores/kv/http/testdata/" + file;
 }
 
 TEST(HttpFront, AnswersAsEtcdDid) {

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/testing/testing_paths.h"
 #include "targets/stores/kv/service/service.h"
 
 namespace assay::kv {
@@ -14,7 +15,7 @@ namespace {
 
 std::vector<std::filesystem::path> recordings() {
   std::vector<std::filesystem::path> files;
-  const std::string folder = ASSAY_SOURCE_DIR "/targets/stores/kv/service/testdata";
+  const std::string folder = source_dir() + "/targets/stores/kv/service/testdata";
   for (const auto& file : std::filesystem::directory_iterator(folder)) {
     if (file.path().extension() == ".txt") files.push_back(file.path());
   }

@@ -4,6 +4,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/watch_value.h"
+#include "checkers/testing/testing_paths.h"
 #include "targets/stores/kv/http/testing_gateway.h"
 #include "targets/stores/raft/server/frame.h"
 #include "targets/stores/raft/server/testing_servers.h"
@@ -747,7 +748,7 @@ TEST_F(ServerTest, AnswersAsTheEtcdOfThisMachine) {
   ASSERT_TRUE(loop_.run_until(
       [&] { return asker_.http(theirs, "GET", "/health", "").body == R"({"health":"true"})"; }));
   for (const kv::GatewayCall& call : kv::read_gateway_calls(
-           std::string(ASSAY_SOURCE_DIR) + "/targets/stores/kv/http/testdata/gateway.txt")) {
+           source_dir() + "/targets/stores/kv/http/testdata/gateway.txt")) {
     if (call.method == "HEAD") continue;  // the client expects a body
     SCOPED_TRACE("gateway.txt:" + std::to_string(call.line));
     const HttpReply of_etcd = asker_.http(theirs, call.method, call.target, call.body);

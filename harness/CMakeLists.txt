@@ -1,0 +1,27 @@
+# Whatever links the harness links the simulator, and with it the planted bugs.
+assay_module(harness PLANTED
+             FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/shrink
+             DEPS nemesis workloads results targets targets_backends_sim OpenSSL::Crypto fmt::fmt)
+assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
+assay_embed(harness harness/suite/profile.h profile_files suite/profiles/*.json)
+
+set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/build_commit.cc)
+add_custom_target(build_commit BYPRODUCTS ${commit_source} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} VERBATIM
+                  COMMAND ${CMAKE_COMMAND} -DOUTPUT=${commit_source} -P cmake/build_commit.cmake)
+target_sources(harness PRIVATE ${commit_source})
+add_dependencies(harness build_commit)
+
+assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
+set(starter ${PROJECT_SOURCE_DIR}/targets/adapters/examples/starter)
+assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json ${starter}/*.py)
+assay_program(assay cli/main.cc PLANTED DEPS harness_cli)
+
+set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun EtcdFindings Guide Try
+                   */Mistakes HostsRun LabCommand */NodeFaultRuns)
+list(JOIN mostly_waiting ".*:" mostly_waiting)
+assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
+             DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)
+assay_module(harness_e2e_sim PLANTED FOLDERS e2e/sim DEPS harness_e2e TEST_NEEDS assay)
+
+assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
+assay_script_test(FuzzersFindNothingInFiveSeconds 1800 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/fuzz.sh ${PROJECT_SOURCE_DIR} 5)
