@@ -11,19 +11,15 @@ using Settings = std::map<std::string, std::string>;
 constexpr Nanos kJumpMax = seconds(10L * 365 * 86'400);
 
 // "30s", "-30s".
-Result<Settings> read_clock(const Settings& settings) {
-  const std::string& jump = settings.at("jump");
+FaultSettings read_clock(SettingsReader& settings) {
+  const std::string jump = settings.text("jump");
   const bool back = jump.starts_with("-");
-  const auto span = parse_duration(std::string_view(jump).substr(back ? 1 : 0));
-  if (!span || *span > kJumpMax)
-    return wrong_option("clock", "jump", "a duration such as 30s or -30s", jump);
-  const auto gain = whole_number(settings.at("drift"), -500, 1'000);
-  if (!gain)
-    return wrong_option("clock", "drift", "a whole number from -500 to 1000", settings.at("drift"));
-  if (*span < seconds(1) && *gain == 0)
-    return wrong_option("clock", "jump", "at least 1s, or a nonzero drift", jump);
-  return Settings{{"jump_ms", (back ? "-" : "") + std::to_string(to_ms(*span))},
-                  {"gain_permille", std::to_string(*gain)}};
+  const auto given = parse_duration(std::string_view(jump).substr(back ? 1 : 0));
+  if (!given || *given > kJumpMax) settings.expected("jump", "a duration such as 30s or -30s");
+  const Nanos span = given ? *given : Nanos{};
+  const int64_t gain = settings.number("drift", -500, 1'000);
+  if (span < seconds(1) && gain == 0) settings.expected("jump", "at least 1s, or a nonzero drift");
+  return {{"jump_ms", (back ? "-" : "") + std::to_string(to_ms(span))}, {"gain_permille", std::to_string(gain)}};
 }
 
 class ClockNemesis : public NodeFaultNemesis {

@@ -10,8 +10,6 @@
 namespace assay {
 namespace {
 
-using CorruptionSettings = std::map<std::string, std::string>;
-
 // The fault has taken effect only if the store read the bit.
 void restart_on_damage(Cluster& cluster, int node, const std::string& damage,
                        const Callback<Effect>& done) {
@@ -38,21 +36,19 @@ void corrupt_and_restart(Cluster& cluster, const NodeFault& fault, int node,
   });
 }
 
-Result<CorruptionSettings> read_corruption_settings(const CorruptionSettings& settings) {
-  const std::string& files = settings.at("files");
+FaultSettings read_corruption_settings(SettingsReader& settings) {
+  const std::string files = settings.text("files");
   const std::filesystem::path path(files);
   const auto is_dots = [](const std::filesystem::path& part) {
     return part == "." || part == "..";
   };
   if (path.is_absolute() || std::any_of(path.begin(), path.end(), is_dots) || files.size() > 255 ||
       std::ranges::any_of(files, [](unsigned char c) { return c < ' '; }))
-    return wrong_option(kCorruptionFault, "files",
-                        "a glob pattern of up to 255 bytes, relative to the data directory, such "
-                        "as wal/*.log",
-                        files);
-  if (!whole_number(settings.at("seed"), 0, INT64_MAX))
-    return wrong_option(kCorruptionFault, "seed", "a whole number", settings.at("seed"));
-  return settings;
+    settings.expected(
+        "files",
+        "a glob pattern of up to 255 bytes, relative to the data directory, such as wal/*.log");
+  settings.number("seed", 0, INT64_MAX, "a whole number");
+  return settings.texts();
 }
 
 class CorruptionNemesis : public NodeFaultNemesis {
@@ -77,9 +73,9 @@ class CorruptionNemesis : public NodeFaultNemesis {
     return given.contains("files") ? FaultSettings{{"files", "*"}} : FaultSettings{};
   }
 
-  std::vector<NodeFault> prepared(const CorruptionSettings& settings,
+  std::vector<NodeFault> prepared(const FaultSettings& settings,
                                   const Claims& target) const override {
-    const std::string files = used(settings).at("files");
+    const std::string files = read_settings(settings).text("files");
     return {{.kind = std::string(kCorruptionFault),
              .settings = {{"files", files.empty() ? target.checked_log : files}}}};
   }
@@ -87,7 +83,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
     const NodeFault fault{.kind = std::string(kCorruptionFault),
-                          .settings = {{"seed", used(options.settings).at("seed")}},
+                          .settings = {{"seed", read_settings(options.settings).text("seed")}},
                           .fails_daemon = true};
     return run_process_fault(
         cluster, options, deck(),

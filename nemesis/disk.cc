@@ -27,7 +27,7 @@ class PowerLossNemesis : public DiskNemesis {
   using DiskNemesis::DiskNemesis;
   std::string beyond(const Claims& claims, const Settings& settings) const override {
     if (std::string why = DiskNemesis::beyond(claims, settings); !why.empty()) return why;
-    if (claims.posix_names || used(settings).at("names") != "posix") return "";
+    if (claims.posix_names || read_settings(settings).text("names") != "posix") return "";
     return "the target does not claim to survive the loss of unsynced directory entries";
   }
 };
@@ -64,14 +64,11 @@ NodeFaultKind power_loss() {
                    "when directory entries become durable: journal (on any later sync, as in "
                    "ext4 and XFS) or posix (when the directory is synced)"},
                   {"hang_ms", "50", "syncs hang for this long before the power fails"}};
-  kind.read = [](const Settings& settings) -> Result<Settings> {
-    if (!whole_number(settings.at("seed"), 0, INT64_MAX))
-      return wrong_option("power-loss", "seed", "a whole number", settings.at("seed"));
-    if (!whole_number(settings.at("hang_ms"), 0, 500))
-      return wrong_option("power-loss", "hang_ms", "milliseconds from 0 to 500", settings.at("hang_ms"));
-    if (settings.at("names") != "journal" && settings.at("names") != "posix")
-      return wrong_option("power-loss", "names", "journal or posix", settings.at("names"));
-    return settings;
+  kind.read = [](SettingsReader& settings) {
+    settings.number("seed", 0, INT64_MAX, "a whole number");
+    settings.number("hang_ms", 0, 500, "milliseconds from 0 to 500");
+    settings.one_of("names", {"journal", "posix"});
+    return settings.texts();
   };
   return kind;
 }
@@ -84,13 +81,10 @@ NodeFaultKind disk_error() {
   kind.deck = {"one", "minority", "leader"};
   kind.options = {{"call", "fsync", "system call to fail: fsync, write or read"},
                   {"nth", "1", "fail the Nth such call after the fault starts"}};
-  kind.read = [](const Settings& settings) -> Result<Settings> {
-    const std::string& call = settings.at("call");
-    if (call != "fsync" && call != "write" && call != "read")
-      return wrong_option("disk-error", "call", "fsync, write or read", call);
-    if (!whole_number(settings.at("nth"), 1, INT64_MAX))
-      return wrong_option("disk-error", "nth", "a number of at least 1", settings.at("nth"));
-    return settings;
+  kind.read = [](SettingsReader& settings) {
+    settings.one_of("call", {"fsync", "write", "read"});
+    settings.number("nth", 1, INT64_MAX, "a number of at least 1");
+    return settings.texts();
   };
   return kind;
 }
@@ -102,9 +96,9 @@ NodeFaultKind disk_full() {
                  "exited";
   kind.deck = {"one", "minority", "leader"};
   kind.options = {{"room", "0", "bytes that can still be written"}};
-  kind.read = [](const Settings& settings) -> Result<Settings> {
-    if (whole_number(settings.at("room"), 0, INT64_MAX)) return settings;
-    return wrong_option("disk-full", "room", "0 or more bytes", settings.at("room"));
+  kind.read = [](SettingsReader& settings) {
+    settings.number("room", 0, INT64_MAX, "0 or more bytes");
+    return settings.texts();
   };
   return kind;
 }
@@ -121,10 +115,10 @@ NodeFaultKind disk_delay() {
   kind.summary = "delays every sync in the data directory";
   kind.deck = {"one", "minority", "leader"};
   kind.options = {{"sync_ms", "200", "each sync takes this much longer"}};
-  kind.read = [](const Settings& settings) -> Result<Settings> {
+  kind.read = [](SettingsReader& settings) {
     // A process cannot be killed while it waits, and agents wait only seconds for that.
-    if (whole_number(settings.at("sync_ms"), 1, 1000)) return settings;
-    return wrong_option(kDiskDelayFault, "sync_ms", "milliseconds from 1 to 1000", settings.at("sync_ms"));
+    settings.number("sync_ms", 1, 1000, "milliseconds from 1 to 1000");
+    return settings.texts();
   };
   return kind;
 }

@@ -27,25 +27,20 @@ class Kill : public Nemesis {
                                   "faults)"}};
   }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
-    for (const auto& [name, value] : settings) {
-      if (name == "tree" && value != "true" && value != "false")
-        return wrong_option(kind(), name, "true or false", value);
-      const auto span = parse_duration(value);
-      if (name == "restart_after" && (!span || *span <= Nanos{}))
-        return wrong_option(kind(), name, "a duration such as 10s", value);
-    }
-    return {};
+    SettingsReader reader = read_settings(settings);
+    reader.flag("tree");
+    const auto span = parse_duration(reader.text("restart_after"));
+    if (settings.contains("restart_after") && (!span || *span <= Nanos{}))
+      reader.expected("restart_after", "a duration such as 10s");
+    return reader.mistake() ? *reader.mistake() : Result<void>();
   }
   bool available(const Powers& powers) const override { return powers.kill; }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
-    const auto set = [&](const char* name) {
-      const auto it = options.settings.find(name);
-      return it == options.settings.end() ? std::string() : it->second;
-    };
+    SettingsReader settings = read_settings(options.settings);
     NemesisOptions used = options;
-    if (const auto down = parse_duration(set("restart_after"))) used.duration = *down;
-    const bool tree = set("tree") == "true";
+    if (const auto down = parse_duration(settings.text("restart_after"))) used.duration = *down;
+    const bool tree = settings.flag("tree");
     return run_process_fault(
         cluster, used, deck(),
         {.kind = std::string(kind()),

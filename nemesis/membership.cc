@@ -15,11 +15,10 @@ namespace {
 constexpr const char* kDefaultChangeTimeout = "60s";
 
 Result<Nanos> change_timeout(const std::map<std::string, std::string>& settings) {
-  const std::string text =
-      settings.contains("timeout") ? settings.at("timeout") : kDefaultChangeTimeout;
-  const auto timeout = parse_duration(text);
-  if (timeout && *timeout > Nanos{}) return *timeout;
-  return wrong_option(kMembershipFault, "timeout", "a duration such as 60s", text);
+  SettingsReader reader = membership_nemesis().read_settings(settings);
+  const auto timeout = parse_duration(reader.text("timeout"));
+  if (!timeout || *timeout <= Nanos{}) reader.expected("timeout", "a duration such as 60s");
+  return reader.unless_mistaken(timeout ? *timeout : Nanos{});
 }
 
 class MembershipRun : public NemesisRun {

@@ -6,19 +6,16 @@
 namespace assay {
 namespace {
 
-using Settings = std::map<std::string, std::string>;
-
 constexpr int64_t kKib = 1 << 10, kMib = 1 << 20;
 
-Result<Settings> read_memory(const Settings& settings) {
-  std::string text = settings.at("limit");
+FaultSettings read_memory(SettingsReader& settings) {
+  std::string text = settings.text("limit");
   const bool mib = text.ends_with("MiB"), kib = text.ends_with("KiB");
   std::optional<int64_t> given;
-  if (mib || kib) given = whole_number(text.substr(0, text.size() - 3), 1, 1 << 20);
+  if (mib || kib) given = parse_integer(text.substr(0, text.size() - 3), 1, 1 << 20);
   const int64_t bytes = given.value_or(0) * (mib ? kMib : kKib);
-  if (bytes < 64 * kKib)
-    return wrong_option("memory-limit", "limit", "a size such as 4MiB, at least 64KiB", text);
-  return Settings{{"limit_bytes", std::to_string(bytes)}};
+  if (bytes < 64 * kKib) settings.expected("limit", "a size such as 4MiB, at least 64KiB");
+  return {{"limit_bytes", std::to_string(bytes)}};
 }
 
 }  // namespace

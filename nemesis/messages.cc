@@ -5,14 +5,11 @@
 #include <sstream>
 
 #include "checkers/history/formatting.h"
-#include "checkers/history/vocabulary.h"
 #include "nemesis/delay.h"
 #include "nemesis/fault_site.h"
-#include "nemesis/node_fault.h"
+#include "nemesis/link_run.h"
 #include "nemesis/partition.h"
 #include "nemesis/registry.h"
-#include "nemesis/schedule.h"
-#include "nemesis/victims.h"
 
 namespace assay {
 namespace {
@@ -23,39 +20,6 @@ constexpr std::pair<std::string_view, MessageAction> kMessageActions[] = {
     {"duplicate", MessageAction::kDuplicate},
     {"reorder", MessageAction::kReorder},
     {"mixed", MessageAction::kMixed}};
-
-class MessagesRun : public NemesisRun {
- public:
-  MessagesRun(Cluster& cluster, NemesisOptions options, MessageRule rule)
-      : cluster_(cluster),
-        options_(std::move(options)),
-        rng_(options_.rng.stream("groups")),
-        rule_(std::move(rule)) {}
-
-  Gen schedule() override { return fault_schedule(kMessagesFault, options_.shapes, options_); }
-  FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
-
-  void invoke(const Op& op, std::function<void(Op)> done) override {
-    if (op.f == stop_of(kMessagesFault))
-      return cluster_.messages()->clear_rules(
-          [op, done](const Result<Effect>& seen) { done(fault_stopped(op, seen, true)); });
-    const std::string shape(op.value.text_or("shape", "all"));
-    const std::vector<Cut> links =
-        shape == "all" ? links_from_to(cluster_, -1, -1) : links_of_fault(op, cluster_, rng_);
-    cluster_.messages()->add_rule(
-        rule_, links, true,
-        [this, op, shape, links, done, led = cluster_.leader() >= 0](const Result<Effect>& seen) {
-          done(fault_started(op, cluster_, receivers_of(links), links, aimed(shape, led, seen),
-                             "faulty"));
-        });
-  }
-
- private:
-  Cluster& cluster_;
-  const NemesisOptions options_;
-  Rng rng_;
-  const MessageRule rule_;
-};
 
 class MessagesNemesis : public Nemesis {
  public:
@@ -94,11 +58,17 @@ class MessagesNemesis : public Nemesis {
   bool available(const Powers& powers) const override { return powers.messages; }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
-    NemesisOptions used = options;
-    const auto usual = deck();
-    if (used.shapes.empty()) used.shapes = {usual.begin(), usual.end()};
-    return std::make_unique<MessagesRun>(cluster, std::move(used),
-                                         *read_message_rule(options.settings));
+    const MessageRule rule = *read_message_rule(options.settings);
+    return run_link_fault(
+        cluster, options, deck(),
+        {.kind = std::string(kind()),
+         .links_name = "faulty",
+         .strike =
+             [&cluster, rule](const Op&, const auto& links, auto done) {
+               cluster.messages()->add_rule(rule, links, true, std::move(done));
+             },
+         .restore = [&cluster](auto done) { cluster.messages()->clear_rules(std::move(done)); },
+         .default_shape = "all"});
   }
 };
 
@@ -117,35 +87,23 @@ Result<void> check_message_types(const FaultSite& site, const MessageRule& rule)
 }
 
 Result<MessageRule> read_message_rule(const std::map<std::string, std::string>& settings) {
-  std::map<std::string, std::string> used = settings;
-  for (const SettingInfo& option : messages_nemesis().options())
-    used.emplace(option.name, option.fallback);
-  const auto wrong = [&](const char* name, std::string_view expected) {
-    return wrong_option(kMessagesFault, name, expected, used[name]);
-  };
+  SettingsReader reader = messages_nemesis().read_settings(settings);
   MessageRule rule;
-  const auto* action = std::ranges::find(kMessageActions, used["action"],
-                                         &std::pair<std::string_view, MessageAction>::first);
-  if (action == std::end(kMessageActions))
-    return wrong("action", "drop, delay, duplicate, reorder or mixed");
-  rule.action = action->second;
-  if (used["type"].empty()) return wrong("type", "all, or message types such as vote+vote-reply");
-  std::istringstream types(used["type"] == "all" ? "" : used["type"]);
-  for (std::string type; std::getline(types, type, '+');) rule.types.push_back(type);
-  const auto percent = whole_number(used["percent"], 1, 100);
-  if (!percent) return wrong("percent", "a whole number from 1 to 100");
-  rule.percent = static_cast<int>(*percent);
-  const auto count = whole_number(used["count"], 0, INT64_MAX);
-  if (!count) return wrong("count", "a whole number, or 0 for no limit");
-  rule.count = *count;
-  for (const auto& [name, span] :
-       {std::pair("by", &rule.delay), std::pair("jitter", &rule.jitter)}) {
-    const auto given = parse_duration(used[name]);
-    if (!given || *given < Nanos{} || *given > kDelayMax)
-      return wrong(name, "a duration such as 300ms, at most " + format_duration(kDelayMax));
-    *span = *given;
+  std::vector<std::string> actions;
+  for (const auto& [name, action] : kMessageActions) {
+    actions.emplace_back(name);
+    if (name == reader.text("action")) rule.action = action;
   }
-  return rule;
+  reader.one_of("action", actions);
+  if (reader.text("type").empty())
+    reader.expected("type", "all, or message types such as vote+vote-reply");
+  std::istringstream types(reader.text("type") == "all" ? "" : reader.text("type"));
+  for (std::string type; std::getline(types, type, '+');) rule.types.push_back(type);
+  rule.percent = static_cast<int>(reader.number("percent", 1, 100));
+  rule.count = reader.number("count", 0, INT64_MAX, "a whole number, or 0 for no limit");
+  rule.delay = reader.duration("by", kDelayMax);
+  rule.jitter = reader.duration("jitter", kDelayMax);
+  return reader.unless_mistaken(rule);
 }
 
 Result<MessageRule> read_message_step(const Value& step) {

@@ -13,7 +13,7 @@
 #include "checkers/history/error.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rng.h"
-#include "checkers/history/setting_info.h"
+#include "checkers/history/settings_reader.h"
 #include "targets/api/cluster.h"
 #include "workloads/gen/generator.h"
 
@@ -67,6 +67,7 @@ class Nemesis {
   // Whether a list of nodes may stand for a shape: "n1+n3".
   virtual bool takes_nodes() const { return false; }
   virtual std::vector<SettingInfo> options() const { return {}; }
+  SettingsReader read_settings(const FaultSettings& given) const { return {kind(), given, options()}; }
   // Whether the values of its options are right: else an input error.
   virtual Result<void> accepts(const std::map<std::string, std::string>&) const { return {}; }
   // Whether options that it accepts can also be used at a site: else an input error.

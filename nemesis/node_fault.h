@@ -23,10 +23,8 @@ struct NodeFaultKind {
   bool ends_daemon = false;   // as in NodeFault
   bool stops_daemon = false;  // as in NodeFault
   bool fails_daemon = false;  // as in NodeFault
-  // From the options to what the agent is told; an input error where one is wrong.
-  std::function<Result<std::map<std::string, std::string>>(
-      const std::map<std::string, std::string>& settings)>
-      read = [](const auto&) { return std::map<std::string, std::string>(); };
+  // From the options to what the agent is told.
+  std::function<FaultSettings(SettingsReader&)> read = [](SettingsReader&) { return FaultSettings(); };
 };
 
 class NodeFaultNemesis : public Nemesis {
@@ -49,15 +47,7 @@ class NodeFaultNemesis : public Nemesis {
   std::unique_ptr<NemesisRun> start(Cluster& cluster, const NemesisOptions& options) const override;
 
  protected:
-  // What was set, with the defaults of what was not.
-  std::map<std::string, std::string> used(const std::map<std::string, std::string>& given) const;
   const NodeFaultKind kind_;
 };
-
-// "kind.option: expected …, found "…"".
-Error wrong_option(std::string_view kind, std::string_view option, std::string_view expected,
-                   const std::string& found);
-// A whole number within bounds; absent where the text is none.
-std::optional<int64_t> whole_number(const std::string& text, int64_t least, int64_t most);
 
 }  // namespace assay

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "checkers/history/vocabulary.h"
+#include "nemesis/link_run.h"
 #include "nemesis/registry.h"
-#include "nemesis/schedule.h"
 #include "nemesis/victims.h"
 
 namespace assay {
@@ -49,36 +49,6 @@ std::vector<Cut> bridge(const std::vector<int>& rank) {
   });
 }
 
-class PartitionRun : public NemesisRun {
- public:
-  PartitionRun(Cluster& cluster, const NemesisOptions& options)
-      : cluster_(cluster), options_(options), rng_(options.rng.stream("groups")) {}
-
-  Gen schedule() override { return fault_schedule("partition", options_.shapes, options_); }
-  FaultPattern pattern() const override { return {options_.shapes, options_.duration}; }
-
-  void invoke(const Op& op, std::function<void(Op)> done) override {
-    if (op.f == stop_of("partition")) {
-      cluster_.heal_cuts([op, done = std::move(done)](const Result<Effect>& seen) {
-        done(fault_stopped(op, seen));
-      });
-      return;
-    }
-    const std::string shape(op.value.text_or("shape", "one"));
-    const int leader = cluster_.leader();
-    const auto cuts = links_of_fault(op, cluster_, rng_);
-    cluster_.cut(
-        cuts, [this, op, shape, leader, cuts, done = std::move(done)](const Result<Effect>& seen) {
-          done(fault_started(op, cluster_, receivers_of(cuts), cuts, aimed(shape, leader >= 0, seen)));
-        });
-  }
-
- private:
-  Cluster& cluster_;
-  NemesisOptions options_;
-  Rng rng_;
-};
-
 class Partition : public Nemesis {
  public:
   std::string_view kind() const override { return "partition"; }
@@ -95,10 +65,12 @@ class Partition : public Nemesis {
   }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
-    NemesisOptions used = options;
-    const auto all = shapes();
-    if (used.shapes.empty()) used.shapes = {all.begin(), all.end()};
-    return std::make_unique<PartitionRun>(cluster, used);
+    return run_link_fault(
+        cluster, options, deck(),
+        {.kind = std::string(kind()),
+         .links_name = "cut",
+         .strike = [&cluster](const Op&, const auto& links, auto done) { cluster.cut(links, std::move(done)); },
+         .restore = [&cluster](auto done) { cluster.heal_cuts(std::move(done)); }});
   }
 };
 

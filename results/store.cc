@@ -105,6 +105,8 @@ IndexLine index_line(const Value& value) {  // of the schema's form
   return line;
 }
 
+}  // namespace
+
 Result<Value> read_document(const std::string& path, std::string_view schema) {
   Result<std::string> text = read_file(path);
   if (!text) return text.error();
@@ -113,8 +115,6 @@ Result<Value> read_document(const std::string& path, std::string_view schema) {
   if (Result<void> valid = validate_form(*value, schema, *text, path); !valid) return valid.error();
   return value;
 }
-
-}  // namespace
 
 std::string utc_stamp(std::time_t now) {
   std::tm utc{};

@@ -122,4 +122,7 @@ Result<void> append_index(const std::string& runs, const IndexLine& line);
 // Empty where there is no index yet.
 Result<Index> read_index(const std::string& runs);
 
+// A JSON file that must fit the schema of this name.
+Result<Value> read_document(const std::string& path, std::string_view schema);
+
 }  // namespace assay

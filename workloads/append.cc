@@ -34,12 +34,6 @@ class Append final : public IntentWorkload {
   std::string_view summary() const override {
     return "read a list and append one element with a conditional write";
   }
-  std::vector<Symbol> ops() const override { return {f::read, f::write}; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"durable", "update-chain", "conflicts", "reconcile", "revisions",
-                                "dirty-reads", "version-order", "one-history", "linearizable"});
-  }
-  Value header() const override { return cas_register_header(); }
 
  protected:
   MakeChange changes() const override {

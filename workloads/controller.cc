@@ -112,7 +112,7 @@ class Controller final : public Workload {
   }
 
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    SettingsReader settings(*this, options);
+    SettingsReader settings(name(), options.settings, this->options());
     const IntentOptions intent = read_intent_options(settings);
     const bool guarded = settings.one_of("creation", {"guarded", "plain"}) == "guarded";
     if (settings.mistake()) return *settings.mistake();

@@ -25,12 +25,6 @@ class Counter final : public IntentWorkload {
   std::string_view summary() const override {
     return "increment a counter with conditional writes; re-read after a conflict";
   }
-  std::vector<Symbol> ops() const override { return {f::read, f::write}; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"durable", "update-chain", "conflicts", "reconcile", "revisions",
-                                "dirty-reads", "version-order", "one-history", "linearizable"});
-  }
-  Value header() const override { return cas_register_header(); }
 
  protected:
   MakeChange changes() const override {

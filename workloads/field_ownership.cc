@@ -53,12 +53,10 @@ class FieldOwnership final : public IntentWorkload {
   std::string_view summary() const override {
     return "each writer updates its own field of a shared object with a conditional write";
   }
-  std::vector<Symbol> ops() const override { return {f::read, f::write}; }
   std::vector<std::string> checkers() const override {
     return with_usual_checkers({"field-ownership", "update-chain", "conflicts", "reconcile",
                                 "revisions", "dirty-reads", "version-order", "one-history", "linearizable"});
   }
-  Value header() const override { return cas_register_header(); }
 
  protected:
   MakeChange changes() const override {

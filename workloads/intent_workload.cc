@@ -13,7 +13,7 @@ std::vector<SettingInfo> IntentWorkload::options() const {
 int IntentWorkload::group_min(const std::map<std::string, std::string>& settings) const {
   WorkloadOptions options{Rng(0)};
   options.settings = settings;
-  SettingsReader reader(*this, options);
+  SettingsReader reader(name(), options.settings, this->options());
   return static_cast<int>(reader.number("writers", 0, writers_max()));
 }
 
@@ -25,7 +25,7 @@ Op IntentWorkload::look(Symbol key) const {
 }
 
 Result<std::unique_ptr<WorkloadRun>> IntentWorkload::start(const WorkloadOptions& options) const {
-  SettingsReader settings(*this, options);
+  SettingsReader settings(name(), options.settings, this->options());
   const IntentOptions intent = read_intent_options(settings);
   const auto asked = static_cast<int>(settings.number("writers", 0, writers_max()));
   if (settings.mistake()) return *settings.mistake();

@@ -15,6 +15,13 @@ namespace assay {
 class IntentWorkload : public Workload {
  public:
   bool guarded() const override { return true; }
+  // The defaults suit a register that is changed by conditional writes.
+  std::vector<Symbol> ops() const override { return {f::read, f::write}; }
+  std::vector<std::string> checkers() const override {
+    return with_usual_checkers({"durable", "update-chain", "conflicts", "reconcile", "revisions",
+                                "dirty-reads", "version-order", "one-history", "linearizable"});
+  }
+  Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override;
   int group_min(const std::map<std::string, std::string>& settings) const override;
   bool contends(const std::map<std::string, std::string>& settings) const override {

@@ -11,9 +11,9 @@
 #include <string>
 
 #include "checkers/history/rng.h"
+#include "checkers/history/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/actors.h"
-#include "workloads/settings.h"
 
 namespace assay {
 

@@ -262,7 +262,7 @@ class Lock final : public Workload {
   }
 
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    SettingsReader settings(*this, options);
+    SettingsReader settings(name(), options.settings, this->options());
     LockOptions lock{.ttl = settings.duration("ttl"),
                      .work = settings.duration("work"),
                      .slow_percent = settings.number("slow", 0, 100),

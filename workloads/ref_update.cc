@@ -31,12 +31,10 @@ class RefUpdate final : public IntentWorkload {
   std::string_view summary() const override {
     return "Git-style pushes: read a ref, then move it to a child commit with a conditional write";
   }
-  std::vector<Symbol> ops() const override { return {f::read, f::write}; }
   std::vector<std::string> checkers() const override {
     return with_usual_checkers({"update-chain", "conflicts", "reconcile", "revisions",
                                 "dirty-reads", "durable", "version-order", "one-history", "linearizable"});
   }
-  Value header() const override { return cas_register_header(); }
 
  protected:
   MakeChange changes() const override {

@@ -4,10 +4,10 @@
 // Source: jepsen.tests.linearizable-register.
 #include <array>
 
+#include "checkers/history/settings_reader.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"
-#include "workloads/settings.h"
 
 namespace assay {
 namespace {
@@ -75,7 +75,7 @@ class Register final : public Workload {
     return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    SettingsReader settings(*this, options);
+    SettingsReader settings(name(), options.settings, this->options());
     const bool with_cas = settings.one_of("cas", {"true", "false"}) == "true";
     if (settings.mistake()) return *settings.mistake();
     KeyedShape shape;

@@ -5,12 +5,12 @@
 #include <deque>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/settings_reader.h"
 #include "checkers/history/txn_steps.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/intents.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"
-#include "workloads/settings.h"
 
 namespace assay {
 namespace {
@@ -142,7 +142,7 @@ class Transactions final : public Workload {
   }
 
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    SettingsReader settings(*this, options);
+    SettingsReader settings(name(), options.settings, this->options());
     const TransactionShape shape{settings.number("max-steps", 1, 64),
                                  settings.number("live-keys", 1, 1000),
                                  settings.number("writes-per-key", 1, 10'000),

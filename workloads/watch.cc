@@ -15,12 +15,12 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"
-#include "workloads/settings.h"
 
 namespace assay {
 namespace {
@@ -399,7 +399,7 @@ class WatchWorkload final : public Workload {
     }
     if (options.keys < 0)
       return input_error("keys: expected 0 or more, found " + std::to_string(options.keys));
-    SettingsReader settings(*this, options);
+    SettingsReader settings(name(), options.settings, this->options());
     const WatchExtras extras{.compact = settings.one_of("compact", {"true", "false"}) == "true",
                              .txn = settings.one_of("txn", {"true", "false"}) == "true",
                              .compact_every = settings.number("compact-every", 1, 1'000'000),

@@ -10,6 +10,7 @@
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
 #include "checkers/key_events.h"
+#include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/register/judge.h"
 #include "checkers/linearizable/keywise.h"
 #include "checkers/linearizable/register/order.h"
@@ -87,30 +88,10 @@ class Keys {
 };
 
 Verdict tell_unknown(const History& history, const KeyGroup& group, const KeyFinding& result) {
-  Verdict verdict;
-  verdict.name = key_name(group.key);
-  verdict.safety = Safety::kUnknown;
   const KeyHistory key = key_history(history, group);
   const Problem problem = prepare(key);
-  const size_t events = problem.events.size();
-  const size_t event = std::min<size_t>(result.found.event, events > 0 ? events - 1 : 0);
-  verdict.reason = "not decided within the " + std::string(result.found.out_of_memory ? "memory limit" : "time budget") +
-                   ": " + std::to_string(event) + " of " +
-                   std::to_string(events) + " events" + of_key(group.key) + " linearized";
-  if (events > 0) {
-    const uint32_t what = problem.events[event];
-    const Operation at = history[key.ops[problem.ops[what / 2].source].id];
-    verdict.reason +=
-        ", up to index " + std::to_string(what & 1 ? at.return_index() : at.invoke_index());
-  }
-  verdict.counts = {{"operations", static_cast<int64_t>(group.ids.size())},
-                    {"events", static_cast<int64_t>(events)},
-                    {"event reached", static_cast<int64_t>(event)},
-                    {"unknown writes", static_cast<int64_t>(result.unknown)}};
-  verdict.facts.emplace_back(fact::kMissing, verdict.reason);
-  verdict.facts.emplace_back(fact::kRemedy, result.found.out_of_memory
-                                                ? "more memory: `--memory 16G`"
-                                                : "more time: `--budget 600s`");
+  Verdict verdict = undecided_part(key_name(group.key), of_key(group.key), group.ids.size(), result, problem.events,
+                                   [&](uint32_t op) { return history[key.ops[problem.ops[op].source].id]; });
   verdict.facts.emplace_back(fact::kRemedy, "fewer operations per key: `--ops-per-key 100`");
   return verdict;
 }
@@ -129,40 +110,6 @@ void add_conventions(const History& history, Model model, Verdict& verdict) {
   }
   assume(header.null_read_is_value ? "a successful read of null is treated as a value"
                                    : "a successful read of null is ignored");
-}
-
-void add_counts(const History& history, const Keys& keys, Verdict& verdict) {
-  int64_t ok = 0, fail = 0, info = 0, events = 0, unknown = 0;
-  for (size_t id = 0; id < history.size(); ++id) {
-    switch (history[id].type()) {
-      case OpType::kOk:
-        ++ok;
-        break;
-      case OpType::kFail:
-        ++fail;
-        break;
-      default:
-        ++info;
-    }
-  }
-  SearchCounters counters;
-  for (const KeyFinding& result : keys.results) {
-    events += static_cast<int64_t>(result.events);
-    unknown += static_cast<int64_t>(result.unknown);
-    counters.add(result.found.counters);
-  }
-  const size_t largest = keys.groups.empty() ? 0 : keys.groups[0].ids.size();
-  verdict.counts = {{"keys", static_cast<int64_t>(keys.groups.size())},
-                    {"operations", static_cast<int64_t>(history.size())},
-                    {"ok", ok},
-                    {"fail", fail},
-                    {"info", info},
-                    {"largest key", static_cast<int64_t>(largest)},
-                    {"events", events},
-                    {"events searched", static_cast<int64_t>(counters.events)},
-                    {"configurations", static_cast<int64_t>(counters.nodes)},
-                    {"configurations at once", static_cast<int64_t>(counters.layer_max)},
-                    {"unknown writes", unknown}};
 }
 
 UnclaimedReads unclaimed_reads(const Keys& keys) {
@@ -295,7 +242,7 @@ Verdict check_linearizable(const History& history, const Budget& budget,
   const std::vector<size_t> invalid = keys.with(Outcome::kInvalid);
   budget.on_phase(invalid.empty() ? CheckPhase::kDecided : CheckPhase::kRefuted);
   if (!invalid.empty() && !budget.explains) return {.name = verdict.name, .safety = Safety::kInvalid};
-  add_counts(history, keys, verdict);
+  count_parts(history, keys.groups, keys.results, verdict);
   add_conventions(history, *model, verdict);
   const std::string_view claim = read_claim(history.header());
   const UnclaimedReads reads = unclaimed_reads(keys);

@@ -191,6 +191,14 @@ void add_known_failures(CLI::App& app, std::string& file) {
       ->check(not_empty());
 }
 
+CLI::Option* add_out(CLI::App& app, std::string& folder, const char* help) {
+  return app.add_option("--out", folder, help)->type_name("DIR")->check(not_empty());
+}
+
+void add_bin_dir(CLI::App& app, std::string& folder, std::string_view programs = "assay-agent and the bundled stores") {
+  app.add_option("--bin-dir", folder, fmt::format("directory of {} (default: that of this program)", programs))->type_name("DIR");
+}
+
 // As it is typed, wherever the program lies.
 std::string joined(int argc, char** argv) {
   std::string line = "assay";
@@ -496,12 +504,8 @@ class Cli {
     suite_option(sub->add_option("--seed", seed_, "random seed (default: random, printed first)"));
     sub->add_option("--jobs", certify_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
         ->check(CLI::Range(1, 64));
-    suite_option(sub->add_option("--out", certify_.out, "directory for certificates (default results/certificates)"))
-        ->type_name("DIR")
-        ->check(not_empty());
-    sub->add_option("--bin-dir", certify_.bin_dir,
-                    "directory of assay-agent and the bundled stores (default: that of this program)")
-        ->type_name("DIR");
+    suite_option(add_out(*sub, certify_.out, "directory for certificates (default results/certificates)"));
+    add_bin_dir(*sub, certify_.bin_dir);
     suite_option(sub->add_flag("--plan", certify_.plan,
                                "print the test cases, the best reachable verdict and the expected duration, then exit"));
     sub->add_option_function<std::string>(
@@ -593,9 +597,7 @@ class Cli {
       sub->add_option_function<std::string>(
              "--" + long_name(flag), [this, &flag](const std::string& value) { compare_.run_options[flag.name] = value; }, flag.help)
           ->type_name(flag.value);
-    sub->add_option("--out", compare_.out, "directory for results (default results/comparisons)")
-        ->type_name("DIR")
-        ->check(not_empty());
+    add_out(*sub, compare_.out, "directory for results (default results/comparisons)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -623,9 +625,7 @@ class Cli {
     sub->add_option("--min-found", min_found_, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
     sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
         ->check(CLI::Range(1, 64));
-    sub->add_option("--bin-dir", calibrate_.bin_dir,
-                    "directory of assay-raft-planted and the other programs (default: that of this program)")
-        ->type_name("DIR");
+    add_bin_dir(*sub, calibrate_.bin_dir, "assay-raft-planted and the other programs");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -638,12 +638,8 @@ class Cli {
     add_backend(*sub, experiment_.backend, "process or sim (default: sim wherever the target can be simulated)");
     sub->add_option("--seed", seed_, "random seed for all runs (default: random, printed first)");
     sub->add_option("--jobs", experiment_.jobs, "number of parallel runs (default 1)")->check(CLI::Range(1, 64));
-    sub->add_option("--out", experiment_.out, "directory for results (default results/experiments)")
-        ->type_name("DIR")
-        ->check(not_empty());
-    sub->add_option("--bin-dir", experiment_.bin_dir,
-                    "directory of assay-agent and the bundled stores (default: that of this program)")
-        ->type_name("DIR");
+    add_out(*sub, experiment_.out, "directory for results (default results/experiments)");
+    add_bin_dir(*sub, experiment_.bin_dir);
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -675,9 +671,7 @@ class Cli {
     add_backend(*sub, shrink_.backend, "process, or sim for an exact result with a diagram (default: that of the run)");
     sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
     sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: up to 3 per CPU)")->check(CLI::Range(1, 64));
-    sub->add_option("--out", shrink_.out, "directory for results (default results/shrinks)")
-        ->type_name("DIR")
-        ->check(not_empty());
+    add_out(*sub, shrink_.out, "directory for results (default results/shrinks)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -808,9 +802,7 @@ class Cli {
     sub->add_option("--hosts", doctor_.hosts, "also check the hosts in this JSON file")
         ->type_name("FILE")
         ->check(not_empty());
-    sub->add_option("--bin-dir", doctor_.bin_dir,
-                    "directory of assay-agent and assay-raft (default: that of this program)")
-        ->type_name("DIR");
+    add_bin_dir(*sub, doctor_.bin_dir, "assay-agent and assay-raft");
     sub->add_flag("--json", voice_.json, "print JSON");
   }
 

@@ -1,7 +1,6 @@
 #include "harness/plan/spec.h"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <functional>
 #include <set>
@@ -9,6 +8,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "results/files.h"
 #include "results/requirement.h"
@@ -40,10 +40,7 @@ Error expected(const std::string& name, const std::string& what, const std::stri
 
 Result<int64_t> integer(const std::string& name, const std::string& text, int64_t min,
                         int64_t max) {
-  int64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [stop, error] = std::from_chars(text.data(), end, number);
-  if (error == std::errc() && stop == end && number >= min && number <= max) return number;
+  if (const auto number = parse_integer(text, min, max)) return *number;
   return expected(name, "a whole number from " + std::to_string(min) + " to " + std::to_string(max),
                   text);
 }

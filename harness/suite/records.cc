@@ -17,6 +17,7 @@
 #include "results/json_lists.h"
 #include "results/files.h"
 #include "results/schema.h"
+#include "results/store.h"
 #include "targets/agent/process/child.h"
 
 namespace assay {
@@ -49,15 +50,6 @@ Result<std::string> hash_program(const std::string& path) {
 }
 
 }  // namespace
-
-Result<Value> read_document(const std::string& path, std::string_view schema) {
-  auto text = read_file(path);
-  if (!text) return text.error();
-  auto value = parse_json(*text, path);
-  if (!value) return value.error();
-  if (auto valid = validate_form(*value, schema, *text, path); !valid) return valid.error();
-  return value;
-}
 
 Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestSpec& spec) {
   auto plan = spec.workload.empty() ? make_trial_plan(spec) : make_plan(spec);

@@ -69,8 +69,6 @@ Result<Records> read_records(const std::string& folder);
 Result<void> write_request(const std::string& folder, const CertifyRequest& request);
 Result<CertifyRequest> read_request(const std::string& folder);
 
-// A JSON file that must fit the schema of this name.
-Result<Value> read_document(const std::string& path, std::string_view schema);
 // A certificate.json; its form is checked.
 Result<Certificate> read_certificate(const std::string& path);
 

@@ -1,7 +1,6 @@
 #include "targets/adapters/memory.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/memory_store.h"
@@ -104,38 +103,16 @@ class MemoryTarget : public Target {
   std::shared_ptr<Store> store_;
 };
 
-Result<int64_t> whole_number(const std::string& name, const std::string& text, int64_t max) {
-  int64_t number = -1;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size() || number < 0 || number > max) {
-    return input_error("memory." + name + ": expected a whole number from 0 to " +
-                       std::to_string(max) + ", found \"" + text + "\"");
-  }
-  return number;
-}
-
 Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t seed) {
+  SettingsReader reader("memory", given, memory_target().options);
   Settings settings;
-  const struct {
-    const char* name;
-    int64_t& field;
-    int64_t max;
-  } fields[] = {
-      {"latency-us", settings.latency_us, 10'000'000},
-      {"unknown-percent", settings.unknown_percent, 100},
-      {"stale-reads", settings.stale_reads, INT32_MAX},
-      {"lost-writes", settings.lost_writes, INT32_MAX},
-      {"blind-cas", settings.blind_cas, INT32_MAX},
-      {"watch-from-now", settings.watch_from_now, INT32_MAX},
-  };
-  for (const auto& [name, text] : given) {
-    for (const auto& field : fields) {
-      if (name != field.name) continue;
-      auto number = whole_number(name, text, field.max);
-      if (!number) return number.error();
-      field.field = *number;
-    }
-  }
+  settings.latency_us = reader.number("latency-us", 0, 10'000'000);
+  settings.unknown_percent = reader.number("unknown-percent", 0, 100);
+  settings.stale_reads = reader.number("stale-reads", 0, INT32_MAX);
+  settings.lost_writes = reader.number("lost-writes", 0, INT32_MAX);
+  settings.blind_cas = reader.number("blind-cas", 0, INT32_MAX);
+  settings.watch_from_now = reader.number("watch-from-now", 0, INT32_MAX);
+  if (reader.mistake()) return *reader.mistake();
   return std::unique_ptr<Target>(std::make_unique<MemoryTarget>(settings, seed));
 }
 

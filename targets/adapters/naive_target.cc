@@ -1,7 +1,6 @@
 #include "targets/adapters/naive_target.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "targets/adapters/bundled_target.h"
 
@@ -66,29 +65,20 @@ class NaiveTarget : public BundledTarget {
   const Nanos election_timeout_;
 };
 
-Error bad_design_option(const std::string& option, const std::string& what, const std::string& found) {
-  return input_error(option + ": expected " + what + ", found \"" + found + "\"");
-}
-
 Result<std::unique_ptr<Target>> make(const NaiveDesign& design, const TargetSettings& given) {
   const std::string name = std::string("naive-") + design.name;
   std::vector<std::string> flags{std::string("--design=") + design.name};
   Nanos election_timeout;
   if (name == "naive-reachable-group") election_timeout = milliseconds(300);
+  SettingsReader reader(name, given);
   for (const auto& [option, text] : given) {
-    if (option == "guards" && text != "true" && text != "false")
-      return bad_design_option(name + ".guards", "true or false", text);
-    if (option == "merge" && text != "longest" && text != "newest-clock" && text != "union")
-      return bad_design_option(name + ".merge", "longest, newest-clock or union", text);
-    if (option == "failover-ms") {
-      int64_t ms = 0;
-      const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ms);
-      if (error != std::errc() || end != text.data() + text.size() || ms < 1 || ms > 600'000)
-        return bad_design_option(name + ".failover-ms", "milliseconds from 1 to 600000", text);
-      election_timeout = milliseconds(ms);
-    }
+    if (option == "guards") reader.flag(option);
+    if (option == "merge") reader.one_of(option, {"longest", "newest-clock", "union"});
+    if (option == "failover-ms")
+      election_timeout = milliseconds(reader.number(option, 1, 600'000, "milliseconds from 1 to 600000"));
     flags.push_back("--" + option + "=" + text);
   }
+  if (reader.mistake()) return *reader.mistake();
   return std::unique_ptr<Target>(
       std::make_unique<NaiveTarget>(name, std::move(flags), election_timeout));
 }

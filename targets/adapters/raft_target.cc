@@ -1,7 +1,6 @@
 #include "targets/adapters/raft_target.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 
 #include "checkers/history/rng.h"
@@ -104,93 +103,45 @@ class RaftTarget : public BundledTarget {
   uint64_t seed_;
 };
 
-std::optional<int64_t> number(std::string_view text) {
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
-// `option` with the target's name before it.
-Error expected(const std::string& option, const std::string& what, const std::string& found) {
-  return input_error(option + ": expected " + what + ", found \"" + found + "\"");
-}
-
-Result<void> set(RaftSettings& settings, const std::string& target, const std::string& name,
-                 const std::string& text) {
-  const std::string option = target + "." + name;
-  for (const Canary& canary : kCanaries) {
-    if (name != canary.option) continue;
-    if (text != "true" && text != "false") return expected(option, "true or false", text);
-    if (text == "true") settings.flags.push_back(canary.flag);
-    return {};
-  }
-  if (name == "heartbeat-ms") {
-    const auto value = number(text);
-    if (!value || *value < 1 || *value > 60'000)
-      return expected(option, "milliseconds from 1 to 60000", text);
-    settings.heartbeat_ms = *value;
-    return {};
-  }
-  if (name == "first-leader") {
-    const auto index =
-        text.starts_with('n') ? number(std::string_view(text).substr(1)) : std::nullopt;
-    if (!text.empty() && (!index || *index < 1)) return expected(option, "a node such as n1", text);
+void set(RaftSettings& settings, SettingsReader& reader, const std::string& name) {
+  const std::string text = reader.text(name);
+  const auto* canary = std::ranges::find(kCanaries, name, &Canary::option);
+  if (canary != std::end(kCanaries)) {
+    if (reader.flag(name)) settings.flags.push_back(canary->flag);
+  } else if (name == "heartbeat-ms") {
+    settings.heartbeat_ms = reader.number(name, 1, 60'000, "milliseconds from 1 to 60000");
+  } else if (name == "first-leader") {
+    if (!text.empty() && (text[0] != 'n' || !parse_integer(text.substr(1), 1))) reader.expected(name, "a node such as n1");
     settings.first_leader = text;
-    return {};
-  }
-  if (name == "token") {
-    if (!find_sound_kv_tokens(text)) return expected(option, "revision or key-version", text);
-    settings.token_kind = text;
-    return {};
-  }
-  if (name == "snapshot-entries" || name == "snapshot-keep") {
-    const auto value = number(text);
-    if (!value || *value < 0 || *value > 1'000'000'000)
-      return expected(option, "entries from 0 to 1000000000", text);
-    (name == "snapshot-keep" ? settings.snapshot_keep : settings.snapshot_entries) = *value;
-    return {};
-  }
-  if (name == "segment-bytes") {
-    const auto value = number(text);
-    if (!value || *value < 4096 || *value > int64_t{1} << 30)
-      return expected(option, "bytes from 4096 to 1073741824", text);
-    settings.segment_bytes = *value;
-    return {};
-  }
-  if (name == "append-entries" || name == "append-bytes" || name == "snapshot-chunk-bytes") {
-    const auto value = number(text);
-    if (!value || *value < 1 || *value > 1 << 20)
-      return expected(option, "a number from 1 to 1048576", text);
+  } else if (name == "token") {
+    settings.token_kind = reader.one_of(name, sound_kv_tokens());
+  } else if (name == "snapshot-entries" || name == "snapshot-keep") {
+    (name == "snapshot-keep" ? settings.snapshot_keep : settings.snapshot_entries) =
+        reader.number(name, 0, 1'000'000'000, "entries from 0 to 1000000000");
+  } else if (name == "segment-bytes") {
+    settings.segment_bytes = reader.number(name, 4096, 1 << 30, "bytes from 4096 to 1073741824");
+  } else if (name == "append-entries" || name == "append-bytes" || name == "snapshot-chunk-bytes") {
+    reader.number(name, 1, 1 << 20, "a number from 1 to 1048576");
     settings.flags.push_back("--" + name + "=" + text);
-    return {};
+  } else if (name == "clock-offset-ms") {
+    settings.clock_offset_ms_max = reader.number(name, 0, 86'400'000, "milliseconds from 0 to 86400000");
+  } else {
+    const size_t dash = text.find('-');
+    const auto low = parse_integer(text.substr(0, dash), 1, 600'000);
+    const auto high = dash == std::string::npos ? low : parse_integer(text.substr(dash + 1), 1, 600'000);
+    if (!low || !high || *low > *high) return reader.expected(name, "a range of milliseconds such as 300-600");
+    settings.election_ms_min = *low;
+    settings.election_ms_max = *high;
   }
-  if (name == "clock-offset-ms") {
-    const auto value = number(text);
-    if (!value || *value < 0 || *value > 86'400'000)
-      return expected(option, "milliseconds from 0 to 86400000", text);
-    settings.clock_offset_ms_max = *value;
-    return {};
-  }
-  const size_t dash = text.find('-');
-  const auto low = number(std::string_view(text).substr(0, dash));
-  const auto high =
-      dash == std::string::npos ? low : number(std::string_view(text).substr(dash + 1));
-  if (!low || !high || *low < 1 || *low > *high || *high > 600'000) {
-    return expected(option, "a range of milliseconds such as 300-600", text);
-  }
-  settings.election_ms_min = *low;
-  settings.election_ms_max = *high;
-  return {};
 }
 
 Result<std::unique_ptr<Target>> make(const RaftPolicy& policy, const TargetSettings& given,
                                      uint64_t seed) {
   RaftSettings settings;
   settings.flags = policy.flags;
-  for (const auto& [option, text] : given) {
-    if (auto done = set(settings, policy.name, option, text); !done) return done.error();
-  }
+  SettingsReader reader(policy.name, given);
+  for (const auto& [option, text] : given) set(settings, reader, option);
+  if (reader.mistake()) return *reader.mistake();
   if (settings.election_ms_min < 2 * settings.heartbeat_ms) {
     return input_error(policy.name + ".election-timeout-ms: expected at least twice " +
                        policy.name + ".heartbeat-ms");

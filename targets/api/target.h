@@ -16,7 +16,7 @@
 
 #include "checkers/history/error.h"
 #include "checkers/history/op.h"
-#include "checkers/history/setting_info.h"
+#include "checkers/history/settings_reader.h"
 #include "targets/api/abilities.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"

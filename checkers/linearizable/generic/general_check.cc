@@ -9,6 +9,7 @@
 #include "checkers/linearizable/explain/last_order.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/linearizable/parallel.h"
+#include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/proof.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
@@ -139,28 +140,9 @@ Verdict tell_part(const History& history, const assay::Model& model, const PartG
 
 Verdict unknown_part(const History& history, const assay::Model& model, const PartGroup& group,
                      const PartResult& result) {
-  Verdict verdict{.name = named_part(model, group.part), .safety = Safety::kUnknown};
   const GeneralProblem problem = prepare(history, model, group);
-  const size_t events = problem.events.size();
-  const size_t event = std::min<size_t>(result.found.event, events > 0 ? events - 1 : 0);
-  verdict.reason = "not decided within the " + std::string(result.found.out_of_memory ? "memory limit" : "time budget") +
-                   ": " + std::to_string(event) + " of " +
-                   std::to_string(events) + " events" + on_part(group.part) + " linearized";
-  if (events > 0) {
-    const uint32_t what = problem.events[event];
-    const Operation at = history[problem.ops[what / 2].id];
-    verdict.reason +=
-        ", up to index " + std::to_string(what & 1 ? at.return_index() : at.invoke_index());
-  }
-  verdict.counts = {{"operations", static_cast<int64_t>(group.ids.size())},
-                    {"events", static_cast<int64_t>(events)},
-                    {"event reached", static_cast<int64_t>(event)},
-                    {"unknown writes", static_cast<int64_t>(result.unknown)}};
-  verdict.facts = {{std::string(fact::kMissing), verdict.reason},
-                   {std::string(fact::kRemedy), result.found.out_of_memory
-                                                   ? "more memory: `--memory 16G`"
-                                                   : "more time: `--budget 600s`"}};
-  return verdict;
+  return undecided_part(named_part(model, group.part), on_part(group.part), group.ids.size(), result, problem.events,
+                        [&](uint32_t op) { return history[problem.ops[op].id]; });
 }
 
 void say_conventions(const History& history, const assay::Model& model, Verdict& verdict) {
@@ -176,29 +158,6 @@ void say_conventions(const History& history, const assay::Model& model, Verdict&
     verdict.facts.emplace_back(fact::kNotClaimed, "linearizable reads are not claimed (" + claim +
                                                       "): read-only operations are not checked");
   }
-}
-
-void count_parts(const History& history, const Parts& parts, Verdict& verdict) {
-  int64_t outcomes[4] = {}, events = 0, unknown = 0;
-  for (size_t id = 0; id < history.size(); ++id) ++outcomes[static_cast<int>(history[id].type())];
-  SearchCounters counters;
-  for (const PartResult& result : parts.results) {
-    events += static_cast<int64_t>(result.events);
-    unknown += static_cast<int64_t>(result.unknown);
-    counters.add(result.found.counters);
-  }
-  const size_t largest = parts.groups.empty() ? 0 : parts.groups[0].ids.size();
-  verdict.counts = {{"keys", static_cast<int64_t>(parts.groups.size())},
-                    {"operations", static_cast<int64_t>(history.size())},
-                    {"ok", outcomes[static_cast<int>(OpType::kOk)]},
-                    {"fail", outcomes[static_cast<int>(OpType::kFail)]},
-                    {"info", outcomes[static_cast<int>(OpType::kInfo)]},
-                    {"largest key", static_cast<int64_t>(largest)},
-                    {"events", events},
-                    {"events searched", static_cast<int64_t>(counters.events)},
-                    {"configurations", static_cast<int64_t>(counters.nodes)},
-                    {"configurations at once", static_cast<int64_t>(counters.layer_max)},
-                    {"unknown writes", unknown}};
 }
 
 void add_invalid_parts(const History& history, const assay::Model& model, const Parts& parts,
@@ -255,7 +214,7 @@ Verdict check_model(const History& history, const Model& model, const Budget& bu
   const std::vector<size_t> invalid = parts.with(Outcome::kInvalid);
   budget.on_phase(invalid.empty() ? CheckPhase::kDecided : CheckPhase::kRefuted);
   if (!invalid.empty() && !budget.explains) return {.name = verdict.name, .safety = Safety::kInvalid};
-  count_parts(history, parts, verdict);
+  count_parts(history, parts.groups, parts.results, verdict);
   say_conventions(history, model, verdict);
   const std::vector<size_t> unknown = parts.with(Outcome::kUnknown);
   if (!invalid.empty()) add_invalid_parts(history, model, parts, invalid, budget, verdict);

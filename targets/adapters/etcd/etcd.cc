@@ -3,7 +3,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "checkers/history/rng.h"
 #include "targets/adapters/kv/kv_client.h"
@@ -180,22 +179,11 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
   const std::shared_ptr<bool> compacted_ = std::make_shared<bool>(false);  // by its clients
 };
 
-std::optional<int64_t> number(std::string_view text) {
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
-Error expected(const std::string& option, const std::string& what, const std::string& found) {
-  return input_error("etcd." + option + ": expected " + what + ", found \"" + found + "\"");
-}
-
 // Whether etcd takes it: 250ms, 10s, 5m, 1h.
 bool is_duration(std::string_view text) {
   const size_t unit = text.find_first_not_of("0123456789");
   if (unit == 0 || unit == std::string_view::npos) return false;
-  const auto value = number(text.substr(0, unit));
+  const auto value = parse_integer(text.substr(0, unit));
   const std::string_view name = text.substr(unit);
   return value && *value > 0 && (name == "ms" || name == "s" || name == "m" || name == "h");
 }
@@ -207,118 +195,60 @@ bool is_compaction(const std::string& text) {
   const std::string mode = text.substr(0, colon);
   const std::string retention = text.substr(colon + 1);
   if (mode == "periodic") return is_duration(retention);
-  const auto revisions = number(retention);
+  const auto revisions = parse_integer(retention);
   return mode == "revision" && revisions && *revisions > 0;
 }
 
-class Maker {
- public:
-  Maker(const TargetSettings& given, uint64_t seed)
-      : given_(given), rng_(Rng(seed).stream("etcd")) {}
-
-  Result<std::unique_ptr<Target>> make() {
-    settings_.program = text("program");
-    if (settings_.program.empty()) return expected("program", "a program", "");
-    for (const char* option : {"serializable-reads", "progress-requests"})
-      if (text(option) != "true" && text(option) != "false")
-        return expected(option, "true or false", text(option));
-    settings_.serializable_reads = text("serializable-reads") == "true";
-    settings_.progress_requests = text("progress-requests") == "true";
-    if (text("compaction-batch") != kEtcdDefault) {
-      settings_.compaction_batch = number(text("compaction-batch")).value_or(0);
-      if (settings_.compaction_batch < 1 || settings_.compaction_batch > 1'000'000)
-        return expected("compaction-batch", "default, or a whole number from 1 to 1000000",
-                        text("compaction-batch"));
-    }
-    settings_.token_kind = text("token");
-    const auto tokens = find_sound_kv_tokens(settings_.token_kind);
-    if (!tokens) return expected("token", "revision or key-version", settings_.token_kind);
-    settings_.tokens = *tokens;
-
-    const auto explicit_election = number(text("election-timeout-ms"));
-    const int64_t heartbeat_max =
-        explicit_election ? std::max<int64_t>(1, *explicit_election / kHeartbeatsPerElection) : 100;
-    const auto draw_heartbeat = [&](Rng& rng) {
-      return rng.between(std::min<int64_t>(50, heartbeat_max),
-                         std::min<int64_t>(100, heartbeat_max));
-    };
-    auto heartbeat =
-        whole_number("heartbeat-ms", kElectionMsMax / kHeartbeatsPerElection, draw_heartbeat);
-    if (!heartbeat) return heartbeat.error();
-    const int64_t election_min = *heartbeat * kHeartbeatsPerElection;
-    const auto draw_election = [&](Rng& rng) {
-      return rng.between(std::max<int64_t>(500, election_min),
-                         std::max<int64_t>(1000, election_min));
-    };
-    auto election = whole_number("election-timeout-ms", kElectionMsMax, draw_election);
-    if (!election) return election.error();
-    if (*election < election_min) {
-      return expected("election-timeout-ms",
-                      "at least " + std::to_string(kHeartbeatsPerElection) +
-                          " times etcd.heartbeat-ms, " + std::to_string(election_min),
-                      text("election-timeout-ms"));
-    }
-    const auto draw_count = [](Rng& rng) {
-      constexpr int64_t kCounts[] = {100, 1000, 10'000};
-      return kCounts[rng.below(std::size(kCounts))];
-    };
-    auto count = whole_number("snapshot-count", 1'000'000'000, draw_count);
-    if (!count) return count.error();
-    settings_.heartbeat_ms = *heartbeat;
-    settings_.election_ms = *election;
-    settings_.snapshot_count = *count;
-    if (auto done = compaction(); !done) return done.error();
-    return std::unique_ptr<Target>(
-        std::make_unique<EtcdTarget>(std::move(settings_), std::move(drawn_)));
-  }
-
- private:
-  const std::string& text(std::string_view option) const {
-    static const std::string none;
-    for (const auto& [name, value] : given_) {
-      if (name == option) return value;
-    }
-    return none;
-  }
-
-  template <typename Draw>
-  Result<int64_t> whole_number(const std::string& option, int64_t max, Draw draw) {
-    if (text(option) == kDrawn) {
-      Rng rng = rng_.stream(option);
-      const int64_t value = draw(rng);
-      drawn_.emplace_back(option, std::to_string(value));
-      return value;
-    }
-    const auto value = number(text(option));
-    if (value && *value >= 1 && *value <= max) return *value;
-    return expected(option, "drawn (random), or a whole number from 1 to " + std::to_string(max),
-                    text(option));
-  }
-
-  Result<void> compaction() {
-    settings_.compaction = text("compaction");
-    if (settings_.compaction == kDrawn) {
-      // By revisions it compacts every five minutes only: too rare to be drawn.
-      constexpr const char* kChoices[] = {kCompactionOff, kCompactionOff, "periodic:2s",
-                                          "periodic:10s"};
-      settings_.compaction = kChoices[rng_.stream("compaction").below(std::size(kChoices))];
-      drawn_.emplace_back("compaction", settings_.compaction);
-      return {};
-    }
-    if (is_compaction(settings_.compaction)) return {};
-    return expected("compaction", "drawn (random), off, or a policy such as periodic:10s or "
-                                  "revision:1000",
-                    settings_.compaction);
-  }
-
-  const TargetSettings& given_;
-  const Rng rng_;
-  Settings settings_;
-  TargetSettings drawn_;
-};
-
 Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t seed) {
-  return Maker(given, seed).make();
+  SettingsReader reader("etcd", given);
+  const Rng rng = Rng(seed).stream("etcd");
+  TargetSettings drawn;
+  const auto number = [&](const std::string& name, int64_t max, const auto& draw) -> int64_t {
+    if (reader.text(name) != kDrawn)
+      return reader.number(name, 1, max, "drawn (random), or a whole number from 1 to " + std::to_string(max));
+    const int64_t value = draw(rng.stream(name));
+    drawn.emplace_back(name, std::to_string(value));
+    return value;
+  };
+  Settings settings;
+  settings.program = reader.text("program");
+  if (settings.program.empty()) reader.expected("program", "a program");
+  settings.serializable_reads = reader.flag("serializable-reads");
+  settings.progress_requests = reader.flag("progress-requests");
+  if (reader.text("compaction-batch") != kEtcdDefault)
+    settings.compaction_batch =
+        reader.number("compaction-batch", 1, 1'000'000, "default, or a whole number from 1 to 1000000");
+  settings.token_kind = reader.one_of("token", sound_kv_tokens());
+  settings.tokens = *find_sound_kv_tokens(settings.token_kind);
+
+  const auto election = parse_integer(reader.text("election-timeout-ms"));
+  const int64_t heartbeat_max = election ? std::max<int64_t>(1, *election / kHeartbeatsPerElection) : 100;
+  settings.heartbeat_ms = number("heartbeat-ms", kElectionMsMax / kHeartbeatsPerElection, [&](Rng own) {
+    return own.between(std::min<int64_t>(50, heartbeat_max), std::min<int64_t>(100, heartbeat_max));
+  });
+  const int64_t election_min = settings.heartbeat_ms * kHeartbeatsPerElection;
+  settings.election_ms = number("election-timeout-ms", kElectionMsMax, [&](Rng own) {
+    return own.between(std::max<int64_t>(500, election_min), std::max<int64_t>(1000, election_min));
+  });
+  if (settings.election_ms < election_min)
+    reader.expected("election-timeout-ms", "at least " + std::to_string(kHeartbeatsPerElection) +
+                                               " times etcd.heartbeat-ms, " + std::to_string(election_min));
+  settings.snapshot_count = number("snapshot-count", 1'000'000'000, [](Rng own) {
+    constexpr int64_t kCounts[] = {100, 1000, 10'000};
+    return kCounts[own.below(std::size(kCounts))];
+  });
+
+  settings.compaction = reader.text("compaction");
+  if (settings.compaction == kDrawn) {
+    // By revisions it compacts every five minutes only: too rare to be drawn.
+    constexpr const char* kChoices[] = {kCompactionOff, kCompactionOff, "periodic:2s", "periodic:10s"};
+    settings.compaction = kChoices[rng.stream("compaction").below(std::size(kChoices))];
+    drawn.emplace_back("compaction", settings.compaction);
+  } else if (!is_compaction(settings.compaction)) {
+    reader.expected("compaction", "drawn (random), off, or a policy such as periodic:10s or revision:1000");
+  }
+  if (reader.mistake()) return *reader.mistake();
+  return std::unique_ptr<Target>(std::make_unique<EtcdTarget>(std::move(settings), std::move(drawn)));
 }
 
 }  // namespace

@@ -82,29 +82,16 @@ class EtcdEndpointsTarget : public Target, ExistingCluster {
   EtcdMembers members_;
 };
 
-Error bad_endpoint_option(const std::string& option, const std::string& what, const std::string& found) {
-  return input_error("etcd-endpoints." + option + ": expected " + what + ", found \"" + found +
-                     "\"");
-}
-
 Result<std::unique_ptr<Target>> make_endpoints(const TargetInfo::Settings& given, uint64_t) {
-  std::string token = sound_kv_tokens().front();
-  std::string serializable = "false", compaction = "false";
-  for (const auto& [option, text] : given) {
-    if (option == "token") token = text;
-    if (option == "serializable-reads") serializable = text;
-    if (option == "allow-compaction") compaction = text;
-  }
-  if (compaction != "true" && compaction != "false")
-    return bad_endpoint_option("allow-compaction", "true or false", compaction);
-  if (serializable != "true" && serializable != "false")
-    return bad_endpoint_option("serializable-reads", "true or false", serializable);
-  if (!find_sound_kv_tokens(token)) return bad_endpoint_option("token", "revision or key-version", token);
+  SettingsReader reader("etcd-endpoints", given, etcd_endpoints_target().options);
+  const bool compaction = reader.flag("allow-compaction"), serializable = reader.flag("serializable-reads");
+  const std::string token = reader.one_of("token", sound_kv_tokens());
+  if (reader.mistake()) return *reader.mistake();
   auto nodes = read_etcd_endpoints(given);
   if (!nodes) return nodes.error();
   return std::unique_ptr<Target>(std::make_unique<EtcdEndpointsTarget>(
-      std::move(*nodes), serializable == "true", token,
-      compaction == "true" ? Compaction::kAllowed : Compaction::kForbidden));
+      std::move(*nodes), serializable, token,
+      compaction ? Compaction::kAllowed : Compaction::kForbidden));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
+#include "targets/adapters/kv/gateway_fields.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/json_node.h"
@@ -25,12 +26,6 @@ constexpr Nanos kResendAfter = milliseconds(400);
 
 // --- What is sent --------------------------------------------------------------------------------
 
-void append_bytes(std::string& out, std::string_view name, std::string_view bytes) {
-  out.append("\"").append(name).append("\":\"");
-  append_base64(out, bytes);
-  out += '"';
-}
-
 std::string with_key(Symbol key, const KvClientOptions& options) {
   std::string out;
   out.reserve(128);
@@ -48,14 +43,6 @@ std::string with_key(const Op& op, const KvClientOptions& options) {
 
 std::string range_body(const Op& op, const KvClientOptions& options) {
   return with_key(op, options) + (options.serializable_reads ? R"(,"serializable":true})" : "}");
-}
-
-// The first key behind all those with that prefix; one zero byte: there is none.
-std::string end_of(std::string prefix) {
-  while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
-  if (prefix.empty()) return std::string(1, '\0');
-  ++prefix.back();
-  return prefix;
 }
 
 std::string list_body(const Op& op, const KvClientOptions& options) {
@@ -229,32 +216,11 @@ Op failed(const Op& op, std::string_view cls, std::string text) {
 }
 Op malformed(const Op& op) { return unknown(op, "malformed", "malformed response"); }
 
-// A 64-bit number as the gateway writes it; absent is 0.
-std::optional<int64_t> number_in(const JsonNode& object, std::string_view name) {
-  const JsonNode* node = object.find(name);
-  if (node == nullptr) return 0;
-  if (node->kind == JsonNode::Kind::kInteger) return node->integer;
-  if (node->kind != JsonNode::Kind::kString || node->text.empty()) return std::nullopt;
-  char* end = nullptr;
-  const int64_t number = std::strtoll(node->text.c_str(), &end, 10);
-  if (*end != '\0') return std::nullopt;
-  return number;
-}
-
 std::optional<int64_t> revision_of(const JsonNode& answer) {
   const JsonNode* header = answer.find("header");
   if (header == nullptr) return std::nullopt;
   const auto revision = number_in(*header, "revision");
   return revision && *revision > 0 ? revision : std::nullopt;
-}
-
-// Absent is empty.
-std::optional<std::string> bytes_in(const JsonNode& object, std::string_view name) {
-  const JsonNode* node = object.find(name);
-  if (node == nullptr) return "";
-  auto decoded = decode_base64(node->text);
-  if (std::holds_alternative<BadBase64>(decoded)) return std::nullopt;
-  return std::move(std::get<std::string>(decoded));
 }
 
 std::optional<Token> token_in(const JsonNode& kv, const KvClientOptions& options) {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checkers/history/history_io.h"
-#include "targets/encoding/base64.h"
+#include "targets/adapters/kv/gateway_fields.h"
 #include "targets/stores/kv/http/json_node.h"
 
 namespace assay {
@@ -14,47 +14,14 @@ namespace {
 
 using kv::JsonNode;
 
-void append_field(std::string& out, std::string_view name, std::string_view bytes) {
-  out.append("\"").append(name).append("\":\"");
-  append_base64(out, bytes);
-  out += '"';
-}
-
-// The first key behind all that begin so; one zero byte: there is none.
-std::string behind_prefix(std::string prefix) {
-  while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
-  if (prefix.empty()) return std::string(1, '\0');
-  ++prefix.back();
-  return prefix;
-}
-
 bool is_true(const JsonNode& object, std::string_view name) {
   const JsonNode* node = object.find(name);
   return node != nullptr && node->truth;
 }
 
-// As the gateway writes it; absent is 0.
-std::optional<int64_t> number_of(const JsonNode& object, std::string_view name) {
-  const JsonNode* node = object.find(name);
-  if (node == nullptr) return 0;
-  if (node->kind == JsonNode::Kind::kInteger) return node->integer;
-  if (node->kind != JsonNode::Kind::kString || node->text.empty()) return std::nullopt;
-  char* end = nullptr;
-  const int64_t number = std::strtoll(node->text.c_str(), &end, 10);
-  return *end == '\0' ? std::optional(number) : std::nullopt;
-}
-
-std::optional<std::string> bytes_of(const JsonNode& object, std::string_view name) {
-  const JsonNode* node = object.find(name);
-  if (node == nullptr) return "";
-  auto decoded = decode_base64(node->text);
-  if (std::holds_alternative<BadBase64>(decoded)) return std::nullopt;
-  return std::move(std::get<std::string>(decoded));
-}
-
 // What others have stored there may be no JSON: then it is text.
 std::optional<Value> stored_value(const JsonNode& kv) {
-  const auto bytes = bytes_of(kv, "value");
+  const auto bytes = bytes_in(kv, "value");
   if (!bytes) return std::nullopt;
   const auto value = parse_value(*bytes);
   return value ? *value : Value(*bytes);
@@ -64,9 +31,9 @@ std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& 
   const JsonNode* kv = node.find("kv");
   const JsonNode* type = node.find("type");
   if (kv == nullptr) return std::nullopt;
-  const auto key = bytes_of(*kv, "key");
-  const auto revision = number_of(*kv, "mod_revision");
-  const auto created = number_of(*kv, "create_revision");
+  const auto key = bytes_in(*kv, "key");
+  const auto revision = number_in(*kv, "mod_revision");
+  const auto created = number_in(*kv, "create_revision");
   if (!key || !key->starts_with(key_prefix) || !revision || *revision < 1 || !created)
     return std::nullopt;
   WatchedEvent event{.revision = *revision, .key = Symbol(key->substr(key_prefix.size()))};
@@ -83,7 +50,7 @@ std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& 
     if (!event.deleted && event.created == event.revision) event.before = WatchedEvent::Before{};
     return event;
   }
-  const auto before_revision = number_of(*before, "mod_revision");
+  const auto before_revision = number_in(*before, "mod_revision");
   const auto before_value = stored_value(*before);
   if (!before_revision || *before_revision < 1 || !before_value) return std::nullopt;
   event.before = {*before_revision, *before_value};
@@ -95,9 +62,9 @@ std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& 
 std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options) {
   const std::string prefix = options.key_prefix + std::string(wish.prefix.text());
   std::string out = R"({"create_request":{)";
-  append_field(out, "key", prefix.empty() ? std::string(1, '\0') : prefix);
+  append_bytes(out, "key", prefix.empty() ? std::string(1, '\0') : prefix);
   out += ',';
-  append_field(out, "range_end", behind_prefix(prefix));
+  append_bytes(out, "range_end", end_of(prefix));
   if (wish.from > 0) out += R"(,"start_revision":")" + std::to_string(wish.from) + '"';
   out += R"(,"progress_notify":true,"prev_kv":true}})";
   // The gateway reads the body as a stream of messages.
@@ -135,8 +102,8 @@ void WatchCollector::take(std::string_view line) {
   }
   const JsonNode* header = result->find("header");
   const auto revision =
-      header == nullptr ? std::optional<int64_t>(0) : number_of(*header, "revision");
-  const auto compacted = number_of(*result, "compact_revision");
+      header == nullptr ? std::optional<int64_t>(0) : number_in(*header, "revision");
+  const auto compacted = number_in(*result, "compact_revision");
   if (!revision || !compacted) {
     over_ = malformed_ = true;
     return;

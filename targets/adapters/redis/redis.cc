@@ -1,7 +1,5 @@
 #include "targets/adapters/redis/redis.h"
 
-#include <charconv>
-
 #include "checkers/history/rng.h"
 #include "targets/adapters/look_up.h"
 #include "targets/adapters/redis/redis_client.h"
@@ -146,70 +144,30 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
   RedisClientOptions client_;
 };
 
-// Settings of one target, read one by one; the first mistake is kept.
-class Maker {
- public:
-  Maker(const TargetSettings& given, uint64_t seed)
-      : given_(given), rng_(Rng(seed).stream("redis")) {}
-
-  Result<std::unique_ptr<Target>> make() {
-    Settings settings;
-    settings.program = program("program");
-    settings.sentinel = program("sentinel");
-    settings.wait = static_cast<int>(whole_number("wait", 0, kReplicasMax));
-    settings.times.down_after_ms = drawn_number("down-after-ms", 500, 1000);
-    settings.times.failover_timeout_ms = drawn_number("failover-timeout-ms", 2000, 4000);
-    settings.logs.rewrite_bytes = whole_number("aof-rewrite-bytes", 1, INT32_MAX);
-    settings.logs.backlog_bytes = whole_number("backlog-bytes", 16384, INT32_MAX);
-    const std::string& reads = text("reads");
-    settings.any_node_reads = reads == "any";
-    if (reads != "any" && reads != "primary") expected("reads", "primary or any");
-    if (error_) return *error_;
-    return std::unique_ptr<Target>(
-        std::make_unique<RedisTarget>(std::move(settings), std::move(drawn_)));
-  }
-
- private:
-  const std::string& text(std::string_view option) const {
-    static const std::string none;
-    for (const auto& [name, value] : given_) {
-      if (name == option) return value;
-    }
-    return none;
-  }
-  void expected(const std::string& option, const std::string& what) {
-    if (error_) return;
-    error_ =
-        input_error("redis." + option + ": expected " + what + ", found \"" + text(option) + "\"");
-  }
-
-  std::string program(const std::string& option) {
-    if (text(option).empty()) expected(option, "a program");
-    return text(option);
-  }
-  int64_t whole_number(const std::string& option, int64_t min, int64_t max,
-                       const std::string& or_else = "") {
-    const std::string& given = text(option);
-    int64_t value = 0;
-    const auto [end, error] = std::from_chars(given.data(), given.data() + given.size(), value);
-    if (error == std::errc() && end == given.data() + given.size() && value >= min && value <= max)
-      return value;
-    expected(option,
-             or_else + "a whole number from " + std::to_string(min) + " to " + std::to_string(max));
-    return min;
-  }
-  int64_t drawn_number(const std::string& option, int64_t low, int64_t high) {
-    if (text(option) != kDrawn) return whole_number(option, 1, kMsMax, "drawn (random), or ");
-    const int64_t value = rng_.stream(option).between(low, high);
-    drawn_.emplace_back(option, std::to_string(value));
+Result<std::unique_ptr<Target>> make_redis(const TargetSettings& given, uint64_t seed) {
+  SettingsReader reader("redis", given);
+  TargetSettings drawn;
+  const auto time_ms = [&](const std::string& name, int64_t low, int64_t high) {
+    if (reader.text(name) != kDrawn)
+      return reader.number(name, 1, kMsMax, "drawn (random), or a whole number from 1 to " + std::to_string(kMsMax));
+    const int64_t value = Rng(seed).stream("redis").stream(name).between(low, high);
+    drawn.emplace_back(name, std::to_string(value));
     return value;
-  }
-
-  const TargetSettings& given_;
-  const Rng rng_;
-  TargetSettings drawn_;
-  std::optional<Error> error_;
-};
+  };
+  for (const char* name : {"program", "sentinel"})
+    if (reader.text(name).empty()) reader.expected(name, "a program");
+  Settings settings;
+  settings.program = reader.text("program");
+  settings.sentinel = reader.text("sentinel");
+  settings.wait = static_cast<int>(reader.number("wait", 0, kReplicasMax));
+  settings.times.down_after_ms = time_ms("down-after-ms", 500, 1000);
+  settings.times.failover_timeout_ms = time_ms("failover-timeout-ms", 2000, 4000);
+  settings.logs.rewrite_bytes = reader.number("aof-rewrite-bytes", 1, INT32_MAX);
+  settings.logs.backlog_bytes = reader.number("backlog-bytes", 16384, INT32_MAX);
+  settings.any_node_reads = reader.one_of("reads", {"primary", "any"}) == "any";
+  if (reader.mistake()) return *reader.mistake();
+  return std::unique_ptr<Target>(std::make_unique<RedisTarget>(std::move(settings), std::move(drawn)));
+}
 
 }  // namespace
 
@@ -236,9 +194,7 @@ TargetInfo redis_target() {
                .stress = {"16384"}},
               {"reads", "primary", "primary, or any: replicas serve reads from their local state", true},
           },
-      .make = [](const TargetInfo::Settings& given, uint64_t seed) {
-        return Maker(given, seed).make();
-      }};
+      .make = make_redis};
 }
 
 }  // namespace assay

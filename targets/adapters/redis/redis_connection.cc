@@ -3,35 +3,19 @@
 #include <hiredis/hiredis.h>
 
 #include <array>
-#include <boost/asio/basic_stream_socket.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/write.hpp>
 #include <optional>
 
 #include "targets/asio/asio_loop.h"
+#include "targets/asio/request_socket.h"
 
 namespace assay {
 namespace {
 
 namespace asio = boost::asio;
-using asio::ip::tcp;
-using Socket = asio::basic_stream_socket<tcp, asio::io_context::executor_type>;
-using ErrorCode = boost::system::error_code;
 using Fate = RedisReply::Fate;
 using Kind = RedisReply::Kind;
 
 constexpr Nanos kQuestionDeadline = seconds(1);
-
-std::string text_of(ErrorCode error) {
-  if (error == asio::error::eof) return "connection closed";
-  if (error == asio::error::connection_refused) return "connection refused";
-  if (error == asio::error::connection_reset) return "connection reset";
-  return error.message();
-}
-
-RedisReply broken(Fate fate, std::string why) { return {.fate = fate, .error = std::move(why)}; }
 
 std::string bytes_of(const RedisCommand& command) {
   std::vector<const char*> words;
@@ -116,78 +100,33 @@ class Parser {
 
 }  // namespace
 
-struct RedisConnection::State : std::enable_shared_from_this<State> {
-  State(asio::io_context& io, std::string a, int p) : context(io), address(std::move(a)), port(p) {}
+struct RedisConnection::State : RequestSocket<State, RedisReply> {
+  using RequestSocket::RequestSocket;
 
   void send(const RedisCommand& command, std::function<void(RedisReply)> fn) {
     ASSAY_CHECK(!done, "a command is under way");
     done = std::move(fn);
     output = bytes_of(command);
-    open ? write() : connect();
+    open ? write_output() : connect();
   }
 
-  void abandon() {
-    done = nullptr;
-    drop();
+  void connected() {
+    open = true;
+    parser.emplace();
+    read();
+    write_output();
   }
+  void dropped() { parser.reset(); }
 
  private:
-  // Each connection has a number, so that what an earlier one still reports is told apart.
-  bool stale(uint64_t of) const { return of != serial; }
-
-  void drop() {
-    ++serial;
-    open = writing = false;
-    socket.reset();
-    parser.reset();
-  }
-
-  void connect() {
-    drop();
-    socket.emplace(context);
-    ErrorCode error;
-    const tcp::endpoint endpoint(asio::ip::make_address(address, error),
-                                 static_cast<uint16_t>(port));
-    if (error) return answer_later(broken(Fate::kNotSent, "not a numeric address: " + address));
-    socket->async_connect(endpoint, [self = shared_from_this(), of = serial](ErrorCode failed) {
-      if (self->stale(of)) return;
-      if (failed) return self->lose(Fate::kNotSent, failed);
-      ErrorCode ignored;
-      self->socket->non_blocking(true, ignored);
-      self->socket->set_option(tcp::no_delay(true), ignored);
-      self->open = true;
-      self->parser.emplace();
-      self->read();
-      self->write();
-    });
-  }
-
-  void write() {
-    ErrorCode error;
-    const size_t sent = socket->write_some(asio::buffer(output), error);
-    if (error && error != asio::error::would_block)
-      return answer_later(broken(Fate::kNotSent, text_of(error)));
-    if (sent == output.size()) return;
-    writing = true;
-    const auto rest = asio::buffer(output) + sent;
-    asio::async_write(*socket, rest, [self = shared_from_this(), of = serial](ErrorCode e, size_t) {
-      if (self->stale(of)) return;
-      self->writing = false;
-      if (e) self->lose(Fate::kLost, e);
-    });
-  }
-
   // One read is always waiting: an idle connection that the server closes is noticed before the
   // next command, which then finds out by connecting whether the server is there.
   void read() {
-    socket->async_read_some(asio::buffer(input),
-                            [self = shared_from_this(), of = serial](ErrorCode error, size_t n) {
-                              if (self->stale(of)) return;
-                              if (error)
-                                return self->done ? self->lose(Fate::kLost, error) : self->drop();
-                              self->parser->feed(self->input.data(), n);
-                              self->parse();
-                            });
+    socket->async_read_some(asio::buffer(input), unless_dropped([this](ErrorCode error, size_t count) {
+      if (error) return done ? lose(Fate::kLost, error) : drop();
+      parser->feed(input.data(), count);
+      parse();
+    }));
   }
 
   void parse() {
@@ -202,30 +141,8 @@ struct RedisConnection::State : std::enable_shared_from_this<State> {
     std::exchange(done, nullptr)(std::move(reply));
   }
 
-  void lose(Fate fate, ErrorCode error) {
-    drop();
-    std::exchange(done, nullptr)(broken(fate, text_of(error)));
-  }
-
-  void answer_later(RedisReply reply) {
-    drop();
-    asio::post(context,
-               [self = shared_from_this(), of = serial, reply = std::move(reply)]() mutable {
-                 if (!self->stale(of)) std::exchange(self->done, nullptr)(std::move(reply));
-               });
-  }
-
-  asio::io_context& context;
-  const std::string address;
-  const int port;
-  std::optional<Socket> socket;
-  bool open = false;
-  bool writing = false;
-  uint64_t serial = 0;
   std::array<char, 16 * 1024> input;
   std::optional<Parser> parser;
-  std::string output;
-  std::function<void(RedisReply)> done;
 };
 
 RedisConnection::RedisConnection(asio::io_context& context, std::string address, int port)

@@ -31,16 +31,6 @@ int open_nothing() {
   return fd >= 0 ? fd : memfd_create("nothing", MFD_CLOEXEC);
 }
 
-std::vector<std::string> merged_environment(const std::map<std::string, std::string>& added) {
-  std::vector<std::string> merged;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string text = *entry;
-    if (!added.contains(text.substr(0, text.find('=')))) merged.push_back(text);
-  }
-  for (const auto& [name, value] : added) merged.push_back(name + "=" + value);
-  return merged;
-}
-
 std::vector<char*> pointers(const std::vector<std::string>& strings) {
   std::vector<char*> out;
   for (const std::string& text : strings) out.push_back(const_cast<char*>(text.c_str()));
@@ -192,6 +182,16 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   const std::string what =
       (spec.body ? "child" : child.program) + (spec.user.empty() ? "" : " as " + spec.user);
   return system_error("cannot run " + what + (spec.cwd.empty() ? "" : " in " + spec.cwd), error);
+}
+
+std::vector<std::string> merged_environment(const std::map<std::string, std::string>& added) {
+  std::vector<std::string> merged;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string text = *entry;
+    if (!added.contains(text.substr(0, text.find('=')))) merged.push_back(text);
+  }
+  for (const auto& [name, value] : added) merged.push_back(name + "=" + value);
+  return merged;
 }
 
 ExitStatus exit_status(int wait_status) {

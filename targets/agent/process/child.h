@@ -33,6 +33,9 @@ struct ChildSpec {
 // child's pid is also the number of its session and of its process group.
 Result<pid_t> spawn(const ChildSpec& spec);
 
+// This process's environment with these variables set, as NAME=VALUE.
+std::vector<std::string> merged_environment(const std::map<std::string, std::string>& added);
+
 // How a process ended.
 struct ExitStatus {
   int code = 0;    // where signal is 0

@@ -75,16 +75,6 @@ struct FreshProcess {
   }
 };
 
-std::vector<std::string> environment(const std::map<std::string, std::string>& added) {
-  std::vector<std::string> env;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string text = *entry;
-    if (!added.contains(text.substr(0, text.find('=')))) env.push_back(text);
-  }
-  for (const auto& [name, value] : added) env.push_back(name + "=" + value);
-  return env;
-}
-
 Result<std::string> find_program(const std::string& name) {
   if (name.find('/') != std::string::npos) {
     if (access(name.c_str(), X_OK) == 0) return name;
@@ -114,7 +104,7 @@ class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
     try {
       process::process child(io_, path, options.args,
                              process::process_stdio{in.get(), out.get(), err.get()},
-                             process::process_environment(environment(options.env)), FreshProcess{});
+                             process::process_environment(agent::merged_environment(options.env)), FreshProcess{});
       pid_ = static_cast<pid_t>(child.id());
       child.detach();  // an agent heals by itself, and must not be killed before
     } catch (const boost::system::system_error& e) {

@@ -1,14 +1,10 @@
 #include "targets/stores/kv/http/http_client.h"
 
-#include <boost/asio/basic_stream_socket.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/write.hpp>
 #include <boost/beast/http/error.hpp>
 #include <optional>
 
 #include "checkers/history/error.h"
+#include "targets/asio/request_socket.h"
 #include "targets/stores/kv/http/http_parser.h"
 
 namespace assay {
@@ -16,29 +12,18 @@ namespace {
 
 namespace asio = boost::asio;
 namespace http = boost::beast::http;
-using asio::ip::tcp;
-using Socket = asio::basic_stream_socket<tcp, asio::io_context::executor_type>;
-using ErrorCode = boost::system::error_code;
 
 constexpr size_t kHeaderBytesMax = 64 * 1024;
 constexpr size_t kBodyBytesMax = 256 << 20;
 
-std::string text_of(ErrorCode error) {
-  if (error == asio::error::eof) return "connection closed";
-  if (error == asio::error::connection_refused) return "connection refused";
-  if (error == asio::error::connection_reset) return "connection reset";
-  return error.message();
-}
-
 }  // namespace
 
-struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
+struct HttpClient::Connection : RequestSocket<Connection, HttpReply> {
   using Done = std::function<void(HttpReply)>;
   using OnPiece = std::function<void(std::string_view)>;
-  using Fate = HttpReply::Fate;
 
   Connection(asio::io_context& io, std::string a, int p, TlsSessionFactory t, const std::string& host)
-      : context(io), address(std::move(a)), port(p), make_tls(std::move(t)) {
+      : RequestSocket(io, std::move(a), p), make_tls(std::move(t)) {
     authority = host.empty() ? address : host;
     if (authority.find(':') != std::string::npos) authority = "[" + authority + "]";
     authority += ":" + std::to_string(port);
@@ -66,45 +51,25 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
   }
 
   void abandon() {
-    done = nullptr;
     on_piece = nullptr;
-    drop();
+    RequestSocket::abandon();
   }
 
- private:
-  // Each connection has a number, so that what an earlier one still reports is told apart.
-  bool stale(uint64_t of) const { return of != serial; }
+  void connected() {
+    if (make_tls) tls = make_tls();
+    read();
+    if (tls) return handshake("");
+    open = true;
+    send();
+  }
 
-  void drop() {
-    ++serial;
-    open = writing = false;
-    socket.reset();
+  void dropped() {
     tls.reset();
     parser.reset();
     input = {};
   }
 
-  void connect() {
-    drop();
-    socket.emplace(context);
-    ErrorCode error;
-    const tcp::endpoint endpoint(asio::ip::make_address(address, error),
-                                 static_cast<uint16_t>(port));
-    if (error) return answer_later({Fate::kNotSent, 0, "", "not a numeric address: " + address});
-    socket->async_connect(endpoint, [self = shared_from_this(), of = serial](ErrorCode failed) {
-      if (self->stale(of)) return;
-      if (failed) return self->lose(Fate::kNotSent, failed);
-      ErrorCode ignored;
-      self->socket->non_blocking(true, ignored);
-      self->socket->set_option(tcp::no_delay(true), ignored);
-      if (self->make_tls) self->tls = self->make_tls();
-      self->read();
-      if (self->tls) return self->handshake("");
-      self->open = true;
-      self->send();
-    });
-  }
-
+ private:
   // The last handshake messages leave with the request. A TLS 1.3 server rejects a client
   // certificate only after them, and a second write could then fail and hide its alert.
   void handshake(std::string_view received) {
@@ -146,32 +111,18 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
       output = std::move(*encrypted);
     }
     parser.emplace(kHeaderBytesMax, kBodyBytesMax);
-    ErrorCode error;
-    const size_t sent = socket->write_some(asio::buffer(output), error);
-    if (error && error != asio::error::would_block) {
-      return answer_later({Fate::kNotSent, 0, "", text_of(error)});
-    }
-    if (sent == output.size()) return;
-    writing = true;
-    const auto rest = asio::buffer(output) + sent;
-    asio::async_write(*socket, rest, [self = shared_from_this(), of = serial](ErrorCode e, size_t) {
-      if (self->stale(of)) return;
-      self->writing = false;
-      if (e) self->lose(Fate::kLost, e);
-    });
+    write_output();
   }
 
   // One read is always waiting: an idle connection that the server closes is noticed before the
   // next request, which then finds out by connecting whether the server is there.
   void read() {
-    socket->async_read_some(
-        input.room(), [self = shared_from_this(), of = serial](ErrorCode error, size_t count) {
-          if (self->stale(of)) return;
-          if (error) return self->read_failed(error);
-          if (self->tls) return self->decrypt(count);
-          self->input.filled(count);
-          self->parse();
-        });
+    socket->async_read_some(input.room(), unless_dropped([this](ErrorCode error, size_t count) {
+      if (error) return read_failed(error);
+      if (tls) return decrypt(count);
+      input.filled(count);
+      parse();
+    }));
   }
 
   void read_failed(ErrorCode error) {
@@ -218,34 +169,12 @@ struct HttpClient::Connection : std::enable_shared_from_this<Connection> {
     std::exchange(done, nullptr)(std::move(reply));
   }
 
-  void lose(Fate fate, ErrorCode error) {
-    drop();
-    std::exchange(done, nullptr)({fate, 0, "", text_of(error)});
-  }
-
-  void answer_later(HttpReply reply) {
-    drop();
-    asio::post(context,
-               [self = shared_from_this(), of = serial, reply = std::move(reply)]() mutable {
-                 if (!self->stale(of)) std::exchange(self->done, nullptr)(std::move(reply));
-               });
-  }
-
-  asio::io_context& context;
-  const std::string address;
-  const int port;
   const TlsSessionFactory make_tls;
   std::string authority;
   std::unique_ptr<TlsSession> tls;
-  std::optional<Socket> socket;
-  bool open = false;
-  bool writing = false;
-  uint64_t serial = 0;
   InputBuffer input;
   std::optional<HttpParser<false>> parser;
-  std::string output;
   OnPiece on_piece;
-  Done done;
 };
 
 HttpClient::HttpClient(asio::io_context& context, std::string address, int port,
