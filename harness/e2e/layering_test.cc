@@ -49,7 +49,7 @@ const std::vector<Rule>& rules() {
       {"targets/stores/raft/",
        {"targets/stores/kv/", "targets/asio/", "targets/api/skewed_clock.h", "checkers/history/"}},
       {"targets/stores/naive/server/",
-       {"targets/stores/naive/", "targets/stores/raft/server/", "targets/stores/raft/core/types.h",
+       {"targets/stores/naive/", "targets/stores/raft/server/", "targets/stores/raft/disk/", "targets/stores/raft/core/types.h",
         "targets/stores/kv/", "targets/asio/", "targets/api/skewed_clock.h", "checkers/history/"}},
       {"targets/stores/naive/",
        {"targets/stores/kv/service/", "targets/stores/kv/http/error_table.h",

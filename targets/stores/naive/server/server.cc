@@ -8,13 +8,13 @@
 #include <memory>
 #include <optional>
 
+#include "targets/api/skewed_clock.h"
 #include "targets/stores/kv/http/http_server.h"
 #include "targets/stores/naive/server/journal.h"
 #include "targets/stores/naive/server/naive_daemon.h"
-#include "targets/stores/raft/server/data_folder.h"
+#include "targets/stores/raft/disk/data_folder.h"
 #include "targets/stores/raft/server/log_line.h"
 #include "targets/stores/raft/server/peer_net.h"
-#include "targets/api/skewed_clock.h"
 
 namespace assay::naive {
 namespace {

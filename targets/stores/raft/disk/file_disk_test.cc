@@ -9,7 +9,7 @@
 #include <mutex>
 #include <optional>
 
-#include "targets/stores/raft/server/data_folder.h"
+#include "targets/stores/raft/disk/data_folder.h"
 
 namespace assay::raft {
 namespace {

@@ -11,11 +11,11 @@
 #include <string>
 
 #include "targets/stores/kv/service/watcher.h"
+#include "targets/stores/raft/disk/file_disk.h"
 #include "targets/stores/raft/planted/catalog.h"
 #include "targets/stores/raft/replica/replica.h"
 #include "targets/stores/raft/sim/sim_disk.h"
 #include "targets/stores/raft/storage/testing_wal.h"
-#include "targets/stores/raft/disk/file_disk.h"
 
 namespace assay {
 void PrintTo(const BugInfo& info, std::ostream* out) { *out << info.name; }

@@ -12,12 +12,12 @@
 #include <cstdio>
 #include <optional>
 
-#include "targets/stores/raft/server/data_folder.h"
+#include "targets/api/skewed_clock.h"
+#include "targets/stores/raft/disk/data_folder.h"
 #include "targets/stores/raft/disk/file_disk.h"
 #include "targets/stores/raft/server/log_line.h"
 #include "targets/stores/raft/server/peer_net.h"
 #include "targets/stores/raft/server/raft_daemon.h"
-#include "targets/api/skewed_clock.h"
 
 namespace assay::raft {
 namespace {

@@ -1,4 +1,4 @@
-#include "targets/stores/raft/server/data_folder.h"
+#include "targets/stores/raft/disk/data_folder.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
