@@ -124,6 +124,31 @@ def perform(connection, request, send=perform):
   EXPECT_NE(step_of(ended.json(), "not tried", "64-bit"), "") << ended.out;
 }
 
+TEST_F(Try, ACrashOfTheServerIsReportedWithItsRequestAndLog) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
+  ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);
+  const std::string store = text_of_file(folder() + "/store.py");
+  const auto try_with = [&](const std::string& before, const std::string& code) {
+    std::ofstream(folder() + "/store.py") << std::string(store).insert(store.find(before), code);
+    return try_target(folder() + "/example.json");
+  };
+  const Ended ended = try_with("    with lock:", "    if command.get('set') == 1.5:\n        print('no floats', flush=True)\n        os._exit(7)\n");
+  ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
+  const Value result = ended.json();
+  const Value& crash = result["steps"].as_array().back();
+  EXPECT_EQ(crash.text_or("step", ""), "the server crashed");
+  EXPECT_THAT(std::string(crash.text_or("seen", "")),
+              testing::AllOf(HasSubstr("n1 exited with 7 in the step \"unusual values\""), HasSubstr("the value 1.5")));
+  EXPECT_THAT(crash["log"].to_json(), HasSubstr("no floats"));
+  EXPECT_EQ(step_of(result, "weak", ""), "") << "the client did nothing wrong";
+
+  const Ended restarted = try_with("os.makedirs", "if os.path.exists(directory + '/store.db'): sys.exit('cannot recover')\n");
+  ASSERT_EQ(restarted.code, 1) << restarted.out << restarted.err;
+  EXPECT_NE(step_of(restarted.json(), "wrong", "n1 exited with 1 in the step \"the server is restarted\""), "") << restarted.out;
+
+  EXPECT_EQ(try_with("os.makedirs", "sys.exit('never starts')\n").code, 255);
+}
+
 struct Mistake {
   const char* name;
   const char* file;

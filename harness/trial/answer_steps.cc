@@ -1,11 +1,6 @@
 #include "harness/trial/steps.h"
 
 namespace assay::trial {
-namespace {
-
-const Symbol kMismatch{"mismatch"}, kConflict{"conflict"};
-
-}  // namespace
 
 void Steps::absent_key() {
   const std::string name = "read of a missing key";

@@ -10,6 +10,7 @@ namespace {
 
 constexpr Nanos kBringUp = seconds(60);
 constexpr int kAsked = 0;  // the node that all of this is about
+constexpr size_t kLogLinesShown = 8;
 
 }  // namespace
 
@@ -33,6 +34,12 @@ bool Rig::await(const std::function<bool()>& is_so, Nanos span) {
 
 void Rig::fail(Error error) {
   if (!failure_) failure_ = std::move(error);
+}
+
+void Rig::suspect(std::optional<Op> request) {
+  if (crash_) return;
+  const bool answered = !request;
+  suspect_ = {step_, std::move(request), result_.steps.size(), result_.errors.size(), answered};
 }
 
 template <typename T>
@@ -83,15 +90,19 @@ void Rig::tear_down() {
 NodeClusterOptions::Hooks Rig::hooks() {
   return {.started = [](int) {},
           .exited =
-              [this](int node, int, int, bool expected) {
-                if (!expected)
-                  fail(environment_error(plan_.layout.nodes[node].name +
-                                         " exited unexpectedly: see its log in " +
-                                         folder_.node_path(plan_.layout.nodes[node].name)));
+              [this](int node, int code, int signal, bool expected) {
+                if (expected || stopped()) return;
+                const std::string& name = plan_.layout.nodes[node].name;
+                if (step_.empty())  // more likely a mistake in the description than a bug
+                  return fail(environment_error(name + " exited unexpectedly: see its log in " + folder_.node_path(name)));
+                crash_ = {node, {code, signal}};
               },
           .logged =
               [this](int node, std::string_view line) {
                 if (logs_) logs_->write(node, loop_.now(), line);
+                auto& lines = last_log_lines_[node];
+                lines.emplace_back(line);
+                if (lines.size() > kLogLinesShown) lines.pop_front();
               },
           .diagnosed =
               [this](int node, const std::string& text) {
@@ -102,6 +113,7 @@ NodeClusterOptions::Hooks Rig::hooks() {
 }
 
 std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>& power) {
+  suspect(std::nullopt);
   const auto effect = late<Effect>();
   power([effect](Result<Effect> seen) { *effect = std::move(seen); });
   if (!has_come(effect, kBringUp + plan_.target->daemons()->ready_within(), "injecting or healing a fault"))
@@ -135,6 +147,7 @@ std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
 }
 
 Rig::Asked Rig::begin(Client& client, const Op& op) {
+  if (suspect_.answered) suspect(op);
   Asked asked{op};
   client.invoke(op, [done = asked.done](Op completion) { *done = std::move(completion); });
   return asked;
@@ -153,7 +166,9 @@ Op Rig::finish(Asked& asked, std::unique_ptr<Client>& client, Nanos span) {
                     {Symbol("timeout"), "no response within " + format_duration(span), {}, {}});
   }
   if (!client->usable()) client.reset();
-  return **asked.done;
+  const Op& done = **asked.done;
+  suspect_.answered = done.type == OpType::kOk || (done.error && (done.error->cls == kMismatch || done.error->cls == kConflict));
+  return done;
 }
 
 Op Rig::ask(std::unique_ptr<Client>& client, const Op& op) {

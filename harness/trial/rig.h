@@ -1,11 +1,13 @@
 // Rig: what a trial works with: a small cluster of its own, power over one of its nodes, and
 // clients to that node. Single-threaded: whoever waits runs the loop.
 //
-// What goes wrong here is the environment's or the harness's failure; then everything ends soon,
-// and no step says anything more.
+// What goes wrong here is the environment's or the harness's failure, or a crash of the server;
+// then everything ends soon, and no step says anything more.
 #pragma once
 
+#include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,7 +15,9 @@
 #include "harness/plan/plan.h"
 #include "harness/run/node_logs.h"
 #include "harness/run/real_loop.h"
+#include "harness/trial/trial.h"
 #include "results/store.h"
+#include "targets/agent/process/child.h"
 #include "targets/asio/relay.h"
 #include "targets/backends/cluster/node_cluster.h"
 
@@ -21,6 +25,7 @@ namespace assay::trial {
 
 inline constexpr Nanos kPatience = seconds(10);  // for what must come
 inline constexpr Nanos kEcho = seconds(3);       // for what may show yet
+inline const Symbol kMismatch{"mismatch"}, kConflict{"conflict"};
 
 Op op_of(Symbol f, const std::string& key, Value value = {});
 
@@ -42,7 +47,7 @@ class Rig {
  protected:
   // --- Waiting
 
-  bool stopped() const { return interrupted_ || failure_.has_value(); }
+  bool stopped() const { return interrupted_ || failure_.has_value() || crash_.has_value(); }
   // Runs the loop until it is so; false when the time is up, or when all is to end.
   bool await(const std::function<bool()>& is_so, Nanos span);
 
@@ -88,6 +93,22 @@ class Rig {
   bool down_ = false;               // the node: then a further kill finds nothing
   bool interrupted_ = false;
   std::optional<Error> failure_;
+  TrialResult result_;
+  std::string step_;  // what is being tried; empty during set-up
+
+  // The last request that the server answered, or the first of those that it has not answered since.
+  struct Suspect {
+    std::string step;
+    std::optional<Op> request;  // none: a fault or a restart came last
+    size_t steps_before = 0, errors_before = 0;
+    bool answered = true;
+  } suspect_;
+  struct Crash {
+    int node;
+    agent::ExitStatus exit;
+  };
+  std::optional<Crash> crash_;
+  std::map<int, std::deque<std::string>> last_log_lines_;  // by node
 
  private:
   // What is asked for may come after nobody waits for it any more: it lands in memory of its own.
@@ -101,6 +122,7 @@ class Rig {
   template <typename T>
   bool has_come(const Late<T>& late, Nanos span, const std::string& what);
   void fail(Error error);
+  void suspect(std::optional<Op> request);
   NodeClusterOptions::Hooks hooks();
 };
 

@@ -64,13 +64,13 @@ class Steps : public Rig {
   bool lied(const std::string& name, const Op& op);
   // The completion, of an operation with this argument.
   const Op& asked(const Op& completion, const Value& argument);
+  void report_crash(const Crash& crash);
   void give_up() { hopeless_ = true; }
 
   Console& console_;
   Value asked_value_;
   bool hopeless_ = false;
   bool reads_before_writing_ = false;  // so a write to a silent server may definitely fail
-  TrialResult result_;
 };
 
 }  // namespace assay::trial

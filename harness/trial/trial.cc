@@ -1,6 +1,8 @@
 #include "harness/trial/trial.h"
 
+#include "checkers/history/formatting.h"
 #include "harness/trial/steps.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace trial {
@@ -14,24 +16,55 @@ Steps::Steps(Plan& plan, const RunFolder& folder, Console& console)
     : Rig(plan, folder), console_(console) {}
 
 TrialResult Steps::take_result() {
+  if (crash_) report_crash(*crash_);
   result_.failure = failure_;
   result_.interrupted = interrupted_;
   return std::move(result_);
 }
 
 void Steps::try_all() {
-  void (Steps::*const steps[])() = {
-      &Steps::absent_key,    &Steps::write_then_read,      &Steps::odd_values,
-      &Steps::wide_integers, &Steps::cas,                  &Steps::guarded_write,
-      &Steps::deletion,      &Steps::listing,              &Steps::transaction,
-      &Steps::multi_step_transactions,
-      &Steps::watching,      &Steps::node_status,          &Steps::node_hash,
-      &Steps::answer_lost,   &Steps::stands_still,         &Steps::killed_in_the_middle,
-      &Steps::connection_refused, &Steps::started_again,   &Steps::own_faults};
-  for (const auto step : steps) {
+  const std::pair<const char*, void (Steps::*)()> steps[] = {
+      {"read of a missing key", &Steps::absent_key},
+      {"a write, then a read", &Steps::write_then_read},
+      {"unusual values", &Steps::odd_values},
+      {"64-bit integers", &Steps::wide_integers},
+      {"compare-and-set", &Steps::cas},
+      {"conditional write", &Steps::guarded_write},
+      {"delete", &Steps::deletion},
+      {"list", &Steps::listing},
+      {"transaction", &Steps::transaction},
+      {"multi-step transactions", &Steps::multi_step_transactions},
+      {"watch", &Steps::watching},
+      {"status", &Steps::node_status},
+      {"hash", &Steps::node_hash},
+      {"the connection breaks before the response", &Steps::answer_lost},
+      {"the server is paused", &Steps::stands_still},
+      {"the server is killed", &Steps::killed_in_the_middle},
+      {"the server is down", &Steps::connection_refused},
+      {"the server is restarted", &Steps::started_again},
+      {"custom faults", &Steps::own_faults}};
+  for (const auto& [name, step] : steps) {
     if (stopped() || hopeless_) return;
+    step_ = name;
     (this->*step)();
   }
+}
+
+void Steps::report_crash(const Crash& crash) {
+  const auto shown = [](std::string_view text) { return report::printable(report::shortened(text, 200)); };
+  // The client may notice before the agent does, and is not to blame for what it said since.
+  result_.steps.resize(suspect_.steps_before);
+  result_.errors.resize(suspect_.errors_before);
+  const std::string& name = plan_.layout.nodes[crash.node].name;
+  TrialStep step{.name = "the server crashed",
+                 .grade = Grade::kWrong,
+                 .seen = fmt::format("{} {}{} in the step \"{}\"", name, crash.exit.signal != 0 ? "was " : "", agent::describe(crash.exit), suspect_.step),
+                 .mend = "the server must not exit: see node.log in " + folder_.node_path(name)};
+  if (const auto& op = suspect_.request)
+    step.seen += fmt::format(", after the request {} of key {} with the value {}", op->f.text(),
+                             Value(op->key).to_json(), shown(op->value.to_json()));
+  for (const std::string& line : last_log_lines_[crash.node]) step.log.push_back(shown(line));
+  result_.steps.push_back(std::move(step));
 }
 
 void Steps::add(const std::string& name, Grade grade, std::string seen, std::string mend) {

@@ -25,6 +25,7 @@ struct TrialStep {
   Grade grade = Grade::kFine;
   std::string seen;  // what was expected and what came; why it was not tried
   std::string mend;  // what to do about it; empty where it is fine
+  std::vector<std::string> log = {};  // the last lines of a server that crashed
 };
 
 // A row of the table of errors as observed.

@@ -71,6 +71,7 @@ std::string trial_text(const TrialResult& result) {
   for (const TrialStep& step : result.steps) {
     text += padded(std::string(to_string(step.grade)), 11) + step.name + "\n";
     text += std::string(11, ' ') + step.seen + "\n";
+    for (const std::string& line : step.log) text += std::string(11, ' ') + "log: " + line + "\n";
     if (!step.mend.empty()) text += std::string(11, ' ') + "fix: " + step.mend + "\n";
   }
   if (!result.errors.empty()) {
@@ -92,7 +93,8 @@ Value trial_json(const TrialResult& result) {
     steps.push_back(Value::object({{Symbol("step"), Value(released_name(step.name))},
                                    {Symbol("grade"), Value(to_string(step.grade))},
                                    {Symbol("seen"), Value(step.seen)},
-                                   {Symbol("mend"), Value(step.mend)}}));
+                                   {Symbol("mend"), Value(step.mend)},
+                                   {Symbol("log"), Value::array({step.log.begin(), step.log.end()})}}));
   }
   for (const ObservedError& row : result.errors) {
     const Op& op = row.completion;
