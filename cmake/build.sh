@@ -21,7 +21,7 @@ if [ -n "$home" ] && ! [ "$home" -ef "$root" ]; then
   rm -rf "$build/CMakeCache.txt" "$build/CMakeFiles" "$build/build.ninja"
 fi
 if [ ! -f "$build/build.ninja" ] || [ "$root/packages.txt" -nt "$build/build.ninja" ]; then
-  echo "assay: building (the first build takes about ten minutes on two cores)" >&2
+  echo "assay: building (the first build takes many minutes: see docs/install.md)" >&2
   (cd "$root" && cmake --preset release) >"$log" 2>&1 || { tail -n 20 "$log" >&2; fail "configuration failed (see $log)"; }
 fi
 rm -f "$build/.built"
