@@ -10,12 +10,14 @@
 namespace assay {
 namespace {
 
-// Descriptions may have used a name before it was built in. The faults up to clock came with the
-// first release, so every later one yields its name.
+// Descriptions may have used a name before it was built in, so only the faults of the first release
+// keep theirs.
 bool yields_its_name(const Nemesis* nemesis) {
-  const auto& all = all_nemeses();
-  return nemesis == &disk_delay_nemesis() ||
-         std::ranges::find(all, nemesis) > std::ranges::find(all, &clock_nemesis());
+  constexpr std::string_view kFirstRelease[] = {
+      "partition", "pause",      "kill",   "delay",        "loss",       "rate",
+      "reset",     "disconnect", "stall",  "power-loss",   "disk-error", "disk-full",
+      "freeze",    "crash-loop", "starve", "memory-limit", "clock"};
+  return std::ranges::count(kFirstRelease, nemesis->kind()) == 0;
 }
 
 std::string option_prefix(const Nemesis& nemesis) { return fmt::format("{}.", nemesis.kind()); }

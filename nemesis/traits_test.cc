@@ -80,8 +80,9 @@ TEST(FaultSelection, OnlyLaterFaultsYieldTheirNames) {
     custom.push_back(own_nemesis({.kind = std::string(nemesis->kind())}));
     if (find_nemesis(nemesis->kind(), custom) != nemesis) yielding.push_back(nemesis->kind());
   }
-  EXPECT_EQ(yielding, (std::vector<std::string_view>{"disk-delay", "membership", "upgrade",
-                                                     "messages", "corruption"}));
+  EXPECT_EQ(all_nemeses().size() - yielding.size(), 17U) << "the first release had so many faults";
+  for (const char* later : {"disk-delay", "membership", "upgrade", "messages", "corruption"})
+    EXPECT_EQ(std::ranges::count(yielding, later), 1) << later;
 }
 
 }  // namespace
