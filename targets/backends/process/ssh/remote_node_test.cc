@@ -275,9 +275,12 @@ TEST_F(RemoteNodes, WhatABrokenRunHasLeftIsGoneBeforeTheNextBegins) {
       watching.push_back(child);
       for (const pid_t below : agent::children_of(child)) watching.push_back(below);
     }
-  for (const pid_t pid : watching)
-    if (pid != agent) ::kill(pid, SIGKILL);
-  ::kill(agent, SIGKILL);
+  // Any of them would tidy up on seeing another die, so all are stopped first. Children are killed
+  // before their parents, because the kernel continues an orphaned group.
+  std::erase(watching, agent);
+  watching.push_back(agent);
+  for (const pid_t pid : watching) ::kill(pid, SIGSTOP);
+  for (auto pid = watching.rbegin(); pid != watching.rend(); ++pid) ::kill(*pid, SIGKILL);
   ASSERT_TRUE(process_runs(left)) << "nobody has tidied up";
   const std::string folder = first->folder;
   first->node.reset();
