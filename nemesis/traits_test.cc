@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "checkers/history/history.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/own.h"

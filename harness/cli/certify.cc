@@ -2,12 +2,14 @@
 #include <filesystem>
 #include <random>
 
+#include "checkers/history/formatting.h"
 #include "harness/suite/calibrate/calibrate.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/on_slurm.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
+#include "targets/api/target.h"
 
 namespace assay {
 namespace {

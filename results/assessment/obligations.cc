@@ -4,6 +4,7 @@
 
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/time.h"
 
 namespace assay {
 namespace {

@@ -2,6 +2,7 @@
 
 #include "checkers/history/formatting.h"
 #include "harness/suite/certify/certify.h"
+#include "targets/api/target.h"
 
 namespace assay {
 namespace {

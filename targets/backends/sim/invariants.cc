@@ -1,6 +1,7 @@
 #include "targets/backends/sim/invariants.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "checkers/history/formatting.h"
 #include "targets/stores/kv/service/hash.h"
