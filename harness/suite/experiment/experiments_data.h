@@ -1,4 +1,4 @@
-// The texts of harness/suite/experiment/definitions/*.json, as the build put them into the program (cmake/embed.cmake).
+// The texts of harness/suite/experiment/definitions/*.json, as the build put them into the program (cmake/modules.cmake).
 #pragma once
 
 #include <string_view>
