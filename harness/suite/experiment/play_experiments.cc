@@ -1,5 +1,6 @@
 #include "harness/suite/experiment/play_experiments.h"
 
+#include <algorithm>
 #include <chrono>
 #include <ctime>
 
