@@ -14,7 +14,7 @@
 //   final     a node whose final operations are not ok, tried for 5 s: blocked. One that says that
 //             another leads (error class "not-leader") has answered, if there is one that is ok
 //
-// Where the host itself stalled for longer than the store's least election time-out, what would be
+// Where the host itself stalled or was overloaded (host_trouble.h), what would be
 // blocked is unknown. Progress that was seen is never degraded.
 #include <algorithm>
 #include <map>
@@ -22,6 +22,7 @@
 #include <set>
 
 #include "checkers/cluster/demand.h"
+#include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/write_stalls.h"
 #include "checkers/facts.h"
 #include "checkers/history/backoff.h"
@@ -121,16 +122,9 @@ class Progression {
     verdict_.progress = std::max(verdict_.progress, Progress::kOk);
     if (!what.empty()) good_.push_back(std::move(what));
   }
-  // "host stalled 2.3 s at 14.1 s": the longest within [from, to] that can cost an election; else
-  // "".
+  // A pause counts if it can cost an election.
   std::string stalled(Nanos from, Nanos to) const {
-    if (election_timeout_min_.count == 0) return "";
-    for (const HostStall& stall : host_stalls(history_, election_timeout_min_)) {
-      if (stall.end < from || stall.begin > to) continue;
-      return "host stalled " + format_duration(stall.end - stall.begin) + " at " +
-             format_point(stall.begin);
-    }
-    return "";
+    return host_trouble(history_, from, to, election_timeout_min_ > Nanos{} ? election_timeout_min_ : seconds(1));
   }
   // What client programs that broke said in [from, to], if there is nothing that they did not
   // break: no statement about the store then.

@@ -269,6 +269,23 @@ TEST(Availability, AStalledHostMakesItUnknown) {
   EXPECT_EQ(judge(short_stall).word(), Word::kBlocked);
 }
 
+TEST(Availability, AnOverloadedHostMakesItUnknown) {
+  const auto verdict = [](int64_t at, const std::string& host_line) {
+    Script script;
+    script.load(100, 100, 50, kNodes)
+        .op(6000, 14'000, "read", "n1", "info")
+        .observe(at, "host", host_line)
+        .load(15'100, 100, 20, kNodes);
+    return judge(script, R"({"nodes":["n1","n2","n3"]})").word();  // no election timeout
+  };
+  for (const char* trouble : {R"({"load_percent":800,"idle_percent":1})", R"({"fsync":1500000000})", R"({"stall":1500000000})"}) {
+    EXPECT_EQ(verdict(10'000, trouble), Word::kUnknown) << trouble;
+    EXPECT_EQ(verdict(3000, trouble), Word::kBlocked) << trouble;
+  }
+  EXPECT_EQ(verdict(10'000, R"({"load_percent":700,"fsync":900000000,"stall":900000000})"), Word::kBlocked);
+  EXPECT_EQ(verdict(10'000, R"({"load_percent":900,"idle_percent":10})"), Word::kBlocked);
+}
+
 TEST(Availability, ProgressThatWasSeenIsNotDegradedByAStall) {
   Script script;
   script.load(100, 100, 200, kNodes).observe(10'000, "host", R"({"stall":2300000000})");

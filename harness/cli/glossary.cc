@@ -205,8 +205,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "heartbeat stops, the agent heals its faults and stops the store.\n"},
       {"host-stall",
        {"stood still"},
-       "A period in which the machine running Assay stalled. An outage that a host stall can\n"
-       "explain is not attributed to the store.\n"},
+       "A period in which the machine running Assay stalled or was overloaded. An outage that\n"
+       "this can explain is not attributed to the store.\n"},
       {"namespace-sandbox",
        {"private network", "private world"},
        "The Linux network, mount and PID namespaces of a local run (--net private). Network\n"

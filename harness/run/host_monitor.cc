@@ -22,8 +22,7 @@ constexpr Nanos kReport = seconds(1);
 constexpr Nanos kStallWorthALine = milliseconds(100);  // reported at once, so that its end is exact
 constexpr std::chrono::seconds kFsyncEvery{5};
 
-// USER_HZ ticks stolen from all CPUs since boot; 0 where the kernel does not say.
-int64_t stolen_ticks() {
+HostMonitor::CpuTicks cpu_ticks() {
   std::ifstream stat("/proc/stat");
   std::string line;
   std::getline(stat, line);
@@ -31,7 +30,15 @@ int64_t stolen_ticks() {
   std::string name;
   int64_t user = 0, nice = 0, system = 0, idle = 0, iowait = 0, irq = 0, softirq = 0, steal = 0;
   fields >> name >> user >> nice >> system >> idle >> iowait >> irq >> softirq >> steal;
-  return steal;
+  return {user + nice + system + idle + iowait + irq + softirq + steal, idle + iowait, steal};
+}
+
+// On the whole machine, besides the caller.
+int64_t runnable_threads() {
+  double average = 0;
+  int64_t runnable = 1;
+  std::ifstream("/proc/loadavg") >> average >> average >> average >> runnable;
+  return std::max<int64_t>(0, runnable - 1);
 }
 
 }  // namespace
@@ -87,7 +94,7 @@ HostMonitor::~HostMonitor() { *alive_ = false; }
 void HostMonitor::start() {
   running_ = true;
   last_tick_ = last_report_ = loop_.now();
-  stolen_ticks_ = stolen_ticks();
+  cpu_ = cpu_ticks();
   tick();
 }
 
@@ -103,6 +110,8 @@ void HostMonitor::tick() {
   const Nanos gap = std::max(Nanos{}, now - last_tick_ - kTick);
   last_tick_ = now;
   stall_ = std::max(stall_, gap);
+  runnable_ += runnable_threads();
+  ++ticks_;
   if (gap >= kStallWorthALine || now - last_report_ >= kReport) report();
   loop_.at(now + kTick, [this, alive = alive_] {
     if (*alive) tick();
@@ -110,14 +119,19 @@ void HostMonitor::tick() {
 }
 
 void HostMonitor::report() {
-  const int64_t stolen = stolen_ticks();
+  const CpuTicks cpu = cpu_ticks();
   const int64_t tick_ns = 1'000'000'000 / ::sysconf(_SC_CLK_TCK);
   Value::Object value;
   value.emplace_back(Symbol("stall"), Value(stall_.count));
-  value.emplace_back(Symbol("steal"), Value((stolen - stolen_ticks_) * tick_ns));
+  value.emplace_back(Symbol("steal"), Value((cpu.stolen - cpu_.stolen) * tick_ns));
+  if (ticks_ > 0 && cpu.all > cpu_.all) {
+    value.emplace_back(Symbol("idle_percent"), Value(100 * (cpu.idle - cpu_.idle) / (cpu.all - cpu_.all)));
+    value.emplace_back(Symbol("load_percent"), Value(100 * runnable_ / ticks_ / ::sysconf(_SC_NPROCESSORS_ONLN)));
+  }
+  runnable_ = ticks_ = 0;
   if (fsync_->last >= 0) value.emplace_back(Symbol("fsync"), Value(fsync_->last.load()));
   recorder_.observe(f::host, Value::object(std::move(value)));
-  stolen_ticks_ = stolen;
+  cpu_ = cpu;
   stall_ = Nanos{};
   last_report_ = loop_.now();
 }

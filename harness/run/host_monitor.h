@@ -1,5 +1,5 @@
 // HostMonitor: how the machine that runs the driver fared: gaps in the driver's own scheduling,
-// CPU time stolen by the hypervisor, and how long one fsync takes. A progress that is missing
+// CPU time stolen by the hypervisor, threads that want a core, and how long one fsync takes. A progress that is missing
 // while the host itself stood still says nothing about a store.
 //
 // On the Loop's thread, but for the fsync, which has a thread of its own.
@@ -20,6 +20,11 @@ class HostMonitor {
   void start();
   void stop();
 
+  // USER_HZ ticks of all CPUs since boot; 0 where the kernel does not say.
+  struct CpuTicks {
+    int64_t all = 0, idle = 0, stolen = 0;
+  };
+
  private:
   struct Fsync;
   void tick();
@@ -31,7 +36,8 @@ class HostMonitor {
   Nanos last_tick_{};
   Nanos last_report_{};
   Nanos stall_{};  // the longest gap since the last report
-  int64_t stolen_ticks_ = 0;
+  CpuTicks cpu_;   // at the last report
+  int64_t runnable_ = 0, ticks_ = 0;  // sums since the last report
   bool running_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

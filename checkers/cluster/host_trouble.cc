@@ -1,0 +1,44 @@
+#include "checkers/cluster/host_trouble.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+
+namespace assay {
+namespace {
+
+// Runnable threads per core. Lower, a store whose own nodes spin would excuse itself.
+constexpr int64_t kOverloadPercent = 800;
+// The count alone says little: recent kernels include threads that have just gone to sleep.
+constexpr int64_t kIdlePercentMax = 1;
+
+}  // namespace
+
+std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pause_max) {
+  for (const HostStall& stall : host_stalls(history, pause_max))
+    if (stall.end >= from && stall.begin <= to)
+      return fmt::format("host stalled {} at {}", format_duration(stall.end - stall.begin),
+                         format_point(stall.begin));
+  int64_t load = 0, idle = 0, lines = 0;
+  Nanos fsync;
+  for (const Observation& observation : history.observations()) {
+    const Op& line = observation.op;
+    if (line.f != f::host) continue;
+    // Lines repeat the latest fsync until the next one ends.
+    const Nanos before = std::exchange(fsync, Nanos{line.value.int_or("fsync", 0)});
+    if (fsync != before && fsync > pause_max && line.time >= from && line.time - fsync <= to)
+      return fmt::format("an fsync on the host took {} at {}", format_duration(fsync),
+                         format_point(line.time - fsync));
+    if (line.time < from || line.time > to) continue;
+    load += std::clamp<int64_t>(line.value.int_or("load_percent", 0), 0, INT32_MAX);
+    idle += std::clamp<int64_t>(line.value.int_or("idle_percent", 0), 0, 100);
+    ++lines;
+  }
+  if (lines == 0 || load / lines < kOverloadPercent || idle > kIdlePercentMax * lines) return "";
+  return fmt::format("the host was overloaded, with {} runnable threads per core",
+                     load / lines / 100);
+}
+
+}  // namespace assay
