@@ -9,6 +9,9 @@
 // compacts the store: to a revision that most sessions have left behind, to the very one from which
 // a session is to go on (nothing that it wants is forgotten then), to the last, or to a deletion.
 //
+// Without `list`, a session begins with a watch from the current revision, and the final reads are
+// of single keys.
+//
 // Source: client-go's tools/cache/reflector.go.
 #include <algorithm>
 #include <memory>
@@ -46,8 +49,8 @@ struct Session {
 // Over the workers that follow.
 class Sessions final : public Generator {
  public:
-  Sessions(Rng rng, int workers, Nanos span_max, std::function<int(Worker)> node_of)
-      : rng_(rng), span_max_(span_max), node_of_(std::move(node_of)), sessions_(static_cast<size_t>(workers) + 1) {
+  Sessions(Rng rng, int workers, Nanos span_max, bool lists, std::function<int(Worker)> node_of)
+      : rng_(rng), span_max_(span_max), lists_(lists), node_of_(std::move(node_of)), sessions_(static_cast<size_t>(workers) + 1) {
     for (Session& session : sessions_) begin(session);
   }
 
@@ -63,8 +66,8 @@ class Sessions final : public Generator {
     op.process = context.workers->process(worker);
     op.key = kPrefix;
     op.extra = Value::object({{kSession, Value(session.name)}});
-    op.f = session.next == 0 ? f::list : f::watch;
-    if (session.next > 0) op.value = to_value(WatchWish{kPrefix, session.next, session.span});
+    op.f = session.next == 0 && lists_ ? f::list : f::watch;
+    if (op.f == f::watch) op.value = to_value(WatchWish{kPrefix, session.next, session.span});
     return Next::ready(std::move(op), worker);
   }
 
@@ -92,7 +95,7 @@ class Sessions final : public Generator {
     const bool well =
         completion.f == f::list ? listed(session, completion) : watched(session, completion);
     session.home = well && !rng_.chance(1, 3) ? worker : kNoWorker;
-    if (session.watches_left == 0) begin(session);
+    if (session.watches_left == 0 || (session.next == 0 && !lists_)) begin(session);
   }
 
   // Where the session goes on that has waited longest; 0: none waits.
@@ -175,6 +178,7 @@ class Sessions final : public Generator {
 
   Rng rng_;
   const Nanos span_max_;
+  const bool lists_;
   const std::function<int(Worker)> node_of_;
   std::vector<Session> sessions_;
   std::vector<Session*> running_;  // by worker
@@ -185,12 +189,15 @@ class Sessions final : public Generator {
 };
 
 struct WatchExtras {
-  bool compact;  // this and txn: operations that the workload can do without
+  bool compact;  // this, txn and list: operations that the workload can do without
   bool txn;
+  bool list;
   int64_t compact_every;
   Nanos span;
   Nanos write_interval;
 };
+
+Symbol watched_key(int64_t n) { return Symbol("w/" + std::to_string(n)); }
 
 // Every value is written once per run.
 class Writers final : public Generator {
@@ -274,8 +281,7 @@ class Writers final : public Generator {
     return op;
   }
 
-  Symbol key() { return key_of(rng_.between(1, keys_)); }
-  static Symbol key_of(int64_t n) { return Symbol("w/" + std::to_string(n)); }
+  Symbol key() { return watched_key(rng_.between(1, keys_)); }
 
   // Of two keys, where there are two.
   Value changes(Symbol first) {
@@ -330,7 +336,7 @@ class WatchRun final : public WorkloadRun {
         extras_(extras),
         options_(options),
         followers_(std::clamp(2 * nodes(), 1, options.concurrency / 2)),
-        sessions_(options.rng.stream("sessions"), followers_, extras.span,
+        sessions_(options.rng.stream("sessions"), followers_, extras.span, extras.list,
                   [group = options.group_size, nodes = nodes()](Worker w) {
                     return node_of_worker(w, group, nodes);
                   }),
@@ -346,6 +352,12 @@ class WatchRun final : public WorkloadRun {
         gen::reserve(gen::reserved(followers_, std::move(watches)), std::move(writes)));
   }
   Gen final_reads() override {
+    if (!extras_.list) {
+      std::vector<Symbol> keys;
+      const int64_t count = std::min<int64_t>(options_.keys > 0 ? options_.keys : kWatchedKeys, kFinalKeysMax);
+      for (int64_t n = 1; n <= count; ++n) keys.push_back(watched_key(n));
+      return final_reads_of(options_, [keys] { return keys; });
+    }
     Op list;
     list.f = f::list;
     list.key = kPrefix;
@@ -355,6 +367,7 @@ class WatchRun final : public WorkloadRun {
     std::vector<Symbol> needed = workload_.ops();
     if (!extras_.compact) std::erase(needed, f::compact);
     if (!extras_.txn) std::erase(needed, f::txn);
+    if (!extras_.list) std::ranges::replace(needed, f::list, f::read);
     return needed;
   }
   bool guarded() const override { return false; }
@@ -387,6 +400,7 @@ class WatchWorkload final : public Workload {
   std::vector<SettingInfo> options() const override {
     return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"},
             {"txn", "true", "also change two keys in one transaction"},
+            {"list", "true", "begin each session with a list; false: with a watch from the current revision"},
             {"compact-every", "100", "writes per compaction, roughly"},
             {"span", "2s", "the longest that a watch stays open; it also ends after 1,000 events"},
             {"write-interval", "5ms", "mean time between writes"}};
@@ -402,6 +416,7 @@ class WatchWorkload final : public Workload {
     SettingsReader settings(name(), options.settings, this->options());
     const WatchExtras extras{.compact = settings.one_of("compact", {"true", "false"}) == "true",
                              .txn = settings.one_of("txn", {"true", "false"}) == "true",
+                             .list = settings.one_of("list", {"true", "false"}) == "true",
                              .compact_every = settings.number("compact-every", 1, 1'000'000),
                              .span = settings.duration("span"),
                              .write_interval = settings.duration("write-interval")};
