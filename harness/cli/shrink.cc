@@ -9,7 +9,6 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/conclude.h"
 #include "harness/plan/describe.h"
-#include "harness/suite/default_jobs.h"
 #include "harness/suite/shrink/search.h"
 #include "results/assessment/findings.h"
 #include "results/files.h"
@@ -29,13 +28,13 @@ Result<std::string> fingerprint_to_shrink(const ShrinkArgs& args, const Verdict&
                                  fingerprint(verdict), args.fingerprint));
 }
 
-Result<int> shrink_jobs(const ShrinkArgs& args, const TestSpec& spec) {
+Result<Jobs> shrink_jobs(const ShrinkArgs& args, const TestSpec& spec) {
   const auto plan = make_plan(spec);
   if (!plan) return plan.error();
   const bool shared =
       !spec.hosts.empty() || spec.base_port || (!plan->starts_nodes && !plan->in_process);
-  if (!shared) return args.jobs > 0 ? args.jobs : default_jobs(spec.target, spec.backend, 3);
-  if (args.jobs <= 1) return 1;
+  if (!shared) return args.jobs > 0 ? Jobs(args.jobs) : Jobs::automatic(spec.backend, 3);
+  if (args.jobs <= 1) return Jobs(1);
   return input_error(
       fmt::format("--jobs: expected 1 because the runs share hosts or ports, found {}", args.jobs));
 }

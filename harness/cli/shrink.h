@@ -13,7 +13,7 @@ struct ShrinkArgs {
   std::string time_limit = "2m";
   std::string out = "results/shrinks";
   std::optional<BackendKind> backend;  // unset: that of the run
-  int jobs = 0;                        // 0: by target and number of CPUs
+  int jobs = 0;                        // 0: by the machine's load
   Voice voice;
 };
 int shrink_verb(const ShrinkArgs& args);

@@ -25,6 +25,8 @@ class Executor {
   virtual void cancel() = 0;
   // Cancels the test cases that still wait for a machine. wait() returns them as interrupted.
   virtual void cancel_queued() {}
+  // Whether the machine can take one more attempt now, by its measured load.
+  virtual bool has_room() const { return true; }
   virtual bool interrupted() const = 0;  // by the user
   virtual Nanos now() const = 0;         // since construction
 };

@@ -286,6 +286,7 @@ class SuitePlanner {
                    "",
                    entry.name,
                    purpose_of(*plan)};
+    cell.duration = expected_duration(*plan);
     if (!entry.control_for) note_settings_beyond(claims, cell);
     cell.cell.negative_control = entry.control_for.has_value();
     // Later rounds can be cut short, which would leave half a pair.

@@ -4,11 +4,14 @@
 #include <utility>
 
 #include "harness/signal_flag.h"
+#include "harness/suite/admission.h"
 #include "harness/suite/attempt_command.h"
 #include "harness/suite/executor.h"
 
 namespace assay {
 namespace {
+
+constexpr int kSampleIntervalMs = 250;
 
 class ProcessExecutor : public Executor {
  public:
@@ -28,11 +31,14 @@ class ProcessExecutor : public Executor {
     std::vector<pollfd> outputs;
     outputs.reserve(jobs_.size());
     for (const Job& job : jobs_) outputs.push_back({job.process.output_fd(), POLLIN, 0});
-    if (::poll(outputs.data(), outputs.size(), 1000) <= 0) return std::nullopt;
+    const int ready = ::poll(outputs.data(), outputs.size(), kSampleIntervalMs);
+    measure();
+    if (ready <= 0) return std::nullopt;
     for (size_t i = 0; i < jobs_.size(); ++i) {
       if (outputs[i].revents == 0 || jobs_[i].process.read_some()) continue;
       Job job = std::move(jobs_[i]);
       jobs_.erase(jobs_.begin() + static_cast<ptrdiff_t>(i));
+      admission_.run_ended();
       job.command.attempt.took += now() - job.started;
       const CapturedProcess::Exit exit = job.process.finish();
       return job.command.result(exit, job.cancelled || interrupted());
@@ -45,6 +51,7 @@ class ProcessExecutor : public Executor {
       if (!std::exchange(job.cancelled, true)) job.process.terminate();
   }
 
+  bool has_room() const override { return admission_.has_room(); }
   bool interrupted() const override { return *signals_.flag(); }
 
   Nanos now() const override {
@@ -59,11 +66,15 @@ class ProcessExecutor : public Executor {
     bool cancelled = false;
   };
 
+  void measure() { admission_.observe(now(), sample_machine(cpus_)); }
+
   Result<void> spawn(AttemptCommand command) {
+    measure();
     std::vector<std::string> argv = command.arguments;
     argv.insert(argv.begin(), "assay");
     auto process = CapturedProcess::start(kThisProgram, std::move(argv));
     if (!process) return process.error();
+    admission_.run_started();
     jobs_.push_back({std::move(*process), std::move(command), now()});
     return {};
   }
@@ -72,6 +83,8 @@ class ProcessExecutor : public Executor {
   const SignalFlag signals_;
   const std::chrono::steady_clock::time_point created_ = std::chrono::steady_clock::now();
   std::vector<Job> jobs_;
+  const std::set<int> cpus_ = usable_cpus();
+  Admission admission_;
 };
 
 }  // namespace

@@ -31,7 +31,7 @@ constexpr std::string_view kProfileSchema = R"json({
     "description": {"type": "string"},
     "extends": {"type": "string", "title": "a built-in profile, or a file relative to this one"},
     "without": {"type": "array", "items": {"type": "string"}, "title": "cases and negative controls that are not inherited"},
-    "jobs_per_core": {"type": "number", "title": "concurrent runs per CPU core (default 1)"},
+    "jobs_per_core": {"type": "number", "title": "the most concurrent runs per CPU core (default 1)"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
     "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},

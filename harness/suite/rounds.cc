@@ -1,14 +1,22 @@
 #include "harness/suite/rounds.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
-#include "harness/suite/default_jobs.h"
 #include "harness/suite/records.h"
 
 namespace assay {
 namespace {
+
+std::vector<size_t> longest_first(const std::vector<SuiteCell>& cells) {
+  std::vector<size_t> order(cells.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::stable_sort(order.begin(), order.end(),
+                   [&](size_t a, size_t b) { return cells[a].duration > cells[b].duration; });
+  return order;
+}
 
 class RoundRunner {
  public:
@@ -75,8 +83,8 @@ class RoundRunner {
     };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
 
-    std::string heading = fmt::format(
-        "{}, {} at a time", counted(cells.size(), "test case", "test cases"), options.jobs);
+    std::string heading = fmt::format("{}, {}", counted(cells.size(), "test case", "test cases"),
+                                      options.jobs.text());
     if (request_.profile.rounds > 1) {
       heading = fmt::format("round {}: {}", round + 1, heading);
       options.label = request_.profile.time_budget
@@ -89,6 +97,9 @@ class RoundRunner {
       heading += fmt::format(", {} of the time budget left",
                              format_duration(std::max(Nanos{}, deadline - executor_.now())));
     }
+    // A suite that may end early keeps the profile's order, which puts the likeliest finds first.
+    if (options.jobs.most > 1 && !options_.fail_fast && options.deadline == kNever)
+      options.order = longest_first(cells);
     console_.note(heading);
     return run_suite(options, executor_, console_);
   }
@@ -206,10 +217,10 @@ class RoundRunner {
 
 }  // namespace
 
-int suite_jobs(const CertifyRequest& request, int wanted) {
+Jobs suite_jobs(const CertifyRequest& request, int wanted) {
   if (!request.hosts.empty()) return 1;  // concurrent runs would cut each other's links
   if (wanted > 0) return wanted;
-  return default_jobs(request.target, request.backend, request.profile.jobs_per_core);
+  return Jobs::automatic(request.backend, request.profile.jobs_per_core);
 }
 
 Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,

@@ -27,7 +27,7 @@ struct RoundsResult {
 };
 
 // How many test cases run at once. `wanted` is as RoundsOptions::jobs.
-int suite_jobs(const CertifyRequest& request, int wanted);
+Jobs suite_jobs(const CertifyRequest& request, int wanted);
 
 // An input error if the folder's records come from other programs or settings.
 Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,

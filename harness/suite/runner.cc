@@ -1,9 +1,11 @@
 #include "harness/suite/runner.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 
 #include "checkers/history/formatting.h"
+#include "harness/suite/machine_load.h"
 #include "nemesis/nemesis.h"
 #include "results/files.h"
 #include "results/report/markup.h"
@@ -41,8 +43,8 @@ class SuiteRunner {
 
   Result<SuiteEnd> run() {
     while (true) {
-      while (!stopping() && next_ < options_.size && std::ssize(running_) < options_.jobs)
-        begin(next_++);
+      for (; !stopping() && next_ < options_.size && has_room(); ++next_)
+        begin(options_.order.empty() ? next_ : options_.order[next_]);
       if (running_.empty()) break;
       if (executor_.interrupted()) executor_.cancel();
       if (executor_.now() > options_.deadline) executor_.cancel_queued();
@@ -59,6 +61,11 @@ class SuiteRunner {
   };
 
   bool stopping() const { return end_ == SuiteEnd::kStopped || error_ || executor_.interrupted(); }
+
+  bool has_room() const {
+    return std::ssize(running_) < options_.jobs.most &&
+           (running_.empty() || !options_.jobs.by_load || executor_.has_room());
+  }
 
   bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
     const RunOutcome outcome = attempt.outcome();
@@ -140,7 +147,8 @@ class SuiteRunner {
     Nanos work = mean_time() * static_cast<int64_t>(options_.size - next_);
     for (const auto& [index, active] : running_)
       work += std::max(Nanos{}, active.since + mean_time() - executor_.now());
-    return work / std::min<int64_t>(options_.jobs, static_cast<int64_t>(options_.size - done_));
+    const int64_t jobs = options_.jobs.by_load ? std::ssize(running_) + 1 : options_.jobs.most;
+    return work / std::min<int64_t>(jobs, static_cast<int64_t>(options_.size - done_));
   }
 
   std::string progress_line(const TestCase& test_case, const RunAttempt& attempt) const {
@@ -177,6 +185,19 @@ class SuiteRunner {
 };
 
 }  // namespace
+
+Jobs Jobs::automatic(BackendKind backend, double per_core_max) {
+  const bool simulated = backend == BackendKind::kSim;
+  const auto cores = static_cast<double>(usable_cpus().size());
+  Jobs jobs(std::max(1, static_cast<int>(std::lround((simulated ? 1 : per_core_max) * cores))));
+  jobs.by_load = !simulated && jobs.most > 1;
+  return jobs;
+}
+
+std::string Jobs::text() const {
+  return by_load ? fmt::format("up to {} at a time, as the machine's load allows", most)
+                 : fmt::format("{} at a time", most);
+}
 
 bool is_inconclusive(const RunAttempt& attempt) {
   return attempt.outcome() == RunOutcome::kVacuous || attempt.outcome() == RunOutcome::kUnknown;

@@ -25,6 +25,17 @@ enum class SuiteControl {
 // True for a vacuous run, and for one whose progress could not be checked.
 bool is_inconclusive(const RunAttempt& attempt);
 
+// How many test cases run at once.
+struct Jobs {
+  Jobs(int count = 1) : most(count) {}  // exactly so many
+  // As many as the machine has room for. A simulation never waits, so it gets one per core.
+  static Jobs automatic(BackendKind backend, double per_core_max);
+  std::string text() const;  // "up to 6 at a time, as the machine's load allows"
+
+  int most;
+  bool by_load = false;
+};
+
 struct SuiteOptions {
   size_t size = 0;
   // Called when a test case is due, so it may depend on the results so far.
@@ -36,7 +47,8 @@ struct SuiteOptions {
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
   std::function<std::optional<RunAttempt>(size_t index)> previous;
   std::string label = {};  // "round 2/4": begins each progress line
-  int jobs = 1;
+  Jobs jobs;
+  std::vector<size_t> order = {};  // in which the test cases start; empty: by index
   int attempts_max = 3;
   // On the executor's clock. A test case that would end later is not started.
   Nanos deadline = kNever;

@@ -69,6 +69,27 @@ TEST_F(SuiteRunnerTest, RetriesASafeRunOnAStalledHost) {
   EXPECT_THAT(run({Verdict{.progress = Progress::kUnknown}}), ElementsAre("unknown", "valid"));
 }
 
+TEST(SuiteRunner, StartsInTheGivenOrderAndOnlyWhereTheMachineHasRoom) {
+  struct FullMachine : ScriptedExecutor {
+    using ScriptedExecutor::ScriptedExecutor;
+    bool has_room() const override { return false; }
+  };
+  for (const bool by_load : {true, false}) {
+    FullMachine executor([](const TestCase&, const RunAttempt&) { return Verdict{}; });
+    std::vector<std::pair<size_t, size_t>> ended;  // and how many had started by then
+    SuiteOptions options{.size = 3, .jobs = 3, .order = {2, 0, 1}};
+    options.jobs.by_load = by_load;
+    options.test_case = [](size_t) { return TestCase{}; };
+    options.on_attempt = [&](const RunAttempt& attempt) {
+      ended.emplace_back(attempt.test_case, executor.started.size());
+      return SuiteControl::kContinue;
+    };
+    Console console({});
+    ASSERT_TRUE(run_suite(options, executor, console).ok());
+    EXPECT_EQ(ended, (decltype(ended){{2, by_load ? 1 : 3}, {0, by_load ? 2 : 3}, {1, 3}}));
+  }
+}
+
 TEST_F(SuiteRunnerTest, AbortingStopsRunningAttemptsAndDrainingDoesNot) {
   options_ = {.size = 5, .jobs = 2};
   on_violation_ = SuiteControl::kAbort;

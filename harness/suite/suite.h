@@ -42,6 +42,7 @@ struct SuiteCell {
   RunPurpose purpose;
   // Of a test case beyond the target's claims: the settings without those that go beyond them.
   std::map<std::string, std::string> claimed_settings;
+  Nanos duration;  // expected
 };
 
 struct Suite {

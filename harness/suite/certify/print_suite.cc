@@ -62,17 +62,17 @@ std::string best_statuses_text(const CertifyRequest& request, const Suite& suite
 
 std::string duration_text(const CertifyRequest& request, Nanos work, size_t cases,
                           int wanted_jobs) {
-  const int jobs = suite_jobs(request, wanted_jobs);
-  Nanos total = work / std::clamp<int64_t>(static_cast<int64_t>(cases), 1, jobs);
+  const Jobs jobs = suite_jobs(request, wanted_jobs);
+  Nanos total = work / std::clamp<int64_t>(static_cast<int64_t>(cases), 1, jobs.most);
   total =
       request.profile.time_budget
           ? std::clamp(request.time_limit, total, total * std::min(request.profile.rounds, 100'000))
           : total * request.profile.rounds;
   const int64_t in_seconds = std::max<int64_t>(1, total / seconds(1));
-  return fmt::format("expected duration: about {}, with {} at a time\n",
+  return fmt::format("expected duration: about {}, with {}\n",
                      in_seconds < 100 ? fmt::format("{} s", in_seconds)
                                       : fmt::format("{} min", (in_seconds + 30) / 60),
-                     jobs);
+                     jobs.text());
 }
 
 }  // namespace
@@ -96,7 +96,7 @@ Result<void> print_suite(CertifyRequest request, int jobs, Console& console) {
   for (const SuiteCell& cell : suite->cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return plan.error();
-    work += expected_duration(*plan);
+    work += cell.duration;
     const CertificateCell run = blank_record(cell);
     text += fmt::format(
         "  {:<32} {}, {} node{}, {}, faults {}{}\n", run.id, run.workload, run.nodes,

@@ -6,7 +6,6 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/rng.h"
 #include "harness/plan/plan.h"
-#include "harness/suite/runner.h"
 #include "results/assessment/findings.h"
 #include "results/report/markup.h"
 
@@ -78,7 +77,7 @@ class Shrinker {
     std::vector<TestSpec> batch;
     for (int tries = 0; tries < tries_max(); ++tries) {
       for (TestSpec spec : specs) {
-        if (std::ssize(batch) == ptrdiff_t{options_.jobs} * (exact_ ? 4 : 1)) return batch;
+        if (std::ssize(batch) == ptrdiff_t{options_.jobs.most} * (exact_ ? 4 : 1)) return batch;
         int& tried = tries_[identity(spec)];
         if (tried != tries) continue;
         if (tried++ > 0) spec.seed = seeds_.below(1'000'000'000);
@@ -92,7 +91,7 @@ class Shrinker {
     const int64_t faults_max = accepted_.size() == 1 && options_.changes_backend
                                    ? INT64_MAX
                                    : std::max(accepted_.back().faults, exact_ ? 0 : kFewFaults);
-    const int runs = std::clamp(options_.jobs, 4, 6);
+    const int runs = std::clamp(options_.jobs.most, 4, 6);
     std::vector<Reproduction> screened = measure(batch, 1, "screen");
     std::ranges::stable_sort(screened, {}, &Reproduction::faults);
     for (const Reproduction& candidate : screened) {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/console.h"
-#include "harness/suite/executor.h"
+#include "harness/suite/runner.h"
 #include "harness/suite/shrink/candidates.h"
 
 namespace assay {
@@ -30,7 +30,7 @@ struct ShrinkOptions {
   std::string fingerprint;
   std::vector<SuspectEpisode> suspects;
   Nanos time_limit = seconds(120);  // on the executor's clock; runs that have begun may finish
-  int jobs = 1;
+  Jobs jobs;
 };
 
 struct ShrinkResult {
