@@ -1,6 +1,7 @@
 #include "harness/run/live_run.h"
 
 #include <algorithm>
+#include <set>
 #include <thread>
 
 #include "checkers/history/vocabulary.h"
@@ -136,7 +137,8 @@ class LiveRun::Impl {
 
   void play() {
     move_to(RunState::kLoading);
-    const auto load_is_over = [this] { return recorded_.proof || is_aborted(); };
+    load_due_end_ = loop_.now() + plan_.spec.time_limit;
+    const auto load_is_over = [this] { return recorded_.proof || is_aborted() || is_cut_short_by_a_crash(); };
     lanes_ = std::make_unique<FaultLanes>(loop_, plan_, cluster_.get(), *observer_, console_, load_is_over);
     runner_ = std::make_unique<Runner>(
         loop_, recorder_,
@@ -149,6 +151,13 @@ class LiveRun::Impl {
                                    .on_phase = [this](std::string_view phase) { enter(phase); },
                                    .load_is_over = load_is_over}),
                  [this] { settle(); });
+  }
+
+  // Faults that a run still owes extend its load. With a node that has crashed and stays down, the
+  // verdict is settled, and each of them would only wait for an outage to end.
+  bool is_cut_short_by_a_crash() {
+    ended_by_crash_ |= plan_.pacing && !crashed_.empty() && loop_.now() >= load_due_end_;
+    return ended_by_crash_;
   }
 
   void enter(std::string_view phase) {
@@ -180,6 +189,10 @@ class LiveRun::Impl {
     if (plan_.in_process) return compare_chains(0);
     const bool has_leaders = plan_.target->claims().election_timeout_min > Nanos{};
     if (!has_leaders && observer_->leader() < 0) return compare_chains(kChainLength);
+    // Without terms or indexes, the checkers require no agreement that could be waited for.
+    if (const int leader = observer_->leader(); leader >= 0 && observer_->term() < 0 &&
+                                                observer_->status(leader)["applied"].is_null())
+      return compare_chains(kChainLength);
     // Traffic has stopped: the members come to one state, or the checkers will say that they did
     // not.
     observer_->watch([this, limit = loop_.now() + kConvergenceMax] {
@@ -286,10 +299,15 @@ class LiveRun::Impl {
 
   NodeClusterOptions::Hooks hooks() {
     return {
-        .started = [this](int node) { observer_->note_start(node); },
+        .started =
+            [this](int node) {
+              crashed_.erase(node);
+              observer_->note_start(node);
+            },
         .exited =
             [this](int node, int code, int signal, bool expected) {
               observer_->note_exit(node, code, signal, expected);
+              if (!expected) crashed_.insert(node);
               if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, loop_.now()});
             },
         .logged =
@@ -340,6 +358,9 @@ class LiveRun::Impl {
       backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
   Recorded recorded_;
   RunState state_ = RunState::kStarting;
+  Nanos load_due_end_ = kNever;
+  std::set<int> crashed_;  // nodes that have exited unexpectedly, and were not started since
+  bool ended_by_crash_ = false;
   std::optional<Nanos> first_signal_;
   const std::shared_ptr<bool> hurry_ = std::make_shared<bool>(false);
 };
