@@ -10,6 +10,7 @@ add_dependencies(programs manual)
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
 # assay looks for the other programs beside itself, and in the tarball for libraries in lib/assay.
 set_target_properties(assay PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/assay" INSTALL_RPATH_USE_LINK_PATH ON)
+target_link_options(assay PRIVATE LINKER:--disable-new-dtags)  # so that it applies to their libraries too
 install(TARGETS assay assay-agent assay-raft assay-naive)
 install(TARGETS assay-raft-planted OPTIONAL)
 install(FILES ${generated}/assay.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
@@ -24,13 +25,15 @@ install(DIRECTORY checkers/models/example/ DESTINATION ${shared}/examples/counte
 # assay looks for shipped descriptions relative to itself, in the build tree too.
 install(DIRECTORY targets/adapters/shipped/ DESTINATION share/assay/targets
         USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY targets/adapters/libraries DESTINATION share/assay PATTERN __pycache__ EXCLUDE PATTERN *_test.py EXCLUDE)
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/assay)
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/libraries ${PROJECT_BINARY_DIR}/share/assay/libraries SYMBOLIC)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/shipped ${PROJECT_BINARY_DIR}/share/assay/targets SYMBOLIC)
 install(PROGRAMS checkers/verify_proof.py DESTINATION ${shared})
 # Parts of these are linked into the programs or bundled with them.
 file(GLOB notices /usr/share/doc/lib*/copyright /usr/share/doc/nlohmann*/copyright /usr/share/doc/zlib*/copyright)
 foreach(notice ${notices})
-  if(notice MATCHES "/(lib(boost[0-9.]+|c6|cli11|fmt|fuse3|hiredis|ssh2-1|ssl|zstd)|nlohmann-json3|zlib1g)-dev/")
+  if(notice MATCHES "/(lib(absl|boost[0-9.]+|c-ares|c6|cli11|fmt|fuse3|grpc|hiredis|protobuf|re2|ssh2-1|ssl|zstd)|nlohmann-json3|zlib1g)-dev/")
     install(FILES ${notice} DESTINATION ${CMAKE_INSTALL_DOCDIR}/licenses RENAME ${CMAKE_MATCH_1})
   endif()
 endforeach()

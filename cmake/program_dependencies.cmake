@@ -26,5 +26,13 @@ add_library(fuse3 UNKNOWN IMPORTED)
 set_target_properties(fuse3 PROPERTIES IMPORTED_LOCATION ${FUSE3_ARCHIVE}
                       INTERFACE_INCLUDE_DIRECTORIES ${FUSE3_INCLUDE}
                       INTERFACE_LINK_LIBRARIES "${CMAKE_DL_LIBS}")
+# etcd's gRPC API. Only the C library of gRPC is used, whose CMake config is in the C++ package.
+find_package(Protobuf REQUIRED)
+find_path(GRPC_INCLUDE grpc/grpc.h REQUIRED)
+find_library(GRPC_LIBRARY grpc REQUIRED)
+find_library(GPR_LIBRARY gpr REQUIRED)
+add_library(grpc UNKNOWN IMPORTED)
+set_target_properties(grpc PROPERTIES IMPORTED_LOCATION ${GRPC_LIBRARY}
+                      INTERFACE_INCLUDE_DIRECTORIES ${GRPC_INCLUDE} INTERFACE_LINK_LIBRARIES ${GPR_LIBRARY})
 find_package(GTest)
 find_package(benchmark)

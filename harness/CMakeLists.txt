@@ -13,11 +13,13 @@ add_dependencies(harness build_commit)
 
 assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
 set(starter ${PROJECT_SOURCE_DIR}/targets/adapters/examples/starter)
-assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json ${starter}/*.py)
+set(libraries ${PROJECT_SOURCE_DIR}/targets/adapters/libraries)
+assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json ${starter}/*.py ${starter}/go/*.go
+            ${libraries}/python/*.py ${libraries}/go/*.go)
 assay_program(assay cli/main.cc PLANTED DEPS harness_cli)
 
 set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun EtcdFindings Guide Try
-                   */Mistakes HostsRun LabCommand */NodeFaultRuns)
+                   ProtocolClients */Mistakes HostsRun LabCommand */NodeFaultRuns)
 list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)

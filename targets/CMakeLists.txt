@@ -38,12 +38,13 @@ assay_module(targets_backends_process
 assay_program(assay-rehearsal backends/process/rehearsal/main.cc EXTRA DEPS targets_backends_process)
 assay_module(targets_backends_sim PLANTED FOLDERS backends/sim DEPS targets_backends_process targets_stores_naive_server fmt::fmt)
 
-assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http OpenSSL::SSL fmt::fmt)
-assay_module(targets_adapters_exec FOLDERS adapters/exec DEPS targets_api targets_agent targets_asio fmt::fmt ${json}
-             TEST_NEEDS exec-rehearsal)
+assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http OpenSSL::SSL grpc protobuf::libprotobuf fmt::fmt)
+assay_embed(targets_adapters_kv targets/adapters/kv/etcd_messages.h etcd_api_files adapters/kv/etcd_api.proto)
+assay_module(targets FOLDERS . adapters adapters/etcd adapters/exec adapters/protocols adapters/redis
+             DEPS targets_adapters_kv targets_agent hiredis ${json}
+             TEST_DEPS targets_stores_naive_server TEST_NEEDS exec-rehearsal)
 assay_program(exec-rehearsal adapters/exec/rehearsal/main.cc EXTRA)
-assay_module(targets FOLDERS . adapters adapters/etcd adapters/redis DEPS targets_adapters_kv targets_adapters_exec hiredis
-             TEST_DEPS targets_stores_naive_server)
+assay_script_test(TheClientLibrariesFollowTheProtocol 300 ${CMAKE_CURRENT_SOURCE_DIR}/adapters/libraries/libraries_test.py)
 
 # UBSan makes the templates of Asio and Beast, and tests full of JSON, compile for minutes; ASan stays.
 if(ASSAY_SANITIZE MATCHES undefined)

@@ -1,6 +1,5 @@
-#include <filesystem>
-
 #include "targets/adapters/exec/exec_target.h"
+#include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/memory.h"
 #include "targets/adapters/naive_policies.h"
 #include "targets/adapters/naive_target.h"
@@ -21,18 +20,11 @@
 
 namespace assay {
 
-// The build tree has the same layout as an installation (cmake/package.cmake).
-static std::string shipped_descriptions() {
-  std::error_code ignored;
-  const auto program = std::filesystem::read_symlink("/proc/self/exe", ignored);
-  return program.empty() ? "" : (program.parent_path().parent_path() / "share/assay/targets").string();
-}
-
 const std::vector<TargetInfo>& all_targets() {
 #define ASSAY_ENTRY(make) make(),
   static const std::vector<TargetInfo> targets = [] {
     std::vector<TargetInfo> all = {ASSAY_TARGETS(ASSAY_ENTRY)};
-    for (TargetInfo& target : exec::described_targets(shipped_descriptions()))
+    for (TargetInfo& target : exec::described_targets(exec::share_folder() + "/targets"))
       all.push_back(std::move(target));
     for (TargetInfo& target : naive_targets()) all.push_back(std::move(target));
     for (TargetInfo& target : naive_policies()) all.push_back(std::move(target));

@@ -410,10 +410,11 @@ class Cli {
   }
 
   void define_init() {
-    define("init", "write a working store description and client to start from",
-           [this] { return init_verb(topic_); })
-        ->add_option("NAME", topic_, "name of the store, and the directory to create")
-        ->required();
+    CLI::App* sub = define("init", "write a working store description and client to start from", [this] {
+      return init_verb(topic_, language_ == "go" ? ClientLanguage::kGo : ClientLanguage::kPython);
+    });
+    sub->add_option("NAME", topic_, "name of the store, and the directory to create")->required();
+    sub->add_option("--language", language_, "of the client: python (default) or go")->check(CLI::IsMember({"python", "go"}));
   }
 
   void define_try() {
@@ -502,7 +503,7 @@ class Cli {
     suite_option(sub->add_option("--set", certify_.settings, "set a target option (repeatable)"))
         ->type_name("TARGET.OPTION=VALUE");
     suite_option(sub->add_option("--seed", seed_, "random seed (default: random, printed first)"));
-    sub->add_option("--jobs", certify_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
+    sub->add_option("--jobs", certify_.jobs, "number of parallel runs (default: by the machine's load)")
         ->check(CLI::Range(1, 64));
     suite_option(add_out(*sub, certify_.out, "directory for certificates (default results/certificates)"));
     add_bin_dir(*sub, certify_.bin_dir);
@@ -623,7 +624,7 @@ class Cli {
                        ->check(not_empty());
     for (CLI::Option* option : stored) resume->excludes(option->check(not_empty()));
     sub->add_option("--min-found", min_found_, "exit 5 if fewer bugs are found (default 0)")->check(CLI::Range(0, 100'000));
-    sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: set by the profile, per CPU)")
+    sub->add_option("--jobs", calibrate_.jobs, "number of parallel runs (default: by the machine's load)")
         ->check(CLI::Range(1, 64));
     add_bin_dir(*sub, calibrate_.bin_dir, "assay-raft-planted and the other programs");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
@@ -670,7 +671,7 @@ class Cli {
         ->check(not_empty());
     add_backend(*sub, shrink_.backend, "process, or sim for an exact result with a diagram (default: that of the run)");
     sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
-    sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: up to 3 per CPU)")->check(CLI::Range(1, 64));
+    sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: by the machine's load)")->check(CLI::Range(1, 64));
     add_out(*sub, shrink_.out, "directory for results (default results/shrinks)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
@@ -866,6 +867,7 @@ class Cli {
   Voice voice_;
   bool quiet_ = false, verbose_ = false, no_color_ = false;
   std::string spec_path_, seed_, seeds_, topic_;
+  std::string language_;
   std::vector<std::string> topic_words_;
   GivenFlags flags_;
   RunArgs run_;

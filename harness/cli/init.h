@@ -1,6 +1,7 @@
 // assay init: writes a working description, client and stand-in store.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -8,10 +9,13 @@
 
 namespace assay {
 
-// Creates `folder`, whose last component names the store. Returns the exit code.
-int init_verb(const std::string& folder);
+enum class ClientLanguage : uint8_t { kPython, kGo };
 
-// Names and texts of targets/adapters/examples/starter, embedded by the build.
+// Creates `folder`, whose last component names the store. Returns the exit code.
+int init_verb(const std::string& folder, ClientLanguage language);
+
+// Names and texts of targets/adapters/examples/starter and of the client libraries, embedded by the
+// build.
 const std::vector<std::pair<std::string_view, std::string_view>>& starter_files();
 
 }  // namespace assay

@@ -87,6 +87,8 @@ const std::vector<Rule>& libraries() {
       {"zlib.h", {"checkers/history/formats/compressed.cc"}},
       {"zstd.h", {"checkers/history/formats/compressed.cc"}},
       {"hiredis/", {"targets/adapters/redis/redis_connection"}},
+      {"grpc/", {"targets/adapters/kv/grpc_call.cc"}},
+      {"google/protobuf/", {"targets/adapters/kv/etcd_messages.cc"}},
       {"boost/beast", {"targets/stores/kv/http/", "targets/stores/raft/server/", "targets/asio/"}},
       {"fmt/", {"checkers/history/formatting.h"}},
       {"CLI/", {"harness/cli/", "targets/stores/raft/server/command_line.cc"}},

@@ -66,6 +66,23 @@ TEST_F(SecuredEtcd, ARunOutlastsItsTokenAndStoresNoSecret) {
     EXPECT_EQ(all.find(absent), std::string::npos) << absent;
 }
 
+TEST_F(SecuredEtcd, GrpcGetsInTooAndNamesMistakes) {
+  const Ended ended = run_with({{"protocol", "grpc"}});
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  const std::pair<Changes, const char*> cases[] = {
+      {{{"cacert", ""}, {"cert", ""}, {"key", ""}}, "the server requires TLS"},
+      {{{"cacert", "stranger.pem"}}, "cannot verify the server's certificate"},
+      {{{"endpoints", "localhost:" + port_}}, "hostname mismatch"},
+      {{{"cert", ""}, {"key", ""}}, "requires a client certificate"},
+      {{{"password-file", "ca.pem"}}, "invalid user ID or password"},
+      {{{"user", "guest"}}, "needs readwrite permission"},
+  };
+  for (auto [changes, message] : cases) {
+    changes["protocol"] = "grpc";
+    EXPECT_THAT(run_with(changes).err, testing::HasSubstr(message));
+  }
+}
+
 TEST_F(SecuredEtcd, EachMistakeIsNamed) {
   const std::pair<Changes, const char*> cases[] = {
       {{{"cacert", ""}, {"cert", ""}, {"key", ""}}, "the server requires TLS"},

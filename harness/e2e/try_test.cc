@@ -90,7 +90,7 @@ TEST_F(Try, AGoodClientProgramConforms) {
   const Ended ended = try_target(folder() + "/etcd.json");
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_GE(ended.json()["steps"].as_array().size(), 12u) << ended.out;
-  for (const char* step : {"delete |", "list |", "transaction |", "watch |", "after a compaction |", "status |", "hash |"})
+  for (const char* step : {"delete |", "list |", "transaction |", "watch |", "after a compaction |", "status |", "hash |", "membership commands |"})
     EXPECT_NE(step_of(ended.json(), "fine", step), "") << step << ended.out;
   for (const char* fault : {"compact", "defragment", "no-space"})
     EXPECT_NE(step_of(ended.json(), "fine", std::string("the store's own fault ") + fault), "") << ended.out;
@@ -104,7 +104,15 @@ TEST_F(Try, TheStarterConformsAlsoWithTwoRequestsAndWithout64BitIntegers) {
   const Ended plain = try_target(folder() + "/example.json");
   EXPECT_EQ(plain.code, 0) << plain.out << plain.err;
 
-  std::string client = text_of_file(folder() + "/client.py");
+  for (const char* step : {"concurrent sessions |", "one session is stuck |", "cost per operation |"})
+    EXPECT_NE(step_of(plain.json(), "fine", step), "") << step << plain.out;
+
+  // The client of b1c5eba, which has one program per worker.
+  std::string description = text_of_file(folder() + "/example.json");
+  const size_t object = description.find(R"({"command")");
+  description.replace(object, description.find("true}") + 5 - object, R"(["python3", "{bin}/client.py"])");
+  std::ofstream(folder() + "/example.json") << description;
+  std::string client = text_of_file(source_dir() + "/harness/e2e/testdata/released_client.txt");
   client.insert(client.rfind("main()"), R"(
 def perform(connection, request, send=perform):
     if type(request.get("value")) is int:
@@ -122,6 +130,32 @@ def perform(connection, request, send=perform):
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   EXPECT_NE(step_of(ended.json(), "fine", "before the answer: cas | info"), "") << ended.out;
   EXPECT_NE(step_of(ended.json(), "not tried", "64-bit"), "") << ended.out;
+}
+
+TEST_F(Try, TheGoStarterConforms) {
+  for (const char* program : {"python3", "go"}) {
+    ASSAY_SKIP_IF(prerequisites::missing_program(program));
+  }
+  ASSERT_EQ(e2e::run(assay({"init", folder(), "--language", "go"})).code, 0);
+  const Ended built = e2e::run({.argv = {"/bin/sh", "-c", "HOME=${HOME:-$PWD} GOPROXY=off go build"}, .folder = folder()});
+  ASSERT_EQ(built.code, 0) << built.err;
+  const Ended ended = try_target(folder() + "/example.json");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+}
+
+TEST_F(Try, SessionsThatWaitForEachOtherAreNamed) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
+  ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);
+  std::string client = text_of_file(folder() + "/client.py");
+  client.insert(client.rfind("serve("), R"(import threading
+def locked(self, request, lock=threading.Lock()):
+    with lock:
+        return Session.perform(self, request)
+Store.perform = locked
+)");
+  std::ofstream(folder() + "/client.py") << client;
+  const Ended ended = try_target(folder() + "/example.json");
+  EXPECT_NE(step_of(ended.json(), "wrong", "another session had to wait"), "") << ended.out << ended.err;
 }
 
 TEST_F(Try, ACrashOfTheServerIsReportedWithItsRequestAndLog) {
@@ -160,27 +194,25 @@ struct Mistake {
 void PrintTo(const Mistake& mistake, std::ostream* out) { *out << mistake.name; }
 
 constexpr Mistake kMistakes[] = {
-    {"ATimeOutThatIsCalledAFailure", "etcd.json", R"("timeout": {"definite": false)",
-     R"("timeout": {"definite": true)", "wrong", "a timeout is not a definite failure"},
-    {"AHiddenRetry", "etcd_client.py",
-     "    connection.request(\"POST\", path, json.dumps(body))\n"
-     "    answer = connection.getresponse()\n",
-     "    for attempt in range(2):\n"
-     "        try:\n"
-     "            connection.request(\"POST\", path, json.dumps(body))\n"
-     "            answer = connection.getresponse()\n"
-     "            break\n"
-     "        except (OSError, http.client.HTTPException):\n"
-     "            if attempt: raise\n"
-     "            connection.close()\n"
-     "            connection.auto_open = 1\n",
+    {"ATimeOutThatIsCalledAFailure", "etcd_client.py", "serve(Etcd)",
+     "Etcd.outcome_of = lambda self, error: Fail('timeout')\nserve(Etcd)", "wrong", "a timeout is not a definite failure"},
+    {"AHiddenRetry", "etcd_client.py", "serve(Etcd)",
+     "def post(self, path, body, once=Etcd.post):\n"
+     "    try:\n"
+     "        return once(self, path, body)\n"
+     "    except ConnectionError:\n"
+     "        self.connect()\n"
+     "        return once(self, path, body)\n"
+     "Etcd.post = post\nserve(Etcd)",
      "wrong", "hidden retry"},
-    {"ALostArgument", "etcd_client.py", "{\"id\": request[\"id\"], **answer}",
-     "{\"id\": request[\"id\"], \"value\": None, **answer}", "wrong", "the value null"},
-    {"ARefusalThatIsCalledUnknown", "etcd.json", R"("refused": {"definite": true)",
-     R"("refused": {"definite": false)", "weak", "nothing was sent"},
-    {"AMismatchThatIsCalledUnknown", "etcd_client.py", R"({"type": "fail", "at": at)",
-     R"({"type": "info", "at": at)", "weak", "a mismatch is a definite failure"},
+    {"ALostArgument", "etcd_client.py", R"(result = {"revision")", R"(result = {"value": None, "revision")",
+     "wrong", "the value null"},
+    {"ARefusalThatIsCalledUnknown", "etcd_client.py", "self.http = self.new_connection()",
+     "self.http = http.client.HTTPConnection(self.host, self.port, self.time_left())", "weak", "nothing was sent"},
+    {"AMismatchThatIsCalledUnknown", "etcd_client.py", "raise Fail(kind, at=at, current=tokens[key])",
+     "raise Code(kind)", "weak", "a mismatch is a definite failure"},
+    {"AMembershipCommandThatDoesNothing", "etcd.json", R"("list": ["python3",)", R"("list": ["true",)", "wrong",
+     "run the \"membership\" commands by hand"},
     {"AFaultOfItsOwnThatIsNeverSeenInForce", "etcd_fault.py", "sys.exit(0 if alarms() else",
      "sys.exit(1 if alarms() else", "wrong", "\"verify\" must exit 0 while the fault is active"},
 };

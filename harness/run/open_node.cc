@@ -40,7 +40,7 @@ std::vector<std::string> programs_of(const Plan& plan) {
   const std::string& ours = plan.layout.bin_dir;
   std::vector<std::string> programs{ours + "/assay-agent"};
   for (const std::string& path : uploads_of(plan)) programs.push_back(path);
-  if (plan.target->has_client_programs()) return programs;  // a description names its uploads
+  if (plan.target->is_described()) return programs;  // a description names its uploads
   for (const std::string& path : binaries_of(plan))
     if (path.starts_with(ours + "/")) programs.push_back(path);
   return programs;

@@ -15,7 +15,7 @@ class UntilRecovered final : public Generator {
 
   Next next(const Context& context) override {
     if (began_ == kNever) began_ = context.now;
-    if (serving_ == wait_.nodes && !is_unavailable(context.now)) return Next::done();
+    if (all_serve() && !is_unavailable(context.now)) return Next::done();
     Nanos end = began_ + wait_.usual;
     if (context.now >= end && is_unavailable(context.now) && wait_.can_recover())
       end = std::min(began_ + wait_.limit, wait_.latest);
@@ -35,7 +35,8 @@ class UntilRecovered final : public Generator {
     load_->update(context, worker, done);
     Node& node = nodes_[done.node];
     node.answered |= demand::was_decided(done) || demand::was_redirected(done);
-    if (done.type == OpType::kOk && ++node.ok == kServedPerNode) ++serving_;
+    node.ok += done.type == OpType::kOk;
+    node.refuses = demand::was_redirected(done);
     if (writers_.erase(worker) > 0) retry_until_ = context.now + demand::kRetryPauseMax;
     served_ |= done.type == OpType::kOk;
     write_decided_ |= demand::was_decided(done) && demand::is_write(done);
@@ -47,7 +48,19 @@ class UntilRecovered final : public Generator {
   struct Node {
     int ok = 0;
     bool answered = false;
+    bool refuses = false;  // by its last answer
   };
+
+  // Two nodes that serve are not enough for a leader-only store: one has yet to be deposed.
+  bool all_serve() const {
+    int serving = 0, refusing = 0;
+    for (const auto& [name, node] : nodes_) {
+      const bool refuses = wait_.leader_only && node.refuses;
+      refusing += refuses;
+      serving += !refuses && node.ok >= kServedPerNode;
+    }
+    return serving + refusing == wait_.nodes && (!wait_.leader_only || serving == 1);
+  }
 
   bool is_unavailable(Nanos now) const {
     const auto silent = [](const auto& node) { return !node.second.answered; };
@@ -59,7 +72,6 @@ class UntilRecovered final : public Generator {
   Gen load_;
   Nanos began_ = kNever;
   std::map<Symbol, Node> nodes_;  // those that were asked
-  int serving_ = 0;
   bool served_ = false;
   std::set<Worker> writers_;  // with an open write
   Nanos retry_until_;

@@ -15,6 +15,7 @@ struct RecoveryWait {
   Nanos latest = kNever;  // the time of the run at which the second wait ends in any case
   // False if the second wait is pointless, such as for a node that has crashed.
   std::function<bool()> can_recover = [] { return true; };
+  bool leader_only = false;  // it has recovered once one node serves and all others refuse
 };
 
 Gen until_recovered(RecoveryWait wait, Gen load);

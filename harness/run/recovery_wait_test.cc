@@ -9,7 +9,7 @@ namespace assay::recovery_wait_test {
 namespace {
 
 // In virtual seconds. The second node refuses with `error` until `back`.
-double waited(const char* error, Nanos back, bool can_recover = true) {
+double waited(const char* error, Nanos back, bool can_recover = true, bool leader_only = false) {
   SimulateOptions options{.clients = 2};
   options.latency = [](const Op&, Worker) { return Latency{{}, milliseconds(10)}; };
   options.effect = [&](const Op& op, Worker worker) {
@@ -21,7 +21,8 @@ double waited(const char* error, Nanos back, bool can_recover = true) {
   const Gen wait = until_recovered({.nodes = 2,
                                     .usual = seconds(5),
                                     .limit = seconds(20),
-                                    .can_recover = [=] { return can_recover; }},
+                                    .can_recover = [=] { return can_recover; },
+                                    .leader_only = leader_only},
                                    gen::always({.f = f::write}));
   return to_seconds(simulate(*wait, options).end);
 }
@@ -35,6 +36,11 @@ TEST(FinalRecovery, LastsUntilEveryNodeAnswersOrTheLimit) {
 TEST(FinalRecovery, IsNotExtendedForAFollowerOrACrashedNode) {
   EXPECT_NEAR(waited("not-leader", kNever), 5, 0.1);
   EXPECT_NEAR(waited("unavailable", kNever, false), 5, 0.1);
+}
+
+TEST(FinalRecovery, ALeaderOnlyStoreHasRecoveredOnceExactlyOneNodeServes) {
+  EXPECT_NEAR(waited("not-leader", kNever, true, true), 0.2, 0.1);
+  EXPECT_NEAR(waited("not-leader", {}, true, true), 5, 0.1);
 }
 
 }  // namespace

@@ -198,7 +198,7 @@ struct Opening {
 }  // namespace
 
 Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder) {
-  if (!plan.target->has_client_programs()) return {};
+  if (!plan.target->is_described()) return {};
   for (NodeInfo& node : plan.layout.nodes) {
     auto made = folder.make_node_folder(node.name);  // for the logs of its clients
     if (!made) return made.error();

@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/recovery.h"
+#include "harness/run/leader_load.h"
 #include "harness/run/observer.h"
 #include "harness/run/recovery_wait.h"
 #include "harness/run/write_probes.h"
@@ -105,8 +106,20 @@ class Story {
     return gen::on_workers(lane_of(i), lane_of(i) + 1, std::move(gen));
   }
 
+  // The steps of a script name their nodes.
+  Gen workload() const {
+    if (!plan_.target->claims().leader_only || !plan_.spec.script.is_null()) return parts_.workload.load();
+    return following_the_leader(nodes_of_workers(plan_.concurrency), static_cast<int>(plan_.layout.nodes.size()),
+                                parts_.workload.load());
+  }
+  std::vector<int> nodes_of_workers(Worker end) const {
+    std::vector<int> nodes;
+    for (Worker client = 0; client < end; ++client) nodes.push_back(plan_.node_of(client));
+    return nodes;
+  }
+
   Gen paced(std::string_view stream) const {
-    Gen load = parts_.workload.load();
+    Gen load = workload();
     if (plan_.spec.rate == 0) return load;
     const auto pace = plan_.measuring.open_loop ? gen::open_loop : gen::stagger;
     return pace(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
@@ -137,14 +150,13 @@ class Story {
           observer->note_episode(name, result);
         }};
     options.traffic.unprobed_key = Symbol(kLargeValueKey);
-    for (Worker client = 0; client < plan_.first_write_probe(); ++client)
-      options.traffic.node_of_worker.push_back(plan_.node_of(client));
+    options.traffic.node_of_worker = nodes_of_workers(plan_.first_write_probe());
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
            plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
-                          open_loop ? paced("load") : parts_.workload.load());
+                          open_loop ? paced("load") : workload());
   }
 
   Gen load_and_faults() const {
@@ -191,7 +203,7 @@ class Story {
         if (!cluster->runs(node)) return false;
       return !is_over();
     };
-    return clients(until_recovered({nodes, usual, recovery_.outage_limit, recovery_.latest, can_recover},
+    return clients(until_recovered({nodes, usual, recovery_.outage_limit, recovery_.latest, can_recover, plan_.target->claims().leader_only},
                                    in_phase("recovery", paced("recovery"))));
   }
 

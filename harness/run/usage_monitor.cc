@@ -32,10 +32,11 @@ void UsageMonitor::finish() {
 }
 
 void UsageMonitor::sample() {
-  Value::Object line{{Symbol("driver"), Value(rusage_cpu(RUSAGE_THREAD).count)}};
+  Value::Object line{{Symbol("driver"), Value(driver_thread_cpu().count)}};
   if (cluster_ != nullptr) {
-    if (plan_.target->has_client_programs())
-      line.emplace_back(Symbol("clients"), client_programs_cpu().count);
+    if (const Nanos clients = clients_cpu(loop_, plan_, cluster_);
+        clients > Nanos{} || plan_.target->has_client_programs())
+      line.emplace_back(Symbol("clients"), clients.count);
     if (plan_.hosts.empty())
       line.emplace_back(Symbol("cores"), int64_t{std::thread::hardware_concurrency()});
     for (const NodeInfo& node : plan_.layout.nodes) sample_node(node.index);
@@ -61,13 +62,16 @@ void UsageMonitor::sample_node(int node) {
       });
 }
 
+Nanos driver_thread_cpu() { return rusage_cpu(RUSAGE_THREAD); }
+
 // Each client program is a child that leads a process group. The other children are agents.
-Nanos UsageMonitor::client_programs_cpu() const {
+Nanos clients_cpu(Loop& loop, const Plan& plan, const NodeCluster* cluster) {
+  if (!plan.target->has_client_programs()) return plan.target->client_thread_cpu(loop);
   const std::vector<pid_t> children = agent::children_of(::getpid());
   std::set<pid_t> groups(children.begin(), children.end());
-  if (plan_.hosts.empty())
-    for (const NodeInfo& node : plan_.layout.nodes)
-      groups.erase(cluster_->node(node.index).agent_pid());
+  if (cluster != nullptr && plan.hosts.empty())
+    for (const NodeInfo& node : plan.layout.nodes)
+      groups.erase(cluster->node(node.index).agent_pid());
   return milliseconds(agent::cpu_ms_of_groups(groups)) + rusage_cpu(RUSAGE_CHILDREN);
 }
 

@@ -22,7 +22,6 @@ class UsageMonitor {
  private:
   void sample();
   void sample_node(int node);
-  Nanos client_programs_cpu() const;
 
   Loop& loop_;
   Recorder& recorder_;
@@ -31,5 +30,9 @@ class UsageMonitor {
   bool finished_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
+
+// CPU time so far: of the calling thread, and of the target's clients outside it.
+Nanos driver_thread_cpu();
+Nanos clients_cpu(Loop& loop, const Plan& plan, const NodeCluster* cluster);
 
 }  // namespace assay

@@ -42,10 +42,11 @@ Nanos expected_duration(const Plan& plan) {
   const Nanos load = std::max(plan.spec.time_limit, per_fault * faults);
   if (plan.is_simulated()) return load / kSimulatedSpeed;
   if (!plan.starts_nodes) return load;
-  // The recovery and the final reads each wait in vain for replicas that serve nothing.
-  const bool idle_replicas = !claims.replica_reads && plan.layout.nodes.size() > 1;
-  return load + seconds(plan.target->has_client_programs() ? 8 : 2) + election * 6 +
-         seconds(idle_replicas ? 10 : 0);
+  // The recovery waits in vain for replicas that serve nothing.
+  const bool idle_replicas =
+      !claims.replica_reads && !claims.leader_only && plan.layout.nodes.size() > 1;
+  const bool many_programs = plan.target->client_kind() == ClientKind::kProgramPerWorker;
+  return load + seconds(many_programs ? 8 : 2) + election * 6 + seconds(idle_replicas ? 5 : 0);
 }
 
 }  // namespace assay

@@ -25,7 +25,7 @@ void Steps::write_then_read() {
   if (lied(name, asked(write, 1))) return give_up();
   if (write.type != OpType::kOk) {
     add(name, Grade::kWrong, "no write succeeded: " + words(write),
-        "see client.log and node.log of n1 in " + folder_.path());
+        "see client.log and node.log in " + folder_.node_path(node().name));
     return give_up();
   }
   if (shows(client_, "try-kept", 1, patience_of_reads())) return add(name, Grade::kFine, "ok 1");

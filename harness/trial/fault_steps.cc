@@ -6,6 +6,7 @@ namespace {
 
 const Symbol kRefused{"refused"}, kUnavailable{"unavailable"};
 constexpr int kRoundTripsMax = 16;  // of one operation
+constexpr Nanos kMemberTimeout = seconds(25);
 
 }  // namespace
 
@@ -26,14 +27,12 @@ void Steps::answer_lost() {
 void Steps::lose_each_response(const std::string& step, Symbol what) {
   std::optional<LostResponse> last;
   for (int passed = 0; passed < kRoundTripsMax; ++passed) {
-    relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
-    NodeInfo behind = node();
-    behind.address = "127.0.0.1";
-    behind.client_port = relay_->port();
     const std::string key = "try-lost-" + std::string(what.text()) + std::to_string(passed);
     const bool is_txn = is_multi_step(what);
     const Value argument = is_txn ? Value::array({write_step(what, key, 2)}) : what == f::cas ? Value::pair(1, 2) : Value(2);
     if (!is_txn) ask_until_ok(client_, op_of(f::write, key, 1));
+    relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
+    const NodeInfo behind = behind_relay();
     auto client = client_to(behind);
     if (!client) return;
     Asked warm_up = begin(*client, op_of(f::read, key));
@@ -180,7 +179,7 @@ void Steps::started_again() {
   if (write.type != OpType::kOk)
     return add(name, Grade::kWrong,
                "no write succeeded within " + format_duration(kPatience) + ": " + words(write),
-               "see node.log of n1 in " + folder_.path());
+               "see node.log in " + folder_.node_path(node().name));
   if (plan_.target->claims().durable == "none")
     return add(name, Grade::kFine, "ok (durability is not claimed)");
   if (shows(client_, "try-kept", 1, kPatience))
@@ -194,7 +193,7 @@ void Steps::started_again() {
 void Steps::own_faults() {
   for (const OwnFault& fault : plan_.target->custom_faults().faults()) {
     const std::string name = "custom fault " + fault.kind;
-    const std::string by_hand = ": run its commands by hand in the folder of n1, " +
+    const std::string by_hand = ": run its commands by hand in " +
                                 folder_.node_path(node().name);
     const auto begun = effect_of(
         [&](auto done) { cluster_->begin_own(fault.kind, node().index, std::move(done)); });
@@ -214,6 +213,34 @@ void Steps::own_faults() {
       add(name, Grade::kFine, begun->evidence);
     }
   }
+}
+
+void Steps::membership() {
+  const std::string name = "membership commands";
+  if (plan_.target->membership() == nullptr || !cluster_) return;
+  const int nodes = static_cast<int>(plan_.layout.nodes.size());
+  if (nodes < 3 || plan_.has_proxies())
+    return add(name, Grade::kNotTried, "requires three nodes, and another network than loopback");
+  const std::string fix = "run the \"membership\" commands by hand in " + folder_.node_path(node().name);
+  const auto listed = query([this](const Callback<Value>& done) {
+    cluster_->check_member_list([done](const Result<void>& all) { all ? done(Value()) : done(all.error()); });
+  });
+  if (!listed) return add(name, Grade::kWrong, listed.error().message, fix);
+  const int member = (node().index + 1) % nodes;
+  for (const auto change : {&NodeCluster::remove_member, &NodeCluster::rejoin}) {
+    const auto seen = effect_of([&](auto done) { (cluster_.get()->*change)(member, kMemberTimeout, std::move(done)); });
+    if (!seen) return;
+    if (!seen->installed) return add(name, Grade::kWrong, seen->evidence, fix);
+  }
+  if (succeeded(name, ask_until_ok(client_, op_of(f::read, "try-kept"))))
+    add(name, Grade::kFine, plan_.layout.nodes[member].name + " was removed and added again");
+}
+
+void Steps::leadership() {
+  if (!redirected_) return;
+  add("following the leader", Grade::kFine,
+      "not-leader led to " + node().name +
+          (plan_.target->claims().leader_only ? "" : "; claim leader_only, so that the load follows the leader too"));
 }
 
 }  // namespace assay::trial

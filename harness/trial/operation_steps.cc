@@ -116,7 +116,7 @@ void Steps::watching() {
     const Symbol what = value.is_null() && serves(f::delete_) ? f::delete_ : f::write;
     const Op write = ask(client_, op_of(what, "try-watch/a", value));
     if (!succeeded(name, write)) return;
-    if (!write.at.is_number() && !plan_.target->has_client_programs())
+    if (!write.at.is_number() && !plan_.target->is_described())
       return;  // a design without versions
     if (!write.at.is_number())
       return add(name, Grade::kWrong, "a change has no revision",
@@ -159,7 +159,7 @@ void Steps::compaction(int64_t revision) {
 }
 
 void Steps::node_status() {
-  if (!plan_.target->has_client_programs()) return;
+  if (!plan_.target->is_described()) return;
   const auto status =
       query([&](auto done) { plan_.target->status(loop_, node(), std::move(done)); });
   if (!status)
@@ -169,7 +169,7 @@ void Steps::node_status() {
 }
 
 void Steps::node_hash() {
-  if (!plan_.target->has_client_programs()) return;
+  if (!plan_.target->is_described()) return;
   std::map<int64_t, Value> hashes;
   for (const NodeInfo& member : plan_.layout.nodes) {
     const auto line =

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/demand.h"
 #include "checkers/history/watch_value.h"
 #include "harness/run/set_up.h"
 
@@ -9,7 +10,6 @@ namespace assay::trial {
 namespace {
 
 constexpr Nanos kBringUp = seconds(60);
-constexpr int kAsked = 0;  // the node that all of this is about
 constexpr size_t kLogLinesShown = 8;
 
 }  // namespace
@@ -123,7 +123,7 @@ std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>
 
 bool Rig::use(void (NodeCluster::*power)(int, Callback<Effect>)) {
   const auto effect =
-      effect_of([&](auto done) { (cluster_.get()->*power)(kAsked, std::move(done)); });
+      effect_of([&](auto done) { (cluster_.get()->*power)(asked_node_, std::move(done)); });
   if (effect && !effect->bit && !down_) fail(environment_error(effect->evidence));
   return !stopped();
 }
@@ -135,7 +135,14 @@ Result<Value> Rig::query(const std::function<void(Callback<Value>)>& send) {
   return answer->value_or(environment_error("timeout"));
 }
 
-const NodeInfo& Rig::node() const { return plan_.layout.nodes[kAsked]; }
+const NodeInfo& Rig::node() const { return plan_.layout.nodes[asked_node_]; }
+
+NodeInfo Rig::behind_relay() const {
+  NodeInfo behind = node();
+  behind.address = "127.0.0.1";
+  behind.client_port = relay_->port();
+  return behind;
+}
 
 std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
   const auto client = late<std::unique_ptr<Client>>();
@@ -172,10 +179,17 @@ Op Rig::finish(Asked& asked, std::unique_ptr<Client>& client, Nanos span) {
 }
 
 Op Rig::ask(std::unique_ptr<Client>& client, const Op& op) {
-  if (!client) client = client_to(node());
-  if (!client) return complete(op, OpType::kInfo);
-  Asked asked = begin(*client, op);
-  return finish(asked, client);
+  const int nodes = static_cast<int>(plan_.layout.nodes.size());
+  for (int tried = 1;; ++tried) {
+    if (!client) client = client_to(node());
+    if (!client) return complete(op, OpType::kInfo);
+    Asked asked = begin(*client, op);
+    Op done = finish(asked, client);
+    if (!demand::was_redirected(done) || tried == nodes) return done;
+    redirected_ = true;
+    asked_node_ = (asked_node_ + 1) % nodes;
+    client.reset();
+  }
 }
 
 Op Rig::ask_until_ok(std::unique_ptr<Client>& client, const Op& op) {

@@ -53,7 +53,8 @@ class Rig {
 
   // --- The node
 
-  const NodeInfo& node() const;
+  const NodeInfo& node() const;   // the first one, until it says that another one leads
+  NodeInfo behind_relay() const;  // the same, as reached through relay_
   // What a power showed; nothing when all is to end.
   std::optional<Effect> effect_of(const std::function<void(Callback<Effect>)>& power);
   // A power over the node. That it did not bite is the environment's failure: nothing could be
@@ -70,6 +71,7 @@ class Rig {
   // A client that is late, or can do no more, is gone afterwards.
   Op finish(Asked& asked, std::unique_ptr<Client>& client);
   Op finish(Asked& asked, std::unique_ptr<Client>& client, Nanos span);
+  // Moves on to the other nodes while the answer is "not-leader".
   Op ask(std::unique_ptr<Client>& client, const Op& op);
   // Until it is ok or the patience is at its end: a store may be electing.
   Op ask_until_ok(std::unique_ptr<Client>& client, const Op& op);
@@ -91,6 +93,7 @@ class Rig {
   std::unique_ptr<Relay> relay_;
   std::unique_ptr<Client> client_;  // to the node, when it is there
   bool down_ = false;               // the node: then a further kill finds nothing
+  bool redirected_ = false;         // some node has said "not-leader"
   bool interrupted_ = false;
   std::optional<Error> failure_;
   TrialResult result_;
@@ -124,6 +127,8 @@ class Rig {
   void fail(Error error);
   void suspect(std::optional<Op> request);
   NodeClusterOptions::Hooks hooks();
+
+  int asked_node_ = 0;
 };
 
 }  // namespace assay::trial

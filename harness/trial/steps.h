@@ -36,6 +36,10 @@ class Steps : public Rig {
   void compaction(int64_t revision);
   void node_status();
   void node_hash();
+  // Several sessions, and the cost (session_steps.cc).
+  void concurrent_sessions();
+  void stuck_session();
+  void client_cost();
   // Records a wrong step unless the operation is ok.
   bool succeeded(const std::string& name, const Op& done);
   void expect(const std::string& name, const Value& wanted, const Value& found, const std::string& fix);
@@ -46,6 +50,8 @@ class Steps : public Rig {
   void connection_refused();
   void started_again();
   void own_faults();
+  void membership();
+  void leadership();
 
   // What certainly did nothing must be said to have failed.
   void mismatched(const std::string& name, const Op& done, Symbol cls);

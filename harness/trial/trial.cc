@@ -37,12 +37,16 @@ void Steps::try_all() {
       {"watch", &Steps::watching},
       {"status", &Steps::node_status},
       {"hash", &Steps::node_hash},
+      {"concurrent sessions", &Steps::concurrent_sessions},
+      {"cost per operation", &Steps::client_cost},
       {"the connection breaks before the response", &Steps::answer_lost},
       {"the server is paused", &Steps::stands_still},
       {"the server is killed", &Steps::killed_in_the_middle},
       {"the server is down", &Steps::connection_refused},
       {"the server is restarted", &Steps::started_again},
-      {"custom faults", &Steps::own_faults}};
+      {"custom faults", &Steps::own_faults},
+      {"membership commands", &Steps::membership},
+      {"following the leader", &Steps::leadership}};
   for (const auto& [name, step] : steps) {
     if (stopped() || hopeless_) return;
     step_ = name;

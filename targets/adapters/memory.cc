@@ -132,8 +132,7 @@ TargetInfo memory_target() {
                   {"watch-from-now", "0",
                    "one watch in N ignores its start revision", true},
               },
-          .make = make,
-          .bundled = true};
+          .make = make};
 }
 
 }  // namespace assay

@@ -93,7 +93,6 @@ std::vector<TargetInfo> naive_targets() {
          .summary = design.summary,
          .options = options_of(design),
          .make = [&design](const TargetSettings& given, uint64_t) { return make(design, given); },
-         .bundled = true,
          .flawed = true,
          .group = "naive",
          .expected = design.expected});

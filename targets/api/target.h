@@ -47,6 +47,7 @@ struct Claims {
   bool replica_reads = true;   // false: only the leader answers reads, so replicas cannot be compared
   bool posix_names = false;    // survives a power loss that undoes names in unsynced directories
   Nanos recovery_time{};       // the longest outage with a healthy majority; 0: not stated
+  bool leader_only = false;    // other nodes refuse requests, with the class "not-leader"
 };
 
 // What a nemesis may do to it where it runs.
@@ -79,6 +80,8 @@ class Client {
   virtual bool usable() const { return true; }
 };
 
+enum class ClientKind : uint8_t { kInDriver, kProgramPerWorker, kProgramPerNode };
+
 // Option and value, as `--set target.option=value` says them.
 using TargetSettings = std::vector<std::pair<std::string, std::string>>;
 
@@ -103,7 +106,11 @@ class Target {
   virtual std::string_view name() const = 0;
   // How its clients reach it, with anything that a reader of its speed must know.
   virtual std::string protocol() const { return "function calls in the driver"; }
-  virtual bool has_client_programs() const { return false; }  // one process for each client
+  virtual ClientKind client_kind() const { return ClientKind::kInDriver; }
+  bool has_client_programs() const { return client_kind() != ClientKind::kInDriver; }
+  // The CPU time that its clients have used so far in the driver's other threads.
+  virtual Nanos client_thread_cpu(Loop&) const { return {}; }
+  virtual bool is_described() const { return false; }  // made from a description
   virtual Claims claims() const = 0;
   virtual std::vector<Symbol> ops() const = 0;  // each f that its clients serve
   // What it drew for settings that were left to the seed.
@@ -166,8 +173,6 @@ struct TargetInfo {
   // The settings hold every option, with its default where nothing was set.
   using Settings = TargetSettings;
   std::function<Result<std::unique_ptr<Target>>(const Settings&, uint64_t seed)> make;
-  bool described = false;  // made from a description
-  bool bundled = false;    // one of Assay's own stores, which are light enough to run many at once
   bool flawed = false;     // wrong by design: a negative control, which needs none of its own
   bool simulated_disk = false;  // the simulator can inject disk faults
   bool planted_bugs = false;    // sim.bug applies to it

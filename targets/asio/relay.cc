@@ -94,6 +94,11 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
     acceptor.async_accept([self = shared_from_this()](const error_code& error, tcp::socket socket) {
       if (error == boost::asio::error::connection_aborted) return self->accept();
       if (error) return;
+      if (self->holding) {
+        self->held.push_back(std::move(socket));
+        ++self->askers;
+        return self->accept();
+      }
       auto link = std::make_shared<Link>(self, std::move(socket));
       std::erase_if(self->links, [](const auto& other) { return other.expired(); });
       self->links.push_back(link);
@@ -107,6 +112,8 @@ struct Relay::State : std::enable_shared_from_this<Relay::State> {
   tcp::endpoint server;
   int own_port = 0;
   std::vector<std::weak_ptr<Link>> links;
+  std::vector<tcp::socket> held;
+  bool holding = false;
   int round = 0;
   int askers = 0;
   int passed = 0;  // responses to let through before losing one
@@ -122,6 +129,7 @@ Relay::Relay(boost::asio::io_context& context, const std::string& address, int p
 Relay::~Relay() {
   boost::system::error_code ignored;
   state_->acceptor.close(ignored);
+  state_->held.clear();
   for (const auto& weak : state_->links) {
     if (const auto link = weak.lock()) link->reset();
   }
@@ -135,6 +143,7 @@ void Relay::lose_next_answer(int passed) {
   state_->losing = true;
   state_->lost = false;
 }
+void Relay::hold_connections() { state_->holding = true; }
 bool Relay::lost_one() const { return state_->lost; }
 int Relay::askers() const { return state_->askers; }
 

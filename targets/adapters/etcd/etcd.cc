@@ -6,6 +6,7 @@
 
 #include "checkers/history/rng.h"
 #include "targets/adapters/kv/kv_client.h"
+#include "targets/adapters/etcd/etcd_access.h"
 #include "targets/adapters/etcd/etcd_members.h"
 #include "targets/adapters/etcd/etcd_membership.h"
 #include "targets/adapters/look_up.h"
@@ -22,6 +23,7 @@ constexpr int64_t kValueBytesMax = 1535 * 1024;  // a request may have 1536 KiB,
 
 struct Settings {
   std::string program;
+  KvProtocol protocol = KvProtocol::kJson;
   int64_t snapshot_count = 0;
   int64_t heartbeat_ms = 0;
   int64_t election_ms = 0;
@@ -52,12 +54,13 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
 class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
  public:
   EtcdTarget(Settings settings, TargetSettings drawn)
-      : settings_(std::move(settings)), drawn_(std::move(drawn)) {
+      : EtcdMembership(etcd_access_to("", {}, settings.protocol)), settings_(std::move(settings)), drawn_(std::move(drawn)) {
     abilities_ = {.daemons = this, .membership = this, .installation = this};
   }
 
   std::string_view name() const override { return "etcd"; }
-  std::string protocol() const override { return kEtcdProtocol; }
+  std::string protocol() const override { return describe_etcd_protocol(settings_.protocol); }
+  Nanos client_thread_cpu(Loop& loop) const override { return kv_thread_cpu(loop); }
   Claims claims() const override {
     // It counts elections in whole heartbeats.
     const int64_t ticks = settings_.election_ms / settings_.heartbeat_ms;
@@ -130,16 +133,16 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
     open_kv_client(
         loop, node,
         {.serializable_reads = settings_.serializable_reads, .compacted = compacted_,
-         .tokens = settings_.tokens, .requests_progress = settings_.progress_requests},
+         .tokens = settings_.tokens, .access = access_, .requests_progress = settings_.progress_requests},
         std::move(done));
   }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
-    members_.status(loop, node, std::move(done));
+    members_.status(loop, node, std::move(done), access_);
   }
   void chain(Loop& loop, const NodeInfo& node, int64_t, Callback<Value> done) override {
     const bool whole = settings_.compaction == kCompactionOff && !*compacted_ && members_.are_original();
-    if (whole) return members_.hash(loop, node, std::move(done));
-    members_.contents(loop, node, std::move(done));
+    if (whole) return members_.hash(loop, node, std::move(done), access_);
+    members_.contents(loop, node, std::move(done), access_);
   }
 
   std::string_view log_finding(std::string_view line) const override {
@@ -200,7 +203,7 @@ bool is_compaction(const std::string& text) {
 }
 
 Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t seed) {
-  SettingsReader reader("etcd", given);
+  SettingsReader reader("etcd", given, {etcd_protocol_option()});
   const Rng rng = Rng(seed).stream("etcd");
   TargetSettings drawn;
   const auto number = [&](const std::string& name, int64_t max, const auto& draw) -> int64_t {
@@ -213,6 +216,7 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
   Settings settings;
   settings.program = reader.text("program");
   if (settings.program.empty()) reader.expected("program", "a program");
+  settings.protocol = read_etcd_protocol(reader);
   settings.serializable_reads = reader.flag("serializable-reads");
   settings.progress_requests = reader.flag("progress-requests");
   if (reader.text("compaction-batch") != kEtcdDefault)
@@ -269,6 +273,7 @@ TargetInfo etcd_target() {
                {"periodic:1s", "periodic:2s"}, kCompactionOff},
               {"compaction-batch", kEtcdDefault, "revisions that a compaction deletes per commit"},
               {"progress-requests", "false", "each watch requests a progress notification as it starts"},
+              etcd_protocol_option(),
               kv_token_option(),
               {"serializable-reads", "false", "any member serves reads from its local state", true},
           },

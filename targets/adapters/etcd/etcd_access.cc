@@ -1,13 +1,7 @@
 #include "targets/adapters/etcd/etcd_access.h"
 
-#include <array>
-#include <cstdlib>
-#include <fstream>
-#include <map>
-
 #include "checkers/history/formatting.h"
 #include "targets/adapters/exec/endpoints.h"
-#include "targets/adapters/kv/tls_client.h"
 #include "targets/encoding/base64.h"
 
 namespace assay {
@@ -21,37 +15,14 @@ Error bad_access_setting(std::string_view option, std::string_view expected,
       fmt::format("etcd-endpoints.{}: expected {}, found {}", option, expected, found));
 }
 
-Result<std::string> read_etcd_password(const std::string& user, const std::string& path) {
-  if (user.find(':') != std::string::npos)
-    return bad_access_setting("user", "a name alone, with the password in password-file",
-                              "NAME:PASSWORD");
-  if (user.empty() && !path.empty())
-    return bad_access_setting("user", "a name to go with password-file", "none");
-  if (user.empty()) return std::string();
-  if (path.empty()) {
-    const char* password = std::getenv(kEtcdPasswordVariable);
-    if (password != nullptr && *password != '\0') return std::string(password);
-    return bad_access_setting(
-        "user", fmt::format("its password in password-file or ${}", kEtcdPasswordVariable),
-        "neither");
-  }
-  std::ifstream file(path);
-  std::array<char, 4096> line{};
-  file.getline(line.data(), line.size());
-  std::string password = line.data();
-  if (password.ends_with('\r')) password.pop_back();
-  if (file && !password.empty()) return password;
-  return bad_access_setting("password-file", "a file whose first line is the password",
-                            file.is_open() ? "an empty or overlong line" : "no readable file");
-}
-
 // Why this reply shows that no request can succeed; empty if it does not.
 std::string access_problem(const HttpReply& reply, const KvAccess& access) {
   if (reply.cause == HttpReply::Cause::kTls)
     return reply.error + "; check etcd-endpoints.cacert, .cert and .key";
   if (reply.body.starts_with("CommonName of client")) {
     return "with authentication enabled, etcd's JSON gateway refuses client certificates that have "
-           "a Common Name; use one without, and set etcd-endpoints.user";
+           "a Common Name; use one without, and set etcd-endpoints.user; or set "
+           "etcd-endpoints.protocol=grpc";
   }
   if (reply.cause == HttpReply::Cause::kLogin) return reply.error;
   const std::string message = parse_gateway_error(reply.body).value_or(GatewayError{}).message;
@@ -67,7 +38,7 @@ void serves_other_scheme(Loop& loop, const EtcdEndpoint& member,
                          const std::function<void(bool)>& done) {
   const auto other = std::make_shared<KvAccess>(KvAccess{member.access->host});
   if (!member.access->tls) {
-    auto tls = tls_client({}, other->host);
+    auto tls = tls_client({});
     if (!tls) return done(false);
     other->tls = std::move(*tls);
   }
@@ -80,35 +51,63 @@ void serves_other_scheme(Loop& loop, const EtcdEndpoint& member,
 
 }  // namespace
 
-Result<std::vector<EtcdEndpoint>> read_etcd_endpoints(const TargetSettings& settings) {
-  std::map<std::string, std::string> given;
-  for (const auto& [option, text] : settings) {
-    if (text.find("-----BEGIN") != std::string::npos)
-      return bad_access_setting(option, "a path", "PEM text");
-    given[option] = text;
-  }
-  const std::string& list = given["endpoints"];
+SettingInfo etcd_protocol_option() {
+  return {.name = "protocol",
+          .fallback = "json",
+          .summary = "json (the HTTP gateway) or grpc",
+          .compared = "grpc"};
+}
+
+KvProtocol read_etcd_protocol(SettingsReader& reader) {
+  return reader.one_of("protocol", {"json", "grpc"}) == "grpc" ? KvProtocol::kGrpc
+                                                               : KvProtocol::kJson;
+}
+
+std::string describe_etcd_protocol(KvProtocol protocol) {
+  return protocol == KvProtocol::kGrpc
+             ? "gRPC, with one connection per node"
+             : "JSON gateway, which is slower and costs more CPU than etcd's native gRPC";
+}
+
+Result<Credentials> read_etcd_credentials(const std::string& owner,
+                                          const TargetSettings& settings) {
+  const SettingsReader reader(owner, settings);
+  if (reader.text("user").empty() && !reader.text("password-file").empty())
+    return input_error(owner + ".user: expected a name to go with password-file, found none");
+  return read_credentials(owner, settings, kEtcdPasswordVariable);
+}
+
+std::shared_ptr<KvAccess> etcd_access_to(const std::string& host, const Credentials& credentials,
+                                         KvProtocol protocol) {
+  return std::make_shared<KvAccess>(
+      KvAccess{host, credentials.tls, protocol, credentials.user, credentials.password});
+}
+
+Result<std::vector<EtcdEndpoint>> read_etcd_endpoints(const TargetSettings& settings,
+                                                      KvProtocol protocol) {
+  const SettingsReader reader("etcd-endpoints", settings);
+  const std::string list = reader.text("endpoints");
   if (list.find('@') != std::string::npos)
     return bad_access_setting(
         "endpoints", "addresses alone, with credentials in user and password-file", "\"@\"");
-  const auto password = read_etcd_password(given["user"], given["password-file"]);
-  if (!password) return password.error();
-  const TlsFiles files{given["cacert"], given["cert"], given["key"]};
-  const bool has_files = !files.cacert.empty() || !files.cert.empty() || !files.key.empty();
-
   const auto parsed =
       exec::parse_endpoints(list, "etcd-endpoints.endpoints", kEtcdEndpointsExample);
   if (!parsed) return parsed.error();
+  const bool has_files =
+      !(reader.text("cacert") + reader.text("cert") + reader.text("key")).empty();
+  for (const exec::MemberUrl& url : *parsed)
+    if (has_files && url.scheme == exec::UrlScheme::kHttp)
+      return bad_access_setting("endpoints", "https:// when cacert, cert or key is set",
+                                fmt::format("{:?}", url.text));
+  const auto credentials = read_etcd_credentials("etcd-endpoints", settings);
+  if (!credentials) return credentials.error();
   std::vector<EtcdEndpoint> members;
   for (const auto& [node, text, host, scheme] : *parsed) {
-    if (has_files && scheme == exec::UrlScheme::kHttp)
-      return bad_access_setting("endpoints", "https:// when cacert, cert or key is set",
-                                fmt::format("{:?}", text));
-    auto tls = has_files || scheme == exec::UrlScheme::kHttps ? tls_client(files, host)
-                                                              : Result(TlsSessionFactory());
-    if (!tls) return Error{"etcd-endpoints." + tls.error().message, tls.error().fault};
-    members.push_back({node, std::make_shared<KvAccess>(
-                                 KvAccess{host, std::move(*tls), given["user"], *password})});
+    members.push_back({node, etcd_access_to(host, *credentials, protocol)});
+    if (credentials->tls || scheme != exec::UrlScheme::kHttps) continue;
+    auto tls = tls_client({});
+    if (!tls) return tls.error();
+    members.back().access->tls = std::move(*tls);
   }
   return members;
 }
@@ -130,13 +129,22 @@ void check_etcd_access(Loop& loop, const EtcdEndpoint& member, const std::string
     serves_other_scheme(loop, member,
                         [=](bool serves) { conclude(serves ? wrong_scheme : problem); });
   };
+  // gRPC does not say why it cannot connect, but a request over HTTP to the same port does.
+  const auto explained = [&loop, member, answered](const HttpReply& reply) {
+    const bool unexplained = member.access->protocol == KvProtocol::kGrpc &&
+                             reply.fate != HttpReply::Fate::kAnswered &&
+                             reply.cause == HttpReply::Cause::kNetwork;
+    if (!unexplained) return answered(reply);
+    request_kv_once(loop, member.node, member.access, "GET", "/version", "", kAccessCheckTimeout,
+                    answered);
+  };
   // A delete that returns the previous value needs both read and write permission.
   const bool has_user = !member.access->user.empty();
   std::string body = has_user ? R"({"prev_kv":true,"key":")" : R"({"serializable":true,"key":")";
   append_base64(body, key);
   request_kv_once(loop, member.node, member.access, "POST",
                   has_user ? "/v3/kv/deleterange" : "/v3/kv/range", body + "\"}",
-                  kAccessCheckTimeout, answered);
+                  kAccessCheckTimeout, explained);
 }
 
 }  // namespace assay

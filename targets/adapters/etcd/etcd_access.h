@@ -1,6 +1,4 @@
-// The settings of `etcd-endpoints` that say where its members are and how to get in.
-//
-// Settings are stored and printed, so none holds a secret, and no error quotes one that might.
+// The settings that say where the members of an etcd cluster are and how to get in.
 #pragma once
 
 #include <memory>
@@ -8,6 +6,7 @@
 #include <vector>
 
 #include "targets/adapters/kv/kv_connection.h"
+#include "targets/adapters/protocols/credentials.h"
 
 namespace assay {
 
@@ -19,8 +18,18 @@ struct EtcdEndpoint {
   std::shared_ptr<KvAccess> access;
 };
 
-// Resolves host names and reads the certificates and the password. Blocks.
-Result<std::vector<EtcdEndpoint>> read_etcd_endpoints(const TargetSettings& settings);
+// The option "protocol" of the built-in targets, and its value.
+SettingInfo etcd_protocol_option();
+KvProtocol read_etcd_protocol(SettingsReader& reader);
+std::string describe_etcd_protocol(KvProtocol protocol);  // Target::protocol
+
+Result<Credentials> read_etcd_credentials(const std::string& owner, const TargetSettings& settings);
+std::shared_ptr<KvAccess> etcd_access_to(const std::string& host, const Credentials& credentials,
+                                         KvProtocol protocol);
+
+// Of `etcd-endpoints`. Resolves host names and reads the certificates and the password. Blocks.
+Result<std::vector<EtcdEndpoint>> read_etcd_endpoints(const TargetSettings& settings,
+                                                      KvProtocol protocol);
 
 // Fails, naming the setting to change, if the member denies access to the unused key `key`. A
 // member that is merely unavailable passes. Changes no data.

@@ -29,7 +29,8 @@ class EtcdEndpointsTarget : public Target, ExistingCluster {
   }
 
   std::string_view name() const override { return "etcd-endpoints"; }
-  std::string protocol() const override { return kEtcdProtocol; }
+  std::string protocol() const override { return describe_etcd_protocol(nodes_.front().access->protocol); }
+  Nanos client_thread_cpu(Loop& loop) const override { return kv_thread_cpu(loop); }
   // Whoever runs it may have it compact itself.
   Claims claims() const override {
     const bool revisions = options_.tokens == KvTokens::kRevision;
@@ -86,8 +87,9 @@ Result<std::unique_ptr<Target>> make_endpoints(const TargetInfo::Settings& given
   SettingsReader reader("etcd-endpoints", given, etcd_endpoints_target().options);
   const bool compaction = reader.flag("allow-compaction"), serializable = reader.flag("serializable-reads");
   const std::string token = reader.one_of("token", sound_kv_tokens());
+  const KvProtocol protocol = read_etcd_protocol(reader);
   if (reader.mistake()) return *reader.mistake();
-  auto nodes = read_etcd_endpoints(given);
+  auto nodes = read_etcd_endpoints(given, protocol);
   if (!nodes) return nodes.error();
   return std::unique_ptr<Target>(std::make_unique<EtcdEndpointsTarget>(
       std::move(*nodes), serializable, token,
@@ -108,6 +110,7 @@ TargetInfo etcd_endpoints_target() {
               {"key", "", "PEM file of the client certificate's key"},
               {"user", "", "etcd user to log in as"},
               {"password-file", "", fmt::format("file with the user's password; otherwise ${}", kEtcdPasswordVariable)},
+              etcd_protocol_option(),
               kv_token_option(),
               {"serializable-reads", "false", "any member serves reads from its local state", true},
               {"allow-compaction", "false",

@@ -209,24 +209,27 @@ Value etcd_contents_of(std::string_view range) {
                         {Symbol("hashes"), Value::array({Value(hex(hash.value()))})}});
 }
 
-void EtcdMembers::contents(Loop& loop, const NodeInfo& node, Callback<Value> done) {
+void EtcdMembers::contents(Loop& loop, const NodeInfo& node, Callback<Value> done,
+                           const std::shared_ptr<KvAccess>& access) {
   if (names_->nodes.size() < 2) return loop.post([done = std::move(done)] { done(Value()); });
   // From the first key to the last.
   ask_kv(loop, node, "POST", kRange, R"({"key":"AA==","range_end":"AA==","serializable":true})",
          [done = std::move(done)](const Result<std::string>& body) {
            body ? done(etcd_contents_of(*body)) : done(body.error());
-         });
+         }, access);
 }
 
-void EtcdMembers::hash(Loop& loop, const NodeInfo& node, Callback<Value> done) {
+void EtcdMembers::hash(Loop& loop, const NodeInfo& node, Callback<Value> done,
+                       const std::shared_ptr<KvAccess>& access) {
   // A lone member has nobody to be compared with.
   if (names_->nodes.size() < 2) return loop.post([done = std::move(done)] { done(Value()); });
   struct Asking : std::enable_shared_from_this<Asking> {
-    Asking(Loop& loop, NodeInfo node, Callback<Value> done)
-        : loop(loop), node(std::move(node)), done(std::move(done)) {}
+    Asking(Loop& loop, NodeInfo node, Callback<Value> done, std::shared_ptr<KvAccess> access)
+        : loop(loop), node(std::move(node)), done(std::move(done)), access(std::move(access)) {}
     Loop& loop;
     NodeInfo node;
     Callback<Value> done;
+    std::shared_ptr<KvAccess> access;
     std::string status, hash;
     int tries = kHashTries;
 
@@ -235,14 +238,14 @@ void EtcdMembers::hash(Loop& loop, const NodeInfo& node, Callback<Value> done) {
         if (!body) return self->done(body.error());
         self->status = std::move(*body);
         self->ask_hash();
-      });
+      }, access);
     }
     void ask_hash() {
       ask_kv(loop, node, "POST", kHash, "{}", [self = shared_from_this()](auto body) {
         if (!body) return self->done(body.error());
         self->hash = std::move(*body);
         self->ask_vars();
-      });
+      }, access);
     }
     void ask_vars() {
       ask_kv(loop, node, "GET", kVars, "", [self = shared_from_this()](auto body) {
@@ -250,10 +253,10 @@ void EtcdMembers::hash(Loop& loop, const NodeInfo& node, Callback<Value> done) {
         Value found = etcd_hash_of(self->status, self->hash, *body);
         if (!found.is_null() || --self->tries == 0) return self->done(std::move(found));
         self->loop.at(self->loop.now() + kHashPause, [self] { self->begin(); });
-      });
+      }, access);
     }
   };
-  std::make_shared<Asking>(loop, node, std::move(done))->begin();
+  std::make_shared<Asking>(loop, node, std::move(done), access)->begin();
 }
 
 }  // namespace assay

@@ -19,9 +19,6 @@
 
 namespace assay {
 
-inline constexpr const char* kEtcdProtocol =
-    "JSON gateway, which is slower and costs more CPU than etcd's native gRPC";
-
 struct EtcdMembersOptions {
   bool applied = true;   // false: others write to it too, and members are never seen equal
   size_t strangers = 0;  // once so many members are known, others are named by their id; 0: never
@@ -37,13 +34,15 @@ class EtcdMembers {
   // Target::chain with one entry: the hash of the whole store after the applied index. Null where
   // no hash can be had that is certainly of that index. Not for a store that is being compacted:
   // members delete old revisions each at its own pace.
-  void hash(Loop& loop, const NodeInfo& node, Callback<Value> done);
+  void hash(Loop& loop, const NodeInfo& node, Callback<Value> done,
+            const std::shared_ptr<KvAccess>& access = nullptr);
 
   // No member has been replaced or upgraded. Otherwise hash() covers metadata that may differ.
   bool are_original() const;
 
   // The same for a store that is being compacted: the hash of the live keys, by the revision.
-  void contents(Loop& loop, const NodeInfo& node, Callback<Value> done);
+  void contents(Loop& loop, const NodeInfo& node, Callback<Value> done,
+                const std::shared_ptr<KvAccess>& access = nullptr);
 
   // --- The pure parts
 

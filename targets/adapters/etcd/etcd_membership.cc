@@ -11,19 +11,24 @@ namespace {
 
 using MemberIds = std::map<int, std::string>;
 
-void fetch_member_ids(const Contact& contact, Callback<MemberIds> done) {
-  ask_kv(contact.loop, contact.info, "POST", "/v3/cluster/member/list", "{}",
-         [&layout = contact.layout, done = std::move(done)](const Result<std::string>& body) {
-           body ? done(etcd_member_ids(*body, layout)) : done(body.error());
-         });
+void fetch_member_ids(const Contact& contact, const std::shared_ptr<KvAccess>& access,
+                      Callback<MemberIds> done) {
+  ask_kv(
+      contact.loop, contact.info, "POST", "/v3/cluster/member/list", "{}",
+      [&layout = contact.layout, done = std::move(done)](const Result<std::string>& body) {
+        body ? done(etcd_member_ids(*body, layout)) : done(body.error());
+      },
+      access);
 }
 
-void change_members(const Contact& contact, std::string_view path, const std::string& request,
-                    Callback<void> done) {
-  ask_kv(contact.loop, contact.info, "POST", path, request,
-         [done = std::move(done)](const Result<std::string>& body) {
-           body ? done({}) : done(body.error());
-         });
+void change_members(const Contact& contact, const std::shared_ptr<KvAccess>& access,
+                    std::string_view path, const std::string& request, Callback<void> done) {
+  ask_kv(
+      contact.loop, contact.info, "POST", path, request,
+      [done = std::move(done)](const Result<std::string>& body) {
+        body ? done({}) : done(body.error());
+      },
+      access);
 }
 
 }  // namespace
@@ -51,7 +56,7 @@ Result<MemberIds> etcd_member_ids(std::string_view body, const Layout& layout) {
 }
 
 void EtcdMembership::list(const Contact& contact, Callback<std::set<int>> done) {
-  fetch_member_ids(contact, [done = std::move(done)](const Result<MemberIds>& ids) {
+  fetch_member_ids(contact, access_, [done = std::move(done)](const Result<MemberIds>& ids) {
     if (!ids) return done(ids.error());
     std::set<int> members;
     for (const auto& [node, id] : *ids) members.insert(node);
@@ -60,17 +65,19 @@ void EtcdMembership::list(const Contact& contact, Callback<std::set<int>> done) 
 }
 
 void EtcdMembership::remove(const Contact& contact, const NodeInfo& member, Callback<void> done) {
-  fetch_member_ids(contact, [contact, node = member.index,
-                             done = std::move(done)](const Result<MemberIds>& ids) {
-    if (!ids) return done(ids.error());
-    if (!ids->contains(node)) return done({});
-    change_members(contact, "/v3/cluster/member/remove",
-                   fmt::format(R"({{"ID":{}}})", Value(ids->at(node)).to_json()), done);
-  });
+  fetch_member_ids(contact, access_,
+                   [contact, access = access_, node = member.index,
+                    done = std::move(done)](const Result<MemberIds>& ids) {
+                     if (!ids) return done(ids.error());
+                     if (!ids->contains(node)) return done({});
+                     change_members(contact, access, "/v3/cluster/member/remove",
+                                    fmt::format(R"({{"ID":{}}})", Value(ids->at(node)).to_json()),
+                                    done);
+                   });
 }
 
 void EtcdMembership::add(const Contact& contact, const NodeInfo& member, Callback<void> done) {
-  change_members(contact, "/v3/cluster/member/add",
+  change_members(contact, access_, "/v3/cluster/member/add",
                  fmt::format(R"({{"peerURLs":["{}"]}})", etcd_peer_url(member)), std::move(done));
 }
 

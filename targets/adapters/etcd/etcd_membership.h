@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "targets/adapters/kv/kv_connection.h"
 #include "targets/api/membership.h"
 
 namespace assay {
@@ -11,9 +12,13 @@ namespace assay {
 // Implements the requests; the target supplies the start command.
 class EtcdMembership : public Membership {
  public:
+  explicit EtcdMembership(std::shared_ptr<KvAccess> access) : access_(std::move(access)) {}
   void list(const Contact& contact, Callback<std::set<int>> done) override;
   void remove(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
   void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
+
+ protected:
+  const std::shared_ptr<KvAccess> access_;  // to every member
 };
 
 std::string etcd_peer_url(const NodeInfo& node);

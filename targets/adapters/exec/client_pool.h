@@ -1,6 +1,7 @@
-// ClientPool: the client programs of one node that have been started, have answered a first request
-// and wait for a worker. So no operation pays for the start of a program, and an interpreter that
-// takes a second to start does not time out again and again.
+// ClientPool: the client programs of one node, or the sessions of its concurrent one, that have
+// answered a first request and wait for a worker. So no operation pays for the start of a program
+// or a connection, and an interpreter that takes a second to start does not time out again and
+// again.
 //
 // A client that is dropped between operations goes back into the pool; one that is dropped during
 // one, or after one whose outcome is unknown, or that has broken, is killed and another started in

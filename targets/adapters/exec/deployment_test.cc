@@ -115,7 +115,7 @@ TEST_F(DeploymentTest, EndpointsMakeItASharedRunningCluster) {
 TEST(DescribedTargets, EveryShippedOneIsValid) {
   const auto targets = described_targets(bin_dir() + "/../share/assay/targets");
   ASSERT_FALSE(targets.empty());
-  for (const TargetInfo& target : targets) EXPECT_TRUE(target.described) << target.summary;
+  for (const TargetInfo& target : targets) EXPECT_FALSE(target.options.empty()) << target.summary;
 }
 
 TEST(KeyPrefix, IsSeenByTheStoreButNotInTheHistory) {

@@ -13,6 +13,8 @@ void override_claims(const Value& json, Claims& claims) {
   claims.failover = json.bool_or("failover", claims.failover);
   claims.quorum_reads = json.bool_or("quorum_reads", claims.quorum_reads);
   claims.quorum_writes = json.bool_or("quorum_writes", claims.quorum_writes);
+  claims.leader_only = json.bool_or("leader_only", claims.leader_only);
+  if (json["leader_only"] == Value(true)) claims.replica_reads = false;
   claims.replica_reads = json.bool_or("replica_reads", claims.replica_reads);
   claims.posix_names = json.bool_or("posix_names", claims.posix_names);
   claims.guarded_write = json.bool_or("guarded_write", claims.guarded_write);

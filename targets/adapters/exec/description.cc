@@ -7,9 +7,11 @@
 #include <sstream>
 
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/history.h"
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/placeholders.h"
 
@@ -68,12 +70,11 @@ class Reader {
     d.binaries = command(json, {"binaries"});
     for (const auto& [text, meaning] : members(json["findings"]))
       d.findings.emplace_back(text.text(), meaning.as_text());
-    d.client = command(json, {"client"});
-    d.client_status = json["status"].is_string();
-    if (!d.client_status) d.status = command(json, {"status"});
+    client(json, d);
+    d.client_status = json["status"] == Value("client") || (json["status"].is_null() && d.protocol != nullptr);
+    d.status = command(json, {"status"});
     d.diagnose = command(json, {"diagnose"});
-    if (json["ops"].is_array()) d.ops.clear();
-    for (const Value& op : items(json["ops"])) d.ops.push_back(op.as_symbol());
+    operations(json, d);
     d.hashes = std::erase(d.ops, kHashOp) > 0;
     for (const auto& [code, meaning] : members(json["errors"])) {
       d.errors[std::string(code.text())] = {meaning["definite"].as_bool(),
@@ -150,6 +151,64 @@ class Reader {
     if (!value.is_string()) return "";
     filled(value, path);
     return std::string(value.as_text());
+  }
+
+  void client(const Value& json, Description& d) {
+    const Value& client = json["client"];
+    if (client.is_array()) {
+      d.client = command(json, {"client"});
+      return;
+    }
+    std::vector<std::string> known{"command", "concurrent"};
+    if (client["protocol"].is_null()) {
+      d.client = command(json, {"client", "command"});
+      d.concurrent = client.bool_or("concurrent", false);
+      if (d.client.empty()) wrong({"client"}, R"(expected a "command" or a "protocol", found neither)");
+    } else {
+      protocol(client, d);
+      known = {"protocol"};
+      for (const auto& option : d.protocol_options) known.push_back(option.first);
+    }
+    for (const auto& [name, value] : members(client))
+      if (std::ranges::count(known, name.text()) == 0)
+        wrong({"client", std::string(name.text())},
+              fmt::format("expected one of {}, found {:?}", fmt::join(known, ", "), name.text()), true);
+  }
+
+  void protocol(const Value& client, Description& d) {
+    std::vector<std::string_view> names;
+    for (const ClientProtocol& protocol : client_protocols()) {
+      names.push_back(protocol.name);
+      if (protocol.name == client["protocol"].as_text()) d.protocol = &protocol;
+    }
+    if (d.protocol == nullptr)
+      return wrong({"client", "protocol"},
+                   fmt::format("expected one of {}, found {}", fmt::join(names, ", "), client["protocol"].to_json()));
+    for (const SettingInfo& option : d.protocol->options) {
+      const Value& given = client[option.name];
+      d.protocol_options.emplace_back(option.name, given.is_null()     ? option.fallback
+                                                   : given.is_string() ? text_with_placeholders(given, {"client", option.name})
+                                                                       : given.to_json());
+    }
+  }
+
+  // By default a protocol serves all that it can, except what would need a missing claim.
+  void operations(const Value& json, Description& d) {
+    if (json["ops"].is_array()) {
+      d.ops.clear();
+    } else if (d.protocol != nullptr) {
+      d.ops = d.protocol->ops;
+      std::erase_if(d.ops, [&claims = json["claims"]](Symbol op) {
+        return is_multi_step(op) ? claims["isolation"].is_null()
+                                 : (op == f::watch || op == f::compact) && !claims.bool_or("watch", false);
+      });
+    }
+    for (const Value& op : items(json["ops"])) {
+      if (d.protocol != nullptr && std::ranges::count(d.protocol->ops, op.as_symbol()) == 0)
+        wrong({"ops", std::to_string(d.ops.size())},
+              fmt::format("expected an operation of the protocol {}, found {}", d.protocol->name, op.to_json()));
+      d.ops.push_back(op.as_symbol());
+    }
   }
 
   void deployment(const Value& json, Description& d) {

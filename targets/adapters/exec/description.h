@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "checkers/history/fault_traits.h"
+#include "targets/adapters/exec/client_protocol.h"
 #include "targets/adapters/exec/daemon_group.h"
 #include "targets/adapters/exec/protocol.h"
 #include "targets/api/membership.h"
@@ -92,7 +93,10 @@ struct Description {
   std::vector<std::string> binaries;  // files whose hashes name the version
   std::vector<std::pair<std::string, std::string>> findings;  // a log line's text, and its meaning
 
-  Command client;
+  Command client;           // empty if it has a protocol
+  bool concurrent = false;  // that program serves many sessions
+  const ClientProtocol* protocol = nullptr;
+  TargetSettings protocol_options;  // all of them, with placeholders
   // Where its status comes from: a command that prints it, or the client program's operation
   // "status"; neither: only whether it answers is known, and no leader.
   Command status;

@@ -63,8 +63,19 @@ std::string_view description_schema() {
     "logs": {"type": "array", "items": {"type": "string"}},
     "binaries": {"type": "array", "items": {"type": "string"}},
     "findings": {"type": "object", "additionalProperties": {"type": "string"}},
-    "client": {"$ref": "#/$defs/command"},
-    "status": {"anyOf": [{"const": "client"}, {"$ref": "#/$defs/command"}]},
+    "client": {
+      "description": "the command of a client program; or an object with that command, or with a protocol and its options",
+      "type": ["array", "object"],
+      "minItems": 1,
+      "items": {"type": "string"},
+      "properties": {
+        "command": {"$ref": "#/$defs/command"},
+        "concurrent": {"description": "one program serves all sessions of a node", "type": "boolean"},
+        "protocol": {"description": "etcd-grpc, etcd-json, resp, postgres, mysql or zookeeper", "type": "string"}
+      },
+      "additionalProperties": {"type": ["string", "integer", "boolean"]}
+    },
+    "status": {"anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
     "diagnose": {"$ref": "#/$defs/command"},
     "ops": {
       "type": "array", "minItems": 1,
@@ -90,6 +101,7 @@ std::string_view description_schema() {
         "quorum_reads": {"description": "every read contacts a majority: a node that cannot reach one serves no reads, not even briefly under a leader lease", "type": "boolean"},
         "quorum_writes": {"description": "false: a node that cannot reach a majority may acknowledge writes, as a primary with asynchronous replicas does", "type": "boolean"},
         "replica_reads": {"description": "false: only the leader answers reads, so clients cannot see whether replicas converge", "type": "boolean"},
+        "leader_only": {"description": "other nodes refuse requests with the class not-leader, so most of the load follows the leader; implies replica_reads: false", "type": "boolean"},
         "posix_names": {"description": "it survives a power loss that undoes every name whose directory was not synced", "type": "boolean"},
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
@@ -125,6 +137,7 @@ std::string_view description_schema() {
                 "quorum_reads": {"type": "boolean"},
                 "quorum_writes": {"type": "boolean"},
                 "replica_reads": {"type": "boolean"},
+                "leader_only": {"type": "boolean"},
                 "guarded_write": {"type": "boolean"},
                 "orderable": {"type": "boolean"},
                 "watch": {"type": "boolean"},

@@ -165,7 +165,7 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
       {R"("format": "assay-spec")", "s.json:2:12: format: ", "expected assay-target"},
       {R"("version": 2)", "s.json:2:13: version: ", "expected 1, found 2"},
       {R"("name": "a", "name": "b")", "s.json:2:15: ", "found a second \"name\""},
-      {R"("status": "server")", "s.json:2:12: status: ", "expected client, found \"server\""},
+      {R"("status": "server")", "s.json:2:12: status: ", "expected client or none, found \"server\""},
   };
   for (const auto& row : rows) {
     const Error error = error_of(with(row.member));

@@ -1,105 +1,111 @@
 #include "targets/adapters/exec/exec_client.h"
 
-#include <optional>
-
-#include "targets/adapters/exec/watch_stream.h"
 #include "targets/asio/asio_loop.h"
 
 namespace assay::exec {
-namespace {
 
-class ExecClient : public Client {
+class ClientProgram::Session : public Client {
  public:
-  ExecClient(Loop& loop, ExecClientOptions options) : loop_(loop), options_(std::move(options)) {}
-
-  Result<void> start(boost::asio::io_context& io) {
-    auto program = Program::start(
-        io, loop_, options_.program,
-        {.on_line = [this](std::string_view line) { heard(line); },
-         .on_end = [this](const std::string& how,
-                          const agent::ExitStatus*) { broken("client-ended", how); }});
-    if (!program) return program.error();
-    program_ = std::move(*program);
-    return {};
+  Session(std::shared_ptr<ClientProgram> owner, RequestTo to)
+      : owner_(std::move(owner)), to_(std::move(to)) {}
+  ~Session() override {
+    owner_->requests_.abandon(request_);
+    if (to_.session != 0 && request_ != 0 && owner_->runs()) owner_->close_session(to_.session);
   }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
-    if (!program_) {  // nothing was sent
-      return loop_.post([op, done = std::move(done), why = why_] {
-        done(complete(op, OpType::kFail, {Symbol("refused"), why, {}, {}}));
-      });
-    }
-    pending_ = {op, std::move(done), ClientWatchStream(op.value.int_or("from", 0))};
-    program_->write(request_line(++id_, op, options_.to));
+    if (!owner_->runs()) return refuse(op, std::move(done));
+    request_ = owner_->requests_.open(op, [this, done = std::move(done)](Op completion) {
+      reported_loss_ = !owner_->runs();
+      done(std::move(completion));
+    });
+    owner_->program_->write(request_line(request_, op, to_));
   }
 
-  bool usable() const override { return program_ != nullptr; }
+  bool usable() const override {
+    return owner_->runs() || (owner_->options_.reports_lost_session && !reported_loss_);
+  }
 
  private:
-  struct Pending {
-    Op op;
-    std::function<void(Op)> done;
-    ClientWatchStream watch;
-  };
-
-  void heard(std::string_view line) {
-    const auto answer = parse_answer(line);
-    if (!answer) return lied(answer.error().message);
-    const std::string of = " to request " + std::to_string(answer->id);
-    if (answer->id != id_) return lied("answered" + of + ", which is not pending");
-    if (!pending_) {
-      return lied(id_ == 0 ? "answered" + of + " before receiving a request"
-                           : "answered" + of + " a second time");
-    }
-    if (answer->event) {
-      if (pending_->op.f != f::watch) return lied("sent an event" + of + ", which is not a stream");
-      if (auto added = pending_->watch.add(*answer->event); !added) lied(added.error().message);
-      return;
-    }
-    auto done = completion_of(pending_->op, *answer, *options_.errors);
-    if (!done) return lied(done.error().message);
-    if (done->f == f::watch && done->type == OpType::kOk) {
-      auto seen = pending_->watch.finish(done->value);
-      if (!seen) return lied(seen.error().message);
-      done->value = std::move(*seen);
-    }
-    finish(std::move(*done));
+  void refuse(const Op& op, std::function<void(Op)> done) {
+    const OpError& why = owner_->why_;
+    const Op completion = usable() ? complete(op, OpType::kInfo, why)
+                                   : complete(op, OpType::kFail, {Symbol("refused"), why.text, {}, {}});
+    reported_loss_ = true;
+    owner_->loop_.post([completion, done = std::move(done)] { done(completion); });
   }
 
-  void lied(const std::string& what) { broken("client-lied", what); }
-
-  void broken(std::string_view cls, const std::string& what) {
-    why_ = "the client program " + what;
-    program_.reset();
-    if (pending_) finish(complete(pending_->op, OpType::kInfo, {Symbol(cls), why_, {}, {}}));
-  }
-
-  // Last in a callback: `done` may destroy us.
-  void finish(Op done) {
-    const auto pending = std::move(*pending_);
-    pending_.reset();
-    pending.done(std::move(done));
-  }
-
-  Loop& loop_;
-  ExecClientOptions options_;
-  std::unique_ptr<Program> program_;
-  std::optional<Pending> pending_;
-  int64_t id_ = 0;  // of the last request
-  std::string why_;
+  const std::shared_ptr<ClientProgram> owner_;
+  const RequestTo to_;
+  int64_t request_ = 0;  // the latest
+  bool reported_loss_ = false;
 };
 
-}  // namespace
-
-Result<std::unique_ptr<Client>> start_exec_client(Loop& loop, ExecClientOptions options) {
+Result<std::shared_ptr<ClientProgram>> ClientProgram::start(Loop& loop, ExecClientOptions options) {
   boost::asio::io_context* io = context_of(loop);
   if (io == nullptr) {
     return environment_error(
         "this target uses sockets and cannot run in virtual time");
   }
-  auto client = std::make_unique<ExecClient>(loop, std::move(options));
-  if (auto started = client->start(*io); !started) return started.error();
-  return std::unique_ptr<Client>(std::move(client));
+  const std::shared_ptr<ClientProgram> self(new ClientProgram(loop, std::move(options)));
+  // A completion may destroy the last session, so each event holds a reference.
+  const std::weak_ptr<ClientProgram> weak = self;
+  auto program = Program::start(
+      *io, loop, self->options_.program,
+      {.on_line =
+           [weak](std::string_view line) {
+             const auto held = weak.lock();
+             if (auto taken = held->requests_.take(line); !taken) held->broken("client-lied", taken.error().message);
+           },
+       .on_end = [weak](const std::string& how,
+                        const agent::ExitStatus*) { weak.lock()->broken("client-ended", how); }});
+  if (!program) return program.error();
+  self->program_ = std::move(*program);
+  return self;
+}
+
+std::unique_ptr<Client> ClientProgram::open_session(RequestTo to) {
+  if (options_.concurrent) to.session = ++sessions_;
+  return std::make_unique<Session>(shared_from_this(), std::move(to));
+}
+
+// The response shows that the program still works. Without it, one that hangs as a whole would look
+// like a store that times out.
+void ClientProgram::close_session(int64_t session) {
+  const Nanos timeout = options_.close_timeout;
+  const int64_t id = requests_.open({.f = kCloseOp}, [](const Op&) {});
+  program_->write(close_line(id, session));
+  loop_.at(loop_.now() + timeout, [weak = weak_from_this(), id, timeout] {
+    const auto self = weak.lock();
+    if (self && self->runs() && self->requests_.is_open(id))
+      self->broken("client-ended", "did not answer \"close\" within " + format_duration(timeout));
+  });
+}
+
+void ClientProgram::broken(std::string_view cls, const std::string& what) {
+  why_ = {Symbol(cls), "the client program " + what, {}, {}};
+  stop();
+  requests_.end_all(why_);
+}
+
+SharedProgram::~SharedProgram() {
+  if (program_) program_->stop();
+}
+
+Result<std::unique_ptr<Client>> SharedProgram::open_session(RequestTo to) {
+  if (!program_ || !program_->runs()) {
+    auto started = ClientProgram::start(loop_, options_);
+    if (!started) return started.error();
+    program_ = std::move(*started);
+  }
+  return program_->open_session(std::move(to));
+}
+
+Result<std::unique_ptr<Client>> start_exec_client(Loop& loop, ExecClientOptions options) {
+  const RequestTo to = options.to;
+  const auto program = ClientProgram::start(loop, std::move(options));
+  if (!program) return program.error();
+  return (*program)->open_session(to);
 }
 
 }  // namespace assay::exec

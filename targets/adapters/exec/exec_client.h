@@ -1,13 +1,13 @@
-// ExecClient: a Client whose operations are answered by a client program (protocol.h), one process
-// per client. A program that hangs is its operation's time-out; one that dies, or writes what
-// answers nothing, is killed with its group, and its operation is unknown: class "client-ended" or
-// "client-lied", with a text that says what it did. Afterwards the client is not usable.
+// ClientProgram: a running client program (protocol.h), and the Clients that it answers for. A
+// request that hangs is its operation's time-out. A program that dies, or writes what answers
+// nothing, is killed with its group, and its open operations are unknown: class "client-ended" or
+// "client-lied", with a text that says what it did.
 #pragma once
 
 #include <memory>
 
+#include "targets/adapters/exec/open_requests.h"
 #include "targets/adapters/exec/program.h"
-#include "targets/adapters/exec/protocol.h"
 #include "targets/api/target.h"
 
 namespace assay::exec {
@@ -16,9 +16,57 @@ struct ExecClientOptions {
   ProgramSpec program;
   RequestTo to;
   std::shared_ptr<const ErrorTable> errors;  // set
+  bool concurrent = false;                   // it serves any number of sessions, not just one
+  // A session that ends between two operations makes the next one info instead of becoming
+  // unusable, so that its process in the history ends with it.
+  bool reports_lost_session = false;
+  // A concurrent program that takes longer to acknowledge the end of a session is killed.
+  Nanos close_timeout = seconds(2);
 };
 
-// An error where the program cannot be executed. The loop must have sockets (asio_loop.h).
+// Lives as long as its owner or one of its sessions. On the Loop's thread.
+class ClientProgram : public std::enable_shared_from_this<ClientProgram> {
+ public:
+  // An error where the program cannot be executed. The loop must have sockets (asio_loop.h).
+  static Result<std::shared_ptr<ClientProgram>> start(Loop& loop, ExecClientOptions options);
+
+  std::unique_ptr<Client> open_session(RequestTo to);
+  bool runs() const { return program_ != nullptr; }
+  // Kills it. Open operations never complete.
+  void stop() { program_.reset(); }
+
+ private:
+  class Session;
+  ClientProgram(Loop& loop, ExecClientOptions options)
+      : loop_(loop), options_(std::move(options)), requests_(options_.errors) {}
+  void close_session(int64_t session);
+  void broken(std::string_view cls, const std::string& what);
+
+  Loop& loop_;
+  const ExecClientOptions options_;
+  OpenRequests requests_;
+  std::unique_ptr<Program> program_;
+  int64_t sessions_ = 0;
+  OpError why_{Symbol("client-ended"), "the client program was stopped", {}, {}};
+};
+
+// A concurrent program that is started when a session needs it, and again after it has ended.
+class SharedProgram {
+ public:
+  SharedProgram(Loop& loop, ExecClientOptions options) : loop_(loop), options_(std::move(options)) {}
+  SharedProgram(const SharedProgram&) = delete;
+  SharedProgram& operator=(const SharedProgram&) = delete;
+  ~SharedProgram();  // kills it
+
+  Result<std::unique_ptr<Client>> open_session(RequestTo to);
+
+ private:
+  Loop& loop_;
+  const ExecClientOptions options_;
+  std::shared_ptr<ClientProgram> program_;
+};
+
+// A program with one session.
 Result<std::unique_ptr<Client>> start_exec_client(Loop& loop, ExecClientOptions options);
 
 }  // namespace assay::exec

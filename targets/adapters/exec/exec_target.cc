@@ -14,14 +14,12 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/asio/asio_loop.h"
-#include "targets/adapters/exec/client_pool.h"
 #include "targets/adapters/exec/deployment.h"
 #include "checkers/history/formatting.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/described_membership.h"
 #include "targets/adapters/exec/endpoints.h"
-#include "targets/adapters/exec/exec_client.h"
-#include "targets/adapters/exec/node_hash.h"
+#include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/exec/running_cluster.h"
 
 namespace assay::exec {
@@ -30,7 +28,6 @@ namespace {
 constexpr Nanos kQuestionDeadline = seconds(1);
 constexpr const char* kAllowCompaction = "allow-compaction";
 constexpr Nanos kDiagnosisMax = seconds(5);
-constexpr Nanos kStatusPatience = seconds(5);  // with a client program that does not answer
 
 // An answer that is given once, by whoever is first, and what must live until then.
 struct Question {
@@ -46,11 +43,24 @@ struct Question {
   }
 };
 
+// A program with a slash must be there; another one is looked for in PATH.
+Result<void> check_executable(const std::string& file, const std::string& what) {
+  if (file.find('/') == std::string::npos) {
+    if (!agent::find_tool(file).empty()) return {};
+    return environment_error("cannot run " + what + " " + file + ": not found in PATH");
+  }
+  std::error_code ignored;
+  if (std::filesystem::is_directory(file, ignored))
+    errno = EISDIR;
+  else if (access(file.c_str(), X_OK) == 0)
+    return {};
+  return environment_error("cannot run " + what + " " + file + ": " + strerror(errno));
+}
+
 class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
  public:
   ExecTarget(std::shared_ptr<const Description> description, TargetInfo::Settings settings)
-      : Deployment(std::move(description), std::move(settings)),
-        errors_(std::shared_ptr<const ErrorTable>(d_, &d_->errors)) {
+      : Deployment(std::move(description), std::move(settings)) {
     if (d_->membership) membership_ = std::make_unique<DescribedMembership>(*this, *d_->membership);
     abilities_.membership = membership_.get();
     abilities_.custom_faults = this;
@@ -67,6 +77,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
       if (member.scheme != UrlScheme::kNone)
         return input_error(d_->name + ".endpoints: expected HOST:PORT, found " + Value(member.text).to_json());
       running_.push_back(member.node);
+      hosts_.push_back(member.host);
     }
     abilities_.daemons = nullptr;
     abilities_.existing_cluster = this;
@@ -80,9 +91,23 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return {};
   }
 
+  Result<void> choose_connector() {
+    auto made = d_->protocol != nullptr ? protocol_connector() : own_program_connector();
+    if (!made) return made.error();
+    connector_ = std::move(*made);
+    return {};
+  }
+
   std::string_view name() const override { return d_->name; }
-  std::string protocol() const override { return "client programs, driven by JSON lines over pipes"; }
-  bool has_client_programs() const override { return true; }
+  std::string protocol() const override { return connector_->protocol(); }
+  ClientKind client_kind() const override { return connector_->client_kind(); }
+  Nanos client_thread_cpu(Loop& loop) const override { return connector_->client_thread_cpu(loop); }
+  bool is_described() const override { return true; }
+  std::vector<std::string> binaries(const Layout& layout) const override {
+    std::vector<std::string> files = Deployment::binaries(layout);
+    for (std::string& file : connector_->files()) files.push_back(std::move(file));
+    return files;
+  }
   Claims claims() const override {
     Claims claims = claims_with_settings(d_->claims, d_->options_json, settings_);
     claims.compacts |= daemons() == nullptr;  // whatever an option says
@@ -131,8 +156,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
 
   void begin(const Layout& layout, Nanos op_timeout, int clients) override {
     layout_ = layout;
-    op_timeout_ = op_timeout;
-    clients_ = clients;
+    connector_->begin(layout, op_timeout, clients);
     nodes_.clear();
     for (const NodeInfo& node : layout.nodes) {
       nodes_.emplace_back();
@@ -149,35 +173,12 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
         opened(std::move(client));
       };
     }
-    const NodeInfo& ours = layout_.nodes[node.index];
-    if (node.address == ours.address && node.client_port == ours.client_port)
-      return pool(loop, node).take(std::move(done));
-    // By another way than all the others: one that has a connection already would not take it.
-    loop.post([this, &loop, node, done = std::move(done)] { done(client_for(loop, node)); });
+    connector_->open_client(loop, node, std::move(done));
   }
-
-  // As many client programs as will be needed are started, and one more for each node.
-  void try_clients(Loop& loop, Callback<void> done) override {
-    struct Trial {
-      size_t left;
-      Callback<void> done;
-    };
-    const auto trial = std::make_shared<Trial>(Trial{layout_.nodes.size(), std::move(done)});
-    const int nodes = static_cast<int>(layout_.nodes.size());
-    for (const NodeInfo& node : layout_.nodes) {
-      pool(loop, node)
-          .fill((clients_ + nodes - 1) / nodes + 1, [trial, name = node.name](Result<void> filled) {
-            if (!filled) filled = environment_error(name + ": " + filled.error().message);
-            if (filled && --trial->left > 0) return;
-            if (auto first = std::exchange(trial->done, nullptr)) first(std::move(filled));
-          });
-    }
-  }
+  void try_clients(Loop& loop, Callback<void> done) override { connector_->try_clients(loop, std::move(done)); }
 
   void end() override {
-    for (Member& member : nodes_) {
-      if (member.pool) member.pool->close();
-    }
+    connector_->end();
     nodes_.clear();
   }
 
@@ -209,7 +210,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) override {
     // A running cluster holds other data, and a lone node has nothing to be compared with.
     if (d_->hashes && count > 0 && daemons() != nullptr && nodes_.size() > 1)
-      return fetch_node_hash(loop, pool(loop, node), op_timeout_ + kStatusPatience, std::move(done));
+      return connector_->hash(loop, node, std::move(done));
     loop.post([done = std::move(done)] { done(Value()); });
   }
 
@@ -223,9 +224,6 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
  private:
   struct Member {
     bool ready = false;  // its port has been open since its `ready` command exited 0
-    std::shared_ptr<ClientPool> pool;
-    std::unique_ptr<Client> status;
-    Nanos status_asked{-1};  // when; -1: it has answered
     std::shared_ptr<Complaints> complaints;
   };
 
@@ -244,27 +242,42 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return spec;
   }
 
-  Result<std::unique_ptr<Client>> client_for(Loop& loop, const NodeInfo& node) {
-    // The program gives up a little earlier than we do: then it can say why.
-    const Nanos margin = std::min(op_timeout_ / 10, milliseconds(100));
-    return start_exec_client(
-        loop, {.program = program(d_->client, node),
-               .to = {.node = node.name,
-                      .address = endpoint(node.address, node.client_port),
-                      .timeout = op_timeout_ - margin},
-               .errors = errors_});
+  ProgramConnectorOptions program_options() const {
+    return {.errors = std::shared_ptr<const ErrorTable>(d_, &d_->errors),
+            .concurrent = d_->concurrent,
+            .sequential_reads = claims().read == "sequential"};
   }
 
-  // The first read is of a key that is nobody's.
-  ClientPool& pool(Loop& loop, const NodeInfo& node) {
-    std::shared_ptr<ClientPool>& pool = nodes_[node.index].pool;
-    if (pool) return *pool;
-    ClientPool::Options options;
-    options.start = [this, &loop, node] { return client_for(loop, node); };
-    options.first_request.f = f::read;
-    options.first_request.key = Symbol("assay-trial");
-    pool = std::make_shared<ClientPool>(loop, std::move(options));
-    return *pool;
+  Result<std::unique_ptr<Connector>> own_program_connector() const {
+    // What depends on the node is known only when there are nodes.
+    if (d_->client[0].find('{') == std::string::npos || d_->client[0].starts_with("{bin}/")) {
+      const std::string file = filled_here(d_->client[0]);
+      if (file.find('/') != std::string::npos && !file.starts_with('/'))
+        return input_error(d_->file + ": client: expected a program in PATH, or {bin}/" +
+                           file + ", found \"" + file + "\"");
+      if (auto there = check_executable(file, "the client program"); !there) return there.error();
+    }
+    ProgramConnectorOptions options = program_options();
+    options.program = [this](const NodeInfo& node) { return program(d_->client, node); };
+    return make_program_connector(std::move(options));
+  }
+
+  Result<std::unique_ptr<Connector>> protocol_connector() const {
+    ProtocolContext context{.owner = d_->file + ": client", .options = d_->protocol_options, .hosts = hosts_};
+    for (auto& option : context.options) option.second = filled_here(option.second);
+    context.run_program = [this](const Command& argv, const Command& files) -> Result<std::unique_ptr<Connector>> {
+      if (auto there = check_executable(argv[0], "the client program"); !there) return there.error();
+      ProgramConnectorOptions options = program_options();
+      options.concurrent = true;
+      options.files = files;
+      options.program = [this, argv](const NodeInfo& node) {
+        ProgramSpec spec = program({}, node);
+        spec.child.argv = argv;
+        return spec;
+      };
+      return make_program_connector(std::move(options));
+    };
+    return d_->protocol->make(context);
   }
 
   void ask_ready(Loop& loop, const NodeInfo& node, std::shared_ptr<Question> question) {
@@ -279,7 +292,12 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   }
 
   void ask_status(Loop& loop, const NodeInfo& node, std::shared_ptr<Question> question) {
-    if (d_->client_status) return ask_client(loop, node, std::move(question));
+    if (d_->client_status) {
+      return connector_->status(loop, node, [this, weak = std::weak_ptr(question)](Result<Value> status) {
+        if (const auto asked = weak.lock(); asked && asked->done)
+          asked->answer(status ? looked_at(std::move(*status)) : status);
+      });
+    }
     if (d_->status.empty()) {
       return loop.post([question] { question->answer(Value::object({})); });
     }
@@ -338,59 +356,14 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
                              leader.to_json());
   }
 
-  // One client program of each node is kept for its status.
-  void ask_client(Loop& loop, const NodeInfo& node, std::shared_ptr<Question> question) {
-    Member& member = nodes_[node.index];
-    const bool busy = member.status_asked >= Nanos{};
-    if (busy && loop.now() < member.status_asked + kStatusPatience) return;  // a time-out
-    if (busy || (member.status && !member.status->usable())) member.status.reset();
-    member.status_asked = loop.now();
-    if (member.status) return invoke_status(node.index, std::move(question));
-    pool(loop, node)
-        .take([this, index = node.index, question](Result<std::unique_ptr<Client>> client) {
-          if (nodes_.empty()) return;
-          if (!client) {
-            nodes_[index].status_asked = Nanos{-1};
-            return question->answer(client.error());
-          }
-          nodes_[index].status = std::move(*client);
-          invoke_status(index, question);
-        });
-  }
-
-  void invoke_status(int index, std::shared_ptr<Question> question) {
-    Op op;
-    op.f = f::status;
-    nodes_[index].status->invoke(op, [this, index, question](const Op& answer) {
-      nodes_[index].status_asked = Nanos{-1};
-      if (answer.type == OpType::kOk) return question->answer(looked_at(answer.value));
-      question->answer(environment_error(answer.error ? answer.error->text : "no status"));
-    });
-  }
-
   std::vector<NodeInfo> running_;
+  std::vector<std::string> hosts_;  // of running_, as the user named them
   std::string key_prefix_;
-  std::shared_ptr<const ErrorTable> errors_;
+  std::unique_ptr<Connector> connector_;
   std::unique_ptr<DescribedMembership> membership_;
   Layout layout_;
-  Nanos op_timeout_ = seconds(1);
-  int clients_ = 0;
   std::vector<Member> nodes_;
 };
-
-// A program with a slash must be there; another one is looked for in PATH.
-Result<void> check_executable(const std::string& file, const std::string& what) {
-  if (file.find('/') == std::string::npos) {
-    if (!agent::find_tool(file).empty()) return {};
-    return environment_error("cannot run " + what + " " + file + ": not found in PATH");
-  }
-  std::error_code ignored;
-  if (std::filesystem::is_directory(file, ignored))
-    errno = EISDIR;
-  else if (access(file.c_str(), X_OK) == 0)
-    return {};
-  return environment_error("cannot run " + what + " " + file + ": " + strerror(errno));
-}
 
 }  // namespace
 
@@ -401,7 +374,6 @@ TargetInfo exec_target(Description description) {
   info.summary = shared->summary;
   info.options = shared->options;
   info.token_kinds = described_token_kinds(shared->options_json);
-  info.described = true;
   if (!shared->endpoints.empty() && std::count(shared->ops.begin(), shared->ops.end(), f::compact) > 0)
     info.options.push_back({kAllowCompaction, "false",
                             "let workloads compact a running cluster, which affects ALL its keys"});
@@ -411,16 +383,7 @@ TargetInfo exec_target(Description description) {
     if (auto valid = target->check_settings(); !valid) return valid.error();
     if (auto attached = target->attach(); !attached) return attached.error();
     if (auto found = target->check_required(RequiredFile::Where::kDriver); !found) return found.error();
-    // What depends on the node is known only when there are nodes.
-    const bool fixed =
-        shared->client[0].find('{') == std::string::npos || shared->client[0].starts_with("{bin}/");
-    if (fixed) {
-      const std::string file = target->filled_here(shared->client[0]);
-      if (file.find('/') != std::string::npos && !file.starts_with('/'))
-        return input_error(shared->file + ": client: expected a program in PATH, or {bin}/" +
-                           file + ", found \"" + file + "\"");
-      if (auto there = check_executable(file, "the client program"); !there) return there.error();
-    }
+    if (auto chosen = target->choose_connector(); !chosen) return chosen.error();
     return std::unique_ptr<Target>(std::move(target));
   };
   return info;

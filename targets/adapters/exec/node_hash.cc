@@ -26,10 +26,11 @@ Result<Value> chain_line_of(const Op& response) {
 
 }  // namespace
 
-void fetch_node_hash(Loop& loop, ClientPool& pool, Nanos timeout, Callback<Value> done) {
+void fetch_node_hash(Loop& loop, Connector& connector, const NodeInfo& node, Nanos timeout,
+                     Callback<Value> done) {
   const auto request = std::make_shared<HashRequest>(HashRequest{std::move(done), nullptr});
   loop.at(loop.now() + timeout, [request] { request->finish(environment_error("timeout")); });
-  pool.take([request](Result<std::unique_ptr<Client>> client) {
+  connector.open_client(loop, node, [request](Result<std::unique_ptr<Client>> client) {
     if (!request->done) return;
     if (!client) return request->finish(client.error());
     request->client = std::move(*client);

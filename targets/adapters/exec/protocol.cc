@@ -196,6 +196,10 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
     put_name(out, "for_ms");
     out += std::to_string(to_ms(wish->span));
   }
+  if (to.session != 0) {
+    put_name(out, "session");
+    out += std::to_string(to.session);
+  }
   put_name(out, "node");
   append_json_string(out, to.node);
   put_name(out, "address");
@@ -203,6 +207,10 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
   put_name(out, "timeout_ms");
   out += std::to_string(to.timeout.count / 1'000'000);
   return out += "}\n";
+}
+
+std::string close_line(int64_t id, int64_t session) {
+  return fmt::format("{{\"id\":{},\"f\":\"{}\",\"session\":{}}}\n", id, kCloseOp.text(), session);
 }
 
 Result<Answer> parse_answer(std::string_view line) {

@@ -25,13 +25,18 @@ struct RequestTo {
   std::string node;
   std::string address;  // with its port
   Nanos timeout{};
+  int64_t session = 0;  // of a concurrent program, from 1; otherwise 0
 };
 
 // Asks for a hash of a node's data. No workload uses it.
 inline const Symbol kHashOp{"hash"};
 
-// Ends in a newline.
+// Ends a session of a concurrent program.
+inline const Symbol kCloseOp{"close"};
+
+// These end in a newline.
 std::string request_line(int64_t id, const Op& op, const RequestTo& to);
+std::string close_line(int64_t id, int64_t session);
 
 struct AnswerError {
   std::string code;

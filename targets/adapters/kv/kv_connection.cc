@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/history/formatting.h"
+#include "targets/adapters/kv/grpc_transport.h"
 #include "targets/asio/asio_loop.h"
 #include "targets/stores/kv/http/json_node.h"
 
@@ -78,7 +79,8 @@ void log_in(Loop& loop, const NodeInfo& node, const std::shared_ptr<KvAccess>& a
     }
     for (const OnHttpReply& waiter : *waiting) waiter(reply);
   };
-  const auto anonymous = std::make_shared<KvAccess>(KvAccess{access->host, access->tls});
+  const auto anonymous =
+      std::make_shared<KvAccess>(KvAccess{access->host, access->tls, access->protocol});
   request_kv_once(loop, node, anonymous, "POST", "/v3/auth/authenticate", body, kLoginTimeout,
                   answered);
 }
@@ -86,8 +88,14 @@ void log_in(Loop& loop, const NodeInfo& node, const std::shared_ptr<KvAccess>& a
 std::unique_ptr<HttpTransport> transport_to(Loop& loop, const NodeInfo& node,
                                             const KvAccess* access) {
   if (auto* dialer = dynamic_cast<HttpDialer*>(&loop)) return dialer->dial(node.address);
-  return std::make_unique<HttpClient>(*context_of(loop), node.address, node.client_port,
-                                      access ? access->tls : nullptr, access ? access->host : "");
+  auto& io = *context_of(loop);
+  if (access == nullptr) return std::make_unique<HttpClient>(io, node.address, node.client_port);
+  const auto& tls = access->tls;
+  if (access->protocol == KvProtocol::kGrpc)
+    return etcd_grpc_transport(io, {node.address, node.client_port,
+                                    tls ? std::optional(tls->files) : std::nullopt, access->host});
+  return std::make_unique<HttpClient>(io, node.address, node.client_port,
+                                      tls ? tls->sessions(access->host) : nullptr, access->host);
 }
 
 }  // namespace
@@ -109,6 +117,11 @@ KvConnection::KvConnection(Loop& loop, const NodeInfo& node, std::shared_ptr<KvA
 
 bool has_network(Loop& loop) {
   return context_of(loop) != nullptr || dynamic_cast<HttpDialer*>(&loop) != nullptr;
+}
+
+Nanos kv_thread_cpu(Loop& loop) {
+  auto* io = context_of(loop);
+  return io == nullptr ? Nanos{} : grpc_thread_cpu(*io);
 }
 
 void KvConnection::request(std::string_view method, std::string_view target, std::string_view body,
@@ -174,6 +187,8 @@ void request_kv_once(Loop& loop, const NodeInfo& node, std::shared_ptr<KvAccess>
   const auto answer = [pending = std::make_shared<OnHttpReply>(std::move(done))](HttpReply reply) {
     if (const auto first = std::exchange(*pending, nullptr)) first(std::move(reply));
   };
+  if (method == "GET" && access && access->protocol == KvProtocol::kGrpc)
+    access = std::make_shared<KvAccess>(KvAccess{access->host, access->tls});
   const auto connection = std::make_shared<KvConnection>(loop, node, std::move(access));
   connection->request(method, target, body, nullptr, answer);
   loop.at(loop.now() + timeout, [connection, answer] {  // the timer owns the connection

@@ -1,4 +1,5 @@
-// KvConnection: an HttpClient for etcd's JSON gateway that logs in when it must.
+// KvConnection: sends the requests of etcd's JSON gateway, over HTTP or translated to gRPC, and
+// logs in when it must.
 //
 // A request whose token is rejected was not executed. It is sent once more with a new token, as
 // etcd's own client does; nothing else is ever sent twice.
@@ -13,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "targets/adapters/kv/tls_client.h"
 #include "targets/api/target.h"
 #include "targets/stores/kv/http/http_client.h"
 
@@ -20,11 +22,14 @@ namespace assay {
 
 using OnHttpReply = std::function<void(HttpReply)>;
 
+enum class KvProtocol : uint8_t { kJson, kGrpc };
+
 // How to reach one member. Its connections share one token, because each login costs the server a
 // bcrypt hash.
 struct KvAccess {
   std::string host;  // as the user named it
-  TlsSessionFactory tls;
+  std::optional<TlsClient> tls;
+  KvProtocol protocol = KvProtocol::kJson;
   std::string user;  // empty: no login
   std::string password;
   std::string token;
@@ -57,13 +62,16 @@ class KvConnection {
   std::shared_ptr<Call> call_;  // the authenticated request under way
 };
 
-// One request on a connection of its own.
+// One request. A GET is no part of the gRPC API, and always goes over HTTP.
 void request_kv_once(Loop& loop, const NodeInfo& node, std::shared_ptr<KvAccess> access,
                      std::string_view method, std::string_view target, std::string_view body,
                      Nanos timeout, OnHttpReply done);
 
 // Sockets, or a simulated network.
 bool has_network(Loop& loop);
+
+// Target::client_thread_cpu.
+Nanos kv_thread_cpu(Loop& loop);
 
 struct GatewayError {
   int code = 0;  // gRPC's

@@ -68,7 +68,7 @@ std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options)
   if (wish.from > 0) out += R"(,"start_revision":")" + std::to_string(wish.from) + '"';
   out += R"(,"progress_notify":true,"prev_kv":true}})";
   // The gateway reads the body as a stream of messages.
-  return options.requests_progress ? out + R"({"progress_request":{}})" : out;
+  return options.requests_progress ? out + "\n" R"({"progress_request":{}})" : out;
 }
 
 // --- Taking it in --------------------------------------------------------------------------------

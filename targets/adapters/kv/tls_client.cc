@@ -94,7 +94,7 @@ Error unusable_pem(std::string_view field, std::string_view content, const std::
 
 }  // namespace
 
-Result<TlsSessionFactory> tls_client(const TlsFiles& files, const std::string& host) {
+Result<TlsClient> tls_client(const TlsFiles& files) {
   ERR_clear_error();
   const std::shared_ptr<SSL_CTX> owner(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
   SSL_CTX* context = owner.get();
@@ -118,8 +118,10 @@ Result<TlsSessionFactory> tls_client(const TlsFiles& files, const std::string& h
       return unusable_pem("key", "the certificate's unencrypted key", files.key);
     }
   }
-  return TlsSessionFactory(
-      [owner, host] { return std::make_unique<OpenSslSession>(owner.get(), host); });
+  const auto sessions = [owner](const std::string& host) -> TlsSessionFactory {
+    return [owner, host] { return std::make_unique<OpenSslSession>(owner.get(), host); };
+  };
+  return TlsClient{files, sessions};
 }
 
 }  // namespace assay

@@ -14,8 +14,13 @@ struct TlsFiles {
   std::string key;
 };
 
-// Sessions with a server whose certificate must name `host`, a DNS name or an IP address. An
-// unusable file is an input error that begins with its field's name.
-Result<TlsSessionFactory> tls_client(const TlsFiles& files, const std::string& host);
+struct TlsClient {
+  TlsFiles files;
+  // Sessions with a server whose certificate must name `host`, a DNS name or an IP address.
+  std::function<TlsSessionFactory(const std::string& host)> sessions;
+};
+
+// An unusable file is an input error that begins with its field's name.
+Result<TlsClient> tls_client(const TlsFiles& files);
 
 }  // namespace assay

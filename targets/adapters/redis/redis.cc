@@ -53,14 +53,15 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
   }
 
   std::string_view name() const override { return "redis"; }
-  std::string protocol() const override { return "RESP, with Lua scripts for read and cas"; }
+  std::string protocol() const override { return kRespProtocol; }
   Claims claims() const override {
     return {
         .guarded_write = false,
         .orderable = false,
         .election_timeout_min = {},
         .clock = "no: its allocator (jemalloc) reads the clock before libfaketime is initialized",
-        .value_bytes_max = 512 << 20};
+        .value_bytes_max = 512 << 20,
+        .leader_only = !settings_.any_node_reads};
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
   TargetSettings drawn() const override { return drawn_; }
@@ -98,8 +99,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
 
   void begin(const Layout& layout, Nanos op_timeout, int) override {
     layout_ = layout;
-    // What WAIT has got by then it says; the rest is for the way.
-    client_.wait_ms = static_cast<int>(std::max<int64_t>(1, op_timeout.count / 1'000'000 * 4 / 5));
+    client_.wait_ms = redis_wait_ms(op_timeout);
     client_.wait = settings_.wait;
     client_.any_node_reads = settings_.any_node_reads;
   }
@@ -111,10 +111,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
     open_redis_client(loop, node, client_, std::move(done));
   }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
-    ask_redis(loop, node, kRedisStatusCommand,
-              [layout = layout_, node, done = std::move(done)](const Result<RedisReply>& reply) {
-                reply ? done(redis_status_of(layout, node, reply->text)) : done(reply.error());
-              });
+    fetch_redis_status(loop, layout_, node, std::move(done));
   }
   void chain(Loop& loop, const NodeInfo&, int64_t, Callback<Value> done) override {
     loop.post([done = std::move(done)] { done(Value()); });

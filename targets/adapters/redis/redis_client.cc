@@ -90,7 +90,7 @@ class RedisClient : public Client {
  public:
   RedisClient(Loop& loop, boost::asio::io_context& context, const NodeInfo& node,
               const RedisClientOptions& options)
-      : loop_(loop), connection_(context, node.address, node.client_port), options_(options) {}
+      : loop_(loop), connection_(context, node.address, node.client_port, options.access), options_(options) {}
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (auto refusal = redis_refusal_of(op)) {

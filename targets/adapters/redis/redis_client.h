@@ -5,6 +5,7 @@
 // are no revisions: a guarded change is refused.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -18,7 +19,15 @@ struct RedisClientOptions {
   bool any_node_reads = false;  // else only a node that takes itself for the primary answers reads
   int wait = 0;                 // replicas that must have a change before it is ok
   int wait_ms = 800;            // that Redis has for it
+  RedisAccess access = {};
 };
+
+inline constexpr const char* kRespProtocol = "RESP, with Lua scripts for read and cas";
+
+// WAIT answers by then; the rest of the timeout is for the way.
+inline int redis_wait_ms(Nanos op_timeout) {
+  return static_cast<int>(std::max<int64_t>(1, to_ms(op_timeout) * 4 / 5));
+}
 
 // As Target::open_client wants it. The loop must outlive the client.
 void open_redis_client(Loop& loop, const NodeInfo& node, const RedisClientOptions& options,

@@ -101,52 +101,90 @@ class Parser {
 }  // namespace
 
 struct RedisConnection::State : RequestSocket<State, RedisReply> {
-  using RequestSocket::RequestSocket;
+  State(asio::io_context& io, std::string to, int at, RedisAccess access)
+      : RequestSocket(io, std::move(to), at), access(std::move(access)) {}
 
   void send(const RedisCommand& command, std::function<void(RedisReply)> fn) {
     ASSAY_CHECK(!done, "a command is under way");
     done = std::move(fn);
-    output = bytes_of(command);
-    open ? write_output() : connect();
+    request = bytes_of(command);
+    open ? transmit(request) : connect();
   }
 
   void connected() {
-    open = true;
     parser.emplace();
+    if (access.tls) tls = access.tls();
+    tls ? received("") : log_in();
     read();
-    write_output();
   }
-  void dropped() { parser.reset(); }
+  void dropped() {
+    parser.reset();
+    tls.reset();
+  }
 
  private:
+  void log_in() {
+    open = access.login.empty();
+    transmit(open ? request : bytes_of(access.login));
+  }
+
+  // An empty text sends only what the TLS handshake has to say.
+  void transmit(const std::string& bytes) {
+    auto sent = tls ? tls->encrypt(bytes) : Result(bytes);
+    if (!sent) return deny(Fate::kNotSent, sent.error().message);
+    output = std::move(*sent);
+    write_output();
+  }
+
+  void deny(Fate fate, std::string why) {
+    done ? answer_later({.fate = fate, .error = std::move(why), .denied = true}) : drop();
+  }
+
   // One read is always waiting: an idle connection that the server closes is noticed before the
   // next command, which then finds out by connecting whether the server is there.
   void read() {
+    if (!parser) return;  // dropped meanwhile
     socket->async_read_some(asio::buffer(input), unless_dropped([this](ErrorCode error, size_t count) {
-      if (error) return done ? lose(Fate::kLost, error) : drop();
-      parser->feed(input.data(), count);
-      parse();
+      if (error) return done ? lose(open ? Fate::kLost : Fate::kNotSent, error) : drop();
+      received({input.data(), count});
+      read();
     }));
   }
 
-  void parse() {
+  void received(std::string_view bytes) {
+    if (!tls) return parse(bytes);
+    const bool was_established = tls->established();
+    const auto plaintext = tls->decrypt(bytes);
+    if (!plaintext) return deny(open ? Fate::kLost : Fate::kNotSent, plaintext.error().message);
+    if (!was_established) return tls->established() ? log_in() : transmit("");
+    if (!plaintext->empty()) parse(*plaintext);
+  }
+
+  void parse(std::string_view bytes) {
     if (!done) return drop();  // the server speaks unasked
+    parser->feed(bytes.data(), bytes.size());
     RedisReply reply;
-    if (!parser->next(reply)) return read();
-    if (parser->has_unread() || writing) {
-      drop();
-    } else {
-      read();
+    if (!parser->next(reply)) return;
+    if (!open) {
+      // Only the first word: an error may quote the command, and with it the password.
+      if (reply.kind != Kind::kStatus)
+        return deny(Fate::kNotSent, "cannot log in: " + reply.text.substr(0, reply.text.find(' ')));
+      open = true;
+      return transmit(request);
     }
+    if (parser->has_unread() || writing) drop();
     std::exchange(done, nullptr)(std::move(reply));
   }
 
+  const RedisAccess access;
+  std::string request;  // the command under way
   std::array<char, 16 * 1024> input;
   std::optional<Parser> parser;
+  std::unique_ptr<TlsSession> tls;
 };
 
-RedisConnection::RedisConnection(asio::io_context& context, std::string address, int port)
-    : state_(std::make_shared<State>(context, std::move(address), port)) {}
+RedisConnection::RedisConnection(asio::io_context& context, std::string address, int port, RedisAccess access)
+    : state_(std::make_shared<State>(context, std::move(address), port, std::move(access))) {}
 
 RedisConnection::~RedisConnection() { state_->abandon(); }
 
@@ -158,8 +196,8 @@ namespace {
 
 // One command, and whoever waits for it. The timer owns it; the connection's callback only looks.
 struct Question {
-  Question(asio::io_context& context, const NodeInfo& node, Callback<RedisReply> d)
-      : connection(context, node.address, node.client_port), done(std::move(d)) {}
+  Question(asio::io_context& context, const NodeInfo& node, const RedisAccess& access, Callback<RedisReply> d)
+      : connection(context, node.address, node.client_port, access), done(std::move(d)) {}
   RedisConnection connection;
   Callback<RedisReply> done;
 
@@ -169,6 +207,7 @@ struct Question {
 };
 
 Result<RedisReply> answered(RedisReply reply) {
+  if (reply.denied) return environment_error(reply.error);
   if (reply.fate == Fate::kNotSent) return environment_error("refused");
   if (reply.fate == Fate::kLost) return environment_error("reset");
   return reply;
@@ -177,7 +216,7 @@ Result<RedisReply> answered(RedisReply reply) {
 }  // namespace
 
 void ask_redis(Loop& loop, const NodeInfo& node, const RedisCommand& command,
-               Callback<RedisReply> done) {
+               Callback<RedisReply> done, const RedisAccess& access) {
   asio::io_context* context = context_of(loop);
   if (context == nullptr) {
     return loop.post([done = std::move(done)] {
@@ -185,7 +224,7 @@ void ask_redis(Loop& loop, const NodeInfo& node, const RedisCommand& command,
           "this target uses sockets and cannot run in virtual time"));
     });
   }
-  auto question = std::make_shared<Question>(*context, node, std::move(done));
+  auto question = std::make_shared<Question>(*context, node, access, std::move(done));
   question->connection.send(command, [weak = std::weak_ptr(question)](RedisReply reply) {
     if (const auto q = weak.lock()) q->answer(answered(std::move(reply)));
   });

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "targets/api/target.h"
+#include "targets/stores/kv/http/tls_session.h"
 
 namespace boost::asio {
 class io_context;
@@ -32,14 +33,20 @@ struct RedisReply {
   int64_t integer = 0;
   std::vector<std::string> items;  // of kArray: its texts, those of arrays inside it in their place
   std::string error;  // of kNotSent and kLost: "connection refused", "connection closed", …
+  bool denied = false;  // the error is one of TLS or of the login
 };
 
 using RedisCommand = std::vector<std::string>;
 
+struct RedisAccess {
+  TlsSessionFactory tls;
+  RedisCommand login;  // the first command of each connection; empty: none
+};
+
 class RedisConnection {
  public:
   // A numeric address.
-  RedisConnection(boost::asio::io_context& context, std::string address, int port);
+  RedisConnection(boost::asio::io_context& context, std::string address, int port, RedisAccess access = {});
   ~RedisConnection();
   RedisConnection(const RedisConnection&) = delete;
   RedisConnection& operator=(const RedisConnection&) = delete;
@@ -55,6 +62,6 @@ class RedisConnection {
 // One command on a connection of its own. Gives up after a second; the error's message is one word
 // where the node is unreachable: "refused", "timeout", "reset".
 void ask_redis(Loop& loop, const NodeInfo& node, const RedisCommand& command,
-               Callback<RedisReply> done);
+               Callback<RedisReply> done, const RedisAccess& access = {});
 
 }  // namespace assay

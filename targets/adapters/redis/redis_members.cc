@@ -41,6 +41,16 @@ std::string primary_of(const Layout& layout, const Fields& fields) {
 
 const std::vector<std::string> kRedisStatusCommand = {"INFO", "persistence", "replication"};
 
+void fetch_redis_status(Loop& loop, const Layout& layout, const NodeInfo& node, Callback<Value> done,
+                        const RedisAccess& access) {
+  const auto answered = [layout, node, done = std::move(done)](const Result<RedisReply>& reply) {
+    if (!reply) return done(reply.error());
+    if (reply->kind == RedisReply::Kind::kError) return done(environment_error(reply->text));
+    done(redis_status_of(layout, node, reply->text));
+  };
+  ask_redis(loop, node, kRedisStatusCommand, answered, access);
+}
+
 Result<Value> redis_status_of(const Layout& layout, const NodeInfo& node, std::string_view info) {
   const Fields fields = fields_of(info);
   if (field(fields, "loading") == "1") return environment_error("loading");

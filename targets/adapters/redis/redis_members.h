@@ -1,4 +1,4 @@
-// What a Redis server says of itself (INFO), and a Sentinel of all others. Pure.
+// What a Redis server says of itself (INFO), and a Sentinel of all others.
 //
 // A sample has a role and the primary that the node follows; no term, since the servers know of no
 // elections: two that take themselves for the primary at one moment are what Redis promises. No
@@ -9,12 +9,16 @@
 #include <string_view>
 #include <vector>
 
-#include "targets/api/target.h"
+#include "targets/adapters/redis/redis_connection.h"
 
 namespace assay {
 
 // What a server is asked.
 extern const std::vector<std::string> kRedisStatusCommand;
+
+// Target::status.
+void fetch_redis_status(Loop& loop, const Layout& layout, const NodeInfo& node, Callback<Value> done,
+                        const RedisAccess& access = {});
 
 // Its answer as a status. An error while it loads its data, and for
 // what is no such text.

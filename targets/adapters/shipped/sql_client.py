@@ -1,47 +1,41 @@
-"""Assay client for PostgreSQL and MariaDB.
+"""Assay client for the protocols of PostgreSQL and MySQL.
 
 docs/stores/postgresql.md and docs/stores/mariadb.md explain the mapping.
 
-Usage: sql_client.py postgres|mariadb ISOLATION [primary|replica]
-
 Every change runs in an explicit transaction, so only an error at COMMIT leaves its outcome unknown.
 """
+import argparse
 import importlib
-import json
 import sys
 from abc import ABC, abstractmethod
 from contextlib import suppress
 from typing import Any
 
-Json = dict[str, Any]
-
-
-def encode(value: Any) -> str:
-    return json.dumps(value, ensure_ascii=False, separators=(",", ":"), sort_keys=True)
-
-
-def decode(text: str) -> Any:
-    try:
-        return json.loads(text)
-    except ValueError:
-        return text
+from assay_client import (Fail, Info, Json, Session, Unsuccessful, add_credentials, decode, encode,
+                          serve)
 
 
 def decode_list(text: str | None) -> list[Any]:
     return [] if text is None else [decode(element) for element in text.split(",")]
 
 
-class Rejected(Exception):
-    """The client gave up before COMMIT. The argument is the error class."""
-
-
 class Database(ABC):
-    upsert: str  # an INSERT; {} is the value for a row that exists
+    module: str  # the driver, and its Debian package
+    package: str
+    columns: str  # of a table that the client creates
+    upsert: str  # follows an INSERT, before the value for a row that exists
     old: str  # that row's value
     new: str  # the inserted value
     aborts: set[Any]  # error codes that mean a rollback even at COMMIT
     lock_timeouts: set[Any]
-    driver: Any
+    missing_table: Any
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        try:
+            self.driver = importlib.import_module(self.module)
+        except ImportError as error:
+            sys.exit(f"{error}: apt-get install {self.package}")
 
     @abstractmethod
     def connect(self, host: str, port: int) -> Any:
@@ -60,17 +54,21 @@ class Database(ABC):
 
 
 class Postgres(Database):
-    upsert = "INSERT INTO t VALUES (%s, %s) ON CONFLICT (k) DO UPDATE SET v = {}"
-    old, new = "t.v", "excluded.v"
+    module, package = "psycopg2", "python3-psycopg2"
+    columns = "(k text PRIMARY KEY, v text NOT NULL)"
+    upsert = "ON CONFLICT (k) DO UPDATE SET v ="
+    old, new = "{table}.v", "excluded.v"
     aborts = {"40001", "40P01"}
     lock_timeouts = {"55P03", "23505"}
-
-    def __init__(self) -> None:
-        self.driver = importlib.import_module("psycopg2")
+    missing_table = "42P01"
 
     def connect(self, host: str, port: int) -> Any:
-        connection = self.driver.connect(host=host, port=port, user="assay", dbname="postgres",
-                                         sslmode="disable", gssencmode="disable")
+        options = self.options
+        connection = self.driver.connect(
+            host=options.server_name or host, hostaddr=host, port=port, user=options.user,
+            password=options.password or None, dbname=options.database or "postgres",
+            gssencmode="disable", sslmode="verify-full" if options.tls else "disable",
+            sslrootcert=options.cacert, sslcert=options.cert, sslkey=options.key)
         connection.autocommit = True
         return connection
 
@@ -88,17 +86,34 @@ class Postgres(Database):
 
 
 class MariaDb(Database):
-    upsert = "INSERT INTO t VALUES (%s, %s) ON DUPLICATE KEY UPDATE v = {}"
+    module, package = "MySQLdb", "python3-mysqldb"
+    columns = "(k varbinary(255) PRIMARY KEY, v mediumtext CHARACTER SET utf8mb4 NOT NULL)"
+    upsert = "ON DUPLICATE KEY UPDATE v ="
     old, new = "v", "VALUES(v)"
     aborts = {1213, 1020}
     lock_timeouts = {1205}
-
-    def __init__(self) -> None:
-        self.driver = importlib.import_module("MySQLdb")
+    missing_table = 1146
+    missing_database = 1049
 
     def connect(self, host: str, port: int) -> Any:
-        return self.driver.connect(host=host, port=port, user="assay", database="assay",
-                                   charset="utf8mb4", autocommit=True)
+        options = self.options
+        files = {"ca": options.cacert, "cert": options.cert, "key": options.key}
+        tls = {"ssl": {name: path for name, path in files.items() if path}} if options.tls else {}
+        connection = self.driver.connect(host=host, port=port, user=options.user, charset="utf8mb4",
+                                         passwd=options.password or "", autocommit=True, **tls)
+        cursor, database = connection.cursor(), options.database or "assay"
+        if options.tls:  # the driver falls back to plain text
+            cursor.execute("SHOW STATUS LIKE 'Ssl_cipher'")
+            if not cursor.fetchone()[1]:
+                raise Fail("refused", "the server does not offer TLS")
+        try:
+            connection.select_db(database)
+        except self.driver.Error as error:
+            if self.code_of(error) != self.missing_database:
+                raise
+            cursor.execute(f"CREATE DATABASE IF NOT EXISTS {database}")
+            connection.select_db(database)
+        return connection
 
     def begin(self, cursor: Any, isolation: str, on_replica: bool) -> None:
         cursor.execute(f"SET TRANSACTION ISOLATION LEVEL {isolation}")
@@ -108,38 +123,42 @@ class MariaDb(Database):
         return error.args[0] if error.args else None
 
 
-class Session:
-    def __init__(self, database: Database, isolation: str, replica_reads: bool) -> None:
+class Sql(Session):
+    has_table = False  # once any session has seen it
+
+    def __init__(self, database: Database) -> None:
         self.database = database
-        self.isolation = isolation.replace("-", " ").upper()
-        self.replica_reads = replica_reads
-        self.connection: Any = None
-        self.cursor: Any = None
-        self.on_replica = False
+        self.errors = (database.driver.Error, TimeoutError)
+        self.table = database.options.table
         self.in_doubt = False  # COMMIT was sent and not answered
 
-    def connect(self, address: str) -> None:
-        if self.cursor is not None:
-            return
-        host, port = address.rsplit(":", 1)
-        self.connection = self.database.connect(host.strip("[]"), int(port))
-        cursor = self.connection.cursor()
-        self.on_replica = self.database.is_replica(cursor)
-        self.cursor = cursor
+    def connect(self) -> None:
+        self.connection = self.database.connect(self.host, self.port)
+        self.cursor = self.connection.cursor()
+        self.on_replica = self.database.is_replica(self.cursor)
+
+    def close(self) -> None:
+        self.connection.close()
+
+    def create_table(self) -> None:
+        """Asks first, because a user may use the table without the right to create it."""
+        try:
+            self.select("")
+        except self.database.driver.Error as error:
+            if self.database.code_of(error) != self.database.missing_table:
+                raise
+            self.cursor.execute(f"CREATE TABLE IF NOT EXISTS {self.table} {self.database.columns}")
+        Sql.has_table = True
 
     def roll_back(self) -> None:
         """Closing the connection is a rollback too."""
         with suppress(self.database.driver.Error):
-            if self.cursor is not None:
-                self.cursor.execute("ROLLBACK")
-                return
-        with suppress(self.database.driver.Error):
-            if self.connection is not None:
-                self.connection.close()
-        self.connection = self.cursor = None
+            self.cursor.execute("ROLLBACK")
+            return
+        self.disconnect()
 
     def select(self, key: str, lock: str = "") -> str | None:
-        self.cursor.execute("SELECT v FROM t WHERE k = %s" + lock, (key,))
+        self.cursor.execute(f"SELECT v FROM {self.table} WHERE k = %s{lock}", (key,))
         row = self.cursor.fetchone()
         return None if row is None else str(row[0])
 
@@ -148,7 +167,8 @@ class Session:
         return None if text is None else decode(text)
 
     def upsert(self, key: str, value: Any, if_present: str) -> None:
-        self.cursor.execute(self.database.upsert.format(if_present), (key, encode(value)))
+        self.cursor.execute(f"INSERT INTO {self.table} VALUES (%s, %s) {self.database.upsert} "
+                            + if_present.format(table=self.table), (key, encode(value)))
 
     def run_step(self, step: list[Any], of_lists: bool) -> list[Any]:
         kind, key, value = step
@@ -169,60 +189,64 @@ class Session:
             expected, value = value
             self.upsert(key, None, self.database.old)  # a missing row could not be locked
             if encode(self.read(key, " FOR UPDATE")) != encode(expected):
-                raise Rejected("mismatch")
+                self.roll_back()
+                raise Fail("mismatch")
         self.upsert(key, value, self.database.new)
         return {}
 
+    def perform(self, request: Json) -> Json:
+        self.in_doubt = False
+        try:
+            return self.execute(request)
+        except self.errors as error:
+            raise self.failure(error)
+
     def execute(self, request: Json) -> Json:
-        self.connect(request["address"])
         if request["f"] == "status":
             is_replica = self.database.is_replica(self.cursor)
             self.cursor.execute("SELECT 1")
             return {"value": {"role": "follower" if is_replica else "leader"}}
         is_txn = request["f"].endswith("-txn")
         writes = any(s[0] != "r" for s in request["value"]) if is_txn else request["f"] != "read"
-        if self.on_replica and (writes or not self.replica_reads):
-            raise Rejected("not-leader")
+        options = self.database.options
+        if self.on_replica and (writes or options.reads != "replica"):
+            self.on_replica = self.database.is_replica(self.cursor)  # it may have been promoted
+            if self.on_replica:
+                raise Fail("not-leader")
+        if not Sql.has_table:
+            self.create_table()
         # Single-key operations are linearizable at this level, and never abort.
-        self.database.begin(self.cursor, self.isolation if is_txn else "READ COMMITTED",
-                            self.on_replica)
+        isolation = options.isolation.replace("-", " ").upper() if is_txn else "READ COMMITTED"
+        self.database.begin(self.cursor, isolation, self.on_replica)
         response = self.run(request)
+        self.time_left()  # nobody waits for a later COMMIT
         self.in_doubt = writes
         self.cursor.execute("COMMIT")
         return response
 
-    def failure(self, error: Any) -> Json:
-        code = self.database.code_of(error)
-        if code in self.database.aborts:
-            outcome, kind = "fail", "conflict"
-        elif self.in_doubt:
-            outcome, kind = "info", "reset"
-        elif code in self.database.lock_timeouts:
-            outcome, kind = "fail", "conflict"
-        else:
-            outcome, kind = "fail", "refused" if self.cursor is None else "unavailable"
+    def failure(self, error: Exception) -> Unsuccessful:
+        code = None if isinstance(error, TimeoutError) else self.database.code_of(error)
         text = str(error).strip().partition("\n")[0]
-        return {"type": outcome, "error": {"class": kind, "text": text}}
-
-    def respond(self, request: Json) -> Json:
-        self.in_doubt = False
-        try:
-            return {"id": request["id"], "type": "ok", **self.execute(request)}
-        except Rejected as rejection:
-            response: Json = {"type": "fail", "error": {"class": rejection.args[0]}}
-        except self.database.driver.Error as error:
-            response = self.failure(error)
-        if response["error"]["class"] != "not-leader":
-            self.roll_back()
-        return {"id": request["id"], **response}
+        if self.in_doubt and code not in self.database.aborts:
+            return Info("reset", text)
+        self.roll_back()
+        conflict = code in self.database.aborts or code in self.database.lock_timeouts
+        return Fail("conflict" if conflict else "unavailable", text)
 
 
-def main(product: str, isolation: str, reads: str = "primary") -> None:
-    database = Postgres() if product == "postgres" else MariaDb()
-    session = Session(database, isolation, reads == "replica")
-    for line in sys.stdin:
-        print(json.dumps(session.respond(json.loads(line))), flush=True)
+def main() -> None:
+    dialects: dict[str, type[Database]] = {"postgres": Postgres, "mariadb": MariaDb}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("dialect", choices=dialects)
+    parser.add_argument("isolation")
+    parser.add_argument("reads", nargs="?", choices=["primary", "replica"])
+    parser.add_argument("--database")
+    parser.add_argument("--table", default="t")
+    add_credentials(parser, "assay")
+    options = parser.parse_args()
+    database = dialects[options.dialect](options)
+    serve(lambda: Sql(database))
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main()

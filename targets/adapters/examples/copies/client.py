@@ -1,31 +1,25 @@
 #!/usr/bin/env python3
-"""The client program of the store beside it: a request a line in, an answer a line out."""
+"""The client of the store beside it, which takes Assay's requests as they are."""
 import json
 import socket
-import sys
 
-connection = None
-for line in sys.stdin:
-    request = json.loads(line)
-    answer = {"id": request["id"]}
-    try:
-        if connection is None:
-            host, port = request["address"].rsplit(":", 1)
-            timeout = request["timeout_ms"] / 1000
-            connection = socket.create_connection((host, int(port)), timeout)
-    except OSError as error:  # nothing was sent: it never happened
-        answer.update(type="fail", error={"class": "refused", "text": str(error)})
-        print(json.dumps(answer), flush=True)
-        continue
-    try:
-        connection.settimeout(request["timeout_ms"] / 1000)
-        connection.sendall(line.encode())
-        reply = json.loads(connection.makefile().readline())
-        if reply["ok"]:
-            answer.update(type="ok", value=reply.get("value", request.get("value")))
-        else:
-            answer.update(type="fail", error={"class": "mismatch"})
-    except (OSError, ValueError) as error:  # it may have happened
-        answer.update(type="info", error={"class": "unknown", "text": repr(error)})
-        connection = None
-    print(json.dumps(answer), flush=True)
+from assay_client import Fail, Json, Session, serve
+
+
+class Copies(Session):
+    def connect(self) -> None:
+        self.socket = socket.create_connection((self.host, self.port), self.time_left())
+
+    def close(self) -> None:
+        self.socket.close()
+
+    def perform(self, request: Json) -> Json:
+        self.socket.settimeout(self.time_left())
+        self.socket.sendall(json.dumps(request).encode() + b"\n")
+        reply = json.loads(self.socket.makefile().readline())
+        if not reply["ok"]:
+            raise Fail("mismatch")
+        return {"value": reply.get("value", request.get("value"))}
+
+
+serve(Copies)

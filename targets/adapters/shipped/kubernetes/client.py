@@ -10,9 +10,9 @@ import select
 import ssl
 import sys
 import time
-from typing import Any, Callable, Optional
+from typing import Any, Optional
 
-Json = dict[str, Any]
+from assay_client import Fail, Info, Json, Session, Unsuccessful, serve
 
 KIND, READS, UPDATES, ETCD_PORT = sys.argv[1:]
 API_VERSION, COLLECTION = {
@@ -29,12 +29,6 @@ REJECTED = {400: "invalid", 401: "unavailable", 403: "unavailable", 413: "invali
 TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname = False
 TLS.verify_mode = ssl.CERT_NONE
-
-
-class Unsuccessful(Exception):
-    def __init__(self, outcome: str, error_class: str, text: str) -> None:
-        super().__init__(text)
-        self.response: Json = {"type": outcome, "error": {"class": error_class, "text": text}}
 
 
 def name_of(key: str) -> str:
@@ -87,45 +81,40 @@ def version_of(found: Optional[Json]) -> int:
 def error_of(status: int, body: bytes) -> Unsuccessful:
     text = f"HTTP {status}: {body.decode(errors='replace')[:300]}"
     if status in REJECTED:
-        return Unsuccessful("fail", REJECTED[status], text)
-    return Unsuccessful("info", "timeout" if status == 504 else "unknown", text)
+        return Fail(REJECTED[status], text)
+    return Info("timeout" if status == 504 else "unknown", text)
 
 
 def refusal(error_class: str, current: Optional[int] = None) -> Json:
     return {"type": "fail", "error": {"class": error_class, "current": current}}
 
 
-def respond(request: Json, response: Json) -> None:
-    print(json.dumps({"id": request["id"], **response}), flush=True)
+class Kubernetes(Session):
+    errors = (*Session.errors, http.client.HTTPException)
+    member_names: dict[int, str] = {}
 
-
-class Session:
-    def __init__(self) -> None:
-        self.connection: Optional[http.client.HTTPSConnection] = None
-        self.host, self.port = "", 0
-        self.deadline = 0.0
-        self.started = False  # the API server has finished its start-up
-        self.member_names: dict[int, str] = {}
-
-    def time_left(self) -> float:
-        return max(self.deadline - time.monotonic(), 0.001)
-
-    def connect(self) -> http.client.HTTPSConnection:
-        fresh = http.client.HTTPSConnection(self.host, self.port, timeout=self.time_left(),
-                                            context=TLS)
+    def new_connection(self) -> http.client.HTTPSConnection:
         try:
+            fresh = http.client.HTTPSConnection(self.host, self.port, timeout=self.time_left(),
+                                                context=TLS)
             fresh.connect()
         except OSError as error:
-            raise Unsuccessful("fail", "refused", str(error))
+            raise Fail("refused", str(error))
         fresh.auto_open = 0  # never resend
         return fresh
 
+    def connect(self) -> None:
+        self.started = False  # the API server has finished its start-up
+        self.connection = self.new_connection()
+
+    def close(self) -> None:
+        self.connection.close()
+
     def send(self, method: str, path: str, body: Optional[Json] = None) -> tuple[int, bytes]:
         # An idle connection is readable only if the server has closed it.
-        if (self.connection is None or self.connection.sock is None
-                or select.select([self.connection.sock], [], [], 0)[0]):
-            self.connection, self.started = None, False
-            self.connection = self.connect()
+        if self.connection.sock is None or select.select([self.connection.sock], [], [], 0)[0]:
+            self.close()
+            self.connect()
         self.connection.sock.settimeout(self.time_left())
         self.connection.request(method, path, json.dumps(body).encode() if body else None, HEADERS)
         response = self.connection.getresponse()
@@ -189,7 +178,8 @@ class Session:
             return self.store(key, new, request["expected"])
         version: Optional[int] = None
         # Each repetition follows a definite rejection.
-        while time.monotonic() < self.deadline:
+        deadline = time.monotonic() + request["timeout_ms"] / 1000
+        while time.monotonic() < deadline:
             if request["f"] == "cas":
                 found = self.get(key)
                 version = version_of(found)
@@ -201,13 +191,15 @@ class Session:
             version = 0 if version is None and new is not None else None
         return refusal("unavailable")
 
+    write = cas = delete = change
+
     def watch(self, request: Json) -> Json:
         end = time.monotonic() + request["for_ms"] / 1000
         start = request["value"].get("from", 0)
         if start == 0:
             start = version_of(self.call("GET", "?limit=1")[1]) + 1
-            respond(request, {"event": {"start": start}})
-        stream = self.connect()
+            self.emit(start=start)
+        stream = self.new_connection()
         sock = stream.sock
         try:
             after = max(start - 1, 1)  # 0 would mean "any"
@@ -219,7 +211,7 @@ class Session:
                 return {"value": {"end": "compacted"}}
             if events.status != 200:
                 raise error_of(events.status, events.read())
-            return {"value": {"end": follow(request, events, sock, end)}}
+            return {"value": {"end": follow(self, request["value"]["prefix"], events, sock, end)}}
         finally:
             stream.close()
 
@@ -237,7 +229,7 @@ class Session:
         if not self.started:
             status, _body = self.send("GET", "/readyz?exclude=etcd&exclude=etcd-readiness")
             if status != 200:
-                raise Unsuccessful("fail", "unavailable", "the API server is starting")
+                raise Fail("unavailable", "the API server is starting")
             self.started = True
         raft = self.ask_etcd("GET", "/debug/vars")["raft.status"]
         leader = int(raft["lead"], 16)
@@ -248,28 +240,9 @@ class Session:
         return {"value": {"role": role or "candidate", "term": raft["term"],
                           "leader": self.member_names.get(leader, "")}}
 
-    def serve(self, request: Json) -> Json:
-        host, port = request["address"].rsplit(":", 1)
-        self.host, self.port = host.strip("[]"), int(port)
-        self.deadline = time.monotonic() + request["timeout_ms"] / 1000
-        operations: dict[str, Callable[[Json], Json]] = {
-            "read": self.read, "list": self.list_keys, "watch": self.watch, "status": self.status,
-            "write": self.change, "cas": self.change, "delete": self.change}
-        try:
-            response: Json = {"type": "ok", **operations[request["f"]](request)}
-        except Unsuccessful as error:
-            response = error.response
-        except (OSError, http.client.HTTPException, ValueError) as error:
-            self.connection, self.started = None, False
-            error_class = "timeout" if isinstance(error, TimeoutError) else "reset"
-            response = Unsuccessful("info", error_class, repr(error)).response
-        # These change nothing, and an info would cost a new client program.
-        if response["type"] == "info" and request["f"] in ("read", "list", "status"):
-            response["type"] = "fail"
-        return response
 
-
-def follow(request: Json, events: http.client.HTTPResponse, sock: Any, end: float) -> str:
+def follow(session: Session, prefix: str, events: http.client.HTTPResponse, sock: Any,
+           end: float) -> str:
     """Reports events until `end`, and returns why the watch ended."""
     try:
         while (left := end - time.monotonic()) > 0:
@@ -280,10 +253,10 @@ def follow(request: Json, events: http.client.HTTPResponse, sock: Any, end: floa
                 return "compacted" if found.get("code") == 410 else "cut"
             key = key_of(found)
             if event["type"] == "BOOKMARK":
-                respond(request, {"event": {"progress": version_of(found)}})
-            elif key is not None and key.startswith(request["value"]["prefix"]):
+                session.emit(progress=version_of(found))
+            elif key is not None and key.startswith(prefix):
                 what = ["delete", None] if event["type"] == "DELETED" else ["put", value_of(found)]
-                respond(request, {"event": {"changes": [[version_of(found), key, *what]]}})
+                session.emit(changes=[[version_of(found), key, *what]])
     except TimeoutError:
         pass
     except (OSError, http.client.HTTPException, ValueError):
@@ -291,12 +264,5 @@ def follow(request: Json, events: http.client.HTTPResponse, sock: Any, end: floa
     return "done"
 
 
-def main() -> None:
-    session = Session()
-    for line in sys.stdin:
-        request = json.loads(line)
-        respond(request, session.serve(request))
-
-
 if __name__ == "__main__":
-    main()
+    serve(Kubernetes)

@@ -3,20 +3,19 @@
 A deleted key is a znode that holds null. ZooKeeper can guard a write only by a znode's version,
 which would start again at 0 if the znode were removed.
 """
-import json
+import argparse
 import logging
 import socket
-import sys
-import time
+import ssl
 from contextlib import suppress
 from typing import Any, Iterable, NamedTuple
 from urllib.parse import quote, unquote
 
+from assay_client import Fail, Json, Session, add_credentials, decode, encode, serve
 from kazoo import client, exceptions  # type: ignore
 from kazoo.protocol import serialization as wire  # type: ignore
 
 ROOT = "/assay"
-Json = dict[str, Any]
 
 
 def path_of(key: str) -> str:
@@ -26,13 +25,6 @@ def path_of(key: str) -> str:
 def keys_under(prefix: str, children: list[str]) -> set[str]:
     keys = (unquote(child[2:]) for child in children if child.startswith("k-"))
     return {key for key in keys if key.startswith(prefix)}
-
-
-def decode(data: bytes) -> Any:
-    try:
-        return json.loads(data)
-    except ValueError:
-        return data.decode(errors="replace")
 
 
 class Znode(NamedTuple):
@@ -81,44 +73,56 @@ class MultiRead:
         return Snapshot(self.zk.last_zxid, znodes, children)
 
 
-class Session:
-    def __init__(self, reads: str, token: str) -> None:
-        self.reads = reads
-        self.by_zxid = token == "revision"
-        self.zk: Any = None
-        self.deadline = 0.0
-        self.in_doubt = False  # a change was sent and not answered
+class ZooKeeper(Session):
+    errors = (OSError, exceptions.KazooException)
 
-    def time_left(self) -> float:
-        left = self.deadline - time.monotonic()
-        if left <= 0:
-            raise TimeoutError()
-        return left
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        self.by_zxid = options.token == "revision"
+        self.zk: Any = None
+        self.in_doubt = False  # a change was sent and not answered
 
     def wait(self, pending: Any) -> Any:
         if not pending.wait(self.time_left()):
             raise TimeoutError()
         return pending.get()
 
-    def role(self, address: str) -> str:
-        host, port = address.rsplit(":", 1)
-        with socket.create_connection((host.strip("[]"), int(port)), self.time_left()) as server:
+    def server_socket(self) -> socket.socket:
+        server = socket.create_connection((self.host, self.port), self.time_left())
+        if not self.options.tls:
+            return server
+        # kazoo does not check the server's name; each session does, here.
+        tls = ssl.create_default_context(cafile=self.options.cacert)
+        if self.options.cert:
+            tls.load_cert_chain(self.options.cert, self.options.key)
+        return tls.wrap_socket(server, server_hostname=self.options.server_name or self.host)
+
+    def role(self) -> str:
+        with self.server_socket() as server:
             server.sendall(b"srvr")
             modes = [line.split()[1] for line in server.makefile() if line.startswith("Mode: ")]
         if not modes:
             return "candidate"
         return "leader" if modes[0] in ("leader", "standalone") else "follower"
 
-    def connect(self, address: str) -> None:
-        """Opening a session is a quorum write, so a new one never reads older data."""
-        if self.zk and self.zk.connected:
-            return
-        if self.role(address) == "candidate":
-            raise ConnectionError("the server is in an election")
+    def close(self) -> None:
         if self.zk:
             self.zk.stop()
             self.zk.close()
-        self.zk = client.KazooClient(address, timeout=10, connection_retry={"max_tries": 0})
+        self.zk = None
+
+    def open_session(self, address: str) -> None:
+        """Opening a session is a quorum write, so a new one never reads older data."""
+        if self.zk and self.zk.connected:
+            return
+        if self.role() == "candidate":
+            raise ConnectionError("the server is in an election")
+        self.close()
+        options = self.options
+        login = [("digest", f"{options.user}:{options.password or ''}")] if options.user else None
+        self.zk = client.KazooClient(
+            address, timeout=10, connection_retry={"max_tries": 0}, auth_data=login,
+            use_ssl=options.tls, ca=options.cacert, certfile=options.cert, keyfile=options.key)
         if not self.zk.start_async().wait(self.time_left()):
             raise TimeoutError()
 
@@ -183,8 +187,7 @@ class Session:
             elif key in guarded:
                 multi.check(path_of(key), znode.stat.version)
         for key, value in writes.items():
-            text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
-            multi.set_data(path_of(key), text.encode())
+            multi.set_data(path_of(key), encode(value).encode())
         self.in_doubt = True
         results = self.wait(multi.commit_async())
         errors = [result for result in results if isinstance(result, Exception)
@@ -244,40 +247,41 @@ class Session:
     def execute(self, request: Json) -> Json:
         f, key = request["f"], request.get("key", "")
         if f == "status":
-            role = self.role(request["address"])
+            role = self.role()
             leader = request["node"] if role == "leader" else ""
             return {"type": "ok", "value": {"role": role, "leader": leader}}
-        self.connect(request["address"])
+        self.open_session(request["address"])
         if f not in ("read", "list"):
             return self.txn(request) if f == "txn" else self.change_key(request)
-        if self.reads == "quorum":
+        if self.options.reads == "quorum":
             self.quorum_write()
-        elif self.reads == "sync":
+        elif self.options.reads == "sync":
             self.wait(self.zk.sync_async(ROOT))
         return self.read(key) if f == "read" else self.list_keys(key)
 
-    def respond(self, request: Json) -> Json:
-        self.deadline, self.in_doubt = time.monotonic() + request["timeout_ms"] / 1000, False
+    def perform(self, request: Json) -> Json:
+        self.in_doubt = False
         try:
             response = self.execute(request)
-        except (OSError, exceptions.KazooException) as error:
+        except self.errors as error:
             if self.in_doubt:
-                kind = "timeout" if isinstance(error, TimeoutError) else "reset"
-            else:
-                kind = "refused" if isinstance(error, ConnectionRefusedError) else "unavailable"
-            response = {"type": "info" if self.in_doubt else "fail",
-                        "error": {"class": kind, "text": repr(error)}}
+                raise
+            refused = isinstance(error, ConnectionRefusedError)
+            raise Fail("refused" if refused else "unavailable", repr(error))
         if not self.by_zxid:
             response.pop("at", None)
-        return {"id": request["id"], **response}
+        return response
 
 
-def main(reads: str, token: str) -> None:
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("reads", choices=["quorum", "sync", "local"])
+    parser.add_argument("token", choices=["revision", "key-version"])
+    add_credentials(parser, "")
+    options = parser.parse_args()
     logging.disable(logging.CRITICAL)
-    session = Session(reads, token)
-    for line in sys.stdin:
-        print(json.dumps(session.respond(json.loads(line))), flush=True)
+    serve(lambda: ZooKeeper(options))
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main()

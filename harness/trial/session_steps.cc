@@ -1,0 +1,86 @@
+// Tries several sessions of a client at once, and measures what an operation costs.
+#include <vector>
+
+#include "checkers/history/formatting.h"
+#include "harness/run/usage_monitor.h"
+#include "harness/trial/steps.h"
+
+namespace assay::trial {
+namespace {
+
+constexpr int kSessions = 8;
+constexpr int kSessionRounds = 10;
+constexpr Nanos kCostSpan = seconds(1);
+
+std::string session_key(int session) { return fmt::format("try-session-{}", session); }
+
+}  // namespace
+
+void Steps::concurrent_sessions() {
+  const std::string name = "concurrent sessions";
+  if (plan_.target->client_kind() != ClientKind::kProgramPerNode || !serves(f::write)) return;
+  static const Symbol timeout("timeout"), unavailable("unavailable");
+  std::vector<std::unique_ptr<Client>> clients;
+  for (int i = 0; i < kSessions; ++i) {
+    if (!succeeded(name, ask_until_ok(client_, op_of(f::write, session_key(i), i)))) return;
+    shows(client_, session_key(i), i, kEcho);
+    if (!succeeded(name, ask_until_ok(clients.emplace_back(), op_of(f::read, session_key(i)))))
+      return;
+    if (!clients.back()) return;
+  }
+  for (int round = 0; round < kSessionRounds; ++round) {
+    std::vector<Asked> reads(kSessions);
+    for (int i = 0; i < kSessions; ++i)
+      reads[i] = begin(*clients[i], op_of(f::read, session_key(i)));
+    for (int i = 0; i < kSessions; ++i) {
+      const Op done = finish(reads[i], clients[i], kPatience);
+      if (lied(name, asked(done, {}))) return;
+      if (done.error && (done.error->cls == timeout || done.error->cls == unavailable))
+        return add(name, Grade::kNotTried,
+                   "a read was " + words(done) + ": a slow store needs a longer --op-timeout");
+      if (done.type != OpType::kOk || done.value != Value(i))
+        return add(name, Grade::kWrong, fmt::format("expected ok {}, got {}", i, words(done)),
+                   "give each session its own connection, and each response its request's id");
+    }
+  }
+  add(name, Grade::kFine, fmt::format("{} at once each got their own responses", kSessions));
+  stuck_session();
+}
+
+void Steps::stuck_session() {
+  const std::string name = "one session is stuck";
+  relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
+  relay_->hold_connections();
+  auto stuck = client_to(behind_relay());
+  if (!stuck || !succeeded(name, ask_until_ok(client_, op_of(f::read, session_key(0))))) return;
+  Asked held = begin(*stuck, op_of(f::read, session_key(0)));
+  await([&] { return relay_->askers() > 0 || held.done->has_value(); }, plan_.spec.op_timeout);
+  if (relay_->askers() == 0 || held.done->has_value())
+    return add(name, Grade::kNotTried, "the client did not wait for a silent server on 127.0.0.1");
+  const Op other = ask(client_, op_of(f::read, session_key(0)));
+  if (other.type != OpType::kOk || held.done->has_value())
+    return add(name, Grade::kWrong, "another session had to wait for it: " + words(other),
+               "serve each session independently, or do not declare the client concurrent");
+  add(name, Grade::kFine, "another session was served meanwhile");
+}
+
+void Steps::client_cost() {
+  if (!serves(f::write)) return;
+  const auto cpu = [this] {
+    return driver_thread_cpu() + clients_cpu(loop_, plan_, cluster_.get());
+  };
+  const Nanos cpu_before = cpu(), began = loop_.now();
+  int64_t count = 0;
+  for (; loop_.now() - began < kCostSpan && !stopped(); ++count) {
+    const Op done = ask(
+        client_, count % 2 == 0 ? op_of(f::write, "try-cost", count) : op_of(f::read, "try-cost"));
+    if (done.type != OpType::kOk)
+      return add("cost per operation", Grade::kNotTried, "an operation was not ok: " + words(done));
+  }
+  if (count == 0) return;
+  add("cost per operation", Grade::kFine,
+      fmt::format("{} \u00b5s of CPU in the client and Assay, over {} writes and reads",
+                  (cpu() - cpu_before) / count / microseconds(1), count));
+}
+
+}  // namespace assay::trial

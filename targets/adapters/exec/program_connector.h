@@ -1,0 +1,26 @@
+// The Connector of client programs: one for each worker, or a concurrent one for each node.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "targets/adapters/exec/connector.h"
+#include "targets/adapters/exec/program.h"
+#include "targets/adapters/exec/protocol.h"
+
+namespace assay::exec {
+
+struct ProgramConnectorOptions {
+  std::function<ProgramSpec(const NodeInfo&)> program;  // called only between begin() and end()
+  std::shared_ptr<const ErrorTable> errors;
+  bool concurrent = false;
+  bool sequential_reads = false;
+  std::vector<std::string> files;  // Connector::files
+};
+
+std::unique_ptr<Connector> make_program_connector(ProgramConnectorOptions options);
+
+// PREFIX/share/assay; the build tree has the same layout (cmake/package.cmake).
+std::string share_folder();
+
+}  // namespace assay::exec

@@ -1,0 +1,73 @@
+#include "targets/adapters/protocols/protocols.h"
+#include "targets/adapters/redis/redis_client.h"
+#include "targets/adapters/redis/redis_members.h"
+
+namespace assay {
+namespace {
+
+class RespConnector : public exec::Connector {
+ public:
+  RespConnector(exec::ProtocolContext context, Credentials credentials, RedisClientOptions options)
+      : context_(std::move(context)),
+        credentials_(std::move(credentials)),
+        options_(std::move(options)) {}
+
+  std::string protocol() const override { return kRespProtocol; }
+
+  void begin(const Layout& layout, Nanos op_timeout, int) override {
+    layout_ = layout;
+    options_.wait_ms = redis_wait_ms(op_timeout);
+    access_.clear();
+    for (const NodeInfo& node : layout.nodes) access_.push_back(access_to(node));
+  }
+  void open_client(Loop& loop, const NodeInfo& node,
+                   Callback<std::unique_ptr<Client>> done) override {
+    RedisClientOptions options = options_;
+    options.access = access_.at(node.index);
+    open_redis_client(loop, node, options, std::move(done));
+  }
+  void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
+    fetch_redis_status(loop, layout_, node, std::move(done), access_.at(node.index));
+  }
+
+ private:
+  RedisAccess access_to(const NodeInfo& node) const {
+    RedisAccess access;
+    if (credentials_.tls)
+      access.tls = credentials_.tls->sessions(tls_host_of(context_, credentials_, node));
+    if (!credentials_.user.empty()) {
+      access.login = {"AUTH", credentials_.user, credentials_.password};
+    } else if (!credentials_.password.empty()) {
+      access.login = {"AUTH", credentials_.password};
+    }
+    return access;
+  }
+
+  const exec::ProtocolContext context_;
+  const Credentials credentials_;
+  RedisClientOptions options_;
+  Layout layout_;
+  std::vector<RedisAccess> access_;  // by node
+};
+
+Result<std::unique_ptr<exec::Connector>> resp_connector(const exec::ProtocolContext& context) {
+  auto credentials = read_credentials(context.owner, context.options);
+  if (!credentials) return credentials.error();
+  SettingsReader reader(context.owner, context.options);
+  const RedisClientOptions options{
+      .any_node_reads = reader.one_of("reads", {"primary", "any"}) == "any",
+      .wait = static_cast<int>(reader.number("wait", 0, 63))};
+  return reader.unless_mistaken<std::unique_ptr<exec::Connector>>(
+      std::make_unique<RespConnector>(context, std::move(*credentials), options));
+}
+
+}  // namespace
+
+exec::ClientProtocol resp_client_protocol() {
+  exec::ClientProtocol made{
+      "resp", {f::read, f::write, f::cas, f::delete_}, credential_options(""), resp_connector};
+  made.options.insert(made.options.end(), {{"reads", "primary"}, {"wait", "0"}});
+  return made;
+}
+
+}  // namespace assay
