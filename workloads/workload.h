@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "workloads/gen/generator.h"
 
 namespace assay {
+
+enum class ApiFeature : uint8_t;  // checkers/history/api_call.h
 
 struct WorkloadOptions {
   explicit WorkloadOptions(Rng rng) : rng(rng) {}
@@ -28,6 +31,7 @@ struct WorkloadOptions {
                                // retired
   Value script;                // of the workload `script`: its steps
   std::map<std::string, std::string> settings;  // options of the workload; absent: the default
+  std::set<ApiFeature> api;                     // those that the target declares
 };
 
 // The node that a client worker is pinned to, as an index from 0: round-robin within each group of

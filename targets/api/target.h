@@ -23,6 +23,8 @@
 
 namespace assay {
 
+enum class ApiFeature : uint8_t;  // checkers/history/api_call.h
+
 // What a store promises. What is not claimed is reported as not claimed.
 struct Claims {
   std::string read = "linearizable";  // linearizable, sequential, stale
@@ -48,6 +50,7 @@ struct Claims {
   bool posix_names = false;    // survives a power loss that undoes names in unsynced directories
   Nanos recovery_time{};       // the longest outage with a healthy majority; 0: not stated
   bool leader_only = false;    // other nodes refuse requests, with the class "not-leader"
+  std::set<ApiFeature> api = {};  // what its api-read and api-write calls may use
 };
 
 // What a nemesis may do to it where it runs.
