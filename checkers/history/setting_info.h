@@ -2,10 +2,14 @@
 // It is here because these three share no other module.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
 namespace assay {
+
+enum class OptionRole : uint8_t;  // option_role.h
 
 struct SettingInfo {
   std::string name;
@@ -16,6 +20,8 @@ struct SettingInfo {
   std::vector<std::string> swarm = {};   // --swarm draws one of these; empty: it is left alone
   std::vector<std::string> stress = {};  // values that force rare paths; --stress picks one
   std::string compared = {};  // replaces a random default in `compare`, where it would add noise
+  // The values that serve each role; the seed picks one. `stress` holds those of the role kStress.
+  std::map<OptionRole, std::vector<std::string>> roles = {};
 };
 
 }  // namespace assay

@@ -122,6 +122,7 @@ struct FaultInterval {
   // of [asked, healed_at] a victim may or may not vote. At all other times every node does.
   std::vector<Symbol> members;
   FaultEffect effect = FaultEffect::kOther;  // of its kind (fault_traits.h)
+  bool acks_pass = false;  // of a cut: it loses only messages, so the links back keep working
   bool knows_members(Nanos from, Nanos to) const {
     return !members.empty() && begin <= from && to <= end;
   }

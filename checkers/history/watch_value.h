@@ -35,6 +35,7 @@ struct WatchWish {
   Symbol prefix;
   int64_t from = 0;
   Nanos span;
+  size_t events_max = kWatchEventsMax;  // then it ends; "events_max" in the invocation
 };
 Value to_value(const WatchWish& wish);
 std::optional<WatchWish> watch_wish(const Value& value);

@@ -16,6 +16,8 @@
 
 namespace assay {
 
+enum class OptionRole : uint8_t;  // checkers/history/option_role.h
+
 struct FaultSpec {
   std::string kind;                 // "kill"
   std::vector<std::string> shapes;  // "leader"; empty: all of the kind
@@ -66,6 +68,9 @@ struct TestSpec {
   bool swarm = false;      // the seed draws the faults and the store's settings (swarm.h)
   bool stress = false;     // the seed picks store settings that force rare paths (swarm.h)
   bool vary_values = false;  // values from empty to the target's limit, verified on read
+  int64_t value_bytes = 0;   // every value is padded to about this size; 0: none is
+  std::vector<OptionRole> roles;  // the target maps them to its options (roles.h)
+  bool all_partitions = false;    // the load lasts until the deck of partitions has been dealt
   // Fault sequences by name (nemesis/sequences.h). Unset: all that the faults allow.
   std::optional<std::vector<std::string>> sequences;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run

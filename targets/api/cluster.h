@@ -35,6 +35,9 @@ struct Effect {
 struct Cut {
   int from = 0;  // node indexes
   int to = 0;
+  // Only messages are lost: TCP segments without payload pass, so the link back keeps working. The
+  // cuts of one partition agree in this.
+  bool acks_pass = false;
   friend bool operator==(const Cut&, const Cut&) = default;
 };
 

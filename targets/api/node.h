@@ -113,6 +113,7 @@ struct DaemonState {
   int processes = 0, threads = 0, stopped_threads = 0;
   Nanos cpu{};
   int64_t resident_bytes = 0;
+  int64_t descriptors = 0;  // open, in all of its processes
 };
 
 // What became of the packets of a slow link.
@@ -234,6 +235,8 @@ class Node : public DaemonHost {
   // From now on exactly the packets from these addresses are dropped here; those to them leave as
   // before. Done when the rules were seen in place, not yet that they bite: see cut_links.
   virtual void cut(const std::vector<std::string>& from, Done<void> done) = 0;
+  // As cut(), which it replaces, but TCP segments without payload still pass.
+  virtual void cut_payload(const std::vector<std::string>& from, Done<void> done) = 0;
   // Nothing is dropped any more. The packets dropped since the cut, by source address.
   virtual void heal(Done<std::map<std::string, uint64_t>> done) = 0;
   // By peer address: milliseconds until the TCP connections that are backing off retransmit.

@@ -50,6 +50,9 @@ struct Claims {
   bool posix_names = false;    // survives a power loss that undoes names in unsynced directories
   Nanos recovery_time{};       // the longest outage with a healthy majority; 0: not stated
   bool leader_only = false;    // other nodes refuse requests, with the class "not-leader"
+  // A majority keeps serving beside a node that sends but receives nothing. Raft needs pre-vote and
+  // check-quorum for that.
+  bool tolerates_send_only = false;
   std::set<ApiFeature> api = {};  // what its api-read and api-write calls may use
 };
 

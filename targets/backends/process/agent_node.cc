@@ -172,6 +172,11 @@ void AgentNode::cut(const std::vector<std::string>& from, Done<void> done) {
   link_->ask("cut", {{"from", from}}, nothing(std::move(done)));
 }
 
+void AgentNode::cut_payload(const std::vector<std::string>& from, Done<void> done) {
+  link_->bitten().clear();
+  link_->ask("cut", {{"from", from}, {"acks_pass", true}}, nothing(std::move(done)));
+}
+
 void AgentNode::heal(Done<std::map<std::string, uint64_t>> done) {
   using Packets = std::map<std::string, uint64_t>;
   link_->bitten().clear();

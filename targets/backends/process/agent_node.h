@@ -61,6 +61,7 @@ class AgentNode : public Node {
   void pause(const std::string& daemon, Done<PauseReport> done) override;
   void resume(const std::string& daemon, Done<ResumeReport> done) override;
   void cut(const std::vector<std::string>& from, Done<void> done) override;
+  void cut_payload(const std::vector<std::string>& from, Done<void> done) override;
   void heal(Done<std::map<std::string, uint64_t>> done) override;
   void tcp_backoffs(Done<std::map<std::string, int64_t>> done) override;
   const std::map<std::string, uint64_t>& bitten() const override;

@@ -55,6 +55,7 @@ class FakeNode : public Node {
   void pause(const std::string&, Done<PauseReport>) override {}
   void resume(const std::string&, Done<ResumeReport>) override {}
   void cut(const std::vector<std::string>&, Done<void>) override {}
+  void cut_payload(const std::vector<std::string>&, Done<void>) override {}
   void heal(Done<std::map<std::string, uint64_t>>) override {}
   void tcp_backoffs(Done<std::map<std::string, int64_t>>) override {}
   const std::map<std::string, uint64_t>& bitten() const override { return bitten_; }
