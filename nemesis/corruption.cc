@@ -77,7 +77,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
                                   const Claims& target) const override {
     const std::string files = read_settings(settings).text("files");
     return {{.kind = std::string(kCorruptionFault),
-             .settings = {{"files", files.empty() ? target.checked_log : files}}}};
+             .settings = {{"files", files.empty() ? target.damage.front().files : files}}}};
   }
 
   std::unique_ptr<NemesisRun> start(Cluster& cluster,

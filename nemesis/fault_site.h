@@ -14,6 +14,7 @@ struct FaultSite {
   bool proxies = false;  // links pass through proxies, which forward ordered bytes
   // The types of the store's messages; absent outside the simulator.
   std::optional<std::vector<std::string_view>> message_types;
+  bool simulated = false;
 };
 
 }  // namespace assay

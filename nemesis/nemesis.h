@@ -14,12 +14,11 @@
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rng.h"
 #include "checkers/history/settings_reader.h"
+#include "nemesis/fault_site.h"
 #include "targets/api/cluster.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
-
-struct FaultSite;  // nemesis/fault_site.h
 
 // Options of one fault by name, without the "KIND." prefix.
 using FaultSettings = std::map<std::string, std::string>;
@@ -34,6 +33,7 @@ struct NemesisOptions {
   Nanos duration;                               // of each
   Nanos end;  // of the load: a fault that would end in the last interval
               // before it is not started
+  FaultSite site;
 };
 
 // What a schedule needs to know of one fault kind.

@@ -65,7 +65,7 @@ Powers powers_of(const Plan& plan) {
     rule_out(
         FaultEffect::kUpgrade,
         "it needs a new value for an option of the target, such as --set upgrade.program=FILE");
-  if (claims.checked_log.empty() &&
+  if (claims.damage.empty() &&
       options_in(plan.spec.set, standard_nemesis(FaultEffect::kCorruption))["files"].empty())
     rule_out(FaultEffect::kCorruption,
              "it needs the names of the store's log files (--set corruption.files=GLOB)");

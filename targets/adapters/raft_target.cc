@@ -62,7 +62,7 @@ class RaftTarget : public BundledTarget {
             .election_timeout_min = milliseconds(settings_.election_ms_min),
             .clock = "hook",
             .value_bytes_max = kValueBytesMax,
-            .checked_log = "wal-*",
+            .damage = {{"wal-*", {Damage::kFlip}}},
             .posix_names = true};
   }
 

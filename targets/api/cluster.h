@@ -29,6 +29,8 @@ struct Effect {
   bool bit = false;        // counters rose; the state was T; the exit was seen and the port refuses
   std::string evidence;    // for people: "n1: 12 packets from n3 dropped"
   std::vector<Backoff> backoffs = {};
+  std::map<std::string, int64_t> passed = {};  // as in FaultReport
+  std::string point = {};
 };
 
 // A directed cut: packets from `from` to `to` are lost at `to`.

@@ -66,6 +66,8 @@ struct FaultReport {
   bool bit = false;
   std::string evidence;
   int64_t figure = 0;  // of a look, where the kind has one: the offset of a clock, in ns
+  std::map<std::string, int64_t> passed = {};  // how often the store passed each crash point
+  std::string point = {};                      // the one at which it was crashed
 };
 
 struct KillReport {

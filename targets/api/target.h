@@ -18,6 +18,7 @@
 #include "checkers/history/op.h"
 #include "checkers/history/settings_reader.h"
 #include "targets/api/abilities.h"
+#include "targets/api/damage.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"
 
@@ -43,8 +44,7 @@ struct Claims {
   bool shared = false;  // holds data of others: nothing may act outside the run's own keys
   std::string isolation;  // the consistency model of list-txn and register-txn; empty: not claimed
   bool failover = true;   // false: only the first node ever accepts writes
-  // Glob pattern, relative to the data folder, of a log in which it detects any flipped bit.
-  std::string checked_log = {};
+  std::vector<DamageClaim> damage = {};  // that it survives
   bool quorum_writes = true;   // a node without a majority acknowledges no write
   bool replica_reads = true;   // false: only the leader answers reads, so replicas cannot be compared
   bool posix_names = false;    // survives a power loss that undoes names in unsynced directories
