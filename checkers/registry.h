@@ -7,6 +7,8 @@
 #define ASSAY_CHECKERS(X) \
   X(linearizable)         \
   X(isolation)            \
+  X(api)                  \
+  X(lease)                \
   X(counter)              \
   X(set_elements)         \
   X(version_order)        \

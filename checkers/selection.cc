@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
@@ -60,6 +61,8 @@ bool checks_results_of(const CheckerSelection& selection, const HistoryHeader& h
     return has_checker(selection.required, checker) || has_checker(selection.extra, checker);
   };
   if (operation == f::compact) return true;  // it has no result
+  if (is_api_call(operation) || is_lease_call(operation)) return runs("api") || runs("lease");
+  if (operation == f::watch && runs("api")) return true;
   // The weak contract asks of watches only that their values were written.
   if (operation == f::watch) return runs(shares_revisions(header) ? "watch" : "dirty-reads");
   if (is_multi_step(operation)) return runs("isolation");

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/checker.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/history_io.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/simulated_map.h"
@@ -54,8 +55,10 @@ void expect_no_violation(const Workload& workload, const SimulatedRun& run) {
 
 void expect_load_until_the_end(FirstNode first, int phases) {
   for (const Workload* workload : all_workloads()) {
-    // A script is finite, and the simulated map serves no watches.
-    if (workload->name() == "script" || workload->name() == "watch") continue;
+    // A script is finite, and the simulated map serves no watches or API calls.
+    if (workload->name() == "script" || workload->name() == "watch" ||
+        std::ranges::any_of(workload->ops(), is_api_call))
+      continue;
     SCOPED_TRACE(workload->name());
     const SimulatedRun run = run_in_phases(*workload, first, phases);
     std::set<int> active_groups;

@@ -24,6 +24,8 @@
   X(lock_with_fencing_workload)   \
   X(leader_election_workload)     \
   X(watch_workload)               \
+  X(api_workload)                 \
+  X(lease_workload)               \
   X(script_workload)
 
 namespace assay {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/txn_steps.h"
 
 namespace assay::demand {
@@ -9,12 +10,14 @@ namespace {
 
 bool always_writes(Symbol what) {
   return what == f::write || what == f::cas || what == f::delete_ || what == f::txn ||
-         what == f::add || what == f::append;
+         what == f::add || what == f::append || what == f::api_write || what == f::lease_grant ||
+         what == f::lease_revoke;
 }
 
 bool decides(OpType type, std::string_view error) {
   return type == OpType::kOk ||
-         (type == OpType::kFail && (error.empty() || error == "conflict" || error == "mismatch"));
+         (type == OpType::kFail && (error.empty() || error == "conflict" || error == "mismatch" ||
+                                    api_error::is_answer(error)));
 }
 
 bool redirects(OpType type, std::string_view error) {

@@ -23,6 +23,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/cluster/harness_failure.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -184,7 +185,8 @@ class MinoritySilence : public Checker {
       const Operation op = history[id];
       const auto of = silent.find(op.node());
       if (of == silent.end() || op.invoke_time().count < 0 || op.f() == f::watch) continue;
-      const bool reads = op.f() == f::read || op.f() == f::list;
+      if (op.f() == f::lease_renew) continue;  // a leader may renew on its own
+      const bool reads = op.f() == f::read || op.f() == f::list || op.f() == f::api_read;
       if (reads && (!reads_latest || op.invoke_extra().bool_or("stale", false))) continue;
       const Span* span = around(of->second, op.invoke_time());
       if (!span) continue;

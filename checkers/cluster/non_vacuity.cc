@@ -23,6 +23,7 @@
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/facts.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/clock_offsets.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
@@ -45,7 +46,8 @@ const Symbol kMismatch{"mismatch"};
 
 bool is_refusal(const Operation& operation) {
   const Symbol cls = operation.error_class();
-  return operation.type() != OpType::kOk && cls != kConflict && cls != kMismatch;
+  return operation.type() != OpType::kOk && cls != kConflict && cls != kMismatch &&
+         !api_error::is_answer(cls.text());
 }
 
 // What one fault did to the run.
@@ -352,7 +354,8 @@ class Audit {
   static bool changes_state(const Operation& operation) {
     const Symbol what = operation.f();
     if (is_multi_step(what)) return has_write_step(operation.argument());
-    return what != f::read && what != f::watch && what != f::list && what != f::compact;
+    return what != f::read && what != f::watch && what != f::list && what != f::compact &&
+           what != f::api_read && what != f::lease_renew;
   }
 
   void audit_end() {

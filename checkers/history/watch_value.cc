@@ -71,7 +71,10 @@ bool each(const Value& list, Fn fn) {
 std::string_view to_string(WatchEnd end) { return kEnds[static_cast<size_t>(end)]; }
 
 Value to_value(const WatchWish& wish) {
-  return Value::object({{kPrefix, wish.prefix}, {kFrom, wish.from}, {kFor, wish.span.count}});
+  Value::Object members{{kPrefix, wish.prefix}, {kFrom, wish.from}, {kFor, wish.span.count}};
+  if (wish.events_max != kWatchEventsMax)
+    members.emplace_back(Symbol("events_max"), static_cast<int64_t>(wish.events_max));
+  return Value::object(std::move(members));
 }
 
 std::optional<WatchWish> watch_wish(const Value& value) {
@@ -88,6 +91,7 @@ std::optional<WatchWish> watch_wish(const Value& value) {
     if (!duration) return std::nullopt;
     wish.span = *duration;
   }
+  if (const int64_t most = value.int_or("events_max", 0); most > 0) wish.events_max = most;
   if (wish.from < 0 || wish.span.count < 0) return std::nullopt;
   return wish;
 }

@@ -2,11 +2,13 @@
 #include <algorithm>
 
 #include "checkers/cluster/recovery_time.h"
+#include "checkers/history/api_call.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/recovery.h"
 #include "nemesis/selection.h"
+#include "targets/api/api_features.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {
@@ -22,7 +24,8 @@ Value list_of(const auto& items) {
 // name itself (checkers/selection.h). Those of an application's invariant (bank, lock, ...) hold
 // only for their own workloads.
 std::vector<std::string> extra_checkers(const Plan& plan) {
-  if (std::ranges::any_of(plan.load->ops(), is_multi_step))
+  if (std::ranges::any_of(plan.load->ops(), is_multi_step) ||
+      std::ranges::any_of(plan.load->ops(), is_api_call))
     return {};  // they know single keys only
   std::vector<std::string> extra = {"version-order", "one-history", "update-chain",
                                     "conflicts",     "dirty-reads", "watch"};
@@ -118,6 +121,8 @@ Value Plan::header() const {
   if (!claims.replica_reads) claimed.emplace_back(Symbol("replica-reads"), Value(false));
   if (target->daemons() != nullptr && target->daemons()->nodes_max() == 1)
     claimed.emplace_back(Symbol("replicated"), Value(false));
+  if (std::ranges::any_of(target->ops(), is_api_call))
+    claimed.emplace_back(Symbol("api"), to_value(api_features_of(claims)));
   claimed.emplace_back(Symbol("ops"), list_of(target->ops()));
   put("claims", Value::object(std::move(claimed)));
   Value::Array nodes;

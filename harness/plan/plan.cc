@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <random>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
@@ -14,6 +15,7 @@
 #include "harness/plan/settings.h"
 #include "harness/plan/swarm.h"
 #include "harness/plan/upgrade.h"
+#include "targets/api/api_features.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {
@@ -74,8 +76,16 @@ Result<void> check_vocabulary(const Plan& plan) {
                        std::string(op.text()) + "\", which the target \"" + plan.spec.target +
                        "\" does not support");
   }
-  if (plan.spec.weak_contract && std::ranges::any_of(plan.load->ops(), is_multi_step))
+  const bool calls_api = std::ranges::any_of(plan.load->ops(), is_api_call);
+  if (plan.spec.weak_contract && (calls_api || std::ranges::any_of(plan.load->ops(), is_multi_step)))
     return input_error(fmt::format("workload {}: expected the strong contract, found the weak one", plan.spec.workload));
+  // Only revisions say which state a stale read has seen, and leases end without one.
+  const Claims claims = plan.target->claims();
+  if (calls_api && claims.read != "linearizable" &&
+      (!api_features_of(claims).contains(ApiFeature::kRevisions) ||
+       std::ranges::any_of(plan.load->ops(), is_lease_call)))
+    return input_error(fmt::format("workload {}: expected linearizable reads, found the claim {}",
+                                   plan.spec.workload, claims.read));
   if (plan.spec.workload == "watch" && !plan.target->claims().watch) {
     return input_error("the workload \"watch\" requires resumable watches, but the target \"" +
                        plan.spec.target + "\" does not claim them (claims.watch)");
@@ -103,6 +113,7 @@ Result<void> plan_workload(Plan& plan) {
                        "\" does not run scripts: use --workload script");
   }
   options.script = spec.script;
+  options.api = api_features_of(plan.target->claims());
   auto settings = workload_settings_of(spec, *plan.workload);
   if (!settings) return settings.error();
   options.settings = std::move(*settings);

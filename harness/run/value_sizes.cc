@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
@@ -144,7 +145,8 @@ Op ValueSizes::decode(const Op& invocation, Op completion) const {
     value = decode(invocation.key, value);
   } else if (invocation.f == f::list) {
     value = convert_rows(value, 0, [this](Symbol key, const Value& v) { return decode(key, v); });
-  } else if (is_multi_step(invocation.f)) {
+  } else if (is_multi_step(invocation.f) || is_api_call(invocation.f) ||
+             is_lease_call(invocation.f) || watch_scope_in(invocation.value)) {
     return completion;
   } else if (invocation.f != f::watch) {
     value = invocation.value;

@@ -32,6 +32,8 @@ class Steps : public Rig {
   void transaction();
   void multi_step_transactions();
   void multi_step_transaction(Symbol what);
+  void api_calls();
+  void leasing();
   void watching();
   void compaction(int64_t revision);
   void node_status();

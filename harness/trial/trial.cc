@@ -34,6 +34,8 @@ void Steps::try_all() {
       {"list", &Steps::listing},
       {"transaction", &Steps::transaction},
       {"multi-step transactions", &Steps::multi_step_transactions},
+      {"API calls", &Steps::api_calls},
+      {"lease", &Steps::leasing},
       {"watch", &Steps::watching},
       {"status", &Steps::node_status},
       {"hash", &Steps::node_hash},

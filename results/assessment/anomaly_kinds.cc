@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "checkers/anomalies.h"
+#include "checkers/api/api_variants.h"
 
 namespace assay {
 namespace {
@@ -57,6 +58,18 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"linearizable", "", "non-linearizable", "", reads, forked, ordering},
       {"sequential", "", "", "", reads, forked, ordering},
       {"snapshot-reads", "", "", "", reads},
+      {"api", api_variant::kRevision, "api/revision", "", {kSingleHistory, kUniqueVersions}, lost, kWrongState, kWrongOrder},
+      {"api", api_variant::kStaleRead, "stale-read", "", reads, {}, ordering},
+      {"api", api_variant::kComparison, "api/comparison", "", guards, forked, ordering},
+      {"api", api_variant::kWrite, "api/write", "", {kSingleHistory}, lost, ordering},
+      {"api", api_variant::kRead, "api/read", "", reads, forked, ordering},
+      {"api", api_variant::kCompaction, "api/compaction", "", reads, {}, ordering},
+      {"api", api_variant::kWatch, "api/watch", "", {kWatch}, {kSingleHistory}, ordering},
+      // A lease that ends before its time takes acknowledged writes with it.
+      {"lease", api_variant::kEarlyExpiry, "lease/early-expiry", "", {kCommitBeforeAck}, {}, kWrongState},
+      {"lease", api_variant::kRevived, "lease/revived", "", {kSingleHistory}, {}, kWrongState},
+      {"lease", api_variant::kKeys, "lease/keys", "", {kSingleHistory}, {}, kWrongState},
+      {"lease", api_variant::kOverdue, "lease/overdue", "", {kAvailability}, {}, kNodeDown},
       {"isolation/", "", "", "isolation", {kIsolation}, lost},
       {"watch/resumable", "", "", "", {kWatch}, {}, kNoDamage, kExtraEvents},
       {"watch/unique", "", "", "", {kWatch}, {}, kWrongState, kExtraEvents},

@@ -11,7 +11,7 @@
 namespace assay {
 
 // The damage through which one violation causes others, as bits.
-enum Damage : uint8_t {
+enum AnomalyDamage : uint8_t {
   kNoDamage = 0,
   kNodeDown = 1,
   kForkedLog = 2,

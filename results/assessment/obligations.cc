@@ -12,7 +12,7 @@ namespace {
 struct StoreClaims {
   std::string read, isolation;
   bool weak_contract, survives_crash, survives_power_loss, tokens, watch, replicated, quorum_writes,
-      replica_reads, single_keys, cas, own_transactions, real_time_transactions;
+      replica_reads, single_keys, cas, own_transactions, real_time_transactions, api_calls;
   Nanos recovery_time;  // 0: not stated
 };
 
@@ -39,6 +39,7 @@ StoreClaims store_claims(const Value& header) {
           .cas = serves("cas", true),
           .own_transactions = serves("list-txn", false) || serves("register-txn", false),
           .real_time_transactions = model && model->order == TxnOrder::kRealTime,
+          .api_calls = serves("api-write", false),
           .recovery_time = {header["timing"].int_or("recovery_time", 0)}};
 }
 
@@ -49,6 +50,7 @@ std::set<std::string> write_order_checks(const StoreClaims& claims) {
   if (claims.read == "linearizable" || claims.cas) checks.emplace("linearizable");
   if (claims.read == "sequential") checks.emplace("sequential");
   if (claims.own_transactions && claims.real_time_transactions) checks.emplace("isolation");
+  if (claims.api_calls) checks.emplace("api");
   return checks;
 }
 
@@ -70,6 +72,8 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
       return needs(durability, {kPartition, kCrash, kPowerLoss});
     case Guarantee::kLinearizableReads:
       if (!claims.single_keys) return needs({"isolation"}, {kPartition, kPause, kCrash});
+      if (claims.api_calls)
+        return needs({"linearizable", "version-order", "api"}, {kPartition, kPause, kCrash});
       return needs({"linearizable", "version-order"}, {kPartition, kPause, kCrash});
     case Guarantee::kQuorumWrites:
       durability.emplace("minority-silence/changes");

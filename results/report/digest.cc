@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "checkers/history/api_call.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -41,7 +42,8 @@ void count_operations(const History& history, Digest& digest) {
     if (!operation.node().empty()) by_node[operation.node()].count(type);
     if (!operation.key().empty()) keys.insert(operation.key());
     if (!operation.error_class().empty()) ++errors[operation.error_class()];
-    if (type == OpType::kInfo && operation.f() != f::read && operation.f() != f::watch)
+    if (type == OpType::kInfo && operation.f() != f::read && operation.f() != f::api_read &&
+        operation.f() != f::watch)
       ++digest.unknown_updates;
   }
   digest.by_f = by_f.take();

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "results/report/fault_reach.h"
 #include "results/report/words.h"
@@ -39,7 +40,7 @@ OutageWindow outage_window(const Report& report) {
   std::vector<Nanos> acknowledged, unsuccessful;
   for (size_t id = 0; id < report.history.size(); ++id) {
     const Operation op = report.history[id];
-    if (op.f() == f::read || op.f() == f::watch) continue;
+    if (op.f() == f::read || op.f() == f::api_read || op.f() == f::watch) continue;
     op.type() == OpType::kOk ? acknowledged.push_back(op.return_time())
                              : unsuccessful.push_back(op.invoke_time());
   }

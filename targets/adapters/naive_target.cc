@@ -54,7 +54,8 @@ class NaiveTarget : public BundledTarget {
     return {.quorum_reads = true,
             .watch = true,
             .election_timeout_min = election_timeout_,
-            .clock = "hook"};
+            .clock = "hook",
+            .api = kv_api_features(KvTokens::kRevision)};
   }
 
  private:

@@ -63,7 +63,8 @@ class RaftTarget : public BundledTarget {
             .clock = "hook",
             .value_bytes_max = kValueBytesMax,
             .damage = {{"wal-*", {Damage::kFlip}}},
-            .posix_names = true};
+            .posix_names = true,
+            .api = kv_api_features(policy_.client.tokens)};
   }
 
  private:

@@ -72,9 +72,10 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
             .compacts = settings_.compaction != kCompactionOff,
             .election_timeout_min = milliseconds(ticks * settings_.heartbeat_ms),
             .clock = "no: Go programs bypass libfaketime",
-            .value_bytes_max = kValueBytesMax};
+            .value_bytes_max = kValueBytesMax,
+            .api = etcd_api_features(settings_.tokens)};
   }
-  std::vector<Symbol> ops() const override { return kv_client_ops(settings_.tokens); }
+  std::vector<Symbol> ops() const override { return etcd_client_ops(settings_.tokens); }
   TargetSettings drawn() const override { return drawn_; }
   std::vector<std::string> version_command() const override { return {settings_.program, "--version"}; }
   std::vector<std::string> binaries(const Layout&) const override {

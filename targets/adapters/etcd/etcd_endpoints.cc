@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/kv/kv_client.h"
@@ -34,15 +35,18 @@ class EtcdEndpointsTarget : public Target, ExistingCluster {
   // Whoever runs it may have it compact itself.
   Claims claims() const override {
     const bool revisions = options_.tokens == KvTokens::kRevision;
+    ApiFeatures api = etcd_api_features(options_.tokens);
+    api.erase(ApiFeature::kConsecutive);  // it may have other clients
     return {.orderable = revisions,
             .token_kind = token_kind_,
             .watch = revisions,
             .compacts = true,
-            .shared = compaction_ == Compaction::kForbidden};
+            .shared = compaction_ == Compaction::kForbidden,
+            .api = api};
   }
   // Compaction is the only operation that the key prefix does not confine.
   std::vector<Symbol> ops() const override {
-    std::vector<Symbol> served = kv_client_ops(options_.tokens);
+    std::vector<Symbol> served = etcd_client_ops(options_.tokens);
     if (compaction_ == Compaction::kForbidden) std::erase(served, f::compact);
     return served;
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/consistency_model.h"
 
 namespace assay::exec {
@@ -10,6 +11,7 @@ void override_claims(const Value& json, Claims& claims) {
   if (json["read"].is_string()) claims.read = json["read"].as_text();
   if (json["durable"].is_string()) claims.durable = json["durable"].as_text();
   if (json["isolation"].is_string()) claims.isolation = json["isolation"].as_text();
+  if (json["api"].is_array()) claims.api = api_features_in(json["api"]);
   claims.failover = json.bool_or("failover", claims.failover);
   claims.quorum_reads = json.bool_or("quorum_reads", claims.quorum_reads);
   claims.quorum_writes = json.bool_or("quorum_writes", claims.quorum_writes);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <sstream>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history.h"
@@ -199,6 +200,8 @@ class Reader {
     } else if (d.protocol != nullptr) {
       d.ops = d.protocol->ops;
       std::erase_if(d.ops, [&claims = json["claims"]](Symbol op) {
+        if (is_api_call(op)) return claims["api"].is_null();
+        if (is_lease_call(op)) return true;  // only `ops` can say that a store has leases
         return is_multi_step(op) ? claims["isolation"].is_null()
                                  : (op == f::watch || op == f::compact) && !claims.bool_or("watch", false);
       });

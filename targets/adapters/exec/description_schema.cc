@@ -80,7 +80,7 @@ std::string_view description_schema() {
     "ops": {
       "type": "array", "minItems": 1,
       "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
-                         "list-txn", "register-txn"]}
+                         "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke"]}
     },
     "errors": {
       "type": "object",
@@ -105,6 +105,7 @@ std::string_view description_schema() {
         "posix_names": {"description": "it survives a power loss that undoes every name whose directory was not synced", "type": "boolean"},
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
+        "api": {"description": "what api-read and api-write may use", "type": "array", "items": {"enum": ["binary", "transactions", "nested", "compare-only", "order", "revisions", "consecutive", "history", "txn-history", "filters", "stale", "watch"]}},
         "watch": {"type": "boolean"},
         "compacts": {"description": "it discards old revisions without being asked", "type": "boolean"},
         "durable": {"enum": ["sync", "process", "none"]},

@@ -11,6 +11,7 @@
 #include <memory>
 #include <utility>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/asio/asio_loop.h"
@@ -87,6 +88,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     const TargetSettings::value_type allowed{kAllowCompaction, "true"};
     attached->claims.shared = std::find(settings_.begin(), settings_.end(), allowed) == settings_.end();
     if (attached->claims.shared) std::erase(attached->ops, f::compact);
+    attached->claims.api.erase(ApiFeature::kConsecutive);  // it may have other clients
     d_ = std::move(attached);
     return {};
   }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
@@ -192,6 +193,7 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
     put_name(out, "guards");
     guards.append_json(out);
   }
+  if (op.f == f::api_read && op.extra.bool_or("stale", false)) out += ",\"stale\":true";
   if (const auto wish = op.f == f::watch ? watch_wish(op.value) : std::nullopt) {
     put_name(out, "for_ms");
     out += std::to_string(to_ms(wish->span));
@@ -252,6 +254,13 @@ static Result<Op> with_results(Op done, const Answer& answer) {
     Value::Array rows = done.value.as_array();
     std::ranges::sort(rows, {}, [](const Value& row) { return row.as_array()[0].as_text(); });
     done.value = Value::array(std::move(rows));
+  } else if (is_api_call(done.f)) {
+    const auto parsed = answer.value ? api_answer_in(*answer.value) : std::nullopt;
+    if (!parsed) return malformed("an API answer", answer.value.value_or(Value()));
+    done.value = to_value(*parsed);
+  } else if (done.f == f::lease_grant) {
+    if (done.value.text_or("id", "").empty() || done.value.int_or("ttl_ms", 0) < 1)
+      return malformed(R"({"id": string, "ttl_ms": integer})", done.value);
   } else if (done.f == kHashOp) {
     if (done.value.int_or("index", -1) < 0 || done.value.text_or("hash", "").empty())
       return malformed(R"({"index": integer, "hash": string})", done.value);

@@ -29,6 +29,9 @@ constexpr std::pair<std::string_view, const char*> kGatewayPaths[] = {
     {"/v3/kv/txn", "KV.Txn"},
     {"/v3/kv/compaction", "KV.Compact"},
     {"/v3/watch", "Watch.Watch"},
+    {"/v3/lease/grant", "Lease.LeaseGrant"},
+    {"/v3/lease/keepalive", "Lease.LeaseKeepAlive"},
+    {"/v3/lease/revoke", "Lease.LeaseRevoke"},
     {"/v3/cluster/member/add", "Cluster.MemberAdd"},
     {"/v3/cluster/member/remove", "Cluster.MemberRemove"},
     {"/v3/cluster/member/list", "Cluster.MemberList"},
@@ -90,8 +93,13 @@ void set_fields(const kv::JsonNode& object, pb::Message& message) {
     const bool is_message = field->type() == ProtoField::TYPE_MESSAGE;
     if (field->is_repeated()) {
       for (const kv::JsonNode& item : json.children)
-        is_message ? set_fields(item, *set.AddMessage(&message, field))
-                   : set.AddString(&message, field, item.text);
+        if (is_message) {
+          set_fields(item, *set.AddMessage(&message, field));
+        } else if (field->type() == ProtoField::TYPE_ENUM) {
+          set.AddEnum(&message, field, field->enum_type()->FindValueByName(item.text));
+        } else {
+          set.AddString(&message, field, item.text);
+        }
       continue;
     }
     switch (field->type()) {

@@ -28,7 +28,7 @@ TEST(EtcdMessages, AResponseReadsLikeTheGateways) {
       decode_etcd_response("/v3/kv/range",
                            "\x0a\x02\x18\x07"
                            "\x12\x08\x0a\x01k\x18\x05\x2a\x01\x31"
-                           "\x20\x01"),  // the count, which is skipped
+                           "\x28\x01"),  // an unknown field, which is skipped
       R"({"header":{"revision":"7"},"kvs":[{"key":"aw==","mod_revision":"5","value":"MQ=="}]})");
   EXPECT_EQ(decode_etcd_response("/v3/kv/range", "\x0a\x05\x18"), std::nullopt);
 }

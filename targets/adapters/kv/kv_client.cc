@@ -7,6 +7,7 @@
 #include "checkers/history/history_io.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/kv/gateway_fields.h"
+#include "targets/adapters/kv/kv_api_calls.h"
 #include "targets/encoding/base64.h"
 #include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/json_node.h"
@@ -395,6 +396,7 @@ Op txn_completion(const Op& op, const JsonNode& answer, const KvClientOptions& o
 }
 
 Op done_completion(const Op& op, const JsonNode& answer, const KvClientOptions& options) {
+  if (is_api_or_lease_call(op.f)) return kv_api_completion_of(op, answer, options);
   if (op.f == f::read) return read_completion(op, answer, options);
   if (op.f == f::list) return list_completion(op, answer, options);
   if (op.f == f::txn) return txn_completion(op, answer, options);
@@ -421,6 +423,7 @@ Op error_completion(const Op& op, int status, std::string_view body) {
     const std::string text = "HTTP status " + std::to_string(status);
     return before_the_store(status) ? failed(op, "invalid", text) : unknown(op, "unknown", text);
   }
+  if (const auto cls = kv_api_refusal_class(op.f, *error)) return failed(op, *cls, error->message);
   const kv::ErrorMeaning& meaning = kv::meaning_of(error->code, error->message);
   return meaning.definite ? failed(op, meaning.cls, error->message)
                           : unknown(op, meaning.cls, error->message);
@@ -444,7 +447,8 @@ class KvClient : public Client {
     }
     if (op.f == f::compact && options_.compacted) *options_.compacted = true;
     if (op.f == f::watch) return watch(op, std::move(done));
-    if (options_.tokens != KvTokens::kNone) return send(op, std::move(done));
+    if (options_.tokens != KvTokens::kNone || is_api_or_lease_call(op.f))
+      return send(op, std::move(done));
     send(values_.translated(op), [this, op, done = std::move(done)](const Op& completion) {
       done(values_.completed(op, completion));
     });
@@ -547,7 +551,30 @@ bool kv_client_watches(KvTokens tokens) {
 std::vector<Symbol> kv_client_ops(KvTokens tokens) {
   std::vector<Symbol> ops{f::read, f::write, f::cas, f::delete_, f::list, f::txn};
   if (kv_client_watches(tokens)) ops.insert(ops.end(), {f::watch, f::compact});
+  ops.insert(ops.end(), {f::api_read, f::api_write});
   return ops;
+}
+
+std::vector<Symbol> etcd_client_ops(KvTokens tokens) {
+  std::vector<Symbol> ops = kv_client_ops(tokens);
+  ops.insert(ops.end(), {f::lease_grant, f::lease_renew, f::lease_revoke});
+  return ops;
+}
+
+ApiFeatures kv_api_features(KvTokens tokens) {
+  using enum ApiFeature;
+  ApiFeatures features{kBinary, kTransactions, kNested, kCompareOnly};
+  if (tokens == KvTokens::kRevision)
+    features.insert({kRevisions, kConsecutive, kHistory, kTxnHistory, kStale, kWatch});
+  return features;
+}
+
+ApiFeatures etcd_api_features(KvTokens tokens) {
+  ApiFeatures features = kv_api_features(tokens);
+  features.insert({ApiFeature::kOrder, ApiFeature::kFilters});
+  // etcd answers such a transaction from the member's own state, even without a quorum.
+  features.erase(ApiFeature::kCompareOnly);
+  return usable_api_features(std::move(features));
 }
 
 std::optional<Op> kv_refusal_of(const Op& op, const KvClientOptions& options) {
@@ -558,6 +585,8 @@ std::optional<Op> kv_refusal_of(const Op& op, const KvClientOptions& options) {
     return failed(op, "invalid",
                   R"(expected [["w", key, value], ...] and guards [[key, token], ...])");
   }
+  if (is_api_call(op.f) && !api_call_in(op.value))
+    return failed(op, "invalid", "expected an API call");
   if (op.f == f::watch && !watch_wish(op.value))
     return failed(op, "invalid", R"(expected {"prefix", "from", "for"})");
   if (op.f == f::compact && !op.value.is_int()) return failed(op, "invalid", "expected a revision");
@@ -570,6 +599,7 @@ std::optional<Op> kv_refusal_of(const Op& op, const KvClientOptions& options) {
 }
 
 KvCall kv_call_of(const Op& op, const KvClientOptions& options) {
+  if (is_api_or_lease_call(op.f)) return kv_api_call_of(op, options);
   if (op.f == f::read) return {"/v3/kv/range", range_body(op, options)};
   if (op.f == f::list) return {"/v3/kv/range", list_body(op, options)};
   if (op.f == f::txn) return {"/v3/kv/txn", txn_body(op, options)};

@@ -15,6 +15,7 @@
 //   are not the store's revision, a completion says those that it made in extra `revisions`.
 // - watch: as watch_value.h says.
 // - compact: the value is the revision before which the store is to forget its history.
+// - api-read, api-write and the operations on leases: as kv_api_calls.h says.
 // Nothing is ever sent twice, unless the options say so or a login has expired (kv_connection.h).
 #pragma once
 
@@ -61,6 +62,11 @@ SettingInfo kv_token_option();
 bool kv_client_watches(KvTokens tokens);
 // Each f that a KvClient serves with such tokens.
 std::vector<Symbol> kv_client_ops(KvTokens tokens);
+// The same and those on leases, which only etcd has.
+std::vector<Symbol> etcd_client_ops(KvTokens tokens);
+// What API calls may use in every store that it talks to, and in etcd.
+std::set<ApiFeature> kv_api_features(KvTokens tokens);
+std::set<ApiFeature> etcd_api_features(KvTokens tokens);
 
 // Null when the loop has no network (kv_connection.h). The loop must outlive the client.
 std::unique_ptr<Client> make_kv_client(Loop& loop, const NodeInfo& node, KvClientOptions options);

@@ -7,6 +7,7 @@
 
 #include "checkers/history/history_io.h"
 #include "targets/adapters/kv/gateway_fields.h"
+#include "targets/adapters/kv/kv_api_calls.h"
 #include "targets/stores/kv/http/json_node.h"
 
 namespace assay {
@@ -20,26 +21,30 @@ bool is_true(const JsonNode& object, std::string_view name) {
 }
 
 // What others have stored there may be no JSON: then it is text.
-std::optional<Value> stored_value(const JsonNode& kv) {
+std::optional<Value> stored_value(const JsonNode& kv, bool scoped) {
   const auto bytes = bytes_in(kv, "value");
   if (!bytes) return std::nullopt;
+  if (scoped) return Value(text_of_bytes(*bytes));
   const auto value = parse_value(*bytes);
   return value ? *value : Value(*bytes);
 }
 
-std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& key_prefix) {
+std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& key_prefix,
+                                       bool scoped) {
   const JsonNode* kv = node.find("kv");
   const JsonNode* type = node.find("type");
   if (kv == nullptr) return std::nullopt;
   const auto key = bytes_in(*kv, "key");
   const auto revision = number_in(*kv, "mod_revision");
   const auto created = number_in(*kv, "create_revision");
-  if (!key || !key->starts_with(key_prefix) || !revision || *revision < 1 || !created)
+  if (!key || (!scoped && !key->starts_with(key_prefix)) || !revision || *revision < 1 || !created)
     return std::nullopt;
-  WatchedEvent event{.revision = *revision, .key = Symbol(key->substr(key_prefix.size()))};
+  WatchedEvent event{
+      .revision = *revision,
+      .key = scoped ? relative_api_key(*key, key_prefix) : Symbol(key->substr(key_prefix.size()))};
   event.deleted = type != nullptr && type->text == "DELETE";
   if (!event.deleted) {
-    const auto value = stored_value(*kv);
+    const auto value = stored_value(*kv, scoped);
     if (!value) return std::nullopt;
     event.value = *value;
     event.created = *created;
@@ -51,7 +56,7 @@ std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& 
     return event;
   }
   const auto before_revision = number_in(*before, "mod_revision");
-  const auto before_value = stored_value(*before);
+  const auto before_value = stored_value(*before, scoped);
   if (!before_revision || *before_revision < 1 || !before_value) return std::nullopt;
   event.before = {*before_revision, *before_value};
   return event;
@@ -59,12 +64,19 @@ std::optional<WatchedEvent> read_event(const JsonNode& node, const std::string& 
 
 }  // namespace
 
-std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options) {
-  const std::string prefix = options.key_prefix + std::string(wish.prefix.text());
+std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options,
+                          const std::optional<WatchScope>& scope) {
   std::string out = R"({"create_request":{)";
-  append_bytes(out, "key", prefix.empty() ? std::string(1, '\0') : prefix);
-  out += ',';
-  append_bytes(out, "range_end", end_of(prefix));
+  if (scope) {
+    out += api_range_fields(scope->range, stored_api_prefix(wish.prefix, options));
+    if (!scope->puts || !scope->deletes)
+      out += scope->puts ? R"(,"filters":["NODELETE"])" : R"(,"filters":["NOPUT"])";
+  } else {
+    const std::string prefix = options.key_prefix + std::string(wish.prefix.text());
+    append_bytes(out, "key", prefix.empty() ? std::string(1, '\0') : prefix);
+    out += ',';
+    append_bytes(out, "range_end", end_of(prefix));
+  }
   if (wish.from > 0) out += R"(,"start_revision":")" + std::to_string(wish.from) + '"';
   out += R"(,"progress_notify":true,"prev_kv":true}})";
   // The gateway reads the body as a stream of messages.
@@ -73,8 +85,11 @@ std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options)
 
 // --- Taking it in --------------------------------------------------------------------------------
 
-WatchCollector::WatchCollector(const WatchWish& wish, const KvClientOptions& options)
-    : wish_(wish), key_prefix_(options.key_prefix) {
+WatchCollector::WatchCollector(const WatchWish& wish, const KvClientOptions& options,
+                               const std::optional<WatchScope>& scope)
+    : wish_(wish),
+      scoped_(scope.has_value()),
+      key_prefix_(scope ? stored_api_prefix(wish.prefix, options) : options.key_prefix) {
   seen_.next = wish.from;
 }
 
@@ -134,7 +149,7 @@ void WatchCollector::take(std::string_view line) {
   }
   const size_t before = seen_.events.size();
   for (const JsonNode& child : events->children) {
-    auto event = read_event(child, key_prefix_);
+    auto event = read_event(child, key_prefix_, scoped_);
     if (!event) {
       over_ = malformed_ = true;
       return;
@@ -150,15 +165,15 @@ void WatchCollector::take(std::string_view line) {
 // Whole revisions only: the next watch begins between two.
 void WatchCollector::cut_to_bound() {
   auto& events = seen_.events;
-  if (events.size() < kWatchEventsMax) return;
+  if (events.size() < wish_.events_max) return;
   over_ = full_ = true;
   const auto boundary = [&](size_t at) {
     return at == events.size() || events[at].revision != events[at - 1].revision;
   };
-  size_t keep = kWatchEventsMax;
+  size_t keep = wish_.events_max;
   while (keep > 0 && !boundary(keep)) --keep;
   if (keep == 0) {
-    keep = kWatchEventsMax;
+    keep = wish_.events_max;
     while (!boundary(keep)) ++keep;
   }
   events.erase(events.begin() + static_cast<std::ptrdiff_t>(keep), events.end());
@@ -181,14 +196,14 @@ class Watching : public std::enable_shared_from_this<Watching> {
       : client_(client),
         op_(op),
         wish_(wish),
-        collector_(wish, options),
+        collector_(wish, options, watch_scope_in(op.value)),
         explain_(std::move(explain)),
         done_(std::move(done)) {}
 
   void start(Loop& loop, const KvClientOptions& options) {
     const auto self = shared_from_this();
     client_.request(
-        "POST", "/v3/watch", kv_watch_body(wish_, options),
+        "POST", "/v3/watch", kv_watch_body(wish_, options, watch_scope_in(op_.value)),
         [self](std::string_view piece) {
           if (!self->collector_.add(piece)) self->close(WatchEnd::kCut);
         },

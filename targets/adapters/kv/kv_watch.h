@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/op.h"
 #include "checkers/history/watch_value.h"
 #include "targets/adapters/kv/kv_client.h"
@@ -22,12 +23,14 @@ void start_kv_watch(Loop& loop, KvConnection& client, const Op& op, const KvClie
 
 // What is sent: the changes of all keys with the prefix, each with the version before it, and
 // progress.
-std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options);
+std::string kv_watch_body(const WatchWish& wish, const KvClientOptions& options,
+                          const std::optional<WatchScope>& scope = {});
 
 // Takes the stream in pieces.
 class WatchCollector {
  public:
-  WatchCollector(const WatchWish& wish, const KvClientOptions& options);
+  WatchCollector(const WatchWish& wish, const KvClientOptions& options,
+                 const std::optional<WatchScope>& scope = {});
 
   // False: there is nothing more to wait for.
   bool add(std::string_view piece);
@@ -44,6 +47,7 @@ class WatchCollector {
   void cut_to_bound();
 
   WatchWish wish_;
+  bool scoped_;
   std::string key_prefix_;
   std::string line_;  // the beginning of one
   WatchSeen seen_;

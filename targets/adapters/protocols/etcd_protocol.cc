@@ -50,7 +50,7 @@ class EtcdConnector : public exec::Connector {
 }  // namespace
 
 exec::ClientProtocol etcd_client_protocol(std::string name, KvProtocol protocol) {
-  exec::ClientProtocol made{std::move(name), kv_client_ops(KvTokens::kRevision),
+  exec::ClientProtocol made{std::move(name), etcd_client_ops(KvTokens::kRevision),
                             credential_options("")};
   made.ops.push_back(exec::kHashOp);
   made.options.insert(

@@ -10,7 +10,8 @@ import time
 import zlib
 from typing import Any, Optional
 
-from assay_client import Code, Fail, Json, Session, decode, encode, serve
+from assay_client import Code, Fail, Info, Json, Session, decode, encode, serve
+from etcd_calls import Prefix
 
 # The token is mod_revision, or the text "create_revision.version".
 BY_REVISION = {"revision": True, "key-version": False}[sys.argv[1] if sys.argv[1:] else "revision"]
@@ -87,7 +88,8 @@ class Etcd(Session):
         result = json.loads(answer.read())
         self.connected = not answer.will_close
         if answer.status != 200:
-            code = result.get("message") or result.get("error", "HTTP %d" % answer.status)
+            error = result["error"] if isinstance(result.get("error"), dict) else result
+            code = error.get("message") or error.get("error", "HTTP %d" % answer.status)
             raise Code(code, json.dumps(result))
         return result
 
@@ -154,7 +156,9 @@ class Etcd(Session):
 
     def watch(self, request: Json) -> Json:
         deadline = time.monotonic() + request["for_ms"] / 1000
-        wanted = {**keys_under(request["value"]["prefix"]), "prev_kv": True,
+        scope, prefix = request["value"].get("scope"), Prefix(request["value"]["prefix"])
+        keys = prefix.watched(scope) if scope else keys_under(request["value"]["prefix"])
+        wanted = {**keys, "prev_kv": True,
                   "progress_notify": True, "start_revision": str(request["value"].get("from", 0))}
         try:
             stream, started = self.new_connection(), False
@@ -174,7 +178,8 @@ class Etcd(Session):
                     raise ConnectionResetError(result.get("cancel_reason", "the watch was closed"))
                 started, revision = True, int(result["header"]["revision"])
                 if "events" in result:
-                    self.emit(changes=[change_of(e) for e in result["events"]])
+                    self.emit(changes=[prefix.change(e) if scope else change_of(e)
+                                       for e in result["events"]])
                 elif not result.get("created"):
                     self.emit(progress=revision)
                 elif wanted["start_revision"] == "0":
@@ -189,6 +194,29 @@ class Etcd(Session):
     def compact(self, request: Json) -> Json:
         answer = self.post("/v3/kv/compaction", {"revision": str(request["value"])})
         return {"at": revision_of(answer)}
+
+    def api_call(self, request: Json) -> Json:
+        prefix = Prefix(request["key"])
+        answer = self.post(*prefix.request(request["value"], request.get("stale", False)))
+        return {"value": prefix.answer(answer), "at": revision_of(answer)}
+
+    api_read = api_write = api_call
+
+    def lease_grant(self, request: Json) -> Json:
+        lease = self.post("/v3/lease/grant", {"TTL": -(-request["value"]["ttl_ms"] // 1000)})
+        return {"value": {"id": lease["ID"], "ttl_ms": int(lease["TTL"]) * 1000}}
+
+    def lease_renew(self, request: Json) -> Json:
+        message = self.post("/v3/lease/keepalive", {"ID": request["value"]["id"]})
+        if "result" not in message:  # a stream reports its errors with status 200
+            raise Info("unknown", json.dumps(message))
+        ttl = int(message["result"].get("TTL", 0))
+        if ttl <= 0:
+            raise Fail("no-lease")
+        return {"value": {"ttl_ms": ttl * 1000}}
+
+    def lease_revoke(self, request: Json) -> None:
+        self.post("/v3/lease/revoke", {"ID": request["value"]["id"]})
 
     def hash(self, request: Json) -> Json:
         """Of the live keys: etcd's own hash also depends on how far a member has compacted."""
