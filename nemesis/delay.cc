@@ -36,7 +36,7 @@ class Delay : public Nemesis {
   std::string_view summary() const override {
     return "delays packets between nodes";
   }
-  std::vector<std::string_view> shapes() const override { return partition_nemesis().shapes(); }
+  std::vector<std::string_view> shapes() const override { return partition_nemesis().deck(); }
   std::vector<SettingInfo> options() const override { return delay_options(); }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
     const auto how = read_delay(settings);

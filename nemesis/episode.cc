@@ -22,6 +22,7 @@ FaultInterval in_force_by(const Op& started) {
   FaultInterval fault{.kind = std::string(started_fault(started.f))};
   fault.completed = true;
   fault.bit = started.value.bool_or("bit", false);
+  fault.acks_pass = started.value.bool_or("acks_pass", false);
   for (const Value& node : started.value["victims"].as_array())
     fault.victims.push_back(node.as_symbol());
   const auto read = [&](const char* name, auto& links) {
@@ -83,6 +84,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   if (started) {
     in_force_.push_back(in_force_by(completion));
     result_.reached &= in_force_.back().bit;
+    result_.took_effect |= in_force_.back().bit;
     if (!majority_under({in_force_.back()}).empty()) result_.left_majority.emplace(kind);
     // A step that did not wait for this start has counted answers from before the fault.
     shared_.traffic.restart_tally();
@@ -113,6 +115,9 @@ void Episode::begin_healing(Nanos now) {
 std::vector<Symbol> Episode::majority_under(const std::vector<FaultInterval>& faults) const {
   HistoryHeader header;
   for (const NodeInfo& node : shared_.cluster.nodes()) header.nodes.push_back(node.name);
+  const Value claims =
+      Value::object({{Symbol("tolerates-send-only"), shared_.means.tolerates_send_only}});
+  header.raw = Value::object({{Symbol("claims"), claims}});
   return connected_majority(header, faults, {}, {});
 }
 
@@ -134,6 +139,8 @@ void Episode::find_majority() {
       continue;
     }
     const auto severs = [&](const FaultInterval& fault) {
+      // Beside a send-only node there is a majority only if the store claims to tolerate one.
+      if (fault.acks_pass) return true;
       return std::ranges::all_of(members, [&](Symbol member) {
         return std::ranges::count(fault.cut, std::pair(name, member)) > 0;
       });

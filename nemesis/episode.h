@@ -38,7 +38,8 @@ struct EpisodeContext {
 };
 
 struct EpisodeResult {
-  bool reached = true;  // every fault took effect, and every awaited condition came true
+  bool reached = true;       // every fault took effect, and every awaited condition came true
+  bool took_effect = false;  // one of its faults did
   bool recovered = true;
   std::optional<Nanos> failover;  // from a fault that stopped the leader to the next write
   Nanos recovery;                 // from the start of the last heal until all nodes served

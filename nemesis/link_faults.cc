@@ -34,7 +34,7 @@ class LinkFaultNemesis : public Nemesis {
   FaultTraits traits() const override { return {.effect = kind_.effect}; }
   std::string_view summary() const override { return kind_.summary; }
   std::string_view needs() const override { return kind_.needs; }
-  std::vector<std::string_view> shapes() const override { return partition_nemesis().shapes(); }
+  std::vector<std::string_view> shapes() const override { return partition_nemesis().deck(); }
   std::vector<SettingInfo> options() const override {
     if (kind_.option.name.empty()) return {};
     return {kind_.option};

@@ -30,7 +30,7 @@ class MessagesNemesis : public Nemesis {
   }
   std::string_view needs() const override { return "--backend sim"; }
   std::vector<std::string_view> shapes() const override {
-    std::vector<std::string_view> all = partition_nemesis().shapes();
+    std::vector<std::string_view> all = partition_nemesis().deck();
     all.emplace_back("all");
     return all;
   }

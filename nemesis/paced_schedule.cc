@@ -9,6 +9,7 @@ namespace {
 
 // Of a kind that clients do not notice, such as a skewed clock.
 constexpr int kOwedTriesMax = 3;
+constexpr int kDealTriesMax = 3;  // of a partition that does not take effect
 
 class PacedSchedule final : public Generator {
  public:
@@ -30,6 +31,8 @@ class PacedSchedule final : public Generator {
       if (fault.silent) shared_.silent_kinds.insert(fault.kind);
       kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
     }
+    for (const PartitionCard& card : options_.partitions) undealt_.push_back({&card});
+    rng.stream("partitions").shuffle(undealt_);
   }
 
   Next next(const Context& context) override {
@@ -55,6 +58,10 @@ class PacedSchedule final : public Generator {
   struct Card {
     const FaultSequence* sequence = nullptr;  // nullptr: a single fault
     size_t kind = 0;
+  };
+  struct Undealt {
+    const PartitionCard* card;
+    int tries = 0;
   };
   struct FaultKind {
     const PacedFault* fault;
@@ -101,8 +108,13 @@ class PacedSchedule final : public Generator {
     return context.now < shared_.load_end ? Next::pending(shared_.load_end) : Next::done();
   }
 
-  void record(const EpisodeResult& result) {
+  void record(EpisodeResult result) {
     if (name_.empty()) return;  // the lead-in
+    if (!undealt_.empty()) {
+      // A correct store may stall under some shapes, so a card does not depend on being served.
+      result.reached = result.took_effect;
+      if (result.reached || ++undealt_.back().tries == kDealTriesMax) undealt_.pop_back();
+    }
     ++completed_;
     options_.report(name_, result);
     for (FaultKind& kind : kinds_) {
@@ -114,11 +126,14 @@ class PacedSchedule final : public Generator {
 
   void choose(Nanos elapsed) {
     if (elapsed >= options_.latest) return;
-    if (options_.max_faults > 0) {
-      if (completed_ >= options_.max_faults) return;
-      // Testing each kind first could leave no room for the chosen sequences.
-      if (completed_ < options_.min_faults) return begin_card(deck_.draw());
+    if (options_.max_faults > 0 && completed_ >= options_.max_faults) return;
+    if (!undealt_.empty()) {
+      const PartitionCard& card = *undealt_.back().card;
+      return begin(card.name, [&card](Steps& s) { deal_partition(card, s); });
     }
+    // Testing each kind first could leave no room for the chosen sequences.
+    if (options_.max_faults > 0 && completed_ < options_.min_faults)
+      return begin_card(deck_.draw());
     const auto is_owed = [](const FaultKind& kind) { return kind.owed() > 0; };
     int64_t owed = 0;
     for (const FaultKind& kind : kinds_) owed += kind.owed();
@@ -177,6 +192,7 @@ class PacedSchedule final : public Generator {
   EpisodeContext shared_;
   Deck<Card> deck_;
   std::vector<FaultKind> kinds_;
+  std::vector<Undealt> undealt_;  // the last one is next, or is being dealt
   Nanos origin_ = kNever;
   std::unique_ptr<Episode> episode_;
   std::string_view name_;

@@ -8,6 +8,7 @@
 
 #include "nemesis/episode.h"
 #include "nemesis/nemesis.h"
+#include "nemesis/partition_deck.h"
 #include "nemesis/sequences.h"
 
 namespace assay {
@@ -25,6 +26,7 @@ struct PacedOptions {
   std::vector<PacedFault> faults;
   SequenceMeans means;
   std::vector<const FaultSequence*> sequences;  // all of them possible
+  std::vector<PartitionCard> partitions;        // each is dealt before anything else begins
   bool single_faults = true;  // beside the sequences; each kind is tested once in any case
   Nanos tick;                 // as in EpisodeContext
   Nanos stall_limit;          // as in EpisodeContext
@@ -37,7 +39,7 @@ struct PacedOptions {
   int min_faults = 0;
   int max_faults = 0;  // overrides all of the above; 0: unlimited
   std::function<void()> sample_now = [] {};
-  // After each episode; the name is that of its sequence or fault kind.
+  // After each episode; the name is that of its sequence, partition card or fault kind.
   std::function<void(std::string_view name, const EpisodeResult&)> report =
       [](std::string_view, const EpisodeResult&) {};
 };

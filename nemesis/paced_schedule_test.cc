@@ -158,6 +158,34 @@ TEST(PacedSchedule, BeginsNoFaultWhileTcpBacksOffForLong) {
   EXPECT_EQ(duration(seconds(1)), duration(Nanos{}));
 }
 
+TEST(PacedSchedule, DealsTheWholeDeckOfPartitionsHoweverShortTheRun) {
+  for (const int nodes : {3, 4, 5}) {
+    PacedRun run(nodes, {"partition"});
+    run.options.time_limit = milliseconds(100);
+    run.options.partitions = partition_deck(run.options.means);
+    run.run(nodes);
+    std::vector<std::string> dealt, deck;
+    for (const auto& [name, result] : run.reported)
+      if (result.reached) dealt.push_back(name);
+    for (const PartitionCard& card : run.options.partitions) deck.push_back(card.name);
+    EXPECT_THAT(dealt, testing::UnorderedElementsAreArray(deck));
+    EXPECT_TRUE(run.is_whole());
+  }
+}
+
+TEST(PacedSchedule, APartitionWithoutEffectIsTriedAgainAndDoesNotCount) {
+  PacedRun run(3, {"partition"});
+  run.cluster.powerless = true;
+  run.options.partitions = {partition_deck(run.options.means).front()};
+  run.run();
+  int tries = 0;
+  for (const auto& [name, result] : run.reported) {
+    tries += name == run.options.partitions.front().name;
+    EXPECT_FALSE(result.reached);
+  }
+  EXPECT_EQ(tries, 3);
+}
+
 TEST(PacedSchedule, AFastStoreGetsMoreFaultsInTheSameTime) {
   PacedRun fast(3, {"kill"}), slow(3, {"kill"});
   slow.restart = seconds(4);

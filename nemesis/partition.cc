@@ -57,6 +57,11 @@ class Partition : public Nemesis {
     return "partitions the network by dropping packets between nodes";
   }
   std::vector<std::string_view> shapes() const override {
+    std::vector<std::string_view> all = deck();
+    all.insert(all.end(), {"send-only", "receive-only"});
+    return all;
+  }
+  std::vector<std::string_view> deck() const override {
     return {"one", "halves", "majorities-ring", "bridge", "leader", "one-way"};
   }
   bool available(const Powers& powers) const override { return powers.cut; }
@@ -74,21 +79,36 @@ class Partition : public Nemesis {
   }
 };
 
-}  // namespace
-
-std::vector<Cut> partition_cuts(std::string_view shape, int n, int leader, Rng& rng) {
-  const std::vector<int> rank = shuffled_ranks(n, rng);
+// `alone` is the node that the shapes around one node single out.
+std::vector<Cut> cuts_in_shape(std::string_view shape, const std::vector<int>& rank, int alone) {
+  const int n = static_cast<int>(rank.size());
   if (shape == "halves") {
     return cut_unless(n, [&](int a, int b) { return (rank[a] < n / 2) == (rank[b] < n / 2); });
   }
   if (shape == "majorities-ring" && n >= 4) return majorities_ring(rank);
   if (shape == "majorities-ring" || shape == "bridge") return bridge(rank);
-  const int alone = shape == "leader" && leader >= 0 ? leader : rank[0];
-  if (shape == "one-way") {
-    const bool deaf = rng.chance(1, 2);
-    return cut_unless(n, [&](int from, int to) { return (deaf ? to : from) != alone; });
+  if (const bool deaf = shape == "send-only"; deaf || shape == "receive-only") {
+    std::vector<Cut> cuts = cut_unless(n, [&](int from, int to) { return (deaf ? to : from) != alone; });
+    for (Cut& cut : cuts) cut.acks_pass = true;
+    return cuts;
   }
   return cut_unless(n, [&](int a, int b) { return a != alone && b != alone; });  // one, leader
+}
+
+}  // namespace
+
+std::vector<Cut> partition_cuts(std::string_view shape, int n, int leader, Rng& rng) {
+  const std::vector<int> rank = shuffled_ranks(n, rng);
+  const int alone = shape == "leader" && leader >= 0 ? leader : rank[0];
+  if (shape != "one-way") return cuts_in_shape(shape, rank, alone);
+  const bool deaf = rng.chance(1, 2);
+  return cut_unless(n, [&](int from, int to) { return (deaf ? to : from) != alone; });
+}
+
+std::vector<Cut> placed_partition_cuts(std::string_view shape, int n, LeaderPlace leader, Rng& rng) {
+  std::vector<int> rank = shuffled_ranks(n, rng);
+  if (leader.node >= 0) std::swap(rank[leader.node], *std::ranges::find(rank, leader.rank));
+  return cuts_in_shape(shape, rank, static_cast<int>(std::ranges::find(rank, 0) - rank.begin()));
 }
 
 std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rng) {
@@ -99,7 +119,8 @@ std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rn
   const auto index = [&](const Value& name) { return listed_nodes(name.as_text(), nodes)->front(); };
   std::vector<Cut> links;
   for (const Value& link : start.value["links"].as_array())
-    links.push_back({index(link.as_array()[0]), index(link.as_array()[1])});
+    links.push_back({index(link.as_array()[0]), index(link.as_array()[1]),
+                     start.value.bool_or("acks_pass", false)});
   return links;
 }
 

@@ -31,18 +31,20 @@ NodeSet Steps::pick(int count, const NodeSet& excluded) {
   return nodes;
 }
 
-Value::Object Steps::on_links(const std::vector<Cut>& links) const {
+Value::Object Steps::on_links(const std::vector<Cut>& links, std::string_view shape) const {
   const auto& nodes = cluster_.nodes();
   Value::Array pairs;
   for (const Cut& link : links)
     pairs.push_back(Value::pair(nodes[link.from].name, nodes[link.to].name));
-  return {{Symbol("shape"), Value("sequence")},
+  return {{Symbol("shape"), Value(shape)},
           {Symbol("links"), Value::array(std::move(pairs))},
           {Symbol("replaces"), Value(true)}};
 }
 
-void Steps::cut(const std::vector<Cut>& links) {
-  add(step::Start{"partition", Value::object(on_links(links))});
+void Steps::cut(const std::vector<Cut>& links, std::string_view shape) {
+  Value::Object value = on_links(links, shape);
+  if (!links.empty() && links.front().acks_pass) value.emplace_back(Symbol("acks_pass"), true);
+  add(step::Start{"partition", Value::object(std::move(value))});
 }
 
 void Steps::isolate(const NodeSet& group) {

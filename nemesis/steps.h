@@ -70,6 +70,7 @@ struct SequenceMeans {
   bool has_probes = false;
   std::set<std::string, std::less<>> faults;  // kinds whose victims the user left open
   bool compacts = false;                      // the workload does
+  bool tolerates_send_only = false;           // as in Claims
 
   bool can(std::string_view kind) const { return faults.contains(kind); }
   bool can_crash() const { return can("kill") || can("power-loss"); }
@@ -92,7 +93,7 @@ class Steps {
   NodeSet pick(int count, const NodeSet& excluded);
 
   // A new cut replaces the one in force.
-  void cut(const std::vector<Cut>& links);
+  void cut(const std::vector<Cut>& links, std::string_view shape = "sequence");
   void isolate(const NodeSet& group);  // from the others, in both directions
   void mute(const NodeSet& group);     // it hears the others, and they do not hear it
   void heal() { stop("partition"); }
@@ -123,7 +124,7 @@ class Steps {
   std::vector<FaultStep> take() { return std::move(steps_); }
 
  private:
-  Value::Object on_links(const std::vector<Cut>& links) const;
+  Value::Object on_links(const std::vector<Cut>& links, std::string_view shape = "sequence") const;
 
   const Cluster& cluster_;
   const SequenceMeans& means_;

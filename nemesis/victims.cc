@@ -106,6 +106,7 @@ Op fault_started(const Op& op, const Cluster& cluster, const std::vector<int>& v
     Value::Array pairs;
     for (const Cut& link : links) pairs.push_back(Value::pair(name(link.from), name(link.to)));
     put(members, links_name, Value::array(std::move(pairs)));
+    if (links.front().acks_pass) put(members, "acks_pass", true);
   }
   put(members, "installed", effect && effect->installed);
   put(members, "bit", effect && effect->bit);

@@ -23,6 +23,12 @@ std::map<std::string, int64_t> numbers_in(const Value& object) {
   return map;
 }
 
+Value spaces_to_value(const CoveredSpaces& spaces) {
+  Value::Object members;
+  for (const auto& [name, items] : spaces) members.emplace_back(Symbol(name), numbers(items));
+  return Value::object(std::move(members));
+}
+
 std::string text_in(const Value& object, const char* name) {
   return std::string(object.text_or(name, ""));
 }
@@ -125,6 +131,8 @@ Value cell_to_value(const CertificateCell& cell) {
                          Value::array({Value(to_string(said.status)), Value(said.check), Value(said.reason)}));
   put(members, "clauses", Value::object(std::move(clauses)));
   put(members, "coverage", numbers(cell.coverage));
+  if (!cell.spaces.empty()) put(members, "spaces", spaces_to_value(cell.spaces));
+  if (!cell.growth.empty()) put(members, "growth", list_to_value(cell.growth));
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
   if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
@@ -155,6 +163,10 @@ CertificateCell cell_from_value(const Value& value) {
   cell.info = value["operations"].int_or("info", 0);
   cell.control_for = parse_guarantee(value.text_or("canary_of", ""));
   cell.coverage = numbers_in(value["coverage"]);
+  if (value["spaces"].is_object())
+    for (const auto& [name, items] : value["spaces"].as_object())
+      cell.spaces[std::string(name.text())] = numbers_in(items);
+  cell.growth = texts_in(value["growth"]);
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
   cell.requirements = requirements_from_value(value["requirements"]);
@@ -196,6 +208,17 @@ std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>
   return total;
 }
 
+CoveredSpaces total_spaces(const std::vector<CertificateCell>& cells) {
+  CoveredSpaces total;
+  for (const CertificateCell& cell : cells) {
+    if (cell.control_for) continue;
+    for (const CertificateCell* attempt : cell.attempts())
+      for (const auto& [name, items] : attempt->spaces)
+        for (const auto& [item, count] : items) total[name][item] += count;
+  }
+  return total;
+}
+
 Value certificate_to_value(const Certificate& certificate) {
   Members members;
   put(members, "format", Value("assay-certificate"));
@@ -229,6 +252,10 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "untested_claims",
       list_to_value(certificate.untestable.reasons, [](const auto& entry) { return property_under(entry.first); }));
   put(members, "coverage", numbers(total_coverage(certificate.cells)));
+  if (const CoveredSpaces spaces = total_spaces(certificate.cells); !spaces.empty())
+    put(members, "spaces", spaces_to_value(spaces));
+  if (!certificate.unmapped_roles.empty())
+    put(members, "unmapped_roles", list_to_value(certificate.unmapped_roles));
   put(members, "rules", Value(static_cast<int>(certificate.rules)));
   const Assessment& assessment = certificate.assessment;
   put(members, "failures", failures_to_value(assessment.failures));
@@ -268,6 +295,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
   certificate.rules = static_cast<CertificateRules>(value.int_or("rules", 1));
   certificate.requirements = requirements_from_value(value["requirements"]);
   certificate.exclusions = texts_in(value["exclusions"]);
+  certificate.unmapped_roles = texts_in(value["unmapped_roles"]);
   Conclusion& conclusion = certificate.assessment.actual;
   conclusion = {status_in(value["word"]), text_in(value, "sentence")};
   for (const Value& clause : items_in(value["clauses"])) {

@@ -16,6 +16,9 @@
 
 namespace assay {
 
+// Enumerated spaces, such as partitions: name -> item -> times covered; 0 if it is only known.
+using CoveredSpaces = std::map<std::string, std::map<std::string, int64_t>>;
+
 // One run of the suite.
 struct CertificateCell {
   std::string id;
@@ -36,6 +39,8 @@ struct CertificateCell {
   bool released_evidence = false;  // read from an earlier release's record (assessment/released.h)
   std::map<Guarantee, RunStatus> clauses;   // those that this run says something about
   std::map<std::string, int64_t> coverage;  // situation -> times reached
+  CoveredSpaces spaces;
+  std::vector<std::string> growth;          // resources of nodes that kept growing; no verdict
   int64_t nodes = 0;                        // 0: not recorded
   int64_t elapsed_ms = 0;                   // from the start of the suite to the end of this run
   bool rechecked = false;                   // with a larger budget
@@ -49,6 +54,7 @@ struct CertificateCell {
 
 // Sums the coverage of all attempts against the target.
 std::map<std::string, int64_t> total_coverage(const std::vector<CertificateCell>& cells);
+CoveredSpaces total_spaces(const std::vector<CertificateCell>& cells);
 
 // How a certificate's verdict follows from its runs. `assay verify` applies the recorded rules.
 enum class CertificateRules {
@@ -73,6 +79,7 @@ struct Certificate {
   uint64_t seed = 0;
   std::string shard;  // "2/4"; empty: the whole
   std::vector<std::string> exclusions;  // "pause: why"
+  std::vector<std::string> unmapped_roles;  // that test cases asked for and no option serves
   std::map<Guarantee, Status> expected;  // of a design whose verdicts are known beforehand
   Obligations obligations;
   UntestableFaults untestable;

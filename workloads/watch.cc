@@ -12,6 +12,9 @@
 // Without `list`, a session begins with a watch from the current revision, and the final reads are
 // of single keys.
 //
+// With `hold` there is one reader per node, whose watch stays open however many events it gets, and
+// compactions stay well behind the latest revision so that they do not cancel it.
+//
 // Source: client-go's tools/cache/reflector.go.
 #include <algorithm>
 #include <memory>
@@ -30,6 +33,7 @@ namespace {
 
 const Symbol kSession{"session"}, kPrefix{"w/"};
 constexpr int64_t kWatchedKeys = 8;
+constexpr size_t kHeldEventsMax = 200'000;  // they all go into one line of the history
 // Long enough for a store that serves old revisions from a timer: etcd's fires every 100 ms.
 constexpr Nanos kBoundarySpan = milliseconds(300);
 constexpr Nanos kRecoverySpan = seconds(2);  // a phase ends only when its watches have
@@ -67,9 +71,15 @@ class Sessions final : public Generator {
     op.key = kPrefix;
     op.extra = Value::object({{kSession, Value(session.name)}});
     op.f = session.next == 0 && lists_ ? f::list : f::watch;
-    if (op.f == f::watch) op.value = to_value(WatchWish{kPrefix, session.next, session.span});
+    if (held_until_ == kNever) held_until_ = context.now + hold_;
+    WatchWish wish{kPrefix, session.next, session.span};
+    if (context.now < held_until_)
+      wish = {kPrefix, session.next, std::max(held_until_ - context.now, kBoundarySpan), kHeldEventsMax};
+    if (op.f == f::watch) op.value = to_value(wish);
     return Next::ready(std::move(op), worker);
   }
+
+  void hold_watches(Nanos span) { hold_ = span; }  // from the first operation on
 
   void taken(const Context&, const Next& next) override {
     Session& session = sessions_[chosen_];
@@ -179,6 +189,8 @@ class Sessions final : public Generator {
   Rng rng_;
   const Nanos span_max_;
   const bool lists_;
+  Nanos hold_;
+  Nanos held_until_ = kNever;
   const std::function<int(Worker)> node_of_;
   std::vector<Session> sessions_;
   std::vector<Session*> running_;  // by worker
@@ -195,6 +207,7 @@ struct WatchExtras {
   int64_t compact_every;
   Nanos span;
   Nanos write_interval;
+  Nanos hold;
 };
 
 Symbol watched_key(int64_t n) { return Symbol("w/" + std::to_string(n)); }
@@ -228,7 +241,7 @@ class Writers final : public Generator {
   void update(const Context& context, Worker, const Op& completion) override {
     if (completion.at.is_number()) highest_ = std::max(highest_, completion.at.number());
     if (completion.type != OpType::kOk) return;
-    if (completion.f == f::compact) {
+    if (completion.f == f::compact && extras_.hold == Nanos{}) {
       boundary_due_ = true;
       drawn_ = false;
     }
@@ -246,7 +259,7 @@ class Writers final : public Generator {
 
   // A compaction would cancel the watch that tests the one before.
   bool compaction_due(Nanos now, uint64_t weight) {
-    return extras_.compact && !boundary_due_ && now >= no_compaction_until_ &&
+    return extras_.compact && extras_.hold == Nanos{} && !boundary_due_ && now >= no_compaction_until_ &&
            rng_.below(extras_.compact_every) < weight;
   }
 
@@ -264,6 +277,9 @@ class Writers final : public Generator {
 
   Op draw(Nanos now) {
     if (boundary_due_) return boundary_watch();
+    if (extras_.compact && extras_.hold > Nanos{} && highest_ > compacted_ + 1 &&
+        now >= no_compaction_until_ + kBoundarySpan)
+      return compaction_to(std::max(compacted_ + 1, highest_ - extras_.compact_every));
     if (highest_ > compacted_ + 1 && compaction_due(now, 1)) return compaction();
     const uint64_t what = rng_.below(100);
     Op op;
@@ -335,13 +351,15 @@ class WatchRun final : public WorkloadRun {
       : workload_(workload),
         extras_(extras),
         options_(options),
-        followers_(std::clamp(2 * nodes(), 1, options.concurrency / 2)),
+        followers_(std::clamp((extras.hold > Nanos{} ? 1 : 2) * nodes(), 1, options.concurrency / 2)),
         sessions_(options.rng.stream("sessions"), followers_, extras.span, extras.list,
                   [group = options.group_size, nodes = nodes()](Worker w) {
                     return node_of_worker(w, group, nodes);
                   }),
         writers_(options.rng.stream("writers"), options.keys, extras,
-                 [this] { return sessions_.next_wanted(); }) {}
+                 [this] { return sessions_.next_wanted(); }) {
+    sessions_.hold_watches(extras.hold);
+  }
 
   Gen load() override {
     Gen writes = gen::stagger(extras_.write_interval, options_.rng.stream("pace"), gen::borrow(writers_));
@@ -403,7 +421,8 @@ class WatchWorkload final : public Workload {
             {"list", "true", "begin each session with a list; false: with a watch from the current revision"},
             {"compact-every", "100", "writes per compaction, roughly"},
             {"span", "2s", "the longest that a watch stays open; it also ends after 1,000 events"},
-            {"write-interval", "5ms", "mean time between writes"}};
+            {"write-interval", "5ms", "mean time between writes"},
+            {"hold", "0s", "keep one watch per node open for this long, through up to 200,000 events"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (options.concurrency < 2) {
@@ -419,7 +438,8 @@ class WatchWorkload final : public Workload {
                              .list = settings.one_of("list", {"true", "false"}) == "true",
                              .compact_every = settings.number("compact-every", 1, 1'000'000),
                              .span = settings.duration("span"),
-                             .write_interval = settings.duration("write-interval")};
+                             .write_interval = settings.duration("write-interval"),
+                             .hold = settings.duration("hold", seconds(3600))};
     if (settings.mistake()) return *settings.mistake();
     if (extras.span < milliseconds(100) || extras.span > seconds(60))
       return input_error("watch.span: expected 100ms to 60s, found " + format_duration(extras.span));

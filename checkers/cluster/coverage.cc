@@ -4,6 +4,9 @@
 // The header's "sequences" names the fault sequences that the run could use. After each fault or
 // sequence the observer records an "episode": {"name", "reached", "failover", "recovery"}, times in
 // nanoseconds and absent where they were not observed.
+//
+// Each child of the verdict is an enumerated space, such as the header's "partitions". Certificates
+// sum and show every child, whatever its name.
 #include <algorithm>
 
 #include "checkers/facts.h"
@@ -25,6 +28,31 @@ void add_episode_times(const std::vector<Value>& episodes, const char* name, Ver
                   format_duration(times.back()), times.size()));
 }
 
+using ItemCounts = std::vector<std::pair<std::string, int64_t>>;
+
+// For each of `names`, the episodes of that name that reached their situation.
+ItemCounts times_reached(const Value& names, const std::vector<Value>& episodes) {
+  ItemCounts counts;
+  if (!names.is_array()) return counts;
+  for (const Value& name : names.as_array()) {
+    if (!name.is_string()) continue;
+    counts.emplace_back(name.as_text(), std::ranges::count_if(episodes, [&](const Value& episode) {
+                          return episode["name"] == name && episode.bool_or("reached", false);
+                        }));
+  }
+  return counts;
+}
+
+// `name` is a plural. `counts` has every known item, with 0 for one that was not covered.
+void add_space(std::string name, ItemCounts counts, Verdict& verdict) {
+  if (counts.empty()) return;
+  const auto covered =
+      std::ranges::count_if(counts, [](const auto& item) { return item.second > 0; });
+  std::string reason = fmt::format("{} of {} {}", covered, counts.size(), name);
+  verdict.children.push_back(
+      {.name = std::move(name), .reason = std::move(reason), .counts = std::move(counts)});
+}
+
 class Coverage final : public Checker {
  public:
   std::string_view name() const override { return "coverage"; }
@@ -43,14 +71,10 @@ class Coverage final : public Checker {
     for (const Observation& observation : history.observations())
       if (observation.op.f.text() == "episode") episodes.push_back(observation.op.value);
     std::vector<std::string_view> missed;
-    for (const Value& sequence : history.header().raw["sequences"].as_array()) {
-      if (!sequence.is_string()) continue;
-      const int64_t times = std::ranges::count_if(episodes, [&](const Value& episode) {
-        return episode["name"] == sequence && episode.bool_or("reached", false);
-      });
-      verdict.counts.emplace_back(sequence.as_text(), times);
-      if (times == 0) missed.push_back(sequence.as_text());
-    }
+    verdict.counts = times_reached(history.header().raw["sequences"], episodes);
+    for (const auto& [sequence, times] : verdict.counts)
+      if (times == 0) missed.push_back(sequence);
+    add_space("partitions", times_reached(history.header().raw["partitions"], episodes), verdict);
     if (const size_t all = verdict.counts.size(); all > 0)
       verdict.reason = fmt::format("{} of {} situations reached", all - missed.size(), all);
     if (!missed.empty())

@@ -25,6 +25,20 @@ TEST(Coverage, CountsOnlyTheSituationsThatWereReached) {
                                    Pair("failover time", "median 400 ms, max 400 ms, count 1")));
 }
 
+TEST(Coverage, ListsEveryPartitionOfTheDeckAlsoIfItWasNotDealt) {
+  using testing::Pair;
+  run_script::Script script;
+  script.op(1, 2, "read", "n1")
+      .observe(10, "episode", R"({"name":"2|2","reached":false,"recovery":1})")
+      .observe(20, "episode", R"({"name":"1|3","reached":true,"recovery":1})");
+  const Verdict verdict = coverage_checker().check(
+      history_of(script.text(), R"({"sequences":[],"partitions":["1|3","2|2"]})"), {});
+  ASSERT_NE(verdict.find("partitions"), nullptr);
+  EXPECT_THAT(verdict.find("partitions")->counts,
+              testing::ElementsAre(Pair("1|3", 1), Pair("2|2", 0)));
+  EXPECT_EQ(verdict.find("partitions")->reason, "1 of 2 partitions");
+}
+
 TEST(Coverage, ARunWhoseFaultsStoppedForWantOfRecoveryIsNotValid) {
   const auto verdict_after = [](const char* episode) {
     run_script::Script script;

@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "checkers/cluster/latency.h"
+#include "checkers/cluster/resource_growth.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 
@@ -92,6 +93,7 @@ class Stats : public Checker {
       verdict.counts.emplace_back(name + " median us", outcomes.latencies.quantile(0.5).count / 1000);
     }
     for (const auto& [name, count] : errors) verdict.counts.emplace_back("error " + name, count);
+    for (std::string& line : growing_resources(history)) verdict.facts.emplace_back(kGrowthFact, std::move(line));
     put_latencies(by_f, "latency of ", verdict);
     put_latencies(by_node, "latency on ", verdict);
     return verdict;

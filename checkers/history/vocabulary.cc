@@ -55,6 +55,7 @@ FaultInterval started(std::string_view kind, const NemesisOp& op) {
     for (const Value& node : value["members"].as_array()) fault.members.push_back(text_of(node));
   }
   fault.cut = links_of(value["cut"]);
+  fault.acks_pass = value.bool_or("acks_pass", false);
   fault.delayed = links_of(value["delayed"]);
   fault.faulty = links_of(value["faulty"]);
   fault.installed = value.bool_or("installed", false);
@@ -132,6 +133,15 @@ void each(const History& history, Symbol f, const Fn& fn) {
 
 bool overlaps(const FaultInterval& fault, Nanos from, Nanos to) {
   return fault.asked <= to && fault.healed_at >= from;
+}
+
+// Whether a member still hears a node that cannot hear it. As a leader, that node keeps the members
+// from electing another; as a candidate, it deposes each of their leaders. Plain Raft allows both.
+bool leaves_send_only_node(const FaultInterval& fault, const std::vector<Symbol>& members) {
+  return fault.acks_pass && std::ranges::any_of(fault.cut, [&](const auto& link) {
+           return contains(members, link.first) &&
+                  std::ranges::count(fault.cut, std::pair(link.second, link.first)) == 0;
+         });
 }
 
 // A largest set of nodes that all have links to each other, as a bit mask.
@@ -402,6 +412,11 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
   for (size_t i = 0; i < count; ++i) {
     if (clique >> i & 1) members.emplace_back(header.nodes[i]);
   }
+  const auto disturbs = [&](const FaultInterval& fault) {
+    return overlaps(fault, from, to) && leaves_send_only_node(fault, members);
+  };
+  if (!header.raw["claims"].bool_or("tolerates-send-only", false) && std::ranges::any_of(faults, disturbs))
+    members.clear();
   return members;
 }
 

@@ -235,6 +235,19 @@ INSTANTIATE_TEST_SUITE_P(
                                  {"n1", "n2", "n3"}}),
     [](const auto& info) { return info.param.name; });
 
+TEST(SendOnlyNode, LeavesAMajorityOnlyIfTheStoreClaimsToTolerateIt) {
+  const auto majority = [](const std::string& cut, const std::string& claims) {
+    const History history = history_of(
+        "nemesis info start-x {} time=1s\nnemesis info start-x {\"acks_pass\":true,\"cut\":" + cut + "} time=2s\n",
+        R"({"nodes":["n1","n2","n3"],"claims":)" + claims + "}");
+    return connected_majority(history.header(), fault_intervals(history), seconds(3), seconds(4)).size();
+  };
+  const std::string send_only = R"([["n2","n1"],["n3","n1"]])", receive_only = R"([["n1","n2"],["n1","n3"]])";
+  EXPECT_EQ(majority(send_only, "{}"), 0u);
+  EXPECT_EQ(majority(send_only, R"({"tolerates-send-only":true})"), 2u);
+  EXPECT_EQ(majority(receive_only, "{}"), 2u);
+}
+
 // What is slow is not cut, nor are its victims down; but a leader may find it too slow.
 TEST(SlowLinks, AreNoneForAConnectedMajority) {
   const History history = history_of(R"(

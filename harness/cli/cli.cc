@@ -65,10 +65,13 @@ constexpr SpecFlag kSpecFlags[] = {
      "guarantees to check: strong (default), or weak for convergence and monotonic reads"},
     {"swarm", "",
      "choose faults, their timing and store settings at random for each seed (see --seeds)"},
-    {"stress", "", "use store settings that force rare paths, such as frequent snapshots"},
+    {"roles", "NAMES", "configure the store for these roles (repeatable; see `assay list roles`)"},
+    {"stress", "", "use store settings that force rare paths: short for --roles stress"},
+    {"value-bytes", "N", "pad every value to about N bytes, and verify it on read"},
     {"vary-values", "", "vary value sizes from empty to the target's limit, and verify them on read"},
     {"sequences", "NAMES",
      "fault sequences to run, all (default) or none (repeatable; see `assay list sequences`)"},
+    {"all-partitions", "", "first inject each shape of partition with the leader on each side"},
     {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
     {"max-faults", "N", "inject at most N faults or fault sequences"},
     {"fail-fast", "", "stop the workload at the first proven violation"},
@@ -767,9 +770,9 @@ class Cli {
   void define_list() {
     CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
     sub->add_option("WHAT", list_.what,
-                    "targets, workloads, faults (or nemeses), sequences, checkers, models, experiments, clauses, bugs or runs")
+                    "targets, workloads, faults (or nemeses), sequences, roles, checkers, models, experiments, clauses, bugs or runs")
         ->required()
-        ->check(CLI::IsMember({"targets", "workloads", "faults", "nemeses", "sequences", "checkers", "models",
+        ->check(CLI::IsMember({"targets", "workloads", "faults", "nemeses", "sequences", "roles", "checkers", "models",
                                "experiments", "clauses", "bugs", "runs"}));
     sub->add_option("TARGET", list_.target, "with targets: the one to show, with its options and their defaults");
     auto* json = sub->add_flag("--json", list_.json, "print JSON");

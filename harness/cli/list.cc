@@ -4,6 +4,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/option_role.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/models/registry.h"
 #include "checkers/words.h"
@@ -100,6 +101,13 @@ Table sequences() {
   Table table{{"sequence", "what", "needs"}};
   for (const FaultSequence& s : all_sequences())
     table.push_back({std::string(s.name), std::string(s.summary), s.needs_text()});
+  return table;
+}
+
+Table roles() {
+  Table table{{"role", "what"}};
+  for (const OptionRoleInfo& role : all_option_roles())
+    table.push_back({std::string(role.name), std::string(role.summary)});
   return table;
 }
 
@@ -235,6 +243,7 @@ int list_verb(const ListArgs& args) {
   if (args.what == "workloads") table = workloads();
   if (args.what == "nemeses" || args.what == "faults") table = nemeses();
   if (args.what == "sequences") table = sequences();
+  if (args.what == "roles") table = roles();
   if (args.what == "checkers") table = checkers();
   if (args.what == "models") table = models();
   if (args.what == "experiments") table = experiments();

@@ -118,6 +118,7 @@ Value Plan::header() const {
   if (!claims.failover) claimed.emplace_back(Symbol("failover"), Value(false));
   if (claims.watch) claimed.emplace_back(Symbol("compacts"), Value(claims.compacts));
   if (!claims.quorum_writes) claimed.emplace_back(Symbol("quorum-writes"), Value(false));
+  if (claims.tolerates_send_only) claimed.emplace_back(Symbol("tolerates-send-only"), Value(true));
   if (!claims.replica_reads) claimed.emplace_back(Symbol("replica-reads"), Value(false));
   if (target->daemons() != nullptr && target->daemons()->nodes_max() == 1)
     claimed.emplace_back(Symbol("replicated"), Value(false));
@@ -142,6 +143,9 @@ Value Plan::header() const {
     Value::Array sequences;
     for (const FaultSequence* sequence : pacing->sequences) sequences.emplace_back(sequence->name);
     put("sequences", Value::array(std::move(sequences)));
+    Value::Array partitions;
+    for (const PartitionCard& card : pacing->partitions) partitions.emplace_back(card.name);
+    if (!partitions.empty()) put("partitions", Value::array(std::move(partitions)));
   }
   put("protocol", target->protocol());
   if (is_simulated()) put("backend", name_of(spec.backend));

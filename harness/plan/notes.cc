@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
+#include "checkers/history/option_role.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/selection.h"
 
@@ -99,6 +101,9 @@ void note_limits(Plan& plan) {
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
   note_unordered_reads(plan);
+  for (const OptionRole role : plan.unmapped_roles)
+    plan.not_tested.push_back(
+        fmt::format("the role {}: the target maps no option to it", info_of(role).name));
 }
 
 }  // namespace assay

@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 namespace {
@@ -22,7 +23,8 @@ SequenceMeans sequence_means(const Plan& plan) {
   SequenceMeans means{.nodes = static_cast<int>(plan.layout.nodes.size()),
                       .has_leader = plan.target->claims().election_timeout_min > Nanos{},
                       .has_probes = std::ranges::count(plan.load->ops(), f::read) > 0,
-                      .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0};
+                      .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0,
+                      .tolerates_send_only = plan.target->claims().tolerates_send_only};
   for (const PlannedFault& fault : plan.faults) {
     // A sequence would override these choices of the user.
     const bool fixed = !fault.shapes.empty() || fault.settings.contains("restart_after") ||
@@ -65,7 +67,16 @@ Result<void> plan_pacing(Plan& plan) {
       if (!sequence.on_request && sequence.possible(pacing.means))
         pacing.sequences.push_back(&sequence);
   }
-  if (pacing.means.has_probes && !pacing.sequences.empty()) pacing.probes = pacing.means.nodes;
+  if (plan.spec.all_partitions) {
+    if (paced && pacing.means.can(standard_nemesis(FaultEffect::kPartition).kind())) {
+      pacing.partitions = partition_deck(pacing.means);
+    } else {
+      plan.not_tested.emplace_back(
+          "--all-partitions: it needs the partition fault, without a fixed shape or fixed timing");
+    }
+  }
+  if (pacing.means.has_probes && !(pacing.sequences.empty() && pacing.partitions.empty()))
+    pacing.probes = pacing.means.nodes;
   if (paced && !pacing.means.has_leader)
     plan.not_tested.emplace_back(
         "fault sequences aimed at a leader: the target does not claim an election_timeout_min");

@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "nemesis/partition_deck.h"
 #include "nemesis/sequences.h"
 
 namespace assay {
@@ -12,7 +13,8 @@ struct Plan;
 struct Pacing {
   SequenceMeans means;
   std::vector<const FaultSequence*> sequences;
-  int probes = 0;  // client workers behind the workload's, for aimed reads
+  std::vector<PartitionCard> partitions;  // of --all-partitions
+  int probes = 0;                         // client workers behind the workload's, for aimed reads
 };
 
 // Sets plan.pacing, or leaves it empty for fixed timing. Call it when faults and workload are

@@ -12,6 +12,7 @@
 #include "harness/plan/nodes.h"
 #include "harness/plan/notes.h"
 #include "harness/plan/recovery.h"
+#include "harness/plan/roles.h"
 #include "harness/plan/settings.h"
 #include "harness/plan/swarm.h"
 #include "harness/plan/upgrade.h"
@@ -178,6 +179,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
   if (spec.nodes && (*spec.nodes < 1 || *spec.nodes > 64)) {
     return input_error("--nodes: expected 1 to 64, found " + std::to_string(*spec.nodes));
   }
+  if (spec.vary_values && spec.value_bytes > 0)
+    return input_error("--value-bytes: expected it or --vary-values, found both");
   plan.seed = spec.seed ? *spec.seed : std::random_device{}();
   plan.spec.seed = plan.seed;
 
@@ -186,7 +189,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
     plan.spec.target = std::filesystem::absolute(spec.target).lexically_normal().string();
   auto info = load_target(spec.target);
   if (!info) return info.error();
-  if (spec.stress) plan.spec = with_stress_settings(plan.spec, plan.seed, *info);
+  plan.spec = with_role_settings(plan.spec, plan.seed, *info);
+  plan.unmapped_roles = unmapped_roles(spec, *info);
   if (spec.swarm) plan.spec = draw_swarm(plan.spec, plan.seed, *info);
   if (auto chosen = choose_workload(plan, *info); !chosen) return chosen.error();
   auto settings = settings_of(plan.spec, *info);
@@ -204,6 +208,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
   for (const auto& [option, value] : plan.target->drawn())
     plan.spec.set[spec.target + "." + option] = value;
 
+  if (auto scaled = scale_fault_settings(plan.spec, time_scale(plan.target->claims())); !scaled)
+    return scaled.error();
   plan_recovery(plan);
   if (auto planned = plan_backend(plan); !planned) return planned.error();
   if (auto planned = plan_nodes(plan); !planned) return planned.error();

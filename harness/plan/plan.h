@@ -31,6 +31,7 @@ struct Plan {
   std::unique_ptr<WorkloadRun> load;  // of this run
   TargetInfo::Settings settings;      // every option of the target
   std::vector<std::string> canaries;  // switches in `settings` that make the target wrong
+  std::vector<OptionRole> unmapped_roles;  // asked for, but no option of the target serves them
   std::unique_ptr<Target> target;
   std::unique_ptr<Target> upgraded;  // what a rolling upgrade starts (upgrade.h); may be null
   std::vector<std::unique_ptr<Nemesis>> own_faults;  // of the target, in use or not

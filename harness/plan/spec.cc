@@ -6,6 +6,8 @@
 #include <set>
 #include <sstream>
 
+#include "checkers/history/formatting.h"
+#include "checkers/history/option_role.h"
 #include "checkers/checker.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/settings_reader.h"
@@ -269,6 +271,24 @@ const Option kOptions[] = {
      [](TestSpec& s, const std::string& v) { return put(truth("stress", v), s.stress); }},
     {"vary-values",
      [](TestSpec& s, const std::string& v) { return put(truth("vary-values", v), s.vary_values); }},
+    {"value-bytes",
+     [](TestSpec& s, const std::string& v) {
+       return put(integer("value-bytes", v, 0, 1 << 20), s.value_bytes);
+     }},
+    {"roles",
+     [](TestSpec& s, const std::string& v) -> Result<void> {
+       if (v.empty()) return expected("roles", "none, or names from `assay list roles`", v);
+       s.roles.clear();
+       if (v == "none") return {};
+       for (const std::string& name : split(v, ',')) {
+         const auto role = parse_option_role(name);
+         if (!role) return input_error("--roles: " + role.error().message);
+         if (std::ranges::count(s.roles, *role) == 0) s.roles.push_back(*role);
+       }
+       return {};
+     }},
+    {"all-partitions",
+     [](TestSpec& s, const std::string& v) { return put(truth("all-partitions", v), s.all_partitions); }},
     {"sequences",
      [](TestSpec& s, const std::string& v) -> Result<void> {
        if (v.empty()) return expected("sequences", "all, none, or names of fault sequences", v);
@@ -506,6 +526,9 @@ Value spec_to_value(const TestSpec& spec) {
   if (spec.swarm) put("swarm", true);
   if (spec.stress) put("stress", true);
   if (spec.vary_values) put("vary-values", true);
+  if (spec.value_bytes) put("value-bytes", spec.value_bytes);
+  if (!spec.roles.empty()) put("roles", fmt::to_string(fmt::join(role_names(spec.roles), ",")));
+  if (spec.all_partitions) put("all-partitions", true);
   if (spec.sequences) {
     std::string names;
     for (const std::string& name : *spec.sequences) names += (names.empty() ? "" : ",") + name;

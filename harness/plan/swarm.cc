@@ -60,14 +60,4 @@ TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& targe
   return drawn;
 }
 
-TestSpec with_stress_settings(TestSpec spec, uint64_t seed, const TargetInfo& target) {
-  const Rng rng = Rng(seed).stream("stress");
-  for (const SettingInfo& option : target.options) {
-    if (option.stress.empty()) continue;
-    spec.set.emplace(target.name + "." + option.name,
-                     option.stress[rng.stream(option.name).below(option.stress.size())]);
-  }
-  return spec;
-}
-
 }  // namespace assay

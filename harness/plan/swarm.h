@@ -15,8 +15,4 @@ namespace assay {
 // did not set.
 TestSpec draw_swarm(const TestSpec& spec, uint64_t seed, const TargetInfo& target);
 
-// The spec with one of its `stress` values, picked by the seed, for each option of the target that
-// has any and that the user did not set.
-TestSpec with_stress_settings(TestSpec spec, uint64_t seed, const TargetInfo& target);
-
 }  // namespace assay

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "harness/plan/plan.h"
+#include "harness/plan/roles.h"
 
 namespace assay {
 namespace {
@@ -81,7 +82,8 @@ TEST(Stress, EveryDeclaredValueIsPickedAndAccepted) {
 TEST(Stress, KeepsTheUsersSettings) {
   TestSpec spec;
   spec.set["redis.aof-rewrite-bytes"] = "77";
-  const TestSpec stressed = with_stress_settings(spec, 1, *find_target("redis"));
+  spec.stress = true;
+  const TestSpec stressed = with_role_settings(spec, 1, *find_target("redis"));
   EXPECT_EQ(stressed.set.at("redis.aof-rewrite-bytes"), "77");
   EXPECT_EQ(stressed.set.at("redis.backlog-bytes"), "16384");
 }

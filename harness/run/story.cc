@@ -5,6 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/recovery.h"
+#include "harness/plan/roles.h"
 #include "harness/run/leader_load.h"
 #include "harness/run/observer.h"
 #include "harness/run/recovery_wait.h"
@@ -19,7 +20,6 @@ namespace {
 
 constexpr Nanos kQuiet = milliseconds(500);  // before the final reads
 constexpr Nanos kRecoveryUsual = seconds(5);
-constexpr Nanos kTickWithoutElections = milliseconds(400);
 
 // Says once that a phase begins.
 class Announced : public Generator {
@@ -127,15 +127,15 @@ class Story {
 
   Gen paced_by_observation(const Pacing& pacing) const {
     const TestSpec& spec = plan_.spec;
-    const Nanos election = plan_.target->claims().election_timeout_min;
     const bool fails_over = plan_.target->claims().failover;
     const bool open_loop = plan_.measuring.open_loop;  // then the load paces itself
     PacedOptions options{
         .traffic = {.rate = open_loop ? 0 : spec.rate, .workers = plan_.concurrency, .nodes = pacing.means.nodes},
         .means = pacing.means,
         .sequences = pacing.sequences,
+        .partitions = pacing.partitions,
         .single_faults = !spec.sequences,
-        .tick = election > Nanos{} ? election : kTickWithoutElections,
+        .tick = time_scale(plan_.target->claims()),
         .stall_limit = recovery_.gap_max,
         .outage = {.must_fail_over = pacing.means.has_leader || (fails_over && recovery_.stated > Nanos{}),
                    .limit = fails_over ? recovery_.outage_limit : Nanos{},

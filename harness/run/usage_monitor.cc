@@ -3,8 +3,10 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <thread>
 
+#include "checkers/cluster/resource_growth.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/backends/cluster/node_cluster.h"
@@ -19,10 +21,24 @@ Nanos rusage_cpu(int who) {
          microseconds(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
 }
 
+constexpr int64_t kSamplesPerListing = 5;
+
+// Only long runs show growth. An agent that listed a disk under a fault would hang with it.
+bool can_list_disks(const Plan& plan) {
+  return plan.spec.time_limit >= kGrowthSpanMin &&
+         std::ranges::all_of(plan.faults, [](const PlannedFault& fault) {
+           return fault.nemesis->node_fault().empty();
+         });
+}
+
 }  // namespace
 
 UsageMonitor::UsageMonitor(Loop& loop, Recorder& recorder, const Plan& plan, NodeCluster* cluster)
-    : loop_(loop), recorder_(recorder), plan_(plan), cluster_(cluster) {
+    : loop_(loop),
+      recorder_(recorder),
+      plan_(plan),
+      cluster_(cluster),
+      lists_disks_(can_list_disks(plan)) {
   sample();
 }
 
@@ -39,7 +55,11 @@ void UsageMonitor::sample() {
       line.emplace_back(Symbol("clients"), clients.count);
     if (plan_.hosts.empty())
       line.emplace_back(Symbol("cores"), int64_t{std::thread::hardware_concurrency()});
-    for (const NodeInfo& node : plan_.layout.nodes) sample_node(node.index);
+    const bool lists = lists_disks_ && !finished_ && ++samples_ % kSamplesPerListing == 0;
+    for (const NodeInfo& node : plan_.layout.nodes) {
+      if (lists) sample_disk(node.index);
+      sample_node(node.index);
+    }
   }
   recorder_.observe(f::usage, Value::object(std::move(line)));
   loop_.at(loop_.now() + seconds(1), [this, alive = alive_] {
@@ -53,12 +73,25 @@ void UsageMonitor::sample_node(int node) {
         if (!*alive || !seen) return;  // the cluster reports a lost agent
         for (const DaemonState& daemon : seen->daemons) {
           if (daemon.processes == 0) continue;
-          recorder_.observe(f::usage,
-                            Value::object({{Symbol("node"), Value(plan_.layout.nodes[node].name)},
-                                           {Symbol("pid"), Value(daemon.pid)},
-                                           {Symbol("cpu"), Value(daemon.cpu.count)},
-                                           {Symbol("memory"), Value(daemon.resident_bytes)}}));
+          Value::Object line{{Symbol("node"), Value(plan_.layout.nodes[node].name)},
+                             {Symbol("pid"), Value(daemon.pid)},
+                             {Symbol("cpu"), Value(daemon.cpu.count)},
+                             {Symbol("memory"), Value(daemon.resident_bytes)},
+                             {Symbol("descriptors"), Value(daemon.descriptors)}};
+          if (const auto disk = disk_bytes_.extract(node))
+            line.emplace_back(Symbol("disk"), disk.mapped());
+          recorder_.observe(f::usage, Value::object(std::move(line)));
         }
+      });
+}
+
+void UsageMonitor::sample_disk(int node) {
+  cluster_->node(node).list(
+      plan_.layout.nodes[node].folder + "/data",
+      [this, alive = alive_, node](const Result<std::vector<FileEntry>>& files) {
+        if (!*alive || !files) return;
+        int64_t& bytes = disk_bytes_[node] = 0;
+        for (const FileEntry& file : *files) bytes += file.is_file ? file.bytes : 0;
       });
 }
 

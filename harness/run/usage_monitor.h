@@ -1,7 +1,8 @@
 // UsageMonitor: records the CPU time and memory of servers, driver and client programs as `usage`
-// lines, from its construction on. On the Loop's thread.
+// lines, from its construction on, and the servers' descriptors and disk use. On the Loop's thread.
 #pragma once
 
+#include <map>
 #include <memory>
 
 #include "harness/plan/plan.h"
@@ -22,11 +23,15 @@ class UsageMonitor {
  private:
   void sample();
   void sample_node(int node);
+  void sample_disk(int node);
 
   Loop& loop_;
   Recorder& recorder_;
   const Plan& plan_;
   NodeCluster* cluster_;
+  const bool lists_disks_;
+  int64_t samples_ = 0;
+  std::map<int, int64_t> disk_bytes_;  // by node, until its next line
   bool finished_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

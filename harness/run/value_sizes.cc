@@ -70,6 +70,9 @@ class ValueSizeClient final : public Client {
 ValueSizes::ValueSizes(int64_t bytes_max, Rng rng, int64_t budget_bytes)
     : bytes_max_(bytes_max), rng_(rng), budget_bytes_(budget_bytes) {}
 
+ValueSizes::ValueSizes(ValuePadding padding)
+    : padding_(std::move(padding)), bytes_max_(0), rng_(0), budget_bytes_(0) {}
+
 // No size: the value stays as it is. Ordinary keys average about 130 bytes, which keeps snapshots
 // cheap.
 std::optional<int64_t> ValueSizes::pick_size(Symbol key, Rng& rng) {
@@ -84,6 +87,7 @@ std::optional<int64_t> ValueSizes::pick_size(Symbol key, Rng& rng) {
 }
 
 Value ValueSizes::encode(Symbol key, const Value& value) {
+  if (padding_) return padding_->encode(key, value);
   if (value.is_null()) return value;
   std::pair id(key, value.normalized().to_json());
   if (const auto known = texts_.find(id); known != texts_.end()) return known->second;
@@ -102,6 +106,7 @@ Value ValueSizes::encode(Symbol key, const Value& value) {
 }
 
 Value ValueSizes::decode(Symbol key, const Value& stored) const {
+  if (padding_) return padding_->decode(key, stored);
   if (stored.is_string()) {
     const auto known = values_.find({key, stored.as_symbol()});
     return known != values_.end() ? known->second : describe_damage(key, stored.as_text());
@@ -162,18 +167,24 @@ Op ValueSizes::decode(const Op& invocation, Op completion) const {
 
 std::shared_ptr<ValueSizes> plan_value_sizes(const Plan& plan) {
   const int64_t limit = std::min(plan.target->claims().value_bytes_max, kLargeBytesMax);
-  if (!plan.spec.vary_values || limit == 0 || plan.spec.workload == "script") return nullptr;
-  return std::make_shared<ValueSizes>(limit, Rng(plan.seed).stream("values"));
+  if (limit == 0 || plan.spec.workload == "script") return nullptr;
+  const Rng rng = Rng(plan.seed).stream("values");
+  if (plan.spec.value_bytes > 0)
+    return std::make_shared<ValueSizes>(ValuePadding(std::min(plan.spec.value_bytes, limit), rng));
+  return plan.spec.vary_values ? std::make_shared<ValueSizes>(limit, rng) : nullptr;
 }
 
 std::optional<std::string> untested_value_sizes(const Plan& plan) {
-  if (!plan.spec.vary_values) return std::nullopt;
+  if (!plan.spec.vary_values && plan.spec.value_bytes == 0) return std::nullopt;
   const int64_t limit = plan.target->claims().value_bytes_max;
   if (limit == 0) return "value sizes: the target states no limit (claims.value_bytes_max)";
   if (plan.spec.workload == "script") return "value sizes: a script specifies its own values";
   if (std::ranges::any_of(plan.load->ops(), is_multi_step) &&
       !needs_guarded_transactions(*plan.target))
     return "value sizes: transactions write only integers";
+  if (plan.spec.value_bytes > limit)
+    return fmt::format("values over {} bytes: that is the target's limit", limit);
+  if (plan.spec.value_bytes > 0) return std::nullopt;
   if (plan.spec.workload != kChurnName && limit > kOrdinaryBytesMax)
     return fmt::format("values over {} KiB: only the churn workload writes them",
                        kOrdinaryBytesMax >> 10);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "checkers/history/rng.h"
+#include "harness/run/value_padding.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -21,6 +22,8 @@ class ValueSizes {
   // `bytes_max` bounds a text as JSON, with its quotes. Texts are interned and never freed, so new
   // values go to the store unchanged once `budget_bytes` are used.
   ValueSizes(int64_t bytes_max, Rng rng, int64_t budget_bytes = int64_t{256} << 20);
+  // Gives all values one size instead.
+  explicit ValueSizes(ValuePadding padding);
 
   // The invocation as the store gets it.
   Op encode(Op invocation);
@@ -33,6 +36,7 @@ class ValueSizes {
   std::optional<int64_t> pick_size(Symbol key, Rng& rng);
   std::string describe_damage(Symbol key, std::string_view found) const;
 
+  const std::optional<ValuePadding> padding_;
   const int64_t bytes_max_;
   const Rng rng_;
   int64_t budget_bytes_;
@@ -41,7 +45,7 @@ class ValueSizes {
   std::map<std::pair<Symbol, Symbol>, Value> values_;       // by key and text
 };
 
-// Null unless the plan asks for varied values and can have them.
+// Null unless the plan asks for varied or padded values and can have them.
 std::shared_ptr<ValueSizes> plan_value_sizes(const Plan& plan);
 // The sizes that the plan asks for and cannot have, as a line for the run's "not tested".
 std::optional<std::string> untested_value_sizes(const Plan& plan);

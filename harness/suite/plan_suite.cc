@@ -287,7 +287,10 @@ class SuitePlanner {
                    entry.name,
                    purpose_of(*plan)};
     cell.duration = expected_duration(*plan);
-    if (!entry.control_for) note_settings_beyond(claims, cell);
+    if (!entry.control_for) {
+      note_settings_beyond(claims, cell);
+      suite_.unmapped_roles.insert(plan->unmapped_roles.begin(), plan->unmapped_roles.end());
+    }
     cell.cell.negative_control = entry.control_for.has_value();
     // Later rounds can be cut short, which would leave half a pair.
     const bool paired =

@@ -164,6 +164,20 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
   EXPECT_FALSE(sql.obligations.claims(Guarantee::kNoSplitBrain));
 }
 
+TEST_F(PlanSuiteTest, NamesTheRolesThatTheTargetDoesNotMap) {
+  const auto suite = plan(R"({"name": "a", "roles": "small-batches,progress-requests"})");
+  ASSERT_TRUE(suite.ok()) << suite.error().message;
+  EXPECT_THAT(make_certificate(request_, *suite, {}).unmapped_roles,
+              ElementsAre("progress-requests"));
+}
+
+TEST(ShippedProfiles, SetNoOptionOfATarget) {
+  for (const auto& [file, text] : profile_files())
+    for (const TargetInfo& target : all_targets())
+      EXPECT_EQ(text.find('"' + target.name + '.'), std::string_view::npos)
+          << file << ", " << target.name;
+}
+
 TEST_F(PlanSuiteTest, DropsACaseThatFittingMadeEqualButNotOneThatTheProfileRepeats) {
   describe_store("process");
   const std::string cases =

@@ -38,7 +38,8 @@ Nanos expected_duration(const Plan& plan) {
   const Nanos per_fault = seconds(1) + (election > Nanos{} ? election * 3 : plan.spec.op_timeout);
   // Without failover, a kind is repeated until it hits a node that the store can do without.
   const int owed = static_cast<int>(plan.faults.size()) * (claims.failover ? 1 : 3);
-  const int faults = plan.pacing ? std::max(plan.spec.min_faults, owed) : 0;
+  const int dealt = plan.pacing ? static_cast<int>(plan.pacing->partitions.size()) : 0;
+  const int faults = plan.pacing ? std::max({plan.spec.min_faults, owed, dealt}) : 0;
   const Nanos load = std::max(plan.spec.time_limit, per_fault * faults);
   if (plan.is_simulated()) return load / kSimulatedSpeed;
   if (!plan.starts_nodes) return load;

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "checkers/cluster/resource_growth.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/plan/describe.h"
@@ -137,8 +138,16 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const R
 
 void take_verdict(const Verdict& verdict, const Obligations& obligations, CertificateCell& record) {
   record.coverage.clear();
-  if (const Verdict* coverage = verdict.find("coverage"))
+  record.spaces.clear();
+  if (const Verdict* coverage = verdict.find("coverage")) {
     record.coverage.insert(coverage->counts.begin(), coverage->counts.end());
+    for (const Verdict& space : coverage->children)
+      for (const auto& [item, count] : space.counts) record.spaces[space.name][item] += count;
+  }
+  record.growth.clear();
+  if (const Verdict* stats = verdict.find("stats"))
+    for (const auto& [name, text] : stats->facts)
+      if (name == kGrowthFact) record.growth.push_back(text);
   RunPurpose purpose = std::move(record.evidence.purpose);
   record.evidence = evidence_of(verdict);
   record.evidence.purpose = std::move(purpose);

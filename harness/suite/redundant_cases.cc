@@ -29,6 +29,10 @@ FittedCase fitted_case(const ProfileCase& entry, const Profile& profile, const T
   effective.stress =
       plan.spec.set != fitted.set && fitted.stress;  // a target may have no such options
   effective.vary_values &= plan.target->claims().value_bytes_max > 0;
+  if (plan.target->claims().value_bytes_max == 0) effective.value_bytes = 0;
+  std::erase_if(effective.roles,
+                [&](OptionRole role) { return std::ranges::count(plan.unmapped_roles, role) > 0; });
+  effective.all_partitions = plan.pacing && !plan.pacing->partitions.empty();
   const auto is_kept = [&](const auto& setting) { return fitted.set.contains(setting.first); };
   const bool lost_faults = asked.nemesis && !asked.nemesis->empty() && plan.faults.empty();
   const bool lost_nodes =
@@ -38,7 +42,8 @@ FittedCase fitted_case(const ProfileCase& entry, const Profile& profile, const T
                  .asked = signature_of(asked),
                  .fitted = signature_of(effective),
                  .emptied = (lost_faults || lost_nodes) && fitted.script.is_null() &&
-                            std::ranges::none_of(asked.set, is_kept),
+                            std::ranges::none_of(asked.set, is_kept) && effective.roles.empty() &&
+                            effective.value_bytes == 0,
                  .paired = paired};
   for (const PlannedFault& fault : plan.faults) one.faults.emplace(fault.nemesis->kind());
   return one;

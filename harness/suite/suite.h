@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -48,6 +49,7 @@ struct SuiteCell {
 struct Suite {
   std::vector<SuiteCell> cells;
   std::vector<std::string> exclusions;  // "pause: …": what the target or this place cannot do
+  std::set<OptionRole> unmapped_roles;  // that a test case asks for
   Obligations obligations;
   UntestableFaults untestable;
 };

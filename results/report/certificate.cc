@@ -128,6 +128,16 @@ std::string cells_html(const Certificate& certificate) {
   return element("table", "", rows);
 }
 
+std::string spaces_html(const Certificate& certificate) {
+  std::string html;
+  for (const SpaceLines& space : space_lines(certificate))
+    html += space.uncovered.empty()
+                ? element("p", "", text_html(space.summary))
+                : element("details", "", element("summary", "", text_html(space.summary) + "; not covered:") +
+                                             lines_html(space.uncovered));
+  return html;
+}
+
 std::string body_html(const Certificate& certificate) {
   std::string body = "<h1>" + badge(certificate.verdict()) + "<span class=\"sentence\">" +
                      text_html(certificate.assessment.actual.reason) + "</span></h1>\n";
@@ -139,9 +149,10 @@ std::string body_html(const Certificate& certificate) {
   body += section("Failures", failures_html(certificate));
   body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
   body += section("Test cases", cells_html(certificate));
-  body += section("Skipped", lines_html(certificate.exclusions));
+  body += section("Skipped", lines_html(certificate.exclusions) + lines_html(role_lines(certificate)));
   body += section("Evidence", definitions_html(certificate) + lines_html(evidence_lines(certificate)));
-  body += section("Coverage", lines_html(coverage_lines(certificate)));
+  body += section("Coverage", spaces_html(certificate) + lines_html(coverage_lines(certificate)));
+  body += section("Resources that kept growing", lines_html(growth_lines(certificate)));
   body += section("Confidence bound", element("p", "", text_html(confidence_bound(certificate))));
   std::vector<std::string> programs;
   for (const auto& [name, hash] : certificate.binaries) programs.push_back(name + " " + hash);

@@ -107,6 +107,33 @@ std::vector<std::string> coverage_lines(const Certificate& certificate) {
   return lines;
 }
 
+std::vector<SpaceLines> space_lines(const Certificate& certificate) {
+  std::vector<SpaceLines> spaces;
+  for (const auto& [name, items] : total_spaces(certificate.cells)) {
+    SpaceLines& space = spaces.emplace_back();
+    for (const auto& [item, count] : items)
+      if (count == 0) space.uncovered.push_back(item);
+    space.summary =
+        fmt::format("{} of {} {}", items.size() - space.uncovered.size(), items.size(), name);
+  }
+  return spaces;
+}
+
+std::vector<std::string> role_lines(const Certificate& certificate) {
+  if (certificate.unmapped_roles.empty()) return {};
+  return {fmt::format("roles that the target does not map: {}",
+                      fmt::join(certificate.unmapped_roles, ", "))};
+}
+
+std::vector<std::string> growth_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  for (const auto& [name, cell] : attempt_rows(certificate.cells))
+    if (!cell.control_for)
+      for (const std::string& resource : cell.growth)
+        lines.push_back(fmt::format("{}: {}", name, resource));
+  return lines;
+}
+
 std::string warning_line(const PortabilityWarning& warning) {
   return fmt::format(
       "portability warning: {} failed after a power loss under strict POSIX directory rules, which "

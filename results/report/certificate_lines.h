@@ -29,6 +29,13 @@ std::string attempt_line(const AttemptRow& row);  // ends with a newline
 // One line for each group of guarantees with the same counts.
 std::vector<std::string> evidence_lines(const Certificate& certificate);
 std::vector<std::string> coverage_lines(const Certificate& certificate);
+struct SpaceLines {
+  std::string summary;                 // "212 of 220 crash points"
+  std::vector<std::string> uncovered;  // users' text
+};
+std::vector<SpaceLines> space_lines(const Certificate& certificate);
+std::vector<std::string> role_lines(const Certificate& certificate);  // at most one
+std::vector<std::string> growth_lines(const Certificate& certificate);
 std::string warning_line(const PortabilityWarning& warning);
 std::string settings_text(const std::map<std::string, std::string>& settings);
 // Explains an exit code that differs from the verdict; empty if no failure is known.

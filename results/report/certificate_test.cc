@@ -24,6 +24,32 @@ TEST(CertificateReport, NamesGuaranteesAndPrintsEqualCountsOnce) {
   }
 }
 
+TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
+  Certificate written = sample::certificate();
+  written.unmapped_roles = {"small-batches"};
+  written.cells.push_back(written.cells[0]);
+  written.cells[0].spaces["crash points"] = {{"a", 1}, {"b", 0}, {"<i>left\x1b", 0}};
+  written.cells[0].growth = {"memory of n1"};
+  written.cells[1].spaces["crash points"] = {{"of a negative control", 0}};
+  written.cells[2].spaces["crash points"] = {{"a", 0}, {"b", 2}};
+  const Value json = certificate_to_value(written);
+  EXPECT_EQ(json["spaces"]["crash points"].int_or("b", 0), 2);
+  EXPECT_TRUE(validate_form(json, "certificate", json.to_json(), "").ok());
+  const Certificate read = *certificate_from_value(json, "");
+  for (const std::string& page : {certificate_html(read), certificate_markdown(read), details(read),
+                                  certificate_summary(read, "out")}) {
+    EXPECT_THAT(page, HasSubstr("2 of 3 crash points"));
+    EXPECT_THAT(page, HasSubstr("does not map: small-batches"));
+    EXPECT_THAT(page, HasSubstr("counter: memory of n1"));
+    EXPECT_THAT(page, Not(HasSubstr("\x1b")));
+  }
+  EXPECT_THAT(details(read), HasSubstr("not covered: <i>left"));
+  EXPECT_THAT(certificate_html(read), HasSubstr("<li>&lt;i&gt;left"));
+  EXPECT_THAT(certificate_markdown(read),
+              testing::AllOf(HasSubstr("Not covered:"), Not(HasSubstr("<i>"))));
+  EXPECT_EQ(report::WellFormed::problem(certificate_html(read)), "");
+}
+
 TEST(CertificateReport, ThePageLinksAViolationToItsWitnessBeforeAnyHash) {
   const std::string page = certificate_html(sample::certificate());
   EXPECT_EQ(report::WellFormed::problem(page), "");

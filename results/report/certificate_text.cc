@@ -74,6 +74,13 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
   const auto add = [&](const std::string& line, size_t columns) {
     text += report::shortened(report::printable(line), columns) + "\n";
   };
+  for (const report::SpaceLines& space : report::space_lines(certificate))
+    add("covered " + space.summary, kSummaryColumns);
+  for (const std::string& line : report::role_lines(certificate)) add(line, 2 * kSummaryColumns);
+  if (const auto growth = report::growth_lines(certificate); !growth.empty())
+    add(fmt::format("kept growing in {}{}", growth.front(),
+                    growth.size() > 1 ? fmt::format(" (and {} more)", growth.size() - 1) : ""),
+        2 * kSummaryColumns);
   const FailureSummary& failures = certificate.assessment.failures;
   for (size_t i = 0; i < std::min(failures.size(), kFailuresMax); ++i) {
     const auto& [status, entry, runs, covered] = failures[i];
@@ -96,14 +103,23 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
 std::string certificate_text(const Certificate& certificate, const std::string& folder) {
   std::string text = guarantee_table(certificate, true);
   const auto list = [&](const char* title, const std::vector<std::string>& lines) {
-    if (!lines.empty()) text += fmt::format("{}:\n  {}\n", title, fmt::join(lines, "\n  "));
+    if (!lines.empty()) text += fmt::format("{}:\n", title);
+    for (const std::string& line : lines) text += "  " + report::printable(line) + "\n";
   };
   for (const std::string& line : certificate.exclusions)
     text += "skipped: " + report::printable(line) + "\n";
+  for (const std::string& line : report::role_lines(certificate))
+    text += report::printable(line) + "\n";
   if (!certificate.store_version.empty())
     text += "store: " + report::printable(certificate.store_version) + "\n";
   list("evidence", report::evidence_lines(certificate));
   list("coverage", report::coverage_lines(certificate));
+  for (const report::SpaceLines& space : report::space_lines(certificate)) {
+    text += "covered " + report::printable(space.summary) + "\n";
+    for (const std::string& item : space.uncovered)
+      text += "  not covered: " + report::printable(item) + "\n";
+  }
+  list("kept growing", report::growth_lines(certificate));
   for (const report::AttemptRow& row : report::attempt_rows(certificate.cells)) {
     const CertificateCell& cell = row.cell;
     if (cell.status() != Status::kNotRun &&
@@ -143,6 +159,7 @@ std::string certificate_markdown(const Certificate& certificate) {
   if (!certificate.settings.empty())
     text += "- settings: " + safe(report::settings_text(certificate.settings)) + "\n";
   for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
+  for (const std::string& line : report::role_lines(certificate)) text += "- " + safe(line) + "\n";
   const auto list = [&](const char* title, const std::vector<std::string>& lines) {
     if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
     for (const std::string& line : lines) text += "- " + safe(line) + "\n";
@@ -156,6 +173,12 @@ std::string certificate_markdown(const Certificate& certificate) {
                         cell.nodes > 0 ? std::to_string(cell.nodes) : "", safe(cell.faults),
                         safe(report::attempt_note(cell)));
   list("Coverage", report::coverage_lines(certificate));
+  for (const report::SpaceLines& space : report::space_lines(certificate)) {
+    text += fmt::format("\nCovered {}.{}\n", safe(space.summary),
+                        space.uncovered.empty() ? "" : " Not covered:\n");
+    for (const std::string& item : space.uncovered) text += "- " + safe(item) + "\n";
+  }
+  list("Resources that kept growing", report::growth_lines(certificate));
   return text + "\n" + confidence_bound(certificate) + "\n";
 }
 

@@ -156,7 +156,7 @@ void MemoryStore::follow(MemoryWatch& watch) const {
                              [](const WatchedEvent& e, int64_t next) { return e.revision < next; });
   for (; at != log_.end(); ++at) {
     const bool new_revision = seen.events.empty() || seen.events.back().revision != at->revision;
-    watch.over = seen.events.size() >= kWatchEventsMax && new_revision;
+    watch.over = seen.events.size() >= watch.wish.events_max && new_revision;
     if (watch.over) break;
     if (at->key.text().starts_with(watch.wish.prefix.text())) seen.events.push_back(*at);
     seen.next = at->revision + 1;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/bundled_target.h"
 #include "targets/stores/kv/service/validate.h"
@@ -62,8 +63,12 @@ class RaftTarget : public BundledTarget {
             .election_timeout_min = milliseconds(settings_.election_ms_min),
             .clock = "hook",
             .value_bytes_max = kValueBytesMax,
-            .damage = {{"wal-*", {Damage::kFlip}}},
+            .damage = {{"wal-*", {Damage::kFlip, Damage::kZero, Damage::kStale}},
+                       {"snap-????????????????????",
+                        {Damage::kFlip, Damage::kZero, Damage::kStale, Damage::kTruncate, Damage::kMissing},
+                        false}},
             .posix_names = true,
+            .tolerates_send_only = true,
             .api = kv_api_features(policy_.client.tokens)};
   }
 
@@ -153,24 +158,34 @@ Result<std::unique_ptr<Target>> make(const RaftPolicy& policy, const TargetSetti
 }  // namespace
 
 TargetInfo raft_target_as(RaftPolicy policy) {
+  using enum OptionRole;
   TargetInfo info{
       .name = policy.name,
       .summary = policy.summary,
-      .options = {{"heartbeat-ms", "50", "leader heartbeat interval", false, {"30", "50", "75"}},
-                  {"election-timeout-ms", "300-600", "range of each node's random election timeout", false,
-                   {"150-300", "300-600", "300-320", "600-1200"}},
+      .options = {{.name = "heartbeat-ms", .fallback = "50", .summary = "leader heartbeat interval",
+                   .swarm = {"30", "50", "75"}, .roles = {{kFastElections, {"30"}}}},
+                  {.name = "election-timeout-ms", .fallback = "300-600",
+                   .summary = "range of each node's random election timeout",
+                   .swarm = {"150-300", "300-600", "300-320", "600-1200"},
+                   .roles = {{kFastElections, {"150-300"}}, {kSlowElections, {"1000-1500"}}}},
                   {"first-leader", "", "initial leader, such as n1"},
-                  {"snapshot-entries", "10000",
-                   "applied entries between snapshots; 0 disables snapshots", false,
-                   {"0", "5", "50", "500", "10000"}, {"25", "80", "200"}},
-                  {"snapshot-keep", "5000", "log entries retained after a snapshot", false,
-                   {"0", "5", "50", "5000"}, {"5", "100", "400", "1000"}},
-                  {"segment-bytes", "16777216", "size at which the log starts a new segment", false,
-                   {"4096", "65536", "16777216"}, {"4096", "16384"}},
+                  {.name = "snapshot-entries", .fallback = "10000",
+                   .summary = "applied entries between snapshots; 0 disables snapshots",
+                   .swarm = {"0", "5", "50", "500", "10000"}, .stress = {"25", "80", "200"},
+                   .roles = {{kFrequentSnapshots, {"25"}}}},
+                  {.name = "snapshot-keep", .fallback = "5000",
+                   .summary = "log entries retained after a snapshot",
+                   .swarm = {"0", "5", "50", "5000"}, .stress = {"5", "100", "400", "1000"},
+                   .roles = {{kFrequentSnapshots, {"5"}}}},
+                  {.name = "segment-bytes", .fallback = "16777216",
+                   .summary = "size at which the log starts a new segment",
+                   .swarm = {"4096", "65536", "16777216"}, .stress = {"4096", "16384"},
+                   .roles = {{kSmallSegments, {"4096"}}}},
                   {"snapshot-chunk-bytes", "262144", "size of a snapshot chunk", false, {},
                    {"1024", "4096", "65536"}},
-                  {"append-entries", "4096", "maximum entries in one append message", false, {},
-                   {"1", "4", "64"}},
+                  {.name = "append-entries", .fallback = "4096",
+                   .summary = "maximum entries in one append message", .stress = {"1", "4", "64"},
+                   .roles = {{kSmallBatches, {"1"}}}},
                   {"append-bytes", "1048576", "maximum payload of one append message", false, {},
                    {"512", "4096", "65536"}}},
       .workload = policy.workload,

@@ -33,7 +33,7 @@
 //                                                    run in between
 //   resume  name                                  -> running, held (nothing ran since the pause
 //                                                    was verified, as far as seen), why
-//   cut     from:[address…]                       from now on drops packets FROM exactly these
+//   cut     from:[address…] [acks_pass]           from now on drops packets FROM exactly these
 //                                                 addresses; -> installed
 //   heal                                          -> dropped {address: packets}
 //   backoff                                       -> left_ms {address: until TCP retransmits to it}

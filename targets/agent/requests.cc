@@ -170,7 +170,7 @@ void Agent::do_cut(Request request, const Responder& responder) {
   }
   const auto before = firewall_.dropped();
   if (!before) return responder.fail(before.error().message);
-  const auto done = firewall_.cut(from);
+  const auto done = firewall_.cut(from, request.value("acks_pass", false));
   if (!done) return responder.fail(done.error().message);
   auto& unbitten = unbitten_["cut"];
   unbitten.clear();

@@ -28,7 +28,7 @@ class Decoder {
   explicit Decoder(std::string_view text) : text_(text) {}
 
   std::variant<std::string, BadBase64> run() {
-    out_.reserve(text_.size() / 4 * 3);
+    plain_groups();
     while (!ended_ && !bad_) group();
     if (bad_) return BadBase64{bad_at_};
     return std::move(out_);
@@ -41,6 +41,23 @@ class Decoder {
   }
   void skip_line_breaks() {
     while (at_ < text_.size() && line_break(text_[at_])) ++at_;
+  }
+
+  // Up to the first padding, line break or error, which group() deals with.
+  void plain_groups() {
+    out_.resize(text_.size() / 4 * 3);
+    char* out = out_.data();
+    const auto* const begin = reinterpret_cast<const unsigned char*>(text_.data());
+    const auto* in = begin;
+    for (size_t groups = text_.size() / 4; groups > 0; --groups, in += 4) {
+      const uint32_t a = kValues[in[0]], b = kValues[in[1]], c = kValues[in[2]], d = kValues[in[3]];
+      if ((a | b | c | d) == kNoDigit) break;
+      *out++ = static_cast<char>(a << 2 | b >> 4);
+      *out++ = static_cast<char>(b << 4 | c >> 2);
+      *out++ = static_cast<char>(c << 6 | d);
+    }
+    at_ = in - begin;
+    out_.resize(at_ / 4 * 3);
   }
 
   void group() {
@@ -93,12 +110,14 @@ void append_base64(std::string& out, std::string_view bytes) {
   const auto byte = [&](size_t at) -> uint32_t {
     return at < bytes.size() ? static_cast<unsigned char>(bytes[at]) : 0;
   };
-  for (; i < bytes.size(); i += 3) {
+  const size_t before = out.size();
+  out.resize(before + (bytes.size() + 2) / 3 * 4);
+  for (char* next = out.data() + before; i < bytes.size(); i += 3) {
     const uint32_t bits = byte(i) << 16 | byte(i + 1) << 8 | byte(i + 2);
     const char group[4] = {kDigits[bits >> 18], kDigits[bits >> 12 & 63],
                            i + 1 < bytes.size() ? kDigits[bits >> 6 & 63] : '=',
                            i + 2 < bytes.size() ? kDigits[bits & 63] : '='};
-    out.append(group, 4);
+    next = std::copy_n(group, 4, next);
   }
 }
 

@@ -3,6 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/history/watch_value.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
@@ -40,6 +42,35 @@ TEST_P(QuickProfile, ACaseFindsItsBugAndPassesTheCorrectStore) {
   const Ended planted = simulate(
       fmt::format("case.json --seed 1 --set sim.invariants=false sim.bug={}", GetParam().bug));
   EXPECT_THAT(planted.code, testing::AnyOf(1, 3)) << planted.out;
+}
+
+using Enumeration = SimulationTest;
+
+TEST_F(Enumeration, TheBundledStorePassesEveryPartitionOfFourNodes) {
+  const Ended ended =
+      simulate("--seed 1 --nodes 4 --nemesis partition --all-partitions --time 1s --rate 200");
+  EXPECT_EQ(ended.code, 0) << ended.out;
+  EXPECT_THAT(latest("verdict.json"), testing::HasSubstr("11 of 11 partitions"));
+}
+
+TEST_F(Enumeration, AHeldWatchOutlastsCompactionsAndAThousandEvents) {
+  write("few.json", R"({"thresholds": {"ok_per_f": 2}})");
+  const Ended ended = simulate(
+      "few.json --seed 1 --nodes 3 --nemesis none --workload watch --time 4s --rate 1000 "
+      "--value-bytes 256 "
+      "--set watch.hold=4s watch.write-interval=1ms watch.compact-every=200");
+  EXPECT_EQ(ended.code, 0) << ended.out;
+  const auto history = read_history(path("results/runs/latest/history.jsonl"));
+  ASSERT_TRUE(history.ok());
+  int long_watches = 0, compactions = 0;
+  for (size_t id = 0; id < history->size(); ++id) {
+    const Operation op = (*history)[id];
+    compactions += op.f() == f::compact;
+    const auto seen = op.f() == f::watch ? watch_seen(op.result()) : std::nullopt;
+    long_watches += seen && seen->events.size() > 2 * kWatchEventsMax;
+  }
+  EXPECT_EQ(long_watches, 3);
+  EXPECT_GT(compactions, 3);
 }
 
 }  // namespace

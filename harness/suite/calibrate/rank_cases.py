@@ -16,7 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-PROFILE_MEMBERS = {"name", "description", "fallback", "each_token_kind", "each_remaining_fault"}
+PROFILE_MEMBERS = {"name", "description", "fallback", "with_transactions", "each_token_kind",
+                   "each_remaining_fault"}
 
 
 @dataclass
@@ -65,9 +66,8 @@ def read_cases(path: Path, names: list[str]) -> list[dict[str, Any]]:
     cases = []
     for case in profile["cases"]:
         settings = defaults.get("set", {}) | case.get("set", {})
-        own = {name: value for name, value in settings.items() if not name.startswith("etcd.")}
         if not names or case["name"] in names:
-            cases.append(defaults | case | {"set": own})
+            cases.append(defaults | case | {"set": settings})
     return cases
 
 

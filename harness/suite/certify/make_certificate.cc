@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/option_role.h"
 #include "harness/suite/certify/certify.h"
 #include "targets/api/target.h"
 
@@ -35,6 +36,8 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                           .obligations = suite.obligations,
                           .untestable = suite.untestable,
                           .cells = std::move(cells)};
+  for (const OptionRole role : suite.unmapped_roles)
+    certificate.unmapped_roles.emplace_back(info_of(role).name);
   RequirementResults of_runs;
   for (const CertificateCell& cell : certificate.cells)
     for (const CertificateCell* attempt : cell.attempts())

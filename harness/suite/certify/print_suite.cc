@@ -104,9 +104,13 @@ Result<void> print_suite(CertifyRequest request, int jobs, Console& console) {
         run.control_for
             ? fmt::format(" ({} must violate {})", run.target, info_of(*run.control_for).id)
             : "");
+    if (plan->pacing && !plan->pacing->partitions.empty())
+      text += fmt::format("      all {} partitions\n", plan->pacing->partitions.size());
     text += sequences_text(cell.cell.spec, *plan);
   }
   for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
+  for (const std::string& line : report::role_lines(make_certificate(request, *suite, {})))
+    text += line + "\n";
   console.say(text + best_statuses_text(request, *suite) +
               duration_text(request, work, suite->cells.size(), jobs));
   return {};

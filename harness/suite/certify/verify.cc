@@ -160,7 +160,7 @@ class Verification {
       return false;
     }
     return released_ ? has_recorded_fingerprints(recorded, run.verdict, cell) && has_recorded_measurements(recorded, derived, cell)
-                     : compare(cell.id, recorded, derived, {"coverage", "requirements"}) &&
+                     : compare(cell.id, recorded, derived, {"coverage", "spaces", "requirements"}) &&
                            (cell.evidence.completion >= Status::kUnknown || compare(cell.id, recorded, derived, {"fingerprints"}));
   }
 
@@ -262,7 +262,7 @@ class Verification {
       compare(fmt::format("clause {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
               {"id", "word", "level", "accepted", "cells", "operations", "faults_bit", "recoveries", "threats"});
     }
-    compare("the certificate", document_, derived, {"word", "coverage"});
+    compare("the certificate", document_, derived, {"word", "coverage", "spaces"});
   }
 
   void warn_of_todays_verdict() {

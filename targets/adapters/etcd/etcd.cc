@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/adapters/etcd/etcd_access.h"
@@ -259,6 +260,7 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
 }  // namespace
 
 TargetInfo etcd_target() {
+  using enum OptionRole;
   return {
       .name = "etcd",
       .summary = "etcd (package etcd-server)",
@@ -266,14 +268,19 @@ TargetInfo etcd_target() {
           {
               {"program", "etcd", "program name in PATH, or a path"},
               {"snapshot-count", kDrawn, "entries between snapshots (drawn: random, 100 to 10000)", false, {},
-               {"20", "100"}, "100000"},
-              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)", false, {}, {}, "100"},
-              {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)", false, {}, {}, "1000"},
+               {"20", "100"}, "100000", {{kFrequentSnapshots, {"20"}}}},
+              {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)", false, {}, {}, "100",
+               {{kFastElections, {"50"}}, {kSlowElections, {"100"}}}},
+              {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)", false, {}, {}, "1000",
+               {{kFastElections, {"300"}}, {kSlowElections, {"1000"}}}},
               {"compaction", kDrawn, "auto-compaction: off, periodic:TIME or revision:N (drawn: "
                                      "random)", false, {},
-               {"periodic:1s", "periodic:2s"}, kCompactionOff},
-              {"compaction-batch", kEtcdDefault, "revisions that a compaction deletes per commit"},
-              {"progress-requests", "false", "each watch requests a progress notification as it starts"},
+               {"periodic:1s", "periodic:2s"}, kCompactionOff, {{kManualCompaction, {kCompactionOff}}}},
+              {.name = "compaction-batch", .fallback = kEtcdDefault,
+               .summary = "revisions that a compaction deletes per commit", .roles = {{kSlowCompaction, {"1"}}}},
+              {.name = "progress-requests", .fallback = "false",
+               .summary = "each watch requests a progress notification as it starts",
+               .roles = {{kProgressRequests, {"true"}}}},
               etcd_protocol_option(),
               kv_token_option(),
               {"serializable-reads", "false", "any member serves reads from its local state", true},

@@ -19,6 +19,7 @@ void override_claims(const Value& json, Claims& claims) {
   if (json["leader_only"] == Value(true)) claims.replica_reads = false;
   claims.replica_reads = json.bool_or("replica_reads", claims.replica_reads);
   claims.posix_names = json.bool_or("posix_names", claims.posix_names);
+  claims.tolerates_send_only = json.bool_or("tolerates_send_only", claims.tolerates_send_only);
   claims.guarded_write = json.bool_or("guarded_write", claims.guarded_write);
   claims.orderable = json.bool_or("orderable", claims.orderable);
   claims.watch = json.bool_or("watch", claims.watch);
@@ -30,6 +31,8 @@ Claims claims_with_settings(Claims claims, const Value& options, const TargetSet
   for (const auto& [name, value] : settings) {
     const Value& by_value = options[name]["claims"];
     override_claims(by_value[value], claims);
+    if (const auto timeout = parse_duration(by_value[value].text_or("election_timeout_min", "")))
+      claims.election_timeout_min = *timeout;
     if (const auto model = parse_consistency_model(by_value[value].text_or("isolation", ""))) {
       weakest = {std::min(weakest.level, model->level), std::min(weakest.order, model->order)};
       claims.isolation = to_string(weakest);

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/option_role.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history.h"
@@ -279,11 +280,40 @@ class Reader {
                            option.bool_or("canary", false)});
       for (const Value& value : items(option["stress"]))
         d.options.back().stress.emplace_back(value.as_text());
+      roles(option, d.options.back());
       settings_.emplace_back(text, d.options.back().fallback);
     }
   }
 
+  void roles(const Value& json, SettingInfo& option) {
+    for (const auto& [key, values] : members(json["roles"])) {
+      const std::string name(key.text());
+      const auto role = parse_option_role(name);
+      if (!role) {
+        wrong({"options", option.name, "roles", name}, role.error().message);
+        continue;
+      }
+      for (const Value& value : items(values)) {
+        if (json["values"].is_array() && std::ranges::count(items(json["values"]), value) == 0)
+          wrong({"options", option.name, "roles", name},
+                "expected one of " + json["values"].to_json() + ", found " + value.to_json());
+        option.roles[*role].emplace_back(value.as_text());
+      }
+    }
+  }
+
   // What is not said is not claimed.
+  DamageClaim damage_claim(const Value& json) {
+    DamageClaim claim{.files = std::string(json["files"].as_text()), .log = json.bool_or("log", true)};
+    for (const Value& name : json["kinds"].as_array())
+      if (const auto kind = parse_damage(name.as_text())) claim.kinds.push_back(*kind);
+    if (claim.files.empty() || !is_data_pattern(claim.files))
+      wrong({"claims", "damage"}, "expected \"files\" to be a glob pattern of up to 255 bytes, relative to {folder}/data, found " +
+                                      json["files"].to_json());
+    if (claim.kinds.empty()) wrong({"claims", "damage"}, "expected at least one of \"kinds\", found none");
+    return claim;
+  }
+
   void claims(const Value& json, Description& d) {
     const Value& claims = json["claims"];
     d.claims = {.guarded_write = false, .orderable = false, .durable = "none"};
@@ -299,6 +329,8 @@ class Reader {
     d.claims.recovery_time = duration(json, {"claims", "recovery_time"}, Nanos{});
     if (d.claims.recovery_time > seconds(86'400))
       wrong({"claims", "recovery_time"}, "expected at most 24h, found " + claims["recovery_time"].to_json());
+    if (claims["damage"].is_array())
+      for (const Value& claim : claims["damage"].as_array()) d.claims.damage.push_back(damage_claim(claim));
     d.claims.value_bytes_max = claims.normalized().int_or("value_bytes_max", 0);
     const bool has_status = d.client_status || !d.status.empty();
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {

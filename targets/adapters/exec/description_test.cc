@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/history/option_role.h"
 #include "checkers/history/json_text.h"
 
 namespace assay::exec {
@@ -73,6 +74,18 @@ TEST(ExecDescription, DeclaresStressValuesAndAValueLimit) {
   EXPECT_THAT(d->options[0].stress, ElementsAre("2", "10"));
   EXPECT_THAT(error_of(with("-1", R"(["2"])")).message, HasSubstr("claims.value_bytes_max"));
   EXPECT_THAT(error_of(with("4096", "[]")).message, HasSubstr("options.snap.stress"));
+}
+
+TEST(ExecDescription, MapsRolesToValuesOfItsOptions) {
+  const auto with = [](const std::string& roles) {
+    return R"({"name": "s", "start": ["s"], "client": ["c"], "claims": {"read": "stale"},
+               "options": {"batch": {"default": "9", "values": ["1", "9"], "roles": )" + roles + "}}}";
+  };
+  const auto d = parse_description(with(R"({"small-batches": ["1"]})"), "s.json");
+  ASSERT_TRUE(d.ok()) << d.error().message;
+  EXPECT_THAT(values_for_role(d->options[0], OptionRole::kSmallBatches), ElementsAre("1"));
+  EXPECT_THAT(error_of(with(R"({"tiny": ["1"]})")).message, HasSubstr("options.batch.roles.tiny"));
+  EXPECT_THAT(error_of(with(R"({"small-batches": ["2"]})")).message, HasSubstr(R"(found "2")"));
 }
 
 TEST(ExecDescription, EveryMemberIsRead) {

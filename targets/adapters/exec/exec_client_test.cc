@@ -92,8 +92,8 @@ TEST_F(ExecClientTest, WhoeverBreaksTheProtocolLeavesAnUnknownOperation) {
       {"exit", "client-ended", "exited with 3: exec-rehearsal: out of luck"},
       {"exit-at-once", "client-ended", "exited with 3: exec-rehearsal: no such library"},
       {"close-stdout", "client-ended", "closed its standard output"},
-      {"long-line", "client-ended", "wrote a line of more than 4 MiB"},
-      {"flood-stdout-at-once", "client-ended", "wrote a line of more than 4 MiB"},
+      {"long-line", "client-ended", "wrote a line of more than 32 MiB"},
+      {"flood-stdout-at-once", "client-ended", "wrote a line of more than 32 MiB"},
   };
   for (const auto& row : rows) {
     const auto client = in_mode(row.mode);

@@ -81,7 +81,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
       const size_t newline = bytes.find('\n');
       const std::string_view part = bytes.substr(0, newline);
       if (partial.size() + part.size() > kLineMax)
-        return end("wrote a line of more than 4 MiB", nullptr);
+        return end("wrote a line of more than 32 MiB", nullptr);
       if (newline == bytes.npos) {
         partial += part;
         return;

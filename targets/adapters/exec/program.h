@@ -3,7 +3,7 @@
 //
 // On the Loop's thread, which must be the process's main thread (agent/child.h). The child leads a
 // process group of its own and dies with the driver; destroying a Program kills the group. Whatever
-// it writes, it neither blocks the Loop nor makes it grow: a line has at most 4 MiB, and what
+// it writes, it neither blocks the Loop nor makes it grow: a line has at most 32 MiB, and what
 // comes too fast on standard error waits in its pipe.
 #pragma once
 
@@ -60,6 +60,6 @@ class Program {
   std::shared_ptr<State> state_;
 };
 
-inline constexpr size_t kLineMax = 4 << 20;  // holds the largest value of --vary-values
+inline constexpr size_t kLineMax = 32 << 20;  // holds a watch's batch of 1,000 revisions of 8 KiB
 
 }  // namespace assay::exec

@@ -20,11 +20,26 @@ bool is_true(const JsonNode& object, std::string_view name) {
   return node != nullptr && node->truth;
 }
 
+// A long [integer, text], as --value-bytes writes it. parse_value() would take ten times as long.
+std::optional<Value> padded_value(std::string_view bytes) {
+  if (bytes.size() < 1024 || !bytes.ends_with("\"]")) return std::nullopt;
+  const auto json = kv::parse_json(bytes);
+  const auto* pair = std::get_if<JsonNode>(&json);
+  if (pair == nullptr || pair->kind != JsonNode::Kind::kArray || pair->children.size() != 2) return std::nullopt;
+  const JsonNode &number = pair->children[0], &text = pair->children[1];
+  // Equal lengths rule out bytes after the pair, which parse_json() ignores.
+  if (number.kind != JsonNode::Kind::kInteger || text.kind != JsonNode::Kind::kString ||
+      std::to_string(number.integer).size() + text.text.size() + 5 != bytes.size())
+    return std::nullopt;
+  return Value::pair(number.integer, text.text);
+}
+
 // What others have stored there may be no JSON: then it is text.
 std::optional<Value> stored_value(const JsonNode& kv, bool scoped) {
   const auto bytes = bytes_in(kv, "value");
   if (!bytes) return std::nullopt;
   if (scoped) return Value(text_of_bytes(*bytes));
+  if (auto padded = padded_value(*bytes)) return padded;
   const auto value = parse_value(*bytes);
   return value ? *value : Value(*bytes);
 }

@@ -1,5 +1,6 @@
 #include "targets/adapters/redis/redis.h"
 
+#include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/look_up.h"
 #include "targets/adapters/redis/redis_client.h"
@@ -178,17 +179,20 @@ TargetInfo redis_target() {
               {"sentinel", "redis-sentinel", "Sentinel program name in PATH, or a path"},
               {"wait", "0", "replicas that must have a change before it is acknowledged (WAIT)"},
               {"down-after-ms", kDrawn,
-               "silence after which a Sentinel marks a node down (drawn: random, 500 to 1000)", false, {}, {}, "1000"},
+               "silence after which a Sentinel marks a node down (drawn: random, 500 to 1000)", false, {}, {}, "1000",
+               {{OptionRole::kFastElections, {"500"}}, {OptionRole::kSlowElections, {"1000"}}}},
               {"failover-timeout-ms", kDrawn, "Sentinel failover timeout (drawn: random, 2000 to "
                                               "4000)", false, {}, {}, "3000"},
               {.name = "aof-rewrite-bytes",
                .fallback = std::to_string(RedisLogSizes().rewrite_bytes),
                .summary = "minimum size at which the append-only file is rewritten",
-               .stress = {"4096", "65536"}},
+               .stress = {"4096", "65536"},
+               .roles = {{OptionRole::kFrequentSnapshots, {"4096"}}}},
               {.name = "backlog-bytes",
                .fallback = std::to_string(RedisLogSizes().backlog_bytes),
                .summary = "a replica that is further behind needs a full resynchronization",
-               .stress = {"16384"}},
+               .stress = {"16384"},
+               .roles = {{OptionRole::kFrequentSnapshots, {"16384"}}}},
               {"reads", "primary", "primary, or any: replicas serve reads from their local state", true},
           },
       .make = make_redis};

@@ -34,18 +34,21 @@ void read_elements(const json& listing, std::map<std::string, uint64_t>& out) {
   }
 }
 
-// Our two drops, and the chain that hangs them into the kernel's input hook.
-bool has_drops(const json& listing) {
+// The lengths of a TCP header, in words of four bytes.
+constexpr int kTcpWordsMin = 5, kTcpWordsMax = 15;
+
+// Our two drops, the accepts before them, and the chain that hangs them into the kernel's input hook.
+bool has_drops(const json& listing, bool acks_pass) {
   bool hooked = false;
-  int drops = 0;
+  int drops = 0, accepts = 0;
   for (const json& item : listing.at("nftables")) {
     if (item.contains("chain") && item["chain"].at("name") == "input")
       hooked = item["chain"].value("hook", "") == "input";
-    if (item.contains("rule") && item["rule"].at("chain") == "input" &&
-        item["rule"].at("expr").back().contains("drop"))
-      ++drops;
+    if (!item.contains("rule") || item["rule"].at("chain") != "input") continue;
+    drops += item["rule"].at("expr").back().contains("drop");
+    accepts += item["rule"].at("expr").back().contains("accept");
   }
-  return hooked && drops == 2;
+  return hooked && drops == 2 && accepts == (acks_pass ? 2 * (kTcpWordsMax - kTcpWordsMin + 1) : 0);
 }
 
 // The kinds of link fault that are rules, in the order of their chains; a kind's number is the
@@ -132,9 +135,19 @@ std::string Firewall::table_commands() const {
   return "add table " + table_ + "; " + "add set " + table_ +
          " from4 { type ipv4_addr; counter; }; " + "add set " + table_ +
          " from6 { type ipv6_addr; counter; }; " + "add chain " + table_ +
-         " input { type filter hook input priority -300; policy accept; }; " + "add rule " +
-         table_ + " input ip saddr @from4 drop; " + "add rule " + table_ +
-         " input ip6 saddr @from6 drop; ";
+         " input { type filter hook input priority -300; policy accept; }; ";
+}
+
+// nft cannot subtract, so each length of the header gets a rule that matches packets of no more.
+std::string Firewall::cut_rules(bool acks_pass) const {
+  const std::string add = "add rule " + table_ + " input ";
+  std::string commands = "flush chain " + table_ + " input; ";
+  for (int words = kTcpWordsMin; acks_pass && words <= kTcpWordsMax; ++words) {
+    const std::string bare = " tcp doff " + std::to_string(words) + " accept; ";
+    commands += add + "ip length " + std::to_string(20 + 4 * words) + bare;
+    commands += add + "ip6 length " + std::to_string(4 * words) + bare;
+  }
+  return commands + add + "ip saddr @from4 drop; " + add + "ip6 saddr @from6 drop; ";
 }
 
 std::string Firewall::set_of(const std::string& address) const {
@@ -148,7 +161,7 @@ Result<void> Firewall::probe(bool* found_leftover) {
   unsure_ = *found_leftover = nft("list table " + table_).ok();
   const std::string gone = "add table " + table_ + "; delete table " + table_ + "; ";
   const std::string cuts =
-      gone + table_commands() + "add element " + table_ + " from4 { 192.0.2.1 }; ";
+      gone + table_commands() + cut_rules(false) + "add element " + table_ + " from4 { 192.0.2.1 }; ";
   std::string all = cuts;
   for (const char* kind : kRuleKinds) all += chain_commands(sample(kind), {"192.0.2.1"});
   const std::string end = "delete table " + table_;
@@ -177,7 +190,7 @@ Result<void> Firewall::verify() const {
       if (elements.erase(address) == 0)
         return environment_error("the rule for " + address + " is missing");
     }
-    if (!has_drops(listing)) return environment_error("the rule is missing");
+    if (!has_drops(listing, acks_pass_)) return environment_error("the rule is missing");
     if (!elements.empty())
       return environment_error("the rule for " + elements.begin()->first + " is still installed");
   } catch (const json::exception& e) {
@@ -186,7 +199,7 @@ Result<void> Firewall::verify() const {
   return {};
 }
 
-Result<void> Firewall::cut(const std::vector<std::string>& from) {
+Result<void> Firewall::cut(const std::vector<std::string>& from, bool acks_pass) {
   std::set<std::string> wanted;
   for (const std::string& text : from) {
     const auto address = normal_address(text);
@@ -198,6 +211,8 @@ Result<void> Firewall::cut(const std::vector<std::string>& from) {
     if (wanted.empty()) return {};
   }
   std::string commands = cut_.empty() ? table_commands() : "";
+  if (cut_.empty() || acks_pass != acks_pass_) commands += cut_rules(acks_pass);
+  acks_pass_ = acks_pass;
   for (const std::string& address : wanted) {
     if (!cut_.contains(address))
       commands += "add element " + set_of(address) + "{ " + address + " }; ";

@@ -6,7 +6,8 @@
 //
 //     chain fault_KIND   after it: link faults (link_fault.h), one rule per source address
 //
-// A cut is one-way: packets FROM an address are dropped, packets to it leave as before. The table
+// A cut is one-way: packets FROM an address are dropped, packets to it leave as before. That
+// stalls TCP in both directions unless the chain first accepts segments without payload. The table
 // is there only while something is in force; the host's own tables are never touched. Blocking: a
 // change takes some 20 ms, a look 3 ms.
 #pragma once
@@ -38,8 +39,9 @@ class Firewall {
   std::string absent(const std::string& kind) const;
 
   // From now on drops what comes from exactly these numeric addresses of either family, without
-  // a moment in between. Returns after the rules were seen in place.
-  Result<void> cut(const std::vector<std::string>& from);
+  // a moment in between. Returns after the rules were seen in place. With `acks_pass`, TCP
+  // segments without payload are spared.
+  Result<void> cut(const std::vector<std::string>& from, bool acks_pass = false);
 
   // The packets dropped since the cut, per address. The table is gone afterwards.
   Result<std::map<std::string, uint64_t>> heal();
@@ -56,6 +58,7 @@ class Firewall {
  private:
   Result<std::string> nft(const std::string& commands, bool json = false) const;
   std::string table_commands() const;
+  std::string cut_rules(bool acks_pass) const;
   std::string set_of(const std::string& address) const;
   Result<void> verify() const;
   std::string chain_commands(const LinkFault& fault, const std::set<std::string>& from) const;
@@ -66,6 +69,7 @@ class Firewall {
   std::string tool_, table_;
   bool unsure_ = false;  // whether the cuts are as we last wanted them: a call has failed
   std::set<std::string> cut_;
+  bool acks_pass_ = false;
   std::map<std::string, std::set<std::string>> broken_;  // by kind
   std::map<std::string, std::string> absent_;            // kind -> why
 };

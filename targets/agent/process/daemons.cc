@@ -279,13 +279,15 @@ json Daemons::observe() const {
       const ProcessUsage usage = usage_of(process);
       sum.cpu_ms += usage.cpu_ms;
       sum.resident_bytes += usage.resident_bytes;
+      sum.descriptors += usage.descriptors;
     }
     const auto stopped = std::count_if(threads.begin(), threads.end(), is_stopped);
     entry.update({{"processes", members.size()},
                   {"threads", threads.size()},
                   {"stopped_threads", stopped},
                   {"cpu_ms", sum.cpu_ms},
-                  {"resident_bytes", sum.resident_bytes}});
+                  {"resident_bytes", sum.resident_bytes},
+                  {"descriptors", sum.descriptors}});
     list.push_back(std::move(entry));
   }
   return list;

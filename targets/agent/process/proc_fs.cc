@@ -135,7 +135,8 @@ bool is_stopped(const ThreadState& thread) {
 ProcessUsage usage_of(pid_t process) {
   const Stat stat = stat_of(process);
   return {(stat.user_ticks + stat.system_ticks) * 1'000 / sysconf(_SC_CLK_TCK),
-          stat.resident_pages * sysconf(_SC_PAGESIZE)};
+          stat.resident_pages * sysconf(_SC_PAGESIZE),
+          std::ssize(numbers_in(folder_of(process) + "/fd"))};
 }
 
 int64_t cpu_ms_of_groups(const std::set<pid_t>& groups) {

@@ -31,6 +31,7 @@ bool is_stopped(const ThreadState& thread);  // T or t, or already dead
 struct ProcessUsage {
   int64_t cpu_ms = 0;
   int64_t resident_bytes = 0;
+  int64_t descriptors = 0;  // without standard input; 0 if the caller may not list them
 };
 ProcessUsage usage_of(pid_t process);
 int64_t cpu_ms_of_groups(const std::set<pid_t>& groups);

@@ -82,7 +82,9 @@ Callback<Effect> adding_backoffs(std::vector<Node*> nodes, std::vector<Cut> cut,
         if (!left_ms) *effect = environment_error(nodes[from]->name() + ": " + left_ms.error().message);
         for (int to = 0; *effect && to < std::ssize(nodes); ++to) {
           const auto left = left_ms->find(nodes[to]->address());
-          const bool is_cut = std::ranges::count(cut, Cut{from, to}) + std::ranges::count(cut, Cut{to, from}) > 0;
+          const bool is_cut = std::ranges::any_of(cut, [&](const Cut& link) {
+            return (link.from == from && link.to == to) || (link.from == to && link.to == from);
+          });
           if (to != from && left != left_ms->end() && !is_cut)
             (*effect)->backoffs.push_back({nodes[from]->name(), nodes[to]->name(), milliseconds(left->second)});
         }
@@ -108,7 +110,7 @@ void AgentLinks::cut(const std::vector<Cut>& cuts, Callback<Effect> done) {
   // It heals the links that only the cut before it had.
   if (std::exchange(is_cut_, true)) done = adding_backoffs(nodes_, cuts, std::move(done));
   cut_links(loop_, nodes_, directed(cuts), kLinkPatience,
-            effect_of(!cuts.empty(), std::move(done)));
+            effect_of(!cuts.empty(), std::move(done)), !cuts.empty() && cuts.front().acks_pass);
 }
 
 void AgentLinks::heal_cuts(Callback<Effect> done) {

@@ -68,7 +68,8 @@ DaemonState read_daemon(const Json& entry) {
           entry.at("threads"),
           entry.at("stopped_threads"),
           milliseconds(entry.at("cpu_ms")),
-          entry.at("resident_bytes")};
+          entry.at("resident_bytes"),
+          entry.value("descriptors", int64_t{0})};
 }
 
 NodeObservation read_observation(const Json& reply) {

@@ -125,7 +125,7 @@ std::string link_evidence(const std::vector<DirectedLink>& links,
 }
 
 void cut_links(Loop& loop, const std::vector<Node*>& nodes, const std::vector<DirectedLink>& links,
-               Nanos patience, Node::Done<LinkCutReport> done) {
+               Nanos patience, Node::Done<LinkCutReport> done, bool acks_pass) {
   const auto packets = [nodes](const DirectedLink& link) -> uint64_t {
     const auto& bitten = nodes[link.to]->bitten();
     const auto it = bitten.find(nodes[link.from]->address());
@@ -133,9 +133,10 @@ void cut_links(Loop& loop, const std::vector<Node*>& nodes, const std::vector<Di
   };
   LinkWork fault{
       .install =
-          [nodes](size_t node, const std::vector<DirectedLink>& links, Node::Done<void> done) {
+          [nodes, acks_pass](size_t node, const std::vector<DirectedLink>& links, Node::Done<void> done) {
             std::vector<std::string> sources;
             for (const DirectedLink& link : links) sources.push_back(nodes[link.from]->address());
+            if (acks_pass) return nodes[node]->cut_payload(sources, std::move(done));
             nodes[node]->cut(sources, std::move(done));
           },
       .bites = [packets](const DirectedLink& link) { return packets(link) > 0; },

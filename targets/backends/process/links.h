@@ -30,8 +30,9 @@ struct LinkCutReport {
 // agent of each link's source sends datagrams to its target until the rule there has dropped one,
 // so a link proves itself whether its servers talk or not. An error where an agent could not
 // install or heal. The nodes must outlive the call; their agents may be lost meanwhile.
+// `acks_pass` is as in Cut.
 void cut_links(Loop& loop, const std::vector<Node*>& nodes, const std::vector<DirectedLink>& links,
-               Nanos patience, Node::Done<LinkCutReport> done);
+               Nanos patience, Node::Done<LinkCutReport> done, bool acks_pass = false);
 
 // The same for links that are slow: proven by a packet of each that was held, as its queue measured
 // it, at least as long as it says; the patience is on top of that.

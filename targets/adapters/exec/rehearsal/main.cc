@@ -272,7 +272,7 @@ int misbehave(const std::string& mode) {
       close(1);
       pause();
     } else if (mode == "long-line") {
-      for (int i = 0; i < 80; ++i) std::cout << big;
+      for (int i = 0; i < 520; ++i) std::cout << big;
       std::cout << std::endl;
     } else if (mode == "flood-stdout") {
       for (;;) std::cout << ok << "\n";

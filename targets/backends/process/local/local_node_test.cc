@@ -730,6 +730,12 @@ class NodeConnection {
            poll(&readable, 1, patience_ms) == 1 &&
            recv(far_, &byte, 1, 0) == 1;
   }
+  // Far more than TCP sends without acknowledgements.
+  bool carries_much() const {
+    for (int i = 0; i < 200; ++i)
+      if (!carries(kMustNotCome * 10)) return false;
+    return true;
+  }
   // Both ends have learnt that it is no more; without sending anything themselves.
   bool breaks() const {
     for (int end : {near_, far_}) {
@@ -755,6 +761,26 @@ class NodeConnection {
   int near_ = -1, far_ = -1;
   bool made_ = false;
 };
+
+TEST_F(PrivateNodes, ACutOfPayloadLeavesTheLinkBackWorkingAndHeals) {
+  in_private_world([](Stage& stage) {
+    Node &first = stage.add(), &second = stage.add();
+    const auto cut = [&](const std::vector<DirectedLink>& links, bool acks_pass) {
+      return *stage.wait<LinkCutReport>([&](auto done) {
+        cut_links(stage.loop, {&first, &second}, links, seconds(5), done, acks_pass);
+      });
+    };
+    EXPECT_TRUE(cut({{0, 1}}, true).bit);
+    const NodeConnection there(first, second), back(second, first);
+    EXPECT_TRUE(there.made());
+    EXPECT_FALSE(there.carries(kMustNotCome));
+    EXPECT_TRUE(back.carries_much());
+    EXPECT_TRUE(cut({{0, 1}}, false).bit);
+    EXPECT_FALSE(back.carries_much()) << "without acknowledgements it stalls";
+    EXPECT_TRUE(cut({}, false).installed);
+    EXPECT_TRUE(NodeConnection(first, second).carries());
+  });
+}
 
 TEST_F(PrivateNodes, WhatComesOverALinkIsResetOneWayAndHeals) {
   in_private_world([](Stage& stage) {

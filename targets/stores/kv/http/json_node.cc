@@ -1,6 +1,8 @@
 #include "targets/stores/kv/http/json_node.h"
 
+#include <algorithm>
 #include <limits>
+#include <map>
 #include <nlohmann/json.hpp>
 
 namespace assay::kv {
@@ -8,11 +10,40 @@ namespace {
 
 using Kind = JsonNode::Kind;
 
+constexpr size_t kLongString = 512;
+
+// The library reads strings one byte at a time, at about 50 MB/s. Long ones that need no decoding
+// are therefore left out of the text that it gets.
+struct Outline {
+  std::string text;
+  std::map<size_t, std::string_view> left_out;  // by position among all strings and names
+};
+
+Outline outline_of(std::string_view text) {
+  const auto is_plain = [](unsigned char c) { return c >= ' ' && c < 0x80 && c != '"' && c != '\\'; };
+  Outline outline;
+  size_t copied = 0;
+  for (size_t strings = 0, at = text.find('"'); at < text.size(); ++strings) {
+    const size_t begin = at + 1;
+    at = std::find_if_not(text.begin() + begin, text.end(), is_plain) - text.begin();
+    if (at < text.size() && text[at] == '"' && at - begin >= kLongString) {
+      outline.text += text.substr(copied, begin - copied);
+      outline.left_out[strings] = text.substr(begin, at - begin);
+      copied = at;
+    }
+    while (at < text.size() && text[at] != '"') at += text[at] == '\\' ? 2 : 1;
+    at = text.find('"', at + 1);
+  }
+  outline.text += text.substr(copied);
+  return outline;
+}
+
 // The library's parser calls this for each thing that it meets; false ends the parsing.
 class TreeBuilder {
  public:
   JsonNode root;
   std::string error;
+  std::map<size_t, std::string_view> left_out;  // as in Outline
 
   bool null() { return place(Kind::kNull) != nullptr; }
   bool boolean(bool truth) {
@@ -35,12 +66,12 @@ class TreeBuilder {
     return true;
   }
   bool string(std::string& text) {
-    place(Kind::kString)->text = std::move(text);
+    place(Kind::kString)->text = restored(text);
     return true;
   }
   bool binary(std::vector<uint8_t>&) { return false; }  // not in JSON
   bool key(std::string& name) {
-    name_ = std::move(name);
+    name_ = restored(name);
     return true;
   }
   bool start_object(size_t) { return open(Kind::kObject); }
@@ -53,6 +84,10 @@ class TreeBuilder {
   }
 
  private:
+  std::string restored(std::string& text) {
+    const auto found = left_out.find(strings_++);
+    return found == left_out.end() ? std::move(text) : std::string(found->second);
+  }
   // Pointers into the tree stay good: only the innermost open container gains children.
   JsonNode* place(Kind kind) {
     JsonNode* node = &root;
@@ -78,6 +113,7 @@ class TreeBuilder {
 
   std::vector<JsonNode*> open_;
   std::string name_;
+  size_t strings_ = 0;
 };
 
 }  // namespace
@@ -91,10 +127,18 @@ const JsonNode* JsonNode::find(std::string_view member) const {
 
 std::variant<JsonNode, BadJson> parse_json(std::string_view text) {
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) return JsonNode{};
-  TreeBuilder builder;
-  const bool whole = nlohmann::json::sax_parse(text.begin(), text.end(), &builder,
-                                               nlohmann::json::input_format_t::json, false);
-  if (!whole) return BadJson{std::move(builder.error)};
+  const auto parse = [](std::string_view json, TreeBuilder& builder) {
+    return nlohmann::json::sax_parse(json.begin(), json.end(), &builder,
+                                     nlohmann::json::input_format_t::json, false);
+  };
+  if (text.size() > kLongString) {
+    Outline outline = outline_of(text);
+    TreeBuilder builder;
+    builder.left_out = std::move(outline.left_out);
+    if (parse(outline.text, builder)) return std::move(builder.root);
+  }
+  TreeBuilder builder;  // an error's position is that in the whole text
+  if (!parse(text, builder)) return BadJson{std::move(builder.error)};
   return std::move(builder.root);
 }
 
