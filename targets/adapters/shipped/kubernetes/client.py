@@ -110,6 +110,19 @@ class Kubernetes(Session):
     def close(self) -> None:
         self.connection.close()
 
+    def perform(self, request: Json) -> Optional[Json]:
+        """An operation that changes nothing has no unknown outcome."""
+        if request["f"] not in ("read", "list", "status"):
+            return super().perform(request)
+        try:
+            return super().perform(request)
+        except Info as unknown:
+            cause = unknown.response["error"]
+        except self.errors as error:
+            cause = self.outcome_of(error).response["error"]
+        self.connected = False
+        raise Fail(cause["class"], cause["text"])
+
     def send(self, method: str, path: str, body: Optional[Json] = None) -> tuple[int, bytes]:
         # An idle connection is readable only if the server has closed it.
         if self.connection.sock is None or select.select([self.connection.sock], [], [], 0)[0]:
