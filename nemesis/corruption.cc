@@ -1,33 +1,74 @@
-// A bit of a node's log flips on disk, and the node restarts. A store may refuse to start; it must
-// not go on without the damaged records. The heal restores the bit, as from a backup.
-#include <algorithm>
-#include <filesystem>
-
+// A file of a node is damaged on disk, and the node restarts. A store may refuse to start; it must
+// not go on without the damaged data. The heal restores the file, as from a backup.
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/node_fault.h"
 #include "nemesis/registry.h"
+#include "workloads/gen/deck.h"
 
 namespace assay {
 namespace {
 
-// The fault has taken effect only if the store read the bit.
-void restart_on_damage(Cluster& cluster, int node, const std::string& damage,
+constexpr const char* kAnyClaimed = "claimed";
+
+struct DamageCard {
+  Damage kind;
+  std::string files;
+  bool log;
+};
+
+// Named files get the named damage, or else a flipped bit. Otherwise the claims decide.
+std::vector<DamageCard> damage_cards(const SettingsReader& settings, const FaultSite& site) {
+  const std::optional<Damage> wanted = parse_damage(settings.text("damage"));
+  if (const std::string files = settings.text("files"); !files.empty())
+    return {{wanted.value_or(Damage::kFlip), files, settings.text("log") != "false"}};
+  std::vector<DamageCard> cards;
+  for (const DamageClaim& claim : site.claims.damage) {
+    if (settings.text("log") == (claim.log ? "false" : "true")) continue;
+    for (const Damage kind : claim.kinds)
+      if (kind == wanted.value_or(kind) &&
+          (!site.simulated || (claim.log && kind == Damage::kFlip)))
+        cards.push_back({kind, claim.files, claim.log});
+  }
+  return cards;
+}
+
+// The fault has taken effect only if the store read the damage.
+void restart_on_damage(Cluster& cluster, int node, const std::string& begun,
                        const Callback<Effect>& done) {
-  cluster.start(node, [&cluster, node, damage, done](const Result<Effect>& started) {
-    const char* outcome = started ? ", and it restarted" : ", and it refused to restart";
+  cluster.start(node, [&cluster, node, begun, done](const Result<Effect>& started) {
+    const char* outcome = started ? "restarted" : "refused to restart";
     cluster.look_at_fault(
-        std::string(kCorruptionFault), node, [damage, outcome, done](const Result<Effect>& read) {
+        std::string(kCorruptionFault), node,
+        [name = cluster.nodes()[node].name, begun, outcome, done](const Result<Effect>& read) {
           if (!read) return done(read);
+          // The simulator damages a file at once, and an agent as the node restarts.
+          std::string damage = begun;
+          if (damage.empty())
+            damage =
+                name + ": " + (read->evidence.empty() ? "nothing was damaged" : read->evidence);
           done(Effect{true, read->bit,
-                      damage + (read->bit ? "; the store read it" : "; the store did not read it") +
-                          outcome});
+                      fmt::format("{}; the store {} it, and it {}", damage,
+                                  read->bit ? "read" : "did not read", outcome)});
         });
   });
 }
 
-void corrupt_and_restart(Cluster& cluster, const NodeFault& fault, int node,
+// A store may have no file of some class yet. Only the last of the `tries` waits for one.
+void corrupt_and_restart(Cluster& cluster, const std::shared_ptr<Deck<DamageCard>>& cards,
+                         const FaultSettings& seeds, size_t tries, int node,
                          const Callback<Effect>& done) {
-  cluster.begin_fault(fault, node, [&cluster, node, done](const Result<Effect>& damaged) {
+  const DamageCard& card = cards->draw();
+  NodeFault fault{.kind = std::string(kCorruptionFault),
+                  .settings = {{"damage", std::string(to_string(card.kind))},
+                               {"files", card.files},
+                               {"shape", card.log ? "log" : "whole"},
+                               {"wait", tries == 1 ? "true" : "false"}},
+                  .fails_daemon = true};
+  fault.settings.insert(seeds.begin(), seeds.end());
+  cluster.begin_fault(fault, node, [=, &cluster](const Result<Effect>& damaged) {
+    if (damaged && damaged->installed && !damaged->bit && tries > 1)
+      return corrupt_and_restart(cluster, cards, seeds, tries - 1, node, done);
     if (!damaged || !damaged->bit) return done(damaged);
     cluster.kill(node,
                  [&cluster, node, done, damage = damaged->evidence](const Result<Effect>& killed) {
@@ -37,16 +78,14 @@ void corrupt_and_restart(Cluster& cluster, const NodeFault& fault, int node,
 }
 
 FaultSettings read_corruption_settings(SettingsReader& settings) {
-  const std::string files = settings.text("files");
-  const std::filesystem::path path(files);
-  const auto is_dots = [](const std::filesystem::path& part) {
-    return part == "." || part == "..";
-  };
-  if (path.is_absolute() || std::any_of(path.begin(), path.end(), is_dots) || files.size() > 255 ||
-      std::ranges::any_of(files, [](unsigned char c) { return c < ' '; }))
+  if (!is_data_pattern(settings.text("files")))
     settings.expected(
         "files",
         "a glob pattern of up to 255 bytes, relative to the data directory, such as wal/*.log");
+  std::vector<std::string> kinds(kDamageNames.begin(), kDamageNames.end());
+  kinds.emplace_back(kAnyClaimed);
+  settings.one_of("damage", kinds);
+  settings.one_of("log", {"true", "false", kAnyClaimed});
   settings.number("seed", 0, INT64_MAX, "a whole number");
   return settings.texts();
 }
@@ -59,40 +98,74 @@ class CorruptionNemesis : public NodeFaultNemesis {
              .traits = {.effect = FaultEffect::kCorruption,
                         .durability = DurabilityNeeded::kProcess,
                         .may_stop = MayStop::kWithCorruption},
-             .summary = "flips a bit in the store's log and restarts it, then restores the bit",
+             .summary = "damages one of the store's files and restarts it, then restores the file",
              .needs = "FUSE (root)",
              .deck = {"one", "minority", "leader"},
              .options = {{"files", "",
-                          "glob pattern of the store's log files, relative to its data directory; "
-                          "required except for the bundled Raft store"},
-                         {"seed", "1", "random seed that selects the bit"}},
+                          "glob pattern of the files to damage, relative to the data directory; "
+                          "without it, those that the target claims"},
+                         {"damage", kAnyClaimed,
+                          "flip, zero, stale, truncate, missing, or claimed: each kind that the "
+                          "target claims to survive (with files: flip)"},
+                         {"log", kAnyClaimed,
+                          "true: logs, whose last synced write is spared; false: other files; "
+                          "claimed: both (with files: true)"},
+                         {"seed", "1", "random seed that selects the place"}},
              .read = read_corruption_settings}) {}
+
+  Result<void> fits(const FaultSite& site, const FaultSettings& given) const override {
+    const SettingsReader settings = read_settings(given);
+    const std::vector<DamageCard> cards = damage_cards(settings, site);
+    const auto is_simulated = [](const DamageCard& one) {
+      return one.log && one.kind == Damage::kFlip;
+    };
+    if (site.simulated && !site.claims.damage.empty() &&
+        (cards.empty() || !is_simulated(cards.front())))
+      return input_error(
+          "corruption: expected --backend process, because the simulator only "
+          "flips bits in logs, found --backend sim");
+    if (!cards.empty() || site.claims.damage.empty()) return {};
+    return input_error(
+        fmt::format("corruption.damage: expected a kind that the target claims to survive, or "
+                    "corruption.files, "
+                    "found {:?}",
+                    settings.text("damage")));
+  }
 
   // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
   FaultSettings trial_settings(const FaultSettings& given) const override {
-    return given.contains("files") ? FaultSettings{{"files", "*"}} : FaultSettings{};
+    if (given.contains("files")) return {{"files", "*"}};
+    FaultSettings trial;
+    if (given.contains("log") && accepts(given)) trial["log"] = given.at("log");
+    return trial;
   }
 
   std::vector<NodeFault> prepared(const FaultSettings& settings,
                                   const Claims& target) const override {
-    const std::string files = read_settings(settings).text("files");
+    // Only the simulator needs to know the files this early.
+    const auto cards = damage_cards(read_settings(settings), {.claims = target, .simulated = true});
     return {{.kind = std::string(kCorruptionFault),
-             .settings = {{"files", files.empty() ? target.damage.front().files : files}}}};
+             .settings = {{"files", cards.empty() ? "" : cards.front().files},
+                          {"filesystem", "fuse"}}}};
   }
 
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
-    const NodeFault fault{.kind = std::string(kCorruptionFault),
-                          .settings = {{"seed", read_settings(options.settings).text("seed")}},
-                          .fails_daemon = true};
+    const SettingsReader settings = read_settings(options.settings);
+    const auto cards = std::make_shared<Deck<DamageCard>>(damage_cards(settings, options.site),
+                                                          options.rng.stream("damage"));
+    const std::string kind(kCorruptionFault);
+    const FaultSettings seeds{{"seed", settings.text("seed")}, {"run_seed", run_seed(options)}};
+    const auto strike = [&cluster, cards, seeds](int node, const Callback<Effect>& done) {
+      // So many draws include every card, wherever the round stands.
+      corrupt_and_restart(cluster, cards, seeds, 2 * cards->size() - 1, node, done);
+    };
     return run_process_fault(
         cluster, options, deck(),
-        {.kind = fault.kind,
-         .strike = [&cluster, fault](
-                       int node,
-                       const auto& done) { corrupt_and_restart(cluster, fault, node, done); },
-         .restore = [&cluster, kind = fault.kind](
-                        int node, auto done) { cluster.end_fault(kind, node, std::move(done)); },
+        {.kind = kind,
+         .strike = strike,
+         .restore = [&cluster, kind](int node,
+                                     auto done) { cluster.end_fault(kind, node, std::move(done)); },
          .tells = true,
          .strikes = Strikes::kRunningOnly});
   }

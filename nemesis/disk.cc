@@ -15,9 +15,9 @@ class DiskNemesis : public NodeFaultNemesis {
  public:
   using NodeFaultNemesis::NodeFaultNemesis;
   std::vector<NodeFault> prepared(const Settings& settings, const Claims&) const override {
-    NodeFault fault{.kind = std::string(kind_.kind)};
-    const auto names = settings.find("names");
-    if (names != settings.end()) fault.settings.insert(*names);
+    NodeFault fault{.kind = std::string(kind_.kind), .settings = {{"filesystem", "fuse"}}};
+    for (const char* name : {"names", "filesystem"})
+      if (settings.contains(name)) fault.settings[name] = settings.at(name);
     return {std::move(fault)};
   }
 };
@@ -29,6 +29,14 @@ class PowerLossNemesis : public DiskNemesis {
     if (std::string why = DiskNemesis::beyond(claims, settings); !why.empty()) return why;
     if (claims.posix_names || read_settings(settings).text("names") != "posix") return "";
     return "the target does not claim to survive the loss of unsynced directory entries";
+  }
+  Result<void> fits(const FaultSite& site, const Settings& given) const override {
+    const SettingsReader settings = read_settings(given);
+    const std::string real = settings.text("filesystem");
+    if (real == "fuse" || (!site.simulated && settings.text("names") == "journal")) return {};
+    return input_error("power-loss.filesystem: expected fuse with " +
+                       std::string(site.simulated ? "--backend sim" : "power-loss.names=posix") +
+                       ", found " + real);
   }
 };
 
@@ -61,13 +69,16 @@ NodeFaultKind power_loss() {
   kind.deck = {"one", "minority", "majority", "leader", "all"};
   kind.options = {{"seed", "1", "random seed that selects which unsynced sectors survive"},
                   {"names", "journal",
-                   "when directory entries become durable: journal (on any later sync, as in "
-                   "ext4 and XFS) or posix (when the directory is synced)"},
+                   "when directory entries become durable: journal (in order, as in ext4 and "
+                   "XFS) or posix (when the directory is synced)"},
+                  {"filesystem", "fuse",
+                   "fuse (a model that explores rare outcomes), or a real ext4 or xfs on a loop device"},
                   {"hang_ms", "50", "syncs hang for this long before the power fails"}};
   kind.read = [](SettingsReader& settings) {
     settings.number("seed", 0, INT64_MAX, "a whole number");
     settings.number("hang_ms", 0, 500, "milliseconds from 0 to 500");
     settings.one_of("names", {"journal", "posix"});
+    settings.one_of("filesystem", {"fuse", "ext4", "xfs"});
     return settings.texts();
   };
   return kind;

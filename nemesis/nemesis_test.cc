@@ -140,6 +140,7 @@ NemesisOptions options_for(uint64_t seed, Nanos end) {
   options.interval = seconds(5);
   options.duration = milliseconds(2500);
   options.end = end;
+  options.site.claims.damage = {{"log", {Damage::kFlip}}};
   return options;
 }
 
@@ -387,7 +388,7 @@ TEST(NodeFaults, TellTheAgentWhatTheirOptionsSay) {
       {"memory-limit", {{"limit", "3MiB"}}, {{"limit_bytes", "3145728"}}},
       {"clock", {{"jump", "-90s"}}, {{"jump_ms", "-90000"}, {"gain_permille", "0"}}},
       {"clock", {{"jump", "0s"}, {"drift", "50"}}, {{"jump_ms", "0"}, {"gain_permille", "50"}}},
-      {"power-loss", {}, {{"hang_ms", "50"}, {"names", "journal"}, {"seed", "1"}}},
+      {"power-loss", {}, {{"filesystem", "fuse"}, {"hang_ms", "50"}, {"names", "journal"}, {"seed", "1"}}},
       {"disk-error", {{"nth", "3"}}, {{"call", "fsync"}, {"nth", "3"}}},
       {"disk-full", {{"room", "4096"}}, {{"room", "4096"}}},
   };
@@ -400,7 +401,10 @@ TEST(NodeFaults, TellTheAgentWhatTheirOptionsSay) {
       if (started_fault(done.f).empty()) return;
       const auto told = cluster.faults.find({row.kind, 0});
       ASSERT_NE(told, cluster.faults.end());
-      EXPECT_EQ(told->second, row.told);
+      auto settings = told->second;
+      // Options that draw at random get the run's seed too.
+      EXPECT_EQ(settings.erase("run_seed"), row.told.count("seed"));
+      EXPECT_EQ(settings, row.told);
     });
   }
 }

@@ -25,6 +25,9 @@ void add_simulator_powers(size_t nodes, Powers& powers) {
     powers.absent[kind] = "the simulator has messages, not connections (use --nemesis messages)";
   for (const char* kind : {"starve", "memory-limit"})
     powers.absent[kind] = "the simulator does not model CPU time or memory";
+  for (const Nemesis* nemesis : {&crash_point_nemesis(), &power_loss_point_nemesis()})
+    powers.absent[std::string(nemesis->kind())] =
+        "the simulator aims its own crashes (use --nemesis kill or power-loss)";
   if (nodes == 1) return;
   powers.cut = powers.delay = powers.messages = true;
   powers.links = {"loss"};

@@ -2,6 +2,10 @@
 
 namespace assay {
 
+std::string run_seed(const NemesisOptions& options) {
+  return std::to_string(options.rng.stream("agent").next());
+}
+
 Result<void> NodeFaultNemesis::accepts(const std::map<std::string, std::string>& settings) const {
   SettingsReader reader = read_settings(settings);
   kind_.read(reader);
@@ -16,6 +20,7 @@ std::unique_ptr<NemesisRun> NodeFaultNemesis::start(Cluster& cluster,
                   .ends_daemon = kind_.ends_daemon,
                   .stops_daemon = kind_.stops_daemon,
                   .fails_daemon = kind_.fails_daemon};
+  if (fault.settings.contains("seed")) fault.settings["run_seed"] = run_seed(options);
   const std::string kind = fault.kind;
   return run_process_fault(
       cluster, options, deck(),

@@ -27,6 +27,9 @@ struct NodeFaultKind {
   std::function<FaultSettings(SettingsReader&)> read = [](SettingsReader&) { return FaultSettings(); };
 };
 
+// The setting "run_seed", with which an agent's random choices differ from run to run.
+std::string run_seed(const NemesisOptions& options);
+
 class NodeFaultNemesis : public Nemesis {
  public:
   explicit NodeFaultNemesis(NodeFaultKind kind) : kind_(std::move(kind)) {}

@@ -36,6 +36,7 @@ class PacedRun {
     for (const std::string& kind : kinds) {
       NemesisOptions given(Rng(1));
       given.duration = kNever;
+      given.site.claims.damage = {{"log", {Damage::kFlip}, true}};
       const Worker lane = 2 * nodes + static_cast<int>(runs_.size());
       runs_[lane] = find_nemesis(kind)->start(cluster, given);
       options.faults.push_back(
@@ -298,7 +299,7 @@ TEST(PacedSchedule, EverySequenceReachesItsSituationAndHeals) {
     for (const int nodes : {3, 4, 5}) {
       SCOPED_TRACE(testing::Message() << sequence.name << " on " << nodes);
       PacedRun paced(nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error",
-                             "disk-delay", "membership"});
+                             "disk-delay", "corruption", "membership"});
       if (std::ranges::count(sequence.needs, SequenceNeeds::kCompaction) > 0) {
         paced.load =
             gen::map([count = 0](Op& op) mutable { op.f = ++count % 3 ? f::write : f::compact; },

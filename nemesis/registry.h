@@ -26,7 +26,9 @@
   X(membership_nemesis) \
   X(upgrade_nemesis)    \
   X(messages_nemesis)   \
-  X(corruption_nemesis)
+  X(corruption_nemesis) \
+  X(crash_point_nemesis) \
+  X(power_loss_point_nemesis)
 
 namespace assay {
 

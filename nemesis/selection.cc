@@ -40,6 +40,17 @@ const Nemesis& standard_nemesis(FaultEffect effect) {
   std::abort();
 }
 
+const Nemesis* stand_in_for(const Nemesis& nemesis) {
+  if (&nemesis == &power_loss_nemesis()) return &kill_nemesis();
+  return &nemesis == &power_loss_point_nemesis() ? &crash_point_nemesis() : nullptr;
+}
+
+bool is_in_second_release(const Nemesis& nemesis) {
+  constexpr std::string_view kAdded[] = {"disk-delay", "membership", "upgrade", "messages",
+                                         "corruption"};
+  return !yields_its_name(&nemesis) || std::ranges::count(kAdded, nemesis.kind()) > 0;
+}
+
 std::vector<const Nemesis*> default_nemeses() {
   return {&partition_nemesis(), &pause_nemesis(), &kill_nemesis()};
 }

@@ -29,4 +29,10 @@ FaultSettings options_in(const FaultSettings& run_settings, const Nemesis& nemes
 // Replaces them.
 void set_options(FaultSettings& run_settings, const Nemesis& nemesis, const FaultSettings& options);
 
+// The fault that only crashes a store where this one also cuts its power; nullptr if there is none.
+const Nemesis* stand_in_for(const Nemesis& nemesis);
+
+// Whether the second release had this built-in fault. Its certificates cannot include a later one.
+bool is_in_second_release(const Nemesis& nemesis);
+
 }  // namespace assay

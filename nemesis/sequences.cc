@@ -266,6 +266,19 @@ void quorum_member_crashes(Steps& s) {
   crash_and_rely_on(s, member, commit_on_bare_majority(s, member));
 }
 
+// The damaged node is the only one of the new majority that had the latest writes. If it refuses
+// to start, that majority forms once its files are restored.
+void damaged_node_leads(Steps& s) {
+  const int member = s.pick(1, {s.leader()}).front();
+  const NodeSet kept = plus(commit_on_bare_majority(s, member), {member});
+  s.strike("corruption", {member});
+  s.isolate(minority_with(s, s.leader(), kept));
+  s.aim_reads(kept);
+  s.hold(s.tick() * 3);
+  s.stop("corruption");
+  s.await_writes(10);
+}
+
 void crash_after_disk_error(Steps& s) {
   const NodeSet victims = s.pick(s.minority(), {});
   // The failed sync is to cover whole pages, which no later append writes again.
@@ -445,6 +458,8 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {means.can("disk-error"), "disk-error"};
     case SequenceNeeds::kDiskDelay:
       return {means.can("disk-delay"), "disk-delay"};
+    case SequenceNeeds::kCorruption:
+      return {means.can("corruption"), "corruption"};
     case SequenceNeeds::kMembership:
       return {means.can("membership"), "membership"};
     case SequenceNeeds::kCompaction:
@@ -523,6 +538,10 @@ const std::vector<FaultSequence>& all_sequences() {
        "a member of a bare majority crashes, then joins the stale nodes",
        {kLeader, kPartition, kCrash},
        quorum_member_crashes},
+      {"damaged-node-leads",
+       "a member of a bare majority restarts on a damaged file, then joins the stale nodes",
+       {kLeader, kPartition, kCorruption},
+       damaged_node_leads},
       {"crash-after-disk-error",
        "nodes crash soon after a disk error",
        {kLeader, kDiskError, kCrash},

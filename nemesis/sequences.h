@@ -18,6 +18,7 @@ enum class SequenceNeeds : uint8_t {
   kDelay,
   kDiskError,
   kDiskDelay,
+  kCorruption,
   kMembership,
   kCompaction,
   kProbes,

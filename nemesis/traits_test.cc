@@ -48,10 +48,11 @@ std::vector<std::string_view> faults_beyond(const Claims& claims) {
 TEST(FaultsBeyondClaims, FollowFromDurability) {
   using Kinds = std::vector<std::string_view>;
   EXPECT_EQ(faults_beyond({.durable = "sync"}), Kinds{});
-  EXPECT_EQ(faults_beyond({.durable = "process"}), (Kinds{"power-loss", "disk-delay"}));
+  EXPECT_EQ(faults_beyond({.durable = "process"}),
+            (Kinds{"power-loss", "disk-delay", "power-loss-point"}));
   EXPECT_EQ(faults_beyond({.durable = "none"}),
             (Kinds{"kill", "power-loss", "disk-error", "disk-full", "disk-delay", "crash-loop",
-                   "memory-limit", "upgrade", "corruption"}));
+                   "memory-limit", "upgrade", "corruption", "crash-point", "power-loss-point"}));
 }
 
 TEST(FaultsBeyondClaims, PosixNamesNeedTheirOwnClaim) {

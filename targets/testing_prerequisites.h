@@ -120,6 +120,12 @@ inline std::string missing_fuse() {
   return missing_mounts();
 }
 
+inline std::string missing_loop_disk() {
+  if (::access("/dev/loop-control", W_OK) != 0 || ::access("/dev/loop0", W_OK) != 0)
+    return "requires access to loop devices";
+  return missing_mounts();
+}
+
 inline std::string missing_control_group(Controller controller) {
   switch (controller) {
     case Controller::kFreezer:

@@ -260,7 +260,7 @@ class Audit {
   std::optional<std::string> remedy_for_no_effect(const FaultTally& tally) const {
     using enum FaultEffect;
     if (tally.effect == kCorruption)
-      return fmt::format("name a log that the store reads as it starts: `--set {}.files=GLOB`", tally.kind);
+      return fmt::format("name a file that the store reads as it starts: `--set {}.files=GLOB`", tally.kind);
     if (header_.raw.text_or("backend", "") == "sim") return std::nullopt;
     if (tally.effect == kPowerLoss)
       return "keep all of the store's data in `{folder}/data`, the only directory that loses power";

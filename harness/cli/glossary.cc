@@ -225,8 +225,10 @@ const std::vector<GlossaryEntry>& glossary() {
        "Network faults act on packets, except with --net loopback, whose proxies support\n"
        "partition, delay, reset, disconnect and stall. stall requires --net loopback.\n"
        "power-loss sends SIGKILL and discards unsynced data, except for random sectors, and\n"
-       "directory entries newer than the last sync. With power-loss.names=posix it discards\n"
-       "every entry whose directory was not synced.\n"
+       "the latest directory entries and truncations. With power-loss.names=posix it discards\n"
+       "every entry whose directory was not synced. power-loss.filesystem=ext4 uses a real\n"
+       "file system instead of this model.\n"
+       "crash-point and power-loss-point strike just before or after a change of a file.\n"
        "Next: `assay list nemeses`; `assay run --swarm --seeds 1..20` picks faults at\n"
        "random.\n"},
       {"fault-sequence",

@@ -56,7 +56,7 @@ const std::vector<Rule>& rules() {
         "targets/stores/raft/core/types.h"}},
       {"targets/agent/",
        {"targets/encoding/", "checkers/history/error.h", "checkers/history/time.h", "checkers/history/rng.h",
-        "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/skewed_clock.h"}},
+        "targets/api/damage.h", "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/skewed_clock.h"}},
       {"targets/backends/sim/", {"targets/api/", "targets/backends/cluster/", "targets/stores/", "checkers/history/"}},
       {"targets/backends/", {"targets/encoding/", "targets/api/", "targets/agent/", "targets/asio/", "checkers/history/"}},
       {"targets/adapters/",
@@ -82,7 +82,7 @@ const std::vector<Rule>& libraries() {
        {"harness/run/real_loop", "targets/backends/process/", "targets/stores/kv/http/",
         "targets/stores/raft/server/", "targets/stores/naive/server/", "targets/asio/",
         "targets/adapters/exec/", "targets/adapters/kv/", "targets/adapters/redis/redis_connection"}},
-      {"fuse", {"targets/agent/disk/disk_program.cc"}},
+      {"fuse", {"targets/agent/disk/file_system.cc"}},
       {"libssh2", {"targets/backends/process/ssh/ssh_shell.cc"}},
       {"zlib.h", {"checkers/history/formats/compressed.cc"}},
       {"zstd.h", {"checkers/history/formats/compressed.cc"}},
@@ -155,7 +155,7 @@ TEST(Layering, EveryIncludeFollowsAnArrow) {
 // The linker would silently give both types the inline functions of one, such as its destructor.
 TEST(Layering, NoTwoFilesDefineTheSameType) {
   const std::regex opens(R"(namespace ?([\w:]*) \{)");
-  const std::regex defines(R"((?:class|struct|enum class|enum) (\w+) (?:final|:|\{).*)");
+  const std::regex defines(R"((?:class|struct|enum class|enum) (\w+) (?:final|:(?! \w+;)|\{).*)");
   std::map<std::string, std::string> defined_in;
   for (const std::string& path : source_files()) {
     std::ifstream file(fs::path(assay::source_dir()) / path);

@@ -342,8 +342,8 @@ INSTANTIATE_TEST_SUITE_P(
                 "no-freeze,no-starve,no-memory-limit,no-clock",
                 {"freeze", "starve", "memory-limit", "clock"}},
         Skipped{"OfDisks",
-                "no-power-loss,no-disk-error,no-disk-full,no-disk-delay,no-corruption",
-                {"power-loss", "disk-error", "disk-full", "disk-delay", "corruption"}}),
+                "no-power-loss,no-disk-error,no-disk-full,no-disk-delay,no-corruption,no-crash-point",
+                {"power-loss", "disk-error", "disk-full", "disk-delay", "corruption", "crash-point"}}),
     [](const auto& param) { return std::string(param.param.name); });
 
 TEST_P(SecretlyNotInstalled, FaultsAreNeverReportedAsSurvived) {

@@ -68,13 +68,16 @@ Powers powers_of(const Plan& plan) {
   if (claims.damage.empty() &&
       options_in(plan.spec.set, standard_nemesis(FaultEffect::kCorruption))["files"].empty())
     rule_out(FaultEffect::kCorruption,
-             "it needs the names of the store's log files (--set corruption.files=GLOB)");
+             "the target claims to survive no damage to its files (claim \"damage\", or "
+             "--set corruption.files=GLOB)");
   add_network_powers(fault_network(plan), plan.layout.nodes.size(), powers);
   return powers;
 }
 
 FaultSite fault_site(const Plan& plan) {
-  FaultSite site{.claims = plan.target->claims(), .proxies = plan.has_proxies()};
+  FaultSite site{.claims = plan.target->claims(),
+                 .proxies = plan.has_proxies(),
+                 .simulated = plan.is_simulated()};
   if (plan.is_simulated()) site.message_types = simulated_program(plan).message_types();
   return site;
 }

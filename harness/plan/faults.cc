@@ -49,6 +49,19 @@ std::string why_not_possible(const Plan& plan, const Powers& powers, const Nemes
   return "there is no network between the nodes with --net host";
 }
 
+// A node's data folder lies on one file system.
+Result<void> check_one_file_system(const Plan& plan, const Claims& claims) {
+  std::map<std::string, std::string> users;
+  for (const PlannedFault& fault : plan.faults)
+    for (const NodeFault& prepared : fault.nemesis->prepared(fault.settings, claims))
+      if (const auto type = prepared.settings.find("filesystem"); type != prepared.settings.end())
+        users.emplace(type->second, fmt::format("{} on {}", prepared.kind, type->second));
+  if (users.size() < 2) return {};
+  return input_error(
+      fmt::format("--nemesis: expected faults that use one file system, found {} and {}",
+                  users.begin()->second, users.rbegin()->second));
+}
+
 Result<void> check_message_step(const Plan& plan, const Value& step) {
   const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
   if (word == nullptr) return {};
@@ -95,6 +108,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     if (chosen) return input_error("the nemesis \"" + asked.kind + "\" is not possible: " + why);
     plan.not_tested.push_back(asked.kind + ": " + why);
   }
+  if (auto checked = check_one_file_system(plan, site.claims); !checked) return checked;
   plan.spec.nemesis = used;
   for (const auto& [path, value] : plan.spec.set) {
     const std::string kind = path.substr(0, path.find('.'));

@@ -1,6 +1,7 @@
 #include "harness/run/fault_lanes.h"
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/capabilities.h"
 
 namespace assay {
 
@@ -22,6 +23,7 @@ FaultLanes::FaultLanes(Loop& loop, const Plan& plan, Cluster* cluster, Observer&
     options.interval = plan.interval;
     options.duration = plan.duration;
     options.end = origin + plan.spec.time_limit;
+    options.site = fault_site(plan);
     faults_.push_back(planned.nemesis->start(*cluster, options));
   }
   script_ = std::make_unique<ScriptNemesis>(*cluster, rng.stream("script"));

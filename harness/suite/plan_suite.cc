@@ -118,7 +118,9 @@ class SuitePlanner {
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
     has_own_transactions_ = std::ranges::any_of(plan->target->ops(), is_multi_step);
-    for (const Nemesis* nemesis : all_nemeses()) known_faults_.emplace_back(nemesis->kind());
+    for (const Nemesis* nemesis : all_nemeses())
+      if (!request_.released_planning || is_in_second_release(*nemesis))
+        known_faults_.emplace_back(nemesis->kind());
     for (const OwnFault& fault : plan->target->custom_faults().faults()) {
       custom_faults_.push_back(own_nemesis(fault));
       if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
@@ -190,6 +192,9 @@ class SuitePlanner {
       if (std::string why = nemesis->beyond(claims, {}); !why.empty() && !profile_.is_legacy())
         return why;
       minimal = with_trial_settings(std::move(minimal), *nemesis, test_case);
+      if (request_.released_planning && nemesis == &standard_nemesis(FaultEffect::kCorruption) &&
+          !info_.simulated_disk && options_in(minimal.set, *nemesis).empty())
+        return "in that release only the bundled store claimed to survive damage";
     }
     minimal.nemesis = std::vector<FaultSpec>{{fault}};
     if (const auto plan = make_plan(minimal); !plan) return plan.error().message;
@@ -263,19 +268,17 @@ class SuitePlanner {
       if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
     }
 
-    if (faults.empty() && names_fault(entry.spec, standard_fault(FaultEffect::kCorruption)))
-      return {};  // nothing to test
-
     const Claims claims = served->target->claims();
-    minimal.nemesis = faults;
-    // A case about crashes still crashes the store where it cannot lose power.
-    const std::string power_loss = standard_fault(FaultEffect::kPowerLoss);
-    const std::string crash = standard_fault(FaultEffect::kCrash);
-    const auto power = std::ranges::find(wanted, power_loss, &FaultSpec::kind);
-    if (power != wanted.end() && !names_fault(minimal, power_loss) &&
-        !names_fault(minimal, crash) && obstacle_to(crash, minimal, claims).empty())
-      faults.push_back({crash, power->shapes});
     minimal.nemesis = std::move(faults);
+    // A case about crashes still crashes the store where it cannot lose power.
+    for (const FaultSpec& fault : wanted) {
+      const Nemesis* stand_in = stand_in_for(*find_nemesis(fault.kind, custom_faults_));
+      if (stand_in == nullptr || names_fault(minimal, fault.kind)) continue;
+      const std::string crash(stand_in->kind());
+      if (!names_fault(minimal, crash) && obstacle_to(crash, minimal, claims).empty())
+        minimal.nemesis->push_back({crash, fault.shapes});
+    }
+    if (has_nothing_to_test(entry.spec, *minimal.nemesis)) return {};
     auto spec = full_spec(entry, minimal);
     if (!spec) return spec.error();
     adapt_faults(*spec, fault_site(*served));
@@ -299,6 +302,18 @@ class SuitePlanner {
       fitted_.push_back(fitted_case(entry, profile_, cell.cell.spec, *plan, paired));
     add_token_kinds(std::move(cell), paired);
     return {};
+  }
+
+  // Without damage or crash points, the rest of a case about them adds nothing.
+  bool has_nothing_to_test(const TestSpec& asked, const std::vector<FaultSpec>& left) const {
+    const std::string corruption = standard_fault(FaultEffect::kCorruption);
+    if (left.empty() && names_fault(asked, corruption)) return true;
+    const auto wanted = faults_in(asked);
+    if (request_.released_planning || wanted.empty()) return false;
+    const std::string& first = wanted.front().kind;
+    if (first == corruption) return asked.sequences && left.front().kind != corruption;
+    const Nemesis* built_in = find_nemesis(first);
+    return left.empty() && built_in != nullptr && !is_in_second_release(*built_in);
   }
 
   // The profile asks for these. What the user asks for with --set counts like any claim.

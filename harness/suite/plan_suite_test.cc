@@ -81,6 +81,38 @@ TEST_F(PlanSuiteTest, CorruptionNeedsTheNamesOfTheLogFiles) {
   }
 }
 
+TEST_F(PlanSuiteTest, SequencesOfDamageNeedTheClaim) {
+  const std::string aimed =
+      R"({"name": "a", "nemesis": "corruption,partition", "sequences": "damaged-node-leads"})";
+  EXPECT_EQ(plan(aimed)->cells.size(), 1U);
+  describe_store("sync");
+  EXPECT_THAT(plan(aimed)->cells, testing::IsEmpty());
+}
+
+TEST_F(PlanSuiteTest, CrashPointsStandInWhereAStoreCannotLosePower) {
+  const std::string points = R"({"name": "a", "nemesis": "power-loss-point"})";
+  describe_store("process");
+  EXPECT_EQ(blank_record(plan(points)->cells.at(0)).faults, "crash-point");
+  describe_store("none");
+  EXPECT_THAT(plan(points)->cells, testing::IsEmpty());
+}
+
+// Otherwise `verify` would miss test cases in the certificates of that release.
+TEST_F(PlanSuiteTest, AReleasedRequestGainsNoLaterFaultOrClaim) {
+  request_.target = "etcd";
+  const auto faults = [&] {
+    const auto suite = plan(R"({"name": "a", "nemesis": "kill", "each_remaining_fault": true})");
+    std::set<std::string> first;
+    for (const SuiteCell& cell : suite->cells) first.insert(cell.cell.spec.nemesis->front().kind);
+    return first;
+  };
+  EXPECT_THAT(faults(), testing::IsSupersetOf({"corruption", "crash-point", "disk-delay"}));
+  request_.released_planning = true;
+  EXPECT_THAT(faults(), testing::Contains("disk-delay"));
+  EXPECT_THAT(faults(),
+              testing::Not(testing::Contains(testing::AnyOf("corruption", "crash-point"))));
+}
+
 TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
   request_.unavailable_faults = {{"power-loss", "no FUSE"}};
   const auto suite =

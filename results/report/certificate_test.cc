@@ -26,6 +26,7 @@ TEST(CertificateReport, NamesGuaranteesAndPrintsEqualCountsOnce) {
 
 TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
   Certificate written = sample::certificate();
+  written.contract = "strong";
   written.unmapped_roles = {"small-batches"};
   written.cells.push_back(written.cells[0]);
   written.cells[0].spaces["crash points"] = {{"a", 1}, {"b", 0}, {"<i>left\x1b", 0}};

@@ -246,7 +246,7 @@ void Agent::reap() {
     daemons_.reaped(pid, exit_status(status));
     delays_.reaped(pid, exit_status(status));
     for (const auto& fault : faults_)
-      if (fault->program() == pid) fault->program_ended(exit_status(status));
+      if (fault->owns(pid)) fault->program_ended(pid, exit_status(status));
     info = {};
   }
   loop_.recheck();
@@ -356,7 +356,7 @@ json Agent::clean_up() {
     auto left = children_of(getpid());
     std::erase_if(left, [this](pid_t child) {
       return std::any_of(faults_.begin(), faults_.end(),
-                         [child](const auto& fault) { return fault->program() == child; });
+                         [child](const auto& fault) { return fault->owns(child); });
     });
     if (left.empty() || loop_.now() > deadline) break;
     for (pid_t child : left) ::kill(child, SIGKILL);

@@ -37,6 +37,8 @@ struct FaultSeen {
   bool bit = false;        // its effect was seen; of an end: until now
   std::string evidence;    // for people: "31 times throttled"
   int64_t figure = 0;      // of a look, for whom the kind has one: the offset of a clock, in ns
+  std::map<std::string, int64_t> passed = {};  // how often the store passed each crash point
+  std::string point = {};                      // the one at which it was crashed
 };
 
 class NodeFault {
@@ -60,10 +62,11 @@ class NodeFault {
   virtual void look(Done<FaultSeen> done) { done(FaultSeen{}); }
   // A daemon was started, perhaps while the fault is in force.
   virtual void started(const std::string& /*daemon*/, pid_t) {}
-  // The child of the agent that the fault works with, which lives until remove(); -1: none.
-  virtual pid_t program() const { return -1; }
+  virtual void will_start() {}  // a daemon that does not run
+  // Whether the fault works with this child of the agent, which lives until remove().
+  virtual bool owns(pid_t /*child*/) const { return false; }
   // It has ended before, and was waited for.
-  virtual void program_ended(const ExitStatus&) {}
+  virtual void program_ended(pid_t /*child*/, const ExitStatus&) {}
 
   // At the agent's end, blocking, whatever the state: first heal() of every fault, while daemons
   // may still run; then remove(), when none does. An error is logged.

@@ -9,6 +9,8 @@
   X(make_disk_full)          \
   X(make_disk_delay)         \
   X(make_corruption)         \
+  X(make_crash_point)        \
+  X(make_power_loss_point)   \
   X(make_freeze)             \
   X(make_starve)             \
   X(make_memory_limit)       \

@@ -61,7 +61,9 @@ NodeFault::Done<FaultSeen> telling(const Responder& responder) {
     responder.ok({{"installed", seen->installed},
                   {"bit", seen->bit},
                   {"evidence", seen->evidence},
-                  {"figure", seen->figure}});
+                  {"figure", seen->figure},
+                  {"passed", seen->passed},
+                  {"point", seen->point}});
   };
 }
 
@@ -140,6 +142,8 @@ void Agent::do_start(Request request, const Responder& responder) {
                        .env = request.value("env", StringMap()),
                        .cwd = request.value("cwd", ""),
                        .user = request.value("user", "")};
+  if (daemons_.leader(request.at("name")) == 0)
+    for (const auto& fault : faults_) fault->will_start();
   daemons_.start(request.at("name"), spec, request.value("log", ""), responder);
 }
 

@@ -74,6 +74,8 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
             .election_timeout_min = milliseconds(ticks * settings_.heartbeat_ms),
             .clock = "no: Go programs bypass libfaketime",
             .value_bytes_max = kValueBytesMax,
+            // Its bbolt file has no checksums, and it can take damage in its log for a torn write.
+            .damage = {{"etcd/member/snap/*.snap", {Damage::kFlip, Damage::kZero, Damage::kTruncate}, false}},
             .api = etcd_api_features(settings_.tokens)};
   }
   std::vector<Symbol> ops() const override { return etcd_client_ops(settings_.tokens); }

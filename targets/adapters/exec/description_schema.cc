@@ -104,6 +104,20 @@ std::string_view description_schema() {
         "leader_only": {"description": "other nodes refuse requests with the class not-leader, so most of the load follows the leader; implies replica_reads: false", "type": "boolean"},
         "tolerates_send_only": {"description": "a majority keeps serving beside a node that sends but receives nothing", "type": "boolean"},
         "posix_names": {"description": "it survives a power loss that undoes every name whose directory was not synced", "type": "boolean"},
+        "damage": {
+          "description": "damage to its files after which a node stops or repairs itself, and neither serves wrong data nor forgets a write",
+          "type": "array",
+          "items": {
+            "type": "object",
+            "required": ["files", "kinds"],
+            "properties": {
+              "files": {"description": "a glob pattern, relative to {folder}/data", "type": "string"},
+              "kinds": {"type": "array", "items": {"enum": ["flip", "zero", "stale", "truncate", "missing"]}},
+              "log": {"description": "false: the files are written once, as snapshots are, so their last write may be damaged too", "type": "boolean"}
+            },
+            "additionalProperties": false
+          }
+        },
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
         "api": {"description": "what api-read and api-write may use", "type": "array", "items": {"enum": ["binary", "transactions", "nested", "compare-only", "order", "revisions", "consecutive", "history", "txn-history", "filters", "stale", "watch"]}},

@@ -31,14 +31,14 @@ class DiskFaults : public testing::Test {
     names.erase("data");
     return names;
   }
-  // The disk program's pid.
-  pid_t prepare(AgentUnderTest& agent, const std::string& kind) const {
+  // The pids of the disk program and the sync relay.
+  std::vector<pid_t> prepare(AgentUnderTest& agent, const std::string& kind) const {
     const json reply =
         agent.ask({{"do", "prepare"}, {"kind", kind}, {"settings", {{"folder", data()}}}});
     EXPECT_TRUE(reply.contains("env")) << reply;
     const auto children = children_of(agent.pid());
-    EXPECT_EQ(children.size(), 1u);
-    return children.at(0);
+    EXPECT_EQ(children.size(), 2u);
+    return children;
   }
   static bool is_mounted(const AgentUnderTest& agent) {
     return read_whole("/proc/self/mounts").find(disk_mount_name(agent.run_id(), "n1")) !=
@@ -88,12 +88,31 @@ TEST_F(DiskFaults, TheAgentsEndLeavesTheFolderAsItWasSeenAndNothingElse) {
 }
 
 TEST_F(DiskFaults, TheEndOfTheirProgramIsToldAsALossOfWhatWasPrepared) {
+  for (const size_t which : {0, 1}) {
+    AgentUnderTest agent;
+    ::kill(prepare(agent, "disk-full").at(which), SIGKILL);
+    const json lost = agent.event("fault-lost");
+    EXPECT_EQ(lost["kind"], "disk-full");
+    EXPECT_EQ(lost["why"], "FUSE helper: killed by signal 9 (Killed)");
+    agent.ask({{"do", "close"}});
+    EXPECT_FALSE(is_mounted(agent));
+  }
+}
+
+TEST_F(DiskFaults, SyncAndSyncfsMakeAllOfTheirFileSystemDurable) {
   AgentUnderTest agent;
-  ::kill(prepare(agent, "disk-full"), SIGKILL);
-  const json lost = agent.event("fault-lost");
-  EXPECT_EQ(lost["kind"], "disk-full");
-  EXPECT_EQ(lost["why"], "FUSE helper: killed by signal 9 (Killed)");
-  EXPECT_FALSE(is_mounted(agent));
+  prepare(agent, "power-loss");
+  const std::pair<const char*, bool> commands[] = {{"sync", true}, {"sync -f .", true}, {"sync -f /dev", false}};
+  for (const auto& [command, durable] : commands) {
+    agent.start_shell("d", "cd " + data() + "; for i in $(seq 30); do echo one >$i; done; " + command +
+                               " && touch done; exec sleep 1000");
+    ASSERT_TRUE(eventually([&] { return std::filesystem::exists(data() + "/done"); })) << command;
+    const json lost = agent.ask({{"do", "fault"}, {"kind", "power-loss"}, {"daemon", "d"}});
+    int kept = 0;
+    for (int i = 1; i <= 30; ++i) kept += read_whole(data() + "/" + std::to_string(i)) == "one\n";
+    EXPECT_EQ(kept == 30, durable) << command << ": " << lost;
+    agent.ask({{"do", "run"}, {"argv", {"sh", "-c", "rm -f ./*; sync"}}, {"cwd", data()}});
+  }
 }
 
 }  // namespace

@@ -114,7 +114,7 @@ Result<std::string> DiskMount::hear() {
       return line.starts_with("ok") ? Result<std::string>(words) : environment_error(words);
     }
     pollfd ready{from_, POLLIN, 0};
-    char block[512];
+    char block[4096];
     if (poll(&ready, 1, patience_ms_) <= 0)
       return environment_error("the FUSE helper is not responding");
     const ssize_t n = read(from_, block, sizeof block);

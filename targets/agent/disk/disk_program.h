@@ -1,6 +1,6 @@
 // The disk program: a file system (FUSE) over a folder, which passes everything through, and which can
-// lose what was not synced, fail calls, delay syncs, flip a bit, and be full. It runs in a child of
-// the agent.
+// lose what was not synced, fail calls, delay syncs, damage files, be full, and stop at a crash point.
+// It runs in a child of the agent.
 //
 // Commands come on one descriptor, a line each; each is answered by a line on the other:
 //   lose [SEED]      what was not synced is gone, but for what the seed draws
@@ -8,16 +8,22 @@
 //   fail OP N        the N-th call of fsync, write or read from now on fails with EIO, once -> ok
 //   full BYTES       so many more bytes can be written, then ENOSPC                          -> ok
 //   slow MS          every sync takes so much longer                                         -> ok
-//   flip SEED GLOB   a bit of a matching file reads back wrong (flipped_bit.h)
-//                                                -> ok byte … of FILE, or ok if none qualifies
-//   flippable        -> ok [: the files that qualify]
-//   flipped          -> ok reads=… (of that bit)
-//   heal fail|full|slow|flip   ends that fault     -> as look
-//   names WHEN       from now on an entry is durable: journal (the default; with any later sync) or
-//                    posix (once its folder was synced)                                    -> ok
-//   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
-//   abort            a hanging sync fails and has synced nothing: kill its caller first       -> ok
+//   heal fail|full|slow|damage   ends that fault   -> as look
 //   look             -> ok failed=… refused=… delayed=… (since fail, full, slow)
+//   names WHEN       from now on an entry is durable: journal (the default) or posix (unsynced.h) -> ok
+//   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
+//   abort            a blocked call fails and does nothing more: kill its caller first        -> ok
+// After `track damage` (file_damage.h):
+//   damageable KIND log|whole SEED GLOB   -> ok yes, or ok
+//   damage KIND log|whole SEED GLOB       -> ok WHAT WAS DONE, or ok if no file qualifies
+//   logs             -> ok [: the files that qualify as logs]
+//   noticed          -> ok yes (the store has read the damage), or ok
+// After `track points` (crash_points.h):
+//   arm JSON         {"delays": {POINT: ms, or -1 for never}, "unlisted": bool}: a call that is at a
+//                    due point blocks as after `hang`                                        -> ok
+//   disarm, restarted                                                                        -> ok
+//   reached          -> ok POINT at which a call is blocked, or ok
+//   passed           -> ok {POINT: times}
 // The first line that it writes is "ok mounted", or "no WHY". At the end of its input it unmounts and
 // ends; it outlives the agent by no more than that.
 #pragma once

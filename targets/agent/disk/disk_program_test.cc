@@ -3,15 +3,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <poll.h>
 #include <signal.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <filesystem>
@@ -19,6 +22,7 @@
 #include <map>
 #include <sstream>
 
+#include "targets/agent/fd.h"
 #include "targets/agent/test_support.h"
 #include "targets/testing_prerequisites.h"
 
@@ -112,6 +116,9 @@ class DiskProgram : public testing::Test {
     if (word == "mkdir") return said(::mkdir(file.c_str(), 0755));
     if (word == "rmdir") return said(::rmdir(file.c_str()));
     if (word == "link") return said(::link(file.c_str(), path(other).c_str()));
+    if (word == "exchange" || word == "move")
+      return said(::renameat2(AT_FDCWD, file.c_str(), AT_FDCWD, path(other).c_str(),
+                              word == "move" ? RENAME_NOREPLACE : RENAME_EXCHANGE));
     if (word == "rename") return said(::rename(file.c_str(), path(other).c_str()));
     ADD_FAILURE() << "what is " << line << "?";
     return "";
@@ -133,11 +140,25 @@ class DiskProgram : public testing::Test {
       const std::string answer = ask("lose");
       EXPECT_EQ(answer.substr(0, 3), "ok ");
       EXPECT_EQ(content(), script.after);
-      for (const auto& entry : fs::directory_iterator(data())) fs::remove_all(entry);
-      const int folder = ::open(data().c_str(), O_RDONLY | O_DIRECTORY);
-      ::fsync(folder);
-      ::close(folder);
+      clear();
     }
+  }
+  void clear() {
+    for (const auto& entry : fs::directory_iterator(data())) fs::remove_all(entry);
+    play("fsync-dir .");
+  }
+  // Over many seeds.
+  std::set<std::string> states_after(const std::string& script) {
+    std::set<std::string> states;
+    for (int seed = 1; seed <= 60; ++seed) {
+      play(script);
+      ask("lose " + std::to_string(seed));
+      std::string state = content();
+      std::replace(state.begin(), state.end(), '\0', '0');
+      states.insert(state);
+      clear();
+    }
+    return states;
   }
   // "a=text b/=" of all that is there, in order.
   std::string content() const {
@@ -209,15 +230,21 @@ TEST_F(DiskProgram, LosesWhatWasNotSyncedAndNothingElse) {
   lose_after_each(kScripts);
 }
 
-// Of a file system that keeps names in a journal: each sync writes all of it that there is.
+// Of a file system that keeps names in a journal: a sync writes it up to the last change of its file.
 const Script kJournalScripts[] = {
     {"ANameIsDurableWithItsFile", "create a one;fsync a", "a=one", "a=one"},
     {"ANameIsDurableWithAnotherFile", "create b two;create a one;fsync a", "a=one b=two", "a=one b="},
     {"ANameThatIsNewerThanTheLastSyncIsGone", "create a one;fsync a;create b two", "a=one b=two", "a=one"},
     {"AFolderIsDurableWithAFileInIt", "mkdir d;create d/a one;fsync d/a", "d/= d/a=one", "d/= d/a=one"},
     {"ARenameWithoutASyncIsUndone", "create a one;fsync a;rename a b", "b=one", "a=one"},
-    {"ARenameIsDurableWithAnySync", "create a one;fsync a;create c x;rename a b;fsync c", "b=one c=x", "b=one c=x"},
-    {"AnUnlinkIsDurableWithAnySync", "create a one;fsync a;create b x;unlink a;fsync b", "b=x", "b=x"},
+    {"ARenameIsDurableWithALaterChange", "create a one;fsync a;rename a b;create c x;fsync c", "b=one c=x", "b=one c=x"},
+    {"AnUnlinkIsDurableWithALaterChange", "create a one;fsync a;unlink a;create b x;fsync b", "b=x", "b=x"},
+    {"ASyncOfAnUnchangedFileCommitsNothing", "create a one;fsync a;create b x;fsync a", "a=one b=x", "a=one"},
+    {"NorDoesFdatasyncOfAnOverwrite", "create a one;fsync a;create b x;rewrite a X;fdatasync a", "a=Xne b=x", "a=Xne"},
+    {"ButFsyncDoes", "create a one;fsync a;create b x;rewrite a X;fsync a", "a=Xne b=x", "a=Xne b="},
+    {"ATruncationIsDurableWithALaterChange", "create a one;fsync a;replace a two;create b x;fsync b", "a=two b=x", "a= b=x"},
+    {"AnExchangeIsUndone", "create a one;fsync a;create b two;fsync b;exchange a b", "a=two b=one", "a=one b=two"},
+    {"AMoveReplacesNothing", "create a 1;fsync a;create b 2;fsync b;move a b = EEXIST;move a c;fsync c", "b=2 c=1", "b=2 c=1"},
     {"AppendsSinceTheSyncGo", "create a one;fsync a;append a two;create b x;fsync b", "a=onetwo b=x", "a=one b=x"},
 };
 
@@ -227,7 +254,7 @@ TEST_F(DiskProgram, NamesTheFilesThatAPowerLossChanged) {
   EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0");
 }
 
-TEST_F(DiskProgram, WithAJournalEverySyncMakesAllNamesDurable) { lose_after_each(kJournalScripts); }
+TEST_F(DiskProgram, WithAJournalNamesBecomeDurableInOrder) { lose_after_each(kJournalScripts); }
 
 TEST_F(DiskProgram, ASyncThatHangsWhenThePowerFailsHasSyncedNothing) {
   play("create a base;fsync a;append a more");
@@ -293,12 +320,92 @@ TEST_F(DiskProgram, WhatWasSyncedStaysWhateverTheSeed) {
   }
 }
 
-TEST_F(DiskProgram, AFileThatWasReplacedIsTheOldOneWhateverTheSeed) {
-  for (int seed = 1; seed <= 20; ++seed) {
-    play("create a one;fsync a;replace a four");
-    ask("lose " + std::to_string(seed));
-    EXPECT_EQ(content(), "a=one");
-    play("unlink a;fsync-dir .");
+TEST_F(DiskProgram, AFileThatWasReplacedInPlaceMayBeEmpty) {
+  EXPECT_THAT(states_after("create a one;fsync a;replace a four"),
+              testing::ElementsAre("a=", "a=0000", "a=four", "a=one"));
+}
+
+TEST_F(DiskProgram, AnAppendMayLeaveZeros) {
+  EXPECT_THAT(states_after("create a one;fsync a;append a two"),
+              testing::ElementsAre("a=one", "a=one000", "a=onetwo"));
+}
+
+TEST_F(DiskProgram, ARenameMaySurviveWithoutItsDataUnlessThatWasSynced) {
+  EXPECT_THAT(states_after("create a one;fsync a;create b two;rename b a"), testing::Contains("a="));
+  EXPECT_THAT(states_after("create a one;fsync a;create b two;fsync b;rename b a"),
+              testing::ElementsAre("a=one b=two", "a=two"));
+}
+
+TEST_F(DiskProgram, ADirectoryIsSyncedByItsDescriptor) {
+  ask("names posix");
+  play("mkdir w.tmp");
+  Fd folder(::open(path("w.tmp").c_str(), O_RDONLY | O_DIRECTORY));
+  play("rename w.tmp w;fsync-dir .;create w/seg one;fsync w/seg");
+  ASSERT_EQ(::fsync(folder.get()), 0);
+  folder = Fd();
+  ask("lose");
+  EXPECT_EQ(content(), "w/= w/seg=one");
+}
+
+TEST_F(DiskProgram, ASynchronousWriteSyncsOnlyItself) {
+  play("create a " + std::string(8192, 'x') + ";fsync a;rewrite a LOST;append-sync a kept");
+  ask("lose");
+  EXPECT_EQ(read_whole(path("a")), std::string(8192, 'x') + "kept");
+}
+
+TEST_F(DiskProgram, AnOpenFileWithoutANameStillWorks) {
+  for (const char* removal : {"unlink a", "create b two;rename b a;unlink a"}) {
+    play("create a one");
+    const Fd file(::open(path("a").c_str(), O_RDWR));
+    play(removal);
+    struct stat info {};
+    ASSERT_EQ(::fstat(file.get(), &info), 0) << strerror(errno);
+    EXPECT_EQ(info.st_size, 3);
+    EXPECT_EQ(info.st_nlink, 0u);
+    EXPECT_EQ(::fchmod(file.get(), 0600), 0) << strerror(errno);
+  }
+}
+
+TEST_F(DiskProgram, HardLinksAreOneFile) {
+  play("create a one;link a b");
+  const Fd first(::open(path("a").c_str(), O_RDWR)), second(::open(path("b").c_str(), O_RDWR));
+  ASSERT_EQ(::flock(first.get(), LOCK_EX), 0);
+  EXPECT_EQ(::flock(second.get(), LOCK_EX | LOCK_NB), -1);
+  play("unlink a");
+  EXPECT_EQ(fs::hard_link_count(path("b")), 1u);
+}
+
+TEST_F(DiskProgram, HasTemporaryFilesAndExtendedAttributes) {
+  const Fd file(::open(data().c_str(), O_TMPFILE | O_RDWR, 0600));
+  ASSERT_TRUE(file) << strerror(errno);
+  ASSERT_EQ(::write(file.get(), "one", 3), 3);
+  ASSERT_EQ(::linkat(AT_FDCWD, proc_path(file.get()).c_str(), AT_FDCWD, path("a").c_str(), AT_SYMLINK_FOLLOW), 0);
+  EXPECT_EQ(content(), "a=one");
+  ASSERT_EQ(::setxattr(path("a").c_str(), "trusted.x", "y", 1, 0), 0) << strerror(errno);
+  char value = 0;
+  EXPECT_EQ(::getxattr(path("a").c_str(), "trusted.x", &value, 1), 1);
+  EXPECT_EQ(value, 'y');
+}
+
+TEST_F(DiskProgram, AFullDiskRefusesHolesButNotReservations) {
+  play("create reserved;create sparse");
+  ASSERT_EQ(::fallocate(Fd(::open(path("reserved").c_str(), O_RDWR)).get(), FALLOC_FL_KEEP_SIZE, 0, 4), 0);
+  ask("full 0");
+  play("append reserved 1234;append reserved 5 = ENOSPC;truncate sparse 100000;rewrite sparse x = ENOSPC");
+}
+
+TEST_F(DiskProgram, ACallBlocksAtAnArmedCrashPointOnEitherSide) {
+  ask("track points");
+  play("create a one");
+  for (const auto& [side, left] : {std::pair("before", "a=one"), std::pair("after", "b=one")}) {
+    const std::string point = std::string(side) + " rename a following start";
+    ask("restarted");
+    ask(R"(arm {"unlisted": false, "delays": {")" + point + R"(": 0}})");
+    auto rename = std::async(std::launch::async, [&] { return call("rename a b"); });
+    EXPECT_TRUE(eventually([&] { return ask("reached") == "ok " + point; }));
+    ask("abort");
+    EXPECT_EQ(rename.get(), "EIO");
+    EXPECT_EQ(content(), left);
   }
 }
 
@@ -431,21 +538,54 @@ TEST_F(DiskProgram, AFileIsReadThroughAMappingToo) {
 }
 
 TEST_F(DiskProgram, ABitFlipsOnlyBeforeTheLastSyncedWriteOfAMatchingFile) {
+  ask("track damage");
   play("mkdir wal;create wal/1 a;fsync wal/1;fsync wal/1;append wal/1 b");
   play("create other x;fsync other;append-sync other y");
-  EXPECT_EQ(ask("flip 1 wal/*"), "ok") << "one synced write looks like a torn one";
-  EXPECT_EQ(ask("flippable"), "ok : other");
+  EXPECT_EQ(ask("damageable flip log 1 wal/*"), "ok") << "one synced write looks like a torn one";
+  EXPECT_EQ(ask("logs"), "ok : other");
   play("fsync wal/1;append wal/1 c");
   for (int seed = 1; seed <= 20; ++seed) {
-    ASSERT_EQ(ask("flip " + std::to_string(seed) + " wal/*"), "ok byte 0 of wal/1");
-    EXPECT_EQ(ask("flipped"), "ok reads=0");
+    ASSERT_EQ(ask("damage flip log " + std::to_string(seed) + " wal/*"), "ok flipped a bit at byte 0 of wal/1");
+    EXPECT_EQ(ask("noticed"), "ok");
     const std::string damaged = read_whole(path("wal/1"));
     EXPECT_EQ(__builtin_popcount(static_cast<unsigned char>(damaged.at(0) ^ 'a')), 1);
     EXPECT_EQ(damaged.substr(1), "bc");
-    EXPECT_NE(ask("flipped"), "ok reads=0");
-    ask("heal flip");
+    EXPECT_EQ(ask("noticed"), "ok yes");
+    ask("heal damage");
     EXPECT_EQ(content(), "other=xy wal/= wal/1=abc");
   }
+}
+
+TEST_F(DiskProgram, EveryKindOfDamageIsSeenAndUndone) {
+  ask("track damage");
+  play("create a xy;fsync a;rewrite a AB;fsync a;append-sync a c");
+  const std::pair<std::string, std::string> kinds[] = {{"zero log", std::string("a=\0\0c", 5)},
+                                                       {"zero whole", std::string("a=\0\0\0", 5)},
+                                                       {"stale log", "a=xyc"},
+                                                       {"truncate log", "a=A"},
+                                                       {"missing whole", ""}};
+  for (const auto& [kind, damaged] : kinds) {
+    SCOPED_TRACE(kind);
+    ASSERT_NE(ask("damage " + kind + " 1 a"), "ok");
+    EXPECT_EQ(ask("noticed"), "ok");
+    EXPECT_EQ(content(), damaged);
+    EXPECT_EQ(ask("noticed"), "ok yes");
+    ask("heal damage");
+    EXPECT_EQ(content(), "a=ABc");
+  }
+}
+
+TEST_F(DiskProgram, AHealKeepsWhatTheStoreHasPutInThePlaceOfTheLoss) {
+  ask("track damage");
+  play("create a AB;fsync a");
+  ask("damage truncate whole 1 a");
+  play("append a new");
+  ask("heal damage");
+  EXPECT_EQ(content(), "a=Anew");
+  ask("damage missing whole 1 a");
+  play("create a other");
+  ask("heal damage");
+  EXPECT_EQ(content(), "a=other");
 }
 
 TEST_F(DiskProgram, ADelayedSyncWaitsUntilTheHealAndIsDurable) {
@@ -461,13 +601,14 @@ TEST_F(DiskProgram, ADelayedSyncWaitsUntilTheHealAndIsDurable) {
 }
 
 TEST_F(DiskProgram, AFlippedBitGoesWithItsData) {
+  ask("track damage");
   for (const char* change : {"rewrite a X", "replace a Xb", "unlink a;create a Xb"}) {
     SCOPED_TRACE(change);
     play("create a a;fsync a;append-sync a b");
-    ASSERT_EQ(ask("flip 1 a"), "ok byte 0 of a");
+    ASSERT_EQ(ask("damage flip log 1 a"), "ok flipped a bit at byte 0 of a");
     play(change);
     EXPECT_EQ(content(), "a=Xb");
-    EXPECT_EQ(ask("flip 1 a"), "ok");
+    EXPECT_EQ(ask("damageable flip log 1 a"), "ok");
     play("unlink a");
   }
 }

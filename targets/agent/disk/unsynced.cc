@@ -9,37 +9,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
 
 namespace assay::agent {
 namespace {
 
-constexpr off_t kBlock = 4096;
-constexpr off_t kSector = 512;  // what a disk writes whole or not at all
-
-ino_t inode_of(int fd) {
-  struct stat info {};
-  return fstat(fd, &info) == 0 ? info.st_ino : 0;
-}
-off_t size_of(int fd) {
-  struct stat info {};
-  return fstat(fd, &info) == 0 ? info.st_size : 0;
-}
-ino_t folder_of(const std::string& path) {
-  const size_t slash = path.rfind('/');
-  struct stat info {};
-  return stat(slash == std::string::npos ? "." : path.substr(0, slash).c_str(), &info) == 0 ? info.st_ino : 0;
-}
-
-// Relative to the working directory; empty if the file has no name there.
-std::string name_in_folder(int fd) {
-  struct stat info {};
-  if (fstat(fd, &info) != 0 || info.st_nlink == 0) return "";
-  std::error_code ignored;
-  const std::string name = std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(fd), ignored)
-                               .lexically_relative(std::filesystem::read_symlink("/proc/self/cwd", ignored));
-  return name.starts_with("../") ? "" : name;
-}
+ino_t inode_of(int fd) { return stat_of_fd(fd).st_ino; }
+ino_t folder_of(const DirectoryEntry& entry) { return inode_of(entry.directory->get()); }
 
 void remove_whole(const std::string& path) {
   const auto one = [](const char* file, const struct stat*, int, FTW*) { return ::remove(file); };
@@ -55,21 +30,13 @@ bool is_empty_folder(const char* path) {
   return names <= 2;
 }
 
-// splitmix64: draws that are the same everywhere.
-uint64_t mix(uint64_t& state) {
-  uint64_t z = state += 0x9e3779b97f4a7c15;
-  z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
-  z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
-  return z ^ (z >> 31);
+int swap_names(const DirectoryEntry& one, const DirectoryEntry& other) {
+  return ::renameat2(AT_FDCWD, one.path().c_str(), AT_FDCWD, other.path().c_str(), RENAME_EXCHANGE);
 }
 
-// How long a file is that was growing: as before, as now, or up to a sector in between.
-off_t draw_size(off_t durable, off_t now, uint64_t& draw) {
-  if (now <= durable) return durable;
-  const auto between = static_cast<uint64_t>((now - 1) / kSector - durable / kSector);
-  const uint64_t drawn = mix(draw) % (between + 2);
-  if (drawn == 0) return durable;
-  return drawn > between ? now : (durable / kSector + static_cast<off_t>(drawn)) * kSector;
+std::string describe_loss(const FileLoss& loss) {
+  return " lost " + std::to_string(loss.bytes) + " bytes" +
+         (loss.truncated ? " (its truncation survived)" : loss.torn ? " (torn write)" : "");
 }
 
 }  // namespace
@@ -79,146 +46,175 @@ Unsynced::Unsynced(std::string graveyard) : graveyard_(std::move(graveyard)) {
   ::mkdir(graveyard_.c_str(), 0700);
 }
 
-Unsynced::~Unsynced() {
-  for (auto& [inode, file] : files_) ::close(file.fd);
-  remove_whole(graveyard_);
-}
+Unsynced::~Unsynced() { remove_whole(graveyard_); }
 
 // The first change since it was durable: what it is now is how it was then.
-Unsynced::File& Unsynced::file_of(int fd) {
-  auto [at, fresh] = files_.try_emplace(inode_of(fd));
-  if (!fresh) return at->second;
-  char path[64];
-  snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-  at->second.fd = ::open(path, O_RDWR | O_CLOEXEC);
-  at->second.durable_size = at->second.shortest = size_of(fd);
-  return at->second;
+UnsyncedFile& Unsynced::file_of(int fd) {
+  const ino_t inode = inode_of(fd);
+  if (const auto found = files_.find(inode); found != files_.end()) return found->second;
+  return files_.emplace(inode, Fd(::open(proc_path(fd).c_str(), O_RDWR | O_CLOEXEC))).first->second;
 }
 
-void Unsynced::will_change(File& file, off_t from, off_t to) {
-  for (off_t at = from / kBlock * kBlock; at < to; at += kBlock) {
-    const auto [found, fresh] = file.blocks.try_emplace(at);
-    Block& block = found->second;
-    block.dirty = true;
-    if (!fresh || at >= file.durable_size) continue;
-    block.durable.resize(static_cast<size_t>(std::min(kBlock, file.durable_size - at)));
-    const ssize_t n = ::pread(file.fd, block.durable.data(), block.durable.size(), at);
-    block.durable.resize(static_cast<size_t>(std::max<ssize_t>(n, 0)));
-  }
-}
-
+// An overwrite changes only the time of modification, which fdatasync does not wait for.
 void Unsynced::will_write(int fd, off_t at, size_t size) {
-  will_change(file_of(fd), at, at + static_cast<off_t>(size));
+  LastChange& last = last_changes_[inode_of(fd)];
+  last.any = ++now_;
+  if (file_of(fd).will_write(at, size, now_)) last.data = now_;
 }
 
 void Unsynced::will_resize(int fd, off_t size) {
-  File& file = file_of(fd);
-  if (size < file.durable_size) will_change(file, size, file.durable_size);
-  file.shortest = std::min(file.shortest, size);
+  LastChange& last = last_changes_[inode_of(fd)];
+  last.any = ++now_;
+  if (size != stat_of_fd(fd).st_size) last.data = now_;
+  file_of(fd).will_resize(size, now_);
 }
 
-void Unsynced::synced(int fd) {
-  if (!strict_) settle();
+void Unsynced::commit_for(ino_t inode, SyncScope scope) {
+  if (const auto file = files_.find(inode); file != files_.end()) file->second.commit(now_);
+  const auto last = last_changes_.find(inode);
+  if (strict_ || last == last_changes_.end()) return;
+  commit(scope == SyncScope::kData ? last->second.data : last->second.any);
+}
+
+void Unsynced::synced(int fd, SyncScope scope) {
+  commit_for(inode_of(fd), scope);
   const auto found = files_.find(inode_of(fd));
   if (found == files_.end()) return;
-  File& file = found->second;
-  off_t size = size_of(fd);
-  std::erase_if(file.blocks, [&](const auto& one) { return one.second.dirty || one.first >= size; });
-  if (file.blocks.empty()) {
-    ::close(file.fd);
-    files_.erase(found);
-    return;
-  }
-  // Of what an earlier sync has dropped the disk has what it had, less what was cut off since.
-  for (auto& [at, block] : file.blocks) {
-    const auto uncut = static_cast<size_t>(std::max<off_t>(file.shortest - at, 0));
-    if (uncut < block.durable.size()) block.durable.resize(uncut);
-  }
-  // At the end of the file it has not made it longer either.
-  for (auto last = file.blocks.rbegin();
-       last != file.blocks.rend() && last->first + kBlock >= size; ++last)
-    size = last->first + static_cast<off_t>(last->second.durable.size());
-  file.durable_size = file.shortest = size;
+  found->second.synced();
+  if (found->second.is_durable()) files_.erase(found);
 }
+
+void Unsynced::range_synced(int fd, off_t from, off_t to) {
+  commit_for(inode_of(fd), SyncScope::kData);
+  const auto found = files_.find(inode_of(fd));
+  if (found == files_.end()) return;
+  found->second.range_synced(from, to);
+  if (found->second.is_durable()) files_.erase(found);
+}
+
+void Unsynced::metadata_synced(int fd) { commit_for(inode_of(fd), SyncScope::kDataAndMetadata); }
 
 void Unsynced::sync_failed(int fd) {
-  const auto found = files_.find(inode_of(fd));
-  if (found == files_.end()) return;
-  for (auto& [at, block] : found->second.blocks) block.dirty = false;
+  if (const auto found = files_.find(inode_of(fd)); found != files_.end()) found->second.sync_failed();
+}
+
+void Unsynced::all_synced() {
+  commit(now_);
+  for (auto& [inode, file] : files_) file.synced();
+  std::erase_if(files_, [](const auto& file) { return file.second.is_durable(); });
 }
 
 std::string Unsynced::new_grave() { return graveyard_ + "/" + std::to_string(++graves_); }
 
-std::string Unsynced::bury(const char* path) {
+std::string Unsynced::bury(const std::string& path) {
   std::string grave = new_grave();
-  return ::rename(path, grave.c_str()) == 0 ? grave : "";
+  return ::rename(path.c_str(), grave.c_str()) == 0 ? grave : "";
 }
 
-int Unsynced::unlink(const char* path) {
-  struct stat info {};
-  if (::lstat(path, &info) != 0) return -errno;
-  if (S_ISDIR(info.st_mode)) return -EISDIR;
-  const std::string grave = bury(path);
+nlink_t Unsynced::buried_links(ino_t inode) const {
+  const auto found = buried_.find(inode);
+  return found == buried_.end() ? 0 : found->second;
+}
+
+// The change is one of its folders, and of the files that have gained or lost a name.
+void Unsynced::add(Entry entry) {
+  entry.position = ++now_;
+  for (const DirectoryEntry* name : {&entry.name, &entry.from}) {
+    if (!name->directory) continue;
+    last_changes_[folder_of(*name)].any = now_;
+    last_changes_[stat_of_path(name->path()).st_ino].any = now_;
+  }
+  if (!entry.grave.empty()) {
+    const ino_t inode = stat_of_path(entry.grave).st_ino;
+    last_changes_[inode].any = now_;
+    ++buried_[inode];
+  }
+  entries_.push_back(std::move(entry));
+}
+
+int Unsynced::unlink(const DirectoryEntry& entry) {
+  if (S_ISDIR(stat_of_path(entry.path()).st_mode)) return -EISDIR;
+  const std::string grave = bury(entry.path());
   if (grave.empty()) return -errno;
-  entries_.push_back({Entry::kRemoved, path, "", grave, {folder_of(path)}});
+  add({Entry::kRemoved, entry, {}, grave, {folder_of(entry)}});
   return 0;
 }
 
-int Unsynced::rmdir(const char* path) {
+int Unsynced::rmdir(const DirectoryEntry& entry) {
   struct stat info {};
-  if (::lstat(path, &info) != 0) return -errno;
+  if (::lstat(entry.path().c_str(), &info) != 0) return -errno;
   if (!S_ISDIR(info.st_mode)) return -ENOTDIR;
-  if (!is_empty_folder(path)) return -ENOTEMPTY;
-  const std::string grave = bury(path);
+  if (!is_empty_folder(entry.path().c_str())) return -ENOTEMPTY;
+  const std::string grave = bury(entry.path());
   if (grave.empty()) return -errno;
-  entries_.push_back({Entry::kRemoved, path, "", grave, {folder_of(path)}});
+  add({Entry::kRemoved, entry, {}, grave, {folder_of(entry)}});
   return 0;
 }
 
-int Unsynced::rename(const char* from, const char* to) {
+int Unsynced::rename(const DirectoryEntry& from, const DirectoryEntry& to) {
+  const std::string source = from.path(), target = to.path();
   struct stat old {}, replaced {};
-  if (::lstat(from, &old) != 0) return -errno;
-  const bool replaces = ::lstat(to, &replaced) == 0;
+  if (::lstat(source.c_str(), &old) != 0) return -errno;
+  const bool replaces = ::lstat(target.c_str(), &replaced) == 0;
   if (replaces && old.st_ino == replaced.st_ino) return 0;
   if (replaces && S_ISDIR(replaced.st_mode) != S_ISDIR(old.st_mode))
     return S_ISDIR(old.st_mode) ? -ENOTDIR : -EISDIR;
-  if (replaces && S_ISDIR(replaced.st_mode) && !is_empty_folder(to)) return -ENOTEMPTY;
+  if (replaces && S_ISDIR(replaced.st_mode) && !is_empty_folder(target.c_str())) return -ENOTEMPTY;
   std::string grave;
-  if (replaces && (grave = bury(to)).empty()) return -errno;
-  if (::rename(from, to) != 0) {
+  if (replaces && (grave = bury(target)).empty()) return -errno;
+  if (::rename(source.c_str(), target.c_str()) != 0) {
     const int why = errno;
-    if (replaces) ::rename(grave.c_str(), to);
+    if (replaces) ::rename(grave.c_str(), target.c_str());
     return -why;
   }
   const ino_t left = folder_of(from), reached = folder_of(to);
   if (!strict_ || left == reached || S_ISDIR(old.st_mode)) {
-    entries_.push_back({Entry::kRenamed, to, from, grave, {reached}});
+    add({Entry::kRenamed, to, from, grave, {reached}});
     return 0;
   }
   // Two entries of two folders; the old name does not go for good before the new one is durable.
   const std::string twin = new_grave();
-  if (::link(to, twin.c_str()) == 0)
-    entries_.push_back({Entry::kRemoved, from, "", twin, {left, reached}});
-  entries_.push_back({Entry::kCreated, to, "", grave, {reached}});
+  if (::link(target.c_str(), twin.c_str()) == 0) add({Entry::kRemoved, from, {}, twin, {left, reached}});
+  add({Entry::kCreated, to, {}, grave, {reached}});
   return 0;
 }
 
-void Unsynced::created(const char* path, int fd) {
-  if (fd >= 0) file_of(fd).durable_size = 0;
-  entries_.push_back({Entry::kCreated, path, "", "", {folder_of(path)}});
+int Unsynced::exchange(const DirectoryEntry& one, const DirectoryEntry& other) {
+  if (swap_names(one, other) != 0) return -errno;
+  add({Entry::kExchanged, other, one, "", {folder_of(one), folder_of(other)}});
+  return 0;
+}
+
+void Unsynced::linked(const DirectoryEntry& entry) {
+  add({Entry::kCreated, entry, {}, "", {folder_of(entry)}});
+}
+
+void Unsynced::created(const DirectoryEntry& entry) {
+  linked(entry);
+  last_changes_[stat_of_path(entry.path()).st_ino].data = now_;
+}
+
+std::vector<JournalPosition> Unsynced::uncommitted() const {
+  std::vector<JournalPosition> positions;
+  for (const Entry& entry : entries_) positions.push_back(entry.position);
+  for (const auto& [inode, file] : files_)
+    for (const JournalPosition position : file.truncations()) positions.push_back(position);
+  std::sort(positions.begin(), positions.end());
+  return positions;
 }
 
 // The journal reaches the disk.
-void Unsynced::settle() {
-  for (const Entry& entry : entries_) forget(entry);
-  entries_.clear();
+void Unsynced::commit(JournalPosition through) {
+  for (; !entries_.empty() && entries_.front().position <= through; entries_.pop_front())
+    forget(entries_.front());
+  for (auto& [inode, file] : files_) file.commit(through);
+  std::erase_if(last_changes_, [&](const auto& last) { return last.second.any <= through; });
 }
 
-void Unsynced::folder_synced(const char* path) {
-  if (!strict_) return settle();
+void Unsynced::folder_synced(int fd) {
+  if (!strict_) return commit_for(inode_of(fd), SyncScope::kDataAndMetadata);
   struct stat info {};
-  if (::stat(path, &info) != 0) return;
-  std::set<ino_t> settled{info.st_ino};
+  std::set<ino_t> settled{inode_of(fd)};
   while (!settled.empty()) {
     const ino_t folder = *settled.begin();
     settled.erase(settled.begin());
@@ -240,14 +236,10 @@ void Unsynced::folder_synced(const char* path) {
 // Nobody can come back to it; who has it open still reads it.
 void Unsynced::forget(const Entry& entry) {
   if (entry.grave.empty()) return;
-  struct stat info {};
-  if (::lstat(entry.grave.c_str(), &info) == 0 && info.st_nlink == 1) {
-    const auto at = files_.find(info.st_ino);
-    if (at != files_.end()) {
-      ::close(at->second.fd);
-      files_.erase(at);
-    }
-  }
+  const struct stat info = stat_of_path(entry.grave);
+  if (info.st_nlink == 1) files_.erase(info.st_ino);
+  if (const auto buried = buried_.find(info.st_ino); buried != buried_.end() && --buried->second == 0)
+    buried_.erase(buried);
   remove_whole(entry.grave);
 }
 
@@ -257,63 +249,50 @@ void Unsynced::undo(const Entry& entry) {
     struct stat info {};
     if (::lstat(name.c_str(), &info) != 0) ::rename(file.c_str(), name.c_str());
   };
-  if (entry.kind == Entry::kCreated) remove_whole(entry.path);
-  if (entry.kind == Entry::kRenamed) give_back(entry.path, entry.from);
-  if (!entry.grave.empty()) give_back(entry.grave, entry.path);
+  if (entry.kind == Entry::kCreated) remove_whole(entry.name.path());
+  if (entry.kind == Entry::kRenamed) give_back(entry.name.path(), entry.from.path());
+  if (entry.kind == Entry::kExchanged) swap_names(entry.name, entry.from);
+  if (entry.grave.empty()) return;
+  give_back(entry.grave, entry.name.path());
+  remove_whole(entry.grave);
 }
 
-// Back to what the disk has. Says how many bytes went.
-uint64_t Unsynced::lose(File& file, uint64_t draw, bool torn, bool& kept) {
-  const off_t now = size_of(file.fd);
-  // What was written after a cut lies elsewhere on the disk, and nothing there leads to it yet.
-  if (file.shortest < file.durable_size) torn = false;
-  const off_t size = torn ? draw_size(file.durable_size, now, draw) : file.durable_size;
-  const bool grew = size > file.durable_size;
-  kept = grew;
-  if (::ftruncate(file.fd, size) != 0) return 0;
-  auto bytes = static_cast<uint64_t>(std::max<off_t>(now - size, 0));
-  for (const auto& [at, block] : file.blocks) {
-    for (off_t sector = at; sector < std::min(at + kBlock, size); sector += kSector) {
-      const bool may_stay = torn && block.dirty;
-      if (may_stay && grew && sector + kSector > file.durable_size) continue;
-      const auto offset = static_cast<size_t>(sector - at);
-      std::string there(static_cast<size_t>(std::min(kSector, size - sector)), 0);
-      std::string durable =
-          offset < block.durable.size() ? block.durable.substr(offset, there.size()) : "";
-      durable.resize(there.size());
-      if (::pread(file.fd, there.data(), there.size(), sector) >= 0 && there == durable) continue;
-      if (may_stay && mix(draw) % 2 == 0) {
-        kept = true;
-      } else if (::pwrite(file.fd, durable.data(), durable.size(), sector) > 0) {
-        bytes += durable.size();
-      }
-    }
+std::map<ino_t, FileRemains> Unsynced::remains() const {
+  std::map<ino_t, FileRemains> all;
+  for (const auto& [inode, file] : files_) all.emplace(inode, file.remains());
+  return all;
+}
+
+LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed) {
+  Rng rng(seed.value_or(0));
+  // A name is dangerous when it is undone, and a truncation when it survives.
+  const auto ends = uncommitted();
+  if (seed && !ends.empty() && rng.chance(ends.size() > entries_.size() ? 3 : 2, 4)) {
+    const JournalPosition end = ends[rng.below(ends.size())];
+    for (auto& [inode, file] : files_) file.commit(end);
+    if (!strict_) commit(end);
   }
-  return bytes;
-}
-
-LostAtPowerOff Unsynced::lose(uint64_t seed, bool torn) {
   LostAtPowerOff lost;
   for (auto& [inode, file] : files_) {
-    bool kept = false;
-    const uint64_t bytes = lose(file, seed ^ (static_cast<uint64_t>(inode) << 20), torn, kept);
-    lost.bytes += bytes;
-    lost.files += bytes > 0;
-    lost.torn += kept;
-    if (const std::string name = name_in_folder(file.fd); bytes > 0 && !name.empty())
-      lost.changes.push_back(name + " lost " + std::to_string(bytes) + (kept ? " bytes (torn write)" : " bytes"));
-    ::close(file.fd);
+    const FileLoss loss = file.lose(seed ? &rng : nullptr);
+    lost.bytes += loss.bytes;
+    lost.files += loss.bytes > 0;
+    lost.torn += loss.torn;
+    if (const std::string name = label_of(file.fd()); loss.bytes > 0 && !name.empty())
+      lost.changes.push_back(name + describe_loss(loss));
   }
   files_.clear();
   for (auto at = entries_.rbegin(); at != entries_.rend(); ++at) {
-    undo(*at);
-    ++lost.entries;
     const std::string change = at->kind == Entry::kCreated   ? "creation of "
                                : at->kind == Entry::kRemoved ? "removal of "
-                                                             : "rename of " + at->from + " to ";
-    lost.changes.push_back(change + at->path + " undone");
+                                                             : "rename of " + at->from.label() + " to ";
+    lost.changes.push_back(change + at->name.label() + " undone");
+    undo(*at);
+    ++lost.entries;
   }
   entries_.clear();
+  last_changes_.clear();
+  buried_.clear();
   return lost;
 }
 

@@ -1,18 +1,14 @@
 // Unsynced: what a folder's files and entries would lose if the power went now. The folder itself
-// always has the newest state; kept here is how to go back to what was synced.
+// always has the newest state; kept here is how to go back. For the data of a file, see
+// unsynced_file.h.
 //
-// fsync and fdatasync of a file make its data and its size durable. An entry (create, unlink, rename,
-// mkdir, rmdir, link) is durable once anything was synced after it, as on file systems that keep a
-// journal of them in order (ext4, XFS); or, strictly as in POSIX, once its folder was (a rename
-// into another folder is durable with that one; the old name may come back until both were).
+// Changes of entries (create, unlink, rename, mkdir, rmdir, link) and truncations form a journal, as
+// in ext4 and XFS. A sync commits it up to the last change of that file or directory, and a power
+// loss keeps some prefix of the rest. Or, strictly as in POSIX, an entry is durable only once its
+// folder was synced (a rename into another folder is durable with that one; the old name may come
+// back until both were).
 //
-// A sync that failed makes nothing durable, and no later one does for the pages that it was to
-// write, until they are written again (as on Linux, where a failed write-back is reported once and
-// dropped). Of what was not synced a part may be on the disk all the same: any sectors of 512 bytes
-// that were overwritten, and a front part of what was appended.
-//
-// One thread. Paths are relative to the working directory, which is the folder. Failures of the file
-// system below are returned as negative errno values.
+// One thread. Failures of the file system below are returned as negative errno values.
 #pragma once
 
 #include <sys/types.h>
@@ -20,9 +16,13 @@
 #include <cstdint>
 #include <list>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
+
+#include "targets/agent/disk/backing_file.h"
+#include "targets/agent/disk/unsynced_file.h"
 
 namespace assay::agent {
 
@@ -33,6 +33,8 @@ struct LostAtPowerOff {
   uint64_t entries = 0;  // that were undone
   std::vector<std::string> changes;  // for people: "wal/1 lost 512 bytes", "creation of tmp undone"
 };
+
+enum class SyncScope : uint8_t { kData, kDataAndMetadata };  // fdatasync, fsync
 
 class Unsynced {
  public:
@@ -47,50 +49,60 @@ class Unsynced {
   // Before the change is made; the descriptor is of the file in the folder.
   void will_write(int fd, off_t at, size_t size);
   void will_resize(int fd, off_t size);
-  void synced(int fd);
+  void synced(int fd, SyncScope scope);
+  void range_synced(int fd, off_t from, off_t to);  // by a write with O_DSYNC
+  void metadata_synced(int fd);                     // in addition, by one with O_SYNC
   void sync_failed(int fd);
+  void folder_synced(int fd);
+  void all_synced();
 
   // Make the change and take note of it.
-  int unlink(const char* path);
-  int rmdir(const char* path);
-  int rename(const char* from, const char* to);
-  // It was made: a file (open: `fd`), or something else (-1).
-  void created(const char* path, int fd);
-  void folder_synced(const char* path);
+  int unlink(const DirectoryEntry& entry);
+  int rmdir(const DirectoryEntry& entry);
+  int rename(const DirectoryEntry& from, const DirectoryEntry& to);
+  int exchange(const DirectoryEntry& one, const DirectoryEntry& other);
+  // After they were made.
+  void created(const DirectoryEntry& entry);
+  void linked(const DirectoryEntry& entry);
 
-  // As if the power had gone: nobody has a file open. `torn`: draw what remains of what was not synced.
-  LostAtPowerOff lose(uint64_t seed, bool torn);
+  // The links of a file that only the graveyard holds.
+  nlink_t buried_links(ino_t inode) const;
+
+  // The positions at which the journal on the disk may end, besides the committed one.
+  std::vector<JournalPosition> uncommitted() const;
+  void commit(JournalPosition through);
+  std::map<ino_t, FileRemains> remains() const;
+  // As if the power had gone: nobody has a file open. The seed draws what remains of what was not
+  // synced; without one, nothing does.
+  LostAtPowerOff lose(std::optional<uint64_t> seed);
 
  private:
-  struct Block {
-    std::string durable;  // what the disk has of it, within the durable size; zeros behind
-    bool dirty = true;    // the next sync writes it; false once one has failed to
-  };
-  struct File {
-    int fd = -1;
-    off_t durable_size = 0;
-    off_t shortest = 0;             // that it was since
-    std::map<off_t, Block> blocks;  // that are not on the disk as they are now
-  };
   struct Entry {
-    enum Kind { kCreated, kRemoved, kRenamed } kind;
-    std::string path, from;
+    enum Kind { kCreated, kRemoved, kRenamed, kExchanged } kind;
+    DirectoryEntry name, from;
     std::string grave;      // where what was unlinked or replaced lies; empty: nothing does
     std::set<ino_t> folders;  // that were not synced since
+    JournalPosition position = 0;
+  };
+  // How far a sync of a file or directory must commit the journal.
+  struct LastChange {
+    JournalPosition data = 0, any = 0;
   };
 
-  File& file_of(int fd);
-  static void will_change(File& file, off_t from, off_t to);
-  static uint64_t lose(File& file, uint64_t draw, bool torn, bool& kept);
+  UnsyncedFile& file_of(int fd);
+  void commit_for(ino_t inode, SyncScope scope);
+  void add(Entry entry);
   std::string new_grave();
-  std::string bury(const char* path);
+  std::string bury(const std::string& path);
   void undo(const Entry& entry);
   void forget(const Entry& entry);
-  void settle();
 
   const std::string graveyard_;
-  std::map<ino_t, File> files_;
+  std::map<ino_t, UnsyncedFile> files_;
   std::list<Entry> entries_;
+  std::map<ino_t, LastChange> last_changes_;  // that are not committed
+  std::map<ino_t, nlink_t> buried_;
+  JournalPosition now_ = 0;
   uint64_t graves_ = 0;
   bool strict_ = false;
 };

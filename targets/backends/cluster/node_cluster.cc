@@ -27,6 +27,14 @@ std::string describe(const ProcessEnd& end) {
   return end.signal ? "signal " + std::to_string(end.signal) : "code " + std::to_string(end.code);
 }
 
+Effect effect_of(const FaultReport& report, const std::string& prefix) {
+  return {.installed = report.installed,
+          .bit = report.bit,
+          .evidence = report.evidence.empty() ? "" : prefix + report.evidence,
+          .passed = report.passed,
+          .point = report.point};
+}
+
 // Of nodes that have no network of their own: nothing can be done to it.
 class NoLinks : public LinkControl {
  public:
@@ -419,11 +427,13 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
          done = std::move(done)](Result<FaultReport> report) {
           if (!report)
             return done(environment_error(self->name(node) + ": " + report.error().message));
-          const Effect seen{report->installed, report->bit,
-                            self->name(node) + ": " + report->evidence};
+          const Effect seen = effect_of(*report, self->name(node) + ": ");
           if (kind == kClock) self->look_at_clock(node);
           if (self->members[node].running || !seen.bit) return done(seen);
-          self->confirm_down(node, seen.evidence, done);
+          self->confirm_down(node, seen.evidence, [seen, done](Result<Effect> down) {
+            if (down) std::tie(down->passed, down->point) = std::tie(seen.passed, seen.point);
+            done(std::move(down));
+          });
         });
   }
 
@@ -447,8 +457,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     member.hand->end_fault(kind, [self = shared_from_this(), kind, node,
                                   done = std::move(done)](Result<FaultReport> report) {
       if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
-      const Effect seen{report->installed, report->bit,
-                        report->evidence.empty() ? "" : self->name(node) + ": " + report->evidence};
+      const Effect seen = effect_of(*report, self->name(node) + ": ");
       if (kind == kClock) self->look_at_clock(node);
       if (!seen.installed) return done(seen);
       Member& member = self->members[node];
@@ -692,7 +701,7 @@ void NodeCluster::look_at_fault(const std::string& kind, int node, Callback<Effe
   state_->members[node].hand->look_at_fault(
       kind, [name = state_->name(node), done = std::move(done)](const Result<FaultReport>& report) {
         if (!report) return done(environment_error(name + ": " + report.error().message));
-        done(Effect{report->installed, report->bit, report->evidence});
+        done(effect_of(*report, ""));
       });
 }
 void NodeCluster::await_election(Nanos patience, Callback<int> done) {

@@ -51,7 +51,8 @@ ResumeReport read_resume(const Json& reply) {
 
 FaultReport read_fault(const Json& reply) {
   return {reply.at("installed"), reply.at("bit"), reply.at("evidence"),
-          reply.value("figure", int64_t{0})};
+          reply.value("figure", int64_t{0}), reply.value("passed", std::map<std::string, int64_t>()),
+          reply.value("point", "")};
 }
 
 CommandOutput read_output(const Json& reply) {

@@ -21,6 +21,7 @@
 #include <optional>
 #include <utility>
 
+#include "targets/agent/fd.h"
 #include "targets/agent/process/child.h"
 
 namespace assay {
@@ -30,24 +31,7 @@ namespace asio = boost::asio;
 namespace process = boost::process::v2;
 using boost::system::error_code;
 
-// A descriptor that is closed unless it is given away.
-class Fd {
- public:
-  explicit Fd(int fd = -1) : fd_(fd) {}
-  ~Fd() {
-    if (fd_ >= 0) close(fd_);
-  }
-  Fd(Fd&& other) noexcept : fd_(other.release()) {}
-  Fd& operator=(Fd&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-  }
-  int get() const { return fd_; }
-  int release() { return std::exchange(fd_, -1); }
-
- private:
-  int fd_;
-};
+using agent::Fd;
 
 // Asio's own connect_pipe sets no close-on-exec: every agent would inherit the pipes of all others,
 // and none would ever read the end of its input.

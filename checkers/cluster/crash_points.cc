@@ -1,0 +1,39 @@
+#include "checkers/cluster/crash_points.h"
+
+#include <map>
+
+#include "checkers/history/vocabulary.h"
+
+namespace assay {
+
+std::vector<PointCrash> crashes_at_points(const History& history) {
+  std::vector<PointCrash> crashes;
+  for (const NemesisOp& op : history.nemesis()) {
+    const Value& listed = op.completion.value["crashes"];
+    if (op.return_position == kOpen || !listed.is_array()) continue;
+    std::string_view fault = started_fault(op.invocation.f);
+    if (fault.empty()) fault = stopped_fault(op.invocation.f);
+    for (const Value& crash : listed.as_array()) {
+      if (!crash.is_array() || crash.as_array().size() != 2) continue;
+      const Value &node = crash.as_array()[0], &point = crash.as_array()[1];
+      if (!node.is_string() || !point.is_string()) continue;
+      crashes.push_back({std::string(fault), std::string(node.as_text()),
+                         std::string(point.as_text()), op.invocation.time});
+    }
+  }
+  return crashes;
+}
+
+std::vector<std::pair<std::string, int64_t>> crash_point_counts(const History& history) {
+  std::map<std::string, int64_t> counts;
+  for (const NemesisOp& op : history.nemesis()) {
+    const Value& points = op.completion.value["points"];
+    if (op.return_position == kOpen || !points.is_array()) continue;
+    for (const Value& point : points.as_array())
+      if (point.is_string()) counts.emplace(point.as_text(), 0);
+  }
+  for (const PointCrash& crash : crashes_at_points(history)) ++counts[crash.point];
+  return {counts.begin(), counts.end()};
+}
+
+}  // namespace assay

@@ -1,0 +1,28 @@
+// The crash points in a history. The start and stop of such a fault complete with
+//
+//   "crashes": [[node, point], ...]   in order
+//   "points": [point, ...]            that a node has passed, and that no earlier line lists
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkers/history/history.h"
+
+namespace assay {
+
+struct PointCrash {
+  std::string fault;  // its kind
+  std::string node;
+  std::string point;
+  Nanos after;  // the invocation of the start or stop
+};
+
+std::vector<PointCrash> crashes_at_points(const History& history);
+
+// Every known point, by name, with the number of crashes at it.
+std::vector<std::pair<std::string, int64_t>> crash_point_counts(const History& history);
+
+}  // namespace assay

@@ -1,0 +1,54 @@
+"""A one-node store for the starter's client: testing_disk_store.py ADDRESS DATA_DIRECTORY MODE
+
+fsync, syncfs  append to a log and sync it with that call; both are correct
+no-sync        never syncs
+truncate       rewrites its state in place, so a crash can leave an empty file
+"""
+import ctypes
+import json
+import os
+import socketserver
+import sys
+import threading
+
+address, directory, mode = sys.argv[1:4]
+state = os.open(os.path.join(directory, "state"), os.O_RDWR | os.O_CREAT | os.O_APPEND)
+stored = os.read(state, 1 << 26)
+whole_lines = stored[:stored.rfind(b"\n") + 1]
+os.ftruncate(state, len(whole_lines))
+os.fsync(state)
+values: dict[str, object] = dict(json.loads(line) for line in whole_lines.splitlines())
+lock = threading.Lock()
+
+
+def persist(key: str) -> None:
+    if mode == "truncate":
+        os.ftruncate(state, 0)
+    keys = values if mode == "truncate" else [key]
+    os.write(state, "".join(json.dumps([k, values[k]]) + "\n" for k in keys).encode())
+    if mode == "syncfs":
+        assert ctypes.CDLL(None).syncfs(state) == 0
+    elif mode != "no-sync":
+        os.fsync(state)
+
+
+class Handler(socketserver.StreamRequestHandler):
+    def handle(self) -> None:
+        for line in self.rfile:
+            command = json.loads(line)
+            with lock:
+                value = values.get(command["key"])
+                matched = command.get("if", value) == value
+                if matched and "set" in command:
+                    values[command["key"]] = command["set"]
+                    persist(command["key"])
+            self.wfile.write(json.dumps({"value": value, "matched": matched}).encode() + b"\n")
+
+
+class Server(socketserver.ThreadingTCPServer):
+    allow_reuse_address = True
+    request_queue_size = 128
+
+
+host, port = address.rsplit(":", 1)
+Server((host, int(port)), Handler).serve_forever()

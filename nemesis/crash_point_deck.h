@@ -1,0 +1,53 @@
+// CrashPointDeck: the crash points that the nodes of a run have passed, and at which of them a node
+// is to crash next. Pure.
+//
+// Nobody knows which point comes next, so a plan arms all of them, each after a delay. A rare point
+// has none. A frequent one has a longer delay, because it will come again, and one that was already
+// covered has the longest.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "checkers/history/time.h"
+
+namespace assay {
+
+class CrashPointDeck {
+ public:
+  using Counts = std::map<std::string, int64_t>;
+  struct Plan {
+    std::map<std::string, Nanos> delays;  // kNever: not at this point
+    bool unlisted = true;                 // at once at a point that is not known yet
+  };
+
+  static constexpr Nanos kFrequentDelay = milliseconds(600);
+  static constexpr Nanos kCoveredDelay = milliseconds(1500);
+
+  // With `only`, all other points count as covered.
+  explicit CrashPointDeck(std::string only = "") : only_(std::move(only)) {}
+
+  // What a node has passed since its first start. Its first report is the baseline, because the
+  // calls that create a store do not come again.
+  void learn(int node, const Counts& passed);
+  void crashed_at(const std::string& point);
+  // The points that have become known since the last call.
+  std::vector<std::string> take_new();
+
+  Plan plan() const { return make_plan(true); }
+  Plan restart_plan() const { return make_plan(false); }  // without covered points
+
+ private:
+  Plan make_plan(bool with_covered) const;
+  Counts totals() const;
+
+  const std::string only_;
+  std::map<int, Counts> baselines_, latest_;
+  Counts crashes_;
+  std::set<std::string> reported_;
+};
+
+}  // namespace assay

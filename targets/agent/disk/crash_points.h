@@ -1,0 +1,54 @@
+// CrashPoints: names the calls that change a store's files, counts them, and says at which one the
+// store is to crash. A point is a side of a call, such as
+//
+//   before rename snap/#.tmp following sync snap/#.tmp
+//
+// Pure: the time is a parameter.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "checkers/history/time.h"
+
+namespace assay::agent {
+
+enum class FileCall : uint8_t { kCreate, kWrite, kSync, kRename, kTruncate, kAllocate, kUnlink };
+enum class CallSide : uint8_t { kBefore, kAfter };
+
+// Decimal and hexadecimal numbers become "#", and what is not printable ASCII becomes "?".
+std::string mask_path(std::string_view path);
+
+struct CrashPlan {
+  // A point is skipped until so long after arming; kNever: always.
+  std::map<std::string, Nanos> delays;
+  bool unlisted = true;  // crash at any other point
+};
+
+class CrashPoints {
+ public:
+  void restarted() { previous_ = kFirst; }
+  void arm(CrashPlan plan, Nanos now);
+  void disarm() { plan_.reset(); }
+
+  // Notes that a call begins.
+  void enter(FileCall call, std::string_view path);
+  // The point on this side of the current call, if the store is to crash there.
+  std::optional<std::string> due(CallSide side, Nanos now) const;
+  // How often each point was passed.
+  std::map<std::string, int64_t> passed() const;
+
+ private:
+  static constexpr const char* kFirst = "start";
+
+  std::string previous_ = kFirst;
+  std::string current_;  // without its side; empty if there are too many
+  std::map<std::string, int64_t> counts_;
+  std::optional<CrashPlan> plan_;
+  Nanos armed_at_;
+};
+
+}  // namespace assay::agent

@@ -1,0 +1,229 @@
+#include "targets/agent/disk/faulty_disk.h"
+
+#include <fcntl.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <utility>
+
+namespace assay::agent {
+namespace {
+
+// The agent itself may be waiting for this file system.
+constexpr Nanos kBlockedMax = seconds(1);
+
+int or_errno(ssize_t result) { return result < 0 ? -errno : static_cast<int>(result); }
+
+auto labelled(int fd) {
+  return [fd] { return label_of(fd); };
+}
+auto labelled(const DirectoryEntry& entry) {
+  return [&entry] { return entry.label(); };
+}
+
+}  // namespace
+
+void CallFailure::plan(FailingCall call, uint64_t nth) {
+  call_ = call;
+  calls_left_ = nth;
+  failed_ = 0;
+}
+
+void CallFailure::heal() {
+  call_ = FailingCall::kNone;
+  unread_ = -1;
+}
+
+bool CallFailure::strikes(FailingCall call) {
+  if (call_ != call || calls_left_ == 0 || --calls_left_ > 0) return false;
+  ++failed_;
+  return true;
+}
+
+bool CallFailure::strikes_read(int fd, off_t at, size_t size, bool direct) {
+  if (fd == unread_ && at >= unread_from_ && at < unread_to_) {
+    unread_ = -1;
+    return true;
+  }
+  if (!strikes(FailingCall::kRead)) return false;
+  if (!direct) unread_ = fd;
+  unread_from_ = at;
+  unread_to_ = at + static_cast<off_t>(size);
+  return true;
+}
+
+void CallFailure::closed(int fd) {
+  if (unread_ == fd) unread_ = -1;
+}
+
+FaultyDisk::FaultyDisk(const std::string& graveyard, ServeCommands serve,
+                       std::function<Nanos()> clock)
+    : unsynced(graveyard), serve_(std::move(serve)), clock_(std::move(clock)) {}
+
+void FaultyDisk::abort() {
+  aborted_ = true;
+  syncs_hang = false;
+  if (points && !reached.empty()) points->disarm();
+}
+
+bool FaultyDisk::await_abort() {
+  aborted_ = false;
+  while (!aborted_ && serve_(kBlockedMax)) {
+  }
+  return aborted_;
+}
+
+bool FaultyDisk::crashes(CallSide side) {
+  const auto point = points ? points->due(side, clock_()) : std::nullopt;
+  if (!point) return false;
+  reached = *point;
+  const bool crashed = await_abort();
+  reached.clear();
+  return crashed;
+}
+
+int FaultyDisk::pass(FileCall call, const std::function<std::string()>& label,
+                     const std::function<int()>& act) {
+  if (points) points->enter(call, label());
+  if (crashes(CallSide::kBefore)) return -EIO;
+  const int result = act();
+  return result >= 0 && crashes(CallSide::kAfter) ? -EIO : result;
+}
+
+int FaultyDisk::create(const DirectoryEntry& entry, const std::function<int()>& make) {
+  return pass(FileCall::kCreate, labelled(entry), [&] {
+    if (make() < 0) return -errno;
+    unsynced.created(entry);
+    if (damage) damage->removed(stat_of_path(entry.path()).st_ino);  // an inode that is used again
+    return 0;
+  });
+}
+
+int FaultyDisk::link(int fd, const DirectoryEntry& entry) {
+  return pass(FileCall::kCreate, labelled(entry), [&] {
+    if (::linkat(AT_FDCWD, proc_path(fd).c_str(), entry.directory->get(), entry.name.c_str(),
+                 AT_SYMLINK_FOLLOW) != 0)
+      return -errno;
+    unsynced.linked(entry);
+    return 0;
+  });
+}
+
+int FaultyDisk::unlink(const DirectoryEntry& entry) {
+  return pass(FileCall::kUnlink, labelled(entry), [&] {
+    const struct stat file = stat_of_path(entry.path());
+    if (file.st_nlink == 1 + unsynced.buried_links(file.st_ino)) {
+      quota.will_resize(file, 0);
+      if (damage) damage->removed(file.st_ino);
+    }
+    return unsynced.unlink(entry);
+  });
+}
+
+int FaultyDisk::rmdir(const DirectoryEntry& entry) {
+  return pass(FileCall::kUnlink, labelled(entry), [&] { return unsynced.rmdir(entry); });
+}
+
+// The kernel has already checked RENAME_NOREPLACE.
+int FaultyDisk::rename(const DirectoryEntry& from, const DirectoryEntry& to, unsigned flags) {
+  if ((flags & ~(RENAME_NOREPLACE | RENAME_EXCHANGE)) != 0) return -EINVAL;
+  return pass(FileCall::kRename, labelled(from), [&] {
+    return (flags & RENAME_EXCHANGE) != 0 ? unsynced.exchange(from, to) : unsynced.rename(from, to);
+  });
+}
+
+int FaultyDisk::resize(int fd, off_t size) {
+  return pass(FileCall::kTruncate, labelled(fd), [&] {
+    quota.will_resize(stat_of_fd(fd), size);
+    unsynced.will_resize(fd, size);
+    if (damage) damage->will_resize(fd, size);
+    return or_errno(::ftruncate(fd, size));
+  });
+}
+
+int FaultyDisk::allocate(int fd, int mode, off_t at, off_t size) {
+  return pass(FileCall::kAllocate, labelled(fd), [&] {
+    const off_t end = at + size, before = stat_of_fd(fd).st_size;
+    if ((mode & FALLOC_FL_PUNCH_HOLE) == 0 && !quota.will_reserve(fd, at, end)) return -ENOSPC;
+    if ((mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0 && at < before)
+      unsynced.will_write(fd, at, std::min(end, before) - at);
+    if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > before) unsynced.will_resize(fd, end);
+    return or_errno(::fallocate(fd, mode, at, size));
+  });
+}
+
+int FaultyDisk::read(int fd, off_t at, std::span<char> bytes, bool direct) {
+  if (failure.strikes_read(fd, at, bytes.size(), direct)) return -EIO;
+  const int size = or_errno(::pread(fd, bytes.data(), bytes.size(), at));
+  if (damage && size > 0) damage->read(fd, at, bytes.first(size));
+  return size;
+}
+
+int FaultyDisk::write(int fd, off_t at, std::span<const char> bytes, WriteKind kind) {
+  const auto act = [&] {
+    if (failure.strikes(FailingCall::kWrite)) return -EIO;
+    if (!quota.will_write(fd, at, at + std::ssize(bytes))) return -ENOSPC;
+    unsynced.will_write(fd, at, bytes.size());
+    if (damage) damage->will_write(fd, at, bytes.size());
+    return or_errno(::pwrite(fd, bytes.data(), bytes.size(), at));
+  };
+  // A crash of the store does not stop the kernel from writing its pages.
+  if (kind.write_back) return act();
+  const int size = pass(FileCall::kWrite, labelled(fd), act);
+  if (size < 0 || !kind.synchronous) return size;
+  return pass(FileCall::kSync, labelled(fd), [&] {
+    if (const int flushed = flush(fd, SyncScope::kData); flushed < 0) return flushed;
+    unsynced.range_synced(fd, at, at + size);
+    return size;
+  });
+}
+
+int FaultyDisk::before_sync() {
+  const Nanos began = clock_();
+  if (sync_delay > Nanos{}) ++syncs_delayed;
+  for (Nanos waited; waited < sync_delay; waited = clock_() - began) serve_(sync_delay - waited);
+  const bool killed = syncs_hang && await_abort();
+  syncs_hang = false;
+  return killed ? -EIO : 0;
+}
+
+// The real sync keeps the store's timing realistic.
+int FaultyDisk::flush(int fd, SyncScope scope) {
+  int result = failure.strikes(FailingCall::kSync) ? -EIO : 0;
+  if (result == 0) {
+    if (const int killed = before_sync(); killed < 0) return killed;
+    result = or_errno(scope == SyncScope::kData ? ::fdatasync(fd) : ::fsync(fd));
+  }
+  if (result < 0) unsynced.sync_failed(fd);
+  if (damage) result < 0 ? damage->sync_failed(fd) : damage->synced(fd);
+  return result;
+}
+
+int FaultyDisk::sync(int fd, SyncScope scope) {
+  return pass(FileCall::kSync, labelled(fd), [&] {
+    const int result = flush(fd, scope);
+    if (result == 0) unsynced.synced(fd, scope);
+    return result;
+  });
+}
+
+int FaultyDisk::sync_directory(int fd) {
+  return pass(FileCall::kSync, labelled(fd), [&] {
+    const int result = flush(fd, SyncScope::kDataAndMetadata);
+    if (result == 0) unsynced.folder_synced(fd);
+    return result;
+  });
+}
+
+// It never fails on request: sync(2) could not tell the store.
+int FaultyDisk::sync_all() {
+  return pass(
+      FileCall::kSync, [] { return "(file system)"; },
+      [&] {
+        const int result = before_sync();
+        if (result == 0) unsynced.all_synced();
+        return result;
+      });
+}
+
+}  // namespace assay::agent

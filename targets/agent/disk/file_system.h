@@ -1,0 +1,39 @@
+// FileSystem: the FUSE front of a FaultyDisk. It serves the working directory, which it may hide.
+//
+// It uses the low-level API, with one kernel inode per real one. So hard links share locks and
+// pages, and an open file keeps working when its name goes.
+#pragma once
+
+#include <sys/ioctl.h>
+
+#include <memory>
+#include <string>
+
+#include "checkers/history/error.h"
+
+namespace assay::agent {
+
+class FaultyDisk;
+
+// An ioctl on any directory of the mount, with the effect of syncfs (see sync_relay.h).
+inline constexpr unsigned kSyncAllRequest = _IO('A', 1);
+
+class FileSystem {
+ public:
+  explicit FileSystem(FaultyDisk& disk);
+  ~FileSystem();  // unmounts
+  FileSystem(const FileSystem&) = delete;
+  FileSystem& operator=(const FileSystem&) = delete;
+
+  Result<void> mount(const std::string& folder, const std::string& name);
+  int fd() const;  // readable when a request is waiting
+  // Answers one request. False: the mount is gone.
+  bool serve();
+
+  struct State;
+
+ private:
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace assay::agent

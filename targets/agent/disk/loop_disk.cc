@@ -1,0 +1,129 @@
+#include "targets/agent/disk/loop_disk.h"
+
+#include <fcntl.h>
+#include <linux/loop.h>
+#include <sys/ioctl.h>
+#include <sys/mount.h>
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+#include "targets/agent/disk/backing_file.h"
+#include "targets/agent/files.h"
+#include "targets/agent/process/child.h"
+
+namespace assay::agent {
+namespace {
+
+constexpr off_t kImageBytes = off_t{8} << 30;  // sparse
+// The same numbers in ext4 and XFS.
+constexpr unsigned long kShutdownRequest = _IOR('X', 125, uint32_t);
+constexpr uint32_t kWithoutLogFlush = 2;
+
+Error loop_error(const std::string& what) {
+  return environment_error(what + ": " + std::strerror(errno));
+}
+
+Result<ToolOutput> make_file_system(const std::string& type, const std::string& image) {
+  if (type == "xfs") return run_tool({"mkfs.xfs", "-q", "-K", image});
+  // A new sparse file reads as zeros, so nothing needs to be cleared.
+  return run_tool({"mkfs.ext4", "-q", "-b", "4096", "-E",
+                   "nodiscard,lazy_itable_init,lazy_journal_init", image});
+}
+
+}  // namespace
+
+bool LoopDisk::remove_leftovers() const {
+  bool found = false;
+  std::istringstream mounts(text_in("/proc/self/mounts"));
+  for (std::string device, where, rest; mounts >> device >> where && std::getline(mounts, rest);) {
+    if (!device.starts_with("/dev/loop")) continue;
+    const std::string image = text_in("/sys/block" + device.substr(4) + "/loop/backing_file");
+    if (image.find("/" + name_ + " (deleted)") == std::string::npos) continue;
+    found = true;
+    ::umount2(where.c_str(), MNT_DETACH);
+  }
+  return found;
+}
+
+Result<void> LoopDisk::attach(const std::string& image) {
+  const Fd control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
+  const Fd file(::open(image.c_str(), O_RDWR | O_CLOEXEC));
+  if (!control || !file) return loop_error("/dev/loop-control");
+  for (;;) {
+    const int number = ::ioctl(control.get(), LOOP_CTL_GET_FREE);
+    if (number < 0) return loop_error("no free loop device");
+    device_path_ = "/dev/loop" + std::to_string(number);
+    Fd device(::open(device_path_.c_str(), O_RDWR | O_CLOEXEC));
+    loop_config config{.fd = static_cast<uint32_t>(file.get())};
+    config.info.lo_flags = LO_FLAGS_AUTOCLEAR;
+    if (device && ::ioctl(device.get(), LOOP_CONFIGURE, &config) == 0) {
+      device_ = std::move(device);
+      return {};
+    }
+    if (errno != EBUSY) return loop_error(device_path_);  // EBUSY: another agent was faster
+  }
+}
+
+Result<void> LoopDisk::mount_device() const {
+  const char* options = type_ == "ext4" ? "noinit_itable" : nullptr;
+  if (::mount(device_path_.c_str(), folder_.c_str(), type_.c_str(), MS_SILENT, options) != 0)
+    return loop_error("cannot mount " + type_ + " on " + folder_);
+  return {};
+}
+
+Result<void> LoopDisk::mount(const std::string& folder, const std::string& type) {
+  if (is_mounted()) return {};
+  folder_ = folder;
+  type_ = type;
+  hidden_ = Fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!hidden_) return loop_error(folder);
+  const std::string image = std::filesystem::path(folder).parent_path() / name_;
+  const Fd file(::open(image.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!file || ::ftruncate(file.get(), kImageBytes) != 0) return loop_error(image);
+  const auto made = make_file_system(type, image);
+  Result<void> done = made ? attach(image) : made.error();
+  ::unlink(image.c_str());
+  if (done) done = mount_device();
+  if (!done) {
+    device_ = Fd();
+    return done;
+  }
+  // It is to look like the folder that it hides.
+  const struct stat hidden = stat_of_fd(hidden_.get());
+  const Fd root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  ::unlinkat(root.get(), "lost+found", AT_REMOVEDIR);
+  if (::fchown(root.get(), hidden.st_uid, hidden.st_gid) != 0 ||
+      ::fchmod(root.get(), hidden.st_mode) != 0 || ::fsync(root.get()) != 0)
+    return loop_error(folder);
+  return {};
+}
+
+Result<void> LoopDisk::cut_power() const {
+  const Fd root(::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  uint32_t how = kWithoutLogFlush;
+  if (::ioctl(root.get(), kShutdownRequest, &how) != 0)
+    return loop_error("cannot shut down the file system on " + folder_);
+  return {};
+}
+
+Result<void> LoopDisk::restore_power() const {
+  if (::umount2(folder_.c_str(), 0) != 0) return loop_error("cannot unmount " + folder_);
+  // A mount in another namespace keeps the dead file system, and the new mount would be the same.
+  if (!Fd(::open(device_path_.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC)))
+    return loop_error("the file system on " + folder_ + " is still in use");
+  return mount_device();
+}
+
+void LoopDisk::unmount() {
+  if (!is_mounted()) return;
+  const std::string hidden =
+      "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(hidden_.get()) + "/";
+  std::ignore = run_tool({"cp", "-a", "--", folder_ + "/.", hidden});
+  ::umount2(folder_.c_str(), MNT_DETACH);
+  device_ = Fd();
+}
+
+}  // namespace assay::agent

@@ -1,0 +1,185 @@
+#include "targets/agent/disk/unsynced_file.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "targets/agent/disk/backing_file.h"
+
+namespace assay::agent {
+namespace {
+
+// Bounds on the memory for a file that is never synced. Some intermediate states are left out.
+constexpr size_t kVersionsMax = 8, kSizesMax = 64, kEpochsMax = 16;
+
+off_t draw_size(const std::vector<off_t>& sizes, Rng& rng) {
+  switch (rng.below(3)) {
+    case 0:
+      return sizes.front();
+    case 1:
+      return sizes[rng.below(sizes.size())];
+    default:
+      const off_t sector = rng.between(sizes.front(), sizes.back()) / kDiskSector * kDiskSector;
+      return sector > sizes.front() ? sector : sizes.back();
+  }
+}
+
+std::string padded(std::string bytes, size_t size) {
+  bytes.resize(size);
+  return bytes;
+}
+
+std::string draw_sectors(const std::vector<std::string>& versions, size_t size, Rng& rng) {
+  std::string block;
+  while (block.size() < size)
+    block += padded(versions[rng.below(versions.size())], size).substr(block.size(), kDiskSector);
+  return block;
+}
+
+uint64_t bytes_in_other_sectors(std::string_view one, std::string_view other) {
+  uint64_t bytes = 0;
+  for (size_t at = 0; at < one.size(); at += kDiskSector)
+    if (const auto sector = one.substr(at, kDiskSector); sector != other.substr(at, kDiskSector))
+      bytes += sector.size();
+  return bytes;
+}
+
+}  // namespace
+
+UnsyncedFile::UnsyncedFile(Fd fd)
+    : fd_(std::move(fd)), epochs_{{0, {stat_of_fd(fd_.get()).st_size}}} {}
+
+// True if a block held nothing but zeros, as a hole or a preallocated extent does.
+bool UnsyncedFile::save_blocks(off_t from, off_t to, JournalPosition now, Change change) {
+  const off_t size = stat_of_fd(fd()).st_size;
+  bool was_empty = false;
+  for (off_t at = from / kDiskBlock * kDiskBlock; at < to; at += kDiskBlock) {
+    Block& block = blocks_[at];
+    block.dirty = true;
+    if (change == Change::kWrite && block.versions.size() >= kVersionsMax &&
+        block.versions.back().replaced > epochs_.back().began)
+      continue;
+    block.versions.push_back({at < size ? read_range(fd(), at, kDiskBlock) : "", now});
+    was_empty |= block.versions.back().bytes.find_first_not_of('\0') == std::string::npos;
+  }
+  return was_empty;
+}
+
+void UnsyncedFile::will_grow(off_t size) {
+  std::vector<off_t>& sizes = epochs_.back().sizes;
+  if (size <= sizes.back()) return;
+  if (sizes.size() == kSizesMax) sizes.pop_back();
+  sizes.push_back(size);
+}
+
+bool UnsyncedFile::will_write(off_t at, size_t size, JournalPosition now) {
+  const off_t end = at + static_cast<off_t>(size);
+  const bool grows = end > stat_of_fd(fd()).st_size;
+  const bool fills_hole = save_blocks(at, end, now, Change::kWrite);
+  will_grow(end);
+  return grows || fills_hole;
+}
+
+void UnsyncedFile::will_resize(off_t size, JournalPosition now) {
+  const off_t before = stat_of_fd(fd()).st_size;
+  if (size >= before) return will_grow(size);
+  save_blocks(size, before, now, Change::kTruncation);
+  epochs_.push_back({now, {size}});
+  if (epochs_.size() > kEpochsMax) commit(epochs_[1].began);
+}
+
+void UnsyncedFile::commit(JournalPosition through) {
+  while (epochs_.size() > 1 && epochs_[1].began <= through) {
+    epochs_.pop_front();
+    truncated_ = true;
+    const off_t cut = epochs_.front().sizes.front();
+    const auto is_older = [&](const Version& one) { return one.replaced <= epochs_.front().began; };
+    for (auto block = blocks_.lower_bound(cut - kDiskBlock + 1); block != blocks_.end();) {
+      std::vector<Version>& versions = block->second.versions;
+      const off_t left = cut - block->first;
+      if (left <= 0) std::erase_if(versions, is_older);
+      for (Version& version : versions)
+        if (is_older(version) && std::ssize(version.bytes) > left) version.bytes.resize(left);
+      block = versions.empty() ? blocks_.erase(block) : std::next(block);
+    }
+  }
+}
+
+void UnsyncedFile::synced() {
+  const off_t size = stat_of_fd(fd()).st_size;
+  std::erase_if(blocks_, [&](const auto& one) { return one.second.dirty || one.first >= size; });
+  // Dropped blocks at the end have not made the file longer either.
+  off_t durable = size;
+  for (auto last = blocks_.rbegin(); last != blocks_.rend() && last->first + kDiskBlock >= durable;
+       ++last)
+    durable = last->first + std::ssize(last->second.versions.front().bytes);
+  epochs_ = {{0, {durable}}};
+  will_grow(size);
+  truncated_ = false;
+}
+
+void UnsyncedFile::range_synced(off_t from, off_t to) {
+  blocks_.erase(blocks_.lower_bound(from - kDiskBlock + 1), blocks_.lower_bound(to));
+  std::erase_if(epochs_.front().sizes, [&](off_t size) { return size < to; });
+  if (epochs_.front().sizes.empty()) epochs_.front().sizes = {to};
+}
+
+void UnsyncedFile::sync_failed() {
+  for (auto& [at, block] : blocks_) block.dirty = false;
+}
+
+bool UnsyncedFile::is_durable() const {
+  return blocks_.empty() && epochs_.size() == 1 && epochs_.front().sizes.size() == 1;
+}
+
+std::vector<JournalPosition> UnsyncedFile::truncations() const {
+  std::vector<JournalPosition> positions;
+  for (size_t i = 1; i < epochs_.size(); ++i) positions.push_back(epochs_[i].began);
+  return positions;
+}
+
+FileRemains UnsyncedFile::remains() const {
+  FileRemains remains{.sizes = epochs_.front().sizes};
+  for (const auto& one : blocks_) {
+    const auto& [at, block] = one;
+    if (at >= remains.sizes.back()) break;
+    const auto freed = std::find_if(epochs_.begin() + 1, epochs_.end(), [&](const Epoch& epoch) {
+      return epoch.sizes.front() <= one.first;
+    });
+    std::vector<std::string>& versions = remains.versions[at];
+    for (const Version& version : block.versions)
+      if (freed == epochs_.end() || version.replaced <= freed->began)
+        versions.push_back(version.bytes);
+    if (freed == epochs_.end()) versions.push_back(read_range(fd(), at, kDiskBlock));
+    if (!block.dirty || versions.empty()) versions.resize(1);
+  }
+  return remains;
+}
+
+FileLoss UnsyncedFile::lose(Rng* rng) {
+  const FileRemains possible = remains();
+  const off_t size = rng != nullptr ? draw_size(possible.sizes, *rng) : possible.sizes.front();
+  FileLoss loss{.bytes = static_cast<uint64_t>(std::max<off_t>(stat_of_fd(fd()).st_size - size, 0)),
+                .torn = size > possible.sizes.front(),
+                .truncated = truncated_};
+  if (::ftruncate(fd(), size) != 0) return {};
+  bool only_oldest = rng == nullptr;
+  for (const auto& [at, versions] : possible.versions) {
+    if (at >= size) break;
+    const auto length = static_cast<size_t>(std::min(kDiskBlock, size - at));
+    std::string block = versions.front();
+    if (!only_oldest && block.size() >= length) {
+      block = draw_sectors(versions, length, *rng);
+    } else if (!only_oldest) {
+      block = versions[rng->below(versions.size())];
+      only_oldest = block.size() < length;
+    }
+    block.resize(length);
+    loss.torn |= block != padded(versions.front(), length);
+    const uint64_t lost =
+        bytes_in_other_sectors(block, padded(read_range(fd(), at, length), length));
+    if (lost > 0 && ::pwrite(fd(), block.data(), length, at) > 0) loss.bytes += lost;
+  }
+  return loss;
+}
+
+}  // namespace assay::agent
