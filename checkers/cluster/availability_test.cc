@@ -158,6 +158,14 @@ TEST(Availability, AMajorityThatOnlyReadsIsBlocked) {
   }
 }
 
+TEST(Availability, AMajorityThatOnlyDeletesIsBlocked) {
+  Script script = with_stalled_writes({"n1", "n2", "n3"}, "unavailable");
+  for (int64_t at = 3100; at < 31'000; at += 200) script.op(at, at + 1, "delete", "n1");
+  const Verdict verdict = judge(script);
+  EXPECT_EQ(verdict.word(), Word::kBlocked);
+  EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3.0 s to 31.0 s"));
+}
+
 TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
   const auto both = [] { return with_stalled_writes({"n1", "n2"}, "unavailable"); };
   Script changing = both();

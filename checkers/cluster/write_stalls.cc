@@ -2,19 +2,22 @@
 
 #include <algorithm>
 
+#include "checkers/history/vocabulary.h"
+
 namespace assay {
 namespace {
+
+// A store that is out of memory or quota often still takes deletes.
+bool stores_data(const Operation& op) { return demand::is_write(op) && op.f() != f::delete_; }
 
 class WriteStallFinder {
  public:
   WriteStallFinder(const History& history, Nanos allowed)
-      : allowed_(allowed),
-        all_(history, [](const Operation& op) { return demand::is_write(op); }),
-        accepted_(history, [](const Operation& op) {
-          return !demand::was_redirected(op) && demand::is_write(op);
+      : allowed_(allowed), all_(history, stores_data), accepted_(history, [](const Operation& op) {
+          return !demand::was_redirected(op) && stores_data(op);
         }) {
     for (size_t id = 0; id < history.size(); ++id)
-      if (demand::was_decided(history[id]) && demand::is_write(history[id]))
+      if (demand::was_decided(history[id]) && stores_data(history[id]))
         decided_.push_back(history[id].return_time());
     std::ranges::sort(decided_);
   }

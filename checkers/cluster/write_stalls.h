@@ -1,5 +1,5 @@
 // Write stalls: times in which a healthy majority was offered writes and decided none, whatever
-// became of reads.
+// became of reads and deletes.
 #pragma once
 
 #include <vector>
