@@ -17,6 +17,7 @@
 //
 // Source: client-go's tools/cache/reflector.go.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -50,6 +51,29 @@ struct Session {
   uint64_t since = 0;  // it waits
 };
 
+// Workers whose last operation was refused rest for a while.
+class RestingWorkers {
+ public:
+  void update(const Context& context, Worker worker, const Op& completion) {
+    if (completion.type == OpType::kFail) until_[worker] = context.now + kRest;
+  }
+  // A free worker that need not rest, from `first` on; else kNoWorker, and when to ask again.
+  Worker rested(const Context& context, Worker first, Nanos& wake) const {
+    const int count = context.end - context.begin;
+    for (int i = 0; i < count; ++i) {
+      const Worker worker = context.begin + (first - context.begin + i) % count;
+      if (!context.workers->is_free(worker)) continue;
+      const auto rest = until_.find(worker);
+      if (rest == until_.end() || rest->second <= context.now) return worker;
+      wake = std::min(wake, rest->second);
+    }
+    return kNoWorker;
+  }
+
+ private:
+  std::map<Worker, Nanos> until_;
+};
+
 // Over the workers that follow.
 class Sessions final : public Generator {
  public:
@@ -60,7 +84,7 @@ class Sessions final : public Generator {
 
   Next next(const Context& context) override {
     Nanos wake = kNever;
-    const Worker worker = rested(context, wake);
+    const Worker worker = resting_.rested(context, context.begin, wake);
     if (worker == kNoWorker) return Next::pending(wake);
     end_what_was_missed(context);
     chosen_ = choice_of(worker);
@@ -86,10 +110,7 @@ class Sessions final : public Generator {
     session.busy = true;
     session.last = next.worker;
     const auto at = static_cast<size_t>(next.worker);
-    if (at >= running_.size()) {
-      running_.resize(at + 1, nullptr);
-      rests_until_.resize(at + 1);
-    }
+    if (at >= running_.size()) running_.resize(at + 1, nullptr);
     running_[at] = &session;
   }
 
@@ -100,7 +121,7 @@ class Sessions final : public Generator {
     session.busy = false;
     session.since = ++completions_;
     // A node that is down must not use up all sessions.
-    if (completion.type == OpType::kFail) rests_until_[at] = context.now + kRest;
+    resting_.update(context, worker, completion);
     session.span = drawn_span();
     const bool well =
         completion.f == f::list ? listed(session, completion) : watched(session, completion);
@@ -119,17 +140,6 @@ class Sessions final : public Generator {
   }
 
  private:
-  // A free worker that need not rest; else kNoWorker, and when to ask again.
-  Worker rested(const Context& context, Nanos& wake) const {
-    for (Worker w = context.begin; w < context.end; ++w) {
-      if (!context.workers->is_free(w)) continue;
-      const auto at = static_cast<size_t>(w);
-      if (at >= rests_until_.size() || rests_until_[at] <= context.now) return w;
-      wake = std::min(wake, rests_until_[at]);
-    }
-    return kNoWorker;
-  }
-
   void begin(Session& session) {
     session.name = "s" + std::to_string(++begun_);
     session.next = 0;
@@ -194,7 +204,7 @@ class Sessions final : public Generator {
   const std::function<int(Worker)> node_of_;
   std::vector<Session> sessions_;
   std::vector<Session*> running_;  // by worker
-  std::vector<Nanos> rests_until_;
+  RestingWorkers resting_;
   size_t chosen_ = 0;
   int64_t begun_ = 0;
   uint64_t completions_ = 0;
@@ -223,8 +233,10 @@ class Writers final : public Generator {
         wanted_(std::move(wanted)) {}
 
   Next next(const Context& context) override {
-    const Worker worker = context.idlest();
-    if (worker == kNoWorker) return Next::pending();
+    Nanos wake = kNever;
+    Worker worker = context.idlest();
+    if (worker != kNoWorker) worker = resting_.rested(context, worker, wake);
+    if (worker == kNoWorker) return Next::pending(wake);
     if (!drawn_) op_ = draw(context.now);
     drawn_ = true;
     Op op = op_;
@@ -238,7 +250,9 @@ class Writers final : public Generator {
     if (next.op.f == f::compact) compacted_ = next.op.value.as_int();
     if (next.op.f == f::compact || next.op.f == f::watch) no_compaction_until_ = context.now + kBoundarySpan;
   }
-  void update(const Context& context, Worker, const Op& completion) override {
+  void update(const Context& context, Worker worker, const Op& completion) override {
+    // Held watches are for volume, which writes that an isolated node refuses would slow down.
+    if (extras_.hold > Nanos{}) resting_.update(context, worker, completion);
     if (completion.at.is_number()) highest_ = std::max(highest_, completion.at.number());
     if (completion.type != OpType::kOk) return;
     if (completion.f == f::compact && extras_.hold == Nanos{}) {
@@ -328,6 +342,7 @@ class Writers final : public Generator {
   const int64_t keys_;
   const WatchExtras extras_;
   const std::function<int64_t()> wanted_;
+  RestingWorkers resting_;
   Op op_;
   bool drawn_ = false;
   bool boundary_due_ = false;

@@ -226,6 +226,9 @@ Result<void> enter_private_world(const std::string& run_id) {
   close(line[0]);
   if (be_init(line[1], mask) != 0) return refused("cannot fork", errno);
   if (auto mounted = mount_proc(); !mounted) return mounted;
+  // Where the kernel allows it, nodes get small socket tables of their own. Listing a node's sockets
+  // after each heal would otherwise walk the whole machine's.
+  write_file("/proc/sys/net/ipv4/tcp_child_ehash_entries", "4096");
   if (auto made = make_bridge(); !made) return made;
   return try_rules(run_id);
 }

@@ -19,17 +19,30 @@ struct Outline {
   std::map<size_t, std::string_view> left_out;  // by position among all strings and names
 };
 
+// Looks at blocks of a fixed size without branching, which the compiler can vectorize.
+bool needs_decoding(std::string_view text) {
+  constexpr size_t kBlock = 64;
+  const auto is_special = [](char c) { return (static_cast<signed char>(c) < ' ') | (c == '\\'); };
+  for (; text.size() >= kBlock; text.remove_prefix(kBlock)) {
+    uint8_t found = 0;
+    for (size_t i = 0; i < kBlock; ++i) found |= is_special(text[i]);
+    if (found != 0) return true;
+  }
+  return std::ranges::any_of(text, is_special);
+}
+
 Outline outline_of(std::string_view text) {
-  const auto is_plain = [](unsigned char c) { return c >= ' ' && c < 0x80 && c != '"' && c != '\\'; };
   Outline outline;
   size_t copied = 0;
   for (size_t strings = 0, at = text.find('"'); at < text.size(); ++strings) {
     const size_t begin = at + 1;
-    at = std::find_if_not(text.begin() + begin, text.end(), is_plain) - text.begin();
-    if (at < text.size() && text[at] == '"' && at - begin >= kLongString) {
+    const size_t quote = text.find('"', begin);
+    at = begin;
+    if (quote < text.size() && quote - begin >= kLongString &&
+        !needs_decoding(text.substr(begin, quote - begin))) {
       outline.text += text.substr(copied, begin - copied);
-      outline.left_out[strings] = text.substr(begin, at - begin);
-      copied = at;
+      outline.left_out[strings] = text.substr(begin, quote - begin);
+      copied = at = quote;
     }
     while (at < text.size() && text[at] != '"') at += text[at] == '\\' ? 2 : 1;
     at = text.find('"', at + 1);
