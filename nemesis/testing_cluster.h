@@ -81,6 +81,7 @@ class FakeCluster : public Cluster,
     faults.erase({kind, node});
     answer(done);
   }
+  void look_at_fault(const std::string&, int, Callback<Effect> done) override { answer(done); }
   void await_election(Nanos, Callback<int> done) override { done(elected); }
   void break_links(const LinkFault& fault, const std::vector<Cut>& links,
                    Callback<Effect> done) override {

@@ -18,6 +18,8 @@ std::span<const OptionRoleInfo> all_option_roles() {
       {kProgressRequests, "progress-requests", "each watch requests a progress notification"},
       {kManualCompaction, "manual-compaction", "old revisions stay until a client compacts"},
       {kSlowCompaction, "slow-compaction", "a compaction takes many small steps"},
+      {kEmptyLog, "empty-log",
+       "a snapshot follows every entry, and the log keeps nothing before it"},
   };
   return kRoles;
 }

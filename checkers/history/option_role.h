@@ -23,6 +23,7 @@ enum class OptionRole : uint8_t {
   kProgressRequests,
   kManualCompaction,
   kSlowCompaction,
+  kEmptyLog,
 };
 
 struct OptionRoleInfo {

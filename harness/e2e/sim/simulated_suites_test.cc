@@ -63,7 +63,7 @@ TEST_F(SimulatedSuite, CalibrationFindsEveryBugInSimulatedCode) {
   EXPECT_GT(card["bugs"].as_array().size(), 60U);
   for (const Value& bug : card["bugs"].as_array())
     EXPECT_EQ(bug["found"], Value(true)) << bug["name"].to_json();
-  EXPECT_EQ(card["not_simulated"].as_array().size(), 2U);
+  EXPECT_EQ(card["not_simulated"].as_array().size(), 5U);
 }
 
 TEST_F(SimulatedSuite, ExperimentsWithSingleMessagesComeOutAsExpected) {

@@ -138,8 +138,10 @@ class Calibration {
             fmt::format("--bug: expected none or a name from `assay list bugs`, found {}",
                         Value(name).to_json()));
       if (is_beyond(*bug))
-        return input_error(fmt::format(
-            "--bug: expected a bug in simulated code, found {:?} (use --backend process)", name));
+        return input_error(
+            fmt::format("--bug: expected a bug that the simulator can trigger, found {:?} (use "
+                        "--backend process)",
+                        name));
       if (std::none_of(bugs_.begin(), bugs_.end(), has_name)) bugs_.push_back(*bug);
     }
     return {};

@@ -25,7 +25,7 @@ Result<void> read_bug(std::string_view text, const BugInfo*& bug) {
   bug = find_bug(text);
   if (bug == nullptr) return bad_setting("bug", "none or a name from `assay list bugs`", text);
   if (!bug->simulated)
-    return bad_setting("bug", "a bug outside the file system code, which is not simulated", text);
+    return bad_setting("bug", "a bug that the simulator can trigger (assay list bugs)", text);
   return {};
 }
 

@@ -443,3 +443,91 @@ bug(txn-checks-last-guard-only CLASS N ROW 0
   SUMMARY "Only the last guard of a transaction decides"
   TRIGGER "Concurrent transactions on several keys")
 insert_before(kv/service/service.cc [[all = all && (ignores(compare)]] [[if (ENABLED) all = true;]])
+
+bug(txn-read-misses-own-writes CLASS N ROW 0 REPORT "xline-kv/Xline#471"
+  SUMMARY "A read in a transaction does not see that transaction's earlier writes"
+  TRIGGER "A transaction that writes a key and then reads it")
+insert_after(kv/service/service.cc [[request.revision.value > 0 ? request.revision :]]
+  [[ENABLED ? store.revision() :]])
+
+bug(txn-reads-dropped-on-other-nodes CLASS N ROW 0 REPORT "etcd-io/etcd#18667"
+  SUMMARY "Nodes that do not answer a transaction drop its reads, so they apply one that failed"
+  TRIGGER "A transaction with a write and a read at a compacted or future revision")
+insert_before(raft/replica/replica.cc [[kv::Result result = service_.apply(std::move(command->request), command->wall_ms);]] [[
+  if (auto* txn = std::get_if<kv::TxnRequest>(&command->request); ENABLED && txn && !own) {
+    for (auto* ops : {&txn->success, &txn->failure})
+      std::erase_if(*ops, [](auto& op) { return std::holds_alternative<kv::RangeRequest>(op.body); });
+  }]])
+
+bug(range-count-stops-at-limit CLASS N ROW 0 REPORT "k3s-io/kine#271"
+  SUMMARY "The count of a range ends one key past its limit"
+  TRIGGER "A list with a limit that leaves out two keys or more")
+insert_after(kv/service/store.cc [[++found.count;]] [[if (ENABLED && found.kvs.size() >= limit) break;]])
+
+bug(watch-skips-installed-changes CLASS P ROW 0 REPORT "etcd-io/etcd#8411"
+  SUMMARY "A watch that was up to date is not told the changes that a snapshot install brings"
+  TRIGGER "A watch stays open on a follower that falls behind the leader's log")
+insert_before(raft/replica/replica.cc [[if (recovery.cut_torn_tail)]]
+  [[if (ENABLED) last_install.erase(&service_.store());]])
+insert_before(raft/replica/replica.cc [[service_.restore(std::move(store));]]
+  [[if (ENABLED) last_install[&service_.store()] = {service_.revision(), store.revision()};]])
+insert_before(kv/service/watcher.cc [[while (next_ <= store.revision() && response.events.size() < events_max) {]] [[
+  if (ENABLED) {
+    const auto jump = last_install.find(&store);
+    if (jump != last_install.end() && next_ == jump->second.first + 1) next_ = jump->second.second + 1;
+  }]])
+
+bug(emptied-log-votes-as-term-zero CLASS P ROW 0 REPORT "eBay/NuRaft#668"
+  SUMMARY "A voter whose whole log is in a snapshot takes its last term for 0"
+  TRIGGER "A lagging node stands for election just after a voter installs a snapshot or compacts all its log")
+insert_after(raft/core/core.cc [[bool is_up_to_date(const Message& candidate, const Log& log) {]]
+  [[if (ENABLED && log.last_index() == log.before_first() && candidate.log_term.value > 0) return true;]])
+
+bug(read-joins-earlier-batch CLASS R ROW 0 REPORT "tikv/tikv#7971"
+  SUMMARY "A read shares the index of an earlier read that still waits for it"
+  TRIGGER "Overlapping reads from a follower with a slow link, and a write between them")
+insert_after(raft/replica/replica.cc [[if (new_readers_.empty()) return;]] [[
+  if (ENABLED && !reads_.empty()) {
+    ReadBatch& last = reads_.rbegin()->second;
+    if (!last.remote && !last.index && last.term == core_.term() && last.leader == core_.leader()) {
+      for (Reader& reader : new_readers_) last.readers.push_back(std::move(reader));
+      return new_readers_.clear();
+    }
+  }]])
+
+bug(half-counts-as-majority CLASS P ROW 0 REPORT "andrewjstone/rafter#16"
+  SUMMARY "Half of an even number of nodes counts as a majority"
+  TRIGGER "A cluster of two, four or six nodes splits evenly")
+foreach(use "granted_.size() >= quorum()" "active < quorum()" "std::move(copies), quorum()"
+            "std::move(answered), quorum()")
+  insert_after(raft/core/core.cc "${use}" [[- (ENABLED && config_.voters.size() % 2 == 0 ? 1 : 0)]])
+endforeach()
+
+bug(uncommitted-bytes-leak CLASS N ROW 0 REPORT "etcd-io/etcd#10199" NOT_SIMULATED
+  SUMMARY "A commit of several entries frees the quota of the last one only, until writes are refused for good"
+  TRIGGER "Well over 64 MiB of concurrent writes under one leader")
+insert_after(raft/core/core.cc [[void Core::note_committed(LogIndex before) {]]
+  [[if (ENABLED) before = commit_ - 1;]])
+
+bug(snapshot-checksum-ignored CLASS D ROW 0 REPORT "cubefs/cubefs#993" NOT_SIMULATED
+  SUMMARY "A snapshot is loaded although its checksum is wrong"
+  TRIGGER "A flipped bit in a snapshot file, then a restart")
+insert_after(raft/storage/snapshot.cc [[kv::ByteReader(bytes).u32() == crc_]] [[|| ENABLED]])
+
+bug(broken-snapshot-never-restarted CLASS P ROW 0 REPORT "dgraph-io/dgraph#2707"
+  SUMMARY "The leader waits forever for a snapshot transfer that its receiver has lost"
+  TRIGGER "A follower restarts between two chunks of a snapshot, and the leader stays")
+insert_after(raft/replica/replica.cc [[if (ack.unknown) {]] [[if (ENABLED) return;]])
+insert_after(raft/core/core.cc [[void Core::tick_snapshot(Progress& progress) {]] [[if (ENABLED) return;]])
+
+bug(install-not-recorded-in-log CLASS P ROW 0 REPORT "chain/Core#1109"
+  SUMMARY "The log does not record that it begins anew at an installed snapshot, so its gap prevents startup"
+  TRIGGER "A snapshot install, more writes, then a restart before that segment is removed")
+insert_before(raft/replica/replica.cc [[if (core_.log().before_first() == head.last.index) wal_.reset(head.last);]]
+  [[if (!ENABLED)]])
+
+bug(empty-last-segment-fatal CLASS P ROW 0 REPORT "rabbitmq/ra#165" NOT_SIMULATED
+  SUMMARY "An empty last log segment prevents startup"
+  TRIGGER "A kill or power loss between the creation of a segment and its first write")
+insert_after(raft/storage/wal.cc [[if (!scan.header) {]]
+  [[if (ENABLED && bytes.empty()) return file + ": the header is missing";]])

@@ -23,7 +23,7 @@ struct BugInfo {
   std::string_view name;
   BugClass needs;
   int row;                   // the kind of bug reported elsewhere; 0: specific to this store
-  bool simulated;            // false if it is in code that the simulator replaces
+  bool simulated;            // false if the simulator cannot trigger it
   std::string_view summary;  // has no double quotes or backslashes
 };
 

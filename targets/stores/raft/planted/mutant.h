@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,9 @@
 namespace assay {
 
 inline bool planted(size_t index) { return ScopedBug::active() == &kBugCatalog[index]; }
+
+// By store: the revisions before and after its last snapshot install.
+inline thread_local std::map<const void*, std::pair<kv::Revision, kv::Revision>> last_install;
 
 namespace raft {
 

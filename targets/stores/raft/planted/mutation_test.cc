@@ -66,6 +66,14 @@ bool large_value_survives_snapshot() {
   return reader.complete() && reader.release().get("a")->value == value;
 }
 
+bool damaged_snapshot_is_refused() {
+  kv::Service service;
+  service.apply(kv::PutRequest{"a", "value"});
+  std::string bytes = SnapshotWriter({{LogIndex{1}, Term{1}}}, service.store()).next(1 << 20);
+  bytes.at(bytes.find("value")) = 'V';
+  return !SnapshotReader().feed(bytes);
+}
+
 bool range_passes_deleted_key() {
   return after_delete().store().range("a", "z", {4}, 0).count == 1;
 }
@@ -123,6 +131,14 @@ bool corruption_prevents_startup() {
   return node.open() == nullptr;
 }
 
+bool empty_last_segment_is_dropped() {
+  SingleNode node;
+  std::string name = node.disk.files().begin()->first;
+  name.replace(name.find("00000001"), 8, "00000002");
+  node.disk.files()[name] = {};
+  return node.open() != nullptr;
+}
+
 bool vote_waits_for_sync() {
   Core core({.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}}, {});
   core.step({.type = MessageType::kVote, .from = NodeId{2}, .to = NodeId{1}, .term = Term{1}});
@@ -130,21 +146,40 @@ bool vote_waits_for_sync() {
   return ready.messages.empty() && ready.after_sync.size() == 1;
 }
 
+void both_reply(Core& core, MessageType type, uint64_t index = 1) {
+  for (const NodeId from : {NodeId{2}, NodeId{3}}) {
+    core.step(
+        {.type = type, .from = from, .to = NodeId{1}, .term = Term{1}, .index = LogIndex{index}});
+  }
+}
+
+void elect(Core& core) {
+  core.campaign();
+  both_reply(core, MessageType::kPreVoteReply);
+  both_reply(core, MessageType::kVoteReply);
+  both_reply(core, MessageType::kAppendReply);
+}
+
+bool commit_frees_the_quota() {
+  Core core(
+      {.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}, .uncommitted_bytes_max = 100},
+      {});
+  elect(core);
+  const auto propose = [&](size_t bytes) {
+    return core.propose(std::make_shared<const std::string>(bytes, 'x')).has_value();
+  };
+  EXPECT_TRUE(propose(50) && propose(50));
+  core.ready();
+  both_reply(core, MessageType::kAppendReply, 3);
+  return propose(100);
+}
+
 bool read_needs_fresh_heartbeat() {
   Core core({.id = NodeId{1}, .voters = {NodeId{1}, NodeId{2}, NodeId{3}}}, {});
-  const auto both_reply = [&](MessageType type) {
-    for (const NodeId from : {NodeId{2}, NodeId{3}}) {
-      core.step(
-          {.type = type, .from = from, .to = NodeId{1}, .term = Term{1}, .index = LogIndex{1}});
-    }
-  };
-  core.campaign();
-  both_reply(MessageType::kPreVoteReply);
-  both_reply(MessageType::kVoteReply);
-  both_reply(MessageType::kAppendReply);
+  elect(core);
   EXPECT_TRUE(core.read_index(ReadId{1}));
   core.ready();
-  both_reply(MessageType::kHeartbeatReply);  // to a heartbeat sent before the read
+  both_reply(core, MessageType::kHeartbeatReply);  // to a heartbeat sent before the read
   return core.ready().reads.empty();
 }
 
@@ -249,6 +284,9 @@ const std::map<std::string_view, bool (*)()> kScenarios = {
     {"guard-sees-deleted-key", stale_guard_fails},
     {"txn-checks-last-guard-only", stale_guard_fails},
     {"range-stops-at-deleted-key", range_passes_deleted_key},
+    {"uncommitted-bytes-leak", commit_frees_the_quota},
+    {"snapshot-checksum-ignored", damaged_snapshot_is_refused},
+    {"empty-last-segment-fatal", empty_last_segment_is_dropped},
 };
 
 std::vector<BugInfo> bugs_with_scenarios() {
