@@ -218,6 +218,7 @@ struct WatchExtras {
   Nanos span;
   Nanos write_interval;
   Nanos hold;
+  bool future;
 };
 
 Symbol watched_key(int64_t n) { return Symbol("w/" + std::to_string(n)); }
@@ -360,6 +361,18 @@ void shorten_watch(Op& op) {
   op.value = to_value(*wish);
 }
 
+// Whatever happens to its node, such a watch must receive no event.
+Gen future_watches(Worker worker, Nanos span, const Rng& rng) {
+  constexpr int64_t kNeverReached = 2'000'000'000;
+  Op op;
+  op.f = f::watch;
+  op.key = kPrefix;
+  op.value = to_value(WatchWish{kPrefix, kNeverReached, span});
+  const std::string name = "f" + std::to_string(worker);
+  op.extra = Value::object({{kSession, Value(name)}});
+  return gen::stagger(kRest, rng.stream(name), gen::always(std::move(op)));
+}
+
 class WatchRun final : public WorkloadRun {
  public:
   WatchRun(const Workload& workload, const WorkloadOptions& options, WatchExtras extras)
@@ -379,7 +392,14 @@ class WatchRun final : public WorkloadRun {
   Gen load() override {
     Gen writes = gen::stagger(extras_.write_interval, options_.rng.stream("pace"), gen::borrow(writers_));
     Gen watches = gen::borrow(sessions_);
-    if (std::exchange(loaded_, true)) watches = gen::map(shorten_watch, std::move(watches));
+    if (std::exchange(loaded_, true)) {
+      watches = gen::map(shorten_watch, std::move(watches));
+    } else if (extras_.future && options_.concurrency > followers_ + nodes()) {
+      Gen waiting = gen::each_worker([this](Worker worker) {
+        return future_watches(worker, std::max(extras_.span, extras_.hold), options_.rng);
+      });
+      writes = gen::reserve(gen::reserved(nodes(), std::move(waiting)), std::move(writes));
+    }
     return gen::on_workers(
         0, options_.concurrency,
         gen::reserve(gen::reserved(followers_, std::move(watches)), std::move(writes)));
@@ -437,7 +457,8 @@ class WatchWorkload final : public Workload {
             {"compact-every", "100", "writes per compaction, roughly"},
             {"span", "2s", "the longest that a watch stays open; it also ends after 1,000 events"},
             {"write-interval", "5ms", "mean time between writes"},
-            {"hold", "0s", "keep one watch per node open for this long, through up to 200,000 events"}};
+            {"hold", "0s", "keep one watch per node open for this long, through up to 200,000 events"},
+            {"future", "false", "also keep one watch per node open from a revision that never comes"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (options.concurrency < 2) {
@@ -454,7 +475,8 @@ class WatchWorkload final : public Workload {
                              .compact_every = settings.number("compact-every", 1, 1'000'000),
                              .span = settings.duration("span"),
                              .write_interval = settings.duration("write-interval"),
-                             .hold = settings.duration("hold", seconds(3600))};
+                             .hold = settings.duration("hold", seconds(3600)),
+                             .future = settings.one_of("future", {"true", "false"}) == "true"};
     if (settings.mistake()) return *settings.mistake();
     if (extras.span < milliseconds(100) || extras.span > seconds(60))
       return input_error("watch.span: expected 100ms to 60s, found " + format_duration(extras.span));

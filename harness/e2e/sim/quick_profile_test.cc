@@ -53,6 +53,22 @@ TEST_F(Enumeration, TheBundledStorePassesEveryPartitionOfFourNodes) {
   EXPECT_THAT(latest("verdict.json"), testing::HasSubstr("11 of 11 partitions"));
 }
 
+TEST_F(Enumeration, AWatchFromTheFutureOnEveryNodeReceivesNothing) {
+  const Ended ended = simulate(
+      "--seed 1 --nodes 3 --nemesis none --workload watch --time 8s --set watch.future=true");
+  EXPECT_EQ(ended.code, 0) << ended.out;
+  const auto history = read_history(path("results/runs/latest/history.jsonl"));
+  ASSERT_TRUE(history.ok());
+  std::set<std::string> nodes;
+  for (size_t id = 0; id < history->size(); ++id) {
+    const Operation op = (*history)[id];
+    if (op.f() != f::watch || watch_wish(op.argument())->from < 1'000'000) continue;
+    nodes.emplace(op.node().text());
+    EXPECT_TRUE(watch_seen(op.result())->events.empty());
+  }
+  EXPECT_EQ(nodes.size(), 3U);
+}
+
 TEST_F(Enumeration, AHeldWatchOutlastsCompactionsAndAThousandEvents) {
   write("few.json", R"({"thresholds": {"ok_per_f": 2}})");
   const Ended ended = simulate(
