@@ -20,8 +20,13 @@ struct DamageCard {
 // Named files get the named damage, or else a flipped bit. Otherwise the claims decide.
 std::vector<DamageCard> damage_cards(const SettingsReader& settings, const FaultSite& site) {
   const std::optional<Damage> wanted = parse_damage(settings.text("damage"));
-  if (const std::string files = settings.text("files"); !files.empty())
-    return {{wanted.value_or(Damage::kFlip), files, settings.text("log") != "false"}};
+  if (const std::string files = settings.text("files"); !files.empty()) {
+    const auto claim = std::ranges::find(site.claims.damage, files, &DamageClaim::files);
+    const bool claimed_log = claim == site.claims.damage.end() || claim->log;
+    const std::string log = settings.text("log");
+    return {
+        {wanted.value_or(Damage::kFlip), files, log == kAnyClaimed ? claimed_log : log == "true"}};
+  }
   std::vector<DamageCard> cards;
   for (const DamageClaim& claim : site.claims.damage) {
     if (settings.text("log") == (claim.log ? "false" : "true")) continue;
@@ -109,7 +114,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
                           "target claims to survive (with files: flip)"},
                          {"log", kAnyClaimed,
                           "true: logs, whose last synced write is spared; false: other files; "
-                          "claimed: both (with files: true)"},
+                          "claimed: both (with files: as their claim says, or else true)"},
                          {"seed", "1", "random seed that selects the place"}},
              .read = read_corruption_settings}) {}
 

@@ -142,7 +142,8 @@ class CrashPointRun : public NemesisRun {
 FaultSettings read_crash_point_settings(SettingsReader& settings) {
   const std::string at = settings.text("at");
   const bool printable = std::ranges::all_of(at, [](char c) { return c >= ' ' && c <= '~'; });
-  if (!at.empty() && (!printable || !(at.starts_with("before ") || at.starts_with("after "))))
+  const bool has_side = at.starts_with("before ") || at.starts_with("after ");
+  if (!at.empty() && (!printable || !has_side || at.find(" following ") == std::string::npos))
     settings.expected("at", "a crash point, such as \"before sync log following write log\"");
   settings.number("recovery_ms", 0, 60'000);
   settings.number("wait_ms", 2 * to_ms(CrashPointDeck::kCoveredDelay), 60'000);

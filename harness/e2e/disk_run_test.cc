@@ -69,6 +69,8 @@ TEST_F(DiskRun, ANamedCrashPointIsRepeated) {
                                              "--set", "crash-point.at=" + point});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(latest("history.jsonl"), testing::HasSubstr("n1: crashed " + point));
+  EXPECT_THAT(ended.out, testing::HasSubstr("--set 'crash-point.at="));
+  EXPECT_THAT(latest("summary.md"), testing::HasSubstr("n1 " + point));
 }
 
 TEST_F(DiskRun, ACrashPointThatNeverComesIsVacuous) {
@@ -93,7 +95,9 @@ TEST_F(DiskRun, MistakesInTheOptionsAreRefused) {
        "expected fuse with --backend sim"},
       {{"--nemesis", "corruption", "--backend", "sim", "--set", "corruption.damage=zero"},
        "the simulator only flips bits in logs"},
-      {{"--nemesis", "crash-point", "--set", "crash-point.at=sync"}, "expected a crash point"}};
+      {{"--nemesis", "crash-point", "--set", "crash-point.at=sync"}, "expected a crash point"},
+      {{"--nemesis", "crash-point", "--set", "crash-point.at=before rename a"},
+       "expected a crash point"}};
   for (const auto& [options, complaint] : mistakes) {
     const Ended ended = run_with(options);
     EXPECT_EQ(ended.code, 254) << complaint;

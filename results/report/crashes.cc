@@ -4,7 +4,6 @@
 #include <cctype>
 #include <filesystem>
 
-#include "checkers/cluster/crash_points.h"
 #include "checkers/cluster/node_exits.h"
 #include "checkers/history/formatting.h"
 #include "results/report/html_elements.h"
@@ -56,23 +55,6 @@ std::vector<std::string> faults_before(const NodeCrash& crash,
   return lines;
 }
 
-// The last one, unless another fault has struck the node since.
-void add_crash_point(const History& history, const std::vector<FaultInterval>& faults,
-                     NodeCrash& crash) {
-  std::optional<PointCrash> last;
-  for (PointCrash& one : crashes_at_points(history))
-    if (one.node == crash.node && one.after <= crash.time) last = std::move(one);
-  if (!last) return;
-  for (const FaultInterval& fault : faults)
-    if (fault.asked > last->after && fault.asked <= crash.time &&
-        std::ranges::count(fault.victims, Symbol(crash.node)) > 0)
-      return;
-  std::ranges::replace(last->point, '\'', '?');
-  crash.faults.push_back(shortened(
-      fmt::format("to repeat its last crash point: --set '{}.at={}'", last->fault, last->point),
-      kCrashLineMax));
-}
-
 std::string log_file_of(const std::string& node) { return fmt::format("nodes/{}/node.log", node); }
 
 std::string log_url(const NodeLog& log, const RunInfo& info) {
@@ -122,10 +104,7 @@ std::vector<NodeCrash> find_crashes(const History& history) {
   }
   std::ranges::sort(crashes, {}, [](const NodeCrash& crash) { return crash.time.count; });
   if (crashes.size() > kCrashesShown) crashes.resize(kCrashesShown);
-  for (NodeCrash& crash : crashes) {
-    crash.faults = faults_before(crash, faults);
-    add_crash_point(history, faults, crash);
-  }
+  for (NodeCrash& crash : crashes) crash.faults = faults_before(crash, faults);
   return crashes;
 }
 

@@ -1,5 +1,6 @@
 #include "results/report/report.h"
 
+#include "results/report/crash_point_rows.h"
 #include "results/report/run_facts.h"
 
 namespace assay {
@@ -14,6 +15,23 @@ std::vector<Operation> operations_of(const History& history, const report::Found
   return operations;
 }
 
+// The invocation of the witness's last operation, or the first exit of a node if that is earlier.
+std::optional<Nanos> time_of_failure(const Report& report) {
+  std::optional<Nanos> time;
+  if (!report.crashes.empty()) time = report.crashes.front().time;
+  if (report.witness_operations.empty()) return time;
+  Nanos last;
+  for (const Operation& op : report.witness_operations) last = std::max(last, op.invoke_time());
+  return std::min(time.value_or(last), last);
+}
+
+std::vector<std::pair<std::string, std::string>> scope_rows(const Report& report) {
+  auto rows = report::run_facts(report.history, report.digest, report.info);
+  if (const auto failure = time_of_failure(report))
+    std::ranges::move(report::crash_point_rows(report.history, *failure), std::back_inserter(rows));
+  return rows;
+}
+
 }  // namespace
 
 Report::Report(const History& history, const Verdict& verdict, const RunInfo& info)
@@ -23,8 +41,8 @@ Report::Report(const History& history, const Verdict& verdict, const RunInfo& in
       digest(report::digest_of(history)),
       headline(report::headline_of(verdict, info)),
       evidence(report::evidence_of(verdict, digest, info)),
-      scope(report::run_facts(history, digest, info)),
       witness(report::find_witness(verdict)),
-      witness_operations(operations_of(history, witness)) {}
+      witness_operations(operations_of(history, witness)),
+      scope(scope_rows(*this)) {}
 
 }  // namespace assay

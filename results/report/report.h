@@ -28,11 +28,11 @@ struct Report {
   const report::Digest digest;
   const report::Headline headline;
   const report::Evidence evidence;
-  const std::vector<std::pair<std::string, std::string>> scope;
   const report::Found witness;
   const std::vector<Operation> witness_operations;  // those of the witness that are there
   const RequirementResults requirements = check_requirements(history);
   const std::vector<report::NodeCrash> crashes = report::find_crashes(history);
+  const std::vector<std::pair<std::string, std::string>> scope;
   const std::optional<report::ListDivergence> divergence = report::find_divergence(history, witness_operations);
 };
 

@@ -1,3 +1,4 @@
+#include "results/report/crash_point_rows.h"
 #include "results/report/text.h"
 
 #include <algorithm>
@@ -201,6 +202,8 @@ void put_short_scope(const Report& report, TextPage& page) {
   for (const auto& [name, text] : report.scope)
     if (name == "settings" || name == "faults" || name == "operations" || name == "errors")
       page.row(name, report::shortened(text, kSummaryTextMax));
+  for (const auto& [name, text] : report.scope)
+    if (name == report::kCrashedAtRow || name == report::kRepeatPointRow) page.row(name, text);
 }
 
 void put_checkers(const Report& report, TextPage& page) {

@@ -16,6 +16,7 @@
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/placeholders.h"
+#include "targets/api/api_features.h"
 
 namespace assay::exec {
 namespace {
@@ -322,6 +323,13 @@ class Reader {
       wrong({"claims"}, d.claims.isolation.empty()
                             ? R"(expected "isolation" because "ops" has list-txn or register-txn, found none)"
                             : R"(expected list-txn or register-txn in "ops" because "isolation" is claimed, found neither)");
+    }
+    for (const ApiFeature feature : d.claims.api) {
+      if (api_features_of(d.claims).contains(feature)) continue;
+      const char* needed = !d.claims.orderable                             ? R"(the claim "orderable")"
+                           : d.claims.api.contains(ApiFeature::kRevisions) ? R"(the claim "watch")"
+                                                                           : R"(the feature "revisions")";
+      wrong({"claims", "api"}, fmt::format(R"(expected {} because of "{}", found none)", needed, to_string(feature)));
     }
     d.options_json = json["options"];
     if (claims.text_or("clock", "none") != "none") d.claims.clock = claims["clock"].as_text();

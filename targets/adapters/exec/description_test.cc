@@ -76,6 +76,16 @@ TEST(ExecDescription, DeclaresStressValuesAndAValueLimit) {
   EXPECT_THAT(error_of(with("4096", "[]")).message, HasSubstr("options.snap.stress"));
 }
 
+TEST(ExecDescription, AnApiFeatureNeedsItsPrerequisites) {
+  const auto message = [](const std::string& claims) {
+    return error_of(R"({"name": "s", "start": ["s"], "client": ["c"], "claims": {"read": "linearizable", )" +
+                    claims + "}}").message;
+  };
+  EXPECT_THAT(message(R"("api": ["revisions"])"), HasSubstr(R"(the claim "orderable" because of "revisions")"));
+  EXPECT_THAT(message(R"("orderable": true, "api": ["history"])"), HasSubstr(R"(the feature "revisions")"));
+  EXPECT_THAT(message(R"("orderable": true, "api": ["revisions", "watch"])"), HasSubstr(R"(the claim "watch")"));
+}
+
 TEST(ExecDescription, MapsRolesToValuesOfItsOptions) {
   const auto with = [](const std::string& roles) {
     return R"({"name": "s", "start": ["s"], "client": ["c"], "claims": {"read": "stale"},
