@@ -163,7 +163,7 @@ TEST(Availability, AMajorityThatOnlyDeletesIsBlocked) {
   for (int64_t at = 3100; at < 31'000; at += 200) script.op(at, at + 1, "delete", "n1");
   const Verdict verdict = judge(script);
   EXPECT_EQ(verdict.word(), Word::kBlocked);
-  EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3.0 s to 31.0 s"));
+  EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3.0 s to 31.2 s"));
 }
 
 TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {

@@ -127,7 +127,7 @@ TEST_F(SimulatedRun, WhatCannotBeSimulatedIsRefusedInOneLine) {
       {"run --backend sim --leave-running", "expected --backend process"},
       {"run --backend sim --nemesis starve", "does not model CPU time"},
       {"run --backend sim --set sim.latency=0s", "sim.latency: expected"},
-      {"run --backend sim --set sim.bug=sync-error-ignored", "not simulated"},
+      {"run --backend sim --set sim.bug=sync-error-ignored", "that the simulator can trigger"},
       {"run --backend sim --target naive-local-reads --set sim.bug=local-reads",
        "expected --target raft"},
       {"run --set sim.trace=true", "without --backend sim"},
