@@ -16,6 +16,12 @@
 namespace assay::api {
 namespace {
 
+// The store does not take such a call at all, so the run has not tested what was declared.
+bool is_rejection(std::string_view error_class) {
+  constexpr std::string_view kInvalidCall = "invalid", kUnimplementedCall = "unimplemented";
+  return error_class == kInvalidCall || error_class == kUnimplementedCall;
+}
+
 constexpr size_t kListedPerKind = 3;
 
 std::string_view variant_of(ViolationKind kind) {
@@ -125,7 +131,7 @@ class ApiAudit {
       answered += call.is_ok();
       indeterminate += call.is_indeterminate_write();
       refused += api_error::is_answer(cls);
-      rejected += cls == "invalid" || cls == "unimplemented";
+      rejected += is_rejection(cls);
     }
     for (const Watch& watch : calls_.watches) events += std::ssize(watch.seen.events);
     verdict_.counts = {{"prefixes", std::ssize(prefixes_)},
