@@ -394,7 +394,7 @@ class WatchRun final : public WorkloadRun {
     Gen watches = gen::borrow(sessions_);
     if (std::exchange(loaded_, true)) {
       watches = gen::map(shorten_watch, std::move(watches));
-    } else if (extras_.future && options_.concurrency > followers_ + nodes()) {
+    } else if (extras_.future && has_spare_workers()) {
       Gen waiting = gen::each_worker([this](Worker worker) {
         return future_watches(worker, std::max(extras_.span, extras_.hold), options_.rng);
       });
@@ -424,8 +424,13 @@ class WatchRun final : public WorkloadRun {
     return needed;
   }
   bool guarded() const override { return false; }
+  std::vector<std::string> remarks() const override {
+    if (!extras_.future || has_spare_workers()) return {};
+    return {"watches from a future revision: they need more than three clients per node"};
+  }
 
  private:
+  bool has_spare_workers() const { return options_.concurrency > followers_ + nodes(); }
   int nodes() const { return static_cast<int>(options_.nodes.size()); }
 
   const Workload& workload_;
