@@ -152,7 +152,10 @@ bool EdnParser::dispatch(Place place) {
       return open(Frame::Kind::kDiscard, place, "^");
     case '"':  // a pattern
       input_.skip();
-      return string(place) && check_utf8(place) && put(Symbol(text_));
+      return string(place, Escapes::kKept) && check_utf8(place) && put(Symbol(text_));
+    case '\'':  // a variable
+      input_.skip();
+      return token(place, "a name after #'") && put(Symbol("#'" + text_));
     case '#':
       input_.skip();
       return symbolic(place);
@@ -162,7 +165,7 @@ bool EdnParser::dispatch(Place place) {
       break;
   }
   if (c == TextInput::kEnd) return fail_at_end("a tag after '#'");
-  if (!is_edn_word(c) || c == '<' || c == '\'' || c == '=' || is_edn_digit(c))
+  if (!is_edn_word(c) || c == '<' || c == '=' || is_edn_digit(c))
     return fail(
         place, "EDN",
         std::string("#") + (c > 0x20 && c < 0x7f ? char(c) : '?') + ", which is not supported");

@@ -83,7 +83,8 @@ class EdnParser {
   bool dispatch(Place place);
   bool open(Frame::Kind kind, Place place, std::string name = {});
   bool close(int c, Place place);
-  bool string(Place place);
+  enum class Escapes : uint8_t { kDecoded, kKept };
+  bool string(Place place, Escapes escapes = Escapes::kDecoded);
   bool escape();
   bool unicode(unsigned& code);
   bool character(Place place);

@@ -97,6 +97,8 @@ TEST(Edn, EveryKindOfFormHasItsJson) {
       {"#a #b 1", R"({"#a":{"#b":1}})"},
       {"#object[java.lang.Object 0x3f \"x\"]", R"({"#object":["java.lang.Object",63,"x"]})"},
       {"#\"pat+ern\"", "\"pat+ern\""},
+      {R"(#"a\d+\"")", R"("a\\d+\\\"")"},
+      {"#'my.ns/var", "\"#'my.ns/var\""},
       {"^:dynamic x", "\"x\""},
       {"^{:line 1} [1]", "[1]"},
       {"#_ ignored 1", "1"},

@@ -83,7 +83,7 @@ bool EdnParser::word(Place place) {
 }
 
 // After the first quote, to text_.
-bool EdnParser::string(Place place) {
+bool EdnParser::string(Place place, Escapes escapes) {
   text_.clear();
   bool has_newline = false;
   while (true) {
@@ -103,6 +103,9 @@ bool EdnParser::string(Place place) {
     has_newline = has_newline || c == '\n';
     if (c != '\\') {
       text_ += static_cast<char>(c);
+    } else if (escapes == Escapes::kKept) {
+      text_ += '\\';
+      if (input_.peek() != TextInput::kEnd) text_ += static_cast<char>(input_.next());
     } else if (!escape()) {
       return false;
     }
