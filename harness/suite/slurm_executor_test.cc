@@ -51,7 +51,7 @@ class SlurmExecutorTest : public ::testing::Test {
 
   CapturedProcess::Exit call(const std::vector<std::string>& argv) {
     if (argv[1] == "--version") return {.code = version_code_};
-    if (now_ >= away_from_ && now_ < away_until_) return {.code = 124};
+    if (now_ >= away_from_ && now_ < away_until_) return refusal_;
     if (argv[0] == "sbatch") return sbatch(argv);
     std::string listing;
     for (FakeTask& task : tasks_) {
@@ -118,6 +118,7 @@ class SlurmExecutorTest : public ::testing::Test {
   CertifyRequest request_{.target = "memory",
                           .profile = *parse_profile(R"({"cases": [{"name": "a"}]})", "p.json")};
   Nanos now_, away_from_, away_until_;
+  CapturedProcess::Exit refusal_{.code = 124};
   int version_code_ = 0;
   int array_size_max_ = 1001;
   std::deque<FakeTask> planned_, tasks_;
@@ -171,6 +172,13 @@ TEST_F(SlurmExecutorTest, OutlastsAShortOutageButNotALongOne) {
   away_until_ = kNever;
   EXPECT_THAT(run(1, {{"RUNNING"}}), ElementsAre("failed"));
   EXPECT_THAT(log_, HasSubstr("no answer from Slurm"));
+}
+
+TEST_F(SlurmExecutorTest, WaitsOutARateLimit) {
+  refusal_ = {.code = 1,
+              .last_error_line = "sbatch: error: Rate limit exceeded, please retry later"};
+  away_until_ = seconds(100);
+  EXPECT_THAT(run(1, {}), ElementsAre("valid"));
 }
 
 TEST_F(SlurmExecutorTest, PreemptionIsNoCrashButHidesNoAnomaly) {

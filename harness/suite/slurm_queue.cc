@@ -49,7 +49,7 @@ bool is_slurm_outage(const CapturedProcess::Exit& exit) {
   return exit.code < 0 || exit.code == kSlurmCallTimedOut ||
          slurm_said(exit, "Unable to contact") || slurm_said(exit, "timed out") ||
          slurm_said(exit, "temporarily") || slurm_said(exit, "Zero Bytes") ||
-         slurm_said(exit, "standby mode");
+         slurm_said(exit, "standby mode") || slurm_said(exit, "Rate limit exceeded");
 }
 
 enum class SlurmPhase { kQueued, kRunning, kDone, kAborted, kOverLimit };
