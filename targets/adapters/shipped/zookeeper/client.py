@@ -120,8 +120,9 @@ class ZooKeeper(Session):
         self.close()
         options = self.options
         login = [("digest", f"{options.user}:{options.password or ''}")] if options.user else None
+        # No reconnection. What max_tries=0 means differs between releases of kazoo.
         self.zk = client.KazooClient(
-            address, timeout=10, connection_retry={"max_tries": 0}, auth_data=login,
+            address, timeout=10, connection_retry={"deadline": 0}, auth_data=login,
             use_ssl=options.tls, ca=options.cacert, certfile=options.cert, keyfile=options.key)
         if not self.zk.start_async().wait(self.time_left()):
             raise TimeoutError()
