@@ -98,16 +98,18 @@ function(assay_module_tests)
 endfunction()
 
 # assay_program(NAME MAIN [DEPS library...] ...). STATIC ones run on nodes that have no libraries.
+# PORTABLE ones are static whatever the options, with the archives of assay_dependency.
 # EXTRA ones are not among `programs`, which `./assay` builds before every command.
 function(assay_program name main)
-  cmake_parse_arguments(PARSE_ARGV 2 P "STATIC;EXTRA;PLANTED" "" "DEPS")
+  cmake_parse_arguments(PARSE_ARGV 2 P "STATIC;PORTABLE;EXTRA;PLANTED" "" "DEPS")
   if(ASSAY_FUZZ)
     return()
   endif()
   add_executable(${name} ${main})
   target_link_libraries(${name} PRIVATE ${P_DEPS})
-  set_target_properties(${name} PROPERTIES ASSAY_PLANTED ${P_PLANTED})
-  if(P_STATIC AND ASSAY_STATIC AND NOT ASSAY_SANITIZE)
+  set_target_properties(${name} PROPERTIES ASSAY_PLANTED ${P_PLANTED} ASSAY_PORTABLE ${P_PORTABLE}
+                                           EXCLUDE_FROM_ALL ${P_PORTABLE})
+  if(P_PORTABLE OR (P_STATIC AND ASSAY_STATIC AND NOT ASSAY_SANITIZE))
     target_link_options(${name} PRIVATE -static -s -Wl,--gc-sections)
   endif()
   if(NOT P_EXTRA)

@@ -1,4 +1,4 @@
-# Installs the programs with their manual and examples, and describes the .deb (see package.sh).
+# Installs the programs with their manual and examples. package.sh packs the result.
 set(generated ${PROJECT_BINARY_DIR}/generated)
 file(MAKE_DIRECTORY ${generated})
 add_custom_command(OUTPUT ${generated}/assay.1 ${generated}/assay.bash DEPENDS assay VERBATIM
@@ -8,14 +8,12 @@ add_custom_target(manual ALL DEPENDS ${generated}/assay.1 ${generated}/assay.bas
 add_dependencies(programs manual)
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
-# assay looks for the other programs beside itself, and in the tarball for libraries in lib/assay.
-set_target_properties(assay PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/assay" INSTALL_RPATH_USE_LINK_PATH ON)
-target_link_options(assay PRIVATE LINKER:--disable-new-dtags)  # so that it applies to their libraries too
+set_target_properties(assay PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
 install(TARGETS assay assay-agent assay-raft assay-naive)
 install(TARGETS assay-raft-planted OPTIONAL)
 install(FILES ${generated}/assay.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${generated}/assay.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME assay)
-install(FILES README.md CONTRIBUTING.md LICENSE TYPE DOC)
+install(FILES README.md CONTRIBUTING.md Containerfile LICENSE TYPE DOC)
 install(DIRECTORY results/published DESTINATION ${CMAKE_INSTALL_DOCDIR}/results)
 install(DIRECTORY docs TYPE DOC)
 set(shared ${CMAKE_INSTALL_DATADIR}/assay)
@@ -30,27 +28,13 @@ file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/assay)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/libraries ${PROJECT_BINARY_DIR}/share/assay/libraries SYMBOLIC)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/shipped ${PROJECT_BINARY_DIR}/share/assay/targets SYMBOLIC)
 install(PROGRAMS checkers/verify_proof.py DESTINATION ${shared})
-# Parts of these are linked into the programs or bundled with them.
+# Parts of these are linked into the programs.
 file(GLOB notices /usr/share/doc/lib*/copyright /usr/share/doc/nlohmann*/copyright /usr/share/doc/zlib*/copyright)
 foreach(notice ${notices})
-  if(notice MATCHES "/(lib(absl|boost[0-9.]+|c-ares|c6|cli11|fmt|fuse3|grpc|hiredis|protobuf|re2|ssh2-1|ssl|zstd)|nlohmann-json3|zlib1g)-dev/")
+  if(notice MATCHES "/(lib(absl|boost[0-9.]+|c-ares|c6|cli11|fmt|fuse3|grpc|hiredis|protobuf|re2|ssh2-1|ssl|stdc\\+\\+-[0-9]+|zstd)|nlohmann-json3|zlib1g)-dev/")
     install(FILES ${notice} DESTINATION ${CMAKE_INSTALL_DOCDIR}/licenses RENAME ${CMAKE_MATCH_1})
   endif()
 endforeach()
-
-set(CPACK_GENERATOR DEB)
-set(CPACK_STRIP_FILES ON)
-set(CPACK_PACKAGE_CONTACT "The Assay maintainers")
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Jepsen-style correctness harness for distributed stores")
-set(CPACK_PACKAGE_DESCRIPTION "Starts a cluster, runs concurrent clients while injecting faults, and checks\nthe recorded history.")
-set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
-set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "iproute2, nftables, iptables")
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "libfaketime")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3, openssh-client, openssh-server, etcd-server, redis-server, redis-sentinel, zookeeper, python3-kazoo, postgresql, python3-psycopg2, mariadb-server, python3-mysqldb")
-if(PROJECT_IS_TOP_LEVEL)
-  include(CPack)
-endif()
 
 set(flags)
 if(ASSAY_SANITIZE)
@@ -60,6 +44,7 @@ assay_script_test(AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage 300 ${PROJECT
                   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${flags})
 assay_script_test(InstallingPackagesLeavesNoServiceEnabled 120 ${CMAKE_CURRENT_LIST_DIR}/install_packages_test.py)
 if(NOT ASSAY_SANITIZE)
+  add_dependencies(tests assay-static)
   assay_script_test(ThePackagesWorkOutsideTheSourceTree 900 ${CMAKE_CURRENT_LIST_DIR}/package_test.sh ${PROJECT_BINARY_DIR})
   assay_script_test(TheLibraryIsUsableThroughFetchContent 900 ${CMAKE_CURRENT_LIST_DIR}/fetch_content_test.sh)
 endif()

@@ -7,7 +7,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 "$root/cmake/package.sh" "$1" "$work"
-dpkg-deb --field assay_*.deb Depends | grep 'nftables.*libssh2'
+dpkg-deb --field assay_*.deb Depends | grep -x 'iproute2, nftables, iptables'
 dpkg-deb --extract assay_*.deb deb
 mkdir 'my tools'
 tar -C 'my tools' --strip-components=1 -xzf assay-*.tar.gz
@@ -24,7 +24,9 @@ for prefix in deb/usr 'my tools'; do
   if grep -rF -e "$root" -e /usr/lib "$prefix/lib/cmake"; then exit 1; fi
 done
 
-ldd 'my tools/bin/assay' | grep 'libssh2.*my tools'
+for program in 'my tools'/bin/*; do
+  if readelf --dynamic "$program" | grep NEEDED; then exit 1; fi
+done
 'my tools/bin/assay' run --nodes 3 --nemesis none --time-limit 2s --expect valid
 
 sed -n 's/^\(checkers[^ ]*\).*/#include "\1"/p' "$root/cmake/released_headers.txt" >headers.cc

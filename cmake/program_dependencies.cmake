@@ -16,8 +16,8 @@ set_target_properties(hiredis PROPERTIES IMPORTED_LOCATION ${HIREDIS_LIBRARY}
 # Neither this one: nodes over SSH.
 find_path(SSH2_INCLUDE libssh2.h REQUIRED)
 find_library(SSH2_LIBRARY ssh2 REQUIRED)
-add_library(ssh2 UNKNOWN IMPORTED)
-set_target_properties(ssh2 PROPERTIES IMPORTED_LOCATION ${SSH2_LIBRARY}
+add_library(libssh2 UNKNOWN IMPORTED)
+set_target_properties(libssh2 PROPERTIES IMPORTED_LOCATION ${SSH2_LIBRARY}
                       INTERFACE_INCLUDE_DIRECTORIES ${SSH2_INCLUDE})
 # The archive: the agent needs no library on its host.
 find_path(FUSE3_INCLUDE NAMES fuse_lowlevel.h PATH_SUFFIXES fuse3 REQUIRED)
@@ -34,5 +34,29 @@ find_library(GPR_LIBRARY gpr REQUIRED)
 add_library(grpc UNKNOWN IMPORTED)
 set_target_properties(grpc PROPERTIES IMPORTED_LOCATION ${GRPC_LIBRARY}
                       INTERFACE_INCLUDE_DIRECTORIES ${GRPC_INCLUDE} INTERFACE_LINK_LIBRARIES ${GPR_LIBRARY})
+
+# The archives of those libraries and of what they use, whose names differ between releases.
+cmake_path(GET GRPC_LIBRARY PARENT_PATH archive_folder)
+set(archives absl_* address_sorting boost_filesystem boost_process cares crypto gpr grpc protobuf re2 ssh2 ssl
+             upb* utf8_* z zstd)
+list(TRANSFORM archives REPLACE ".+" "${archive_folder}/lib\\0.a")
+file(GLOB archives ${archives})
+add_library(archives INTERFACE)
+target_link_libraries(archives INTERFACE -Wl,--start-group ${archives} -Wl,--end-group)
+
+# assay_dependency(NAME library...): these libraries, or the archives in a PORTABLE program.
+function(assay_dependency name)
+  add_library(${name}_shared INTERFACE)
+  target_link_libraries(${name}_shared INTERFACE ${ARGN})
+  add_library(${name} INTERFACE)
+  target_link_libraries(${name} INTERFACE $<IF:$<BOOL:$<TARGET_PROPERTY:ASSAY_PORTABLE>>,archives,${name}_shared>)
+endfunction()
+assay_dependency(boost_process ${boost_process})
+assay_dependency(crypto OpenSSL::Crypto)
+assay_dependency(formatting fmt::fmt)
+assay_dependency(grpc_client grpc protobuf::libprotobuf)
+assay_dependency(ssh2 libssh2)
+assay_dependency(tls OpenSSL::SSL)
+
 find_package(GTest)
 find_package(benchmark)

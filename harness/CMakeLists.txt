@@ -1,7 +1,7 @@
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
              FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/shrink
-             DEPS nemesis workloads results targets targets_backends_sim OpenSSL::Crypto fmt::fmt)
+             DEPS nemesis workloads results targets targets_backends_sim formatting)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
 assay_embed(harness harness/suite/profile.h profile_files suite/profiles/*.json)
 
@@ -17,9 +17,13 @@ set(libraries ${PROJECT_SOURCE_DIR}/targets/adapters/libraries)
 assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json ${starter}/*.py ${starter}/go/*.go
             ${libraries}/python/*.py ${libraries}/go/*.go)
 assay_program(assay cli/main.cc PLANTED DEPS harness_cli)
+# The packages' `assay`, which runs on any Linux.
+assay_program(assay-static "cli/main.cc;cli/static/runtime.cc" PORTABLE EXTRA PLANTED DEPS harness_cli)
+set_source_files_properties(cli/static/runtime.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+                            COMPILE_OPTIONS "-fkeep-inline-functions;-fno-inline")
 
 set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun EtcdFindings Guide Try
-                   ProtocolClients */Mistakes HostsRun LabCommand */NodeFaultRuns)
+                   ProtocolClients ImageRun */Mistakes */Endings HostsRun LabCommand */NodeFaultRuns)
 list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)

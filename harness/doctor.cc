@@ -73,60 +73,38 @@ Prerequisite disk(const Facts& facts, const std::optional<Nanos>& fsync) {
   return found;
 }
 
-bool may_mount(const Facts& facts) {
-  constexpr int kSysAdmin = 21;
-  return std::strtoull(facts.one("capabilities").c_str(), nullptr, 16) >> kSysAdmin & 1;
+FacilityProbe probe_of(const NodePowers& powers, const char* facility) {
+  const auto found = powers.facilities.find(facility);
+  return found == powers.facilities.end() ? FacilityProbe{false, "it was not tried"} : found->second;
 }
 
-Prerequisite fuse(const Facts& facts) {
-  const char* what = "disk faults";
-  if (facts.number("fuse_opens") == 1 && may_mount(facts))
-    return {.what = what, .text = "FUSE: /dev/fuse is accessible"};
-  Prerequisite found{.what = what, .outcome = Outcome::kFails};
-  if (facts.number("fuse") == 0) {
-    found.text = "FUSE: there is no /dev/fuse";
-    found.remedy = "run `modprobe fuse`, or pass the device to the container";
-  } else {
-    found.text = facts.number("uid") != 0 ? "FUSE: not root"
-                 : may_mount(facts)       ? "FUSE: cannot open /dev/fuse"
-                                          : "FUSE: root without CAP_SYS_ADMIN, as in a container";
-    found.remedy = "run as root, outside a container or in a privileged one";
-  }
-  return found;
+Prerequisite fuse(const NodePowers& powers, const Facts& facts) {
+  const FacilityProbe probe = probe_of(powers, "fuse");
+  const char* remedy = facts.number("fuse") == 0 ? "run `modprobe fuse`, or pass the device to the container"
+                       : facts.number("fuse_opens") == 0
+                           ? "run as root, or make /dev/fuse accessible (usually mode 666)"
+                           : "run as root, outside a container or in a privileged one";
+  return power("disk faults", probe.works, "FUSE: a mount succeeded", "FUSE: " + probe.text, remedy, false);
 }
 
 Prerequisite clocks(const Facts& facts) {
   const std::string library = facts.one("faketime");
   return power("clock faults", !library.empty(), "libfaketime: " + library,
-               "libfaketime is not installed", "install the package libfaketime", false);
+               "libfaketime is not installed, or does not work", "install the package libfaketime", false);
 }
 
-// "1 w /sys/fs/cgroup/freezer rw,freezer": version, writable, where, controllers.
-std::string cgroup_version(const Facts& facts, const std::string& controller) {
-  for (const std::string& mount : facts.all("cgroup")) {
-    std::istringstream words(mount);
-    std::string version, writable, at, controllers;
-    words >> version >> writable >> at >> controllers;
-    if (writable != "w") continue;
-    if (version == "2" && controller == "freezer") return "v2";  // always there
-    if (("," + controllers + ",").find("," + controller + ",") != std::string::npos)
-      return "v" + version;
-  }
-  return {};
-}
-
-Prerequisite cgroups(const Facts& facts) {
-  std::string have, missing;
+Prerequisite cgroups(const NodePowers& powers) {
+  std::string have, missing, why;
   for (const char* controller : {"freezer", "cpu", "memory"}) {
-    const std::string version = cgroup_version(facts, controller);
-    std::string& list = version.empty() ? missing : have;
-    list += (list.empty() ? "" : ", ") + std::string(controller) +
-            (version.empty() ? "" : " (" + version + ")");
+    const FacilityProbe probe = probe_of(powers, controller);
+    std::string& list = probe.works ? have : missing;
+    list += (list.empty() ? "" : ", ") + std::string(controller) + (probe.works ? " (" + probe.text + ")" : "");
+    if (!probe.works && why.empty()) why = probe.text;
   }
   if (missing.empty()) return {.what = "cgroups", .text = have};
   return {.what = "cgroups",
           .outcome = have.empty() ? Outcome::kFails : Outcome::kNote,
-          .text = "no writable cgroup for " + missing + (have.empty() ? "" : "; available: " + have),
+          .text = "no usable cgroup for " + missing + " (" + why + ")" + (have.empty() ? "" : "; available: " + have),
           .remedy = "run as root with cgroups mounted: CPU and memory faults require them"};
 }
 
@@ -204,8 +182,6 @@ say system "$(uname -s) $(uname -r)"
 say machine "$(uname -m)"
 say cores "$(nproc)"
 say memory_kb "$(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo)"
-say uid "$(id -u)"
-say capabilities "$(sed -n 's/^CapEff:[[:space:]]*//p' /proc/self/status)"
 say folder "$f"
 if t=$(mktemp "$f/.assay-doctor-XXXXXX" 2>/dev/null); then rm -f "$t"; say writable 1; fi
 say free_kb "$(df -Pk "$f" 2>/dev/null | awk 'NR == 2 { print $4 }')"
@@ -214,15 +190,9 @@ for t in ip nft iptables ss etcd redis-server; do command -v $t >/dev/null 2>&1 
 [ -c /dev/fuse ] && say fuse 1
 (: <>/dev/fuse) 2>/dev/null && say fuse_opens 1
 for l in /usr/lib/*/faketime /usr/lib/faketime /usr/lib64/faketime /usr/local/lib/faketime; do
-  [ -e "$l/libfaketimeMT.so.1" ] && say faketime "$l/libfaketimeMT.so.1"
+  l=$l/libfaketimeMT.so.1
+  [ -e "$l" ] && [ "$(LD_PRELOAD=$l FAKETIME='@2001-06-01 00:00:00' date +%Y)" = 2001 ] && say faketime "$l"
 done
-while read -r _ at kind how _; do
-  [ -w "$at" ] && w=w || w=-
-  case $kind in
-    cgroup) say cgroup "1 $w $at $how" ;;
-    cgroup2) say cgroup "2 $w $at $(tr ' ' , <"$at/cgroup.controllers")" ;;
-  esac
-done </proc/mounts
 exit 0
 )sh";
 }
@@ -269,7 +239,7 @@ std::vector<Prerequisite> prerequisites_of(const Examined& examined) {
     prerequisites.push_back(power("slow links", powers.delay, "iptables and NFQUEUE", powers.no_delay,
                              "omit delay from --nemesis", false));
   }
-  prerequisites.insert(prerequisites.end(), {fuse(facts), clocks(facts), cgroups(facts), tools(facts),
+  prerequisites.insert(prerequisites.end(), {fuse(powers, facts), clocks(facts), cgroups(powers), tools(facts),
                                    targets(facts), disk(facts, examined.fsync)});
   if (examined.clock) prerequisites.push_back(clock_difference(*examined.clock));
   return prerequisites;

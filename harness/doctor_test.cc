@@ -10,16 +10,23 @@ namespace {
 
 // A machine on which all is well, as its shell would tell it.
 constexpr char kWell[] =
-    "fact:system=Linux 6.1\nfact:machine=x86_64\nfact:cores=8\nfact:memory_kb=16000000\nfact:uid=0\n"
-    "fact:capabilities=000001ffffffffff\n"
+    "fact:system=Linux 6.1\nfact:machine=x86_64\nfact:cores=8\nfact:memory_kb=16000000\n"
     "fact:folder=/work\nfact:writable=1\nfact:free_kb=90000000\nfact:file_system=ext2/ext3\n"
     "fact:have=ip\nfact:have=nft\nfact:have=iptables\nfact:have=ss\nfact:have=etcd\n"
-    "fact:have=redis-server\nfact:fuse=1\nfact:fuse_opens=1\nfact:faketime=/usr/lib/libfaketimeMT.so.1\n"
-    "fact:cgroup=1 w /sys/fs/cgroup/freezer rw,relatime,freezer\n"
-    "fact:cgroup=2 w /sys/fs/cgroup/unified cpu,memory,pids\n";
+    "fact:have=redis-server\nfact:fuse=1\nfact:fuse_opens=1\nfact:faketime=/usr/lib/libfaketimeMT.so.1\n";
 
 Examined well() {
-  return {.powers = {.cut = true, .delay = true}, .facts = Facts(kWell), .fsync = milliseconds(1)};
+  const std::map<std::string, FacilityProbe> facilities{
+      {"fuse", {true}}, {"freezer", {true, "v1"}}, {"cpu", {true, "v2"}}, {"memory", {true, "v2"}}};
+  return {.powers = {.cut = true, .delay = true, .facilities = facilities},
+          .facts = Facts(kWell),
+          .fsync = milliseconds(1)};
+}
+
+// The agent has tried these, and was refused.
+Examined refusing(Examined examined, const std::vector<std::string>& facilities) {
+  for (const std::string& name : facilities) examined.powers.facilities[name] = {false, "refused"};
+  return examined;
 }
 
 // The same, with another value for a fact; empty: it is not said.
@@ -66,13 +73,12 @@ TEST(Doctor, SaysWhatToDoAboutEachThingThatIsMissing) {
   const std::vector<Case> cases = {
       {"partitions", no_cut, "not permitted", "root", true},
       {"slow links", no_delay, "iptables not found", "delay"},
-      {"disk faults", but("fuse", ""), "/dev/fuse", "modprobe fuse"},
-      {"disk faults", but("capabilities", "00000000a80425fb"), "CAP_SYS_ADMIN", "privileged"},
-      {"disk faults", but("fuse_opens", ""), "cannot open", "run as root"},
+      {"disk faults", refusing(but("fuse", ""), {"fuse"}), "refused", "modprobe fuse"},
+      {"disk faults", refusing(well(), {"fuse"}), "refused", "privileged"},
+      {"disk faults", refusing(but("fuse_opens", ""), {"fuse"}), "refused", "mode 666"},
       {"clock faults", but("faketime", ""), "not installed", "package libfaketime"},
-      {"cgroups", but("cgroup", ""), "freezer, cpu, memory", "root"},
-      {"cgroups", but("cgroup", "2 - /sys/fs/cgroup cpu,memory"), "freezer, cpu, memory", "root"},
-      {"cgroups", but("cgroup", "2 w /sys/fs/cgroup cpu"), "memory; available: freezer (v2), cpu (v2)", "root",
+      {"cgroups", refusing(well(), {"freezer", "cpu", "memory"}), "freezer, cpu, memory (refused)", "root"},
+      {"cgroups", refusing(well(), {"memory"}), "memory (refused); available: freezer (v1), cpu (v2)", "root",
        false, true},
       {"tools", but("have", ""), "ip, nft, iptables, ss", "apt-get install iproute2 nftables iptables", false,
        true},

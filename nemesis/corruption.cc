@@ -104,7 +104,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
                         .durability = DurabilityNeeded::kProcess,
                         .may_stop = MayStop::kWithCorruption},
              .summary = "damages one of the store's files and restarts it, then restores the file",
-             .needs = "FUSE (root)",
+             .needs = "/dev/fuse (root, or user namespaces)",
              .deck = {"one", "minority", "leader"},
              .options = {{"files", "",
                           "glob pattern of the files to damage, relative to the data directory; "

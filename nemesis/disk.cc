@@ -49,7 +49,7 @@ class DiskErrorNemesis : public DiskNemesis {
   }
 };
 
-NodeFaultKind disk_kind() { return {.needs = "FUSE (root)", .ends_daemon = true}; }
+NodeFaultKind disk_kind() { return {.needs = "/dev/fuse (root, or user namespaces)", .ends_daemon = true}; }
 // A store stops where its disk fails, as it should: it is started again at the end.
 NodeFaultKind disk_trouble(FaultEffect effect) {
   NodeFaultKind kind = disk_kind();

@@ -2,8 +2,9 @@ set(json nlohmann_json::nlohmann_json)
 
 assay_module(targets_api FOLDERS api DEPS checkers_history)
 assay_module(targets_encoding FOLDERS encoding)
+assay_module(targets_digest FOLDERS digest DEPS crypto)
 assay_module(targets_asio FOLDERS asio DEPS Boost::headers)
-assay_module(targets_asio_process FOLDERS asio/process DEPS targets_asio ${boost_process})
+assay_module(targets_asio_process FOLDERS asio/process DEPS targets_asio boost_process)
 
 # The store without its network front exists twice: as written, and as a copy with the planted bugs.
 # Libraries depend on `store`, which gives each program exactly one of them: the copy if the
@@ -33,15 +34,15 @@ assay_program(assay-agent agent/main.cc STATIC DEPS targets_agent)
 assay_module(targets_backends_process
              FOLDERS backends/cluster backends/process backends/process/lab backends/process/local
                      backends/process/proxy backends/process/ssh
-             DEPS targets_api targets_agent targets_asio_process ssh2 OpenSSL::Crypto ${json}
+             DEPS targets_api targets_agent targets_asio_process targets_digest ssh2 crypto ${json}
              TEST_NEEDS assay-agent assay-rehearsal)
 assay_program(assay-rehearsal backends/process/rehearsal/main.cc EXTRA DEPS targets_backends_process)
-assay_module(targets_backends_sim PLANTED FOLDERS backends/sim DEPS targets_backends_process targets_stores_naive_server fmt::fmt)
+assay_module(targets_backends_sim PLANTED FOLDERS backends/sim DEPS targets_backends_process targets_stores_naive_server formatting)
 
-assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http OpenSSL::SSL grpc protobuf::libprotobuf fmt::fmt)
+assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http tls grpc_client formatting)
 assay_embed(targets_adapters_kv targets/adapters/kv/etcd_messages.h etcd_api_files adapters/kv/etcd_api.proto)
-assay_module(targets FOLDERS . adapters adapters/etcd adapters/exec adapters/protocols adapters/redis
-             DEPS targets_adapters_kv targets_agent hiredis ${json}
+assay_module(targets FOLDERS . adapters adapters/etcd adapters/exec adapters/image adapters/protocols adapters/redis
+             DEPS targets_adapters_kv targets_agent targets_digest hiredis ${json}
              TEST_DEPS targets_stores_naive_server TEST_NEEDS exec-rehearsal)
 assay_program(exec-rehearsal adapters/exec/rehearsal/main.cc EXTRA)
 assay_script_test(TheClientLibrariesFollowTheProtocol 300 ${CMAKE_CURRENT_SOURCE_DIR}/adapters/libraries/libraries_test.py)

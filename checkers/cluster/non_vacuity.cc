@@ -263,7 +263,8 @@ class Audit {
       return fmt::format("name a file that the store reads as it starts: `--set {}.files=GLOB`", tally.kind);
     if (header_.raw.text_or("backend", "") == "sim") return std::nullopt;
     if (tally.effect == kPowerLoss)
-      return "keep all of the store's data in `{folder}/data`, the only directory that loses power";
+      return "keep all of the store's data in `{folder}/data`, the only directory that loses power "
+             "(for an image, list its directories in `data`)";
     if (tally.effect == kDiskError || tally.effect == kDiskFull || tally.effect == kDiskDelay)
       return "check that the store writes and syncs its data in `{folder}/data`, the only directory "
              "that disk faults reach";

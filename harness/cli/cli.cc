@@ -414,9 +414,10 @@ class Cli {
 
   void define_init() {
     CLI::App* sub = define("init", "write a working store description and client to start from", [this] {
-      return init_verb(topic_, language_ == "go" ? ClientLanguage::kGo : ClientLanguage::kPython);
+      return init_verb(topic_, language_ == "go" ? ClientLanguage::kGo : ClientLanguage::kPython, image_);
     });
     sub->add_option("NAME", topic_, "name of the store, and the directory to create")->required();
+    sub->add_option("--image", image_, "start from this container image or root directory")->type_name("REF");
     sub->add_option("--language", language_, "of the client: python (default) or go")->check(CLI::IsMember({"python", "go"}));
   }
 
@@ -871,6 +872,7 @@ class Cli {
   bool quiet_ = false, verbose_ = false, no_color_ = false;
   std::string spec_path_, seed_, seeds_, topic_;
   std::string language_;
+  std::optional<std::string> image_;
   std::vector<std::string> topic_words_;
   GivenFlags flags_;
   RunArgs run_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,8 +12,10 @@ namespace assay {
 
 enum class ClientLanguage : uint8_t { kPython, kGo };
 
-// Creates `folder`, whose last component names the store. Returns the exit code.
-int init_verb(const std::string& folder, ClientLanguage language);
+// Creates `folder`, whose last component names the store. With an image, the description runs that
+// instead of the stand-in store. Returns the exit code.
+int init_verb(const std::string& folder, ClientLanguage language,
+              const std::optional<std::string>& image);
 
 // Names and texts of targets/adapters/examples/starter and of the client libraries, embedded by the
 // build.

@@ -1,6 +1,5 @@
 #include "harness/plan/describe.h"
 
-#include <openssl/evp.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -79,59 +78,17 @@ std::string own_folder() {
   return whole.substr(0, whole.rfind('/'));
 }
 
-namespace {
-
-using Digest = std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)>;
-
-Digest begin_digest() {
-  Digest context(EVP_MD_CTX_new(), EVP_MD_CTX_free);
-  EVP_DigestInit_ex(context.get(), EVP_sha256(), nullptr);
-  return context;
-}
-
-std::string end_digest(const Digest& context) {
-  unsigned char digest[EVP_MAX_MD_SIZE];
-  unsigned length = 0;
-  EVP_DigestFinal_ex(context.get(), digest, &length);
-  std::string text = "sha256:";
-  for (unsigned i = 0; i < length; ++i) {
-    constexpr char kHex[] = "0123456789abcdef";
-    text += kHex[digest[i] >> 4];
-    text += kHex[digest[i] & 15];
-  }
-  return text;
-}
-
-}  // namespace
-
-Result<std::string> hash_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return environment_error(path + ": " + std::strerror(errno));
-  const Digest context = begin_digest();
-  char block[1 << 16];
-  while (file.read(block, sizeof block), file.gcount() > 0) {
-    EVP_DigestUpdate(context.get(), block, static_cast<size_t>(file.gcount()));
-  }
-  return end_digest(context);
-}
-
 Result<std::string> hash_history(const std::string& path) {
   auto source = open_source(path);
   if (source) source = unpacked(std::move(*source));
   if (!source) return source.error();
-  const Digest context = begin_digest();
+  Sha256 digest;
   while (true) {
     const auto block = read_head(**source, 1 << 16);
     if (!block) return Error{path + ": " + block.error().message, block.error().fault};
-    if (block->empty()) return end_digest(context);
-    EVP_DigestUpdate(context.get(), block->data(), block->size());
+    if (block->empty()) return digest.labelled();
+    digest.add({block->data(), block->size()});
   }
-}
-
-std::string hash_text(std::string_view text) {
-  const Digest context = begin_digest();
-  EVP_DigestUpdate(context.get(), text.data(), text.size());
-  return end_digest(context);
 }
 
 std::string describe_host() {

@@ -8,6 +8,7 @@
 #include "harness/plan/plan.h"
 #include "results/run_info.h"
 #include "results/store.h"
+#include "targets/digest/sha256.h"
 
 namespace assay {
 
@@ -17,11 +18,8 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
 // spec.json of a run folder: the spec as used, and the member "run".
 Value spec_file(const RunInfo& info);
 
-// "sha256:…" of a file's content.
-Result<std::string> hash_file(const std::string& path);
-// Of the plain bytes, also if the file is compressed.
+// As hash_file(), of the plain bytes, also if the file is compressed.
 Result<std::string> hash_history(const std::string& path);
-std::string hash_text(std::string_view text);
 
 // "name, Linux 6.1, 2 cores".
 std::string describe_host();

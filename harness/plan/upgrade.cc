@@ -44,7 +44,7 @@ Result<bool> start_alike(const Target& one, const Target& other, const Layout& l
   if (!a) return a.error();
   const auto b = other.daemons()->daemon(layout, layout.nodes.front());
   if (!b) return of_new_version(b.error());
-  return a->argv == b->argv && a->env == b->env;
+  return a->argv == b->argv && a->env == b->env && a->view.image == b->view.image;
 }
 
 // A host keeps all uploads in one folder.
@@ -77,9 +77,10 @@ Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
         start_alike(plan.upgraded ? *plan.upgraded : *plan.target, **next, plan.layout);
     if (!alike) return alike.error();
     if (*alike)
-      return input_error(fmt::format(
-          "{}: expected a value that changes a node's start command or environment, found {:?}",
-          path, value));
+      return input_error(
+          fmt::format("{}: expected a value that changes a node's image, start command or "
+                      "environment, found {:?}",
+                      path, value));
     plan.upgraded = std::move(*next);
   }
   if (!plan.upgraded) return {};

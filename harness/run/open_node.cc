@@ -46,11 +46,20 @@ std::vector<std::string> programs_of(const Plan& plan) {
   return programs;
 }
 
+std::vector<ImageArchive> images_of(const Plan& plan) {
+  std::vector<ImageArchive> images;
+  for (const Target* version : {plan.target.get(), plan.upgraded.get()})
+    if (auto image = version ? version->installation().image_archive() : std::nullopt)
+      images.push_back(std::move(*image));
+  return images;
+}
+
 void open_there(RealLoop& loop, const Plan& plan, const RunFolder& folder, const NodeInfo& node,
                 Node::Done<RemoteNode> done) {
   const RemoteNodeOptions options{.host = plan.hosts[node.index],
                                   .run_id = run_id_of(folder),
                                   .programs = programs_of(plan),
+                                  .images = images_of(plan),
                                   .agent_log = folder.node_path(node.name) + "/agent.log"};
   start_remote_node(loop.context(), loop, options, [done](Result<RemoteNode> opened) {
     if (!opened) return done(std::move(opened));

@@ -19,7 +19,7 @@
 #include "results/files.h"
 #include "results/schema.h"
 #include "results/store.h"
-#include "targets/agent/process/child.h"
+#include "targets/adapters/store_version.h"
 
 namespace assay {
 namespace {
@@ -75,13 +75,14 @@ void identify_store(const TestSpec& spec, Certificate& certificate) {
       certificate.default_settings[name] = option.fallback;
   }
   // SSH hosts may have another version than this machine, unless the store is uploaded.
-  const auto command = plan->target->installation().version_command(), uploads = plan->target->installation().uploads();
+  const Installation& installation = plan->target->installation();
+  const CommandSpec command = installation.version_command();
+  const auto uploads = installation.uploads();
   const bool uploaded =
-      std::find_first_of(command.begin(), command.end(), uploads.begin(), uploads.end()) != command.end();
-  if (command.empty() || plan->is_simulated() || (!plan->hosts.empty() && !uploaded)) return;
-  const auto ran = agent::run_tool(command);
-  const std::string text = !ran ? "unknown: " + ran.error().message : ran->out.empty() ? ran->err : ran->out;
-  certificate.store_version = text.substr(0, text.find('\n'));
+      installation.image_archive() || std::ranges::find_first_of(command.argv, uploads) != command.argv.end();
+  if (command.argv.empty() || plan->is_simulated() || (!plan->hosts.empty() && !uploaded)) return;
+  const auto printed = printed_version(command);
+  certificate.store_version = printed ? *printed : "unknown: " + printed.error().message;
 }
 
 Result<std::string> key_of(const SuiteCell& cell) {

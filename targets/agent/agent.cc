@@ -164,6 +164,9 @@ Result<void> Agent::set_up() {
     note(kind, why.empty() ? by_rule ? Result<void>() : disconnects_.probe()
                            : Result<void>(environment_error(why)));
   }
+  // Last: what earlier agents have left mounted must be removed from the machine's namespace.
+  shared_memory_.isolate(options_.alone ? SharedMemory::Clients::kElsewhere
+                                        : SharedMemory::Clients::kOnThisMachine);
   return {};
 }
 
@@ -194,6 +197,9 @@ void Agent::probe_faults() {
       hello_["powers"].push_back(fault->kind());
     else
       hello_["absent"][fault->kind()] = probed.error().message;
+    if (const auto [name, detail] = fault->facility(); !name.empty())
+      hello_["facilities"][name] = {{"works", probed.ok()},
+                                    {"text", probed ? detail : probed.error().message}};
   }
 }
 
@@ -255,6 +261,7 @@ void Agent::reap() {
 void Agent::watch_free_space() {
   loop_.after(milliseconds(250), [this] {
     check_free_space(kFreeBytesMin);
+    shared_memory_.observe();
     watch_free_space();
   });
 }
@@ -346,6 +353,7 @@ json Agent::clean_up() {
     for (const auto& fault : faults_) heard(fault->kind(), (fault.get()->*undo)());
   };
   on_faults(&NodeFault::heal);
+  shared_memory_.observe();
   commands_.kill_all();
   if (!remedies_.empty()) done["remedies"] = run_remedies(kRemedyPatience);
   done["stopped"] = daemons_.kill_all();
@@ -363,6 +371,7 @@ json Agent::clean_up() {
     usleep(1'000);
   }
   on_faults(&NodeFault::remove);
+  shared_memory_.remove_observed();
   if (tails_) tails_->finish();
   return done;
 }

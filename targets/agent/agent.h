@@ -17,6 +17,8 @@
 
 #include "targets/agent/process/commands.h"
 #include "targets/agent/process/daemons.h"
+#include "targets/agent/process/image_roots.h"
+#include "targets/agent/process/shared_memory.h"
 #include "targets/agent/net/delays.h"
 #include "targets/agent/net/disconnects.h"
 #include "targets/agent/net/firewall.h"
@@ -64,6 +66,7 @@ class Agent {
   void on_line(std::string_view line);
   void on_hello(Request hello);
   void dispatch(Request request, const Responder& responder);
+  Result<ChildSpec> child_for(Request request, const std::string& daemon = {});
   void do_beat(Request request, const Responder& responder);
   void do_run(Request request, const Responder& responder);
   void do_remedy(Request request, const Responder& responder);
@@ -117,6 +120,8 @@ class Agent {
   Firewall firewall_;
   Delays delays_;
   Disconnects disconnects_;
+  ImageRoots images_;
+  SharedMemory shared_memory_;
   Commands commands_;
   Daemons daemons_;
   std::vector<std::unique_ptr<NodeFault>> faults_;

@@ -82,6 +82,8 @@ void list_into(const std::string& path, const std::string& prefix, size_t max_en
 
 }  // namespace
 
+Error errno_error(const std::string& what) { return environment_error(what + ": " + strerror(errno)); }
+
 std::string text_in(const std::string& path) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return {};

@@ -10,6 +10,8 @@
 
 namespace assay::agent {
 
+Error errno_error(const std::string& what);  // "what: No such file or directory"
+
 struct FileChunk {
   std::string data;
   int64_t size = 0;  // of the whole file

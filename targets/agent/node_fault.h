@@ -53,9 +53,16 @@ class NodeFault {
   // At the agent's start, blocking: removes what an earlier agent of this run and node has left
   // (*leftover: there was something), and says why the fault is not possible here.
   virtual Result<void> probe(bool* leftover) = 0;
+  // What of the kernel that probe has tried, for `assay doctor`.
+  struct Facility {
+    std::string name, detail;
+  };
+  virtual Facility facility() const { return {}; }
   // Before a daemon's first start: what must be there from then on, and what to add to the
   // environment of every start.
   virtual void prepare(const Settings&, Done<Environment> done) { done(Environment{}); }
+  // Libraries of the machine that this environment names, for an image that lacks them.
+  virtual std::vector<std::string> libraries() const { return {}; }
   virtual void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) = 0;
   virtual void end(Done<FaultSeen> done) = 0;
   // What is to be seen of it now.

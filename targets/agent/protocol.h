@@ -7,16 +7,17 @@
 // agent's carries version, run, node, pid, "powers" (what was probed: "process" always, "link"
 // where nftables works, "delay" where iptables and NFQUEUE do, the kinds of faults of links and of
 // nodes that can be made here, link_fault.h and node_fault.h), "absent" (power -> why it is missing)
-// and "leftovers" (what an earlier agent of the same run and node had left, now removed).
+// "facilities" (name -> works, text) and "leftovers" (what an earlier agent of the same run and node had left, now removed).
 //
 // Requests carry a numeric id and the word `do`; the reply carries the id and either "ok":true with
 // fields, or "error" (one line). Replies come in any order. Times are in milliseconds.
+// `view` is a FileView (file_view.h), and `hands_over` as in CommandSpec (node.h).
 //   beat                                          a sign of life; the reply is the agent's
-//   run     argv [env cwd user stdin deadline_ms stdout_max stderr_max]
+//   run     argv [env cwd user view hands_over stdin deadline_ms stdout_max stderr_max]
 //                                                 -> code | signal, timed_out, stdout, stderr,
 //                                                    stdout_cut, stderr_cut; what is left of the
 //                                                    command's process group is killed at its end
-//   remedy  name argv [env cwd user]              a command that undoes something; from now on the
+//   remedy  name argv [env cwd user view]         a command that undoes something; from now on the
 //                                                 agent runs it when it ends, however it ends,
 //                                                 before it stops the daemons, if the name was not
 //                                                 forgotten. Replaces the one of that name
@@ -24,7 +25,7 @@
 //   undo                                          ends the commands under way and runs the remedies
 //                                                 now; -> ends {name: "" or why not}. Those that
 //                                                 did not succeed are run again at the agent's end
-//   start   name argv log [env cwd user]          -> pid; a daemon in a session of its own
+//   start   name argv log [env cwd user view]     -> pid; a daemon in a session of its own
 //   kill    name                                  -> running (was it), code | signal; once the
 //                                                    whole process group is gone
 //   stop    name [grace_ms]                       as kill, SIGTERM first; forced: it took SIGKILL

@@ -13,6 +13,8 @@
 #include "targets/agent/files.h"
 #include "targets/agent/net/own_net.h"
 #include "targets/agent/net/tcp_backoff.h"
+#include "targets/agent/process/account.h"
+#include "targets/agent/process/file_view_json.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -71,7 +73,38 @@ void answer(const Result<void>& done, const Responder& responder) {
   done ? responder.ok() : responder.fail(done.error().message);
 }
 
+Result<ChildSpec> handing_over(const ChildSpec& spec) {
+  const auto account = find_account(spec.user);
+  if (!account) return account.error();
+  return ChildSpec{.body = [spec, account = *account] {
+    if (account.uid == geteuid() || is_only_user() || hand_over(spec.view.folder, account)) return 0;
+    dprintf(STDERR_FILENO,
+            "running as %s requires root or the namespace sandbox; otherwise choose an empty user, "
+            "as in --set postgres.user= (%s)\n",
+            spec.user.c_str(), errno_error(spec.view.folder).message.c_str());
+    return 1;
+  }};
+}
+
 }  // namespace
+
+Result<ChildSpec> Agent::child_for(Request request, const std::string& daemon) {
+  ChildSpec spec{.argv = request.at("argv"),
+                 .env = request.value("env", StringMap()),
+                 .cwd = request.value("cwd", ""),
+                 .user = request.value("user", ""),
+                 .view = request.value("view", FileView())};
+  FileView& view = spec.view;
+  if (request.value("hands_over", false))
+    return view.image.empty() ? handing_over(spec) : images_.preparing(spec);
+  if (view.image.empty()) return spec;
+  if (daemon.empty()) return images_.inside(spec);
+  spec.env[kDaemonVariable] = daemon;
+  for (const auto& fault : faults_)
+    for (const std::string& library : fault->libraries())
+      if (access((view.image + library).c_str(), F_OK) != 0) view.files.push_back(library);
+  return images_.inside(spec);
+}
 
 void Agent::dispatch(Request request, const Responder& responder) {
   using Handler = void (Agent::*)(Request, const Responder&);
@@ -97,10 +130,9 @@ void Agent::dispatch(Request request, const Responder& responder) {
 void Agent::do_beat(Request, const Responder& responder) { responder.ok(); }
 
 void Agent::do_run(Request request, const Responder& responder) {
-  ChildSpec spec{.argv = request.at("argv"),
-                 .env = request.value("env", StringMap()),
-                 .cwd = request.value("cwd", ""),
-                 .user = request.value("user", "")};
+  auto child = child_for(request);
+  if (!child) return responder.fail(child.error().message);
+  ChildSpec& spec = *child;
   const std::string input = request.value("stdin", "");
   if (!input.empty()) spec.in = text_file(input);
   const CommandLimits limits{milliseconds_of(request, "deadline_ms", 60'000),
@@ -120,10 +152,9 @@ void Agent::do_run(Request request, const Responder& responder) {
 }
 
 void Agent::do_remedy(Request request, const Responder& responder) {
-  remedies_[request.at("name")] = {.argv = request.at("argv"),
-                                   .env = request.value("env", StringMap()),
-                                   .cwd = request.value("cwd", ""),
-                                   .user = request.value("user", "")};
+  const auto child = child_for(request);
+  if (!child) return responder.fail(child.error().message);
+  remedies_[request.at("name")] = *child;
   responder.ok();
 }
 
@@ -138,20 +169,20 @@ void Agent::do_undo(Request, const Responder& responder) {
 }
 
 void Agent::do_start(Request request, const Responder& responder) {
-  const ChildSpec spec{.argv = request.at("argv"),
-                       .env = request.value("env", StringMap()),
-                       .cwd = request.value("cwd", ""),
-                       .user = request.value("user", "")};
+  const auto child = child_for(request, request.at("name"));
+  if (!child) return responder.fail(child.error().message);
   if (daemons_.leader(request.at("name")) == 0)
     for (const auto& fault : faults_) fault->will_start();
-  daemons_.start(request.at("name"), spec, request.value("log", ""), responder);
+  daemons_.start(request.at("name"), *child, request.value("log", ""), responder);
 }
 
 void Agent::do_kill(Request request, const Responder& responder) {
+  shared_memory_.observe();
   daemons_.kill(request.at("name"), responder);
 }
 
 void Agent::do_stop(Request request, const Responder& responder) {
+  shared_memory_.observe();
   daemons_.stop(request.at("name"), milliseconds_of(request, "grace_ms", 5'000), responder);
 }
 
@@ -288,6 +319,7 @@ void Agent::do_prepare(Request request, const Responder& responder) {
 }
 
 void Agent::do_fault(Request request, const Responder& responder) {
+  shared_memory_.observe();
   if (NodeFault* fault = find_fault(request, responder))
     fault->begin(request.value("settings", StringMap()), request.at("daemon"), telling(responder));
 }

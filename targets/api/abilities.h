@@ -58,13 +58,15 @@ class Installation {
   virtual Result<void> place(NodePlacement) { return {}; }
   // Files of this machine that are copied into NodeInfo::bin_dir of SSH hosts.
   virtual std::vector<std::string> uploads() const { return {}; }
+  // The image that those hosts need, once it is placed on them.
+  virtual std::optional<ImageArchive> image_archive() const { return {}; }
   // Glob patterns, absolute or relative to the node's folder, of the files outside its data folder
   // that a daemon may write. Any other one voids a power loss. Empty: this is not checked.
   virtual std::vector<std::string> scratch_files(const Layout&, const NodeInfo&) const {
     return {};
   }
-  // Prints the store's version on its first line; empty: there is none.
-  virtual std::vector<std::string> version_command() const { return {}; }
+  // Prints the store's version on its first line, on this machine; no argv: there is none.
+  virtual CommandSpec version_command() const { return {}; }
 };
 
 // A custom fault, by the name that --nemesis takes.

@@ -17,6 +17,7 @@
 
 #include "checkers/history/error.h"
 #include "checkers/history/time.h"
+#include "targets/api/file_view.h"
 #include "targets/api/link_delay.h"
 #include "targets/api/link_fault.h"
 
@@ -30,11 +31,18 @@ struct DaemonSpec {
   std::string cwd;                         // must exist; empty: the agent's
   std::string log_path;                    // stdout and stderr are appended; empty: they are lost
   std::string user;                        // to run as; empty: the agent's
+  FileView view;
 };
 
 struct ProcessEnd {
   int code = 0;    // where signal is 0
   int signal = 0;  // that killed it
+};
+
+// The result of trying a facility of the kernel.
+struct FacilityProbe {
+  bool works = false;
+  std::string text;  // a detail such as "v2", or why it does not work
 };
 
 // What the agent of a node can do, as it probed. Kill and pause always work.
@@ -44,6 +52,7 @@ struct NodePowers {
   bool delay = false;
   std::string no_delay;
   std::map<std::string, std::string> faults;  // each kind -> why it is not possible; "": it is
+  std::map<std::string, FacilityProbe> facilities;  // "fuse", and cgroup controllers by name
 
   // Why a kind is not possible here; empty where it is.
   std::string no_fault(const std::string& kind) const {
@@ -95,6 +104,9 @@ struct CommandSpec {
   std::string input;
   Nanos deadline = seconds(60);  // then SIGKILL
   std::string user;              // to run as; empty: the agent's
+  FileView view;
+  // Prepares the view's folder and volumes for `user` instead; argv only names this in errors.
+  bool hands_over = false;
 };
 
 struct CommandOutput {

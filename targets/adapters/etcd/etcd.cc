@@ -11,6 +11,7 @@
 #include "targets/adapters/etcd/etcd_members.h"
 #include "targets/adapters/etcd/etcd_membership.h"
 #include "targets/adapters/look_up.h"
+#include "targets/adapters/store_version.h"
 
 namespace assay {
 namespace {
@@ -80,7 +81,10 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
   }
   std::vector<Symbol> ops() const override { return etcd_client_ops(settings_.tokens); }
   TargetSettings drawn() const override { return drawn_; }
-  std::vector<std::string> version_command() const override { return {settings_.program, "--version"}; }
+  CommandSpec version_command() const override { return {.argv = {settings_.program, "--version"}}; }
+  Result<void> place(NodePlacement placement) override {
+    return placement == NodePlacement::kHosts ? Result<void>() : check_version(name(), version_command(), "3.4");
+  }
   std::vector<std::string> binaries(const Layout&) const override {
     const std::string program = look_up(settings_.program);
     if (program.empty()) return {};
@@ -115,7 +119,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
                       "--snapshot-count=" + std::to_string(settings_.snapshot_count),
                       "--logger=zap", "--log-outputs=stderr"});
     if (settings_.compaction_batch > 0)
-      spec.argv.push_back("--experimental-compaction-batch-limit=" + std::to_string(settings_.compaction_batch));
+      spec.argv.push_back(compaction_batch_flag() + std::to_string(settings_.compaction_batch));
     if (settings_.compaction != kCompactionOff) {
       const size_t colon = settings_.compaction.find(':');
       spec.argv.push_back("--auto-compaction-mode=" + settings_.compaction.substr(0, colon));
@@ -157,6 +161,12 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
   }
 
  private:
+  // 3.6 has both names, and 3.7 only the new one.
+  std::string compaction_batch_flag() const {
+    const auto printed = printed_version(version_command());
+    const bool renamed = printed && version_in(*printed) >= Version{3, 6};
+    return renamed ? "--compaction-batch-limit=" : "--experimental-compaction-batch-limit=";
+  }
   static std::string url(const NodeInfo& node, int port) {
     return "http://" + endpoint(node.address, port);
   }

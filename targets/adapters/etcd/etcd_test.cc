@@ -71,6 +71,20 @@ class EtcdTarget : public testing::Test {
   std::string program_;
 };
 
+TEST_F(EtcdTarget, TheFlagsFollowItsVersion) {
+  const auto install = [&](const std::string& version) {
+    program_ = folder_ + "/etcd-" + version;
+    std::ofstream(program_) << "#!/bin/sh\necho etcd Version: " << version << "\n";
+    ::chmod(program_.c_str(), 0755);
+  };
+  install("3.5.30");
+  EXPECT_THAT(argv_of({{"compaction-batch", "1"}}, layout_of(1), 0), Contains("--experimental-compaction-batch-limit=1"));
+  install("3.7.0-rc.1");
+  EXPECT_THAT(argv_of({{"compaction-batch", "1"}}, layout_of(1), 0), Contains("--compaction-batch-limit=1"));
+  install("3.3.25");
+  EXPECT_FALSE((*etcd_with({{"program", program_}}))->installation().place(NodePlacement::kThisMachine));
+}
+
 TEST_F(EtcdTarget, EveryNodeHasItsAddressesItsFolderAndAllMembers) {
   const Layout layout = layout_of(3);
   std::set<std::string> tokens;

@@ -8,7 +8,8 @@
 
 #include "checkers/history/formatting.h"
 #include "targets/adapters/exec/placeholders.h"
-#include "targets/agent/process/child.h"
+#include "targets/adapters/exec/required_files.h"
+#include "targets/adapters/store_version.h"
 
 namespace assay::exec {
 namespace {
@@ -23,33 +24,8 @@ constexpr const char* kNoFolder = "/nonexistent";
 constexpr const char* kWriteFile = R"sh(p=./$1
 mkdir -p "${p%/*}" && cat >"$p" || exit
 while [ "$p" != . ]; do sync "$p" || exit; p=${p%/*}; done)sh";
-constexpr const char* kCheckFile = R"sh(
-case $1 in */*) test -e "$1" ;; *) PATH=$PATH:/usr/sbin:/sbin command -v "$1" >/dev/null ;; esac ||
-  { printf '%s\n' "$2" >&2; exit 1; })sh";
-constexpr const char* kHandOver = R"sh(why=$(chown -- "$1" . data 2>&1) ||
-  { echo "running as $1 requires root and an account of that name; without root, use --net host" \
-      "and an empty user, as in --set postgres.user= ($(echo "$why" | head -n 1))" >&2; exit 1; })sh";
 
 bool has_slash(const std::string& path) { return path.find('/') != std::string::npos; }
-
-// Absolute; unchanged if it is a name that PATH does not have.
-std::string local_path(const std::string& path) {
-  if (has_slash(path)) return fs::absolute(path).lexically_normal();
-  const std::string found = agent::find_tool(path);
-  return found.empty() ? path : fs::absolute(found).string();
-}
-
-std::string path_on(const NodeInfo& node, const RequiredFile& file) {
-  if (node.bin_dir.empty()) return local_path(file.path);
-  if (file.where != Where::kUpload) return file.path;
-  return node.bin_dir / fs::path(file.path).filename();
-}
-
-std::string not_found(const RequiredFile& file) {
-  return fmt::format("{} not found{}{}{}", file.path.empty() ? file.name : file.path,
-                     has_slash(file.path) ? "" : " in PATH", file.hint.empty() ? "" : ": ",
-                     file.hint);
-}
 
 bool is_hashable(const std::string& path) {
   std::error_code ignored;
@@ -78,7 +54,7 @@ void add_files_named_in(const std::string& text, std::set<std::string>& files) {
 }  // namespace
 
 Deployment::Deployment(std::shared_ptr<const Description> description, TargetSettings settings)
-    : d_(std::move(description)), settings_(std::move(settings)) {
+    : d_(std::move(description)), settings_(std::move(settings)), start_(d_->start) {
   abilities_ = {.daemons = this, .node_commands = this, .installation = this};
   for (RequiredFile file : d_->required) {
     file.path = filled_here(file.path);
@@ -103,10 +79,52 @@ Result<void> Deployment::check_settings() const {
   return {};
 }
 
+Result<void> Deployment::open_image() {
+  const std::string reference = filled_here(d_->image);
+  if (reference.empty())
+    return start_.empty() ? input_error(d_->file + R"(: image: expected a reference, found "")")
+                          : Result<void>();
+  auto opened = DescribedImage::open(reference, filled_here(d_->user), d_->data);
+  if (!opened) return opened.error();
+  image_ = std::move(*opened);
+  if (start_.empty()) {
+    start_ = image_->entry_point(d_->args ? Command() : std::optional<Command>());
+    for (std::string& word : start_) word = without_placeholders(word);
+    for (const std::string& word : d_->args.value_or(Command())) start_.push_back(word);
+  }
+  return check_start_in_image();
+}
+
+// Later, a missing program would look like a crash of the store.
+Result<void> Deployment::check_start_in_image() const {
+  if (!image_) return {};
+  const std::string& reference = image_->image().reference;
+  if (start_.empty())
+    return input_error(fmt::format(
+        R"({}: expected "start", because {} has no entry point, found none)", d_->file, reference));
+  const Layout layout{.nodes = {{.name = "n1", .folder = kNoFolder}}};
+  Command programs{filled_here(start_[0])};
+  if (!d_->daemons.empty()) programs.insert(programs.end(), {"sh", "mkfifo", "rm"});
+  for (const GroupMember& other : d_->daemons) programs.push_back(filled_here(other.argv[0]));
+  for (const std::string& program : programs) {
+    if (!program.starts_with(kNoFolder) && std::ranges::count(uploads(), program) == 0 &&
+        !image_->has(program, environment(layout, layout.nodes[0])))
+      return environment_error(
+          fmt::format("{}: {} not found in the image {}", d_->name, program, reference));
+  }
+  return {};
+}
+
+bool Deployment::is_in_image(const RequiredFile& file) const {
+  return image_ && file.where == Where::kNode;
+}
+
 Result<void> Deployment::check_required(Where where) const {
   for (const RequiredFile& file : required_) {
+    if (file.where != where) continue;
     const std::string path = local_path(file.path);
-    if (file.where == where && (!has_slash(path) || access(path.c_str(), F_OK) != 0))
+    if (image_ && is_in_image(file) ? !image_->has(file.path, d_->env)
+                                    : !has_slash(path) || access(path.c_str(), F_OK) != 0)
       return environment_error(fmt::format("{}: {}", d_->name, not_found(file)));
   }
   return {};
@@ -116,7 +134,15 @@ Result<void> Deployment::place(NodePlacement placement) {
   placement_ = placement;
   if (daemons() == nullptr) return {};
   if (auto found = check_required(Where::kUpload); !found) return found;
-  if (placement == NodePlacement::kThisMachine) return check_required(Where::kNode);
+  if (placement == NodePlacement::kThisMachine || image_) {
+    if (auto found = check_required(Where::kNode); !found) return found;
+    if (!d_->version_min.empty())
+      if (auto recent = check_version(d_->name, version_command(), d_->version_min); !recent)
+        return recent;
+  }
+  if (placement == NodePlacement::kThisMachine) return {};
+  if (image_)
+    if (auto packed = image_->pack_for_hosts(); !packed) return packed;
   std::set<std::string> names{"assay-agent"};
   for (const std::string& path : uploads()) {
     if (!names.insert(fs::path(path).filename()).second)
@@ -127,19 +153,22 @@ Result<void> Deployment::place(NodePlacement placement) {
 }
 
 Result<DaemonSpec> Deployment::daemon(const Layout& layout, const NodeInfo& node) const {
-  return daemon_started_by(d_->start, layout, node);
+  return daemon_started_by(start_, layout, node);
 }
 
 DaemonSpec Deployment::daemon_started_by(const Command& start, const Layout& layout,
                                          const NodeInfo& node) const {
   std::vector<GroupMember> others = d_->daemons;
   for (GroupMember& other : others) other.argv = filled(other.argv, layout, node);
-  return DaemonSpec{.name = d_->name,
-                    .argv = group_command({d_->name, filled(start, layout, node)}, others),
-                    .env = environment(layout, node),
-                    .cwd = node.folder,
-                    .log_path = fmt::format("{}/{}.log", node.folder, d_->name),
-                    .user = filled(d_->user, layout, node)};
+  const CommandSpec server = command_about(nullptr, start, layout, node, {});
+  return DaemonSpec{
+      .name = d_->name,
+      .argv = group_command({d_->name, server.argv}, others, node.folder + "/lifeline"),
+      .env = server.env,
+      .cwd = server.cwd,
+      .log_path = fmt::format("{}/{}.log", node.folder, d_->name),
+      .user = server.user,
+      .view = server.view};
 }
 
 std::vector<CommandSpec> Deployment::preparations(const Layout& layout,
@@ -150,19 +179,22 @@ std::vector<CommandSpec> Deployment::preparations(const Layout& layout,
       steps.push_back(std::move(step));
   };
   for (const RequiredFile& file : required_) {
-    if (placement_ == NodePlacement::kHosts && file.where == Where::kNode)
-      steps.push_back({.argv = {"sh", "-c", kCheckFile, "sh", file.path, not_found(file)}});
+    if (placement_ == NodePlacement::kHosts && file.where == Where::kNode && !image_)
+      steps.push_back(locate_on_host(node, file));
   }
-  const std::string user = filled(d_->user, layout, node);
-  if (!user.empty())
-    steps.push_back({.argv = {"sh", "-c", kHandOver, "sh", user}, .cwd = node.folder});
+  CommandSpec hand_over = command_about(nullptr, {"folder set-up"}, layout, node, kPreparationMax);
+  hand_over.hands_over = true;
+  if (!hand_over.user.empty()) steps.push_back(hand_over);
   add(d_->wipe);
+  // An image may have no shell, so its files are written from outside and handed over afterwards.
   for (const ConfigFile& file : d_->files) {
     steps.push_back({.argv = {"sh", "-c", kWriteFile, "sh", file.path},
                      .cwd = node.folder,
                      .input = filled(file.text, layout, node),
-                     .user = user});
+                     .user = image_ ? "" : hand_over.user,
+                     .view = {.folder = node.folder}});
   }
+  if (image_ && !d_->files.empty()) steps.push_back(hand_over);
   add(d_->install);
   return steps;
 }
@@ -174,10 +206,13 @@ std::optional<CommandSpec> Deployment::bootstrap(const Layout& layout) const {
 
 std::vector<std::string> Deployment::scratch_files(const Layout& layout,
                                                    const NodeInfo& node) const {
-  if (!d_->declares_scratch) return {};  // older descriptions could not exempt their harmless files
+  // Older descriptions could not exempt their harmless files.
+  if (!d_->declares_scratch && !image_) return {};
   std::vector<std::string> patterns = filled(d_->scratch, layout, node);
   for (const std::string& log : filled(d_->logs, layout, node)) patterns.push_back(log);
   patterns.push_back(d_->name + ".log");
+  if (image_)
+    for (std::string& volume : image_->resolved_volumes()) patterns.push_back(std::move(volume));
   for (std::string& pattern : patterns)
     if (pattern.starts_with(node.folder + "/")) pattern.erase(0, node.folder.size() + 1);
   return patterns;
@@ -190,10 +225,13 @@ std::vector<std::string> Deployment::uploads() const {
   return paths;
 }
 
-std::vector<std::string> Deployment::version_command() const {
-  Command command = d_->store_version;
-  for (std::string& word : command) word = filled_here(word);
-  return command;
+std::optional<ImageArchive> Deployment::image_archive() const {
+  return image_ ? image_->archive() : std::nullopt;
+}
+
+CommandSpec Deployment::version_command() const {
+  const Layout layout{.nodes = {{.name = "n1", .folder = kNoFolder}}};
+  return command_about(nullptr, d_->store_version, layout, layout.nodes[0], {});
 }
 
 std::vector<std::string> Deployment::binaries(const Layout&) const {
@@ -210,9 +248,6 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
        {&d_->start, &d_->wipe, &d_->install, &d_->bootstrap, &d_->stop, &d_->diagnose})
     add(*command, of_nodes);
   for (const GroupMember& other : d_->daemons) add(other.argv, of_nodes);
-  for (const DescribedFault& fault : d_->faults)
-    for (const Command* command : {&fault.begin, &fault.end, &fault.verify})
-      add(*command, of_nodes);
   if (const auto& changes = d_->membership)
     for (const Command* command :
          {&changes->list, &changes->remove, &changes->add, &changes->start})
@@ -224,8 +259,15 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   }
   for (const RequiredFile& file : required_)
     add_files_named_in(local_path(file.path), file.where == Where::kNode ? of_nodes : files);
+  if (image_) {
+    of_nodes.clear();  // those paths are the image's
+    files.insert(image_->image().identity);
+  }
+  for (const DescribedFault& fault : d_->faults)
+    for (const Command* command : {&fault.begin, &fault.end, &fault.verify})
+      add(*command, of_nodes);
   // The server is named even if it is missing, so that the run records that.
-  const std::string server = d_->start.empty() ? "" : filled_here(d_->start[0]);
+  const std::string server = d_->start.empty() || image_ ? "" : filled_here(d_->start[0]);
   if (server.starts_with('/') && !server.starts_with(kNoFolder) &&
       (placement_ == NodePlacement::kThisMachine || is_hashable(server)))
     of_nodes.insert(server);
@@ -252,7 +294,7 @@ std::string Deployment::filled(const std::string& text, const Layout& layout, co
   Surroundings here{layout, node, d_->folder, settings_, d_->ports, {}, member};
   if (text.find("{path:") != std::string::npos)
     for (const RequiredFile& file : required_)
-      here.paths.emplace_back(file.name, path_on(node, file));
+      here.paths.emplace_back(file.name, is_in_image(file) ? file.path : path_on(node, file));
   auto done = fill(text, here);
   ASSAY_CHECK(done.ok(), "%s", done.error().message.c_str());  // parse_description() tried it
   return *done;
@@ -283,10 +325,27 @@ std::vector<CommandSpec> Deployment::commands(std::initializer_list<const Comman
 CommandSpec Deployment::command_about(const NodeInfo* member, const Command& command,
                                       const Layout& layout, const NodeInfo& node,
                                       Nanos deadline) const {
-  CommandSpec spec{.env = environment(layout, node),
-                   .cwd = node.folder,
-                   .deadline = deadline,
-                   .user = filled(d_->user, layout, node)};
+  CommandSpec spec = command_on_machine(command, layout, node, deadline, member);
+  spec.user = filled(d_->user, layout, node);
+  spec.view.folder = node.folder;
+  for (const RequiredFile& file : required_) {
+    const std::string path = path_on(node, file);
+    if (path.starts_with('/') &&
+        (file.where == Where::kUpload || (file.where == Where::kNode && !image_)))
+      spec.view.files.push_back(path);
+  }
+  if (image_) {
+    image_->enclose(spec, node);
+  } else if (node.bin_dir.empty()) {
+    spec.view.files.push_back(d_->folder);
+  }
+  return spec;
+}
+
+CommandSpec Deployment::command_on_machine(const Command& command, const Layout& layout,
+                                           const NodeInfo& node, Nanos deadline,
+                                           const NodeInfo* member) const {
+  CommandSpec spec{.env = environment(layout, node), .cwd = node.folder, .deadline = deadline};
   for (const std::string& word : command) spec.argv.push_back(filled(word, layout, node, member));
   return spec;
 }

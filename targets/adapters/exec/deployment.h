@@ -3,9 +3,11 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "targets/adapters/exec/described_image.h"
 #include "targets/adapters/exec/description.h"
 
 namespace assay::exec {
@@ -23,7 +25,8 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   std::optional<CommandSpec> bootstrap(const Layout& layout) const override;
   std::vector<std::string> scratch_files(const Layout& layout, const NodeInfo& node) const override;
   std::vector<std::string> uploads() const override;
-  std::vector<std::string> version_command() const override;
+  std::optional<ImageArchive> image_archive() const override;
+  CommandSpec version_command() const override;
   std::vector<std::string> binaries(const Layout& layout) const override;
 
   DaemonSpec daemon_started_by(const Command& start, const Layout& layout,
@@ -31,9 +34,14 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   // A command for `node`. `member`, which may be null, is for {member:FORMAT}.
   CommandSpec command_about(const NodeInfo* member, const Command& command, const Layout& layout,
                             const NodeInfo& node, Nanos deadline) const;
+  // The same outside the image, as the agent's user.
+  CommandSpec command_on_machine(const Command& command, const Layout& layout, const NodeInfo& node,
+                                 Nanos deadline, const NodeInfo* member = nullptr) const;
   // Fills a text for this machine before there are nodes.
   std::string filled_here(const std::string& text) const;
   Result<void> check_settings() const;
+  // Fetches the image, if there is one. Call it before asking for commands.
+  Result<void> open_image();
   // An error with the hint of the first such file that this machine lacks.
   Result<void> check_required(RequiredFile::Where where) const;
 
@@ -52,6 +60,11 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   TargetSettings settings_;
 
  private:
+  bool is_in_image(const RequiredFile& file) const;
+  Result<void> check_start_in_image() const;
+
+  Command start_;  // with placeholders
+  std::optional<DescribedImage> image_;
   std::vector<RequiredFile> required_;  // with filled paths
   NodePlacement placement_ = NodePlacement::kThisMachine;
 };

@@ -70,6 +70,35 @@ TEST_F(DeploymentTest, AMissingProgramComesWithItsHintWhereTheNodeRuns) {
   EXPECT_THAT(there.error().message, testing::EndsWith("not found in PATH: build it"));
 }
 
+TEST_F(DeploymentTest, AStarStandsForTheNewestVersionHereAndOnHosts) {
+  for (const char* version : {"9", "17", "18"})
+    std::filesystem::create_directory(folder_.path(version));
+  file("9/server");
+  const std::string newest = file("17/server");
+  auto made = make(R"("start": ["{path:s}"], "requires": {"s": {"path": "{bin}/*/server"}})");
+  ASSERT_TRUE(made) << made.error().message;
+  Target& target = **made;
+  EXPECT_EQ(target.daemons()->daemon(layout_, layout_.nodes[0])->argv[0], newest);
+  const NodeInfo host{.name = "n1", .folder = folder_.path(), .bin_dir = "/cache"};
+  ASSERT_TRUE(target.installation().place(NodePlacement::kHosts));
+  ASSERT_TRUE(agent::run_tool(target.node_commands().preparations(layout_, host).at(0).argv));
+  EXPECT_TRUE(
+      std::filesystem::equivalent(target.daemons()->daemon(layout_, host)->argv[0], newest));
+}
+
+TEST_F(DeploymentTest, AStoreThatIsTooOldIsRefused) {
+  const auto place = [&](const std::string& printed) {
+    auto made = make(R"("start": ["s"], "version_min": "1.26", "store_version": ["echo", ")" +
+                     printed + "\"]");
+    return (*made)->installation().place(NodePlacement::kThisMachine);
+  };
+  EXPECT_TRUE(place("/opt/1.2/s v1.26.0"));
+  EXPECT_TRUE(place("s 1.100-beta"));
+  const auto old = place("s v1.9.30");
+  ASSERT_FALSE(old);
+  EXPECT_EQ(old.error().message, R"(s: expected version 1.26 or later, found "s v1.9.30")");
+}
+
 TEST_F(DeploymentTest, EveryFileThatIsReferredToIsHashed) {
   const std::vector<std::string> files{folder_.path("s.json"),
                                        agent::find_tool("true"),

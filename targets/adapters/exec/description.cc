@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <set>
 #include <sstream>
 
 #include "checkers/history/api_call.h"
@@ -16,6 +17,7 @@
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/placeholders.h"
+#include "targets/adapters/store_version.h"
 #include "targets/api/api_features.h"
 
 namespace assay::exec {
@@ -55,6 +57,7 @@ class Reader {
     d.summary = json.text_or("summary", "the store described in " + file_);
     options(json["options"], d);
     deployment(json, d);
+    image(json, d);
     d.start = command(json, {"start"});
     for (const auto& [name, value] : members(json["env"])) {
       d.env[std::string(name.text())] = value.as_text();
@@ -241,6 +244,31 @@ class Reader {
     d.declares_scratch = json["scratch"].is_array();
     d.bootstrap = command(json, {"bootstrap"});
     d.store_version = command(json, {"store_version"});
+    d.version_min = json.text_or("version_min", "");
+    if (json["version_min"].is_null()) return;
+    if (!version_in(d.version_min))
+      wrong({"version_min"}, "expected a version such as \"3.5\", found " + json["version_min"].to_json());
+    if (d.store_version.empty()) wrong({"version_min"}, R"(expected a "store_version" beside it, found none)");
+  }
+
+  void image(const Value& json, Description& d) {
+    d.image = text_with_placeholders(json["image"], {"image"});
+    for (const char* member : {"args", "data"})
+      if (json["image"].is_null() && !json[member].is_null())
+        wrong({member}, R"(expected an "image" beside it, found none)", true);
+    if (json["args"].is_array()) d.args = command(json, {"args"});
+    if (d.args && !json["start"].is_null()) wrong({"args"}, R"(expected it or "start", found both)", true);
+    std::set<std::string> names;
+    for (const Value& given : items(json["data"])) {
+      const Path place{"data", std::to_string(d.data.size())};
+      fs::path path = fs::path(given.as_text()).lexically_normal();
+      if (!path.has_filename()) path = path.parent_path();
+      if (!path.is_absolute() || !path.has_filename() || path.native().find_first_of("{\n") != std::string::npos)
+        wrong(place, "expected an absolute directory of the image, without placeholders, found " + given.to_json());
+      if (!names.insert(path.filename()).second)
+        wrong(place, "expected directories with distinct names, found a second " + Value(path.filename().string()).to_json());
+      d.data.push_back(path);
+    }
   }
 
   RequiredFile required_file(const std::string& name, const Value& json) {

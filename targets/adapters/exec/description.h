@@ -69,6 +69,10 @@ struct Description {
   std::string file;    // as it was named
   std::string folder;  // of it, absolute: {bin}
 
+  std::string image;             // if not empty once filled, the nodes' commands run in it
+  std::optional<Command> args;   // for its entry point, which is the default `start`
+  std::vector<std::string> data;  // its directories that hold data
+
   Command start;  // stays in the foreground; in the node's folder
   std::vector<GroupMember> daemons;  // beside it
   std::string endpoints;             // if not empty once filled, the cluster runs already
@@ -80,6 +84,7 @@ struct Description {
   bool declares_scratch = false;
   std::map<std::string, std::vector<std::string>> option_values;  // of options that allow only some
   Command bootstrap, store_version;
+  std::string version_min;  // of what store_version prints; empty: any
   std::map<std::string, std::string> env;
   int nodes_max = 64;
   Command install, wipe;  // before the first start: wipe, then install

@@ -13,6 +13,9 @@ std::string_view description_schema() {
     "version": {"const": 1},
     "name": {"type": "string"},
     "summary": {"type": "string"},
+    "image": {"description": "an OCI layout, a docker save archive, a registry reference or a root directory, in which the nodes' commands run", "type": "string"},
+    "args": {"description": "arguments for the image's entry point", "type": "array", "items": {"type": "string"}},
+    "data": {"description": "directories of the image that hold data", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "start": {"$ref": "#/$defs/command"},
     "daemons": {"description": "further servers of each node, which start and stop with it", "type": "object", "additionalProperties": {"$ref": "#/$defs/command"}},
     "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
@@ -47,6 +50,7 @@ std::string_view description_schema() {
     "scratch": {"description": "glob patterns of files outside {folder}/data that hold no data", "type": "array", "items": {"type": "string"}},
     "bootstrap": {"$ref": "#/$defs/command"},
     "store_version": {"$ref": "#/$defs/command"},
+    "version_min": {"description": "the oldest version that works, as store_version prints it", "type": "string"},
     "env": {"type": "object", "additionalProperties": {"type": "string"}},
     "install": {"$ref": "#/$defs/command"},
     "wipe": {"$ref": "#/$defs/command"},
@@ -209,7 +213,7 @@ std::string_view description_schema() {
     }
   },
   "additionalProperties": false,
-  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}],
+  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}, {"required": ["image"]}],
   "required": ["name", "client", "claims"],
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},

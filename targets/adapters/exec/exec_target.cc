@@ -70,7 +70,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   // Uses the cluster at its endpoints, if it has any, instead of starting one.
   Result<void> attach() {
     const std::string endpoints = filled_here(d_->endpoints);
-    if (endpoints.empty() && !d_->start.empty()) return {};
+    if (endpoints.empty() && (!d_->start.empty() || !d_->image.empty())) return open_image();
     const auto members = parse_endpoints(endpoints, d_->name + ".endpoints", "10.0.0.1:7000,db2:7000");
     if (!members) return members.error();
     for (const MemberUrl& member : *members) {
@@ -144,9 +144,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
                                     [&](const DescribedFault& f) { return f.kind == kind; });
     ASSAY_CHECK(fault != d_->faults.end(), "no fault %s", kind.c_str());
     const auto make = [&](const Command& command) {
-      CommandSpec spec = commands({&command}, layout, node, fault->within).at(0);
-      spec.user.clear();  // a fault may need the agent's privileges
-      return spec;
+      return command_on_machine(command, layout, node, fault->within);  // it may need privileges
     };
     FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify)};
     if (!fault->end.empty()) made.end = make(fault->end);

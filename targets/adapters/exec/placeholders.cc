@@ -162,4 +162,10 @@ Result<std::string> fill(std::string_view text, const Surroundings& surroundings
   return Filler(text, surroundings).whole();
 }
 
+std::string without_placeholders(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) escaped.append(c == '{' || c == '}' ? 2 : 1, c);
+  return escaped;
+}
+
 }  // namespace assay::exec

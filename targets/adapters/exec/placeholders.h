@@ -41,4 +41,7 @@ struct Surroundings {
 // place: which of the texts is wrong does not depend on the nodes.
 Result<std::string> fill(std::string_view text, const Surroundings& surroundings);
 
+// A text that fill() turns into this one.
+std::string without_placeholders(std::string_view text);
+
 }  // namespace assay::exec

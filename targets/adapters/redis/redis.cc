@@ -72,7 +72,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
                        ", the replicas of " + std::to_string(nodes) + " nodes, found " +
                        std::to_string(settings_.wait));
   }
-  std::vector<std::string> version_command() const override { return {settings_.program, "--version"}; }
+  CommandSpec version_command() const override { return {.argv = {settings_.program, "--version"}}; }
   std::vector<std::string> binaries(const Layout&) const override {
     std::vector<std::string> found;
     for (const std::string& program : {settings_.program, settings_.sentinel}) {

@@ -34,6 +34,7 @@ class DiskFault : public NodeFault {
   explicit DiskFault(const FaultContext& context);
 
   Result<void> probe(bool* leftover) override;
+  Facility facility() const override { return {"fuse"}; }
   void prepare(const Settings& settings, Done<Environment> done) override;
   bool owns(pid_t child) const override;
   void program_ended(pid_t child, const ExitStatus& exit) override;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/mount.h>
@@ -14,12 +15,34 @@
 
 #include "targets/agent/process/child.h"
 #include "targets/agent/disk/disk_program.h"
+#include "targets/agent/fd.h"
 #include "targets/agent/files.h"
 
 namespace assay::agent {
 namespace {
 
 constexpr const char* kMounts = "/proc/self/mounts";
+
+// In a namespace that ends with the child, and on /proc, which is a mount point also in a chroot.
+int mount_fuse_in_child() {
+  const Fd device(open("/dev/fuse", O_RDWR | O_CLOEXEC));
+  const std::string options =
+      "fd=" + std::to_string(device.get()) + ",rootmode=40000,user_id=0,group_id=0,allow_other";
+  if (device && unshare(CLONE_NEWNS) == 0 && mount(nullptr, "/proc", nullptr, MS_PRIVATE, nullptr) == 0 &&
+      mount("assay-probe", "/proc", "fuse", MS_NOSUID | MS_NODEV, options.c_str()) == 0)
+    return 0;
+  return errno;
+}
+
+Result<void> try_fuse_mount() {
+  if (!Fd(open("/dev/fuse", O_RDWR | O_CLOEXEC))) return errno_error("/dev/fuse");
+  const auto child = spawn({.body = mount_fuse_in_child});
+  if (!child) return child.error();
+  int status = 0;
+  if (waitpid(*child, &status, 0) == *child && status == 0) return {};
+  errno = WEXITSTATUS(status);
+  return errno_error("mounting requires the namespace sandbox, or root with CAP_SYS_ADMIN");
+}
 
 }  // namespace
 
@@ -34,13 +57,8 @@ Result<void> DiskMount::probe(bool* leftover) const {
       *leftover = true;
       umount2(where.c_str(), MNT_DETACH);
     }
-  const int fd = open("/dev/fuse", O_RDWR | O_CLOEXEC);
-  if (fd < 0)
-    return environment_error(std::string("/dev/fuse: ") + strerror(errno) +
-                             " (requires FUSE and root)");
-  close(fd);
-  if (geteuid() != 0) return environment_error("mounting requires root");
-  return {};
+  static const Result<void> mountable = try_fuse_mount();
+  return mountable;
 }
 
 Result<void> DiskMount::mount(const std::string& folder) {

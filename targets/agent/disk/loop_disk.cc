@@ -6,7 +6,6 @@
 #include <sys/mount.h>
 
 #include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <sstream>
 
@@ -21,10 +20,6 @@ constexpr off_t kImageBytes = off_t{8} << 30;  // sparse
 // The same numbers in ext4 and XFS.
 constexpr unsigned long kShutdownRequest = _IOR('X', 125, uint32_t);
 constexpr uint32_t kWithoutLogFlush = 2;
-
-Error loop_error(const std::string& what) {
-  return environment_error(what + ": " + std::strerror(errno));
-}
 
 Result<ToolOutput> make_file_system(const std::string& type, const std::string& image) {
   if (type == "xfs") return run_tool({"mkfs.xfs", "-q", "-K", image});
@@ -51,10 +46,10 @@ bool LoopDisk::remove_leftovers() const {
 Result<void> LoopDisk::attach(const std::string& image) {
   const Fd control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
   const Fd file(::open(image.c_str(), O_RDWR | O_CLOEXEC));
-  if (!control || !file) return loop_error("/dev/loop-control");
+  if (!control || !file) return errno_error("/dev/loop-control");
   for (;;) {
     const int number = ::ioctl(control.get(), LOOP_CTL_GET_FREE);
-    if (number < 0) return loop_error("no free loop device");
+    if (number < 0) return errno_error("no free loop device");
     device_path_ = "/dev/loop" + std::to_string(number);
     Fd device(::open(device_path_.c_str(), O_RDWR | O_CLOEXEC));
     loop_config config{.fd = static_cast<uint32_t>(file.get())};
@@ -63,14 +58,14 @@ Result<void> LoopDisk::attach(const std::string& image) {
       device_ = std::move(device);
       return {};
     }
-    if (errno != EBUSY) return loop_error(device_path_);  // EBUSY: another agent was faster
+    if (errno != EBUSY) return errno_error(device_path_);  // EBUSY: another agent was faster
   }
 }
 
 Result<void> LoopDisk::mount_device() const {
   const char* options = type_ == "ext4" ? "noinit_itable" : nullptr;
   if (::mount(device_path_.c_str(), folder_.c_str(), type_.c_str(), MS_SILENT, options) != 0)
-    return loop_error("cannot mount " + type_ + " on " + folder_);
+    return errno_error("cannot mount " + type_ + " on " + folder_);
   return {};
 }
 
@@ -79,10 +74,10 @@ Result<void> LoopDisk::mount(const std::string& folder, const std::string& type)
   folder_ = folder;
   type_ = type;
   hidden_ = Fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!hidden_) return loop_error(folder);
+  if (!hidden_) return errno_error(folder);
   const std::string image = std::filesystem::path(folder).parent_path() / name_;
   const Fd file(::open(image.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file || ::ftruncate(file.get(), kImageBytes) != 0) return loop_error(image);
+  if (!file || ::ftruncate(file.get(), kImageBytes) != 0) return errno_error(image);
   const auto made = make_file_system(type, image);
   Result<void> done = made ? attach(image) : made.error();
   ::unlink(image.c_str());
@@ -97,7 +92,7 @@ Result<void> LoopDisk::mount(const std::string& folder, const std::string& type)
   ::unlinkat(root.get(), "lost+found", AT_REMOVEDIR);
   if (::fchown(root.get(), hidden.st_uid, hidden.st_gid) != 0 ||
       ::fchmod(root.get(), hidden.st_mode) != 0 || ::fsync(root.get()) != 0)
-    return loop_error(folder);
+    return errno_error(folder);
   return {};
 }
 
@@ -105,15 +100,18 @@ Result<void> LoopDisk::cut_power() const {
   const Fd root(::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   uint32_t how = kWithoutLogFlush;
   if (::ioctl(root.get(), kShutdownRequest, &how) != 0)
-    return loop_error("cannot shut down the file system on " + folder_);
+    return errno_error("cannot shut down the file system on " + folder_);
   return {};
 }
 
 Result<void> LoopDisk::restore_power() const {
-  if (::umount2(folder_.c_str(), 0) != 0) return loop_error("cannot unmount " + folder_);
+  if (::umount2(folder_.c_str(), 0) != 0) return errno_error("cannot unmount " + folder_);
   // A mount in another namespace keeps the dead file system, and the new mount would be the same.
-  if (!Fd(::open(device_path_.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC)))
-    return loop_error("the file system on " + folder_ + " is still in use");
+  // That of a dead daemon, or of one that is just starting on another node, lets go in a moment.
+  for (int waited_ms = 0; !Fd(::open(device_path_.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
+       ++waited_ms, ::usleep(1'000))
+    if (waited_ms == 1'000)
+      return errno_error("the file system on " + folder_ + " is still in use");
   return mount_device();
 }
 

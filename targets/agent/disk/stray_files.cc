@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 
 // Files of Assay itself, the kernel, libfaketime and the JVM, and process ids.
 constexpr const char* kNeverData[] = {
-    "node.log", "agent.log",           "client.log",     "*.clock",        ".unsynced-*", "/proc",
+    "node.log", "agent.log",           "client.log",     "*.clock*",       ".unsynced-*", "/proc",
     "/sys",     "/dev/shm/*faketime*", "/dev/shm/sem.*", "*/hsperfdata_*", "*.pid"};
 
 std::vector<fs::path> files_written_by(pid_t process) {
@@ -58,7 +58,7 @@ std::string StrayFiles::find(const std::vector<pid_t>& processes) const {
   }
   for (const pid_t process : processes)
     for (const fs::path& path : files_written_by(process))
-      if (holds_data(path)) return path;
+      if (holds_data(path, "/proc/" + std::to_string(process) + "/root")) return path;
   return "";
 }
 
@@ -70,10 +70,10 @@ bool StrayFiles::is_exempt(const fs::path& path) const {
   });
 }
 
-bool StrayFiles::holds_data(const fs::path& path) const {
+bool StrayFiles::holds_data(const fs::path& path, const std::string& root) const {
   if (!path.is_absolute() || is_exempt(path)) return false;
   std::error_code not_a_file;
-  return fs::file_size(path, not_a_file) > 0 && !not_a_file;
+  return fs::file_size(root + path.native(), not_a_file) > 0 && !not_a_file;
 }
 
 StrayFiles::WriteTimes StrayFiles::scan() const {

@@ -24,7 +24,8 @@ class StrayFiles {
   using WriteTimes = std::map<std::filesystem::path, std::filesystem::file_time_type>;
 
   bool is_exempt(const std::filesystem::path& path) const;
-  bool holds_data(const std::filesystem::path& path) const;
+  // `root`: that of the process which knows the file by this path.
+  bool holds_data(const std::filesystem::path& path, const std::string& root = "") const;
   WriteTimes scan() const;
 
   std::filesystem::path node_folder_;

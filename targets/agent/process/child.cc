@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -16,7 +15,9 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
-#include <sstream>
+
+#include "targets/agent/fd.h"
+#include "targets/agent/process/account.h"
 
 namespace assay::agent {
 namespace {
@@ -31,13 +32,6 @@ int open_nothing() {
   return fd >= 0 ? fd : memfd_create("nothing", MFD_CLOEXEC);
 }
 
-std::vector<char*> pointers(const std::vector<std::string>& strings) {
-  std::vector<char*> out;
-  for (const std::string& text : strings) out.push_back(const_cast<char*>(text.c_str()));
-  out.push_back(nullptr);
-  return out;
-}
-
 void close_from(int first) {
   if (close_range(static_cast<unsigned>(first), ~0u, 0) == 0) return;
   const long limit = std::min(sysconf(_SC_OPEN_MAX), 65'536L);
@@ -50,28 +44,6 @@ void reset_signals(bool only_sigterm) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
-}
-
-struct Account {
-  uid_t uid = 0;
-  std::vector<gid_t> groups;  // the primary one first
-};
-
-// Asks id(1): a static program cannot load the host's name services.
-Result<Account> find_account(const std::string& user) {
-  const auto ids = run_tool({"sh", "-c", R"(id -u -- "$0" && id -G -- "$0")", user});
-  Account account;
-  std::istringstream numbers(ids ? ids->out : "");
-  numbers >> account.uid;
-  for (gid_t group = 0; numbers >> group;) account.groups.push_back(group);
-  if (account.groups.empty()) return environment_error("cannot find the user " + user);
-  return account;
-}
-
-bool switch_to(const Account& account) {
-  return account.uid == geteuid() ||
-         (setgroups(account.groups.size(), account.groups.data()) == 0 &&
-          setgid(account.groups[0]) == 0 && setuid(account.uid) == 0);
 }
 
 struct Prepared {
@@ -92,7 +64,10 @@ struct Prepared {
     _exit(127);
   };
   if (!child.spec.same_job) setsid();
-  if (child.account && !switch_to(*child.account)) give_up(child.report);  // clears PDEATHSIG
+  if (const auto& account = child.account) {  // clears PDEATHSIG
+    const FileView& view = child.spec.view;
+    if (!reveal_to(*account, view.folder, view.files) || !switch_to(*account)) give_up(child.report);
+  }
   reset_signals(child.spec.same_job);
   prctl(PR_SET_PDEATHSIG, child.spec.same_job ? SIGTERM : SIGKILL);
   if (getppid() != child.parent) _exit(127);  // it ended before the line above
@@ -159,8 +134,8 @@ Result<pid_t> spawn(const ChildSpec& spec) {
     if (!account) return account.error();
     child.account = std::move(*account);
   }
-  child.argv = pointers(spec.argv);
-  child.env = pointers(env);
+  child.argv = c_strings(spec.argv);
+  child.env = c_strings(env);
   child.parent = getpid();
   Pipe report;
   if (!report.open()) return system_error("cannot create a pipe");
@@ -192,6 +167,13 @@ std::vector<std::string> merged_environment(const std::map<std::string, std::str
   }
   for (const auto& [name, value] : added) merged.push_back(name + "=" + value);
   return merged;
+}
+
+std::vector<char*> c_strings(const std::vector<std::string>& strings) {
+  std::vector<char*> out;
+  for (const std::string& text : strings) out.push_back(const_cast<char*>(text.c_str()));
+  out.push_back(nullptr);
+  return out;
 }
 
 ExitStatus exit_status(int wait_status) {
@@ -237,14 +219,19 @@ int text_file(const std::string& text) {
 
 Result<ToolOutput> run_tool(const std::vector<std::string>& argv, const std::string& input,
                             int patience_ms) {
+  const Fd in(input.empty() ? -1 : text_file(input));
+  if (!input.empty() && !in) return system_error("cannot create a file");
+  return run_child({.argv = argv, .in = in.get()}, argv.empty() ? "" : argv[0], patience_ms);
+}
+
+Result<ToolOutput> run_child(ChildSpec spec, const std::string& name, int patience_ms) {
   using Clock = std::chrono::steady_clock;
   const auto deadline = Clock::now() + std::chrono::milliseconds(patience_ms);
   Pipe out, err;
   if (!out.open() || !err.open()) return system_error("cannot create a pipe");
-  ChildSpec spec{.argv = argv, .out = out.write_end, .err = err.write_end};
-  if (!input.empty() && (spec.in = text_file(input)) < 0) return system_error("cannot create a file");
+  spec.out = out.write_end;
+  spec.err = err.write_end;
   const Result<pid_t> pid = spawn(spec);
-  if (spec.in >= 0) close(spec.in);
   out.close_write();
   err.close_write();
   if (!pid) return pid.error();
@@ -270,12 +257,12 @@ Result<ToolOutput> run_tool(const std::vector<std::string>& argv, const std::str
   while (waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
   }
   if (late)
-    return environment_error(argv[0] + " did not exit within " + std::to_string(patience_ms) +
+    return environment_error(name + " did not exit within " + std::to_string(patience_ms) +
                              " ms");
   output.exit = exit_status(status);
   if (output.exit == ExitStatus{}) return output;
   const std::string complaint = first_line(output.err.empty() ? output.out : output.err);
-  return environment_error(argv[0] + " " + describe(output.exit) +
+  return environment_error(name + " " + describe(output.exit) +
                            (complaint.empty() ? "" : ": " + complaint));
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "targets/api/file_view.h"
 
 namespace assay::agent {
 
@@ -27,6 +28,7 @@ struct ChildSpec {
   // Stays in the caller's job: the terminal's signals reach it unless the caller ignores them, and
   // it gets SIGTERM instead of SIGKILL when the caller ends.
   bool same_job = false;
+  FileView view;  // spawn() cannot enter its image: see ImageRoots
 };
 
 // Returns after the program has been executed, or says why it could not be. Unless same_job, the
@@ -35,6 +37,8 @@ Result<pid_t> spawn(const ChildSpec& spec);
 
 // This process's environment with these variables set, as NAME=VALUE.
 std::vector<std::string> merged_environment(const std::map<std::string, std::string>& added);
+// For exec: pointers into the strings, and a null.
+std::vector<char*> c_strings(const std::vector<std::string>& strings);
 
 // How a process ended.
 struct ExitStatus {
@@ -59,6 +63,8 @@ struct ToolOutput {
 // quotes the first line of its complaint.
 Result<ToolOutput> run_tool(const std::vector<std::string>& argv, const std::string& input = {},
                             int patience_ms = 5'000);
+// The same with all of a spec but its output; `name` stands for it in errors.
+Result<ToolOutput> run_child(ChildSpec spec, const std::string& name, int patience_ms);
 
 // A new anonymous file with this text, to be read from its start; -1 with errno set.
 int text_file(const std::string& text);

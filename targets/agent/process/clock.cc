@@ -7,9 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <optional>
 
 #include "targets/agent/process/child.h"
@@ -83,8 +85,15 @@ class ClockFault : public NodeFault {
     library_ = faketime_ ? find_libfaketime() : "";
     if (faketime_ && library_.empty())
       return done(environment_error("libfaketimeMT.so.1 not found (package libfaketime)"));
+    // Inside the node's folder, where an image and another account can reach it.
+    if (const auto data = settings.find("folder"); data != settings.end()) path_ = data->second + "/../.clock";
+    path_ = std::filesystem::path(path_).lexically_normal();
     if (const auto made = make_file(); !made) return done(made.error());
     done(environment());
+  }
+
+  std::vector<std::string> libraries() const override {
+    return library_.empty() ? std::vector<std::string>() : std::vector{library_};
   }
 
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
@@ -148,6 +157,8 @@ class ClockFault : public NodeFault {
     return {{"LD_PRELOAD", library_},
             {"FAKETIME_TIMESTAMP_FILE", path_},
             {"FAKETIME_DONT_FAKE_MONOTONIC", "1"},
+            // On glibc 2.30 and later this "fix" is on, and makes monotonic timed waits return at once.
+            {"FAKETIME_FORCE_MONOTONIC_FIX", "0"},
             {"FAKETIME_NO_CACHE", "1"},
             {"NO_FAKE_STAT", "1"}};
   }
@@ -155,7 +166,7 @@ class ClockFault : public NodeFault {
   Result<void> make_file() {
     const int fd = ::open(path_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (fd < 0) return environment_error("cannot create " + path_ + ": " + strerror(errno));
-    const bool sized = faketime_ || ftruncate(fd, sizeof(ClockFile)) == 0;
+    const bool sized = faketime_ || (ftruncate(fd, sizeof(ClockFile)) == 0 && fchmod(fd, 0666) == 0);
     ::close(fd);
     unmap();
     if (!faketime_) file_ = ClockFile::map(path_.c_str());
@@ -174,7 +185,8 @@ class ClockFault : public NodeFault {
   Result<void> put_text(Nanos offset) const {
     const std::string fresh = path_ + ".new", text = faketime_text(offset);
     const int fd = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-    const bool put = fd >= 0 && write(fd, text.data(), text.size()) == ssize_t(text.size());
+    const bool put = fd >= 0 && fchmod(fd, 0644) == 0 &&
+                     write(fd, text.data(), text.size()) == ssize_t(text.size());
     if (fd >= 0) ::close(fd);
     if (put && rename(fresh.c_str(), path_.c_str()) == 0) return {};
     return environment_error("cannot write " + path_ + ": " + strerror(errno));
@@ -254,7 +266,7 @@ class ClockFault : public NodeFault {
   }
 
   FaultContext context_;
-  const std::string path_;
+  std::string path_;
   bool faketime_ = false, prepared_ = false, in_force_ = false;
   std::string library_, daemon_;
   ClockFile* file_ = nullptr;

@@ -141,6 +141,24 @@ TEST_F(Clocks, WhatIsSaidToBeInstalledAndIsNotDoesNotBite) {
   EXPECT_TRUE(comes_to("d", 0));
 }
 
+TEST_F(Clocks, AMonotonicTimedWaitDoesNotEndEarlyUnderLibfaketime) {
+  ASSAY_SKIP_IF(prerequisites::missing_libfaketime() + prerequisites::missing_program("python3"));
+  AgentUnderTest agent(options());
+  // Waits on a condition variable with CLOCK_MONOTONIC, as a JVM does.
+  const char* waiter = R"(
+import ctypes as c, time
+libc, (attributes, condition, mutex) = c.CDLL(None), [c.create_string_buffer(64) for _ in range(3)]
+libc.pthread_condattr_setclock(attributes, time.CLOCK_MONOTONIC)
+libc.pthread_cond_init(condition, attributes)
+libc.pthread_mutex_lock(mutex)
+end = int(time.monotonic()) + 1
+libc.pthread_cond_timedwait(condition, mutex, (c.c_long * 2)(end, 0))
+print(time.monotonic() >= end))";
+  const json reply =
+      agent.ask({{"do", "run"}, {"argv", {"python3", "-c", waiter}}, {"env", prepare(agent, "libfaketime")}});
+  EXPECT_EQ(reply["stdout"], "True\n") << reply;
+}
+
 TEST_F(Clocks, NothingIsLeftOfTheFileAfterTheAgent) {
   const std::string file = folder.path("data.clock");
   {

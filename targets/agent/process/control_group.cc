@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "targets/agent/files.h"
+#include "targets/agent/process/controller_lease.h"
 #include "targets/agent/process/proc_fs.h"
 
 namespace assay::agent {
@@ -119,8 +120,11 @@ Result<ControlGroup> ControlGroup::open(const std::string& controller, const std
   std::stable_sort(known.begin(), known.end(),
                    [](const auto& a, const auto& b) { return a.v2 > b.v2; });
   for (const Hierarchy& hierarchy : known) {
+    const auto lease = hierarchy.v2 && controller != "freezer" ? std::make_shared<ControllerLease>() : nullptr;
+    if (lease && !lease->problem().empty()) return environment_error(lease->problem());
     for (const std::string& parent : parents(hierarchy)) {
       ControlGroup group;
+      group.lease_ = lease;
       group.v2_ = hierarchy.v2;
       group.home_ = hierarchy.ours;
       group.folder_ = parent + "/" + group_name(run, node);
@@ -130,14 +134,18 @@ Result<ControlGroup> ControlGroup::open(const std::string& controller, const std
         continue;
       }
       const std::string file = group.folder_ + "/" + control_file(controller, hierarchy.v2);
-      if (hierarchy.v2 && ::access(file.c_str(), F_OK) != 0)
-        put_text(parent + "/cgroup.subtree_control", "+" + controller);
       if (::access(file.c_str(), W_OK) == 0) return group;
       why = "the control group " + group.folder_ + " has no controller \"" + controller + "\"";
       if (made) ::rmdir(group.folder_.c_str());
     }
   }
   return environment_error(why);
+}
+
+std::string ControlGroup::unified_root() {
+  for (const Hierarchy& hierarchy : hierarchies())
+    if (hierarchy.v2) return hierarchy.mount;
+  return {};
 }
 
 void ControlGroup::thaw(const std::string& run, const std::string& node) {
@@ -156,6 +164,7 @@ Result<bool> ControlGroup::remove(const std::string& run, const std::string& nod
       ::usleep(10'000);
     }
   }
+  ControllerLease::restore_if_unused();  // its holder may have been killed
   return !groups.empty();
 }
 

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -12,6 +13,8 @@
 #include "checkers/history/error.h"
 
 namespace assay::agent {
+
+class ControllerLease;
 
 class ControlGroup {
  public:
@@ -24,6 +27,8 @@ class ControlGroup {
   // Removes them, once nothing runs in them (it kills nothing). Whether there was one; an error
   // where one stays.
   static Result<bool> remove(const std::string& run, const std::string& node);
+  // Where version 2 is mounted; empty: nowhere.
+  static std::string unified_root();
 
   bool is_v2() const { return v2_; }
   const std::string& folder() const { return folder_; }
@@ -42,6 +47,7 @@ class ControlGroup {
  private:
   std::string folder_, home_;  // the second is the caller's own
   bool v2_ = false;
+  std::shared_ptr<const ControllerLease> lease_;
 };
 
 }  // namespace assay::agent

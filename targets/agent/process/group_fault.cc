@@ -1,6 +1,23 @@
 #include "targets/agent/process/group_fault.h"
 
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 namespace assay::agent {
+namespace {
+
+// A group can exist and have its controller, and still refuse processes.
+Result<void> try_to_enter(const ControlGroup& group) {
+  const auto child = spawn({.body = pause});
+  if (!child) return child.error();
+  auto taken = group.take([&] { return std::vector{*child}; });
+  kill(*child, SIGKILL);
+  waitpid(*child, nullptr, 0);
+  return taken;
+}
+
+}  // namespace
 
 Result<void> GroupFault::probe(bool* leftover) {
   const auto removed = ControlGroup::remove(context_.run, context_.node);
@@ -8,8 +25,10 @@ Result<void> GroupFault::probe(bool* leftover) {
   *leftover |= *removed;
   const auto tried = ControlGroup::open(controller_, context_.run, context_.node);
   if (!tried) return tried.error();
+  version_ = tried->is_v2() ? "v2" : "v1";
+  const auto entered = try_to_enter(*tried);
   const auto gone = ControlGroup::remove(context_.run, context_.node);
-  return gone ? Result<void>() : gone.error();
+  return gone ? entered : gone.error();
 }
 
 void GroupFault::begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) {
@@ -65,6 +84,7 @@ Result<void> GroupFault::heal() {
 Result<void> GroupFault::remove() {
   if (!group_) return {};
   const auto removed = ControlGroup::remove(context_.run, context_.node);
+  if (!in_force_) group_.reset();  // and its lease
   return removed ? Result<void>() : removed.error();
 }
 

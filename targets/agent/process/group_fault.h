@@ -17,6 +17,7 @@ class GroupFault : public NodeFault {
 
   std::string kind() const override { return kind_; }
   Result<void> probe(bool* leftover) override;
+  Facility facility() const override { return {controller_, version_}; }
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override;
   void end(Done<FaultSeen> done) override;
   void started(const std::string& daemon, pid_t pid) override;
@@ -48,7 +49,7 @@ class GroupFault : public NodeFault {
   void await_bite(Done<FaultSeen> done);
 
   FaultContext context_;
-  std::string kind_, controller_, daemon_;
+  std::string kind_, controller_, version_, daemon_;
   std::optional<ControlGroup> group_;
   bool in_force_ = false;
 };

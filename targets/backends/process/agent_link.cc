@@ -108,6 +108,9 @@ void AgentLink::on_hello(const Json& hello) {
     for (const auto& [power, why] : absent->items())
       if (why.is_string()) powers_.faults[power] = why;
   }
+  const Json facilities = hello.value("facilities", Json::object());
+  for (const auto& [name, probe] : facilities.items())
+    if (probe.is_object()) powers_.facilities[name] = {probe.value("works", Json()) == true, text_of(probe, "text")};
   if (powers_.delay && options_.address.find(':') != std::string::npos) {
     powers_.delay = false;
     powers_.no_delay = powers_.faults["delay"] = "IPv6 packets cannot be delayed";

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "targets/encoding/base64.h"
+#include "targets/agent/process/file_view_json.h"
 #include "targets/agent/protocol.h"
 #include "targets/backends/process/agent_link.h"
 
@@ -148,6 +149,7 @@ void AgentNode::start(const DaemonSpec& spec, Done<int> done) {
        {"env", spec.env},
        {"cwd", spec.cwd},
        {"user", spec.user},
+       {"view", spec.view},
        {"log", spec.log_path}},
       reading<int>(std::move(done), [](const Json& reply) { return reply.at("pid").get<int>(); }));
 }
@@ -293,6 +295,8 @@ void AgentNode::run(const CommandSpec& command, Done<CommandOutput> done) {
               {"env", command.env},
               {"cwd", command.cwd},
               {"user", command.user},
+              {"view", command.view},
+              {"hands_over", command.hands_over},
               {"stdin", command.input},
               {"deadline_ms", to_ms(command.deadline)}},
              reading<CommandOutput>(std::move(done), read_output));
@@ -301,7 +305,7 @@ void AgentNode::run(const CommandSpec& command, Done<CommandOutput> done) {
 void AgentNode::remedy(const std::string& name, const CommandSpec& command, Done<void> done) {
   link_->ask("remedy",
              {{"name", name}, {"argv", command.argv}, {"env", command.env}, {"cwd", command.cwd},
-              {"user", command.user}},
+              {"user", command.user}, {"view", command.view}},
              nothing(std::move(done)));
 }
 

@@ -17,9 +17,13 @@
 #include <iterator>
 #include <vector>
 
+#include "targets/agent/files.h"
+#include "targets/agent/process/account.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/shared_memory.h"
 #include "targets/agent/net/firewall.h"
 #include "targets/agent/protocol.h"
+#include "targets/backends/process/local/cgroup_keeper.h"
 #include "targets/backends/process/local/refusal.h"
 #include "targets/backends/process/local/warden.h"
 
@@ -45,24 +49,9 @@ Error refused(const std::string& what, const Error& error) {
                         denied ? namespace_refusal(namespace_facts(), EPERM) : Refusal{}));
 }
 
-bool write_file(const char* path, const std::string& text) {
-  const int fd = open(path, O_WRONLY | O_CLOEXEC);
-  if (fd < 0) return false;
-  const bool written = write(fd, text.data(), text.size()) == ssize_t(text.size());
-  close(fd);
-  return written;
-}
-
-// Root inside is the user outside; nobody else exists.
-Result<void> map_ids(uid_t uid, gid_t gid) {
-  prctl(PR_SET_DUMPABLE,
-        1);  // else /proc/self is not ours to write: a program without read permission
-  if (write_file("/proc/self/setgroups", "deny") &&
-      write_file("/proc/self/uid_map", "0 " + std::to_string(uid) + " 1") &&
-      write_file("/proc/self/gid_map", "0 " + std::to_string(gid) + " 1")) {
-    return {};
-  }
-  return refused("cannot map the user into its namespace", errno);
+// Without root, in a user namespace in which the user is root.
+bool unshare_as_root(int kinds) {
+  return (geteuid() == 0 || agent::enter_user_namespace(0, 0)) && unshare(kinds) == 0;
 }
 
 // Shows the processes of this PID namespace. Private first, so that nothing reaches the host.
@@ -185,14 +174,8 @@ Result<void> join_node(int index, int agent_pid) {
 
 std::string sandbox_obstacle() {
   if (!find_tools()) return "ip or nft is not installed";
-  const uid_t uid = getuid();
-  const gid_t gid = getgid();
-  const bool is_root = geteuid() == 0;
   const pid_t child = fork();
-  if (child == 0) {
-    if (unshare(CLONE_NEWNET | (is_root ? 0 : CLONE_NEWUSER)) != 0) _exit(errno == EPERM);
-    _exit(!is_root && !map_ids(uid, gid));
-  }
+  if (child == 0) _exit(!unshare_as_root(CLONE_NEWNET) && (errno == EPERM || errno == EACCES));
   int status = 0;
   while (child > 0 && waitpid(child, &status, 0) < 0 && errno == EINTR) {
   }
@@ -203,14 +186,9 @@ std::string sandbox_obstacle() {
 Result<void> enter_private_world(const std::string& run_id) {
   if (auto found = find_tools(); !found) return found;
   mark_process(run_id);
-  const uid_t uid = getuid();
-  const gid_t gid = getgid();
-  const bool is_root = geteuid() == 0;
-  const int kinds = CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID | (is_root ? 0 : CLONE_NEWUSER);
-  if (unshare(kinds) != 0) return refused("cannot create namespaces", errno);
-  if (!is_root) {
-    if (auto mapped = map_ids(uid, gid); !mapped) return mapped;
-  }
+  CgroupKeeper keeper;
+  if (!unshare_as_root(CLONE_NEWNET | CLONE_NEWNS | CLONE_NEWPID))
+    return refused("cannot create namespaces", errno);
   sigset_t mask;
   const sigset_t signals = warden_signals();
   sigprocmask(SIG_BLOCK, &signals, &mask);
@@ -221,14 +199,15 @@ Result<void> enter_private_world(const std::string& run_id) {
   if (init < 0) return refused("cannot fork", errno);
   if (init > 0) {
     close(line[1]);
-    be_launcher(init, line[0]);
+    be_launcher(init, line[0], [&keeper] { keeper.finish(); });
   }
   close(line[0]);
   if (be_init(line[1], mask) != 0) return refused("cannot fork", errno);
   if (auto mounted = mount_proc(); !mounted) return mounted;
+  agent::mount_own_shared_memory();
   // Where the kernel allows it, nodes get small socket tables of their own. Listing a node's sockets
   // after each heal would otherwise walk the whole machine's.
-  write_file("/proc/sys/net/ipv4/tcp_child_ehash_entries", "4096");
+  agent::put_text("/proc/sys/net/ipv4/tcp_child_ehash_entries", "4096");
   if (auto made = make_bridge(); !made) return made;
   return try_rules(run_id);
 }

@@ -81,7 +81,7 @@ sigset_t warden_signals() {
   return set;
 }
 
-void be_launcher(pid_t init, int line) {
+void be_launcher(pid_t init, int line, const std::function<void()>& after_init) {
   signal(SIGTSTP, SIG_IGN);
   sigset_t heard = warden_signals();
   for (int number : {SIGINT, SIGHUP, SIGQUIT}) {  // nohup; a background job of a script
@@ -98,6 +98,7 @@ void be_launcher(pid_t init, int line) {
   int status = 0;
   while (waitpid(init, &status, 0) < 0 && errno == EINTR) {
   }
+  after_init();
   leave_as_driver(line, status);
 }
 

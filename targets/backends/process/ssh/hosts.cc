@@ -33,7 +33,8 @@ std::string home_folder() {
 
 std::string own_user() {
   const passwd* user = ::getpwuid(::getuid());
-  return user ? user->pw_name : "root";
+  const char* named = std::getenv("USER");  // the static program does not see a directory service
+  return user ? user->pw_name : named ? named : "root";
 }
 
 // Names become folders, words of command lines, and keys of the history.

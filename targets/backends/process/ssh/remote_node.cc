@@ -1,6 +1,5 @@
 #include "targets/backends/process/ssh/remote_node.h"
 
-#include <openssl/evp.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
@@ -15,6 +14,7 @@
 #include "targets/backends/process/agent_node.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/backends/process/ssh/shell_words.h"
+#include "targets/digest/sha256.h"
 
 namespace assay {
 namespace {
@@ -22,6 +22,7 @@ namespace {
 namespace asio = boost::asio;
 
 constexpr Nanos kHostPatience = seconds(8);  // with a command on the host that does nothing
+constexpr Nanos kUnpackTimeout = seconds(120);  // without progress
 constexpr const char* kMark = "assay-host:";
 constexpr const char* kDefaultCache = "~/.cache/assay";
 // All that is ours in the cache folder, which may be one that others use too.
@@ -47,18 +48,12 @@ Result<Program> load(const std::string& path) {
 
 // Of the set: whoever has this folder has all of them, as they are here.
 std::string hash_of(const std::vector<Program>& programs) {
-  std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> digest(EVP_MD_CTX_new(), EVP_MD_CTX_free);
-  EVP_DigestInit_ex(digest.get(), EVP_sha256(), nullptr);
+  Sha256 digest;
   for (const Program& program : programs) {
-    EVP_DigestUpdate(digest.get(), program.name.data(), program.name.size() + 1);
-    EVP_DigestUpdate(digest.get(), program.bytes->data(), program.bytes->size());
+    digest.add({program.name.data(), program.name.size() + 1});
+    digest.add(*program.bytes);
   }
-  unsigned char bytes[EVP_MAX_MD_SIZE];
-  EVP_DigestFinal_ex(digest.get(), bytes, nullptr);
-  std::string text;
-  constexpr char kHex[] = "0123456789abcdef";
-  for (int i = 0; i < 16; ++i) text += {kHex[bytes[i] >> 4], kHex[bytes[i] & 15]};
-  return text;
+  return digest.hex().substr(0, 32);
 }
 
 // As `uname -m` calls the machine that an ELF program is for; empty: it is none, or of a rare one.
@@ -170,6 +165,8 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
         "w=$(mkdir -p \"$b\" \"$r\" 2>&1 && touch \"$r\" 2>&1) || say \"unwritable=$w\"\n";
     for (const Program& program : programs_)
       script += "if [ -x \"$b\"/" + shell_word(program.name) + " ]; then say have=" + shell_word(program.name) + "; fi\n";
+    for (const ImageArchive& image : options_.images)
+      script += "if [ -d \"$c\"" + images_beside(kPrograms + ("/" + hash_)) + "/" + image.name + " ]; then say image=" + image.name + "; fi\n";
     if (host().sudo) script += "w=$(sudo -n true 2>&1) || say \"nosudo=$w\"\n";
     script += "exit 0\n";
     shell_->run(script, nullptr, kHostPatience,
@@ -200,12 +197,14 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
                   " NOPASSWD, log in as root, or remove \"sudo\"");
     for (const Program& program : programs_)
       if (!said.has("have", program.name)) missing_.push_back(program);
+    for (const ImageArchive& image : options_.images)
+      if (!said.has("image", image.name)) missing_images_.push_back(image);
     upload();
   }
 
   // Under another name first: what has its name is whole. Two drivers may do so at once.
   void upload() {
-    if (missing_.empty()) return start_agent();
+    if (missing_.empty()) return upload_image();
     const Program program = missing_.back();
     missing_.pop_back();
     const std::string target = shell_word(node_.bin_dir + "/" + program.name);
@@ -219,6 +218,27 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
                     return self->fail("cannot upload " + program.name + " to " + self->node_.bin_dir + ": " +
                                       (ran->text.empty() ? "the upload was incomplete" : last_line(ran->text)));
                   self->upload();
+                });
+  }
+
+  // The folder is private, because an image may hold setuid programs.
+  void upload_image() {
+    if (missing_images_.empty()) return start_agent();
+    const ImageArchive image = missing_images_.back();
+    missing_images_.pop_back();
+    const auto archive = load(image.path);
+    if (!archive) return fail(archive.error().message);
+    const std::string script = "d=" + shell_word(images_beside(node_.bin_dir)) + "; i=$d/" + image.name +
+        "; s=" + (host().sudo ? "'sudo -n'" : "") + R"sh(
+mkdir -p "$d" && chmod 700 "$d" && t=$(mktemp -d "$i.XXXXXX") || exit
+trap '$s rm -rf "$t"' EXIT; trap 'exit 1' HUP PIPE TERM
+$s tar -xzpf - --numeric-owner -C "$t" && { $s mv -T "$t" "$i" || [ -d "$i" ]; }
+)sh";
+    shell_->run(script, archive->bytes, kUnpackTimeout,
+                [self = shared_from_this()](const Result<RemoteShell::Output>& ran) {
+                  if (ran && ran->end.code == 0 && ran->end.signal == 0) return self->upload_image();
+                  self->fail("cannot upload the image: " +
+                             (ran ? ran->text.substr(0, ran->text.find('\n')) : ran.error().message));
                 });
   }
 
@@ -264,6 +284,7 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
   const RemoteNodeOptions options_;
   Node::Done<RemoteNode> done_;
   std::vector<Program> programs_, missing_;
+  std::vector<ImageArchive> missing_images_;
   std::string hash_;
   std::shared_ptr<RemoteShell> shell_;
   RemoteNode node_;

@@ -23,6 +23,7 @@ struct RemoteNodeOptions {
   Host host;
   std::string run_id;                 // marks every process: ASSAY_RUN
   std::vector<std::string> programs;  // files here that are to be there; assay-agent is one of them
+  std::vector<ImageArchive> images;   // to be unpacked there, see images_beside()
   std::string agent_log;              // what the agent says on standard error; a file here
   bool beat = true;                   // false: the agent waits for ever (debuggers)
 };
