@@ -51,9 +51,7 @@ class SqlRun : public TransactionsRun {
                            std::filesystem::exists("/usr/lib/python3/dist-packages/" + module);
     return installed ? "" : "requires " + std::string(server) + " and the Python module " + module;
   }
-  static std::string no_postgres() {
-    return missing("/usr/lib/postgresql/15/bin/postgres", "psycopg2");
-  }
+  static std::string no_postgres() { return missing("/usr/bin/pg_ctlcluster", "psycopg2"); }
   static std::string no_mariadb() { return missing("/usr/sbin/mariadbd", "MySQLdb"); }
 
   void SetUp() override {
@@ -83,9 +81,9 @@ TEST_F(SqlRun, PostgresRepeatableReadIsSnapshotIsolationWithWriteSkew) {
   EXPECT_EQ(ended.json()["isolation"]["fails"].to_json(), R"(["serializable"])");
 }
 
-TEST_F(SqlRun, MariaDbRepeatableReadIsOnlyReadCommitted) {
+TEST_F(SqlRun, MariaDbWithoutSnapshotIsolationIsOnlyReadCommitted) {
   ASSAY_SKIP_IF(no_mariadb());
-  const Ended ended = contended_run("mariadb", {});
+  const Ended ended = contended_run("mariadb", {"--set", "mariadb.snapshot-isolation=OFF"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_EQ(ended.json()["isolation"]["holds"].to_json(), R"(["strong-read-committed"])");
 }
