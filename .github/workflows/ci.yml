@@ -25,6 +25,36 @@ jobs:
       - run: chown -R root .  # git reads only a clone that belongs to its user
       - run: .ci/run
 
+  package:
+    runs-on: ubuntu-latest
+    container: debian:12
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - run: chown -R root . && ./assay package && mv build/packages/assay_*.deb assay.deb
+      - uses: actions/upload-artifact@v4
+        with:
+          name: package
+          path: assay.deb
+
+  action:
+    needs: package
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-22.04, ubuntu-24.04]
+    runs-on: ${{ matrix.system }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/download-artifact@v4
+        with:
+          name: package
+      - uses: ./
+        with:
+          target: raft
+          package: assay.deb
+          artifact: certificate-${{ matrix.system }}
+
   sanitizers:
     if: github.event_name != 'push' || github.ref == 'refs/heads/main'
     runs-on: ubuntu-latest
@@ -52,7 +82,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, series, hosts, certify, calibrate, fuzz]
+        group: [tests, series, hosts, certify, calibrate, fuzz, systems]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4

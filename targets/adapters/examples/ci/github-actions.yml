@@ -13,18 +13,15 @@ permissions:
 env:
   BUILD: make dist  # puts the store, its client and its description into dist/
   STORE: dist/store.json
-  STORE_PACKAGES: python3  # Debian packages that the store and its client need
+  STORE_PACKAGES: python3  # what the store and its client need; for an image, add skopeo and umoci
   KNOWN_FAILURES: known-failures.json
   ASSAY_DEB_URL: ${{ vars.ASSAY_DEB_URL }}
-  DEBIAN_FRONTEND: noninteractive
 
 jobs:
   # Built once: shards merge only if they tested identical programs.
   build:
     runs-on: ubuntu-latest
-    container: debian:12
     steps:
-      - run: apt-get update && apt-get install -y build-essential ca-certificates curl git
       - uses: actions/checkout@v4
       - run: sh -c "$BUILD"
       - run: curl -fsSL -o assay.deb "${ASSAY_DEB_URL:?set this repository variable}"
@@ -38,9 +35,6 @@ jobs:
   shard:
     needs: build
     runs-on: ubuntu-latest
-    container:
-      image: debian:12
-      options: --privileged  # for network and disk faults
     timeout-minutes: 90
     strategy:
       fail-fast: false
@@ -51,15 +45,15 @@ jobs:
         with:
           name: build
       - run: tar -xf build.tar
-      - run: apt-get update && echo "$STORE_PACKAGES" | xargs apt-get install -y ./assay.deb
+      - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
       # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
       - name: Certify
         run: >
-          assay certify --target "$STORE" --profile nightly --time-limit 1h
+          sudo assay certify --target "$STORE" --profile nightly --time-limit 1h
           --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
           --compress --keep-valid 100M --out nightly/shard-${{ matrix.shard }} || test $? -le 4
       - if: always()
-        run: tar -cf shard-${{ matrix.shard }}.tar nightly
+        run: sudo tar -cf shard-${{ matrix.shard }}.tar nightly
       - if: always()
         uses: actions/upload-artifact@v4
         with:
@@ -71,14 +65,13 @@ jobs:
     needs: [build, shard]
     if: ${{ !cancelled() && needs.build.result == 'success' }}
     runs-on: ubuntu-latest
-    container: debian:12
     steps:
       - uses: actions/download-artifact@v4
         with:
           pattern: "{build,shard-*}"
           merge-multiple: true
       - run: for archive in ./*.tar; do tar -xf "$archive"; done
-      - run: apt-get update && echo "$STORE_PACKAGES" | xargs apt-get install -y ./assay.deb
+      - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
       - run: assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" -o nightly/merged
       - if: always()
         run: assay index nightly

@@ -1,0 +1,26 @@
+#!/bin/sh
+# The steps of action.yml: installs Assay and certifies with sudo, which all faults can use.
+set -euf
+work=$(mktemp -d "$RUNNER_TEMP/assay-XXXXXX")
+chmod 755 "$work"
+case $INPUT_PACKAGE in
+  http://* | https://*) curl -fsSL -o "$work/assay.deb" "$INPUT_PACKAGE" ;;
+  *) cp -- "$INPUT_PACKAGE" "$work/assay.deb" ;;
+esac
+sudo apt-get update -q
+# shellcheck disable=SC2086
+sudo DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends \
+  "$work/assay.deb" libfaketime skopeo umoci $INPUT_PACKAGES
+
+echo "folder=$work/results" >>"$GITHUB_OUTPUT"
+code=0
+# The job's PATH has the tools that earlier steps set up.
+# shellcheck disable=SC2086
+sudo env "PATH=$PATH" assay certify --target "$INPUT_TARGET" --profile "$INPUT_PROFILE" \
+  --out "$work/results" $INPUT_ARGUMENTS || code=$?
+echo "exit-code=$code" >>"$GITHUB_OUTPUT"
+if [ -d "$work/results" ]; then
+  sudo chown -R "$(id -u):$(id -g)" "$work/results"
+  find "$work/results" -maxdepth 2 -name summary.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
+fi
+exit "$code"

@@ -1,0 +1,11 @@
+# ./assay package && podman build -t assay .
+# Run it with --privileged, or the sandbox and most faults are not available.
+ARG BASE=debian:13-slim
+FROM $BASE
+COPY build/packages/assay_*.deb /tmp/
+RUN apt-get update \
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+      /tmp/assay_*.deb ca-certificates e2fsprogs libfaketime openssh-client python3 skopeo umoci \
+ && rm -rf /tmp/assay_*.deb /var/lib/apt/lists/*
+WORKDIR /work
+ENTRYPOINT ["assay"]

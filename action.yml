@@ -1,0 +1,48 @@
+name: Assay
+description: Certifies a replicated store, writes the step summary and uploads the certificate.
+inputs:
+  target:
+    description: A shipped target, or the path of a description.
+    required: true
+  package:
+    description: The path or URL of the .deb from `./assay package`.
+    required: true
+  profile:
+    description: A built-in profile, or the path of a custom one.
+    default: quick
+  arguments:
+    description: Further arguments of `assay certify`, separated by white space.
+    default: ""
+  packages:
+    description: Further packages that the store and its client need.
+    default: ""
+  artifact:
+    description: The name of the uploaded certificate.
+    default: assay-certificate
+outputs:
+  exit-code:
+    description: The exit code of `assay certify`.
+    value: ${{ steps.certify.outputs.exit-code }}
+  folder:
+    description: The folder that holds the certificate.
+    value: ${{ steps.certify.outputs.folder }}
+runs:
+  using: composite
+  steps:
+    - id: certify
+      shell: bash
+      run: '"$GITHUB_ACTION_PATH/.ci/action.sh"'
+      env:
+        INPUT_TARGET: ${{ inputs.target }}
+        INPUT_PACKAGE: ${{ inputs.package }}
+        INPUT_PROFILE: ${{ inputs.profile }}
+        INPUT_ARGUMENTS: ${{ inputs.arguments }}
+        INPUT_PACKAGES: ${{ inputs.packages }}
+    - if: always() && steps.certify.outputs.folder != ''
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.artifact }}
+        path: |
+          ${{ steps.certify.outputs.folder }}
+          !${{ steps.certify.outputs.folder }}/**/latest
+          !${{ steps.certify.outputs.folder }}/**/nodes/*/data
