@@ -22,7 +22,7 @@ no_alarm() { # COMMAND…: of thousands of random runs, some exercise too little
   "$@" || [ $? -eq 4 ]
 }
 
-[ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz
+[ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems
 ./assay deps && ./assay build || exit 255
 for group in "$@"; do
   case $group in
@@ -77,8 +77,17 @@ for group in "$@"; do
     fuzz)
       part fuzz harness/e2e/fuzz.sh "$root" 600
       ;;
+    systems)
+      kernel=$root/build/kernel
+      mkdir -p "$kernel" && ./assay package &&
+        apt-get install -y --no-install-recommends debootstrap qemu-system-x86 busybox-static kmod cpio &&
+        (cd "$kernel" && apt-get download "$(apt-cache depends linux-image-amd64 | awk '/Depends/ { print $2 }')" &&
+          dpkg-deb --extract linux-image-*.deb .) || exit 255
+      part packages cmake/portability_test.sh build/packages bullseye bookworm trixie
+      part cgroup-v2 harness/e2e/cgroup_v2_vm.sh $bin/assay-static "$kernel"
+      ;;
     *)
-      echo "nightly.sh: expected tests, series, hosts, certify, calibrate or fuzz, found $group" >&2
+      echo "nightly.sh: expected tests, series, hosts, certify, calibrate, fuzz or systems, found $group" >&2
       exit 254
       ;;
   esac
