@@ -16,8 +16,10 @@ restored() { # AFTER
 in_container() {
   umount /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup
   cd /run
+  # Reading programs from the host for the first time is slower than the agent's handshake allows.
+  { nft --version; iptables --version; ip -V; ss -V; cat "${1%/*}/assay-agent" "${1%/*}/assay-raft"; } >/dev/null
   before=$(state)
-  "$1" doctor | grep 'works.*freezer (v2), cpu (v2), memory (v2)'
+  "$1" doctor | tee /dev/stderr | grep 'works.*freezer (v2), cpu (v2), memory (v2)'
   restored doctor
   for fault in freeze starve memory-limit; do
     net=private
@@ -62,7 +64,7 @@ exec /busybox switch_root /host /bin/sh -c '
 EOF
 chmod +x "$work/initrd/init"
 (cd "$work/initrd" && find . | cpio --quiet -o -H newc) >"$work/initrd.img"
-timeout 600 qemu-system-x86_64 -m 2G -nographic -no-reboot -nic none -kernel "$kernel" -initrd "$work/initrd.img" \
+timeout 600 qemu-system-x86_64 -m 2G -smp 2 -nographic -no-reboot -nic none -kernel "$kernel" -initrd "$work/initrd.img" \
   -append 'console=ttyS0 loglevel=0 panic=-1 cgroup_no_v1=all' \
   -virtfs local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap </dev/null | tee "$work/log"
 grep -q 'cgroup v2: passed' "$work/log"

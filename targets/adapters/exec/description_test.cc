@@ -30,6 +30,7 @@ constexpr const char* kWhole = R"({
   "daemons": {"proxy": ["{path:proxy}", "{port:admin}"]}, "ports": ["admin"], "user": "db",
   "requires": {"proxy": {"path": "proxyd"}}, "files": {"id": ["{index}"]}, "scratch": ["tmp"],
   "bootstrap": ["{bin}/ctl", "init"], "store_version": ["{bin}/ctl", "-v"], "endpoints": "",
+  "version_min": "1.2",
   "ready": {"tcp": true, "command": ["{bin}/ctl", "ping"], "within": "30s"},
   "logs": ["{folder}/db/audit.log"], "binaries": ["{bin}/mystored"],
   "findings": {"PANIC": "panic"},
@@ -42,6 +43,12 @@ constexpr const char* kWhole = R"({
   "options": {"level": {"default": "3", "summary": "how much", "canary": true}},
   "membership": {"list": ["l"], "remove": ["r", "{member:{node}}"], "add": ["a"], "order": "start-first"},
   "faults": {"slow-disk": {"summary": "s", "begin": ["a"], "end": ["b"], "verify": ["c"]}}
+})";
+
+// "args" excludes "start".
+constexpr const char* kFromImage = R"({
+  "name": "mystore", "image": "{bin}/store.tar", "args": ["--id={index}"], "data": ["/var/db/"],
+  "client": ["{bin}/client.py"], "claims": {"read": "linearizable"}
 })";
 
 Error error_of(const std::string& text) {
@@ -134,8 +141,16 @@ TEST(ExecDescription, TheTestDescriptionNamesEveryMemberOfTheSchema) {
   const auto whole = parse_json(kWhole, "whole");
   ASSERT_TRUE(whole.ok());
   for (const auto& [name, unused] : (*schema)["properties"].as_object()) {
-    EXPECT_FALSE((*whole)[name.text()].is_null()) << name.text();
+    EXPECT_FALSE((*whole)[name.text()].is_null() && (*parse_json(kFromImage, ""))[name.text()].is_null())
+        << name.text();
   }
+}
+
+TEST(ExecDescription, AnImageNeedsNoStart) {
+  const auto d = parse_description(kFromImage, "s.json");
+  ASSERT_TRUE(d.ok()) << d.error().message;
+  EXPECT_EQ(d->args, Command{"--id={index}"});
+  EXPECT_THAT(d->data, ElementsAre("/var/db"));
 }
 
 // A member of the smallest description, replaced or added, on line 2.

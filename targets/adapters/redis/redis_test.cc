@@ -63,9 +63,9 @@ TEST_F(RedisTarget, StartsBothProgramsOfItsSettingsInTheNodesFolder) {
   ASSERT_TRUE(spec.ok()) << spec.error().message;
   EXPECT_EQ(spec->cwd, "/run/n1");
   EXPECT_EQ(spec->log_path, "/run/n1/redis.log");
-  ASSERT_EQ(spec->argv.size(), 8u);
-  EXPECT_EQ(spec->argv[6], folder_ + "/redis-server");
-  EXPECT_EQ(spec->argv[4], folder_ + "/redis-sentinel");
+  ASSERT_EQ(spec->argv.size(), 9u);
+  EXPECT_EQ(spec->argv[7], folder_ + "/redis-server");
+  EXPECT_EQ(spec->argv[5], folder_ + "/redis-sentinel");
   EXPECT_THAT((*target)->binaries(layout),
               ElementsAre(folder_ + "/redis-server", folder_ + "/redis-sentinel"));
   const auto written = (*target)->node_commands().preparations(layout, layout.nodes[0]);
