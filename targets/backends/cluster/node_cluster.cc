@@ -79,6 +79,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   struct Member {
     std::unique_ptr<DaemonHost> hand;
     std::string daemon;  // its name on the node
+    std::string last_logged;
     bool running = false;
     bool paused = false;
     bool prepared = false;
@@ -125,6 +126,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   std::vector<Member> members;
   std::unique_ptr<MemberChanges> changes;  // null if the target's members cannot change
   bool closing = false;
+  bool set_up_failed = false;  // so no node is awaited any longer
 
   const std::string& name(int node) const { return layout.nodes[node].name; }
   Target& version_of(int node) const { return members[node].upgraded ? *options.upgraded : target; }
@@ -216,7 +218,10 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     if (path.empty()) return;
     const std::weak_ptr<State> weak = weak_from_this();
     members[node].hand->tail(path, [weak, node](const auto& line) {
-      if (const auto state = weak.lock()) state->options.hooks.logged(node, line.text);
+      const auto state = weak.lock();
+      if (!state) return;
+      if (!line.text.empty()) state->members[node].last_logged = line.text;
+      state->options.hooks.logged(node, line.text);
     });
   }
 
@@ -347,11 +352,13 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
           if (!self->members[node].running) {
             if (self->members[node].asked)
               return done(Effect{true, false, self->name(node) + " was killed again"});
-            return done(environment_error(self->name(node) +
-                                          " exited before it responded: see its log in " +
-                                          self->layout.nodes[node].folder));
+            const std::string& last = self->members[node].last_logged;
+            return done(environment_error(
+                self->name(node) + " exited before it responded: see its log in " +
+                self->layout.nodes[node].folder +
+                (last.empty() ? "" : ", which has the line " + Value(last.substr(0, 200)).to_json())));
           }
-          if (self->loop.now() >= limit) {
+          if (self->loop.now() >= limit || self->set_up_failed) {
             return done(Effect{
                 true, false,
                 self->name(node) + " was started but is not responding: " + status.error().message});
@@ -614,8 +621,9 @@ void NodeCluster::set_up(Callback<void> done) {
   const auto bootstrap = state_->target.node_commands().bootstrap(state_->layout);
   const auto progress =
       std::make_shared<Progress>(Progress{state_->members.size() + (bootstrap ? 1 : 0)});
-  const auto finish = [progress, done](const Result<void>& step) {
+  const auto finish = [state = state_, progress, done](const Result<void>& step) {
     if (!step && !progress->failure) progress->failure = step.error();
+    state->set_up_failed |= !step;
     if (--progress->left > 0) return;
     const auto& problem = progress->failure ? progress->failure : progress->silence;
     problem ? done(*problem) : done({});
