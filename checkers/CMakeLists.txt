@@ -1,7 +1,7 @@
 assay_module(checkers_history FOLDERS history history/formats
              DEPS nlohmann_json::nlohmann_json assay::compression)
 assay_module(checkers
-             FOLDERS . api cluster invariants models txn versions linearizable linearizable/direct
+             FOLDERS . api cluster invariants messaging models txn versions linearizable linearizable/direct
                      linearizable/explain linearizable/generic linearizable/register
              DEPS checkers_history)
 

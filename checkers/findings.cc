@@ -66,6 +66,15 @@ void Findings::conclude() {
   if (count_ > 1) verdict_.facts.emplace_back("invalid keys", std::to_string(count_));
 }
 
+bool is_out_of_time(const Budget& budget, Verdict& verdict) {
+  if (!budget.exhausted()) return false;
+  verdict.safety = std::max(verdict.safety, Safety::kUnknown);
+  if (verdict.reason.empty()) verdict.reason = "not decided within the time budget";
+  verdict.facts.emplace_back(fact::kMissing, "not decided within the time budget");
+  verdict.facts.emplace_back(fact::kRemedy, "more time: `--budget 600s`");
+  return true;
+}
+
 void nothing_judged(std::string reason, std::string missing, std::string remedy,
                     Verdict& verdict) {
   if (verdict.safety != Safety::kValid) return;

@@ -45,17 +45,14 @@ class Findings {
   size_t count_ = 0;
 };
 
+// True, and the verdict is unknown, once the budget has ended.
+bool is_out_of_time(const Budget& budget, Verdict& verdict);
+
 // Calls fn(track) for each key; false, and the verdict is unknown, when the budget ends before.
 template <typename Fn>
 bool each_key(const KeyEvents& events, const Budget& budget, Verdict& verdict, const Fn& fn) {
   for (const KeyTrack& track : events.keys()) {
-    if (budget.exhausted()) {
-      verdict.safety = std::max(verdict.safety, Safety::kUnknown);
-      if (verdict.reason.empty()) verdict.reason = "not decided within the time budget";
-      verdict.facts.emplace_back(fact::kMissing, "not decided within the time budget");
-      verdict.facts.emplace_back(fact::kRemedy, "more time: `--budget 600s`");
-      return false;
-    }
+    if (is_out_of_time(budget, verdict)) return false;
     fn(track);
   }
   return true;

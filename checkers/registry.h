@@ -11,6 +11,8 @@
   X(lease)                \
   X(counter)              \
   X(set_elements)         \
+  X(log)                  \
+  X(queue)                \
   X(version_order)        \
   X(one_history)          \
   X(update_chain)         \

@@ -5,6 +5,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/key_events.h"
@@ -62,6 +63,7 @@ bool checks_results_of(const CheckerSelection& selection, const HistoryHeader& h
   };
   if (operation == f::compact) return true;  // it has no result
   if (is_api_call(operation) || is_lease_call(operation)) return runs("api") || runs("lease");
+  if (is_message_call(operation)) return runs(is_log_call(operation) ? "log" : "queue");
   if (operation == f::watch && runs("api")) return true;
   // The weak contract asks of watches only that their values were written.
   if (operation == f::watch) return runs(shares_revisions(header) ? "watch" : "dirty-reads");

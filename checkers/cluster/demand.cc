@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 
 namespace assay::demand {
@@ -11,7 +12,7 @@ namespace {
 bool always_writes(Symbol what) {
   return what == f::write || what == f::cas || what == f::delete_ || what == f::txn ||
          what == f::add || what == f::append || what == f::api_write || what == f::lease_grant ||
-         what == f::lease_revoke;
+         what == f::lease_revoke || stores_message(what);
 }
 
 bool decides(OpType type, std::string_view error) {

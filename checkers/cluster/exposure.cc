@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -87,7 +88,7 @@ class Exposure : public Checker {
     int64_t cut_off = 0, deposed = 0, either = 0, unknown = 0;
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
-      const bool only_reads = operation.f() == f::read ||
+      const bool only_reads = operation.f() == f::read || operation.f() == f::log_poll ||
                               (is_multi_step(operation.f()) && !has_write_step(operation.argument()));
       if (!only_reads) {
         unknown += operation.type() == OpType::kInfo;

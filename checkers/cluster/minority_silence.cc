@@ -24,6 +24,7 @@
 #include "checkers/findings.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/api_call.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -186,7 +187,9 @@ class MinoritySilence : public Checker {
       const auto of = silent.find(op.node());
       if (of == silent.end() || op.invoke_time().count < 0 || op.f() == f::watch) continue;
       if (op.f() == f::lease_renew) continue;  // a leader may renew on its own
-      const bool reads = op.f() == f::read || op.f() == f::list || op.f() == f::api_read;
+      if (op.f() == f::dequeue || op.f() == f::ack) continue;  // need no quorum to be at least once
+      const bool reads = op.f() == f::read || op.f() == f::list || op.f() == f::api_read ||
+                         op.f() == f::log_poll;
       if (reads && (!reads_latest || op.invoke_extra().bool_or("stale", false))) continue;
       const Span* span = around(of->second, op.invoke_time());
       if (!span) continue;

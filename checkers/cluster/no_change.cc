@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
@@ -15,7 +16,7 @@ namespace {
 
 bool only_observes(const Operation& operation) {
   static const std::set<Symbol> observers = [] {
-    std::set<Symbol> names = {f::watch, f::list, f::compact, f::api_read};
+    std::set<Symbol> names = {f::watch, f::list, f::compact, f::api_read, f::log_poll, f::dequeue};
     for (const Model* model : all_models())
       for (const ModelCall& call : model->calls())
         if (call.effect == CallEffect::kObserves) names.emplace(call.f);

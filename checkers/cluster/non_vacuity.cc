@@ -27,6 +27,7 @@
 #include "checkers/history/clock_offsets.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -355,6 +356,7 @@ class Audit {
   static bool changes_state(const Operation& operation) {
     const Symbol what = operation.f();
     if (is_multi_step(what)) return has_write_step(operation.argument());
+    if (is_message_call(what)) return stores_message(what);
     return what != f::read && what != f::watch && what != f::list && what != f::compact &&
            what != f::api_read && what != f::lease_renew;
   }

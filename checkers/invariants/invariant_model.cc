@@ -4,6 +4,7 @@
 
 #include "checkers/check_model.h"
 #include "checkers/history/formatting.h"
+#include "checkers/messaging/log_events.h"
 #include "checkers/words.h"
 
 namespace assay {
@@ -19,7 +20,13 @@ constexpr InvariantModelInfo kInvariantModels[] = {
     {InvariantModel::kSetFull, "set-full", "no element is lost after it was acknowledged or read",
      "add", "an element", "an array of elements"},
     {InvariantModel::kBank, "bank", "each read has the same total and no negative balance",
-     "transfer", "an object with from, to and amount", "an object of integer balances"}};
+     "transfer", "an object with from, to and amount", "an object of integer balances"},
+    {InvariantModel::kLog, "log", "all readers see one sequence with every acknowledged record",
+     "log-append", "a record; returns its offset", "[[offset, record], ...]", "log-poll"},
+    {InvariantModel::kQueue, "queue", "each enqueued message is delivered at most once", "enqueue",
+     "a message", "a message", "dequeue"},
+    {InvariantModel::kTotalQueue, "total-queue", "each enqueued message is delivered at least once",
+     "enqueue", "a message", "a message", "dequeue"}};
 
 const InvariantModelInfo& info_of(InvariantModel model) {
   return *std::ranges::find(kInvariantModels, model, &InvariantModelInfo::model);
@@ -35,6 +42,8 @@ bool has_operation(const History& history, std::string_view name) {
 }
 
 std::optional<InvariantModel> inferred_model(const History& history) {
+  if (messaging::log_form_of(history)) return InvariantModel::kLog;
+  if (has_operation(history, "enqueue")) return InvariantModel::kTotalQueue;
   const bool from_jepsen = history.header().origin == HistoryOrigin::kJepsen;
   const bool has_add = has_operation(history, "add");
   if (!has_only_read_and(history, has_add ? "add" : "transfer")) return std::nullopt;

@@ -11,13 +11,22 @@
 
 namespace assay {
 
-enum class InvariantModel : uint8_t { kCounter, kSetFinal, kSetFull, kBank };
+enum class InvariantModel : uint8_t {
+  kCounter,
+  kSetFinal,
+  kSetFull,
+  kBank,
+  kLog,
+  kQueue,
+  kTotalQueue
+};
 
 struct InvariantModelInfo {
   InvariantModel model;
   std::string_view name, summary;
   std::string_view change;  // the f of its operations besides read
   std::string_view argument, result;
+  std::string_view read = "read";
 };
 std::span<const InvariantModelInfo> invariant_models();
 

@@ -1,0 +1,358 @@
+// log: there is one sequence of records that explains all appends and polls of a log.
+//
+//   - Each record has one offset, and each offset one record. Offsets may have gaps.
+//   - A record that is read was appended before, and not refused.
+//   - A poll returns neighbours of the sequence, beginning with the first at or after its offset.
+//   - An append gets a higher offset than every record that was known before it began. In the kafka
+//     form, as in Jepsen, that holds only among the sends of one process.
+//   - With linearizable reads, a poll is empty only if no such record was known before it began.
+//
+// Apart from one sort of the offsets, the time is linear. log_test.cc has the brute-force oracle.
+#include <algorithm>
+#include <unordered_map>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/invariants/invariant_model.h"
+#include "checkers/messaging/log_events.h"
+#include "checkers/registry.h"
+#include "checkers/words.h"
+
+namespace assay::messaging {
+namespace {
+
+using namespace message_variant;
+
+struct LogTotals {
+  int64_t acknowledged = 0, read = 0, polls = 0, unread = 0;
+  std::string unreachable;  // of the first unread record that a last poll should have returned
+};
+
+class LogCheck {
+ public:
+  LogCheck(const History& history, const Logs& logs, const LogEvents& log)
+      : history_(history), logs_(logs), log_(log), facts_(log.records.size()) {}
+
+  // Each step counts on those before it: without one sequence, gaps in it mean nothing.
+  std::optional<Finding> run() {
+    for (const auto step : {&LogCheck::place_records, &LogCheck::order_records,
+                            &LogCheck::check_polls, &LogCheck::check_passed_records,
+                            &LogCheck::check_append_order, &LogCheck::check_empty_polls})
+      if (auto finding = (this->*step)()) return finding;
+    return std::nullopt;
+  }
+
+  void add_to(LogTotals& totals, bool is_valid) const {
+    totals.polls += std::ssize(log_.polls);
+    for (uint32_t record = 0; record < facts_.size(); ++record) {
+      totals.acknowledged += is_acknowledged(record);
+      totals.read += facts_[record].reader != kNoOperation;
+      if (!is_valid || !is_unread(record)) continue;
+      ++totals.unread;
+      if (totals.unreachable.empty() && was_asked_for(record))
+        totals.unreachable = fmt::format("{} of {}", named(record), log_.key.text());
+    }
+  }
+
+ private:
+  struct Facts {
+    int64_t offset = kNoOffset;
+    uint32_t first = kNoOperation;   // the first operation to return its offset
+    uint32_t last = kNoOperation;    // the last of them to begin
+    uint32_t reader = kNoOperation;  // the first poll of them
+    Position known = kOpen;          // when `first` returned
+    uint32_t rank = 0;               // in order_
+  };
+
+  bool is_acknowledged(uint32_t record) const {
+    return log_.records[record].acknowledged_at != kNoOffset;
+  }
+  bool is_unread(uint32_t record) const {
+    return is_acknowledged(record) && facts_[record].reader == kNoOperation;
+  }
+  std::string named(uint32_t record) const {
+    return fmt::format("record {} at offset {}", message_text(log_.records[record].value),
+                       facts_[record].offset);
+  }
+  Finding found(std::string_view variant, std::string anomaly, std::string headline,
+                std::vector<uint32_t> operations) const {
+    return message_finding(history_, variant, std::move(anomaly), std::move(headline),
+                           std::move(operations));
+  }
+  Finding lost(uint32_t record, const std::string& how, std::vector<uint32_t> operations) const {
+    const uint32_t append = log_.records[record].append;
+    operations.push_back(append);
+    return found(
+        kLost, "lost record",
+        fmt::format("{} was acknowledged to {}, but {}", named(record), who(history_[append]), how),
+        std::move(operations));
+  }
+
+  void note(uint32_t record, int64_t offset, const Operation& op) {
+    Facts& facts = facts_[record];
+    const auto id = static_cast<uint32_t>(op.id());
+    facts.offset = offset;
+    if (facts.last == kNoOperation || id > facts.last) facts.last = id;
+    if (op.return_position() >= facts.known) return;
+    facts.known = op.return_position();
+    facts.first = id;
+  }
+
+  std::optional<Finding> place_records() {
+    for (uint32_t record = 0; record < facts_.size(); ++record) {
+      const LogRecord& appended = log_.records[record];
+      if (is_acknowledged(record))
+        note(record, appended.acknowledged_at, history_[appended.append]);
+    }
+    for (const Poll& poll : log_.polls)
+      for (const Placement& seen : log_.results_of(poll))
+        if (auto finding = place(seen, history_[poll.id])) return finding;
+    return std::nullopt;
+  }
+
+  std::optional<Finding> place(const Placement& seen, const Operation& poll) {
+    const LogRecord& record = log_.records[seen.record];
+    const auto id = static_cast<uint32_t>(poll.id());
+    const auto reading = [&](std::string_view rest) {
+      return fmt::format("{} read {} at offset {}, {}", who(poll), message_text(record.value),
+                         seen.offset, rest);
+    };
+    if (record.append == kNoOperation ||
+        history_[record.append].invoke_position() > poll.return_position())
+      return found(kUnwritten, "unwritten record", reading("which no client had appended"),
+                   {id, record.append});
+    if (history_[record.append].type() == OpType::kFail)
+      return found(kAborted, "aborted record", reading("although its append failed"),
+                   {id, record.append});
+    Facts& facts = facts_[seen.record];
+    if (facts.offset != kNoOffset && facts.offset != seen.offset)
+      return found(kDuplicate, "duplicate record",
+                   reading(fmt::format("but it was appended once and has offset {}", facts.offset)),
+                   {id, facts.first});
+    note(seen.record, seen.offset, poll);
+    if (facts.reader == kNoOperation) facts.reader = id;
+    return std::nullopt;
+  }
+
+  std::optional<Finding> order_records() {
+    for (uint32_t record = 0; record < facts_.size(); ++record)
+      if (facts_[record].offset != kNoOffset) order_.push_back({facts_[record].offset, record});
+    std::ranges::stable_sort(order_, {}, &Placement::offset);
+    for (uint32_t rank = 0; rank < order_.size(); ++rank) {
+      facts_[order_[rank].record].rank = rank;
+      if (rank > 0 && order_[rank - 1].offset == order_[rank].offset)
+        return collision(order_[rank - 1].record, order_[rank].record);
+    }
+    return std::nullopt;
+  }
+
+  // Whether an acknowledged record gave way to another for good.
+  bool was_replaced(uint32_t old, uint32_t by) const {
+    return is_acknowledged(old) && facts_[by].reader != kNoOperation &&
+           (is_unread(old) || history_[facts_[old].last].return_position() < facts_[by].known);
+  }
+
+  Finding collision(uint32_t a, uint32_t b) const {
+    if (was_replaced(b, a)) std::swap(a, b);
+    const Facts &one = facts_[a], &other = facts_[b];
+    const std::string second = message_text(log_.records[b].value);
+    if (was_replaced(a, b))
+      return lost(a, fmt::format("{} read {} there", who(history_[other.reader]), second),
+                  {other.reader, log_.records[b].append});
+    if (one.reader != kNoOperation && other.reader != kNoOperation &&
+        history_[one.reader].node() != history_[other.reader].node())
+      return found(kDivergence, "replica divergence",
+                   fmt::format("{} read {}, but {} read {} there", who(history_[one.reader]),
+                               named(a), who(history_[other.reader]), second),
+                   {one.reader, other.reader});
+    return found(
+        kOffsetReused, "two records at one offset",
+        fmt::format("{} was given {}, and {} was given {} at the same offset",
+                    who(history_[one.first]), named(a), who(history_[other.first]), second),
+        {one.first, other.first});
+  }
+
+  Finding skipped(uint32_t record, const Poll& poll, int64_t went_to) const {
+    const std::string skip =
+        fmt::format("{} skipped it and went on to offset {}", who(history_[poll.id]), went_to);
+    if (is_unread(record)) return lost(record, "nobody read it: " + skip, {poll.id, poll.previous});
+    return found(kSkipped, "skipped record",
+                 fmt::format("{} was given {}, but {}", who(history_[facts_[record].first]),
+                             named(record), skip),
+                 {facts_[record].first, poll.id, poll.previous});
+  }
+
+  std::optional<Finding> check_polls() {
+    for (const Poll& poll : log_.polls) {
+      int64_t least = poll.from;  // of the next record
+      for (const Placement& seen : log_.results_of(poll)) {
+        if (seen.offset < least)
+          return found(kReordered, "reordered records",
+                       fmt::format("{} expected offset {} or later, but read {}",
+                                   who(history_[poll.id]), least, named(seen.record)),
+                       {poll.id, poll.previous});
+        const uint32_t rank = facts_[seen.record].rank;
+        if (least != kNoOffset && rank > 0 && order_[rank - 1].offset >= least)
+          return skipped(order_[rank - 1].record, poll, seen.offset);
+        least = seen.offset == INT64_MAX ? seen.offset : seen.offset + 1;
+      }
+    }
+    return std::nullopt;
+  }
+
+  // A kafka history does not say where a consumer began, but together they must not pass a record.
+  std::optional<Finding> check_passed_records() {
+    if (logs_.form != LogForm::kKafka) return std::nullopt;
+    std::optional<uint32_t> unread;
+    for (const Placement& placed : order_) {
+      const uint32_t reader = facts_[placed.record].reader;
+      if (unread && reader != kNoOperation)
+        return lost(*unread,
+                    fmt::format("nobody read it, although {} read offset {}", who(history_[reader]),
+                                placed.offset),
+                    {reader});
+      if (!unread && is_unread(placed.record)) unread = placed.record;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Finding> check_append_order() {
+    // For each process, or for all as one: of the records with higher offsets, the first known.
+    std::unordered_map<int64_t, uint32_t> earliest;
+    const bool by_process = logs_.form == LogForm::kKafka;
+    for (auto placed = order_.rbegin(); placed != order_.rend(); ++placed) {
+      if (by_process && !is_acknowledged(placed->record)) continue;
+      const Operation append = history_[log_.records[placed->record].append];
+      uint32_t& later =
+          earliest.try_emplace(by_process ? append.process().id : 0, placed->record).first->second;
+      if (facts_[later].known < append.invoke_position())
+        return found(kReordered, "reordered records",
+                     fmt::format("{} appended {} after {} was already in the log", who(append),
+                                 named(placed->record), named(later)),
+                     {facts_[later].first, log_.records[placed->record].append,
+                      facts_[placed->record].first});
+      if (facts_[placed->record].known < facts_[later].known) later = placed->record;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<Finding> check_empty_polls() {
+    if (read_claim(history_.header()) != "linearizable") return std::nullopt;
+    std::vector<uint32_t> earliest(order_.size());  // of the records from each rank on
+    for (size_t rank = order_.size(); rank-- > 0;) {
+      earliest[rank] = order_[rank].record;
+      if (rank + 1 < order_.size() &&
+          facts_[earliest[rank + 1]].known < facts_[earliest[rank]].known)
+        earliest[rank] = earliest[rank + 1];
+    }
+    for (const Poll& poll : log_.polls) {
+      if (poll.count > 0) continue;
+      const auto next = std::ranges::lower_bound(order_, poll.from, {}, &Placement::offset);
+      if (next == order_.end()) continue;
+      const uint32_t record = earliest[next - order_.begin()];
+      if (facts_[record].known > history_[poll.id].invoke_position()) continue;
+      const std::string nothing = fmt::format("{} later found nothing from offset {} on",
+                                              who(history_[poll.id]), poll.from);
+      if (is_unread(record) && was_asked_for(record)) return lost(record, nothing, {poll.id});
+      return found(kStale, "stale poll",
+                   fmt::format("{} was given {}, but {}", who(history_[facts_[record].first]),
+                               named(record), nothing),
+                   {facts_[record].first, poll.id});
+    }
+    return std::nullopt;
+  }
+
+  // Whether the readers were still waiting for a record when the history ended.
+  bool was_asked_for(uint32_t record) const {
+    if (logs_.form == LogForm::kKafka) return logs_.rewound_at_end;
+    if (log_.polls.empty()) return false;
+    const Poll& last = log_.polls.back();
+    return last.count == 0 && last.from <= facts_[record].offset &&
+           history_[last.id].invoke_position() > facts_[record].known &&
+           phase_of(history_[last.id]) == "final";
+  }
+
+  const History& history_;
+  const Logs& logs_;
+  const LogEvents& log_;
+  std::vector<Facts> facts_;      // by record
+  std::vector<Placement> order_;  // by offset
+};
+
+void conclude_logs(const History& history, const LogTotals& totals, Verdict& verdict) {
+  verdict.counts.insert(verdict.counts.end(), {{"records acknowledged", totals.acknowledged},
+                                               {"records read", totals.read},
+                                               {"polls", totals.polls}});
+  if (verdict.safety != Safety::kValid) return;
+  const std::string unread =
+      counted(totals.unread, "acknowledged record was", "acknowledged records were") +
+      " never read";
+  if (!totals.unreachable.empty() && ended_early(history).empty()) {
+    verdict.progress = Progress::kBlocked;
+    verdict.reason = fmt::format("{}: the last polls did not reach {}", unread, totals.unreachable);
+    verdict.facts.emplace_back(fact::kMissing, unread);
+  } else if (totals.read == 0) {
+    nothing_judged("no poll returned a record", "records that were read", "poll after the appends",
+                   verdict);
+  } else if (totals.unread > 0) {
+    verdict.safety = Safety::kUnknown;
+    verdict.reason = unread + ", because no poll went that far";
+    verdict.facts.emplace_back(fact::kRemedy, "poll each log to its end after the last append");
+  } else {
+    verdict.reason = fmt::format("all readers saw one sequence of {}, and none was lost",
+                                 counted(totals.read, "record", "records"));
+  }
+}
+
+class LogChecker : public Checker {
+ public:
+  std::string_view name() const override { return "log"; }
+  std::string_view summary() const override {
+    return "a log has each acknowledged record once, in order, and at one offset for all readers";
+  }
+  bool applies(const History& history) const override {
+    return invariant_model_of(history) == InvariantModel::kLog ||
+           log_form_of(history) == LogForm::kAssay;
+  }
+  Result<void> accepts(const History& history) const override {
+    const auto logs = read_logs(history);
+    return logs ? Result<void>() : logs.error();
+  }
+
+  Verdict check(const History& history, const Budget& budget) const override {
+    Verdict verdict{.name = "log"};
+    budget.on_phase(CheckPhase::kDeciding);
+    const Logs logs = std::move(*read_logs(history));
+    Findings findings(history, verdict, "log");
+    LogTotals totals;
+    for (const LogEvents& log : logs.logs) {
+      if (is_out_of_time(budget, verdict)) break;
+      LogCheck check(history, logs, log);
+      std::optional<Finding> finding = check.run();
+      check.add_to(totals, !finding);
+      if (finding) findings.add(log.key, std::move(*finding));
+    }
+    budget.on_phase(findings.size() > 0 ? CheckPhase::kRefuted : CheckPhase::kDecided);
+    findings.conclude();
+    verdict.counts = {{"logs", std::ssize(logs.logs)}};
+    conclude_logs(history, totals, verdict);
+    return verdict;
+  }
+
+  bool refutes(const History& prefix, const Budget& budget) const override {
+    return log_form_of(prefix) == LogForm::kAssay &&
+           check(prefix, budget).safety == Safety::kInvalid;
+  }
+};
+
+}  // namespace
+}  // namespace assay::messaging
+
+namespace assay {
+
+const Checker& log_checker() {
+  static const messaging::LogChecker checker;
+  return checker;
+}
+
+}  // namespace assay

@@ -1,0 +1,194 @@
+#include "checkers/messaging/log_events.h"
+
+#include <algorithm>
+#include <map>
+#include <unordered_map>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/independent_keys.h"
+#include "checkers/history/message_calls.h"
+
+namespace assay::messaging {
+namespace {
+
+const Symbol kSend("send"), kPoll("poll"), kAssign("assign"), kSubscribe("subscribe");
+const Symbol kCrash("crash"), kDebug("debug-topic-partitions");
+
+bool has_name(const History& history, Symbol what) {
+  return std::ranges::count(history.operation_names(), what) > 0;
+}
+
+// [:send key record] or [:poll], with or without its result.
+bool is_kafka_step(const Value& step) {
+  if (!step.is_array() || step.as_array().empty()) return false;
+  const Value::Array& parts = step.as_array();
+  return parts[0] == Value(kSend) ? parts.size() == 3
+                                  : parts[0] == Value(kPoll) && parts.size() <= 2;
+}
+
+bool is_kafka_steps(const Value& value) {
+  return value.is_array() && !value.as_array().empty() &&
+         std::ranges::all_of(value.as_array(), is_kafka_step);
+}
+
+class LogReader {
+ public:
+  explicit LogReader(const History& history)
+      : history_(history), has_positions_(!has_name(history, kSubscribe)) {
+    all_.form = log_form_of(history).value_or(LogForm::kAssay);
+  }
+
+  Result<Logs> read() {
+    for (size_t id = 0; id < history_.size(); ++id) {
+      const Operation op = history_[id];
+      auto taken = all_.form == LogForm::kAssay ? take_own(op) : take_kafka(op);
+      if (!taken) return taken.error();
+    }
+    return std::move(all_);
+  }
+
+ private:
+  // Where a consumer of the kafka form goes on in one log.
+  struct Cursor {
+    int64_t next = kNoOffset;
+    uint32_t poll = kNoOperation;
+  };
+
+  Error malformed(const Operation& op, std::string_view expected) const {
+    return history_.error_at(
+        op, fmt::format("expected {}, found {:.60}", expected, op.argument().to_json()));
+  }
+  Error malformed_answer(const Operation& op, std::string_view expected) const {
+    return history_.error_at_answer(
+        op, fmt::format("expected {}, found {:.60}", expected, op.result().to_json()));
+  }
+
+  LogEvents& log_named(Symbol key) {
+    const auto [found, is_new] = index_.try_emplace(key, all_.logs.size());
+    if (is_new) all_.logs.emplace_back().key = key;
+    return all_.logs[found->second];
+  }
+
+  static uint32_t number_of(LogEvents& log, const Value& value) {
+    const uint32_t number = log.numbers.id(value);
+    if (number == log.records.size()) log.records.push_back({value});
+    return number;
+  }
+
+  Result<void> add_append(const Operation& op, Symbol key, const Value& value, int64_t offset) {
+    LogEvents& log = log_named(key);
+    const uint32_t number = number_of(log, value);
+    LogRecord& record = log.records[number];
+    if (record.append != kNoOperation)
+      return history_.error_at(op, fmt::format("expected each record to be appended to a log only "
+                                               "once, found a second {:.60}",
+                                               value.to_json()));
+    record.append = static_cast<uint32_t>(op.id());
+    record.acknowledged_at = offset;
+    return {};
+  }
+
+  void add_poll(const Operation& op, Symbol key, Cursor from, const Value& records) {
+    LogEvents& log = log_named(key);
+    log.polls.push_back({static_cast<uint32_t>(op.id()), from.next, from.poll, log.polled.size(),
+                         records.as_array().size()});
+    for (const Value& pair : records.as_array())
+      log.polled.push_back({pair.as_array()[0].as_int(), number_of(log, pair.as_array()[1])});
+  }
+
+  static bool is_offset(const Value& value) { return value.is_int() && value.as_int() >= 0; }
+
+  Result<void> take_own(const Operation& op) {
+    const bool ok = op.type() == OpType::kOk;
+    if (op.f() == f::log_append) {
+      const Value offset = op.result();
+      if (ok && !is_offset(offset)) return malformed_answer(op, "the record's offset");
+      return add_append(op, op.key(), op.argument(), ok ? offset.as_int() : kNoOffset);
+    }
+    if (op.f() != f::log_poll)
+      return history_.error_at(op, fmt::format("expected log-append or log-poll, found {:.60}",
+                                               Value(op.f()).to_json()));
+    if (!is_offset(op.argument())) return malformed(op, "the offset to poll from");
+    if (!ok) return {};
+    const Value records = op.result();
+    if (!is_list_of_records(records)) return malformed_answer(op, "[[offset, record], ...]");
+    add_poll(op, op.key(), {op.argument().as_int()}, records);
+    return {};
+  }
+
+  Result<void> take_kafka(const Operation& op) {
+    if (op.f() == kCrash || op.f() == kDebug || op.f() == kSubscribe) return {};
+    if (op.f() == kAssign) return take_assignment(op);
+    const Value steps = op.argument();
+    if (!is_kafka_steps(steps)) return malformed(op, "[[:send key record]] or [[:poll]]");
+    if (steps.as_array().size() > 1)
+      return malformed(op, "one send or poll, because transactions on logs are not supported");
+    const Value::Array& asked = steps.as_array()[0].as_array();
+    const Value answer = op.result();
+    const bool ok = op.type() == OpType::kOk;
+    if (ok && (!is_kafka_steps(answer) || answer.as_array().size() != 1 ||
+               answer.as_array()[0].as_array()[0] != asked[0]))
+      return malformed_answer(op, "the step of the invocation");
+    const Value result = ok ? answer.as_array()[0].as_array().back() : Value();
+    if (asked[0] == Value(kPoll)) return take_kafka_poll(op, result);
+    all_.rewound_at_end = false;
+    const bool has_offset = result.is_array() && result.as_array().size() == 2 &&
+                            is_offset(result.as_array()[0]) && result.as_array()[1] == asked[2];
+    if (ok && !has_offset) return malformed_answer(op, "[[:send key [offset record]]]");
+    return add_append(op, key_named(asked[1]), asked[2],
+                      ok ? result.as_array()[0].as_int() : kNoOffset);
+  }
+
+  Result<void> take_kafka_poll(const Operation& op, const Value& by_key) {
+    std::map<Symbol, Cursor>& cursors = cursors_[op.process().id];
+    if (op.type() != OpType::kOk) cursors.clear();  // it may have moved
+    if (by_key.is_null()) return {};
+    const auto is_records = [](const auto& member) { return is_list_of_records(member.second); };
+    if (!by_key.is_object() || !std::ranges::all_of(by_key.as_object(), is_records))
+      return malformed_answer(op, "[[:poll {key [[offset record] ...]}]]");
+    for (const auto& [key, records] : by_key.as_object()) {
+      if (records.as_array().empty()) continue;
+      Cursor& cursor = cursors[key];
+      add_poll(op, key, has_positions_ ? cursor : Cursor{}, records);
+      const int64_t last = records.as_array().back().as_array()[0].as_int();
+      cursor = {last == INT64_MAX ? last : last + 1, static_cast<uint32_t>(op.id())};
+    }
+    return {};
+  }
+
+  // A consumer keeps its place only in the logs that it keeps.
+  Result<void> take_assignment(const Operation& op) {
+    const Value keys = op.argument();
+    if (!keys.is_array() && !keys.is_null()) return malformed(op, "an array of keys");
+    const bool rewinds = op.invoke_extra().bool_or("seek-to-beginning?", false);
+    const bool keeps = op.type() == OpType::kOk && !rewinds && keys.is_array();
+    all_.rewound_at_end |= rewinds && op.type() == OpType::kOk;
+    std::erase_if(cursors_[op.process().id], [&](const auto& cursor) {
+      return !keeps || std::ranges::count(keys.as_array(), cursor.first, key_named) == 0;
+    });
+    return {};
+  }
+
+  const History& history_;
+  const bool has_positions_;  // with subscriptions, the store moves consumers at any time
+  Logs all_;
+  std::unordered_map<Symbol, size_t> index_;
+  std::unordered_map<int64_t, std::map<Symbol, Cursor>> cursors_;  // by process
+};
+
+}  // namespace
+
+std::optional<LogForm> log_form_of(const History& history) {
+  if (std::ranges::any_of(history.operation_names(), is_log_call)) return LogForm::kAssay;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Symbol what = history[id].f();
+    if (what == kAssign || what == kSubscribe || what == kCrash || what == kDebug) continue;
+    if (is_kafka_steps(history[id].argument())) return LogForm::kKafka;
+    break;
+  }
+  return std::nullopt;
+}
+
+Result<Logs> read_logs(const History& history) { return LogReader(history).read(); }
+
+}  // namespace assay::messaging

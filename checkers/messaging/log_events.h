@@ -1,0 +1,62 @@
+// The appends and polls of a history, log by log. It is in Assay's form (message_calls.h), or in
+// that of Jepsen's and Maelstrom's kafka workload without transactions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "checkers/linearizable/value_numbers.h"
+#include "checkers/messaging/message_findings.h"
+
+namespace assay::messaging {
+
+inline constexpr int64_t kNoOffset = -1;
+
+struct LogRecord {
+  Value value;
+  uint32_t append = kNoOperation;
+  int64_t acknowledged_at = kNoOffset;
+};
+
+struct Placement {
+  int64_t offset = kNoOffset;
+  uint32_t record = 0;  // in LogEvents::records
+};
+
+struct Poll {
+  uint32_t id = 0;
+  int64_t from = kNoOffset;          // none: the reader may begin anywhere
+  uint32_t previous = kNoOperation;  // the poll that `from` was derived from
+  size_t first = 0, count = 0;       // in LogEvents::polled
+};
+
+struct LogEvents {
+  Symbol key;
+  std::vector<LogRecord> records;  // all that were appended or read
+  std::vector<Poll> polls;         // successful ones
+  std::vector<Placement> polled;
+  linearizable::ValueNumbers numbers;  // of records
+
+  std::span<const Placement> results_of(const Poll& poll) const {
+    return std::span(polled).subspan(poll.first, poll.count);
+  }
+};
+
+enum class LogForm : uint8_t { kAssay, kKafka };
+
+struct Logs {
+  LogForm form = LogForm::kAssay;
+  std::vector<LogEvents> logs;
+  // Of the kafka form: a consumer went back to the beginning after the last send.
+  bool rewound_at_end = false;
+};
+
+// The form that the operations show; nothing if they are not about logs.
+std::optional<LogForm> log_form_of(const History& history);
+
+// An input error for a malformed operation, a transaction, or a record that is appended twice.
+Result<Logs> read_logs(const History& history);
+
+}  // namespace assay::messaging
