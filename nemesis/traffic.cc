@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
@@ -23,7 +24,8 @@ bool writes_one_key(Symbol what) {
 bool is_write(const Op& op) {
   const Symbol what = op.f;
   if (is_multi_step(what)) return has_write_step(op.value);
-  return writes_one_key(what) || what == f::txn || what == f::add || what == f::append;
+  return writes_one_key(what) || what == f::txn || what == f::add || what == f::append ||
+         stores_message(what);
 }
 
 bool shows_a_working_node(const Op& completion) {

@@ -16,7 +16,8 @@
   X(etcd_target)           \
   X(etcd_endpoints_target) \
   X(redis_target)          \
-  X(memory_target)
+  X(memory_target)         \
+  X(memory_broker_target)
 
 namespace assay {
 

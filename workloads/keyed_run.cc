@@ -157,6 +157,13 @@ int64_t operations_of_key(const WorkloadOptions& options, const Rng& key_stream)
 
 int readers_of_group(int group_size) { return group_size / 2; }
 
+Result<void> check_fixed_keys(const WorkloadOptions& options) {
+  constexpr int64_t kFixedKeysMax = 1000;
+  if (options.keys <= kFixedKeysMax) return check_options(options);
+  return input_error("keys: expected at most " + std::to_string(kFixedKeysMax) + ", found " +
+                     std::to_string(options.keys));
+}
+
 Gen final_operations(const WorkloadOptions& options, std::function<std::vector<Op>()> operations) {
   const int nodes = static_cast<int>(options.nodes.size());
   const Worker readers = std::min(options.concurrency, std::max(options.group_size, nodes));

@@ -61,6 +61,9 @@ class KeyedRun final : public WorkloadRun {
 // workers from seeing what is wrong.
 int readers_of_group(int group_size);
 
+// For workloads whose keys are all in use throughout.
+Result<void> check_fixed_keys(const WorkloadOptions& options);
+
 // WorkloadRun::final_reads() of any operations that change nothing, asked for when they are due.
 Gen final_operations(const WorkloadOptions& options, std::function<std::vector<Op>()> operations);
 // The same of the keys that `keys` gives when it is asked, with `look` in place of a plain read.

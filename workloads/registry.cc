@@ -16,4 +16,10 @@ const Workload* find_workload(std::string_view name) {
   return nullptr;
 }
 
+const Workload& basic_workload(std::span<const Symbol> served) {
+  const Symbol look = first_look(served, {}).f;
+  if (look == f::read) return register_workload();
+  return look == f::log_poll ? log_workload() : queue_workload();
+}
+
 }  // namespace assay

@@ -26,6 +26,8 @@
   X(watch_workload)               \
   X(api_workload)                 \
   X(lease_workload)               \
+  X(log_workload)                 \
+  X(queue_workload)               \
   X(script_workload)
 
 namespace assay {

@@ -5,11 +5,13 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/rng.h"
 #include "checkers/history/setting_info.h"
 #include "workloads/gen/generator.h"
@@ -32,6 +34,7 @@ struct WorkloadOptions {
   Value script;                // of the workload `script`: its steps
   std::map<std::string, std::string> settings;  // options of the workload; absent: the default
   std::set<ApiFeature> api;                     // those that the target declares
+  QueueClaims queue;
 };
 
 // The node that a client worker is pinned to, as an index from 0: round-robin within each group of
@@ -98,5 +101,8 @@ class Workload {
 // The workloads, in the order in which they are shown (workloads/registry.cc).
 const std::vector<const Workload*>& all_workloads();
 const Workload* find_workload(std::string_view name);  // nullptr when there is none
+// The workload that tests a store with these operations when the faults are what matters:
+// `register`, or for a store without keys `log` or `queue`.
+const Workload& basic_workload(std::span<const Symbol> served);
 
 }  // namespace assay

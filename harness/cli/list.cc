@@ -134,7 +134,7 @@ Table models() {
   for (const InvariantModelInfo& model : invariant_models()) {
     table.push_back({std::string(model.name), std::string(model.summary), ""});
     table.push_back({"  " + std::string(model.change), "", std::string(model.argument)});
-    table.push_back({"  read", "", "returns " + std::string(model.result)});
+    table.push_back({"  " + std::string(model.read), "", "returns " + std::string(model.result)});
   }
   return table;
 }

@@ -3,6 +3,7 @@
 
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/history/api_call.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
@@ -25,7 +26,8 @@ Value list_of(const auto& items) {
 // only for their own workloads.
 std::vector<std::string> extra_checkers(const Plan& plan) {
   if (std::ranges::any_of(plan.load->ops(), is_multi_step) ||
-      std::ranges::any_of(plan.load->ops(), is_api_call))
+      std::ranges::any_of(plan.load->ops(), is_api_call) ||
+      std::ranges::any_of(plan.load->ops(), is_message_call))
     return {};  // they know single keys only
   std::vector<std::string> extra = {"version-order", "one-history", "update-chain",
                                     "conflicts",     "dirty-reads", "watch"};
@@ -124,6 +126,8 @@ Value Plan::header() const {
     claimed.emplace_back(Symbol("replicated"), Value(false));
   if (std::ranges::any_of(target->ops(), is_api_call))
     claimed.emplace_back(Symbol("api"), to_value(api_features_of(claims)));
+  if (std::ranges::any_of(target->ops(), is_queue_call))
+    claimed.emplace_back(Symbol("queue"), to_value(claims.queue));
   claimed.emplace_back(Symbol("ops"), list_of(target->ops()));
   put("claims", Value::object(std::move(claimed)));
   Value::Array nodes;

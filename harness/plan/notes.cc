@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/selection.h"
@@ -18,7 +19,7 @@ bool asks(const WorkloadRun& load, Symbol op) {
 // The reads are not among it: the checker that leaves them out says so, with their number.
 void note_what_is_not_claimed(Plan& plan) {
   const Claims claims = plan.target->claims();
-  if (!claims.guarded_write)
+  if (!claims.guarded_write && std::ranges::none_of(plan.load->ops(), is_message_call))
     plan.not_claimed.emplace_back(
         "conditional writes are not claimed: workloads that require them are skipped");
   if (!claims.orderable && !claims.token_kind.empty())
@@ -76,6 +77,7 @@ void note_what_is_not_tested(Plan& plan) {
 void note_unordered_reads(Plan& plan) {
   const std::vector<std::string> named = plan.workload->checkers();
   if (plan.target->claims().orderable || std::ranges::count(named, "isolation") > 0 ||
+      std::ranges::any_of(plan.load->ops(), is_message_call) ||
       std::find(named.begin(), named.end(), "linearizable") != named.end())
     return;
   plan.not_tested.emplace_back(

@@ -6,6 +6,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/faults.h"
@@ -78,7 +79,8 @@ Result<void> check_vocabulary(const Plan& plan) {
                        "\" does not support");
   }
   const bool calls_api = std::ranges::any_of(plan.load->ops(), is_api_call);
-  if (plan.spec.weak_contract && (calls_api || std::ranges::any_of(plan.load->ops(), is_multi_step)))
+  if (plan.spec.weak_contract && (calls_api || std::ranges::any_of(plan.load->ops(), is_multi_step) ||
+                                  std::ranges::any_of(plan.load->ops(), is_message_call)))
     return input_error(fmt::format("workload {}: expected the strong contract, found the weak one", plan.spec.workload));
   // Only revisions say which state a stale read has seen, and leases end without one.
   const Claims claims = plan.target->claims();
@@ -114,6 +116,7 @@ Result<void> plan_workload(Plan& plan) {
                        "\" does not run scripts: use --workload script");
   }
   options.script = spec.script;
+  options.queue = plan.target->claims().queue;
   options.api = api_features_of(plan.target->claims());
   auto settings = workload_settings_of(spec, *plan.workload);
   if (!settings) return settings.error();
@@ -205,6 +208,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
   auto target = info->make(plan.settings, plan.seed);
   if (!target) return target.error();
   plan.target = std::move(*target);
+  if (spec.workload.empty() && info->workload.empty())
+    plan.spec.workload = basic_workload(plan.target->ops()).name();
   for (const auto& [option, value] : plan.target->drawn())
     plan.spec.set[spec.target + "." + option] = value;
 

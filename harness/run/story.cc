@@ -44,24 +44,6 @@ class Announced : public Generator {
   bool said_ = false;
 };
 
-// Done as soon as it is so, though operations may be under way.
-class Until : public Generator {
- public:
-  Until(std::function<bool()> is_so, Gen gen) : is_so_(std::move(is_so)), gen_(std::move(gen)) {}
-
-  Next next(const Context& context) override {
-    return is_so_() ? Next::done() : gen_->next(context);
-  }
-  void taken(const Context& context, const Next& next) override { gen_->taken(context, next); }
-  void update(const Context& context, Worker worker, const Op& done) override {
-    gen_->update(context, worker, done);
-  }
-
- private:
-  std::function<bool()> is_so_;
-  Gen gen_;
-};
-
 Gen in_phase(std::string_view phase, Gen gen) {
   return gen::map(
       [phase](Op& op) {
@@ -160,8 +142,8 @@ class Story {
   }
 
   Gen load_and_faults() const {
-    if (plan_.pacing)
-      return std::make_unique<Until>(parts_.load_is_over, paced_by_observation(*plan_.pacing));
+    const auto is_over = [is_so = parts_.load_is_over](Nanos) { return is_so(); };
+    if (plan_.pacing) return gen::until(is_over, paced_by_observation(*plan_.pacing));
     const Worker own = plan_.concurrency + parts_.workload.lanes();
     std::vector<Gen> all;
     // A script that was cut short would pass without the steps that it was written for.
@@ -169,7 +151,7 @@ class Story {
     all.push_back(gen::on_workers(0, own, std::move(load)));
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       all.push_back(lane(i, parts_.faults[i]->schedule()));
-    return std::make_unique<Until>(parts_.load_is_over, gen::any(std::move(all)));
+    return gen::until(is_over, gen::any(std::move(all)));
   }
 
   // To every kind, in force or not, and to all nodes: healing is idempotent.

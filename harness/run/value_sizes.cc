@@ -4,6 +4,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
 #include "harness/plan/plan.h"
@@ -133,7 +134,7 @@ std::string ValueSizes::describe_damage(Symbol key, std::string_view found) cons
 
 Op ValueSizes::encode(Op invocation) {
   Value& value = invocation.value;
-  if (invocation.f == f::write) {
+  if (invocation.f == f::write || stores_message(invocation.f) || invocation.f == f::ack) {
     value = encode(invocation.key, value);
   } else if (invocation.f == f::cas) {
     const Value from = encode(invocation.key, value.as_array()[0]);
@@ -150,7 +151,15 @@ Op ValueSizes::decode(const Op& invocation, Op completion) const {
     value = decode(invocation.key, value);
   } else if (invocation.f == f::list) {
     value = convert_rows(value, 0, [this](Symbol key, const Value& v) { return decode(key, v); });
-  } else if (is_multi_step(invocation.f) || is_api_call(invocation.f) ||
+  } else if (invocation.f == f::dequeue) {
+    if (!value.is_null()) value = decode(invocation.key, value);
+  } else if (invocation.f == f::log_poll && completion.type == OpType::kOk) {
+    Value::Array records = value.as_array();
+    for (Value& pair : records)
+      pair = Value::pair(pair.as_array()[0], decode(invocation.key, pair.as_array()[1]));
+    value = Value::array(std::move(records));
+  } else if ((invocation.f == f::log_append && completion.type == OpType::kOk) ||
+             is_multi_step(invocation.f) || is_api_call(invocation.f) ||
              is_lease_call(invocation.f) || watch_scope_in(invocation.value)) {
     return completion;
   } else if (invocation.f != f::watch) {

@@ -63,6 +63,11 @@ void fit_nodes(TestSpec& spec) {
   spec.nodes = wanted;  // the size is not the problem; planning reports what is
 }
 
+bool is_in_process(const TestSpec& spec) {
+  const auto plan = make_trial_plan(spec);
+  return plan && plan->in_process;
+}
+
 // The least that plans a target at the request's location, without faults. Planning it tells what
 // is impossible there apart from mistakes in the profile.
 TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
@@ -72,10 +77,10 @@ TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
   std::erase_if(spec.set, [](const auto& setting) { return is_fault_setting(setting.first); });
   if (!request.net.empty()) (void)set_option(spec, "net", request.net);
   spec.backend = request.backend;
-  spec.hosts = request.hosts;
   spec.bin_dir = request.bin_dir;
   spec.seed = request.seed;
   spec.nemesis.emplace();
+  if (!entry.control_for || !is_in_process(spec)) spec.hosts = request.hosts;
   spec.nodes = request.nodes ? request.nodes : entry.spec.nodes;
   if (!request.nodes) fit_nodes(spec);
   return spec;
@@ -118,6 +123,7 @@ class SuitePlanner {
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
     has_own_transactions_ = std::ranges::any_of(plan->target->ops(), is_multi_step);
+    basic_workload_ = &basic_workload(plan->target->ops());
     for (const Nemesis* nemesis : all_nemeses())
       if (!request_.released_planning || is_in_second_release(*nemesis))
         known_faults_.emplace_back(nemesis->kind());
@@ -354,9 +360,11 @@ class SuitePlanner {
 
   std::optional<Plan> choose_workload(const ProfileCase& entry, TestSpec& minimal) {
     const bool transactional = has_own_transactions_ && request_.contract != "weak";
-    for (const std::string& workload :
+    for (std::string workload :
          {transactional ? entry.with_transactions : "", entry.spec.workload, entry.fallback}) {
       if (workload.empty()) continue;
+      if (!entry.control_for && find_workload(workload) == &basic_workload({}))
+        workload = basic_workload_->name();
       minimal.workload = workload;
       minimal.script = workload == "script" ? entry.spec.script : Value();
       auto plan = make_plan(minimal);
@@ -449,6 +457,7 @@ class SuitePlanner {
   std::vector<std::string> known_faults_;
   std::vector<std::unique_ptr<Nemesis>> custom_faults_;
   bool has_own_transactions_ = false;
+  const Workload* basic_workload_ = nullptr;
   std::vector<FittedCase> fitted_;  // the target's cases
   std::set<std::string> excluded_;
   Suite suite_;

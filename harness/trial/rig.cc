@@ -22,7 +22,8 @@ Op op_of(Symbol f, const std::string& key, Value value) {
   return op;
 }
 
-Rig::Rig(Plan& plan, const RunFolder& folder) : plan_(plan), folder_(folder) {
+Rig::Rig(Plan& plan, const RunFolder& folder)
+    : plan_(plan), folder_(folder), messages_as_keys_(MessagesAsKeys::of(*plan.target)) {
   loop_.on_signal([this](int) { interrupted_ = true; });
 }
 Rig::~Rig() = default;
@@ -150,7 +151,7 @@ std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
     *client = std::move(opened);
   });
   if (!has_come(client, kBringUp, "starting a client")) return nullptr;
-  return std::move(***client);
+  return messages_as_keys_ ? messages_as_keys_->around(std::move(***client)) : std::move(***client);
 }
 
 Rig::Asked Rig::begin(Client& client, const Op& op) {
@@ -224,6 +225,7 @@ Nanos Rig::patience_of_reads() const {
 }
 
 bool Rig::serves(Symbol f) const {
+  if (messages_as_keys_ && (f == f::read || f == f::write)) return true;
   const auto ops = plan_.target->ops();
   return std::find(ops.begin(), ops.end(), f) != ops.end();
 }

@@ -15,6 +15,7 @@
 #include "harness/plan/plan.h"
 #include "harness/run/node_logs.h"
 #include "harness/run/real_loop.h"
+#include "harness/trial/messages_as_keys.h"
 #include "harness/trial/trial.h"
 #include "results/store.h"
 #include "targets/agent/process/child.h"
@@ -91,6 +92,7 @@ class Rig {
   std::unique_ptr<NodeLogs> logs_;
   std::unique_ptr<NodeCluster> cluster_;
   std::unique_ptr<Relay> relay_;
+  const std::unique_ptr<MessagesAsKeys> messages_as_keys_;  // null if the store has keys
   std::unique_ptr<Client> client_;  // to the node, when it is there
   bool down_ = false;               // the node: then a further kill finds nothing
   bool redirected_ = false;         // some node has said "not-leader"

@@ -34,6 +34,10 @@ class Steps : public Rig {
   void multi_step_transaction(Symbol what);
   void api_calls();
   void leasing();
+  void log_calls();
+  void queue_calls();
+  // Repeats a successful operation until its result is the awaited one, or the time is up.
+  Op ask_until(const Op& op, const std::function<bool(const Value&)>& is_it, Nanos span);
   void watching();
   void compaction(int64_t revision);
   void node_status();

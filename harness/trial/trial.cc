@@ -36,6 +36,8 @@ void Steps::try_all() {
       {"multi-step transactions", &Steps::multi_step_transactions},
       {"API calls", &Steps::api_calls},
       {"lease", &Steps::leasing},
+      {"log", &Steps::log_calls},
+      {"queue", &Steps::queue_calls},
       {"watch", &Steps::watching},
       {"status", &Steps::node_status},
       {"hash", &Steps::node_hash},

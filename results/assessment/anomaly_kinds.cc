@@ -5,6 +5,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
+#include "checkers/messaging/message_findings.h"
 
 namespace assay {
 namespace {
@@ -17,6 +18,10 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
   const GuaranteeSet dirty = {kNoSplitBrain, kLinearizableReads, kWeakerReads};
   const GuaranteeSet reads = {kLinearizableReads, kWeakerReads};
   const GuaranteeSet guards = {kConflictDetection, kNoLostUpdates};
+  const auto with = [](Guarantee guarantee, GuaranteeSet others) {
+    others.insert(guarantee);
+    return others;
+  };
   const unsigned divergence = kForkedLog | kWrongState, updates = kWrongState | kWrongUpdate;
   const unsigned ordering = kWrongState | kWrongOrder;
   // clang-format off
@@ -70,6 +75,21 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"lease", api_variant::kRevived, "lease/revived", "", {kSingleHistory}, {}, kWrongState},
       {"lease", api_variant::kKeys, "lease/keys", "", {kSingleHistory}, {}, kWrongState},
       {"lease", api_variant::kOverdue, "lease/overdue", "", {kAvailability}, {}, kNodeDown},
+      {"log", message_variant::kLost, "log/lost", "", with(kLog, lost), {}, kWrongState},
+      {"log", message_variant::kDivergence, "log/divergence", "", with(kLog, forked), {}, kWrongState},
+      {"log", message_variant::kOffsetReused, "log/offset-reused", "", with(kLog, forked), {}, kWrongState},
+      {"log", message_variant::kDuplicate, "log/duplicate", "", {kLog, kSingleHistory}, {}, kWrongState},
+      {"log", message_variant::kReordered, "log/reordered", "", {kLog, kSingleHistory}, {}, kWrongState},
+      {"log", message_variant::kSkipped, "log/skipped", "", {kLog}, {}, kWrongState},
+      {"log", message_variant::kAborted, "log/aborted", "", {kLog, kNoSplitBrain}, {}, kWrongState},
+      {"log", message_variant::kUnwritten, "log/unwritten", "", {kLog}, {}, kWrongState},
+      {"log", message_variant::kStale, "log/stale", "", {kLinearizableReads}, {kLog}, kWrongState},
+      {"log", kBlockedVariant, "log/unread", "", {kLog}, {}, kNodeDown},
+      {"queue", message_variant::kLost, "queue/lost", "", with(kQueue, lost), {}, kWrongState},
+      {"queue", message_variant::kDuplicate, "queue/duplicate", "", {kQueue}, {}, kWrongState},
+      {"queue", message_variant::kReordered, "queue/reordered", "", {kQueue}, {}, kWrongState},
+      {"queue", message_variant::kAborted, "queue/aborted", "", {kQueue}, {}, kWrongState},
+      {"queue", message_variant::kUnwritten, "queue/unwritten", "", {kQueue}, {}, kWrongState},
       {"isolation/", "", "", "isolation", {kIsolation}, lost},
       {"watch/resumable", "", "", "", {kWatch}, {}, kNoDamage, kExtraEvents},
       {"watch/unique", "", "", "", {kWatch}, {}, kWrongState, kExtraEvents},

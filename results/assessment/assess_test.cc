@@ -56,6 +56,12 @@ TEST(Obligations, FollowFromTheClaimsAlone) {
   EXPECT_EQ(
       not_claimed(R"("guarded-write": false, "ops": ["list-txn"], "isolation": "serializable")"),
       "H1 H2 H3 H4 H5 V1 V2 V3 V4 V5 V6 watch");
+  EXPECT_EQ(not_claimed(R"("guarded-write": false, "ops": ["log-append"])"),
+            "H2 V2 V3 V4 V5 V6 watch isolation");
+  const std::string queue = R"("guarded-write": false, "ops": ["enqueue"], "queue": {"delivery": )";
+  EXPECT_EQ(not_claimed(queue + R"("at-least-once"})"), "H1 H2 H4 V2 V3 V4 V5 V6 watch isolation");
+  EXPECT_EQ(not_claimed(queue + R"("at-most-once"})"),
+            "H1 H2 H3 H4 H5 V1 V2 V3 V4 V5 V6 watch isolation");
 }
 
 TEST(Obligations, RequireOnlyTheFaultsThatTheStoreClaimsToSurvive) {

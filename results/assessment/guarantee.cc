@@ -22,6 +22,12 @@ const std::vector<GuaranteeInfo>& all_guarantees() {
                    "After a fault, operations succeed again within the allowed recovery time."});
     all.push_back({Guarantee::kNoCrashes, "crashes", "no crashes", "No node crashes",
                    "No node exits unexpectedly, panics or reports corrupt data."});
+    all.push_back({Guarantee::kLog, "log", "log", "Logs keep each record once and in order",
+                   "All readers of a log see the same records at the same offsets, without gaps, "
+                   "and every acknowledged record is among them."});
+    all.push_back({Guarantee::kQueue, "queue", "queue", "Queues deliver as claimed",
+                   "A queue delivers only what was enqueued: each message at least once or at most "
+                   "once, and in order if it claims that."});
     return all;
   }();
   return guarantees;

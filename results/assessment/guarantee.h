@@ -28,6 +28,8 @@ enum class Guarantee : uint8_t {
   kWeakerReads,  // what a store promises instead of linearizable reads
   kAvailability,
   kNoCrashes,
+  kLog,
+  kQueue,
 };
 using GuaranteeSet = std::set<Guarantee>;
 

@@ -4,6 +4,7 @@
 
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/time.h"
 
 namespace assay {
@@ -14,6 +15,10 @@ struct StoreClaims {
   bool weak_contract, survives_crash, survives_power_loss, tokens, watch, replicated, quorum_writes,
       replica_reads, single_keys, cas, own_transactions, real_time_transactions, api_calls;
   Nanos recovery_time;  // 0: not stated
+  bool log;
+  std::optional<QueueClaims> queue;
+
+  bool keeps_queued_messages() const { return queue && queue->delivery == Delivery::kAtLeastOnce; }
 };
 
 StoreClaims store_claims(const Value& header) {
@@ -40,7 +45,9 @@ StoreClaims store_claims(const Value& header) {
           .own_transactions = serves("list-txn", false) || serves("register-txn", false),
           .real_time_transactions = model && model->order == TxnOrder::kRealTime,
           .api_calls = serves("api-write", false),
-          .recovery_time = {header["timing"].int_or("recovery_time", 0)}};
+          .recovery_time = {header["timing"].int_or("recovery_time", 0)},
+          .log = serves("log-append", false),
+          .queue = queue_claims_in(header)};
 }
 
 // The checks that notice a lost or reordered write.
@@ -51,6 +58,7 @@ std::set<std::string> write_order_checks(const StoreClaims& claims) {
   if (claims.read == "sequential") checks.emplace("sequential");
   if (claims.own_transactions && claims.real_time_transactions) checks.emplace("isolation");
   if (claims.api_calls) checks.emplace("api");
+  if (claims.log) checks.emplace("log");
   return checks;
 }
 
@@ -63,6 +71,7 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
   };
   std::set<std::string> durability = write_order_checks(claims);
   durability.emplace("durable");
+  if (claims.keeps_queued_messages()) durability.emplace("queue");
   switch (guarantee) {
     case Guarantee::kSingleHistory:
       return needs(write_order_checks(claims), {kPartition, kPause});
@@ -71,7 +80,8 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
     case Guarantee::kNoSplitBrain:
       return needs(durability, {kPartition, kCrash, kPowerLoss});
     case Guarantee::kLinearizableReads:
-      if (!claims.single_keys) return needs({"isolation"}, {kPartition, kPause, kCrash});
+      if (!claims.single_keys)
+        return needs({claims.log ? "log" : "isolation"}, {kPartition, kPause, kCrash});
       if (claims.api_calls)
         return needs({"linearizable", "version-order", "api"}, {kPartition, kPause, kCrash});
       return needs({"linearizable", "version-order"}, {kPartition, kPause, kCrash});
@@ -110,8 +120,33 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
                        : "");
     case Guarantee::kNoCrashes:
       return needs({"node-exits"}, {kPartition, kPause, kCrash});
+    case Guarantee::kLog:
+      return needs({"log"}, {kPartition, kPause, kCrash, kPowerLoss});
+    case Guarantee::kQueue: {
+      const QueueClaims queue = claims.queue.value_or(QueueClaims{});
+      return needs({"queue"}, {kPartition, kPause, kCrash, kPowerLoss},
+                   fmt::format("{}{}", to_string(queue.delivery), queue.fifo ? ", FIFO" : ""));
+    }
   }
   return {};
+}
+
+// For the guarantees on one history of writes, in a store without single keys.
+std::string why_no_write_history(Guarantee guarantee, const StoreClaims& claims) {
+  if (claims.log || claims.real_time_transactions) return "";
+  if (!claims.queue)
+    return "the store has only transactions, and their order need not respect real time";
+  if (guarantee == Guarantee::kSingleHistory || guarantee == Guarantee::kLinearizableReads)
+    return "the store has only queues";
+  return claims.keeps_queued_messages() ? ""
+                                        : "a queue that delivers at most once may lose messages";
+}
+
+bool has_row(Guarantee guarantee, const StoreClaims& claims) {
+  if (guarantee == Guarantee::kLog) return claims.log;
+  if (guarantee == Guarantee::kQueue) return claims.queue.has_value();
+  return guarantee != Guarantee::kWeakerReads ||
+         (claims.read != "linearizable" && claims.single_keys);
 }
 
 std::string why_not_claimed(Guarantee guarantee, const StoreClaims& claims, size_t token_kinds) {
@@ -124,10 +159,12 @@ std::string why_not_claimed(Guarantee guarantee, const StoreClaims& claims, size
   if (!claims.tokens && among({kUniqueVersions, kConflictDetection, kNoLostUpdates,
                                kRetryAfterConflict, kTokenIndependence}))
     return "the store has no version tokens";
-  if (!claims.single_keys && !claims.real_time_transactions &&
+  if (!claims.single_keys &&
       among({kSingleHistory, kNoSplitBrain, kLinearizableReads, kQuorumWrites, kCommitBeforeAck}))
-    return "the store has only transactions, and their order need not respect real time";
-  if (guarantee == kConvergence && !claims.single_keys) return "the store has only transactions";
+    if (std::string why = why_no_write_history(guarantee, claims); !why.empty()) return why;
+  if (guarantee == kConvergence && !claims.single_keys)
+    return claims.own_transactions ? "the store has only transactions"
+                                   : "the store has no keys that replicas could be compared by";
   if (guarantee == kConvergence && !claims.replica_reads)
     return "only the leader serves reads, so clients cannot compare replicas";
   if (guarantee == kLinearizableReads && claims.read != "linearizable")
@@ -163,8 +200,7 @@ Obligations obligations_of(const Value& header, std::vector<std::string> token_k
   Obligations obligations{.token_kinds = std::move(token_kinds),
                           .ordered_revisions = header.text_or("token", "orderable") == "orderable"};
   for (const GuaranteeInfo& info : all_guarantees()) {
-    const bool has_weaker_reads = claims.read != "linearizable" && claims.single_keys;
-    if (info.guarantee == Guarantee::kWeakerReads && !has_weaker_reads) continue;
+    if (!has_row(info.guarantee, claims)) continue;
     std::string why = why_not_claimed(info.guarantee, claims, obligations.token_kinds.size());
     Obligation obligation =
         why.empty() ? demands_of(info.guarantee, claims) : Obligation{info.guarantee, why};

@@ -7,6 +7,7 @@
 #include <unordered_set>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/message_calls.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -43,7 +44,7 @@ void count_operations(const History& history, Digest& digest) {
     if (!operation.key().empty()) keys.insert(operation.key());
     if (!operation.error_class().empty()) ++errors[operation.error_class()];
     if (type == OpType::kInfo && operation.f() != f::read && operation.f() != f::api_read &&
-        operation.f() != f::watch)
+        operation.f() != f::watch && operation.f() != f::log_poll)
       ++digest.unknown_updates;
   }
   digest.by_f = by_f.take();

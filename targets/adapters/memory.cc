@@ -103,13 +103,54 @@ class MemoryTarget : public Target {
   std::shared_ptr<Store> store_;
 };
 
+class MemoryBroker final : public MemoryTarget {
+ public:
+  MemoryBroker(const Settings& settings, uint64_t seed)
+      : MemoryTarget(settings, seed), delivery_(settings.delivery) {}
+
+  std::string_view name() const override { return "memory-broker"; }
+  Claims claims() const override {
+    return {.guarded_write = false,
+            .orderable = false,
+            .durable = "none",
+            .value_bytes_max = 1 << 20,
+            .queue = {.delivery = delivery_, .fifo = true, .redelivery_time = seconds(1)}};
+  }
+  std::vector<Symbol> ops() const override {
+    return {f::log_append, f::log_poll, f::enqueue, f::dequeue, f::ack};
+  }
+
+ private:
+  const Delivery delivery_;
+};
+
+Settings common_settings(SettingsReader& reader) {
+  return {.latency_us = reader.number("latency-us", 0, 10'000'000),
+          .unknown_percent = reader.number("unknown-percent", 0, 100),
+          .lost_writes = reader.number("lost-writes", 0, INT32_MAX)};
+}
+
+std::vector<SettingInfo> with_common_options(std::vector<SettingInfo> options) {
+  options.insert(options.begin(),
+                 {{"latency-us", "1000", "mean operation latency in microseconds (the maximum is twice this)"},
+                  {"unknown-percent", "0", "percentage of operations whose response is lost"}});
+  return options;
+}
+
+Result<std::unique_ptr<Target>> make_broker(const TargetInfo::Settings& given, uint64_t seed) {
+  SettingsReader reader("memory-broker", given, memory_broker_target().options);
+  Settings settings = common_settings(reader);
+  settings.repeated_dequeues = reader.number("repeated-dequeues", 0, INT32_MAX);
+  const std::string delivery = reader.one_of("delivery", {"at-least-once", "at-most-once"});
+  settings.delivery = parse_delivery(delivery).value_or(settings.delivery);
+  if (reader.mistake()) return *reader.mistake();
+  return std::unique_ptr<Target>(std::make_unique<MemoryBroker>(settings, seed));
+}
+
 Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t seed) {
   SettingsReader reader("memory", given, memory_target().options);
-  Settings settings;
-  settings.latency_us = reader.number("latency-us", 0, 10'000'000);
-  settings.unknown_percent = reader.number("unknown-percent", 0, 100);
+  Settings settings = common_settings(reader);
   settings.stale_reads = reader.number("stale-reads", 0, INT32_MAX);
-  settings.lost_writes = reader.number("lost-writes", 0, INT32_MAX);
   settings.blind_cas = reader.number("blind-cas", 0, INT32_MAX);
   settings.watch_from_now = reader.number("watch-from-now", 0, INT32_MAX);
   if (reader.mistake()) return *reader.mistake();
@@ -121,18 +162,24 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
 TargetInfo memory_target() {
   return {.name = "memory",
           .summary = "a linearizable map inside the driver: the harness's self-test",
-          .options =
-              {
-                  {"latency-us", "1000", "mean operation latency in microseconds (the maximum is "
-                                         "twice this)"},
-                  {"unknown-percent", "0", "percentage of operations whose response is lost"},
+          .options = with_common_options({
                   {"stale-reads", "0", "one read in N returns the previous value", true},
                   {"lost-writes", "0", "one acknowledged write in N is lost", true},
                   {"blind-cas", "0", "one failing cas in N is applied anyway", true},
                   {"watch-from-now", "0",
                    "one watch in N ignores its start revision", true},
-              },
+              }),
           .make = make};
+}
+
+TargetInfo memory_broker_target() {
+  return {.name = "memory-broker",
+          .summary = "logs and queues inside the driver: the self-test of their workloads",
+          .options = with_common_options(
+              {{"delivery", "at-least-once", "what its queues promise: at-least-once or at-most-once"},
+               {"lost-writes", "0", "one acknowledged record or message in N is lost", true},
+               {"repeated-dequeues", "0", "one dequeue in N returns the previous message again", true}}),
+          .make = make_broker};
 }
 
 }  // namespace assay

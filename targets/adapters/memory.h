@@ -8,5 +8,6 @@
 namespace assay {
 
 TargetInfo memory_target();
+TargetInfo memory_broker_target();  // the same with logs and queues instead of keys
 
 }  // namespace assay

@@ -6,6 +6,10 @@
 
 namespace assay {
 Op MemoryStore::apply(const Op& op) {
+  if (stores_message(op.f) && strikes(settings_.lost_writes)) return messages_.acknowledge_only(op);
+  if (op.f == f::dequeue && strikes(settings_.repeated_dequeues))
+    return messages_.deliver_again(op);
+  if (is_message_call(op.f)) return messages_.apply(op);
   if (op.f == f::list) return list(op);
   if (op.f == f::compact) return compact(op);
   if (op.f == f::txn) return txn(op);

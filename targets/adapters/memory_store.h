@@ -10,6 +10,7 @@
 #include "checkers/history/op.h"
 #include "checkers/history/rng.h"
 #include "checkers/history/watch_value.h"
+#include "targets/adapters/memory_messages.h"
 
 namespace assay {
 
@@ -20,6 +21,8 @@ struct MemorySettings {
   int64_t lost_writes = 0;
   int64_t blind_cas = 0;
   int64_t watch_from_now = 0;  // one in so many: the start revision of a watch is forgotten
+  int64_t repeated_dequeues = 0;
+  Delivery delivery = Delivery::kAtLeastOnce;
 };
 
 // A watch under way.
@@ -32,7 +35,7 @@ struct MemoryWatch {
 class MemoryStore {
  public:
   MemoryStore(const MemorySettings& settings, uint64_t seed)
-      : settings_(settings), rng_(Rng(seed).stream("memory")) {}
+      : settings_(settings), rng_(Rng(seed).stream("memory")), messages_(settings.delivery) {}
 
   const MemorySettings& settings() const { return settings_; }
   Rng& rng() { return rng_; }
@@ -68,6 +71,7 @@ class MemoryStore {
 
   MemorySettings settings_;
   Rng rng_;
+  MemoryMessages messages_;
   int64_t revision_ = 0;
   int64_t compacted_ = 0;
   std::unordered_map<Symbol, Cell> cells_;

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/op.h"
 #include "checkers/history/settings_reader.h"
 #include "targets/api/abilities.h"
@@ -54,6 +55,7 @@ struct Claims {
   // check-quorum for that.
   bool tolerates_send_only = false;
   std::set<ApiFeature> api = {};  // what its api-read and api-write calls may use
+  QueueClaims queue = {};
 };
 
 // What a nemesis may do to it where it runs.

@@ -1,4 +1,4 @@
-// limit, once, time_limit, until_ok.
+// limit, once, time_limit, until_ok, until.
 #include <algorithm>
 
 #include "workloads/gen/combinators.h"
@@ -72,6 +72,24 @@ class UntilOk final : public Generator {
   bool ok_ = false;
 };
 
+class Until final : public Generator {
+ public:
+  Until(std::function<bool(Nanos)> is_so, Gen gen)
+      : is_so_(std::move(is_so)), gen_(std::move(gen)) {}
+
+  Next next(const Context& context) override {
+    return is_so_(context.now) ? Next::done() : gen_->next(context);
+  }
+  void taken(const Context& context, const Next& next) override { gen_->taken(context, next); }
+  void update(const Context& context, Worker worker, const Op& completion) override {
+    gen_->update(context, worker, completion);
+  }
+
+ private:
+  std::function<bool(Nanos)> is_so_;
+  Gen gen_;
+};
+
 }  // namespace
 
 Gen limit(int64_t operations, Gen gen) {
@@ -80,5 +98,8 @@ Gen limit(int64_t operations, Gen gen) {
 Gen once(Gen gen) { return limit(1, std::move(gen)); }
 Gen time_limit(Nanos span, Gen gen) { return std::make_unique<TimeLimit>(span, std::move(gen)); }
 Gen until_ok(Gen gen) { return std::make_unique<UntilOk>(std::move(gen)); }
+Gen until(std::function<bool(Nanos)> is_so, Gen gen) {
+  return std::make_unique<Until>(std::move(is_so), std::move(gen));
+}
 
 }  // namespace assay::gen

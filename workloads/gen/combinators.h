@@ -40,6 +40,8 @@ Gen once(Gen gen);
 Gen time_limit(Nanos span, Gen gen);
 // Until one of its operations completes as ok; then done, though others may be under way.
 Gen until_ok(Gen gen);
+// Done as soon as it is so at the given time, though operations may be under way.
+Gen until(std::function<bool(Nanos now)> is_so, Gen gen);
 
 // --- Rate and time
 

@@ -12,6 +12,9 @@ void override_claims(const Value& json, Claims& claims) {
   if (json["durable"].is_string()) claims.durable = json["durable"].as_text();
   if (json["isolation"].is_string()) claims.isolation = json["isolation"].as_text();
   if (json["api"].is_array()) claims.api = api_features_in(json["api"]);
+  claims.queue.delivery =
+      parse_delivery(json.text_or("delivery", "")).value_or(claims.queue.delivery);
+  claims.queue.fifo = json.bool_or("fifo", claims.queue.fifo);
   claims.failover = json.bool_or("failover", claims.failover);
   claims.quorum_reads = json.bool_or("quorum_reads", claims.quorum_reads);
   claims.quorum_writes = json.bool_or("quorum_writes", claims.quorum_writes);

@@ -14,6 +14,7 @@
 #include "checkers/history/history.h"
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/placeholders.h"
@@ -343,6 +344,27 @@ class Reader {
     return claim;
   }
 
+  void message_claims(const Value& json, Description& d) {
+    const auto serves = [&](Symbol op) { return std::ranges::count(d.ops, op) > 0; };
+    const bool has_queue = std::ranges::any_of(d.ops, is_queue_call);
+    std::vector<Symbol> needed;
+    if (std::ranges::any_of(d.ops, is_log_call)) needed = {f::log_append, f::log_poll};
+    if (has_queue) needed.insert(needed.end(), {f::enqueue, f::dequeue});
+    if (json["claims"]["delivery"] == Value(to_string(Delivery::kAtLeastOnce)) && has_queue) needed.push_back(f::ack);
+    for (const Symbol op : needed)
+      if (!serves(op)) wrong({"ops"}, fmt::format("expected {:?} beside the other operations, found none", op.text()));
+    if (has_queue && json["claims"]["delivery"].is_null())
+      wrong({"claims"}, R"(expected "delivery" because "ops" has a queue, found none)");
+    for (const char* claim : {"delivery", "fifo", "redelivery_time"})
+      if (!has_queue && !json["claims"][claim].is_null())
+        wrong({"claims", claim}, R"(expected enqueue and dequeue in "ops", found neither)", true);
+    Nanos& redelivery = d.claims.queue.redelivery_time;
+    redelivery = duration(json, {"claims", "redelivery_time"}, redelivery);
+    if (redelivery > kFaultMax)
+      wrong({"claims", "redelivery_time"},
+            fmt::format("expected at most {}, found {}", format_duration(kFaultMax), format_duration(redelivery)));
+  }
+
   void claims(const Value& json, Description& d) {
     const Value& claims = json["claims"];
     d.claims = {.guarded_write = false, .orderable = false, .durable = "none"};
@@ -359,6 +381,7 @@ class Reader {
                                                                            : R"(the feature "revisions")";
       wrong({"claims", "api"}, fmt::format(R"(expected {} because of "{}", found none)", needed, to_string(feature)));
     }
+    message_claims(json, d);
     d.options_json = json["options"];
     if (claims.text_or("clock", "none") != "none") d.claims.clock = claims["clock"].as_text();
     d.claims.election_timeout_min = duration(json, {"claims", "election_timeout_min"}, Nanos{});

@@ -84,7 +84,8 @@ std::string_view description_schema() {
     "ops": {
       "type": "array", "minItems": 1,
       "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
-                         "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke"]}
+                         "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke",
+                         "log-append", "log-poll", "enqueue", "dequeue", "ack"]}
     },
     "errors": {
       "type": "object",
@@ -122,6 +123,9 @@ std::string_view description_schema() {
             "additionalProperties": false
           }
         },
+        "delivery": {"description": "how often a queue delivers each message", "enum": ["at-least-once", "at-most-once"]},
+        "fifo": {"description": "a queue first delivers its messages in the order in which they were enqueued", "type": "boolean"},
+        "redelivery_time": {"description": "a message that was not acknowledged is available again within this time; default 10s", "$ref": "#/$defs/duration"},
         "guarded_write": {"type": "boolean"},
         "orderable": {"type": "boolean"},
         "api": {"description": "what api-read and api-write may use", "type": "array", "items": {"enum": ["binary", "transactions", "nested", "compare-only", "order", "revisions", "consecutive", "history", "txn-history", "filters", "stale", "watch"]}},
@@ -156,6 +160,8 @@ std::string_view description_schema() {
                 "read": {"enum": ["linearizable", "sequential", "stale"]},
                 "durable": {"enum": ["sync", "process", "none"]},
                 "isolation": {"$ref": "#/$defs/isolation"},
+                "delivery": {"enum": ["at-least-once", "at-most-once"]},
+                "fifo": {"type": "boolean"},
                 "quorum_reads": {"type": "boolean"},
                 "quorum_writes": {"type": "boolean"},
                 "replica_reads": {"type": "boolean"},

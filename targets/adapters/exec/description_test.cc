@@ -69,6 +69,22 @@ TEST(ExecDescription, WhatIsNotSaidIsNotClaimed) {
   EXPECT_TRUE(d->ready.tcp);
 }
 
+TEST(ExecDescription, AQueueSaysHowItDelivers) {
+  const auto with = [](const std::string& ops, const std::string& claims) {
+    return R"({"name": "s", "start": ["s"], "client": ["c"], "ops": [)" + ops +
+           R"(], "claims": {"read": "stale")" + claims + "}}";
+  };
+  const std::string queue = R"("enqueue", "dequeue")";
+  const auto d = parse_description(with(queue, R"(, "delivery": "at-most-once", "fifo": true)"), "s.json");
+  ASSERT_TRUE(d.ok()) << d.error().message;
+  EXPECT_EQ(d->claims.queue.delivery, Delivery::kAtMostOnce);
+  EXPECT_TRUE(d->claims.queue.fifo);
+  EXPECT_THAT(error_of(with(queue, "")).message, HasSubstr(R"(expected "delivery")"));
+  EXPECT_THAT(error_of(with(queue, R"(, "delivery": "at-least-once")")).message, HasSubstr(R"(expected "ack")"));
+  EXPECT_THAT(error_of(with(R"("log-append")", "")).message, HasSubstr(R"(expected "log-poll")"));
+  EXPECT_THAT(error_of(with(R"("read")", R"(, "fifo": true)")).message, HasSubstr("expected enqueue and dequeue"));
+}
+
 TEST(ExecDescription, DeclaresStressValuesAndAValueLimit) {
   const auto with = [](const std::string& limit, const std::string& stress) {
     return R"({"name": "s", "start": ["s"], "client": ["c"],

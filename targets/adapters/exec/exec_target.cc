@@ -244,6 +244,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
 
   ProgramConnectorOptions program_options() const {
     return {.errors = std::shared_ptr<const ErrorTable>(d_, &d_->errors),
+            .ops = d_->ops,
             .concurrent = d_->concurrent,
             .sequential_reads = claims().read == "sequential"};
   }

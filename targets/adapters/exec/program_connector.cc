@@ -138,7 +138,7 @@ class ProgramConnector : public Connector {
     if (pool) return *pool;
     ClientPool::Options options;
     options.start = [this, &loop, node] { return new_session(loop, node); };
-    options.first_request = {.f = f::read, .key = Symbol("assay-trial")};  // no workload uses it
+    options.first_request = first_look(options_.ops, Symbol("assay-trial"));  // no workload uses it
     pool = std::make_shared<ClientPool>(loop, std::move(options));
     return *pool;
   }

@@ -13,6 +13,7 @@ namespace assay::exec {
 struct ProgramConnectorOptions {
   std::function<ProgramSpec(const NodeInfo&)> program;  // called only between begin() and end()
   std::shared_ptr<const ErrorTable> errors;
+  std::vector<Symbol> ops;  // that it serves
   bool concurrent = false;
   bool sequential_reads = false;
   std::vector<std::string> files;  // Connector::files

@@ -6,6 +6,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
@@ -261,6 +262,11 @@ static Result<Op> with_results(Op done, const Answer& answer) {
   } else if (done.f == f::lease_grant) {
     if (done.value.text_or("id", "").empty() || done.value.int_or("ttl_ms", 0) < 1)
       return malformed(R"({"id": string, "ttl_ms": integer})", done.value);
+  } else if (done.f == f::log_append) {
+    if (!answer.value || !done.value.is_int() || done.value.as_int() < 0)
+      return malformed("its offset, an integer from 0", answer.value.value_or(Value()));
+  } else if (done.f == f::log_poll) {
+    if (!is_list_of_records(done.value)) return malformed("[[offset, record], ...]", answer.value.value_or(Value()));
   } else if (done.f == kHashOp) {
     if (done.value.int_or("index", -1) < 0 || done.value.text_or("hash", "").empty())
       return malformed(R"({"index": integer, "hash": string})", done.value);
@@ -278,7 +284,9 @@ static Result<Op> with_results(Op done, const Answer& answer) {
 static bool forgets(const Op& op, const Value& answered) {
   return op.f == f::cas ? answered.is_null() : op.f == f::write && answered != op.value;
 }
-static bool is_change(Symbol f) { return f == f::write || f == f::cas || f == f::delete_; }
+static bool is_change(Symbol f) {
+  return f == f::write || f == f::cas || f == f::delete_ || f == f::enqueue || f == f::ack;
+}
 
 Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& errors) {
   static const Symbol unknown("unknown");
@@ -292,7 +300,8 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
   }
   if (answer.type == OpType::kOk) {
     if (answer.error) return lie("wrote an ok response with an error");
-    if (op.f == f::read && !answer.value) return lie("returned an ok read without a value");
+    if ((op.f == f::read || op.f == f::dequeue) && !answer.value)
+      return lie(fmt::format("returned an ok {} without a value", op.f.text()));
     if (is_multi_step(op.f) && !answers_steps(op, answer.value.value_or(Value())))
       return lie(fmt::format("answered a {}: expected the request's steps with the {} in each read, found {}",
                              op.f.text(), op.f == f::list_txn ? "list" : "value",
