@@ -23,7 +23,7 @@ set_source_files_properties(cli/static/runtime.cc PROPERTIES SKIP_UNITY_BUILD_IN
                             COMPILE_OPTIONS "-fkeep-inline-functions;-fno-inline")
 
 set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun EtcdFindings Guide Try
-                   ProtocolClients ImageRun */Mistakes */Endings HostsRun LabCommand */NodeFaultRuns)
+                   ProtocolClients ImageRun */Mistakes */Endings */ShippedStores HostsRun LabCommand */NodeFaultRuns)
 list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)

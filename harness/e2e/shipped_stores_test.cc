@@ -1,0 +1,50 @@
+// The shipped stores whose packages only `./assay test --all` installs.
+#include <gmock/gmock.h>
+
+#include "checkers/testing/testing_paths.h"
+#include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay::e2e {
+namespace {
+
+struct ShippedStore {
+  const char *name, *program;
+  std::vector<const char*> findings;  // specs, each of which expects a violation
+};
+
+class ShippedStores : public testing::TestWithParam<ShippedStore> {
+ protected:
+  void SetUp() override {
+    ASSAY_SKIP_IF(prerequisites::missing_root() + prerequisites::missing_fuse() +
+                  prerequisites::missing_program(GetParam().program));
+  }
+  Ended command(std::vector<std::string> arguments) const {
+    arguments.insert(arguments.end(), {"--out", scratch_.path()});
+    return e2e::run(assay(std::move(arguments)), std::chrono::seconds(500));
+  }
+
+  ScratchFolder scratch_;
+};
+
+TEST_P(ShippedStores, ConformAndShowTheirFindings) {
+  const Ended tried = command({"try", GetParam().name});
+  EXPECT_EQ(tried.code, 0) << tried.out << tried.err;
+  for (const char* finding : GetParam().findings) {
+    const Ended ended =
+        command({"run", source_dir() + "/targets/adapters/examples/findings/" + finding + ".json",
+                 "--seed", "1"});
+    EXPECT_EQ(ended.code, 1) << finding << ": " << ended.out << ended.err;
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    All, ShippedStores,
+    testing::Values(ShippedStore{"nats", "nats-server", {"nats-power-loss", "nats-damaged-file"}},
+                    ShippedStore{"rabbitmq", "rabbitmq-server", {}},
+                    ShippedStore{"patroni", "patroni", {"patroni-asynchronous-failover"}},
+                    ShippedStore{"galera", "wsrep_sst_rsync", {"galera-lost-update"}}),
+    [](const auto& test) { return test.param.name; });
+
+}  // namespace
+}  // namespace assay::e2e
