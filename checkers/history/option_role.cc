@@ -20,6 +20,7 @@ std::span<const OptionRoleInfo> all_option_roles() {
       {kSlowCompaction, "slow-compaction", "a compaction takes many small steps"},
       {kEmptyLog, "empty-log",
        "a snapshot follows every entry, and the log keeps nothing before it"},
+      {kSmallChunks, "small-chunks", "a snapshot is sent in many pieces"},
   };
   return kRoles;
 }

@@ -24,6 +24,7 @@ enum class OptionRole : uint8_t {
   kManualCompaction,
   kSlowCompaction,
   kEmptyLog,
+  kSmallChunks,
 };
 
 struct OptionRoleInfo {
