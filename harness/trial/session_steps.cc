@@ -74,6 +74,9 @@ void Steps::client_cost() {
   for (; loop_.now() - began < kCostSpan && !stopped(); ++count) {
     const Op done = ask(
         client_, count % 2 == 0 ? op_of(f::write, "try-cost", count) : op_of(f::read, "try-cost"));
+    if (done.error && done.error->cls == Symbol("client-ended"))
+      return add("cost per operation", Grade::kWrong, words(done),
+                 "the client must not exit while the store is healthy: see client.log");
     if (done.type != OpType::kOk)
       return add("cost per operation", Grade::kNotTried, "an operation was not ok: " + words(done));
   }
