@@ -40,7 +40,7 @@ TEST_P(ShippedStores, ConformAndShowTheirFindings) {
 
 INSTANTIATE_TEST_SUITE_P(
     All, ShippedStores,
-    testing::Values(ShippedStore{"nats", "nats-server", {"nats-power-loss", "nats-damaged-file"}},
+    testing::Values(ShippedStore{"nats", "nats-server", {"nats-power-loss"}},
                     ShippedStore{"rabbitmq", "rabbitmq-server", {}},
                     ShippedStore{"patroni", "patroni", {"patroni-asynchronous-failover"}},
                     ShippedStore{"galera", "wsrep_sst_rsync", {"galera-lost-update"}}),

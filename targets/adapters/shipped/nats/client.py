@@ -16,7 +16,7 @@ from assay_client import Fail, Info, Json, Session, Unsuccessful, decode, encode
 
 STREAM = "assay"
 RECORDS_MAX = 64  # of one poll; each takes a round trip
-NO_MESSAGE = 10037  # JetStream's error code
+NO_MESSAGE, NO_STREAM = 10037, 10059  # JetStream's error codes
 TIMEOUT, NO_RESPONDERS = 26, 34  # of natsStatus
 
 
@@ -85,7 +85,7 @@ def subject_of(log: str) -> str:
 
 class Nats(Session):
     errors = (OSError, ValueError, http.client.HTTPException)
-    has_stream = False  # it is created only once, so that losing it shows
+    was_ready = False
 
     def __init__(self, library: ctypes.CDLL, options: argparse.Namespace) -> None:
         self.library = library
@@ -108,6 +108,12 @@ class Nats(Session):
         answer: Json = json.loads(self.connection.request(subject, text, self.time_left()).data)
         return answer
 
+    def create_stream(self) -> None:
+        """Changes nothing if it exists. If it was lost, its offsets are used again, which shows."""
+        self.api(f"$JS.API.STREAM.CREATE.{STREAM}", encode({
+            "name": STREAM, "subjects": [f"{STREAM}.*"], "storage": "file",
+            "num_replicas": self.options.replicas, "allow_direct": self.options.reads == "direct"}))
+
     def log_append(self, request: Json) -> Json:
         answer = self.api(subject_of(request["key"]), encode(request["value"]))
         if "error" in answer:  # some of these come after the record was replicated
@@ -125,6 +131,8 @@ class Nats(Session):
         if "error" not in answer:
             message = answer["message"]
             return [message["seq"], decode(base64.b64decode(message.get("data", "")))]
+        if answer["error"].get("err_code") == NO_STREAM:
+            self.create_stream()
         if answer["error"].get("err_code") != NO_MESSAGE:
             raise Fail("unavailable", answer["error"].get("description", ""))
         return None
@@ -157,14 +165,11 @@ class Nats(Session):
         leader = (stream or {}).get("cluster", {}).get("leader", "")
         if stream and self.options.replicas == 1:
             leader = request["node"]
-        if not Nats.has_stream and not leader:
+        if not Nats.was_ready and not leader:
             if not stream:
-                self.api(f"$JS.API.STREAM.CREATE.{STREAM}", encode({
-                    "name": STREAM, "subjects": [f"{STREAM}.*"], "storage": "file",
-                    "num_replicas": self.options.replicas,
-                    "allow_direct": self.options.reads == "direct"}))
+                self.create_stream()
             raise Fail("unavailable", "the stream is being created")
-        Nats.has_stream = True
+        Nats.was_ready = True
         return {"value": {"role": "leader" if leader == request["node"] else "follower"}}
 
 

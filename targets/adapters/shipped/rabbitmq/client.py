@@ -12,7 +12,8 @@ pika = importlib.import_module("pika")  # it has no type stubs
 
 
 class RabbitMq(Session):
-    errors = (pika.exceptions.AMQPError, OSError)
+    errors = (pika.exceptions.AMQPError, OSError,
+              pika.adapters.utils.connection_workflow.AMQPConnectorException)
     declared: set[str] = set()
 
     def __init__(self, replicas: int) -> None:
