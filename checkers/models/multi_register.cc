@@ -3,6 +3,7 @@
 // Jepsen has it, are these), done in that order; registers that no transaction connects are judged
 // apart. `read` and `write` of one key are transactions of one step.
 #include <algorithm>
+#include <span>
 
 #include "checkers/models/registry.h"
 
@@ -14,10 +15,7 @@ using Registers = std::vector<std::pair<Symbol, Value>>;
 
 template <typename State>
 auto* register_in(State& state, Symbol name) {
-  for (auto& [key, value] : state) {
-    if (key == name) return &value;
-  }
-  return static_cast<decltype(&state[0].second)>(nullptr);
+  return &std::ranges::lower_bound(state, name, {}, &Registers::value_type::first)->second;
 }
 
 Symbol register_name(const Value& step) {
@@ -102,17 +100,16 @@ class MultiRegisterModel : public ModelOf<Registers> {
   bool hides(const ModelOp& later, const ModelOp& earlier) const override {
     if (any(later, "read") || any(earlier, "read")) return false;
     const auto& steps = earlier.argument.as_array();
+    const Registers written = by_register(later);
     return std::all_of(steps.begin(), steps.end(),
-                       [&](const Value& step) { return mentions(later, register_name(step)); });
+                       [&](const Value& step) { return !steps_on(written, step).empty(); });
   }
   bool shows(const ModelOp& later, const ModelOp& change) const override {
+    const Registers made = by_register(change);
     for (const Value& step : later.argument.as_array()) {
       if (!is_step_of(step, "read")) continue;
-      for (const Value& made : change.argument.as_array()) {
-        if (register_name(made) == register_name(step) &&
-            made.as_array()[2] == step.as_array()[2]) {
-          return true;
-        }
+      for (const auto& [name, value] : steps_on(made, step)) {
+        if (value == step.as_array()[2]) return true;
       }
     }
     return false;
@@ -190,10 +187,16 @@ class MultiRegisterModel : public ModelOf<Registers> {
     return std::any_of(steps.begin(), steps.end(),
                        [&](const Value& step) { return is_step_of(step, what); });
   }
-  static bool mentions(const ModelOp& op, Symbol name) {
-    const auto& steps = op.argument.as_array();
-    return std::any_of(steps.begin(), steps.end(),
-                       [&](const Value& step) { return register_name(step) == name; });
+  // The register and value of each step, sorted: transactions may be wide.
+  static Registers by_register(const ModelOp& op) {
+    Registers steps;
+    for (const Value& step : op.argument.as_array())
+      steps.emplace_back(register_name(step), step.as_array()[2]);
+    std::ranges::sort(steps, {}, &Registers::value_type::first);
+    return steps;
+  }
+  static std::span<const Registers::value_type> steps_on(const Registers& steps, const Value& step) {
+    return std::ranges::equal_range(steps, register_name(step), {}, &Registers::value_type::first);
   }
 };
 

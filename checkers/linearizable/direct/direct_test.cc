@@ -154,6 +154,38 @@ TEST(DirectCheck, IsRightOrDeclinesWhenValuesRepeat) {
   }
 }
 
+TEST(DirectCheck, FindsASimpleOrderOfRepeatedAppends) {
+  const KvToy toy;
+  const assay::Model& model = *find_model("kv");
+  uint64_t found = 0;
+  for (uint64_t seed = 1; seed <= 500; ++seed) {
+    Rng rng(seed);
+    const History history = history_of(
+        toy, {draw_history(toy, {.processes = 2, .operations = 40, .info_percent = 0}, rng)});
+    const PartGroup group = group_by_part(history, model)[0];
+    const auto result = check_directly(history, model, group, {}, {.want_order = true});
+    if (!result) continue;
+    ++found;
+    ASSERT_EQ(replay(history, model, group, result->order), "") << "seed " << seed;
+  }
+  EXPECT_GT(found, 400U);
+}
+
+TEST(DirectCheck, DecidesWideTransactions) {
+  Value::Array writes, reads;
+  for (int i = 0; i < 30'000; ++i) {
+    writes.push_back(Value::array({"w", i, 1}));
+    reads.push_back(Value::array({"r", i, 1}));
+  }
+  HistoryBuilder builder;
+  for (const Value& steps : {Value::array(writes), Value::array(reads)}) {
+    for (const OpType type : {OpType::kInvoke, OpType::kOk})
+      ASSERT_TRUE(builder.add({.type = type, .f = f::txn, .value = steps}));
+  }
+  EXPECT_EQ(check_model(builder.build(), *find_model("multi-register"), Budget{}).safety,
+            Safety::kValid);
+}
+
 TEST(DirectCheck, StartsFromTheInitialValue) {
   const auto safety = [](const char* model, const char* initial, const std::string& script) {
     const std::string header = std::string(R"({"initial":)") + initial + "}";

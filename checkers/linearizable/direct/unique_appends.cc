@@ -10,6 +10,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/linearizable/direct/direct_part.h"
+#include "checkers/linearizable/first_fit.h"
 
 namespace assay::linearizable {
 namespace {
@@ -278,11 +279,48 @@ std::optional<DirectResult> check_as_register(DirectPart& part) {
   return part.check_register(conflict);
 }
 
+// With repeated texts, a get does not reveal its writes, but a simple order may still fit.
+std::optional<DirectResult> check_by_first_fit(const DirectPart& part) {
+  static const Symbol kPut("put");
+  struct Text {  // in `texts`, after those of all earlier states
+    size_t begin = 0, end = 0;
+    bool is_null = false;
+  };
+  const Value& initial = part.part.initial;
+  if (!initial.is_null() && !initial.is_string()) return std::nullopt;
+  std::string texts(initial.is_null() ? "" : initial.as_text());
+  const auto step = [&](Text& state, uint32_t index) {
+    const Operation op = part.operation(index);
+    const Value value = part.is_read(index) ? op.result() : op.argument();
+    if (part.is_read(index)) {
+      const auto text = std::string_view(texts).substr(state.begin, state.end - state.begin);
+      return state.is_null ? value.is_null() : value.is_string() && value.as_text() == text;
+    }
+    const Symbol what = op.f();
+    const bool deletes = what == f::delete_ || (what == kPut && value.is_null());
+    if (!deletes && !value.is_string()) return false;
+    texts.resize(state.end);
+    if (!deletes) texts += value.as_text();
+    state = {what == f::append ? state.begin : state.end, texts.size(), deletes};
+    return true;
+  };
+  DirectResult result{.found = {.outcome = Outcome::kValid}};
+  result.order.reserve(part.key.ops.size());
+  for (uint32_t i = 0; i < part.key.ops.size(); ++i)
+    if (part.key.ops[i].type == OpType::kOk) result.order.push_back(i);
+  if (!first_fit(part.key.ops, result.order, Text{0, texts.size(), initial.is_null()},
+                 part.options.exhausted, step))
+    return std::nullopt;
+  for (uint32_t& index : result.order) index = part.key.ops[index].id;
+  return result;
+}
+
 }  // namespace
 
 std::optional<DirectResult> check_unique_appends(DirectPart& part) {
   if (auto result = UniqueAppends(part).check()) return result;
-  return check_as_register(part);
+  if (auto result = check_as_register(part)) return result;
+  return check_by_first_fit(part);
 }
 
 }  // namespace assay::linearizable

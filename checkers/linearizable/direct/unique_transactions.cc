@@ -60,6 +60,8 @@ class TransactionReader {
   struct Register {
     ValueNumbers values;
     std::vector<uint32_t> versions;  // by value
+    // Where its last read is in the accesses, and its last write in `writes_`. Either may be stale.
+    uint32_t read = 0, written = 0;
   };
 
   bool take(const KeyOp& op, const Operation& operation) {
@@ -96,21 +98,27 @@ class TransactionReader {
     const std::optional<uint32_t> reg = register_of(name);
     if (!reg) return false;
     const uint32_t version = version_of(*reg, value);
-    const auto reads = std::span(all_.accesses).subspan(first_read);
-    const auto read = std::ranges::find(reads, *reg, &Access::reg);
-    const auto written = std::ranges::find(writes_, *reg, &Access::reg);
+    Register& known = registers_[*reg];
+    const auto current = [&](std::vector<Access>& accesses, uint32_t at, uint32_t first) {
+      return at >= first && at < accesses.size() && accesses[at].reg == *reg ? &accesses[at]
+                                                                             : nullptr;
+    };
+    const Access* read = current(all_.accesses, known.read, first_read);
+    Access* written = current(writes_, known.written, 0);
     if (is_read) {
-      if (written != writes_.end()) return written->version == version && (all_.observed = true);
-      if (read != reads.end()) return read->version == version;
+      if (written != nullptr) return written->version == version && (all_.observed = true);
+      if (read != nullptr) return read->version == version;
+      known.read = static_cast<uint32_t>(all_.accesses.size());
       all_.accesses.push_back({*reg, version});
       return true;
     }
     if (writers_[version] != kNobody) return false;
     writers_[version] = static_cast<uint32_t>(all_.txns.size());
-    if (written != writes_.end()) {
+    if (written != nullptr) {
       written->version = version;  // no other transaction can read the earlier one
     } else {
-      writes_.push_back({.reg = *reg, .version = version, .also_reads = read != reads.end()});
+      known.written = static_cast<uint32_t>(writes_.size());
+      writes_.push_back({.reg = *reg, .version = version, .also_reads = read != nullptr});
     }
     return true;
   }

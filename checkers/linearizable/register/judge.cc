@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "checkers/linearizable/explain/mending.h"
+#include "checkers/linearizable/first_fit.h"
 #include "checkers/linearizable/register/order.h"
 #include "checkers/linearizable/register/unique.h"
 
@@ -76,9 +77,35 @@ std::vector<uint32_t> order_of(const Unique& unique, const auto& ops) {
   return order;
 }
 
+// Operations of unknown outcome are taken not to have happened.
+bool fits_at_first_try(const KeyHistory& key, const SearchOptions& options,
+                       std::vector<uint32_t>& order) {
+  const Conventions& conventions = key.conventions;
+  order.reserve(key.ops.size());
+  for (uint32_t i = 0; i < key.ops.size(); ++i) {
+    const KeyOp& op = key.ops[i];
+    const bool compared = op.mismatch && conventions.failed_cas_observes;
+    if (compared && op.guarded) return false;  // whether it observes depends on the other writes
+    const bool silent = !conventions.null_read_is_value && op.f == Call::kRead && op.value == Scalar{};
+    if (compared || (op.type == OpType::kOk && !silent)) order.push_back(i);
+  }
+  const auto step = [&](Scalar& state, uint32_t i) {
+    const KeyOp& op = key.ops[i];
+    if (op.type == OpType::kFail) return state != op.value;
+    return std::exchange(state, op.produced()) == op.value || op.f == Call::kWrite;
+  };
+  return first_fit(key.ops, order, conventions.initial, options.exhausted, step);
+}
+
 KeyResult judge_by_search(const KeyHistory& key, const JudgeOptions& options) {
   KeyResult result;
   for (const KeyOp& op : key.ops) count(op, key.conventions, result);
+  if (std::vector<uint32_t> order; options.unique && fits_at_first_try(key, options.search, order)) {
+    result.found.outcome = Outcome::kValid;
+    result.found.event = static_cast<uint32_t>(result.events);
+    if (options.want_order) result.order = std::move(order);
+    return result;
+  }
   const Problem problem = prepare(key);
   SearchOptions search_options = options.search;
   search_options.want_order |= options.want_order;

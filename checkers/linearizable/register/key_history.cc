@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <string>
-#include <unordered_map>
 
 #include "checkers/history/vocabulary.h"
+#include "checkers/linearizable/interner.h"
 
 namespace assay::linearizable {
 namespace {
@@ -45,15 +45,14 @@ Scalar scalar_of(const Value& value, const History& history, const KeyGroup& gro
 
 std::vector<KeyGroup> group_by_key(const History& history) {
   std::vector<KeyGroup> groups;
-  std::unordered_map<Symbol, size_t> index;
+  Interner index;
   size_t current = 0;
   Symbol current_key;
   for (size_t id = 0; id < history.size(); ++id) {
     const Symbol key = history[id].key();
     if (groups.empty() || key != current_key) {
-      const auto [found, inserted] = index.try_emplace(key, groups.size());
-      if (inserted) groups.push_back({key, {}});
-      current = found->second;
+      current = index.id({.kind = 1, .bits = key.id()});
+      if (current == groups.size()) groups.push_back({key, {}});
       current_key = key;
     }
     groups[current].ids.push_back(static_cast<uint32_t>(id));
@@ -70,17 +69,18 @@ KeyOp key_op(const Operation& operation) {
   op.id = static_cast<uint32_t>(operation.id());
   op.call = operation.invoke_position();
   op.ret = operation.return_position();
-  if (operation.f() == f::read) {
+  const Symbol what = operation.f();
+  if (what == f::read) {
     op.f = Call::kRead;
     if (op.type == OpType::kOk) op.value = operation.result_scalar();
-  } else if (operation.f() == f::cas) {
+  } else if (what == f::cas) {
     op.f = Call::kCas;
     op.guarded = !operation.expected().none();
     op.mismatch = op.type == OpType::kFail && failed_by_comparison(operation);
     operation.argument_pair(op.value, op.next);
   } else {
     op.f = Call::kWrite;
-    if (operation.f() == f::write) op.value = operation.argument_scalar();
+    if (what == f::write) op.value = operation.argument_scalar();
   }
   return op;
 }
@@ -101,7 +101,10 @@ KeyHistory key_history(const History& history, const KeyGroup& group, Reads read
   KeyHistory result;
   result.key = group.key;
   result.conventions = conventions_of(history, group);
-  result.ops.reserve(group.ids.size());
+  // Among many keys, each operation is a cache miss. In this short loop the misses overlap.
+  size_t count = 0;
+  for (uint32_t id : group.ids) count += history[id].f() != f::read || all;
+  result.ops.reserve(count);
   for (uint32_t id : group.ids) {
     if (all || history[id].f() != f::read) result.ops.push_back(key_op(history[id]));
   }
