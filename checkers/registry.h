@@ -11,6 +11,9 @@
   X(lease)                \
   X(counter)              \
   X(set_elements)         \
+  X(unique_ids)           \
+  X(echo)                 \
+  X(long_fork)            \
   X(log)                  \
   X(queue)                \
   X(version_order)        \

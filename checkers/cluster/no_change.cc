@@ -42,7 +42,8 @@ class ChangeDetector {
  public:
   explicit ChangeDetector(const History& history)
       : header_(history.header()),
-        counts_(invariant_model_of(history) == InvariantModel::kCounter),
+        counts_(invariant_model_of(history) == InvariantModel::kCounter ||
+                invariant_model_of(history) == InvariantModel::kEventualCounter),
         banks_(invariant_model_of(history) == InvariantModel::kBank) {}
 
   bool shows_change(const Operation& read) {

@@ -37,6 +37,7 @@ class Ledger {
     total_ = total_is_given_ ? total.as_int() : most_frequent_total();
   }
 
+  bool has_accounts() const { return !accounts_.empty(); }
   bool compares_totals() const { return total_is_given_ || reads.size() != 1; }
 
   std::optional<Finding> check(const Operation& read) const {
@@ -118,7 +119,7 @@ Verdict check_transfers(const History& history, const Budget& budget) {
         for (const Operation& read : ledger.reads)
           if (!violation) violation = ledger.check(read);
         compares_totals = compares_totals && ledger.compares_totals();
-        return ledger.reads.size();
+        return violation || ledger.has_accounts() ? ledger.reads.size() : 0;
       });
   if (!history.header().raw["total"].is_int())
     verdict.facts.emplace_back(

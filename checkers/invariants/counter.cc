@@ -91,6 +91,10 @@ size_t check_key(const History& history, const linearizable::KeyGroup& key,
   return reads;
 }
 
+bool is_eventual(const History& history) {
+  return invariant_model_of(history) == InvariantModel::kEventualCounter;
+}
+
 class Counter : public Checker {
  public:
   std::string_view name() const override { return "counter"; }
@@ -98,13 +102,16 @@ class Counter : public Checker {
     return "each read of a counter lies between the acknowledged and the attempted sum";
   }
   bool applies(const History& history) const override {
-    return invariant_model_of(history) == InvariantModel::kCounter;
+    return invariant_model_of(history) == InvariantModel::kCounter || is_eventual(history);
   }
   Result<void> accepts(const History& history) const override {
     const auto is_int = [](const Value& value) { return value.is_int(); };
-    return fits_invariant_model(history, InvariantModel::kCounter, is_int, is_int);
+    return fits_invariant_model(
+        history, is_eventual(history) ? InvariantModel::kEventualCounter : InvariantModel::kCounter,
+        is_int, is_int);
   }
   Verdict check(const History& history, const Budget& budget) const override {
+    if (is_eventual(history)) return check_eventual_counter(history, budget);
     return check_invariant(
         "counter", history, InvariantModel::kCounter, budget,
         "the counter stayed within its bounds",

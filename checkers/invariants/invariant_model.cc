@@ -14,11 +14,26 @@ constexpr InvariantModelInfo kInvariantModels[] = {
     {InvariantModel::kCounter, "counter",
      "each read lies between the acknowledged and the attempted sum", "add", "an integer",
      "an integer"},
+    {InvariantModel::kEventualCounter, "pn-counter",
+     "each final read is the sum of the acknowledged adds and of some unknown ones", "add",
+     "an integer", "an integer"},
+    {InvariantModel::kEventualCounter, "g-counter", "another name for pn-counter", "add",
+     "an integer", "an integer"},
     {InvariantModel::kSetFinal, "set-final",
      "the last read has all acknowledged elements and no others", "add", "an element",
      "an array of elements"},
     {InvariantModel::kSetFull, "set-full", "no element is lost after it was acknowledged or read",
      "add", "an element", "an array of elements"},
+    {InvariantModel::kGSet, "g-set", "no element is lost, but a read may repeat one", "add",
+     "an element", "an array of elements"},
+    {InvariantModel::kBroadcast, "broadcast", "no message is lost, but a read may repeat one",
+     "broadcast", "a message", "an array of messages"},
+    {InvariantModel::kUniqueIds, "unique-ids", "no ID is generated twice", "", "", "an ID",
+     "generate"},
+    {InvariantModel::kEcho, "echo", "each reply repeats its request", "", "",
+     "the argument, or an object with it as echo", "echo"},
+    {InvariantModel::kLongFork, "long-fork", "reads of the same keys agree on the order of writes",
+     "", "", "its steps: only reads, or one write to a new key", "txn"},
     {InvariantModel::kBank, "bank", "each read has the same total and no negative balance",
      "transfer", "an object with from, to and amount", "an object of integer balances"},
     {InvariantModel::kLog, "log", "all readers see one sequence with every acknowledged record",
@@ -41,10 +56,33 @@ bool has_operation(const History& history, std::string_view name) {
   return std::ranges::count(history.operation_names(), name, &Symbol::text) > 0;
 }
 
+// Such a history is of a collection that nobody added to, not of a register with an odd value.
+bool reads_only_empty(const History& history, const Value& first) {
+  if (!history.header().initial.is_null()) return false;
+  if (first != Value::array({}) && first != Value::object({})) return false;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Value result = history[id].result();
+    if (history[id].type() == OpType::kOk && !result.is_null() && result != first) return false;
+  }
+  return true;
+}
+
+bool has_final_read(const History& history) {
+  for (size_t id = history.size(); id-- > 0;)
+    if (is_marked_final(history[id])) return true;
+  return false;
+}
+
 std::optional<InvariantModel> inferred_model(const History& history) {
   if (messaging::log_form_of(history)) return InvariantModel::kLog;
   if (has_operation(history, "enqueue")) return InvariantModel::kTotalQueue;
   const bool from_jepsen = history.header().origin == HistoryOrigin::kJepsen;
+  if (has_operation(history, "broadcast") && has_only_read_and(history, "broadcast"))
+    return InvariantModel::kBroadcast;
+  if (history.operation_names().size() == 1) {
+    if (has_operation(history, "generate")) return InvariantModel::kUniqueIds;
+    if (has_operation(history, "echo")) return InvariantModel::kEcho;
+  }
   const bool has_add = has_operation(history, "add");
   if (!has_only_read_and(history, has_add ? "add" : "transfer")) return std::nullopt;
   if (has_operation(history, "transfer")) return InvariantModel::kBank;
@@ -55,9 +93,12 @@ std::optional<InvariantModel> inferred_model(const History& history) {
     ++reads;
     if (result.is_null()) result = history[id].result();
   }
+  if (!has_add && !result.is_null() && reads_only_empty(history, result))
+    return result.is_array() ? InvariantModel::kSetFull : InvariantModel::kBank;
   if (!has_add)
     return from_jepsen && result.is_object() ? std::optional(InvariantModel::kBank) : std::nullopt;
-  if (result.is_int()) return InvariantModel::kCounter;
+  if (result.is_int())
+    return has_final_read(history) ? InvariantModel::kEventualCounter : InvariantModel::kCounter;
   if (!from_jepsen) return std::nullopt;
   return reads > 1 ? InvariantModel::kSetFull : InvariantModel::kSetFinal;
 }
@@ -68,6 +109,8 @@ std::span<const InvariantModelInfo> invariant_models() { return kInvariantModels
 
 std::optional<InvariantModel> invariant_model_of(const History& history) {
   const HistoryHeader& header = history.header();
+  if (header.model == "set-full" && has_operation(history, "broadcast"))
+    return InvariantModel::kBroadcast;
   for (const InvariantModelInfo& info : kInvariantModels)
     if (header.model == info.name) return info.model;
   if (header.model == "set" && header.origin == HistoryOrigin::kJepsen &&
@@ -87,9 +130,12 @@ Result<void> fits_invariant_model(const History& history, InvariantModel model,
   };
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
-    if (op.f() == f::read) {
+    if (op.f().text() == info.observer) {
       if (op.type() == OpType::kOk && !op.result().is_null() && !is_result(op.result()))
-        return history.error_at_answer(op, needs("result of read", info.result, op.result()));
+        return history.error_at_answer(
+            op, needs(fmt::format("result of {}", info.observer), info.result, op.result()));
+    } else if (info.change.empty()) {
+      return history.error_at(op, needs("operation", info.observer, op.f()));
     } else if (op.f().text() != info.change) {
       return history.error_at(op,
                               needs("operation", fmt::format("{} or read", info.change), op.f()));
@@ -135,6 +181,9 @@ Verdict check_invariant(std::string name, const History& history, InvariantModel
       fact::kConvention,
       fmt::format("the model is {}{}: {}", info.name,
                   history.header().model.empty() ? " (inferred)" : "", info.summary));
+  if (reads == 0 && info.change.empty())
+    nothing_judged(fmt::format("too few {} operations succeeded to compare results", info.observer),
+                   "successful operations", "see the errors of the other operations", verdict);
   if (reads == 0)
     nothing_judged("no successful read shows the effect of the changes", "successful reads",
                    "read after the last change", verdict);
@@ -142,8 +191,15 @@ Verdict check_invariant(std::string name, const History& history, InvariantModel
     verdict.facts.emplace_back(fact::kNotTested,
                                counted(unread_keys, "key", "keys") + " without a read to check");
   if (verdict.reason.empty())
-    verdict.reason = fmt::format("{} ({})", holds, counted(reads, "read", "reads"));
+    verdict.reason = fmt::format("{} ({})", holds,
+                                 info.change.empty() ? counted(reads, "result", "results")
+                                                     : counted(reads, "read", "reads"));
   return verdict;
+}
+
+bool is_marked_final(const Operation& operation) {
+  return operation.f() == f::read && (operation.invoke_extra().bool_or("final?", false) ||
+                                      operation.return_extra().bool_or("final?", false));
 }
 
 bool is_observation(const History& history, const Operation& operation) {

@@ -13,8 +13,14 @@ namespace assay {
 
 enum class InvariantModel : uint8_t {
   kCounter,
+  kEventualCounter,
   kSetFinal,
   kSetFull,
+  kGSet,
+  kBroadcast,
+  kUniqueIds,
+  kEcho,
+  kLongFork,
   kBank,
   kLog,
   kQueue,
@@ -24,9 +30,9 @@ enum class InvariantModel : uint8_t {
 struct InvariantModelInfo {
   InvariantModel model;
   std::string_view name, summary;
-  std::string_view change;  // the f of its operations besides read
+  std::string_view change;  // the f of its operations besides the observer; empty: it has none
   std::string_view argument, result;
-  std::string_view read = "read";
+  std::string_view observer = "read";  // the f whose results are checked
 };
 std::span<const InvariantModelInfo> invariant_models();
 
@@ -49,6 +55,11 @@ Verdict check_invariant(std::string name, const History& history, InvariantModel
 
 // Whether it is a successful read that the conventions count.
 bool is_observation(const History& history, const Operation& operation);
+
+// Whether Maelstrom marked it as one of the reads after the recovery.
+bool is_marked_final(const Operation& operation);
+// The models g-counter and pn-counter; the checker is in counter.cc.
+Verdict check_eventual_counter(const History& history, const Budget& budget);
 
 // The bank model; the checker is in bank.cc.
 Result<void> transfers_fit(const History& history);

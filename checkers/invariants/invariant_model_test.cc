@@ -3,7 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <set>
+
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
+#include "checkers/history/rng.h"
 #include "checkers/history/test_history.h"
 
 namespace assay {
@@ -79,6 +83,109 @@ TEST(SetModels, AnAddAfterTheLastReadIsNotLost) {
   EXPECT_THAT(outcome_in(R"("model":"set-full")", late), StartsWith("valid"));
   EXPECT_THAT(outcome_in(R"("model":"set-final")", late),
               StartsWith("unknown: there is no final read"));
+}
+
+std::string final_read_of(int64_t result) {
+  return fmt::format(R"({{:process 1 :type :invoke :f :read :final? true}}
+                        {{:process 1 :type :ok :f :read :value {}}})",
+                     result);
+}
+
+std::string edn_op(const char* f, const std::string& argument, const char* outcome,
+                   const std::string& result) {
+  return fmt::format(
+      "{{:process 0 :type :invoke :f :{0} :value {1}}}\n"
+      "{{:process 0 :type :{2} :f :{0} :value {3}}}\n",
+      f, argument, outcome, result);
+}
+
+std::string edn_add(int64_t amount, const char* outcome) {
+  return edn_op("add", std::to_string(amount), outcome, std::to_string(amount));
+}
+
+std::string outcome_of_edn(const std::string& text, const std::string& model = "") {
+  Result<History> history = parse_history(text, "h");
+  if (!history) return history.error().message;
+  history->mutable_header().model = model;
+  const auto verdict = check_history(*history, {}, Budget{});
+  return verdict ? fmt::format("{}: {}", to_string(verdict->word()), verdict->reason)
+                 : verdict.error().message;
+}
+
+TEST(EventualCounter, AcceptsExactlyTheSumsOfSubsetsOfTheUnknownAdds) {
+  for (uint64_t seed = 0; seed < 25; ++seed) {
+    Rng rng(seed);
+    std::string adds = edn_add(2, "ok") + edn_add(1, "fail") + edn_op("read", "nil", "ok", "-99");
+    std::set<int64_t> sums = {2};
+    const int64_t unit = rng.between(1, 2);
+    for (int64_t count = rng.between(0, 4); count > 0; --count) {
+      const int64_t amount = unit * (rng.between(0, 10) - 5);
+      adds += edn_add(amount, "info");
+      for (const int64_t sum : std::set(sums)) sums.insert(sum + amount);
+    }
+    for (int64_t sum = *sums.begin() - 1; sum <= *sums.rbegin() + 1; ++sum)
+      EXPECT_THAT(outcome_of_edn(adds + final_read_of(sum)),
+                  StartsWith(sums.contains(sum) ? "valid" : "invalid: wrong final sum"))
+          << adds << sum;
+  }
+}
+
+TEST(EventualCounter, IsNotValidWithoutAFinalReadAnAddOrADecision) {
+  EXPECT_THAT(outcome_of_edn(edn_add(1, "ok") + edn_op("read", "nil", "ok", "1"), "g-counter"),
+              StartsWith("vacuous: no successful read is marked :final?"));
+  EXPECT_THAT(outcome_of_edn(final_read_of(0), "g-counter"), StartsWith("vacuous"));
+  std::string adds;
+  for (int64_t amount = 1; amount < 10'000'000'000; amount *= 3) adds += edn_add(amount, "info");
+  EXPECT_THAT(outcome_of_edn(adds + final_read_of(2'000'000'000)), StartsWith("unknown"));
+}
+
+TEST(SetModels, ABroadcastMayRepeatAMessageButNotLoseOrInventOne) {
+  const auto after_two = [](const std::string& read) {
+    return outcome_of_edn(edn_op("broadcast", "1", "ok", "1") +
+                          edn_op("broadcast", "2", "ok", "2") + edn_op("read", "nil", "ok", read));
+  };
+  EXPECT_THAT(after_two("[2 1 1]"), StartsWith("valid"));
+  EXPECT_EQ(after_two("[2]"), "invalid: lost element");
+  EXPECT_EQ(after_two("[1 2 3]"), "invalid: unexpected element");
+  EXPECT_THAT(outcome_in(R"("model":"g-set")", added("1") + read_of("[1,1]")), StartsWith("valid"));
+}
+
+TEST(SetModels, ReadsOfNothingButAnEmptyCollectionAreVacuous) {
+  for (const char* empty : {"[]", "{}"})
+    EXPECT_THAT(outcome_in("", read_of(empty) + read_of(empty)), StartsWith("vacuous")) << empty;
+  EXPECT_THAT(outcome_in("", read_of("[]") + read_of("[1]")), StartsWith("invalid"));
+}
+
+TEST(UniqueIdsModel, OnlySuccessfulResultsMustDiffer) {
+  const auto id = [](const char* value, const char* outcome = "ok") {
+    return edn_op("generate", "nil", outcome, value);
+  };
+  EXPECT_THAT(outcome_of_edn(id("1") + id("\"1\"") + id("[1]") + id("1", "info")),
+              StartsWith("valid"));
+  EXPECT_EQ(outcome_of_edn(id("[1 2]") + id("3") + id("[1 2]")), "invalid: duplicate ID");
+  EXPECT_THAT(outcome_of_edn(id("1")), StartsWith("vacuous"));
+  EXPECT_THAT(outcome_of_edn(id("nil :id 1") + id("nil :id 2")),
+              testing::HasSubstr(R"(expected the ID as "value")"));
+}
+
+TEST(EchoModel, AReplyRepeatsItsRequest) {
+  EXPECT_THAT(outcome_of_edn(edn_op("echo", "1", "ok", "{:echo 1 :msg_id 7}")),
+              StartsWith("valid"));
+  EXPECT_EQ(outcome_of_edn(edn_op("echo", "1", "ok", "{:echo 2}")), "invalid: wrong echo");
+  EXPECT_THAT(outcome_of_edn(edn_op("echo", "1", "info", "1")), StartsWith("vacuous"));
+}
+
+TEST(LongForkModel, ReadsOfOneGroupMustBeComparable) {
+  const auto txn = [](const std::string& steps) { return edn_op("txn", steps, "ok", steps); };
+  const std::string start = txn("[[:w 0 1]]") + txn("[[:w 1 1]]") + txn("[[:r 0 1] [:r 1 nil]]");
+  const auto then = [&](const char* steps) {
+    return outcome_of_edn(start + txn(steps), "long-fork");
+  };
+  EXPECT_THAT(then("[[:r 1 nil] [:r 0 nil]]"), StartsWith("valid"));
+  EXPECT_THAT(then("[[:r 1 1] [:r 0 1]]"), StartsWith("valid"));
+  EXPECT_EQ(then("[[:r 1 1] [:r 0 nil]]"), "invalid: long fork");
+  EXPECT_THAT(then("[[:r 2 nil] [:r 3 nil]]"), StartsWith("vacuous"));
+  EXPECT_THAT(then("[[:w 0 2]]"), testing::HasSubstr("one write to a new key"));
 }
 
 TEST(BankModel, EachReadHasTheTotalAndNoNegativeBalance) {

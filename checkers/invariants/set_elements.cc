@@ -5,6 +5,9 @@
 //   last
 //              read to begin did so after that and lacks it. No read has an element twice, or one
 //              that nobody attempted to add.
+//
+// Maelstrom's g-set and broadcast are set-full, except that a read may repeat an element: Maelstrom
+// passes such runs.
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
@@ -32,7 +35,7 @@ class KeyElements {
     for (const uint32_t id : key.ids) {
       const Operation op = history[id];
       if (is_observation(history, op)) reads_.push_back(op);
-      if (op.f() != f::add) continue;
+      if (op.f() == f::read) continue;
       Element& element = element_of(op.argument());
       element.failed = element.failed && op.type() == OpType::kFail;
       if (op.type() == OpType::kOk) note_known(element, op);
@@ -120,7 +123,7 @@ class KeyElements {
     std::string known = "is an initial element";
     if (element.known_by) {
       const Operation by = history_[*element.known_by];
-      known = fmt::format("{} had {} before", who(by), by.f() == f::add ? "added" : "read");
+      known = fmt::format("{} had {} before", who(by), by.f() == f::read ? "read" : "added");
       finding.operations.push_back(*element.known_by);
     }
     finding.operations.push_back(static_cast<uint32_t>(reads_[0].id()));
@@ -142,8 +145,10 @@ void add_totals(const Totals& totals, InvariantModel model, Verdict& verdict) {
                                                {"elements stale", totals.stale},
                                                {"elements never read", totals.never_read}});
   const auto allowed = [&](std::string_view what) {
+    const char* rename = model == InvariantModel::kBroadcast ? " --rename broadcast=add" : "";
     verdict.facts.emplace_back(
-        fact::kNotTested, fmt::format("{}; `--model linearizable-set` checks every read", what));
+        fact::kNotTested,
+        fmt::format("{}; `--model linearizable-set{}` checks every read", what, rename));
   };
   if (totals.stale > 0) {
     allowed(counted(totals.stale, "element was", "elements were") +
@@ -175,7 +180,8 @@ class SetElements : public Checker {
   }
   bool applies(const History& history) const override {
     const auto model = invariant_model_of(history);
-    return model == InvariantModel::kSetFinal || model == InvariantModel::kSetFull;
+    return model == InvariantModel::kSetFinal || model == InvariantModel::kSetFull ||
+           model == InvariantModel::kGSet || model == InvariantModel::kBroadcast;
   }
   Result<void> accepts(const History& history) const override {
     return fits_invariant_model(

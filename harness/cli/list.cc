@@ -133,8 +133,9 @@ Table models() {
   table.push_back({"  txn", "", R"([["w", key, value], ["r", key, value], ...])"});
   for (const InvariantModelInfo& model : invariant_models()) {
     table.push_back({std::string(model.name), std::string(model.summary), ""});
-    table.push_back({"  " + std::string(model.change), "", std::string(model.argument)});
-    table.push_back({"  " + std::string(model.read), "", "returns " + std::string(model.result)});
+    if (!model.change.empty())
+      table.push_back({"  " + std::string(model.change), "", std::string(model.argument)});
+    table.push_back({"  " + std::string(model.observer), "", "returns " + std::string(model.result)});
   }
   return table;
 }
