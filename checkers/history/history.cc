@@ -531,7 +531,7 @@ Result<void> HistoryBuilder::Pairing::check_order(const Op& line) {
                                        std::to_string(line.index));
   if (line.index >= 0 && line.index <= last_index)
     return input_error("expected an index above " + std::to_string(last_index) + ", found " +
-                       std::to_string(line.index) + "; for joined files use --order time");
+                       std::to_string(line.index) + "; use --order time for joined files, or --order lines to ignore the indexes");
   if (line.time.count >= 0 && line.time < last_time) {
     store.times_decrease = true;
     if (any_time_order) return {};

@@ -53,6 +53,9 @@ struct ReadOptions {
   // (independent_keys.h); under our header they are not.
   std::optional<bool> independent = std::nullopt;
   EventOrder order = EventOrder::kLines;  // records with call and return times are always sorted
+  // An index that does not increase is replaced by the next number. Otherwise it is an error.
+  bool renumbers = false;
+  std::vector<std::pair<std::string, std::string>> renames = {};  // of operations: the file's, ours
 };
 
 // path "-" is standard input. Streams: memory is that of the history, not of the file.
@@ -61,7 +64,8 @@ Result<History> read_history(const std::string& path, const ReadOptions& options
 Result<History> parse_history(std::string_view text, const std::string& name = "<text>",
                               const ReadOptions& options = {});
 
-// The history in the folder of a Jepsen run (history.edn, jepsen.history, history.txt; .gz, .zst);
+// The history in the folder of a Jepsen run (the first that is not empty of history.edn,
+// jepsen.history, history.json, history.txt and jepsen.log; also .gz, .zst);
 // an error where only the binary test.jepsen is there. Nothing: it is no such folder.
 std::optional<Result<std::string>> jepsen_history_in(const std::string& folder);
 inline constexpr std::string_view kHowToExportJepsen =

@@ -148,7 +148,8 @@ TEST(History, RefusesWhatCannotBePaired) {
 TEST(History, RefusesAnIndexThatDoesNotIncrease) {
   for (bool with_header : {false, true}) {
     EXPECT_EQ(refusal("0 invoke read k index=5\n0 ok read k index=5", with_header),
-              "expected an index above 5, found 5; for joined files use --order time");
+              "expected an index above 5, found 5; use --order time for joined files, or --order "
+              "lines to ignore the indexes");
     EXPECT_NE(refusal("0 invoke read k index=5\n0 ok read k index=4", with_header), "");
   }
 }

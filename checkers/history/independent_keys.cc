@@ -10,9 +10,15 @@ bool is_tuple(const Value& value) {
          (value.as_array()[0].is_int() || value.as_array()[0].is_string());
 }
 
+bool is_flat_cas(const Op& op) {
+  return op.f == f::cas && op.value.is_array() && op.value.as_array().size() == 3 &&
+         (op.value.as_array()[0].is_int() || op.value.as_array()[0].is_string());
+}
+
 // What an invocation tells; nothing where it could be either.
 std::optional<bool> tells(const Op& op) {
   if (!op.process.is_client() || op.type != OpType::kInvoke) return std::nullopt;
+  if (op.key.empty() && is_flat_cas(op)) return true;
   if (!op.key.empty() || !is_tuple(op.value)) return false;
   const Value& second = op.value.as_array()[1];
   const std::string_view f = op.f.text();
@@ -75,6 +81,10 @@ Result<void> IndependentKeys::finish() {
 Result<void> IndependentKeys::pass(Op op, Place place) {
   const bool completes_with_nothing = op.type != OpType::kInvoke && op.value.is_null();
   if (*decided_ && op.process.is_client() && op.key.empty() && !completes_with_nothing) {
+    if (is_flat_cas(op)) {
+      const Value::Array parts = op.value.as_array();
+      op.value = Value::pair(parts[0], Value::pair(parts[1], parts[2]));
+    }
     if (!is_tuple(op.value)) return misfit(op, place);
     const Value tuple = std::move(op.value);
     op.key = key_named(tuple.as_array()[0]);

@@ -3,7 +3,8 @@
 // [old new] of a cas is. So, of a file whose tuples carry no tag:
 //
 //   - An invocation tells for keys where its value is [k x] with a scalar k and what cannot be an
-//     argument without a key: a read of [k nil], a cas of [k [old new]], a txn of [k [[…]…]].
+//     argument without a key: a read of [k nil], a cas of [k [old new]] or [k old new], a txn of
+//     [k [[…]…]].
 //   - It tells against them where its value is anything but such a pair, or it has a :key.
 //   - A write of [k v] or a cas of [a b] tells nothing and waits for the next that does. Where none
 //     comes the values stay as they are, with a warning.

@@ -1,8 +1,9 @@
-// CSV as in RFC 4180, with a row of field names and one record per line. The separator may be a
-// comma, a semicolon or a tab. A cell that is JSON holds that value, an empty one null, and any
-// other its text.
+// CSV as in RFC 4180 and as spreadsheets save it: a few title lines, a row of field names, and one
+// record per row. The separator may be a comma, a semicolon, a tab or a bar. A cell that is JSON
+// holds that value, an empty one null, and any other its text.
 #include <algorithm>
 
+#include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
 #include "checkers/history/formats/line_feed.h"
@@ -10,6 +11,9 @@
 
 namespace assay {
 namespace {
+
+constexpr char kCsvSeparators[] = {',', ';', '\t', '|'};
+constexpr size_t kTitleLinesMax = 20;
 
 struct CsvCell {
   std::string text;
@@ -38,7 +42,7 @@ std::optional<JsonError> split_row(std::string_view line, char separator,
     CsvCell& cell = cells.emplace_back(CsvCell{"", at + 1});
     const bool quoted = line.substr(at, 1) == "\"";
     if (quoted && !take_quoted(line, at, cell.text))
-      return JsonError{cell.column, "a closing quote on this line", "none", true};
+      return JsonError{cell.column, "a closing quote", "none", true};
     const size_t end = std::min(line.find(separator, at), line.size());
     const std::string_view plain = without_spaces(line.substr(at, end - at));
     if (quoted && !plain.empty()) return JsonError{at + 1, "a separator after the quote", "text"};
@@ -68,15 +72,117 @@ Value cell_value(Symbol field, const std::string& text) {
   return parse_json(text, value, nullptr) ? Value(text) : with_plain_numbers(value);
 }
 
+size_t filled_cells(const std::vector<CsvCell>& cells) {
+  return std::ranges::count_if(cells, [](const CsvCell& cell) { return !cell.text.empty(); });
+}
+
+// The separator of a row with at least two field names that Assay knows.
+std::optional<char> header_separator(std::string_view line) {
+  if (line.starts_with('#') || line.starts_with("//")) return std::nullopt;
+  std::vector<CsvCell> cells;
+  for (const char separator : kCsvSeparators) {
+    if (split_row(line, separator, cells) || cells.size() < 3) continue;
+    if (std::ranges::count_if(cells, is_known_field, &CsvCell::text) >= 2) return separator;
+  }
+  return std::nullopt;
+}
+
 class CsvReader {
  public:
   CsvReader(LineFeed& feed, Intake& intake) : feed_(feed), intake_(intake) {}
 
   Result<void> line(std::string_view text) {
-    if (text.find_first_not_of(" \t") == std::string_view::npos) return {};
-    if (fields_.empty()) separator_ = csv_separator(text).value_or(',');
+    if (!row_.empty()) return continue_row(text);
+    if (text.find_first_not_of(" \t,;|") == std::string_view::npos) return {};
+    first_line_ = feed_.number();
+    return fields_.empty() ? leading_line(text) : row(text);
+  }
+
+  Result<void> finish() {
+    if (!row_.empty()) return error(open_quote_, "expected a closing quote, found none");
+    if (fields_.empty() && !titles_.empty()) return no_field_names();
+    return {};
+  }
+
+ private:
+  struct Title {
+    size_t line;
+    std::string text;
+  };
+
+  // A column counts from the start of the row, which may have several lines.
+  Place place(size_t column) const {
+    const std::string_view before = std::string_view(row_).substr(0, column - 1);
+    return {first_line_ + static_cast<size_t>(std::ranges::count(before, '\n')),
+            column - (before.rfind('\n') + 1)};
+  }
+  Error error(size_t column, const std::string& what) {
+    return intake_.collector().error(place(column), what);
+  }
+  Error no_field_names(const Title& title) {
+    return intake_.collector().error(
+        {title.line, 1},
+        "expected a row of field names, such as process, f, value, call and return, found " +
+            edn_quoted(title.text));
+  }
+  Error no_field_names() { return no_field_names(titles_[0]); }
+
+  Result<void> leading_line(std::string_view text) {
+    const std::optional<char> separator = header_separator(text);
+    if (!separator) {
+      if (!text.starts_with("sep=") && !text.starts_with("\"sep="))
+        titles_.push_back({feed_.number(), std::string(text)});
+      return titles_.size() > kTitleLinesMax ? no_field_names() : Result<void>();
+    }
+    separator_ = *separator;
+    split_row(text, separator_, cells_);
+    if (auto taken = take_field_names(); !taken) return taken;
+    for (const Title& title : titles_) {
+      if (is_like_a_row(title.text) && filled_cells(cells_) >= 3) return no_field_names(title);
+      if (!title.text.starts_with('#') && !title.text.starts_with("//"))
+        intake_.collector().warn(
+            fmt::format("line {} is before the field names and was skipped", title.line));
+    }
+    return {};
+  }
+
+  bool is_like_a_row(std::string_view text) {
+    return !split_row(text, separator_, cells_) && cells_.size() == fields_.size();
+  }
+
+  // A stray quote must not turn the rows after it into the text of one cell.
+  Result<void> continue_row(std::string_view text) {
+    constexpr size_t kLinesMax = 1000;
+    const std::string_view inside = text.substr(0, text.find('"'));
+    const auto separators = static_cast<size_t>(
+        std::ranges::count(std::string_view(row_).substr(open_quote_), separator_) +
+        std::ranges::count(inside, separator_));
+    const bool holds_row =
+        separators + 1 >= fields_.size() &&
+        (is_like_a_row(text) ||
+         static_cast<size_t>(std::ranges::count(text, separator_)) + 1 == fields_.size());
+    if (holds_row || feed_.number() - first_line_ > kLinesMax)
+      return error(open_quote_,
+                   fmt::format("expected a closing quote, found none before {} {}",
+                               holds_row ? "the row on line" : "line", feed_.number()));
+    row_.append("\n").append(text);
+    return row(row_);
+  }
+
+  Result<void> row(std::string_view text) {
     std::optional<JsonError> wrong = split_row(text, separator_, cells_);
-    if (!wrong && fields_.empty()) return take_field_names();
+    if (wrong && wrong->at_end && (feed_.is_whole() || !row_.empty())) {
+      if (row_.empty()) row_ = text;
+      open_quote_ = wrong->column;
+      return {};
+    }
+    Result<void> taken = take_row(text, std::move(wrong));
+    row_.clear();
+    return taken;
+  }
+
+  Result<void> take_row(std::string_view text, std::optional<JsonError> wrong) {
+    if (!wrong && filled_cells(cells_) == 0) return {};
     if (!wrong && cells_.size() != fields_.size())
       wrong = JsonError{1, fmt::format("{} cells, as in the first row", fields_.size()),
                         std::to_string(cells_.size()), cells_.size() < fields_.size()};
@@ -86,14 +192,11 @@ class CsvReader {
       intake_.collector().warn(fmt::format(
           "line {} has no line break at its end, so its last cell may be cut off", feed_.number()));
     if (!wrong) return take_record();
-    if (!wrong->at_end || feed_.is_whole() || !intake_.has_content())
-      return intake_.collector().error(place(wrong->column), wrong->message());
+    if (!wrong->at_end || feed_.is_whole() || !intake_.has_content() || !row_.empty())
+      return error(wrong->column, wrong->message());
     intake_.collector().warn_torn(feed_.number(), "is truncated and was dropped");
     return {};
   }
-
- private:
-  Place place(size_t column) const { return {feed_.number(), column}; }
 
   Result<void> take_field_names() {
     constexpr size_t kFieldsMax = 1000;
@@ -102,7 +205,7 @@ class CsvReader {
           place(1), fmt::format("expected at most {} fields, found {}", kFieldsMax, cells_.size()));
     for (const CsvCell& cell : cells_) {
       const Symbol name(cell.text);
-      if (std::ranges::find(fields_, name) != fields_.end())
+      if (!name.empty() && std::ranges::find(fields_, name) != fields_.end())
         return intake_.collector().error(
             place(cell.column),
             "expected unique field names, found a second " + Value(name).to_json());
@@ -114,7 +217,11 @@ class CsvReader {
   Result<void> take_record() {
     Value::Object members;
     JsonColumns columns;
+    bool has_unnamed = false;  // one such column is a data frame's index
     for (size_t i = 0; i < cells_.size(); ++i) {
+      if (fields_[i].empty() && cells_[i].text.empty()) continue;
+      if (fields_[i].empty() && std::exchange(has_unnamed, true))
+        return error(cells_[i].column, "expected a field name above this cell, found none");
       members.emplace_back(fields_[i], cell_value(fields_[i], cells_[i].text));
       columns.members.push_back({Symbol(), fields_[i], cells_[i].column});
     }
@@ -127,12 +234,16 @@ class CsvReader {
   char separator_ = ',';
   std::vector<Symbol> fields_;
   std::vector<CsvCell> cells_;
+  std::vector<Title> titles_;
+  size_t first_line_ = 0;  // of the current row
+  std::string row_;        // its text, if a cell continues on the next line
+  size_t open_quote_ = 0;  // the column of that cell
 };
 
 }  // namespace
 
 std::optional<char> csv_separator(std::string_view line) {
-  for (const char separator : {',', ';', '\t'}) {
+  for (const char separator : kCsvSeparators) {
     std::vector<CsvCell> cells;
     if (split_row(line, separator, cells) || cells.size() < 3) continue;
     const auto is_name = [](const CsvCell& cell) {
@@ -144,12 +255,22 @@ std::optional<char> csv_separator(std::string_view line) {
   return std::nullopt;
 }
 
+bool has_csv_header(std::string_view head) {
+  for (size_t lines = 0; lines <= kTitleLinesMax && !head.empty(); ++lines) {
+    const std::string_view line = head.substr(0, head.find('\n'));
+    if (header_separator(line.substr(0, line.find('\r')))) return true;
+    head.remove_prefix(std::min(head.size(), line.size() + 1));
+  }
+  return false;
+}
+
 Result<History> read_csv(ByteSource& source, const std::string& name, const ReadOptions& options) {
   Intake intake(name, options, HistoryOrigin::kAssay);
   LineFeed feed(source, intake.collector().text_bytes_max());
   CsvReader reader(feed, intake);
-  const Result<void> read = for_each_text_line(
-      feed, intake.collector(), [&](std::string_view text) { return reader.line(text); });
+  Result<void> read = for_each_text_line(feed, intake.collector(),
+                                         [&](std::string_view text) { return reader.line(text); });
+  if (read) read = reader.finish();
   return intake.finish(read, {feed.number() + 1, 1}, "an operation");
 }
 

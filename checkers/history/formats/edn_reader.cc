@@ -117,7 +117,8 @@ Result<void> EdnReader::stopped() {
   return {};
 }
 
-// Porcupine's key-value logs show an absent key as "", and never as nil.
+}  // namespace
+
 bool is_porcupine_kv(const History& history) {
   static const Symbol kGet("get"), kPut("put");
   for (size_t id = 0; id < history.size(); ++id) {
@@ -133,8 +134,6 @@ void assume_empty_strings(History& history) {
   history.mutable_header() = *parse_header(*parse_value(
       R"({"format":"assay-history","version":1,"time_unit":"ns","initial":""})"));
 }
-
-}  // namespace
 
 Result<History> read_edn(ByteSource& source, const std::string& name, const ReadOptions& options) {
   Result<History> history = EdnReader(source, name, options).read();

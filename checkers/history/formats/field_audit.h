@@ -18,6 +18,7 @@ struct LineSpelling {
   bool numeric_key = false;
   double time_fraction = 0;    // the part of the time after its decimal point
   bool is_assumed_ok = false;  // the record has no outcome
+  bool has_process = true;
 };
 
 bool is_read_name(Symbol f);

@@ -6,10 +6,11 @@
 #include <span>
 
 #include "checkers/history/formats/edn_op.h"
+#include "checkers/history/formats/elle_forms.h"
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/timestamp.h"
 #include "checkers/history/formatting.h"
-#include "checkers/history/txn_steps.h"
+#include "checkers/history/independent_keys.h"
 
 namespace assay {
 namespace {
@@ -19,7 +20,7 @@ using Names = std::span<const std::string_view>;
 constexpr std::string_view kOperationNames[] = {
     "read", "write",   "cas",     "delete", "get",    "put",      "set", "append", "add", "remove",
     "txn",  "acquire", "release", "lock",   "unlock", "transfer", "del", "r",      "w"};
-// Fields of a whole operation, without "_", "-" and the endings of times.
+// Fields of a whole operation, without "_", "-", spaces, a unit and the endings of times.
 constexpr std::string_view kTimeEndings[] = {"ns", "us", "ms", "ts", "at", "time"};
 constexpr std::string_view kCallNames[] = {"call",    "called", "start", "started",
                                            "invoked", "invoke", "begin"};
@@ -60,16 +61,20 @@ void respell_fields(Value::Object& members) {
   }
 }
 
-auto find_field(Value::Object& members, Names names) {
-  return std::ranges::find_if(members, [&](const auto& member) {
-    std::string word = plain_word(member.first.text());
-    std::erase_if(word, [](char c) { return c == '_' || c == '-'; });
-    if (names.data() == kCallNames || names.data() == kReturnNames) {
-      for (const std::string_view ending : kTimeEndings)
-        if (word.ends_with(ending)) word.resize(word.size() - ending.size());
-    }
-    return std::ranges::find(names, word) != names.end();
-  });
+bool is_named(std::string_view field, Names names) {
+  std::string word = plain_word(field);
+  std::erase_if(word, [](char c) { return c == '_' || c == '-' || c == ' '; });
+  if (names.data() == kCallNames || names.data() == kReturnNames) {
+    word.resize(std::min(word.find('('), word.size()));
+    for (const std::string_view ending : kTimeEndings)
+      if (word.ends_with(ending)) word.resize(word.size() - ending.size());
+  }
+  return std::ranges::find(names, word) != names.end();
+}
+
+auto find_field(auto& members, Names names) {
+  return std::ranges::find_if(
+      members, [&](const auto& member) { return is_named(member.first.text(), names); });
 }
 
 std::string field_names(const Value::Object& members) {
@@ -102,6 +107,43 @@ bool is_whole_operation(Value::Object& members) {
   if (type != nullptr && plain_word(*type) == Value("invoke")) return false;
   return find_field(members, kCallNames) != members.end() &&
          (type == nullptr || find_field(members, kReturnNames) != members.end());
+}
+
+bool has_nested_input(const Value::Object& members) {
+  const auto input = find_field(members, kArgumentNames);
+  if (input == members.end() || !input->second.is_object()) return false;
+  const Value::Object& inside = input->second.as_object();
+  return find_field(members, kFunctionNames) == members.end() &&
+         find_field(inside, kFunctionNames) != inside.end();
+}
+
+// Porcupine's operations have the name, the key and the values inside Input and Output. Go also
+// writes the fields that an operation does not use, with their zero values.
+std::optional<JsonError> lift_nested(Value::Object& members) {
+  const Value input = take_field(members, kArgumentNames).value_or(Value());
+  const auto found = find_field(members, kResultNames);
+  const Value output = found != members.end() && found->second.is_object()
+                           ? take_field(members, kResultNames).value_or(Value())
+                           : Value::object({});
+  for (const bool is_input : {true, false}) {
+    for (const auto& [field, value] : (is_input ? input : output).as_object()) {
+      std::string name = plain_word(field.text());
+      if (name == "value") {
+        name = is_input ? "input" : "output";
+      } else if (is_input ? name != "key" && !is_named(name, kFunctionNames)
+                          : !is_named(name, kOutcomeNames)) {
+        if (value.is_null() || value == Value("") || (is_input && value == Value(0))) continue;
+        return JsonError{1,
+                         is_input ? R"(only "Op", "Key" and "Value" in the input)"
+                                  : R"(only "Value" and "Status" in the output)",
+                         Value(field).to_json()};
+      }
+      if (member_named(members, name) != nullptr)
+        return JsonError{1, "each field once", "a second " + Value(field).to_json()};
+      members.emplace_back(Symbol(name), value);
+    }
+  }
+  return std::nullopt;
 }
 
 // Splits a record with call and return times into the members of its two lines.
@@ -222,12 +264,37 @@ int64_t final_number(std::string_view name) {
 
 }  // namespace
 
+bool is_known_field(std::string_view name) {
+  return is_op_field(Symbol(plain_word(name))) ||
+         std::ranges::any_of(
+             std::initializer_list<Names>{kCallNames, kReturnNames, kProcessNames, kFunctionNames,
+                                          kOutcomeNames, kArgumentNames, kResultNames},
+             [&](Names names) { return is_named(name, names); });
+}
+
+Symbol ForeignFields::renamed(Symbol f) const {
+  for (const auto& [from, to] : options_.renames)
+    if (plain_word(std::string_view(from)) == plain_word(f.text())) return Symbol(to);
+  return f;
+}
+
 std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColumns& columns,
                                              std::vector<ForeignLine>& lines) {
   if (!record.is_object()) return read_op(record, columns, lines.emplace_back().op);
   Value::Object members = record.as_object();
   respell_fields(members);
-  if (!is_whole_operation(members)) {
+  const bool is_whole = is_whole_operation(members);
+  if (is_whole && has_nested_input(members)) {
+    has_nested_fields_ = true;
+    if (auto wrong = lift_nested(members)) return wrong;
+  }
+  for (auto& [field, value] : members) {
+    if (options_.renames.empty()) break;
+    if (is_whole ? !is_named(field.text(), kFunctionNames) : field.text() != "f") continue;
+    const Symbol name = key_named(value);
+    if (renamed(name) != name) value = renamed(name);
+  }
+  if (!is_whole) {
     if (member_named(members, "type") == nullptr && member_named(members, "process") == nullptr)
       return JsonError{1, R"("process" and "type", or "call" and "return")", field_names(members)};
     return read_line(std::move(members), columns, lines.emplace_back());
@@ -244,14 +311,23 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
 std::optional<JsonError> ForeignFields::read_line(Value::Object members, const JsonColumns& columns,
                                                   ForeignLine& line) {
   line.spelling.has_value = member_named(members, "value") != nullptr;
-  if (member_named(members, "f") == nullptr) {  // Elle needs none
+  // Elle's transactions need neither an f nor a process.
+  const auto supply = [&](std::string_view name, const Value& fallback, bool& is_omitted) {
+    Value* field = member_named(members, name);
+    if (field != nullptr && !field->is_null()) return false;
     const Value* value = member_named(members, "value");
-    omits_f_ = omits_f_ || (value != nullptr && is_list_of_steps(*value));
-    if (omits_f_) members.emplace_back(Symbol("f"), f::txn);
-  }
+    is_omitted = is_omitted || (value != nullptr && looks_like_steps(*value));
+    if (!is_omitted) return false;
+    (field != nullptr ? *field : members.emplace_back(Symbol(name), Value()).second) = fallback;
+    return true;
+  };
+  supply("f", f::txn, omits_f_);
+  line.spelling.has_process = !supply("process", 0, omits_process_);
   for (auto& [field, value] : members) {
     const std::string_view name = field.text();
     if (value.is_null()) continue;
+    // A data frame saves a column of integers with a gap as 1.0, 2.0, ...
+    if (value.is_double() && name != "value" && is_op_field(field)) value = value.normalized();
     if (name == "type") {
       if (const Value word = plain_word(value); word == Value("invoke") || word == Value("ok") ||
                                                 word == Value("fail") || word == Value("info"))
@@ -304,7 +380,7 @@ bool ForeignFields::respell(Op& op) {
         find_field(members, kReturnNames) != members.end())
       return false;
   }
-  op.f = operation_name(op.f);
+  op.f = operation_name(renamed(op.f));
   if (!op.process.is_client()) return true;
   if (process_numbers_.empty()) {
     largest_plain_process_ = std::max(largest_plain_process_, op.process.id);

@@ -5,7 +5,7 @@
 //   - A process may be any text, and a node, key or error any value.
 //   - A time may be an ISO 8601 timestamp, or a number with a fraction.
 //   - A record with call and return times is a whole operation. Its fields may have the names that
-//     docs/histories.md lists.
+//     docs/histories.md lists, and may be inside Porcupine's objects Input and Output.
 #pragma once
 
 #include <optional>
@@ -16,6 +16,7 @@
 
 #include "checkers/history/formats/field_audit.h"
 #include "checkers/history/formats/history_io_json.h"
+#include "checkers/history/history_io.h"
 #include "checkers/history/op.h"
 
 namespace assay {
@@ -25,14 +26,23 @@ struct ForeignLine {
   LineSpelling spelling;
 };
 
+// Whether it is one of the names that a field of a line or of a whole operation may have.
+bool is_known_field(std::string_view name);
+
 class ForeignFields {
  public:
+  // `options` must outlive it.
+  explicit ForeignFields(const ReadOptions& options) : options_(options) {}
+
   // Appends one line, or two for a whole operation.
   std::optional<JsonError> read(const Value& record, const JsonColumns& columns,
                                 std::vector<ForeignLine>& lines);
   // For a line that is already an Op. False if it must go through read() instead.
   bool respell(Op& op);
 
+  Symbol renamed(Symbol f) const;  // by the options
+
+  bool has_nested_fields() const { return has_nested_fields_; }
   bool has_timestamps() const { return has_timestamps_; }
   bool has_return_field() const { return has_return_field_; }  // in some whole operation
   // Which number each named process got; empty if all were numbers.
@@ -46,6 +56,7 @@ class ForeignFields {
   Value process_number(const Value& process);
   int64_t process_number(int64_t wanted, Symbol name);
 
+  const ReadOptions& options_;
   std::vector<std::pair<Symbol, Symbol>> operation_names_;
   std::vector<std::pair<Symbol, int64_t>> named_processes_;  // the first few
   std::unordered_map<Symbol, int64_t> process_numbers_;
@@ -55,7 +66,8 @@ class ForeignFields {
   int64_t whole_operations_ = 0;
   bool has_timestamps_ = false;
   bool has_return_field_ = false;
-  bool omits_f_ = false;
+  bool has_nested_fields_ = false;
+  bool omits_f_ = false, omits_process_ = false;
 };
 
 }  // namespace assay

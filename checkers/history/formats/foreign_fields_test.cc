@@ -86,6 +86,60 @@ TEST(ForeignFields, ReadsWhatGoAndJoinedCsvFilesContain) {
             R"(0 invoke write "a"; 0 ok write "a"; 1 invoke cas ["a",1]; 1 ok cas ["a",1])");
 }
 
+TEST(ForeignFields, ASpreadsheetsFormsAreTheSameTable) {
+  for (const char* text :
+       {"sep=;\nClient ID;Op;Value;Start Time (ms);End Time (ms)\n0;write;1;1;2\n",
+        "Run of Monday,,,,,,\n,,,,,,\nprocess,f,value,call,return,,\n0.0,write,1,1.0,2.0,,\n,,\n",
+        ";;;;\n# a, b, c\nprocess;f;value;call;return\n\"\";\"\";;;\n0;write;1;1;2\n",
+        "process,f,value,call,return\r0,write,1,1,2\r",
+        "process,f,value,call,return\r\r\n0,write,1,1,2\r\r\n",
+        "process,note,f,value,call,return\r\n0,\"a, b\r\n\r\n\"\"c\"\"\",write,1,1,2\r\n",
+        "// recorded\n[{\"process\":0.0,\"f\":\"write\",\"value\":1,\"call\":1,\"return\":2}]"})
+    EXPECT_EQ(events_in(text), "0 invoke write 1; 0 ok write 1") << text;
+}
+
+TEST(ForeignFields, NoRowOfATableIsTakenForATitleOrForText) {
+  const std::string head = "f,value,call,return,note\n";
+  const std::pair<std::string, std::string> cases[] = {
+      {"read,9,1,2,\n" + head + "write,1,3,4,\n", "h:1:1: expected a row of field names"},
+      {head + "write,1,1,2,\"a\nread,9,3,4,b\"\n", "h:2:13: expected a closing quote"},
+      {head + "write,1,1,2,\"a\nb", "h:2:13: expected a closing quote"},
+      {head + "write,1,1,2,\"a\nb\"c\n", "h:3:3: expected a separator"},
+      {"f,value,call,return,,\nwrite,1,1,2,x,y\n", "expected a field name above this cell"},
+      {"who,what,when\n1,2,3\n", "expected a row of field names"}};
+  for (const auto& [text, message] : cases)
+    EXPECT_THAT(events_in(text), HasSubstr(message)) << text;
+}
+
+TEST(ForeignFields, OperationsAreRenamedBeforeTheirValuesAreInterpreted) {
+  const ReadOptions options{.renames = {{"fetch", "read"}, {"read", "write"}, {"0", "get"}}};
+  EXPECT_EQ(events_in("op,output,call,return\nFetch,5,1,2\n", options),
+            "0 invoke read null; 0 ok read 5");
+  EXPECT_EQ(events_in("{:process 0 :type :invoke :f :fetch :value [1 nil]}\n"
+                      "{:process 1 :type :invoke :f :read :value [1 2]}",
+                      options),
+            "0 invoke read null; 1 invoke write 2");
+  const std::string nested = R"({"Input":{"Op":0,"Key":"k","Arg":0},"Call":1,"Return":2,"Output":)";
+  EXPECT_EQ(events_in(nested + R"({"Value":"a","Err":""}})", options),
+            R"(0 invoke get null; 0 ok get "a")");
+  EXPECT_THAT(events_in(nested + R"({"Value":"","Exists":false}})", options),
+              HasSubstr(R"(in the output, found "Exists")"));
+}
+
+TEST(ForeignFields, ATransactionMayLackItsProcessOrInvocationOnlyIfAllDo) {
+  const std::string invoke = "{:type :invoke :f nil :value [[:r 1]]}\n";
+  const std::string ok = "{:type :ok :value [[:r 1 2]]}\n";
+  const std::string both = R"(0 invoke txn [["r",1,null]]; 0 ok txn [["r",1,2]]; )"
+                           R"(1 invoke txn [["r",1,null]]; 1 ok txn [["r",1,2]])";
+  EXPECT_EQ(events_in(invoke + ok + invoke + ok), both);
+  EXPECT_EQ(events_in(ok + ok), both);
+  EXPECT_THAT(events_in(invoke + invoke), HasSubstr("two transactions overlap"));
+  EXPECT_THAT(events_in(ok + invoke), HasSubstr("expected only completions"));
+  EXPECT_THAT(events_in(invoke + ok + ok), HasSubstr("before its completion"));
+  EXPECT_THAT(events_in(ok + "{:process 3 :type :ok :value [[:r 1 2]]}"),
+              HasSubstr("expected no process"));
+}
+
 TEST(ForeignFields, AReadOrWriteOfStepsIsATransaction) {
   EXPECT_EQ(events_in("0 :invoke :write [[:w :x 1]]\n"), R"(0 invoke txn [["w","x",1]])");
 }
@@ -154,6 +208,17 @@ TEST(ForeignFields, TheErrorInHistoryTxtIsFreeText) {
   ASSERT_TRUE(history) << history.error().message;
   EXPECT_EQ(history->size(), 2U);
   EXPECT_EQ((*history)[0].error_text(), "indeterminate: can't \"connect (");
+}
+
+TEST(ForeignFields, ALoggedCrashAccountsForAMissingCompletion) {
+  const auto log = [](int crashed) {
+    return fmt::format(
+        "INFO jepsen.util: 0\t:invoke\t:write\t1\nWARN jepsen.core: Process {} crashed\n"
+        "java.lang.NullPointerException\nINFO jepsen.util: 1\t:invoke\t:read\tnil\n",
+        crashed);
+  };
+  EXPECT_EQ(events_in(log(0)), "0 invoke write 1; 1 invoke read null");
+  EXPECT_THAT(events_in(log(5)), HasSubstr("may be the missing completion of line 1"));
 }
 
 TEST(ConfigFiles, MayHaveCommentsTrailingCommasAndASchema) {

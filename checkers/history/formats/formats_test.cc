@@ -63,14 +63,14 @@ std::string refused(const std::string& text, const ReadOptions& options = {}) {
 TEST(Formats, AreGuessedFromTheFirstBytes) {
   const std::pair<const char*, HistoryFormat> cases[] = {
       {"", HistoryFormat::kJsonl},
-      {"hello", HistoryFormat::kJsonl},
+      {"hello", HistoryFormat::kGuess},
       {"{}", HistoryFormat::kJsonl},
       {"{'a", HistoryFormat::kJsonl},
       {"[{\"process\":0", HistoryFormat::kJson},
       {"{\n  \"process\": 0", HistoryFormat::kJson},
       {"process,f,call\n0,read,1", HistoryFormat::kCsv},
       {"# a comment\n{\"process\":0", HistoryFormat::kJsonl},
-      {"[1,2]", HistoryFormat::kJsonl},
+      {"[1,2]", HistoryFormat::kGuess},
       {"\xef\xbb\xbf{\"process\":0", HistoryFormat::kJsonl},
       {" \n{ \"process\" : 0", HistoryFormat::kJsonl},
       {"{:process 0", HistoryFormat::kEdn},

@@ -51,23 +51,27 @@ HistoryFormat format_that_fits(std::string_view head) {
   if (head.starts_with("\xef\xbb\xbf")) head.remove_prefix(3);
   if (head.starts_with(kEdnMark)) return HistoryFormat::kEdn;
   const std::string_view text = without_blanks(head);
-  if (text.empty() || without_comment_lines(text).starts_with("{\"")) return HistoryFormat::kJsonl;
-  std::string_view line = text.substr(0, text.find_first_of("\r\n"));
-  std::string_view form = first_form(text);
+  const std::string_view body = without_comment_lines(text);
+  if (text.empty() || body.starts_with("{\"")) return HistoryFormat::kJsonl;
+  const std::string_view line = body.substr(0, body.find_first_of("\r\n"));
+  std::string_view form = first_form(body);
   const bool is_row = form.starts_with('[') || form.starts_with('(');
   if (is_row) form = first_form(form.substr(1));
   if (form.starts_with('{')) {
     const std::string_view inside = first_form(form.substr(1));
     if (inside.starts_with(':') || inside.starts_with('#')) return HistoryFormat::kEdn;
-    const bool is_spread = without_blanks(line.substr(1)).empty() && line.size() < text.size();
+    const bool is_spread = without_blanks(line.substr(1)).empty() && line.size() < body.size();
     return is_row || is_spread ? HistoryFormat::kJson : HistoryFormat::kJsonl;
   }
+  if (starts_with_columns(text)) return HistoryFormat::kPorcupineEtcd;
+  if (has_csv_header(head)) return HistoryFormat::kCsv;
   if (text[0] == ';' || text[0] == '#' || text[0] == '(') return HistoryFormat::kEdn;
   if (is_row && (form.starts_with('#') || form.starts_with(']'))) return HistoryFormat::kEdn;
-  if (starts_with_columns(text)) return HistoryFormat::kPorcupineEtcd;
+  if (is_row && form.starts_with('[')) return HistoryFormat::kJson;
   if (csv_separator(line)) return HistoryFormat::kCsv;
   if (head.find("jepsen.") != head.npos) return HistoryFormat::kPorcupineEtcd;
-  return HistoryFormat::kJsonl;
+  // The reader of JSON Lines says best what is wrong before its first object.
+  return body.find("{\"") != body.npos ? HistoryFormat::kJsonl : HistoryFormat::kGuess;
 }
 
 }  // namespace assay

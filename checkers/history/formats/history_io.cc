@@ -1,8 +1,10 @@
 #include "checkers/history/history_io.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "checkers/history/formats/compressed.h"
+#include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_io_json.h"
 #include "checkers/history/formats/history_readers.h"
@@ -64,8 +66,16 @@ Result<History> read_from(std::unique_ptr<ByteSource> packed, const std::string&
   if (const std::string_view archive = archive_format(*head); !archive.empty())
     return input_error(name + ":1:1: expected a history, plain or compressed with gzip or zstd, found " +
                        std::string(archive) + " data: unpack it first");
+  if (ends_lines_with_cr(*head)) {
+    std::ranges::replace(*head, '\r', '\n');
+    source = with_cr_as_newline(std::move(*source));
+  }
   const HistoryFormat format =
       options.format == HistoryFormat::kGuess ? format_that_fits(*head) : options.format;
+  if (format == HistoryFormat::kGuess)
+    return input_error(name + ":1:1: expected JSON Lines, a JSON array, CSV with a row of field "
+                       "names, EDN, or Jepsen's history.txt or jepsen.log, found an unknown format: " +
+                       edn_quoted(std::string_view(*head).substr(0, head->find('\n'))));
   const std::unique_ptr<ByteSource> whole = put_back(std::move(*head), std::move(*source));
   for (const FormatInfo& info : kFormats)
     if (info.format == format) return info.reader(*whole, name, options);
@@ -101,13 +111,18 @@ Result<History> parse_history(std::string_view text, const std::string& name,
 std::optional<Result<std::string>> jepsen_history_in(const std::string& folder) {
   std::error_code failure;
   const std::filesystem::path path(folder);
-  for (const char* name : {"history.edn", "jepsen.history", "history.txt"}) {
+  std::optional<Result<std::string>> empty;
+  for (const std::string_view name :
+       {"history.edn", "jepsen.history", "history.json", "history.txt", "jepsen.log"}) {
+    if (empty && name == "jepsen.log") break;  // the run recorded nothing
     for (const char* end : {"", ".gz", ".zst"}) {
       const auto file = path / (std::string(name) + end);
-      if (std::filesystem::is_regular_file(file, failure))
-        return Result<std::string>(file.string());
+      if (!std::filesystem::is_regular_file(file, failure)) continue;
+      if (std::filesystem::file_size(file, failure) > 0) return Result<std::string>(file.string());
+      if (!empty) empty.emplace(file.string());
     }
   }
+  if (empty) return empty;
   if (!std::filesystem::is_regular_file(path / "test.jepsen", failure)) return std::nullopt;
   return Result<std::string>(input_error(folder +
                                          ": expected history.edn, found only Jepsen's binary "

@@ -173,7 +173,7 @@ TEST(HistoryIo, ProcessesAreNumbersNemesisOrObserver) {
   EXPECT_EQ(process("\"nemesis\""), kNemesis);
   EXPECT_EQ(process("\":nemesis\""), kNemesis);
   EXPECT_EQ(process("\"observer\""), kObserver);
-  for (const char* word : {"-1", "1.0", "\"\"", "null", "true", "[1]"}) {
+  for (const char* word : {"-1", "1.5", "\"\"", "null", "true", "[1]"}) {
     EXPECT_EQ(refusal(std::string("{\"process\":") + word + ",\"type\":\"info\",\"f\":\"read\"}\n"),
               std::string("h:1:12: expected a non-negative integer, \"nemesis\" or \"observer\" "
                           "as \"process\", found ") +
@@ -332,8 +332,8 @@ TEST(HistoryIo, ErrorsNameLineAndColumn) {
       {R"({"process":0,"type":"ok","f":7})", R"(30: expected an operation name as "f", found 7)"},
       {R"({"type":"ok","f":"read"})",
        R"(1: expected a non-negative integer, "nemesis" or "observer" as "process", found none)"},
-      {R"({"index":1.0,"process":0,"type":"ok","f":"read"})",
-       R"(10: expected a non-negative integer as "index", found 1.0)"},
+      {R"({"index":1.5,"process":0,"type":"ok","f":"read"})",
+       R"(10: expected a non-negative integer as "index", found 1.5)"},
       {R"({"time":-1,"process":0,"type":"ok","f":"read"})",
        R"(9: expected a non-negative integer as "time", found -1)"},
       {R"({"time":"noon","process":0,"type":"ok","f":"read"})",

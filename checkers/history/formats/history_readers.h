@@ -21,8 +21,7 @@ Result<History> read_porcupine_kv(ByteSource& source, const std::string& name,
 Result<History> read_porcupine_etcd(ByteSource& source, const std::string& name,
                                     const ReadOptions& options);
 
-// By the first bytes of a text; kJsonl where nothing speaks for another: its reader says what is
-// wrong.
+// By the first bytes of a text; kGuess if it is in none of the formats.
 HistoryFormat format_that_fits(std::string_view head);
 
 // "0	:invoke	:read	nil": the columns of Jepsen's history.txt.
@@ -30,6 +29,12 @@ bool starts_with_columns(std::string_view line);
 
 // The separator of a line that looks like the field names of a CSV file.
 std::optional<char> csv_separator(std::string_view line);
+// Whether one of the first lines is such a row, with names that Assay knows.
+bool has_csv_header(std::string_view head);
+
+// Porcupine's key-value histories show an absent key as "", and never as nil.
+bool is_porcupine_kv(const History& history);
+void assume_empty_strings(History& history);
 
 // Calls `take` with each line, without its line ending, until the end or the first error.
 template <typename Take>
@@ -37,7 +42,7 @@ Result<void> for_each_text_line(LineFeed& feed, HistoryCollector& collector, con
   LineFeed::Got got;
   while ((got = feed.next()) == LineFeed::Got::kLine) {
     std::string_view text = feed.text();
-    if (text.ends_with('\r')) text.remove_suffix(1);
+    while (text.ends_with('\r')) text.remove_suffix(1);
     if (auto fits = collector.took(text.size(), {feed.number(), 1}); !fits) return fits;
     if (auto taken = take(text); !taken) return taken;
   }

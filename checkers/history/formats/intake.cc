@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "checkers/history/formats/history_io_fields.h"
+#include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/time_order.h"
 #include "checkers/history/txn_steps.h"
@@ -43,7 +44,8 @@ Intake::Intake(const std::string& name, const ReadOptions& options, HistoryOrigi
     : options_(options),
       origin_(origin),
       collector_(name, options),
-      keys_(collector_, options.independent) {
+      keys_(collector_, options.independent),
+      fields_(options) {
   if (options.order == EventOrder::kTime) collector_.allow_decreasing_times();
 }
 
@@ -98,9 +100,20 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
   if (!trusted_ && op.process.is_client()) {
     if (shape_ != Shape::kLines)
       if (auto same = expect_shape(Shape::kLines, place); !same) return same;
+    if (const auto wrong = elle_.complete(op, spelling.has_process))
+      return collector_.error(place, *wrong);
     if (op.f != f::txn) name_transaction(op);
     if (const auto wrong = audit_.note(op, spelling, place)) return collector_.error(place, *wrong);
+    if (elle_.lacks_invocations()) {
+      Op invocation = ElleForms::invocation_of(op);
+      if (auto added = hold_or_pass(invocation, spelling, place); !added) return added;
+    }
   }
+  if (trusted_) op.f = fields_.renamed(op.f);
+  return hold_or_pass(op, spelling, place);
+}
+
+Result<void> Intake::hold_or_pass(Op& op, const LineSpelling& spelling, Place place) {
   if (time_unit_ns_ != 0 || (op.time.count < 0 && held_.empty()))
     return pass(op, spelling.time_fraction, place);
   if (spelling.time_fraction > 0) time_unit_ns_ = unit_of_fractional_time(op.time.count);
@@ -139,8 +152,18 @@ Result<void> Intake::pass(Op& op, double time_fraction, Place place) {
     op.time = op.time * time_unit_ns_ +
               Nanos{std::llround(time_fraction * static_cast<double>(time_unit_ns_))};
   }
-  if (options_.order == EventOrder::kTime) op.index = -1;
+  number(op);
   return keys_.is_transparent() ? collector_.add(op, place) : keys_.add(std::move(op), place);
+}
+
+void Intake::number(Op& op) {
+  if (options_.order == EventOrder::kTime) {
+    op.index = -1;
+  } else if (last_index_ && (options_.renumbers || elle_.lacks_invocations())) {
+    op.index =
+        *last_index_ < 0 ? -1 : std::max(op.index, std::min(*last_index_, INT64_MAX - 1) + 1);
+  }
+  last_index_ = op.index;
 }
 
 Result<History> Intake::finish(const Result<void>& read, Place end, const char* expected) {
@@ -160,6 +183,8 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   const bool sorts = shape_ == Shape::kOperations || options_.order == EventOrder::kTime;
   if (origin_ == HistoryOrigin::kJepsen && !trusted_ && shape_ != Shape::kOperations)
     apply_jepsen_conventions(*history);
+  if (fields_.has_nested_fields() && is_porcupine_kv(*history)) assume_empty_strings(*history);
+  elle_.describe(history->mutable_header());
   if (time_unit_ns_ > 1 || fields_.has_timestamps()) history = starting_at_zero(*history);
   if (sorts) return sorted_by_time(*history);
   return history;

@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checkers/history/formats/elle_forms.h"
 #include "checkers/history/formats/foreign_fields.h"
 #include "checkers/history/formats/history_collector.h"
 #include "checkers/history/independent_keys.h"
@@ -45,6 +46,8 @@ class Intake {
   };
   Result<void> expect_shape(Shape shape, Place place);
   void name_transaction(Op& op);
+  Result<void> hold_or_pass(Op& op, const LineSpelling& spelling, Place place);
+  void number(Op& op);
   Result<void> release_held();
   Result<void> pass(Op& op, double time_fraction, Place place);
 
@@ -54,6 +57,8 @@ class Intake {
   IndependentKeys keys_;
   ForeignFields fields_;
   FieldAudit audit_;
+  ElleForms elle_;
+  std::optional<int64_t> last_index_;  // -1: the lines have none
   Shape shape_ = Shape::kUndecided;
   bool trusted_ = false;
   bool has_content_ = false;

@@ -88,6 +88,10 @@ class JsonReader {
   Result<void> record() {
     const Place start = input_.place();
     HistoryCollector& collector = intake_.collector();
+    if (input_.peek() == '[')
+      return collector.error(start,
+                             "expected an object, found an array: arrays of sessions, as dbcop "
+                             "writes them, are not supported; write one object per transaction");
     if (input_.peek() != '{') return unexpected("an object");
     if (!take_object()) return collector.too_long(start, "an object");
     if (auto status = source_status(); !status) return status;
@@ -122,13 +126,26 @@ class JsonReader {
   bool torn_ = false;
 };
 
+// False at a comment that may hold an operation.
+bool skip_leading_comments(TextInput& input) {
+  for (bool in_comment = false; input.peek() != TextInput::kEnd; input.skip()) {
+    const int c = input.peek();
+    in_comment = c != '\n' && (in_comment || c == '#' || c == '/');
+    if (in_comment ? c == '{' : c == ',' || !is_edn_blank(c)) return !in_comment;
+  }
+  return true;
+}
+
 }  // namespace
 
 Result<History> read_json(ByteSource& source, const std::string& name, const ReadOptions& options) {
   TextInput input(source);
-  while (input.peek() != ',' && is_edn_blank(input.peek())) input.skip();
+  const bool has_start = skip_leading_comments(input);
   const bool is_array = input.peek() == '[';
   Intake intake(name, options, is_array ? HistoryOrigin::kJepsen : HistoryOrigin::kAssay);
+  if (!has_start)
+    return intake.collector().error(
+        input.place(), "expected an operation, found a comment that may hold one; remove the line");
   JsonReader reader(input, intake, options.library_only);
   const Result<void> read = is_array ? reader.read_array() : reader.read_objects();
   return intake.finish(read, input.place(), "an operation");

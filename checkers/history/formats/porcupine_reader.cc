@@ -4,6 +4,7 @@
 //
 // Lines that are not operations are skipped, but never one that may be a damaged operation.
 #include <algorithm>
+#include <charconv>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -62,6 +63,19 @@ bool is_other_message(std::string_view line, bool follows_skipped) {
          (line.find(" - ") != line.npos || line.find(": ") != line.npos);
 }
 
+// The process in Jepsen's warning "Process 3 crashed", after which it logs no completion.
+std::optional<int64_t> crashed_process(std::string_view line) {
+  constexpr std::string_view kWord = " Process ";
+  const size_t at = line.find(kWord);
+  if (at == line.npos || line.find("jepsen.") > at) return std::nullopt;
+  int64_t process = 0;
+  const char* end = line.data() + line.size();
+  const auto [stop, error] = std::from_chars(line.data() + at + kWord.size(), end, process);
+  const std::string_view rest(stop, end);
+  if (error != std::errc() || (rest != " crashed" && rest != " indeterminate")) return std::nullopt;
+  return process;
+}
+
 // The error column: one EDN form, or else text.
 Value error_column(std::string_view text) {
   TextInput input(text);
@@ -100,6 +114,7 @@ class LogReader {
   bool is_parsed_ = false;  // the line is an operation, whatever the history makes of it
   bool is_log_ = false;     // some operation followed a logger's name
   bool in_error_ = false;   // the last operation has an error column
+  bool in_test_map_ = false;
   size_t foreign_ = 0;
   size_t first_foreign_ = 0;
   std::string foreign_text_;  // the start of that line, quoted
@@ -141,7 +156,13 @@ Result<void> LogReader::account_for_skipped() {
 Result<void> LogReader::line(std::string_view text) {
   const size_t first = text.find_first_not_of(" \t");
   if (first == text.npos) return {};
-  const bool is_bare = starts_with_process(text.substr(first)) && (!is_log_ || has_type_column(text));
+  // A log starts with the test map, whose keys and values may look like columns.
+  const bool continues = first > 0 || text[0] == '{';
+  if (in_test_map_ && continues) return {};
+  in_test_map_ = !intake_.has_content() && text.find("jepsen.core") != text.npos &&
+                 text.find("Running test") != text.npos;
+  const bool in_log = is_log_ || (foreign_ > 0 && continues && !intake_.has_content());
+  const bool is_bare = starts_with_process(text.substr(first)) && (!in_log || has_type_column(text));
   const size_t start = is_bare ? first : after_logger(text);
   // Others speak through this logger too.
   if (start == text.npos || !(is_bare || starts_with_process(text.substr(start)))) return skip(text);
@@ -153,6 +174,8 @@ Result<void> LogReader::skip(std::string_view text) {
   const bool in_history_txt = intake_.has_content() && !is_log_;
   if (has_type_column(text) || (in_history_txt && !in_error_))
     return error(place(1), "expected process, :type, :f and value, found " + edn_quoted(text));
+  if (const auto crashed = crashed_process(text); crashed && open_.contains(*crashed))
+    open_[*crashed].line = SIZE_MAX;  // its completion is not missing
   const bool follows_skipped = std::exchange(last_skipped_, feed_.number()) + 1 == feed_.number();
   if (in_history_txt || !is_other_message(text, follows_skipped)) last_odd_ = feed_.number();
   if (in_history_txt || foreign_++ > 0) return {};

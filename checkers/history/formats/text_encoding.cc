@@ -2,6 +2,7 @@
 
 #include <iconv.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <string>
 
@@ -52,6 +53,19 @@ class Utf16Source : public ByteSource {
   size_t given_ = 0;
 };
 
+class CrSource : public ByteSource {
+ public:
+  explicit CrSource(std::unique_ptr<ByteSource> source) : source_(std::move(source)) {}
+  Result<size_t> read(char* to, size_t size) override {
+    Result<size_t> count = source_->read(to, size);
+    if (count) std::replace(to, to + *count, '\r', '\n');
+    return count;
+  }
+
+ private:
+  std::unique_ptr<ByteSource> source_;
+};
+
 const char* utf16_variant(std::string& head) {
   if (head.starts_with("\xff\xfe") || head.starts_with("\xfe\xff")) {
     const bool little = head[0] == '\xff';
@@ -65,6 +79,16 @@ const char* utf16_variant(std::string& head) {
 }
 
 }  // namespace
+
+bool ends_lines_with_cr(std::string_view head) {
+  const size_t end = head.find_first_of("\r\n");
+  const size_t next = end == head.npos ? end : head.find_first_not_of('\r', end);
+  return next != head.npos && head[next] != '\n';
+}
+
+std::unique_ptr<ByteSource> with_cr_as_newline(std::unique_ptr<ByteSource> source) {
+  return std::make_unique<CrSource>(std::move(source));
+}
 
 Result<std::unique_ptr<ByteSource>> as_utf8(std::unique_ptr<ByteSource> source) {
   using namespace std::string_view_literals;

@@ -11,4 +11,8 @@ namespace assay {
 // bytes of its first two characters. Malformed UTF-16 is an input error of the reads.
 Result<std::unique_ptr<ByteSource>> as_utf8(std::unique_ptr<ByteSource> source);
 
+// Whether the first line ends with a carriage return alone, as old Mac programs write.
+bool ends_lines_with_cr(std::string_view head);
+std::unique_ptr<ByteSource> with_cr_as_newline(std::unique_ptr<ByteSource> source);
+
 }  // namespace assay
