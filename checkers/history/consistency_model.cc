@@ -5,11 +5,15 @@
 
 namespace assay {
 
-const std::array<ConsistencyModel, 12>& consistency_models() {
+const std::array<ConsistencyModel, 15>& consistency_models() {
   static const auto models = [] {
-    std::array<ConsistencyModel, 12> all;
-    for (size_t i = 0; i < all.size(); ++i)
-      all[i] = {static_cast<IsolationLevel>(i / 3), static_cast<TxnOrder>(i % 3)};
+    std::array<ConsistencyModel, 15> all;
+    for (size_t i = 0, count = 0; count < all.size(); ++i) {
+      const ConsistencyModel model{static_cast<IsolationLevel>(i / 3),
+                                   static_cast<TxnOrder>(i % 3)};
+      if (model.order == TxnOrder::kAny || !has_only_plain_variant(model.level))
+        all[count++] = model;
+    }
     return all;
   }();
   return models;
@@ -17,8 +21,9 @@ const std::array<ConsistencyModel, 12>& consistency_models() {
 
 std::string to_string(ConsistencyModel model) {
   constexpr std::string_view kOrders[] = {"", "strong-session-", "strong-"};
-  constexpr std::string_view kLevels[] = {"read-uncommitted", "read-committed",
-                                          "snapshot-isolation", "serializable"};
+  constexpr std::string_view kLevels[] = {
+      "read-uncommitted", "read-committed",     "monotonic-atomic-view", "read-atomic",
+      "consistent-view",  "snapshot-isolation", "serializable"};
   if (model == ConsistencyModel()) return "strict-serializable";
   return fmt::format("{}{}", kOrders[static_cast<size_t>(model.order)],
                      kLevels[static_cast<size_t>(model.level)]);
@@ -32,7 +37,8 @@ Result<ConsistencyModel> parse_consistency_model(std::string_view name) {
     if (name == to_string(model)) return model;
   return input_error(fmt::format(
       "expected read-uncommitted, read-committed, snapshot-isolation or serializable, each also "
-      "after strong-session- or strong-, or repeatable-read or strict-serializable, found {:.60}",
+      "after strong-session- or strong-, or monotonic-atomic-view, read-atomic, consistent-view, "
+      "repeatable-read or strict-serializable, found {:.60}",
       Value(name).to_json()));
 }
 

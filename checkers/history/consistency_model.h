@@ -9,7 +9,21 @@
 
 namespace assay {
 
-enum class IsolationLevel : uint8_t { kReadUncommitted, kReadCommitted, kSnapshot, kSerializable };
+// Each implies those before it.
+enum class IsolationLevel : uint8_t {
+  kReadUncommitted,
+  kReadCommitted,
+  kMonotonicAtomicView,
+  kReadAtomic,
+  kConsistentView,
+  kSnapshot,
+  kSerializable
+};
+// As in Elle, these levels have no strong or strong session variant.
+constexpr bool has_only_plain_variant(IsolationLevel level) {
+  return level > IsolationLevel::kReadCommitted && level < IsolationLevel::kSnapshot;
+}
+
 // What the order of commits must also respect. Real time implies the order of each process.
 enum class TxnOrder : uint8_t { kAny, kSession, kRealTime };
 
@@ -28,7 +42,7 @@ struct ConsistencyModel {
 };
 
 // Each comes after all that it implies.
-const std::array<ConsistencyModel, 12>& consistency_models();
+const std::array<ConsistencyModel, 15>& consistency_models();
 std::string to_string(ConsistencyModel model);  // "strong-session-snapshot-isolation"
 // The error says what was expected and found.
 Result<ConsistencyModel> parse_consistency_model(std::string_view name);

@@ -301,6 +301,9 @@ class Linearizable : public Checker {
     return !invariant_model_of(history) && !txn_model_of(history);
   }
   Result<void> accepts(const History& history) const override {
+    if (!records_order(history.header(), TxnOrder::kRealTime))
+      return input_error("expected invocations, because linearizability depends on real time, "
+                         "found only completions; use --model rw-register");
     const auto general = general_model_of(history);
     if (!general) return general.error();
     if (*general == nullptr && can_be_keywise(history)) {

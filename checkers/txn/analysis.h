@@ -13,12 +13,15 @@ class Analysis {
   Analysis(const History& history, const Writes& writes, TxnModel model, const Budget& budget);
 
   Outcome decide(ConsistencyModel model);
-  // Each model that fails forbids at least one of them. Decides all models.
+  // Each model that fails forbids at least one of them. Decides all models. The worst come first,
+  // except that a fractured read is last, since it is also a cycle.
   std::vector<Anomaly> anomalies();
   size_t reads() const { return evidence_.reads; }
 
  private:
+  Outcome outcome_of(ConsistencyModel model);  // decide_alone(), once
   Outcome decide_alone(ConsistencyModel model);
+  void add_refutation(ConsistencyModel model, std::vector<Anomaly>& anomalies);
   void add_cycles(IsolationLevel level, std::vector<Anomaly>& anomalies);
 
   TxnModel model_;
@@ -27,6 +30,7 @@ class Analysis {
   Graph graph_;
   std::map<ConsistencyModel, Outcome> outcomes_;
   std::map<ConsistencyModel, Refutation> refutations_;
+  std::map<ConsistencyModel, Witness> fractured_reads_;
 };
 
 }  // namespace assay::txn

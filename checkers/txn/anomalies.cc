@@ -22,8 +22,8 @@ constexpr ReadAnomalyInfo kReadAnomalies[] = {
     {ReadAnomaly::kTornAppend, "torn-append", IsolationLevel::kReadCommitted},
     {ReadAnomaly::kFutureRead, "future-read", IsolationLevel::kReadCommitted},
     {ReadAnomaly::kOwnWrite, "internal", IsolationLevel::kReadCommitted},
-    {ReadAnomaly::kReread, "non-repeatable-read", IsolationLevel::kSnapshot},
-    {ReadAnomaly::kLostUpdate, "lost-update", IsolationLevel::kSnapshot}};
+    {ReadAnomaly::kReread, "non-repeatable-read", IsolationLevel::kReadAtomic},
+    {ReadAnomaly::kLostUpdate, "lost-update", IsolationLevel::kConsistentView}};
 
 const ReadAnomalyInfo& info_of(ReadAnomaly kind) {
   return *std::ranges::find(kReadAnomalies, kind, &ReadAnomalyInfo::kind);
@@ -211,6 +211,8 @@ Anomaly classify(const Cycle& cycle) {
   } else if (count(EdgeKind::kProcess) > 0) {
     anomaly.name += "-process";
     anomaly.forbidden_by.order = TxnOrder::kSession;
+  } else if (count(EdgeKind::kRw) == 1) {
+    anomaly.forbidden_by.level = IsolationLevel::kConsistentView;
   }
   return anomaly;
 }
@@ -245,6 +247,10 @@ Anomaly anomaly_of(const Refutation& refutation, ConsistencyModel refuted, const
   });
   Anomaly anomaly = classify(cycles[0]);
   anomaly.forbidden_by = refuted;
+  if (cycles.size() == 1 && std::ranges::none_of(cycles[0], &Edge::is_assumed)) {
+    anomaly.witness = cycle_witness(cycles[0], evidence, model);
+    return anomaly;
+  }
   Witness all;
   all.lines = {
       fmt::format("no read shows the order of some writes, but every order closes a cycle{}",

@@ -5,6 +5,8 @@
 #include "checkers/history/formatting.h"
 #include "checkers/registry.h"
 #include "checkers/txn/analysis.h"
+#include "checkers/txn/atomic_reads.h"
+#include "checkers/txn/prohibited.h"
 #include "checkers/words.h"
 
 namespace assay::txn {
@@ -39,7 +41,7 @@ Outcome worst_outcome(Analysis& analysis, const Models& claimed) {
   return worst;
 }
 
-Verdict verdict_of(Anomaly anomaly, ConsistencyModel violated) {
+Verdict verdict_of(Anomaly anomaly, std::string_view violated) {
   if (!anomaly.witness)
     return {.name = anomaly.name,
             .safety = Safety::kUnknown,
@@ -47,7 +49,7 @@ Verdict verdict_of(Anomaly anomaly, ConsistencyModel violated) {
                 "the history does not confirm a cycle that the checker found; please report "
                 "this as a bug in Assay"};
   Verdict verdict{.name = anomaly.name, .safety = Safety::kInvalid};
-  verdict.reason = fmt::format("anomaly {} violates {}", anomaly.name, to_string(violated));
+  verdict.reason = fmt::format("anomaly {} violates {}", anomaly.name, violated);
   verdict.facts.emplace_back(fact::kRestsOn, anomaly.assumes_failures
                                                  ? "assumes that failed transactions had no effect"
                                                  : "independent of your error mapping: based on "
@@ -56,17 +58,33 @@ Verdict verdict_of(Anomaly anomaly, ConsistencyModel violated) {
   return verdict;
 }
 
-void add_anomalies(Analysis& analysis, const Models& claimed, Verdict& verdict) {
+// The claimed model or the prohibition that it violates; empty if it is allowed.
+std::string violated_by(const Anomaly& anomaly, const Models& claimed,
+                        const std::vector<Prohibited>& prohibited) {
+  for (const ConsistencyModel model : claimed)
+    if (model.implies(anomaly.forbidden_by)) return to_string(model);
+  for (const Prohibited& named : prohibited)
+    if (std::ranges::count(named.cases, anomaly.name) > 0) return "--anomalies " + named.name;
+  return "";
+}
+
+bool is_counted(const Verdict& verdict, std::string_view anomaly) {
+  return std::ranges::any_of(verdict.counts, [&](auto& count) { return count.first == anomaly; });
+}
+
+void add_anomalies(Analysis& analysis, const Models& claimed,
+                   const std::vector<Prohibited>& prohibited, Verdict& verdict) {
   std::vector<std::string> allowed;
   for (Anomaly& anomaly : analysis.anomalies()) {
-    if (std::ranges::none_of(verdict.counts, [&](auto& c) { return c.first == anomaly.name; }))
+    if (!is_counted(verdict, anomaly.name))
       verdict.counts.emplace_back(anomaly.name, anomaly.count);
-    const auto violated = std::ranges::find_if(
-        claimed, [&](ConsistencyModel model) { return model.implies(anomaly.forbidden_by); });
-    if (violated == claimed.end()) {
-      allowed.push_back(anomaly.name);
-    } else if (verdict.find(anomaly.name) == nullptr) {
-      verdict.add(verdict_of(std::move(anomaly), *violated));
+    const std::string violated = violated_by(anomaly, claimed, prohibited);
+    // It would repeat a cycle under a second name.
+    const bool is_redundant = anomaly.name == kFracturedRead && verdict.safety == Safety::kInvalid;
+    if (violated.empty()) {
+      if (std::ranges::count(allowed, anomaly.name) == 0) allowed.push_back(anomaly.name);
+    } else if (verdict.find(anomaly.name) == nullptr && !is_redundant) {
+      verdict.add(verdict_of(std::move(anomaly), violated));
     }
   }
   if (!allowed.empty())
@@ -84,6 +102,35 @@ void add_models(Analysis& analysis, Verdict& verdict) {
     verdict.facts.emplace_back(fact::kUndecidedModels, names_of(open));
 }
 
+// An anomaly that was not found may still be there, unless a model that forbids it holds.
+void rule_out(const std::vector<Prohibited>& prohibited, Analysis& analysis, Verdict& verdict) {
+  const bool skipped_reads =
+      is_counted(verdict, "incompatible-order") || is_counted(verdict, "internal");
+  for (const Prohibited& named : prohibited) {
+    if (verdict.safety != Safety::kValid || (!named.is_cycle && !skipped_reads)) continue;
+    if (analysis.decide(named.absent_under) == Outcome::kHolds) continue;
+    verdict.safety = Safety::kUnknown;
+    verdict.reason = fmt::format("no {} was found, but it is ruled out only where {} holds",
+                                 named.name, to_string(named.absent_under));
+  }
+}
+
+void add_unrecorded_orders(const HistoryHeader& header, Analysis& analysis, const Models& claimed,
+                           Verdict& verdict) {
+  for (const auto& [order, gap] :
+       {std::pair(TxnOrder::kRealTime, "real-time order: the history has no invocations"),
+        std::pair(TxnOrder::kSession, "session order: the history names no processes")}) {
+    if (records_order(header, order)) continue;
+    verdict.facts.emplace_back(fact::kNotTested, gap);
+    for (const ConsistencyModel model : claimed) {
+      if (model.order != order || verdict.safety != Safety::kValid) continue;
+      if (analysis.decide(model) == Outcome::kHolds) continue;
+      verdict.safety = Safety::kUnknown;
+      verdict.reason = fmt::format("{} depends on {}", to_string(model), gap);
+    }
+  }
+}
+
 class Isolation : public Checker {
  public:
   std::string_view name() const override { return "isolation"; }
@@ -93,6 +140,7 @@ class Isolation : public Checker {
   bool applies(const History& history) const override { return txn_model_of(history).has_value(); }
   Result<void> accepts(const History& history) const override {
     if (const auto claimed = claimed_models(history.header()); !claimed) return claimed.error();
+    if (const auto named = prohibited_anomalies(history.header()); !named) return named.error();
     if (const auto writes = Writes::of(history, model_of(history)); !writes) return writes.error();
     return {};
   }
@@ -120,9 +168,12 @@ class Isolation : public Checker {
                      "read every key after the last write", verdict);
       return verdict;
     }
-    add_anomalies(analysis, claimed, verdict);
+    const std::vector<Prohibited> prohibited = *prohibited_anomalies(history.header());
+    add_anomalies(analysis, claimed, prohibited, verdict);
     add_models(analysis, verdict);
+    add_unrecorded_orders(history.header(), analysis, claimed, verdict);
     if (outcome != Outcome::kHolds && verdict.safety == Safety::kValid) give_up(budget, verdict);
+    rule_out(prohibited, analysis, verdict);
     if (verdict.reason.empty())
       verdict.reason = fmt::format("{} holds for {}", names_of(claimed),
                                    counted(acknowledged, "transaction", "transactions"));

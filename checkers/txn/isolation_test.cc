@@ -52,6 +52,7 @@ TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
     std::vector<Line> lines;
   };
   const std::string ru = "read-uncommitted", rc = "read-committed", si = "snapshot-isolation";
+  const std::string mav = "monotonic-atomic-view", ra = "read-atomic", cv = "consistent-view";
   const Case cases[] = {
       {"duplicate-elements", ru, {{"[:append :x 1]"}, {"[:r :x [1 1]]"}}},
       {"garbage-read", ru, {{"[:append :x 1]"}, {"[:r :x [1 2]]"}}},
@@ -82,9 +83,16 @@ TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
       {"future-read", rc, {{"[:r :x [1]] [:append :x 1]"}}},
       {"internal", rc, {{"[:append :x 1] [:r :x []]"}}},
       {"internal", rc, {{"[:w :x 1] [:r :x nil]"}}},
-      {"non-repeatable-read", si, {{"[:append :x 1]"}, {"[:r :x []] [:r :x [1]]"}}},
-      {"lost-update", si, {{"[:r :x []] [:append :x 1]"}, {"[:r :x []] [:append :x 2]"}}},
-      {"G-single-item", si, {{"[:append :x 1] [:append :y 1]"}, {"[:r :x []] [:r :y [1]]"}}},
+      {"fractured-read", mav, {{"[:append :x 1] [:append :y 1]"}, {"[:r :x [1]] [:r :y []]"}}},
+      {"fractured-read", ra, {{"[:append :x 1] [:append :y 1]"}, {"[:r :x []] [:r :y [1]]"}}},
+      {"fractured-read",
+       ra,
+       {{"[:w :x 1] [:w :y 1]"}, {"[:w :x 2] [:w :y 2]"}, {"[:r :x 1] [:r :y 2]"}}},
+      {"non-repeatable-read", ra, {{"[:append :x 1]"}, {"[:r :x []] [:r :x [1]]"}}},
+      {"lost-update", cv, {{"[:r :x []] [:append :x 1]"}, {"[:r :x []] [:append :x 2]"}}},
+      {"G-single-item",
+       cv,
+       {{"[:append :x 1]"}, {"[:r :x [1]] [:append :y 1]"}, {"[:r :x []] [:r :y [1]]"}}},
       {"G-nonadjacent-item",
        si,
        {{"[:append :x 1]"},
@@ -98,7 +106,7 @@ TEST(Isolation, EachAnomalyHasAHistoryThatShowsIt) {
       {"G-single-item-realtime", "strong-" + si, {{"[:w :x 1]"}, {"[:w :x 2]"}, {"[:r :x 1]"}}},
       // Nobody reads z, but its two writers must not overlap.
       {"G-single-item",
-       si,
+       cv,
        {{"[:r :x []] [:append :y 1] [:append :z 1]"},
         {"[:r :y []] [:append :x 1] [:append :z 2]"}}}};
   for (const Case& c : cases) {
@@ -128,6 +136,62 @@ TEST(Isolation, AWitnessHasASentencePerEdgeAndTheModelsAreListed) {
   const Verdict allowed = *check_isolation(skew, "snapshot-isolation");
   EXPECT_EQ(allowed.safety, Safety::kValid);
   EXPECT_THAT(fact_of(allowed, fact::kNotClaimed), HasSubstr("G2-item"));
+}
+
+TEST(Isolation, ANamedAnomalyIsProhibitedAndAHiddenOneIsUnknown) {
+  const auto outcome = [](const std::vector<Line>& lines, const char* anomaly) -> std::string {
+    History history = std::move(*parse_history(edn_of(lines), "h"));
+    history.mutable_header().raw = Value::object(
+        {{Symbol("consistency_models"), "read-uncommitted"}, {Symbol("anomalies"), anomaly}});
+    const Result<Verdict> run = check_history(history, {"isolation"}, Budget());
+    return run ? std::string(to_string(run->word())) : run.error().message;
+  };
+  const std::vector<Line> skew = {{"[:r :x []] [:append :y 1]"}, {"[:r :y []] [:append :x 1]"}};
+  for (const char* anomaly : {"G2", "G2-item", "G2-realtime", "G-single-realtime"})
+    EXPECT_EQ(outcome(skew, anomaly), "invalid") << anomaly;
+  for (const char* anomaly : {"G1", "G-single", "G-single-process", "lost-update"})
+    EXPECT_EQ(outcome(skew, anomaly), "valid") << anomaly;
+  const std::vector<Line> aborted = {{"[:append :x 1]", "fail"}, {"[:r :x [1]]"}};
+  EXPECT_EQ(outcome(aborted, "G1"), "invalid");
+  EXPECT_EQ(outcome(aborted, "G1b"), "valid");
+  EXPECT_EQ(outcome(aborted, "G-single"), "unknown");
+  EXPECT_THAT(outcome(skew, "G1a-realtime"), HasSubstr("expected a name such as G0"));
+}
+
+TEST(Isolation, AnOrderThatTheFileDoesNotRecordIsNeverAssumed) {
+  const auto safety = [](const std::string& text, const std::string& claimed) {
+    History history = std::move(*parse_history(text, "h"));
+    Value::Object members = history.header().raw.as_object();
+    members.emplace_back(Symbol("consistency_models"), claimed);
+    history.mutable_header().raw = Value::object(std::move(members));
+    return check_history(history, {"isolation"}, Budget())->safety;
+  };
+  const std::string completions =
+      "{:process 0 :type :ok :value [[:append :x 1]]}\n{:process 0 :type :ok :value [[:r :x []]]}";
+  EXPECT_EQ(safety(completions, "serializable"), Safety::kValid);
+  EXPECT_EQ(safety(completions, "strong-session-serializable"), Safety::kInvalid);
+  EXPECT_EQ(safety(completions, "strict-serializable"), Safety::kInvalid);
+  EXPECT_EQ(safety(completions, "strong-read-committed"), Safety::kUnknown);
+  const std::string anonymous =
+      "{:type :invoke :value [[:append :x 1]]}\n{:type :ok :value [[:append :x 1]]}\n"
+      "{:type :invoke :value [[:r :x]]}\n{:type :ok :value [[:r :x []]]}";
+  EXPECT_EQ(safety(anonymous, "strict-serializable"), Safety::kInvalid);
+  EXPECT_EQ(safety(anonymous, "strong-session-serializable"), Safety::kUnknown);
+  EXPECT_EQ(safety(anonymous, "strong-session-read-committed"), Safety::kValid);
+}
+
+TEST(Isolation, ALongRunWithOneLongForkIsAConsistentView) {
+  std::vector<TestTxn> transactions = serial_run(5'000, TxnModel::kListAppend, Rng(1));
+  const std::vector<TestStep> fork[] = {
+      {{-1, 1, {}}}, {{-2, 1, {}}}, {{-1, 0, {1}}, {-2, 0, {}}}, {{-1, 0, {}}, {-2, 0, {1}}}};
+  int64_t time = 1'000'000;
+  for (const std::vector<TestStep>& steps : fork) {
+    transactions.push_back({0, time, time + 1, OpType::kOk, steps});
+    time += 2;
+  }
+  History history = history_of(transactions, TxnModel::kListAppend);
+  EXPECT_EQ(check_isolation(history, "consistent-view")->safety, Safety::kValid);
+  EXPECT_EQ(check_isolation(history, "snapshot-isolation")->safety, Safety::kInvalid);
 }
 
 TEST(Isolation, NothingReadIsVacuousAndNoTimeIsUnknown) {

@@ -77,8 +77,57 @@ class Oracle {
     return true;
   }
 
+  static bool shows_write_of(const TestStep& read, const TestTxn& writer) {
+    return std::ranges::any_of(writer.steps, [&](const TestStep& write) {
+      return write.written != 0 && write.key == read.key &&
+             std::ranges::count(read.read, write.written) > 0;
+    });
+  }
+
+  // No read is older than a write to its key by a transaction that the reader has seen: in an
+  // earlier step, or for read atomic in any.
+  bool reads_atomically(const TestTxn& txn) {
+    std::map<int, bool> is_written;
+    for (size_t i = 0; i < txn.steps.size(); ++i) {
+      const TestStep& step = txn.steps[i];
+      is_written[step.key] |= step.written != 0;
+      if (is_written[step.key]) continue;
+      const auto known = std::span(txn.steps).first(
+          claimed_.level == IsolationLevel::kReadAtomic ? txn.steps.size() : i);
+      for (size_t seen = order_.size(); states_[seen][step.key] != step.read; --seen) {
+        const auto shows = [&](const TestStep& s) { return shows_write_of(s, *order_[seen - 1]); };
+        if (seen == 0) return false;
+        const bool writes_key = states_[seen][step.key] != states_[seen - 1][step.key];
+        if (writes_key && std::ranges::any_of(known, shows)) return false;
+      }
+    }
+    return true;
+  }
+
+  // The transaction reads the state that exactly those it depends on have made.
+  bool reads_its_dependencies(const TestTxn& txn) const {
+    std::vector<const TestTxn*> past{&txn};  // latest first
+    for (size_t i = order_.size(); i-- > 0;) {
+      const auto shows = [&](const TestStep& step) { return shows_write_of(step, *order_[i]); };
+      const auto depends = [&](const TestTxn* later) {
+        return share_a_written_key(*later, *order_[i]) ||
+               (later->type == OpType::kOk && std::ranges::any_of(later->steps, shows));
+      };
+      if (std::ranges::any_of(past, depends)) past.push_back(order_[i]);
+    }
+    TestState state;
+    for (size_t i = past.size(); i-- > 1;) {
+      for (const TestStep& step : past[i]->steps)
+        if (step.written != 0) apply_write(step, model_, state);
+    }
+    return reads_from(txn, state);
+  }
+
   bool can_commit_next(const TestTxn& txn) {
     if (txn.type == OpType::kInfo) return true;
+    if (claimed_.level == IsolationLevel::kConsistentView) return reads_its_dependencies(txn);
+    if (has_only_plain_variant(claimed_.level))
+      return reads_committed(txn) && reads_atomically(txn);
     if (claimed_.level == IsolationLevel::kReadCommitted) return reads_committed(txn);
     for (size_t seen = order_.size();; --seen) {
       if (reads_from(txn, states_[seen])) return true;
@@ -130,6 +179,7 @@ std::vector<TestTxn> faulty_run(TxnModel model, Rng rng) {
   std::vector<TestTxn> transactions(rng.between(2, 6));
   std::vector<int> written(rng.between(1, 4));
   const uint64_t stale_percent = rng.below(4) * 30, faults_percent = rng.below(3) * 4;
+  const uint64_t fresh_snapshots_percent = rng.chance(1, 5) ? 50 : faults_percent;
   std::vector<TestState> states(1);
   for (TestTxn& txn : transactions) {
     const auto snapshot = [&] {
@@ -145,7 +195,7 @@ std::vector<TestTxn> faulty_run(TxnModel model, Rng rng) {
         apply_write(step, model, next);
         continue;
       }
-      step.read = (rng.chance(faults_percent, 100) ? snapshot() : seen)[step.key];
+      step.read = (rng.chance(fresh_snapshots_percent, 100) ? snapshot() : seen)[step.key];
       if (rng.chance(faults_percent, 100)) damage(step.read, model, written[step.key], rng);
     }
     if (rng.chance(1, 4)) txn.type = rng.chance(1, 2) ? OpType::kInfo : OpType::kFail;
@@ -190,7 +240,12 @@ void compare_with_oracle(TxnModel model, uint64_t seeds) {
       failures[claimed] += fails ? 1 : 0;
     }
   }
+  uint64_t below = 0;
   for (const auto& [claimed, count] : failures) {
+    if (claimed.order == TxnOrder::kAny) {
+      EXPECT_GT(count, below) << "never differs from the level below: " << to_string(claimed);
+      below = count;
+    }
     if (claimed.level == IsolationLevel::kReadUncommitted) continue;
     EXPECT_GT(count, seeds / 20) << to_string(claimed);
     EXPECT_LT(count, seeds * 3 / 4) << to_string(claimed);

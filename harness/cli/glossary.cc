@@ -328,6 +328,7 @@ const std::vector<GlossaryEntry>& glossary() {
         "incompatible-order",
         "internal",
         "non-repeatable-read",
+        "fractured-read",
         "torn-append",
         "ww",
         "wr",
@@ -349,6 +350,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "  incompatible-order   saw two lists of which neither is a prefix of the other\n"
        "  internal             contradicts its own transaction's writes\n"
        "  non-repeatable-read  differs from an earlier read in its transaction\n"
+       "  fractured-read       sees one write of a transaction and misses another\n"
        "  torn-append          saw an append without the one that its writer made before\n"},
       {"gap_ms_max",
        {"recovery time", "outage"},

@@ -85,7 +85,10 @@ TEST_F(SqlRun, MariaDbWithoutSnapshotIsolationIsOnlyReadCommitted) {
   ASSAY_SKIP_IF(no_mariadb());
   const Ended ended = contended_run("mariadb", {"--set", "mariadb.snapshot-isolation=OFF"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
-  EXPECT_EQ(ended.json()["isolation"]["holds"].to_json(), R"(["strong-read-committed"])");
+  // One of the levels between read committed and snapshot isolation may follow.
+  EXPECT_THAT(ended.json()["isolation"]["holds"].to_json(),
+              testing::AllOf(testing::StartsWith(R"(["strong-read-committed")"),
+                             testing::Not(testing::HasSubstr("snapshot-isolation"))));
 }
 
 TEST_F(SqlRun, PostgresLosesCommitsOnlyIfTheyAreAsynchronous) {
