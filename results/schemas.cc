@@ -411,7 +411,7 @@ constexpr std::string_view kResult = R"json({
       "additionalProperties": {"type": "integer", "minimum": 0}
     },
     "faults": {
-      "title": "counts per kind of fault; bit is the number that took effect",
+      "title": "counts per kind of fault; bit is the number known to have taken effect, unobserved the number whose effect the history does not record",
       "type": "object",
       "additionalProperties": {
         "type": "object",
@@ -423,6 +423,18 @@ constexpr std::string_view kResult = R"json({
     "check_ms": {"type": ["number", "null"]},
     "decide_ms": {"type": ["number", "null"], "title": "the part of check_ms that found the model's verdict, without input validation, witnesses and other checkers"},
     "valid_with": {"type": "string", "title": "options of assay check with which an invalid history has no violation"},
+    "jepsen": {
+      "title": "for the folder of a Jepsen run: the history that was checked, what the folder settled, and the verdict in results.edn",
+      "type": "object",
+      "properties": {
+        "history": {"type": "string"},
+        "settings": {"type": "array", "items": {"type": "string"}},
+        "verdict": {"enum": ["valid", "invalid", "unknown"]},
+        "workload_verdict": {"enum": ["valid", "invalid", "unknown"]},
+        "other_failed_checkers": {"type": "array", "items": {"type": "string"}},
+        "agrees": {"type": "boolean"}
+      }
+    },
     "warnings": {"type": "array", "items": {"type": "string"}},
     "run_folder": {"type": ["string", "null"]},
     "seed": {"type": ["integer", "null"]},

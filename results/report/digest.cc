@@ -75,6 +75,11 @@ std::vector<FaultCount> count_faults(const History& history, const Digest& diges
     count.bit += interval.bit;
     count.healed += interval.healed;
   }
+  const bool is_observed = !history.header().faults.empty() ||
+                           std::ranges::any_of(history.nemesis(), [](const NemesisOp& op) {
+                             return op.completion.value["installed"].is_bool();
+                           });
+  for (FaultCount& count : counts) count.is_observed = is_observed || count.bit > 0;
   return counts;
 }
 
@@ -110,6 +115,7 @@ std::string outcomes_text(const Outcomes& outcomes) {
 std::string fault_text(const FaultCount& count) {
   std::string out = count.kind + " " + grouped(count.started);
   if (count.started == 0) return out + " (never injected)";
+  if (!count.is_observed) return out + " (effect not recorded)";
   if (count.bit == count.started) return out + " (all took effect)";
   return out + " (" + grouped(count.bit) + " took effect)";
 }

@@ -29,6 +29,7 @@ struct FaultCount {
   int64_t installed = 0;
   int64_t bit = 0;
   int64_t healed = 0;
+  bool is_observed = true;  // false in another tool's history, which has only `started`
 };
 
 struct Digest {

@@ -221,7 +221,7 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
   for (const std::string& line : info.not_claimed) add_once(evidence.not_claimed, line);
   for (const std::string& line : info.not_tested) add_once(evidence.not_tested, line);
   for (const FaultCount& fault : digest.faults) {
-    if (fault.bit == 0) add_once(evidence.not_tested, fault.kind + ": no fault took effect");
+    if (fault.bit == 0 && fault.is_observed) add_once(evidence.not_tested, fault.kind + ": no fault took effect");
   }
   const Word word = verdict.word();
   if (evidence.missing.empty() && word != Word::kValid && word != Word::kInvalid) {

@@ -117,8 +117,9 @@ std::string fault_table(const Digest& digest) {
   std::string rows;
   for (const FaultCount& fault : digest.faults) {
     std::string row = cell(text_html(fault.kind, 60));
-    for (int64_t n : {fault.started, fault.installed, fault.bit, fault.healed}) {
-      row += number_cell(grouped(n));
+    row += number_cell(grouped(fault.started));
+    for (int64_t n : {fault.installed, fault.bit, fault.healed}) {
+      row += number_cell(fault.is_observed ? grouped(n) : "not recorded");
     }
     rows += element("tr", "", row);
   }

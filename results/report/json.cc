@@ -107,6 +107,7 @@ Value faults_value(const report::Digest& digest) {
                                                .put("installed", fault.installed)
                                                .put("bit", fault.bit)
                                                .put("healed", fault.healed)
+                                               .put("unobserved", fault.is_observed ? 0 : fault.started)
                                                .take());
   }
   return Value::object(std::move(kinds));
@@ -114,7 +115,7 @@ Value faults_value(const report::Digest& digest) {
 
 }  // namespace
 
-std::string json_report(const Report& report) {
+std::string json_report(const Report& report, const Value::Object& more) {
   const RunInfo& info = report.info;
   Members out;
   out.put("format", "assay-result").put("version", 1);
@@ -146,6 +147,7 @@ std::string json_report(const Report& report) {
   out.put("seed", info.seed ? Value(static_cast<int64_t>(*info.seed)) : Value());
   out.put("target", report.history.header().target);
   out.put("workload", report.history.header().workload);
+  for (const auto& [name, value] : more) out.put(std::string(name.text()).c_str(), value);
   return report::json_for_logs(pretty_json(out.take()));
 }
 

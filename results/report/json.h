@@ -7,6 +7,7 @@
 
 namespace assay {
 
-std::string json_report(const Report& report);  // indented, ends with a newline
+// Indented, and ends with a newline. `more` are further members.
+std::string json_report(const Report& report, const Value::Object& more = {});
 
 }  // namespace assay

@@ -130,8 +130,9 @@ std::string fault_title(const FaultInterval& fault) {
   if (!fault.completed) return out + ", requested at " + point_text(fault.asked, 3) + ", not confirmed";
   out += ", active from " + point_text(fault.begin, 3);
   out += fault.end == kNever ? ", never healed" : " to " + point_text(fault.end, 3);
-  if (!fault.installed) out += "; not installed";
-  if (!fault.bit) out += "; did not take effect";
+  // Another tool's history does not say whether a fault was installed.
+  if (!fault.installed) out += "; not confirmed as installed";
+  if (fault.installed && !fault.bit) out += "; did not take effect";
   if (!fault.evidence.empty()) out += "; " + fault.evidence;
   return shortened(out, 240);
 }

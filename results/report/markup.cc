@@ -34,6 +34,16 @@ size_t character_length(std::string_view text) {
   return 0;
 }
 
+// "\\u202e" if the text starts with a character that reorders or breaks the rest of its line.
+std::string escaped_layout_control(std::string_view text) {
+  if (text.starts_with("\xD8\x9C")) return "\\u061c";
+  if (!text.starts_with('\xE2') || character_length(text) != 3) return "";
+  const int code = 0x2000 | (text[1] & 0x3F) << 6 | (text[2] & 0x3F);
+  const bool is_control = code == 0x200E || code == 0x200F || (code >= 0x2028 && code <= 0x202E) ||
+                          (code >= 0x2066 && code <= 0x2069);
+  return is_control ? fmt::format("\\u{:04x}", code) : "";
+}
+
 std::string_view entity(char c) {
   switch (c) {
     case '&':
@@ -63,7 +73,8 @@ std::string escape(std::string_view text) {
   while (!text.empty()) {
     const size_t length = character_length(text);
     if (length > 1) {
-      out += text.substr(0, length);
+      const std::string control = escaped_layout_control(text);
+      out += control.empty() ? text.substr(0, length) : control;
     } else if (length == 0 || !allowed(text[0])) {
       out += kReplacement;
     } else if (const std::string_view escaped = entity(text[0]); !escaped.empty()) {
@@ -88,7 +99,8 @@ std::string printable(std::string_view text) {
     } else if (c1 || first < 0x20 || first == 0x7F) {
       out += ' ';
     } else {
-      out += text.substr(0, length);
+      const std::string control = length > 1 ? escaped_layout_control(text) : "";
+      out += control.empty() ? text.substr(0, length) : control;
     }
     text.remove_prefix(length == 0 ? 1 : length);
   }
@@ -134,6 +146,9 @@ std::string json_for_logs(std::string_view json) {
     const bool c1 = byte(i) == 0xC2 && i + 1 < json.size() && byte(i + 1) < 0xA0;
     if (c1 || byte(i) == 0x7F || starts_log_command(json.substr(i))) {
       out += fmt::format("\\u{:04x}", byte(c1 ? ++i : i));
+    } else if (const std::string control = escaped_layout_control(json.substr(i)); !control.empty()) {
+      out += control;
+      i += character_length(json.substr(i)) - 1;
     } else {
       out += json[i];
     }
