@@ -6,6 +6,7 @@
 #include <charconv>
 #include <chrono>
 #include <cmath>
+#include <filesystem>
 #include <thread>
 
 #include "checkers/check_model.h"
@@ -13,6 +14,7 @@
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/txn/isolation.h"
 #include "harness/rechecks.h"
+#include "harness/type_mismatch.h"
 
 namespace assay {
 namespace {
@@ -23,14 +25,25 @@ Nanos since(Clock::time_point start) {
   return Nanos{std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - start).count()};
 }
 
-void apply(const Conventions& conventions, HistoryHeader& header) {
+bool has_only_transactions(const History& history) {
+  return history.size() > 0 && std::ranges::all_of(history.operation_names(),
+                                                   [](Symbol name) { return name == f::txn; });
+}
+
+void apply(const Conventions& conventions, History& history) {
+  HistoryHeader& header = history.mutable_header();
+  const auto set_names = [&](std::string_view member, const std::vector<std::string>& names) {
+    if (!names.empty()) set_header_member(header, member, Value::array({names.begin(), names.end()}));
+  };
   if (conventions.model) header.model = *conventions.model;
   if (conventions.initial) header.initial = *conventions.initial;
   if (conventions.failed_cas_observes)
     header.failed_cas_observes = *conventions.failed_cas_observes;
   if (conventions.null_read_is_value) header.null_read_is_value = *conventions.null_read_is_value;
-  if (const auto& names = conventions.consistency_models; !names.empty())
-    set_header_member(header, "consistency_models", Value::array({names.begin(), names.end()}));
+  if (txn_model_of(history) || (header.model.empty() && has_only_transactions(history)))
+    set_names("consistency_models", conventions.default_consistency_models);
+  set_names("consistency_models", conventions.consistency_models);
+  set_names("anomalies", conventions.anomalies);
   if (conventions.total_amount) set_header_member(header, "total", *conventions.total_amount);
   if (conventions.negative_balances) set_header_member(header, "negative_balances", true);
 }
@@ -91,9 +104,23 @@ Result<void> options_fit_transactions(const History& history, const Conventions&
   const std::optional<TxnModel> model = txn_model_of(history);
   if (!model && !conventions.consistency_models.empty())
     return input_error("--consistency-models: expected the model list-append or rw-register, found another");
+  if (!model && !conventions.anomalies.empty())
+    return input_error("--anomalies: expected the model list-append or rw-register, found another");
   if (model && conventions.key)
     return input_error("--key: expected a model that is checked key by key, found " + std::string(to_string(*model)));
   return {};
+}
+
+Result<History> read_as_asked(const std::string& path, const Conventions& conventions,
+                              uint64_t memory_bytes) {
+  std::error_code ignored;
+  if (conventions.may_be_empty && std::filesystem::file_size(path, ignored) == 0) return History();
+  return read_history(path, {.memory_bytes_max = memory_bytes,
+                             .format = conventions.format,
+                             .independent = conventions.independent,
+                             .order = conventions.order.value_or(EventOrder::kLines),
+                             .renumbers = conventions.order == EventOrder::kLines,
+                             .renames = conventions.renames});
 }
 
 Budget memory_and_jobs(const CheckLimits& limits) {
@@ -141,12 +168,9 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   Checked checked;
   const auto start = Clock::now();
   Budget budget = memory_and_jobs(limits);
-  auto history = read_history(path, {.memory_bytes_max = budget.memory_bytes,
-                                     .format = conventions.format,
-                                     .independent = conventions.independent,
-                                     .order = conventions.order.value_or(EventOrder::kLines)});
+  auto history = read_as_asked(path, conventions, budget.memory_bytes);
   if (!history) return history.error();
-  apply(conventions, history->mutable_header());
+  apply(conventions, *history);
   if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
   use_model_names(*history);
   if (auto meant = warn_of_initials(*history); !meant) return about_file(*history, meant.error());
@@ -165,7 +189,9 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   budget.on_phase = [&](CheckPhase phase) {
     if (phase == CheckPhase::kDeciding) return void(deciding = Clock::now());
     checked.decide_time = since(deciding);
-    if (phase == CheckPhase::kRefuted && !order_in_doubt && limits.refuted) limits.refuted();
+    if (phase == CheckPhase::kRefuted && !order_in_doubt && !conventions.initial_is_unknown &&
+        limits.refuted)
+      limits.refuted();
   };
   Proof* proof = conventions.prove ? &checked.proof : nullptr;
   auto verdict = check_history(checked.history, conventions.checkers, budget, proof);
@@ -174,12 +200,19 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   if (order_in_doubt)
     confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
   if (checked.verdict.safety == Safety::kInvalid && checked.history.header().workload.empty()) {
-    if (limits.refuted) limits.refuted();
+    if (limits.refuted && !conventions.initial_is_unknown) limits.refuted();
+    if (conventions.initial_is_unknown)
+      confirm_for_any_initial(checked.history, conventions.checkers, budget, checked.verdict);
+  }
+  if (checked.verdict.safety == Safety::kInvalid && checked.history.header().workload.empty()) {
     // Advice must not take much longer than the check did.
     const Nanos advice_ends = since(read) * 2 + seconds(1);
     Budget advice = budget;
     advice.exhausted = [&] { return budget.exhausted() || since(read) > advice_ends; };
+    if (conventions.checkers.empty() && conventions.anomalies.empty())
+      name_weaker_levels(checked.history, advice, checked.verdict);
     name_clearing_options(checked.history, conventions.checkers, advice, checked.verdict);
+    name_type_mismatches(checked.history, checked.verdict);
   }
   if (proof && proof->model.empty()) {  // no checker that was asked for finds orders
     auto orders = prove(checked.history, budget);

@@ -25,7 +25,12 @@ struct Conventions {
   HistoryFormat format = HistoryFormat::kGuess;
   std::optional<bool> independent;    // are values [key value]? as in ReadOptions
   std::optional<EventOrder> order;    // none: lines, but unknown if the times give another verdict
+  std::vector<std::pair<std::string, std::string>> renames;  // as in ReadOptions
   std::vector<std::string> consistency_models;  // of transactions
+  std::vector<std::string> default_consistency_models;  // the same, but no error for other histories
+  std::vector<std::string> anomalies;           // prohibited beside those of the models
+  bool initial_is_unknown = false;    // so a violation that depends on it is not proven
+  bool may_be_empty = false;          // a file of no bytes is a history without operations
   std::optional<int64_t> total_amount;  // of a bank
   bool negative_balances = false;       // a bank allows them
   bool prove = false;                 // keep the orders behind what is valid

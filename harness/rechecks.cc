@@ -145,6 +145,50 @@ void confirm_in_time_order(const History& history, const std::vector<std::string
                           "if the lines were written as the events happened: `--order lines`"}}});
 }
 
+void confirm_for_any_initial(History& history, const std::vector<std::string>& checkers,
+                             Budget budget, Verdict& verdict) {
+  const HistoryHeader original = history.header();
+  for (const Alternative& initial : alternatives_for(history).initials) {
+    initial.apply(history.mutable_header());
+    const Word word = word_only(history, checkers, budget);
+    history.mutable_header() = original;
+    if (word != Word::kValid && word != Word::kVacuous) continue;
+    verdict = {.name = verdict.name};
+    verdict.add({.name = "initial-value",
+                 .safety = Safety::kUnknown,
+                 .reason = fmt::format("the folder does not record the model's initial value: the "
+                                       "history is invalid with --initial null and {} with {}",
+                                       to_string(word), initial.option),
+                 .facts = {{std::string(fact::kRemedy),
+                            "give the value that the test's model starts with: `--initial`"}}});
+    return;
+  }
+}
+
+void name_weaker_levels(History& history, Budget budget, Verdict& verdict) {
+  const HistoryHeader original = history.header();
+  if (!original.raw["consistency_models"].is_null() || !original.checkers.empty()) return;
+  Verdict as_registers;
+  if (!txn_model_of(history)) {
+    if (!original.model.empty() || history.operation_names().empty() ||
+        std::ranges::any_of(history.operation_names(), [](Symbol name) { return name != f::txn; }))
+      return;
+    history.mutable_header().model = to_string(TxnModel::kRwRegister);
+    budget.on_phase = [](CheckPhase) {};
+    if (auto run = check_history(history, {"isolation"}, budget)) as_registers = std::move(*run);
+    history.mutable_header() = original;
+  }
+  const Verdict* isolation = (txn_model_of(history) ? verdict : as_registers).find("isolation");
+  if (isolation == nullptr || isolation->safety != Safety::kInvalid) return;
+  for (const auto& [name, models] : isolation->facts) {
+    if (name != fact::kStrongestModels || models == "none") continue;
+    std::string list = models;
+    std::erase(list, ' ');
+    verdict.facts.emplace_back(fact::kValidWith, "--consistency-models " + list);
+    if (!txn_model_of(history)) verdict.facts.emplace_back(name, models);
+  }
+}
+
 void name_clearing_options(History& history, const std::vector<std::string>& checkers,
                            Budget budget, Verdict& verdict) {
   if (txn_model_of(history) == TxnModel::kListAppend) return;  // lists have no conventions
@@ -160,6 +204,8 @@ void name_clearing_options(History& history, const std::vector<std::string>& che
     const Word word = word_only(history, checkers, budget);
     history.mutable_header() = original;
     if (word != Word::kValid && word != Word::kVacuous) continue;
+    // A convention is the likelier cause than a weaker level.
+    std::erase_if(verdict.facts, [](const auto& known) { return known.first == fact::kValidWith; });
     verdict.facts.emplace_back(fact::kValidWith, fmt::format("{}", fmt::join(options, " ")));
     return;
   }

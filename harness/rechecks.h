@@ -14,6 +14,14 @@ namespace assay {
 void confirm_in_time_order(const History& history, const std::vector<std::string>& checkers,
                            Budget budget, Verdict& verdict);
 
+// For an invalid history whose initial value is not known: makes the verdict unknown if one of the
+// values that were read would clear it.
+void confirm_for_any_initial(History& history, const std::vector<std::string>& checkers,
+                             Budget budget, Verdict& verdict);
+
+// For transactions that fail the default model: adds the strongest levels that they satisfy.
+void name_weaker_levels(History& history, Budget budget, Verdict& verdict);
+
 // Adds to an invalid verdict the options that would clear it, if any do. The history's header is
 // changed meanwhile, and restored.
 void name_clearing_options(History& history, const std::vector<std::string>& checkers,

@@ -4,10 +4,13 @@
 #include <memory>
 #include <optional>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/output_file.h"
 #include "checkers/txn/isolation.h"
 #include "harness/checking.h"
+#include "harness/cli/check_store.h"
+#include "harness/cli/jepsen_folder.h"
 #include "harness/cli/verbs.h"
 #include "harness/cli/watchdog.h"
 #include "harness/console.h"
@@ -39,6 +42,10 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
       return input_error("--consistency-models: " + model.error().message);
   }
   conventions.consistency_models = args.consistency_models;
+  conventions.anomalies = args.anomalies;
+  auto renames = renames_of(args.read);
+  if (!renames) return renames.error();
+  conventions.renames = std::move(*renames);
   conventions.total_amount = args.total_amount;
   conventions.negative_balances = args.negative_balances;
   conventions.prove = args.proof.has_value();
@@ -84,6 +91,30 @@ Result<std::optional<RunFolder>> folder_of(const std::string& path, std::string&
   if (!folder) return folder.error();
   if (auto stored = folder->stored_history(); !stored) return stored.error();
   return std::optional<RunFolder>(std::move(*folder));
+}
+
+// The runs below PATH, if it is a folder and not itself a run.
+std::vector<std::string> runs_of_store(const std::string& path) {
+  std::error_code ignored;
+  if (path == "-" || !std::filesystem::is_directory(path, ignored) || jepsen_history_in(path) ||
+      std::filesystem::exists(history_path_in(path), ignored))
+    return {};
+  return jepsen_runs_below(path);
+}
+
+void print_choices(const JepsenFolder& folder, const std::string& file, const History& history,
+                   Console& console) {
+  for (const std::string& warning : folder.warnings()) console.note("warning: " + warning);
+  if (console.brief()) return;
+  console.say("Checked " + report::printable(file));
+  for (const std::string& setting : folder.settings(history))
+    console.say("  with " + report::printable(setting));
+}
+
+void print_recorded_verdict(const JepsenFolder& folder, Word word, Console& console) {
+  if (const std::optional<bool> agrees = folder.agrees_with(word); agrees && !console.brief())
+    console.say(fmt::format("In results.edn: {}, which {} with Assay's verdict.",
+                            folder.recorded_verdict(), *agrees ? "agrees" : "does not agree"));
 }
 
 // What is to be written besides the verdict, opened before the work.
@@ -201,15 +232,24 @@ int check_verb(const CheckArgs& args) {
   if (args.expect) {
     if (auto set = set_option(expectations, "expect", *args.expect); !set) return fail(set.error());
   }
+  if (const std::vector<std::string> runs = runs_of_store(args.path); !runs.empty()) {
+    if (args.out || args.proof || args.expect)
+      return fail(input_error(fmt::format("{}: expected one run for --html, --proof or --expect, found a folder of {}",
+                                          args.path, runs.size())));
+    return check_store(args, runs, *conventions, *limits);
+  }
   std::string file;
   auto folder = folder_of(args.path, file);
   if (!folder) return fail(folder.error());
+  std::optional<JepsenFolder> jepsen;
+  if (!*folder && file != args.path) *conventions = jepsen.emplace(args.path, file, *conventions).conventions();
 
   if (*folder) file = (*folder)->history_path();
   std::vector<std::string> inputs{file};
   if (*folder) {
     for (const char* name : {"verdict.json", "spec.json"}) inputs.push_back((*folder)->file(name));
   }
+  if (jepsen) inputs.insert(inputs.end(), {args.path + "/results.edn", args.path + "/jepsen.log"});
   for (const std::string& input : inputs) {
     auto apart = no_output_is_input(input, {args.out.value_or(""), args.proof.value_or("")});
     if (!apart) return fail(apart.error());
@@ -268,9 +308,15 @@ int check_verb(const CheckArgs& args) {
   Console console = console_for(args);
   for (const std::string& warning : checked->history.warnings())
     console.note("warning: " + report::printable(warning));
+  if (jepsen) print_choices(*jepsen, file, checked->history, console);
   print_report(report, console);
+  Value::Object more;
+  if (jepsen) {
+    print_recorded_verdict(*jepsen, checked->verdict.word(), console);
+    more.emplace_back(Symbol("jepsen"), jepsen->to_value(checked->history, checked->verdict.word()));
+  }
   if (!mismatch.empty()) console.say(mismatch);
-  if (args.voice.json) std::fputs(json_report(report).c_str(), stdout);
+  if (args.voice.json) std::fputs(json_report(report, more).c_str(), stdout);
   bool all_written = true;
   if (outputs->page) {
     auto written = write_whole(*outputs->page, page);

@@ -224,6 +224,10 @@ void add_read(CLI::App& app, ReadArgs& read) {
                  "give another)")
       ->type_name("lines|time")
       ->check(CLI::IsMember({"lines", "time"}));
+  app.add_option("--rename", read.renames, "read the file's operation OLD as NEW, as in fetch=read,store=write")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->type_name("OLD=NEW,...");
   app.add_option("--memory", read.memory, "memory limit, such as 8G (default 80% of RAM)")
       ->type_name("SIZE");
 }
@@ -688,10 +692,10 @@ class Cli {
     });
     sub->add_option("PATH", check_.path,
                     "history file (JSON, CSV, Jepsen EDN or text, or Porcupine log, optionally gzip or zstd), Assay "
-                    "or Jepsen run folder, or - for standard input")
+                    "or Jepsen run folder, a Jepsen store of many runs, or - for standard input")
         ->required();
     add_read(*sub, check_.read);
-    sub->add_option("--model", check_.model,
+    sub->add_option("-m,--model", check_.model,
                     "model of the data (see `assay list models`; default: from the history header, otherwise inferred)");
     sub->add_option("--initial", check_.initial,
                     "initial value of every key, or an object mapping keys to values (default null)")
@@ -702,19 +706,26 @@ class Cli {
     sub->add_option("--null-read", check_.null_read,
                     "whether null in a successful read is a value or an unknown result (default value)")
         ->check(CLI::IsMember({"value", "unknown"}));
-    sub->add_option("--consistency-models", check_.consistency_models,
+    sub->add_option("-c,--consistency-models", check_.consistency_models,
                     "transactions: the models that must hold, such as serializable or snapshot-isolation "
                     "(default: the history's claim, otherwise strict-serializable)")
         ->delimiter(',')
         ->allow_extra_args(false)
         ->type_name("MODEL,...");
+    sub->add_option("-a,--anomalies", check_.anomalies,
+                    "transactions: anomalies to prohibit beside those that the models forbid, such as G-single")
+        ->delimiter(',')
+        ->allow_extra_args(false)
+        ->type_name("NAME,...");
+    sub->add_option("-f,--format", check_.read.from)->check(CLI::IsMember(history_format_names()))->group("");
     // elle-cli's limits and plots have no counterpart, but its command lines should work.
-    for (const char* name : {"--cycle-search-timeout", "--plot-format", "--plot-timeout", "--max-plot-bytes"})
+    for (const char* name : {"-s,--cycle-search-timeout", "-d,--directory", "-p,--plot-format", "-t,--plot-timeout",
+                             "-b,--max-plot-bytes", "-g,--group-size", "--max-transfer"})
       sub->add_option(name)->group("");
     sub->add_option("--total-amount", check_.total_amount,
                     "bank model: the sum of all balances (default: what most reads have)")
         ->type_name("N");
-    sub->add_flag("--allow-negative-balances", check_.negative_balances, "bank model: accept balances below zero");
+    sub->add_flag("-n,--allow-negative-balances", check_.negative_balances, "bank model: accept balances below zero");
     sub->add_option("--key", check_.key, "check only this key");
     sub->add_option("--checker", check_.checkers,
                     "run only this checker (repeatable; default: from the history header)");

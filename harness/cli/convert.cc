@@ -50,10 +50,25 @@ Result<ReadOptions> options_of(const ReadArgs& args) {
   options.format = history_format(args.from).value_or(HistoryFormat::kGuess);
   if (!args.independent.empty()) options.independent = args.independent == "yes";
   if (args.order == "time") options.order = EventOrder::kTime;
+  options.renumbers = args.order == "lines";
+  auto renames = renames_of(args);
+  if (!renames) return renames.error();
+  options.renames = std::move(*renames);
   return options;
 }
 
 }  // namespace
+
+Result<std::vector<std::pair<std::string, std::string>>> renames_of(const ReadArgs& args) {
+  std::vector<std::pair<std::string, std::string>> renames;
+  for (const std::string& pair : args.renames) {
+    const size_t sign = pair.rfind('=');
+    if (sign == pair.npos || sign == 0 || sign + 1 == pair.size())
+      return input_error("--rename: expected OLD=NEW, such as fetch=read, found " + Value(pair).to_json());
+    renames.emplace_back(pair.substr(0, sign), pair.substr(sign + 1));
+  }
+  return renames;
+}
 
 Result<std::optional<std::string>> history_file(const std::string& path) {
   namespace fs = std::filesystem;

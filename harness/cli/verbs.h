@@ -61,7 +61,9 @@ struct ReadArgs {
   std::string independent;            // yes | no; empty: it shows
   std::string order;                  // lines | time; empty: not chosen
   std::optional<std::string> memory;  // "8G"; none: 80 % of RAM
+  std::vector<std::string> renames;   // "OLD=NEW"
 };
+Result<std::vector<std::pair<std::string, std::string>>> renames_of(const ReadArgs& args);
 
 struct ExperimentArgs {
   std::vector<std::string> names;
@@ -129,6 +131,7 @@ struct CheckArgs {
   std::vector<std::string> checkers;
   std::optional<std::string> expect;
   std::vector<std::string> consistency_models;
+  std::vector<std::string> anomalies;
   std::optional<int64_t> total_amount;
   bool negative_balances = false;
   std::optional<std::string> budget;
@@ -141,7 +144,8 @@ struct CheckArgs {
   // Not of the whole history as it says itself that it is to be judged.
   bool is_partial() const {
     return key || !checkers.empty() || model || initial || failed_cas || null_read ||
-           total_amount || negative_balances || !consistency_models.empty() || read.order == "time";
+           total_amount || negative_balances || !consistency_models.empty() || read.order == "time" ||
+           !anomalies.empty() || !read.renames.empty();
   }
 };
 int check_verb(const CheckArgs& args);

@@ -83,7 +83,50 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
       {"wrapped-command.jsonl", 1, "::error::made-up"},
       {"large.jsonl.zst", 2, "memory limit", {"--memory", "30M"}},
       {"large.jsonl.zst", 2, "memory limit", {"--memory", "5M"}},
-      {"large.jsonl.zst", 2, "time budget", {"--budget", "1ms"}}};
+      {"large.jsonl.zst", 2, "time budget", {"--budget", "1ms"}},
+      {"counter-eventual.edn", 0, "the model is pn-counter"},
+      {"counter-eventual.edn", 1, "lower bound", {"--model", "counter"}},
+      {"counter-final-sum.edn", 1, "no choice of the unknown adds"},
+      {"all-writes-failed.edn", 4, "o write succeeded"},
+      {"only-empty-reads.edn", 4, "VACUOUS"},
+      {"txn-level-hint.edn",
+       1,
+       "--consistency-models strong-read-committed,strong-session-ser",
+       {"-q"}},
+      {"txn-level-hint.edn",
+       0,
+       "VALID",
+       {"-c", "strong-read-committed,strong-session-serializable"}},
+      {"log-test-map.log", 0, "All 2 operations"},
+      {"broadcast.edn", 0, "the model is broadcast"},
+      {"broadcast.edn", 0, "the model is broadcast", {"--model", "set-full"}},
+      {"broadcast.edn", 1, "INVALID", {"--model", "linearizable-set", "--rename", "broadcast=add"}},
+      {"unique-ids.edn", 1, R"(the ID "a-1")"},
+      {"txn-no-process.edn", 1, "G2-item", {"--model", "list-append", "-c", "serializable"}},
+      {"txn-completions-only.edn", 1, "G1a", {"--consistency-models", "read-committed"}},
+      {"txn-completions-only.edn", 254, "depends on real time", {"--model", "multi-register"}},
+      {"txn-f-absent.edn", 0, "3 transactions", {"--model", "list-append"}},
+      {"index-repeats.edn", 0, "2 transactions", {"--model", "rw-register", "--order", "lines"}},
+      {"index-repeats.edn", 254, "--order lines"},
+      {"cas-flat-triple.edn", 0, "All 4 operations"},
+      {"porcupine-nested.jsonl", 1, "INVALID"},
+      {"elle-weak-models.edn", 1, "fractured-read", {"--consistency-models", "read-atomic"}},
+      {"elle-weak-models.edn", 1, "G-single", {"-c", "read-committed", "-a", "G-single"}},
+      {"elle-cli-flags.edn",
+       0,
+       "VALID",
+       {"-m", "list-append", "-c", "serializable", "-f", "edn", "-d", "plots"}},
+      {"faults-no-effect.edn", 0, "partition 1 (effect not recorded)", {"-v"}},
+      {"number-vs-text.edn", 1, "only in type", {"-q"}},
+      {"sessions-json.json", 254, "dbcop", {"--consistency-models", "serializable"}},
+      {"unknown-text-form.txt", 254, "found an unknown format"},
+      {"csv-empty-rows.csv", 0, "All 2 operations"},
+      {"csv-cell-newline.csv", 0, "All 3 operations"},
+      {"leading-line.csv", 0, "All 2 operations"},
+      {"csv-spreadsheet-forms.csv", 0, "All 2 operations"},
+      {"cr-line-ends.csv", 0, "All 3 operations"},
+      {"whole-number-forms.csv", 0, "All 2 operations"},
+      {"bidi-in-output.jsonl", 1, R"(b\u202ec)"}};
   for (const InputCase& input : cases) {
     SCOPED_TRACE(fmt::format("{} {}", input.file, fmt::join(input.options, " ")));
     const Ended ended = check_with(input_path(input.file), input.options);
@@ -126,6 +169,82 @@ TEST(ForeignInput, NoFieldReachesALogAsAControlCharacterOrCommand) {
   }
 }
 
+TEST(ForeignInput, NoOutputHasAControlOfTheWritingDirection) {
+  const std::vector<std::string> forms[] = {{"-v"}, {"--json"}, {"--html", "-o", "-"}};
+  for (const std::vector<std::string>& form : forms) {
+    const Ended ended = check_with(input_path("bidi-in-output.jsonl"), form);
+    EXPECT_THAT(ended.out, HasSubstr("u202e")) << form[0];
+    EXPECT_THAT(ended.out + ended.err, Not(HasSubstr("\xe2\x80\xae"))) << form[0];
+  }
+}
+
+class JepsenStore : public testing::Test {
+ protected:
+  std::string add_run(const std::string& name, const std::string& input, const std::string& results,
+                      const std::string& test_map = "") {
+    std::string folder = scratch_.path() + "/" + name;
+    std::filesystem::create_directories(folder);
+    std::ofstream(folder + "/history.edn")
+        << (input.empty() ? "" : text_of_file(input_path(input)));
+    std::ofstream(folder + "/results.edn") << results;
+    std::ofstream(folder + "/jepsen.log") << "INFO jepsen.core: Running test:\n"
+                                          << test_map << "\n";
+    return folder;
+  }
+  ScratchFolder scratch_;
+};
+
+TEST_F(JepsenStore, ARunFolderSuppliesTheOptionsThatTheUserDoesNotGive) {
+  const std::string folder =
+      add_run("a/1", "txn-level-hint.edn", "{:valid? true}",
+              "{:workload :txn-rw-register\n :consistency-models (:read-committed)}");
+  const Ended ended = check_with(folder);
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, HasSubstr("--model rw-register, from the workload in jepsen.log"));
+  EXPECT_THAT(ended.out, HasSubstr("--consistency-models read-committed, from jepsen.log"));
+  EXPECT_THAT(ended.out, HasSubstr("In results.edn: valid, which agrees"));
+  const Ended strict = check_with(folder, {"-c", "strict-serializable", "--json"});
+  EXPECT_EQ(strict.code, 1);
+  EXPECT_EQ(strict.json()["jepsen"]["agrees"], Value(false));
+}
+
+TEST_F(JepsenStore, AnInitialValueThatNoFileHasIsNotAssumed) {
+  const std::string results = "{:valid? true :configs ()}";
+  const std::string silent = add_run("a/1", "initial-zero.edn", results);
+  EXPECT_EQ(check_with(silent).code, 2);
+  EXPECT_EQ(check_with(silent, {"--initial", "null"}).code, 1);
+  EXPECT_EQ(check_with(add_run("a/2", "initial-zero.edn", results, "{:model {:value 0}}")).code, 0);
+}
+
+TEST_F(JepsenStore, AStoreGivesOneRowPerRunAndAViolationDecidesTheExitCode) {
+  add_run("g-counter/1", "counter-eventual.edn", "{:valid? true}",
+          "{:consistency-models [:strict-serializable]}");
+  add_run("noop/1", "", "{:valid? true}");
+  add_run("other/1", "unknown-text-form.txt", "");
+  std::filesystem::create_directory_symlink("g-counter/1", scratch_.path() + "/latest");
+  EXPECT_EQ(check_with(scratch_.path() + "/latest").code, 0);
+  EXPECT_EQ(check_with(scratch_.path()).code, 254);
+  add_run("unique-ids/1", "unique-ids.edn", "{:workload {:valid? false} :valid? false}");
+  const Ended ended = check_with(scratch_.path());
+  EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
+  for (const char* row : {"g-counter/1 +valid +valid +yes", "noop/1 +vacuous +valid +no",
+                          "other/1 +bad-input +- +- +history.edn:1:1",
+                          "unique-ids/1 +invalid +invalid +yes", "4 runs: .* 2 of 3"})
+    EXPECT_THAT(ended.out, testing::ContainsRegex(row));
+  EXPECT_EQ(check_with(scratch_.path(), {"--json"}).json()["runs"].as_array().size(), 4U);
+  EXPECT_EQ(check_with(scratch_.path(), {"--expect", "valid"}).code, 254);
+}
+
+TEST(ForeignInput, ConvertingKeepsThatRealTimeIsNotRecorded) {
+  const ScratchFolder scratch;
+  const std::string converted = scratch.path() + "/h.jsonl";
+  const std::string original = scratch.path() + "/h.edn";
+  std::ofstream(original) << "{:type :ok :value [[:w 1 1]]}\n{:type :ok :value [[:r 1 nil]]}\n";
+  ASSERT_EQ(run(assay({"convert", original, "-o", converted})).code, 0);
+  EXPECT_EQ(check_with(converted).code, 0);
+  EXPECT_EQ(check_with(converted, {"-c", "strict-serializable"}).code, 2);
+}
+
 TEST(ForeignInput, ConvertingKeepsJepsensConventions) {
   const ScratchFolder scratch;
   const std::string converted = scratch.path() + "/h.jsonl";
@@ -148,7 +267,6 @@ TEST(ForeignInput, ElleCliFilesGetTheirVerdictsUnconverted) {
   size_t checked = 0;
   while (std::getline(manifest, line)) {
     const std::vector<std::string> row = cells_of(line);
-    if (row[1] == "long-fork") continue;
     // Jepsen calls the counter files valid, which have no read, and Elle a read of garbage.
     const int expected = row[1] == "counter"                            ? 4
                          : row[3] == "valid" && row[1] != "rw-register" ? 0

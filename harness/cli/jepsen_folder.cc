@@ -1,0 +1,100 @@
+#include "harness/cli/jepsen_folder.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "checkers/models/registry.h"
+#include "checkers/txn/isolation.h"
+
+namespace assay {
+namespace {
+
+std::string_view validity_word(JepsenValidity validity) {
+  constexpr std::string_view kWords[] = {"valid", "unknown", "invalid"};
+  return kWords[static_cast<size_t>(validity)];
+}
+
+bool is_model_name(const std::string& name) {
+  return (", " + model_names() + ",").find(", " + name + ",") != std::string::npos;
+}
+
+}  // namespace
+
+JepsenFolder::JepsenFolder(const std::string& folder, std::string history, Conventions conventions)
+    : run_(read_jepsen_run(folder)),
+      history_(std::move(history)),
+      conventions_(std::move(conventions)) {
+  const auto from_log = [&](const std::string& option) {
+    settings_.push_back(option + ", from jepsen.log");
+  };
+  conventions_.may_be_empty = true;
+  conventions_.initial_is_unknown = run_.hides_initial && !conventions_.initial;
+  if (conventions_.consistency_models.empty())
+    conventions_.default_consistency_models = run_.consistency_models;
+  if (!conventions_.model && is_model_name(run_.model)) {
+    conventions_.model = run_.model;
+    settings_.push_back(fmt::format("--model {}, from {}", run_.model, run_.model_source));
+  }
+  if (!conventions_.independent && run_.has_independent_keys) conventions_.independent = true;
+  if (!conventions_.initial && run_.initial) {
+    conventions_.initial = run_.initial;
+    from_log("--initial " + run_.initial->to_json());
+  }
+  if (!conventions_.total_amount && run_.total_amount) {
+    conventions_.total_amount = run_.total_amount;
+    from_log(fmt::format("--total-amount {}", *run_.total_amount));
+  }
+  if (!conventions_.negative_balances && run_.negative_balances) {
+    conventions_.negative_balances = true;
+    from_log("--allow-negative-balances");
+  }
+}
+
+std::vector<std::string> JepsenFolder::settings(const History& history) const {
+  std::vector<std::string> all = settings_;
+  // Maelstrom prints them for every workload.
+  if (const auto& models = conventions_.default_consistency_models;
+      !models.empty() && txn_model_of(history))
+    all.push_back(fmt::format("--consistency-models {}, from jepsen.log", fmt::join(models, ",")));
+  return all;
+}
+
+std::string JepsenFolder::recorded_verdict() const {
+  if (!run_.verdict) return "";
+  const auto& [overall, workload, side_failures] = *run_.verdict;
+  if (workload == overall) return std::string(validity_word(overall));
+  return fmt::format("{} ({}; workload {})", validity_word(overall), fmt::join(side_failures, ", "),
+                     validity_word(workload));
+}
+
+std::optional<bool> JepsenFolder::agrees_with(Word word) const {
+  if (!run_.verdict) return std::nullopt;
+  const auto& [overall, workload, side_failures] = *run_.verdict;
+  switch (word) {
+    case Word::kValid:
+      return workload == JepsenValidity::kValid;
+    case Word::kInvalid:
+      return workload == JepsenValidity::kInvalid;
+    case Word::kVacuous:  // Jepsen has no such verdict: it says unknown, or its stats fail
+      return workload == JepsenValidity::kUnknown || std::ranges::count(side_failures, "stats") > 0;
+    default:
+      return workload == JepsenValidity::kUnknown;
+  }
+}
+
+Value JepsenFolder::to_value(const History& history, Word word) const {
+  const std::vector<std::string> chosen = settings(history);
+  Value::Object members = {{Symbol("history"), history_},
+                           {Symbol("settings"), Value::array({chosen.begin(), chosen.end()})}};
+  if (run_.verdict) {
+    const std::vector<std::string>& others = run_.verdict->side_failures;
+    members.insert(members.end(),
+                   {{Symbol("verdict"), validity_word(run_.verdict->overall)},
+                    {Symbol("workload_verdict"), validity_word(run_.verdict->workload)},
+                    {Symbol("other_failed_checkers"), Value::array({others.begin(), others.end()})},
+                    {Symbol("agrees"), agrees_with(word) == true}});
+  }
+  return Value::object(std::move(members));
+}
+
+}  // namespace assay
