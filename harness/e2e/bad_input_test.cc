@@ -75,7 +75,7 @@ TEST_F(BadInput, OnTheCommandLine) {
   expect_refused({"run", "--expect", "maybe"}, {"--expect", "maybe"});
   expect_refused({"run", "--seeds", "9..3"}, {"--seeds", "9..3"});
   expect_refused({"run", "--seed", "1", "--seeds", "1..2"}, {"--seed"});
-  expect_refused({"check", "--model", "queue",
+  expect_refused({"check", "--model", "stack",
                   file("h.jsonl", "{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}\n")},
                  {"h.jsonl"});
   expect_refused({"list", "stars"}, {"stars"});
@@ -183,7 +183,7 @@ TEST_F(BadInput, AnOperationThatDoesNotFitTheModelIsNamedByItsPlace) {
       "\"read\"}\n";
   expect_refused({"check", file("mixed", read + no_key)},
                  {"mixed:3:1: expected a key because operation 0 has one, \"k\", found none"});
-  expect_refused({"check", "--model", "queue", "kv"}, {"kv: unknown model queue"});
+  expect_refused({"check", "--model", "stack", "kv"}, {"kv: unknown model stack"});
 }
 
 TEST_F(BadInput, AnInitialValueIsOneOfTheModelAndOfAKeyThatOccurs) {

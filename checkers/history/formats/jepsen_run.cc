@@ -13,7 +13,8 @@ namespace {
 
 using NamedModel = std::pair<std::string_view, std::string_view>;
 
-// Names such as `set` and `counter` mean different things in different tests, and are not here.
+// Names such as `set`, `counter` and `queue` mean different things in different tests, and are not
+// here.
 constexpr NamedModel kWorkloadModels[] = {{"broadcast", "broadcast"},
                                           {"echo", "echo"},
                                           {"g-counter", "g-counter"},
@@ -23,7 +24,6 @@ constexpr NamedModel kWorkloadModels[] = {{"broadcast", "broadcast"},
                                           {"list-append", "list-append"},
                                           {"long-fork", "long-fork"},
                                           {"pn-counter", "pn-counter"},
-                                          {"queue", "queue"},
                                           {"rw-register", "rw-register"},
                                           {"total-queue", "total-queue"},
                                           {"txn-list-append", "list-append"},
@@ -31,8 +31,10 @@ constexpr NamedModel kWorkloadModels[] = {{"broadcast", "broadcast"},
                                           {"unique-ids", "unique-ids"},
                                           {"wr", "rw-register"}};
 // Keys that only the results of one checker have.
-constexpr NamedModel kResultModels[] = {
-    {"acceptable", "pn-counter"}, {"early-read-count", "long-fork"}, {"stable-count", "set-full"}};
+constexpr NamedModel kResultModels[] = {{"acceptable", "pn-counter"},
+                                        {"early-read-count", "long-fork"},
+                                        {"final-queue", "queue"},
+                                        {"stable-count", "set-full"}};
 constexpr std::string_view kSideCheckers[] = {"availability", "clock", "exceptions", "html",
                                               "net",          "perf",  "stats",      "timeline"};
 
