@@ -1,11 +1,13 @@
 #include "checkers/history/consistency_model.h"
 
+#include <algorithm>
+
 #include "checkers/history/formatting.h"
 #include "checkers/history/value.h"
 
 namespace assay {
 
-const std::array<ConsistencyModel, 15>& consistency_models() {
+std::span<const ConsistencyModel> all_consistency_models() {
   static const auto models = [] {
     std::array<ConsistencyModel, 15> all;
     for (size_t i = 0, count = 0; count < all.size(); ++i) {
@@ -15,6 +17,16 @@ const std::array<ConsistencyModel, 15>& consistency_models() {
         all[count++] = model;
     }
     return all;
+  }();
+  return models;
+}
+
+const std::array<ConsistencyModel, 12>& consistency_models() {
+  static const auto models = [] {
+    std::array<ConsistencyModel, 12> with_variants;
+    std::ranges::remove_copy_if(all_consistency_models(), with_variants.begin(),
+                                has_only_plain_variant, &ConsistencyModel::level);
+    return with_variants;
   }();
   return models;
 }
@@ -33,7 +45,7 @@ Result<ConsistencyModel> parse_consistency_model(std::string_view name) {
   if (name == "strong-serializable") return ConsistencyModel();
   // Without predicates, Adya's repeatable read forbids what serializability does.
   if (name == "repeatable-read") return ConsistencyModel{.order = TxnOrder::kAny};
-  for (const ConsistencyModel model : consistency_models())
+  for (const ConsistencyModel model : all_consistency_models())
     if (name == to_string(model)) return model;
   return input_error(fmt::format(
       "expected read-uncommitted, read-committed, snapshot-isolation or serializable, each also "

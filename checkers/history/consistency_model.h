@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -42,7 +43,9 @@ struct ConsistencyModel {
 };
 
 // Each comes after all that it implies.
-const std::array<ConsistencyModel, 15>& consistency_models();
+std::span<const ConsistencyModel> all_consistency_models();
+// Those whose level has all three variants, in the same order.
+const std::array<ConsistencyModel, 12>& consistency_models();
 std::string to_string(ConsistencyModel model);  // "strong-session-snapshot-isolation"
 // The error says what was expected and found.
 Result<ConsistencyModel> parse_consistency_model(std::string_view name);

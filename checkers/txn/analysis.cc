@@ -24,12 +24,12 @@ Analysis::Analysis(const History& history, const Writes& writes, TxnModel model,
 
 // Stronger models go first: real time prunes their search, and what holds for them holds below.
 Outcome Analysis::decide(ConsistencyModel model) {
-  for (size_t i = consistency_models().size(); i-- > 0;) {
-    const ConsistencyModel stronger = consistency_models()[i];
+  for (size_t i = all_consistency_models().size(); i-- > 0;) {
+    const ConsistencyModel stronger = all_consistency_models()[i];
     if (stronger.implies(model) && outcome_of(stronger) == Outcome::kHolds) return Outcome::kHolds;
   }
   if (outcomes_[model] == Outcome::kFails) return Outcome::kFails;
-  for (const ConsistencyModel weaker : consistency_models()) {
+  for (const ConsistencyModel weaker : all_consistency_models()) {
     if (model.implies(weaker) && outcome_of(weaker) == Outcome::kFails) return Outcome::kFails;
   }
   return Outcome::kUndecided;
@@ -79,7 +79,7 @@ std::vector<Anomaly> Analysis::anomalies() {
   std::vector<Anomaly> anomalies;
   for (const auto& [kind, sighting] : evidence_.anomalies)
     anomalies.push_back(anomaly_of(kind, sighting));
-  for (const ConsistencyModel model : consistency_models()) {
+  for (const ConsistencyModel model : all_consistency_models()) {
     if (has_only_plain_variant(model.level)) continue;
     if (model.order == TxnOrder::kAny) add_cycles(model.level, anomalies);
     add_refutation(model, anomalies);

@@ -23,7 +23,7 @@ std::string names_of(const Models& models) {
 // The strongest models that hold, or the weakest with another outcome.
 Models boundary(Analysis& analysis, Outcome outcome) {
   Models all, outermost;
-  for (const ConsistencyModel model : consistency_models())
+  for (const ConsistencyModel model : all_consistency_models())
     if (analysis.decide(model) == outcome) all.push_back(model);
   for (const ConsistencyModel model : all) {
     const auto is_beyond = [&](ConsistencyModel other) {

@@ -227,7 +227,7 @@ void compare_with_oracle(TxnModel model, uint64_t seeds) {
     const std::vector<Anomaly> anomalies = analysis.anomalies();
     for (const Anomaly& anomaly : anomalies)
       ASSERT_TRUE(anomaly.witness) << anomaly.name << ", seed " << seed << "\n" << text_of(history);
-    for (const ConsistencyModel claimed : consistency_models()) {
+    for (const ConsistencyModel claimed : all_consistency_models()) {
       const bool has_oracle = claimed.level != IsolationLevel::kReadUncommitted;
       const bool explained = std::ranges::any_of(
           anomalies, [&](const Anomaly& anomaly) { return claimed.implies(anomaly.forbidden_by); });
