@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -82,6 +83,10 @@ struct Prepared {
     close(kReport);
     _exit(child.spec.body());
   }
+  if (child.spec.execute) {
+    const std::string report = std::string(sizeof(int), '\0') + child.spec.execute().message;
+    _exit(write(kReport, report.data(), std::min<size_t>(report.size(), PIPE_BUF)) < 0 ? 126 : 127);
+  }
   execve(child.program.c_str(), child.argv.data(), child.env.data());
   give_up(kReport);
   _exit(127);
@@ -122,7 +127,8 @@ std::string first_line(const std::string& text) { return text.substr(0, text.fin
 Result<pid_t> spawn(const ChildSpec& spec) {
   Prepared child{spec};
   std::vector<std::string> env = merged_environment(spec.env);
-  if (!spec.body) {
+  const bool has_program = !spec.body && !spec.execute;
+  if (has_program) {
     if (spec.argv.empty() || spec.argv[0].empty()) return environment_error("no program specified");
     const bool is_path = spec.argv[0].find('/') != std::string::npos;
     child.program = !spec.program.empty() ? spec.program : is_path ? spec.argv[0] : find_tool(spec.argv[0]);
@@ -147,15 +153,18 @@ Result<pid_t> spawn(const ChildSpec& spec) {
   close(child.nothing);
   if (pid < 0) return system_error("cannot fork", fork_error);
   report.close_write();
-  int error = 0;
+  char said[PIPE_BUF];  // an errno, and after it the message of `execute`
   ssize_t n;
-  while ((n = read(report.read_end, &error, sizeof error)) < 0 && errno == EINTR) {
+  while ((n = read(report.read_end, said, sizeof said)) < 0 && errno == EINTR) {
   }
   if (n == 0) return pid;
   while (waitpid(pid, nullptr, 0) < 0 && errno == EINTR) {
   }
+  int error = 0;
+  if (n > ssize_t{sizeof error}) return environment_error({said + sizeof error, said + n});
+  if (n > 0) memcpy(&error, said, sizeof error);
   const std::string what =
-      (spec.body ? "child" : child.program) + (spec.user.empty() ? "" : " as " + spec.user);
+      (has_program ? child.program : "child") + (spec.user.empty() ? "" : " as " + spec.user);
   return system_error("cannot run " + what + (spec.cwd.empty() ? "" : " in " + spec.cwd), error);
 }
 

@@ -28,6 +28,9 @@ struct ChildSpec {
   // Stays in the caller's job: the terminal's signals reach it unless the caller ignores them, and
   // it gets SIGTERM instead of SIGKILL when the caller ends.
   bool same_job = false;
+  // Instead of argv: executes a program in the child, and returns only if it cannot. That is an
+  // error of spawn(), so nobody takes it for an exit of the program.
+  std::function<Error()> execute;
   FileView view;  // spawn() cannot enter its image: see ImageRoots
 };
 

@@ -56,12 +56,17 @@ Result<ChildSpec> ImageRoots::spec_for(Task task, const ChildSpec& spec) {
     return fd ? "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(fd.get()) : "";
   };
   const ImageProcess process{spec, *account, ours(found->second.user), ours(found->second.mounts)};
-  return ChildSpec{.in = spec.in, .out = spec.out, .err = spec.err, .body = [process, task] {
-                     const auto done =
-                         task == Task::kRun ? execute_in_image(process) : prepare_volumes(process);
-                     if (!done) ::dprintf(STDERR_FILENO, "%s\n", done.error().message.c_str());
-                     return done ? 0 : 127;
-                   }};
+  ChildSpec child{.in = spec.in, .out = spec.out, .err = spec.err};
+  if (task == Task::kRun) {
+    child.execute = [process] { return execute_in_image(process).error(); };
+  } else {
+    child.body = [process] {
+      const auto done = prepare_volumes(process);
+      if (!done) ::dprintf(STDERR_FILENO, "%s\n", done.error().message.c_str());
+      return done ? 0 : 127;
+    };
+  }
+  return child;
 }
 
 Result<ChildSpec> ImageRoots::inside(const ChildSpec& spec) { return spec_for(Task::kRun, spec); }

@@ -52,6 +52,17 @@ TEST_F(InImage, AVolumeIsADirectoryThatDoesNotHideTheNodesFolder) {
   EXPECT_THAT(shell("true"), testing::HasSubstr("expected a directory"));
 }
 
+TEST_F(InImage, AFailureToEnterItIsNotAnExitOfTheProgram) {
+  ASSERT_EQ(shell("true"), "");
+  const auto child =
+      roots_.inside({.argv = {"/bin/sh", "-c", ":"}, .cwd = "/", .user = "0:0", .view = view_});
+  ASSERT_TRUE(child) << child.error().message;
+  std::filesystem::remove_all(view_.folder);
+  const auto started = spawn(*child);
+  ASSERT_FALSE(started);
+  EXPECT_THAT(started.error().message, testing::HasSubstr("cannot mount " + view_.folder));
+}
+
 TEST_F(InImage, OtherChangesLastButStayOutOfTheImage) {
   EXPECT_EQ(shell("echo kept >/note"), "");
   EXPECT_EQ(shell("read x </note; echo $x ${HOME-no home}"), "kept no home\n");
