@@ -264,8 +264,8 @@ class LogCheck {
 
   // Whether the readers were still waiting for a record when the history ended.
   bool was_asked_for(uint32_t record) const {
-    if (logs_.form == LogForm::kKafka) return logs_.rewound_at_end;
-    if (log_.polls.empty()) return false;
+    // A kafka history does not say what a poll asked for.
+    if (logs_.form == LogForm::kKafka || log_.polls.empty()) return false;
     const Poll& last = log_.polls.back();
     return last.count == 0 && last.from <= facts_[record].offset &&
            history_[last.id].invoke_position() > facts_[record].known &&

@@ -131,7 +131,6 @@ class LogReader {
       return malformed_answer(op, "the step of the invocation");
     const Value result = ok ? answer.as_array()[0].as_array().back() : Value();
     if (asked[0] == Value(kPoll)) return take_kafka_poll(op, result);
-    all_.rewound_at_end = false;
     const bool has_offset = result.is_array() && result.as_array().size() == 2 &&
                             is_offset(result.as_array()[0]) && result.as_array()[1] == asked[2];
     if (ok && !has_offset) return malformed_answer(op, "[[:send key [offset record]]]");
@@ -141,8 +140,8 @@ class LogReader {
 
   Result<void> take_kafka_poll(const Operation& op, const Value& by_key) {
     std::map<Symbol, Cursor>& cursors = cursors_[op.process().id];
-    if (op.type() != OpType::kOk) cursors.clear();  // it may have moved
-    if (by_key.is_null()) return {};
+    if (op.type() != OpType::kOk) cursors.clear();              // it may have moved
+    if (by_key.is_null() || by_key == Value(kPoll)) return {};  // Maelstrom's empty poll is [:poll]
     const auto is_records = [](const auto& member) { return is_list_of_records(member.second); };
     if (!by_key.is_object() || !std::ranges::all_of(by_key.as_object(), is_records))
       return malformed_answer(op, "[[:poll {key [[offset record] ...]}]]");
@@ -162,7 +161,6 @@ class LogReader {
     if (!keys.is_array() && !keys.is_null()) return malformed(op, "an array of keys");
     const bool rewinds = op.invoke_extra().bool_or("seek-to-beginning?", false);
     const bool keeps = op.type() == OpType::kOk && !rewinds && keys.is_array();
-    all_.rewound_at_end |= rewinds && op.type() == OpType::kOk;
     std::erase_if(cursors_[op.process().id], [&](const auto& cursor) {
       return !keeps || std::ranges::count(keys.as_array(), cursor.first, key_named) == 0;
     });

@@ -49,8 +49,6 @@ enum class LogForm : uint8_t { kAssay, kKafka };
 struct Logs {
   LogForm form = LogForm::kAssay;
   std::vector<LogEvents> logs;
-  // Of the kafka form: a consumer went back to the beginning after the last send.
-  bool rewound_at_end = false;
 };
 
 // The form that the operations show; nothing if they are not about logs.

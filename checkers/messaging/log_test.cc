@@ -100,7 +100,8 @@ TEST(KafkaHistories, FollowEachConsumerThroughItsAssignments) {
   EXPECT_EQ(word_after({"1 subscribe [1]", all}), Word::kValid);
   EXPECT_EQ(word_after({"2 poll [[:poll]] => [[:poll {1 [[4 9]]}]]"}), Word::kInvalid);
   EXPECT_EQ(word_after({}), Word::kUnknown);
-  EXPECT_EQ(word_after({rewind, "1 poll [[:poll]] => [[:poll {}]]"}), Word::kBlocked);
+  EXPECT_EQ(word_after({rewind, "1 poll [[:poll]] => [[:poll {}]]"}), Word::kUnknown);
+  EXPECT_EQ(word_after({rest, "1 poll [[:poll]] => [[:poll]]"}), Word::kValid);
 }
 
 TEST(KafkaHistories, WithTransactionsOrRepeatedRecordsAreRefused) {

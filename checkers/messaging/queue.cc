@@ -130,6 +130,7 @@ class QueueCheck {
       if (const Value drained = op.result(); op.f() == kDrain && drained.is_array())
         for (const Value& value : drained.as_array()) deliver(op, value);
     } else if (ok) {
+      last_empty_ = kNoOperation;
       deliver(op, op.result());
     }
   }

@@ -82,6 +82,7 @@ TEST(Queue, TakesJepsensHistories) {
   EXPECT_EQ(queue_outcome(three + taken("1") + "1 invoke dequeue q\n1 fail dequeue q error=empty\n",
                           total),
             "lost");
+  EXPECT_EQ(queue_outcome(three + taken("null") + taken("1"), total), "unknown");
   EXPECT_EQ(queue_outcome(sent("enqueue", 1, "fail") + taken("1"), total), "valid");
   EXPECT_EQ(queue_outcome(three + taken("1") + taken("1"), R"({"model":"queue"})"), "valid");
   EXPECT_EQ(queue_outcome(three + taken("2") + taken("2"), R"({"model":"queue"})"), "duplicate");
