@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <span>
 
+#include "checkers/history/equal_span.h"
 #include "checkers/models/registry.h"
 
 namespace assay {
@@ -196,7 +197,7 @@ class MultiRegisterModel : public ModelOf<Registers> {
     return steps;
   }
   static std::span<const Registers::value_type> steps_on(const Registers& steps, const Value& step) {
-    return std::ranges::equal_range(steps, register_name(step), {}, &Registers::value_type::first);
+    return equal_span(steps, register_name(step), &Registers::value_type::first);
   }
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "checkers/history/equal_span.h"
 #include "checkers/history/formatting.h"
 
 namespace assay::txn {
@@ -85,13 +86,12 @@ class AtomicReads {
     if (written.size() < reads_.size()) {
       return std::ranges::all_of(written, [&](Id write) {
         return std::ranges::all_of(
-            std::ranges::equal_range(reads_, writes_[write].key, {}, &Read::key),
+            equal_span(reads_, writes_[write].key, &Read::key),
             [&](const Read& read) { return sees(reader, seen, read, write); });
       });
     }
     return std::ranges::all_of(reads_, [&](const Read& read) {
-      const auto same =
-          std::ranges::equal_range(written, read.key, {}, [&](Id id) { return writes_[id].key; });
+      const auto same = equal_span(written, read.key, [&](Id id) { return writes_[id].key; });
       return same.empty() || sees(reader, seen, read, same.back());
     });
   }
