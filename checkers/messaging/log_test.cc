@@ -70,7 +70,7 @@ Result<Verdict> kafka_verdict(const std::vector<std::string>& steps) {
     const std::string head =
         "{:process " + step.substr(0, 1) + " :f :" + step.substr(2, name_end - 2);
     const std::string argument = step.substr(name_end, arrow - name_end);
-    edn += head + " :type :invoke :value" + argument + "}\n";
+    edn.append(head).append(" :type :invoke :value").append(argument).append("}\n");
     edn += head + " :type :ok :value " +
            (arrow == std::string::npos ? argument : step.substr(arrow + 4)) + "}\n";
   }

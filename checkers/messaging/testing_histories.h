@@ -26,9 +26,9 @@ inline std::vector<Call> random_calls(int count, Rng& rng) {
   constexpr int64_t kTick = 64;
   std::vector<Call> calls(count);
   for (int i = 0; i < count; ++i) {
-    calls[i].effect = (i + 4) * kTick + 2 * 16 + i;
+    calls[i].effect = (i + 4) * kTick + kTick / 2 + i;
     calls[i].invoked = (i + 4 - rng.between(0, 2) * rng.between(0, 2)) * kTick + i;
-    calls[i].returned = (i + 4 + rng.between(0, 2) * rng.between(0, 2)) * kTick + 3 * 16 + i;
+    calls[i].returned = (i + 4 + rng.between(0, 2) * rng.between(0, 2)) * kTick + kTick * 3 / 4 + i;
     if (rng.chance(1, 5)) calls[i].type = rng.chance(1, 3) ? OpType::kFail : OpType::kInfo;
   }
   return calls;

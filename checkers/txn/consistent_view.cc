@@ -38,6 +38,7 @@ class ConsistentViewSearch {
  private:
   struct Pair {  // in an open order, one version precedes another
     Id order = kNoId, first = 0, second = 0;
+    // NOLINTNEXTLINE(modernize-use-nullptr): Clang 14 reports the 0 in the generated comparison
     friend auto operator<=>(const Pair&, const Pair&) = default;
   };
   struct Arc {
