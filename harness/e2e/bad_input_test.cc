@@ -259,7 +259,7 @@ TEST_F(BadInput, AnOutputThatCannotBeWrittenIsNoticedBeforeTheWork) {
     expect_refused({"convert", "h", "--to", "edn", "-o", out}, {words});
   }
   expect_refused({"check", "h", "--proof", "./p", "--html", "-o", "p"}, {"two outputs cannot use the same file"});
-  expect_refused({"check", "h", "--proof", "p"}, {"h:1:2"});
+  expect_refused({"check", "h", "--proof", "p"}, {"h:1:1"});
   for (const auto& entry : fs::directory_iterator(scratch_.path()))
     EXPECT_EQ(entry.path().extension(), "") << entry.path();
 }

@@ -273,6 +273,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"workloads/gen/script_words.h", {"partition", "kill", "pause", "delay", "messages"}},
       // The names of hatchings.
       {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
+      // The name of a checker of Jepsen's.
+      {"checkers/history/formats/jepsen_run.cc", {"clock"}},
+      // What a queue holds.
+      {"checkers/messaging/queue.cc", {"messages"}},
       // A finding in a log.
       {"checkers/cluster/node_exits.cc", {"corruption"}},
       {"targets/adapters/bundled_target.cc", {"corruption"}},

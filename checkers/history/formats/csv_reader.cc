@@ -93,7 +93,8 @@ class CsvReader {
 
   Result<void> line(std::string_view text) {
     if (!row_.empty()) return continue_row(text);
-    if (text.find_first_not_of(" \t,;|") == std::string_view::npos) return {};
+    if (text.find_first_not_of(fields_.empty() ? " \t,;|" : " \t") == std::string_view::npos)
+      return {};
     first_line_ = feed_.number();
     return fields_.empty() ? leading_line(text) : row(text);
   }
@@ -182,7 +183,8 @@ class CsvReader {
   }
 
   Result<void> take_row(std::string_view text, std::optional<JsonError> wrong) {
-    if (!wrong && filled_cells(cells_) == 0) return {};
+    // An empty row has all its cells. With fewer, it may be the remains of a damaged one.
+    if (!wrong && cells_.size() == fields_.size() && filled_cells(cells_) == 0) return {};
     if (!wrong && cells_.size() != fields_.size())
       wrong = JsonError{1, fmt::format("{} cells, as in the first row", fields_.size()),
                         std::to_string(cells_.size()), cells_.size() < fields_.size()};
