@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <sstream>
 
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/records.h"
@@ -203,11 +204,17 @@ TEST_F(PlanSuiteTest, NamesTheRolesThatTheTargetDoesNotMap) {
               ElementsAre("progress-requests"));
 }
 
+// A negative control has a target of its own, whose options it may set.
 TEST(ShippedProfiles, SetNoOptionOfATarget) {
-  for (const auto& [file, text] : profile_files())
-    for (const TargetInfo& target : all_targets())
-      EXPECT_EQ(text.find('"' + target.name + '.'), std::string_view::npos)
-          << file << ", " << target.name;
+  for (const auto& [file, text] : profile_files()) {
+    std::istringstream lines{std::string(text)};
+    for (std::string line; std::getline(lines, line);) {
+      for (const TargetInfo& target : all_targets()) {
+        if (line.find(R"("target": ")" + target.name + '"') != std::string::npos) continue;
+        EXPECT_EQ(line.find('"' + target.name + '.'), std::string::npos) << file << ": " << line;
+      }
+    }
+  }
 }
 
 TEST_F(PlanSuiteTest, DropsACaseThatFittingMadeEqualButNotOneThatTheProfileRepeats) {
