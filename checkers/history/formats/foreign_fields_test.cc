@@ -89,7 +89,6 @@ TEST(ForeignFields, ReadsWhatGoAndJoinedCsvFilesContain) {
 TEST(ForeignFields, ASpreadsheetsFormsAreTheSameTable) {
   for (const char* text :
        {"sep=;\nClient ID;Op;Value;Start Time (ms);End Time (ms)\n0;write;1;1;2\n",
-        "Run of "
         "Monday,,,,,,\n,,,,,,\nprocess,f,value,call,return,,\n0.0,write,1,1.0,2.0,,\n,,,,,,\n",
         ";;;;\n# a, b, c\nprocess;f;value;call;return\n\"\";\"\";;;\n0;write;1;1;2\n",
         "process,f,value,call,return\r0,write,1,1,2\r",
