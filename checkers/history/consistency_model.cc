@@ -11,8 +11,7 @@ std::span<const ConsistencyModel> all_consistency_models() {
   static const auto models = [] {
     std::array<ConsistencyModel, 15> all;
     for (size_t i = 0, count = 0; count < all.size(); ++i) {
-      const ConsistencyModel model{static_cast<IsolationLevel>(i / 3),
-                                   static_cast<TxnOrder>(i % 3)};
+      const ConsistencyModel model{kLevelsByStrength[i / 3], static_cast<TxnOrder>(i % 3)};
       if (model.order == TxnOrder::kAny || !has_only_plain_variant(model.level))
         all[count++] = model;
     }
@@ -38,7 +37,7 @@ std::string to_string(ConsistencyModel model) {
       "consistent-view",  "snapshot-isolation", "serializable"};
   if (model == ConsistencyModel()) return "strict-serializable";
   return fmt::format("{}{}", kOrders[static_cast<size_t>(model.order)],
-                     kLevels[static_cast<size_t>(model.level)]);
+                     kLevels[strength_of(model.level)]);
 }
 
 Result<ConsistencyModel> parse_consistency_model(std::string_view name) {

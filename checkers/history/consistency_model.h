@@ -10,16 +10,34 @@
 
 namespace assay {
 
-// Each implies those before it.
+// New levels go last, because released programs know the numbers. Levels compare by strength.
 enum class IsolationLevel : uint8_t {
   kReadUncommitted,
   kReadCommitted,
+  kSnapshot,
+  kSerializable,
   kMonotonicAtomicView,
   kReadAtomic,
-  kConsistentView,
-  kSnapshot,
-  kSerializable
+  kConsistentView
 };
+// Each implies those before it.
+inline constexpr std::array kLevelsByStrength = {
+    IsolationLevel::kReadUncommitted,     IsolationLevel::kReadCommitted,
+    IsolationLevel::kMonotonicAtomicView, IsolationLevel::kReadAtomic,
+    IsolationLevel::kConsistentView,      IsolationLevel::kSnapshot,
+    IsolationLevel::kSerializable};
+constexpr size_t strength_of(IsolationLevel level) {
+  size_t strength = 0;
+  while (kLevelsByStrength.at(strength) != level) ++strength;
+  return strength;
+}
+constexpr bool operator<(IsolationLevel a, IsolationLevel b) {
+  return strength_of(a) < strength_of(b);
+}
+constexpr bool operator>(IsolationLevel a, IsolationLevel b) { return b < a; }
+constexpr bool operator<=(IsolationLevel a, IsolationLevel b) { return !(b < a); }
+constexpr bool operator>=(IsolationLevel a, IsolationLevel b) { return !(a < b); }
+
 // As in Elle, these levels have no strong or strong session variant.
 constexpr bool has_only_plain_variant(IsolationLevel level) {
   return level > IsolationLevel::kReadCommitted && level < IsolationLevel::kSnapshot;

@@ -11,17 +11,18 @@
 
 namespace assay {
 
+// New models go last, because released programs know the numbers.
 enum class InvariantModel : uint8_t {
   kCounter,
-  kEventualCounter,
   kSetFinal,
   kSetFull,
+  kBank,
+  kEventualCounter,
   kGSet,
   kBroadcast,
   kUniqueIds,
   kEcho,
   kLongFork,
-  kBank,
   kLog,
   kQueue,
   kTotalQueue
