@@ -118,6 +118,15 @@ TEST_F(ExecRun, AFailedBootstrapIsNamedInsteadOfTheSilentNodes) {
   EXPECT_THAT(ended.err, HasSubstr("bootstrap: sh exited with 3: no quorum"));
 }
 
+TEST_F(ExecRun, AFailedStartQuotesTheErrorAndNotItsStack) {
+  std::ofstream(scratch_.path() + "/mystore.json") << R"({"name": "mystore", "start": ["sh", "-c",
+      "printf 'starting\nNoSuchMethodError\n\tat load\n    at main\n'; exit 1"],
+      "client": ["true"], "claims": {"read": "stale"}})";
+  const Ended ended = run({"--time-limit", "2s"});
+  EXPECT_EQ(ended.code, 255);
+  EXPECT_THAT(ended.err, HasSubstr(R"(which has the line "NoSuchMethodError")"));
+}
+
 TEST_F(ExecRun, TheServerRunsAsItsUser) {
   ASSAY_SKIP_IF(prerequisites::missing_root());
   std::ofstream(scratch_.path() + "/mystore.json") << R"({"name": "mystore", "user": "nobody",

@@ -220,7 +220,10 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     members[node].hand->tail(path, [weak, node](const auto& line) {
       const auto state = weak.lock();
       if (!state) return;
-      if (!line.text.empty()) state->members[node].last_logged = line.text;
+      // An indented line, such as a stack frame, says less than the one that it continues.
+      std::string& last = state->members[node].last_logged;
+      const bool indented = line.text.starts_with('\t') || line.text.starts_with("  ");
+      if (last.empty() || (!line.text.empty() && !indented)) last = line.text;
       state->options.hooks.logged(node, line.text);
     });
   }
