@@ -87,6 +87,11 @@ TEST_F(EtcdFindings, LateAcknowledgementsReleaseAStaleRead) {
   expect_finding("etcd-late-acknowledgements.json", "stale read");
 }
 
+TEST_F(EtcdFindings, AnEarlyPowerLossKeepsAMemberFromStarting) {
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
+  expect_finding("etcd-unsynced-directories.json", "has already been bootstrapped");
+}
+
 TEST_F(EtcdFindings, AFailedSyncLeavesAHoleInTheLog) {
   expect_finding("etcd-failed-sync.json", "is out of range");
 }

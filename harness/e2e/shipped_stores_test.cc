@@ -1,4 +1,4 @@
-// The shipped stores whose packages only `./assay test --all` installs.
+// Shipped descriptions and their findings. Only `./assay test --all` installs all their packages.
 #include <gmock/gmock.h>
 
 #include "checkers/testing/testing_paths.h"
@@ -9,7 +9,7 @@ namespace assay::e2e {
 namespace {
 
 struct ShippedFinding {
-  const char *spec, *fingerprint;
+  const char *spec, *fingerprint_regex;
 };
 
 struct ShippedStore {
@@ -39,7 +39,7 @@ TEST_P(ShippedStores, ConformAndShowTheirFindings) {
         command({"run", source_dir() + "/targets/adapters/examples/findings/" + finding + ".json",
                  "--seed", "1"});
     EXPECT_EQ(ended.code, 1) << finding << ": " << ended.out << ended.err;
-    EXPECT_THAT(ended.out + ended.err, testing::HasSubstr(fingerprint)) << finding;
+    EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(fingerprint)) << finding;
   }
 }
 
@@ -64,7 +64,11 @@ INSTANTIATE_TEST_SUITE_P(
         ShippedStore{"galera",
                      "wsrep_sst_rsync",
                      {{"galera-lost-update", "isolation/lost-update"},
-                      {"galera-unsynced-state-transfer", "(crash: "}}}),
+                      {"galera-unsynced-state-transfer", "\\(crash: "}}},
+        ShippedStore{"zookeeper",
+                     "java",
+                     {{"zookeeper-first-snapshot", "crash: .*No snapshot found"},
+                      {"zookeeper-zeroed-log", "INVALID \\([^)]*(lost-write|stale-read)"}}}),
     [](const auto& test) { return test.param.name; });
 
 }  // namespace
