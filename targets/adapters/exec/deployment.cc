@@ -134,6 +134,7 @@ Result<void> Deployment::check_required(Where where) const {
 
 Result<void> Deployment::place(NodePlacement placement) {
   placement_ = placement;
+  if (auto found = check_required(Where::kDriver); !found) return found;
   if (daemons() == nullptr) return {};
   if (auto found = check_required(Where::kUpload); !found) return found;
   if (placement == NodePlacement::kThisMachine || image_) {

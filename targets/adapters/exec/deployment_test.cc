@@ -70,6 +70,16 @@ TEST_F(DeploymentTest, AMissingProgramComesWithItsHintWhereTheNodeRuns) {
   EXPECT_THAT(there.error().message, testing::EndsWith("not found in PATH: build it"));
 }
 
+// Tests and listings make every shipped target, also those whose packages are not installed.
+TEST_F(DeploymentTest, NoRequiredFileIsSoughtBeforeTheTargetIsPlaced) {
+  for (const std::string where : {"node", "driver", "upload"}) {
+    auto made = make(R"("start": ["s"], "requires": {"s": {"path": "/no/such/file", "where": ")" +
+                     where + "\"}}");
+    ASSERT_TRUE(made) << made.error().message;
+    EXPECT_FALSE((*made)->installation().place(NodePlacement::kThisMachine)) << where;
+  }
+}
+
 TEST_F(DeploymentTest, AStarStandsForTheNewestVersionHereAndOnHosts) {
   for (const char* version : {"9", "17", "18"})
     std::filesystem::create_directory(folder_.path(version));

@@ -383,7 +383,6 @@ TargetInfo exec_target(Description description) {
     auto target = std::make_unique<ExecTarget>(shared, settings);
     if (auto valid = target->check_settings(); !valid) return valid.error();
     if (auto attached = target->attach(); !attached) return attached.error();
-    if (auto found = target->check_required(RequiredFile::Where::kDriver); !found) return found.error();
     if (auto chosen = target->choose_connector(); !chosen) return chosen.error();
     return std::unique_ptr<Target>(std::move(target));
   };
