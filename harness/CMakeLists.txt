@@ -28,6 +28,8 @@ list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)
 assay_module(harness_e2e_sim PLANTED FOLDERS e2e/sim DEPS harness_e2e TEST_NEEDS assay)
+# It defines the functions of targets/registry.cc, so its only target is the model store.
+assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness)
 
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
 assay_script_test(FuzzersFindNothingInFiveSeconds 1800 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/fuzz.sh ${PROJECT_SOURCE_DIR} 5)

@@ -83,7 +83,7 @@ FaultSite fault_site(const Plan& plan) {
 }
 
 const sim::Program& simulated_program(const Plan& plan) {
-  return sim::find_program(plan.target->daemons()->simulated_program());
+  return sim::find_program(*plan.target->daemons());
 }
 
 bool can_be_simulated(const Target& target) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "targets/api/abilities.h"
 #include "targets/api/node.h"
 #include "targets/stores/raft/server/server.h"
 
@@ -52,9 +53,10 @@ class Program {
 const Program& raft_program();
 const Program& naive_program();
 
-// By Daemons::simulated_program().
-inline const Program& find_program(std::string_view name) {
-  return name == "assay-raft" ? raft_program() : naive_program();
+// A target may be its own program. Otherwise Daemons::simulated_program() names a bundled one.
+inline const Program& find_program(const Daemons& daemons) {
+  if (const auto* own = dynamic_cast<const Program*>(&daemons)) return *own;
+  return daemons.simulated_program() == "assay-raft" ? raft_program() : naive_program();
 }
 
 }  // namespace assay::sim

@@ -54,7 +54,7 @@ std::unique_ptr<NodeCluster> Simulation::make_cluster(Target& target, Layout& la
   if (world_.settings.invariants)
     world_.invariants = std::make_unique<raft::Invariants>(std::move(names));
 
-  const Program& program = find_program(target.daemons()->simulated_program());
+  const Program& program = find_program(*target.daemons());
   auto network = std::make_unique<Network>(world_, program, machines_);
   std::vector<std::unique_ptr<DaemonHost>> hosts;
   for (const NodeInfo& node : layout.nodes) {

@@ -1,0 +1,120 @@
+#include "harness/oracle/design.h"
+
+#include <initializer_list>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/rng.h"
+
+namespace assay::oracle {
+namespace {
+
+template <typename T>
+T one_of(Rng& rng, std::initializer_list<T> choices) {
+  return choices.begin()[rng.below(choices.size())];
+}
+
+template <typename Enum>
+const char* name_in(Enum value, std::initializer_list<const char*> names) {
+  return names.begin()[static_cast<size_t>(value)];
+}
+
+Quirks draw_quirks(Rng& rng, const Design& design) {
+  Quirks quirks;
+  if (rng.chance(1, 4)) quirks.start_up = seconds(rng.between(1, 7));
+  // Only a status, or a replica's own reads, can tell a slow replica from a stuck one.
+  if (rng.chance(1, 2) && (design.status || design.stale_reads))
+    quirks.catch_up_rate = static_cast<int>(rng.between(8, 30));
+  if (rng.chance(1, 4)) quirks.service_time = milliseconds(rng.between(2, 8));
+  if (rng.chance(1, 4) && design.status) quirks.election = seconds(1);
+  if (rng.chance(1, 4)) quirks.refusal_percent = 3;
+  quirks.revision_gaps = design.tokens && rng.chance(1, 4);
+  quirks.host_hiccups = rng.chance(1, 4);
+  return quirks;
+}
+
+bool fits(const Flaw& flaw, const Design& design) {
+  using enum FlawEffect;
+  if (flaw.trigger == FlawTrigger::kFailover && !design.elects()) return false;
+  if (flaw.trigger == FlawTrigger::kRestart && design.durability == Durability::kNone) return false;
+  if (flaw.scope == FlawScope::kSomeKeys && design.data == Data::kQueue) return false;
+  const bool by_key = flaw.scope == FlawScope::kAll || flaw.scope == FlawScope::kSomeKeys;
+  switch (flaw.effect) {
+    case kLose:
+      return by_key && design.data != Data::kTransactions;
+    case kCorrupt:
+      return flaw.scope != FlawScope::kOneKind && design.data == Data::kKeys;
+    case kRepeat:
+      return by_key && design.data == Data::kLog;
+    case kStall:
+      return flaw.scope == FlawScope::kAll || flaw.scope == FlawScope::kOneKind;
+    case kSpin:
+      return flaw.scope == FlawScope::kAll;
+    case kStopReplicating:
+      return design.nodes() > 1 && design.data == Data::kKeys &&
+             (design.status || design.stale_reads) &&
+             (flaw.scope == FlawScope::kAll || flaw.scope == FlawScope::kOneNode);
+    case kExit:
+      return flaw.scope == FlawScope::kOneNode;
+    default:
+      return true;
+  }
+}
+
+Flaw draw_flaw(Rng& rng, const Design& design) {
+  while (true) {
+    const Flaw flaw{static_cast<FlawEffect>(rng.below(9)), static_cast<FlawScope>(rng.below(4)),
+                    static_cast<FlawTrigger>(rng.below(3)),
+                    static_cast<int>(rng.below(design.nodes())), rng.chance(1, 2)};
+    if (fits(flaw, design)) return flaw;
+  }
+}
+
+}  // namespace
+
+Design draw_design(uint64_t seed) {
+  using enum Shape;
+  using enum Data;
+  using enum Durability;
+  Rng rng = Rng(seed).stream("design");
+  Design design{one_of(rng, {kOneNode, kPrimary, kPrimary, kQuorum, kQuorum, kLeaderOnly}),
+                one_of(rng, {kKeys, kKeys, kKeys, kKeys, kTransactions, kLog, kQueue}),
+                one_of(rng, {kNone, kProcess, kProcess, kSync})};
+  design.stale_reads = design.data == kKeys && design.shape != kLeaderOnly && rng.chance(1, 3);
+  design.tokens = design.data == kTransactions ||
+                  (design.data == kKeys && !design.stale_reads && rng.chance(1, 3));
+  design.status = rng.chance(1, 2);
+  design.quirks = draw_quirks(rng, design);
+  if (rng.chance(2, 3)) design.flaw = draw_flaw(rng, design);
+  if (design.nodes() == 1 || !design.shows_leader()) return design;
+  if (rng.chance(1, 3)) design.schedule = Schedule::kFlappingNode;
+  if (design.flaw && design.flaw->trigger == FlawTrigger::kRestart && rng.chance(1, 5))
+    design.schedule = Schedule::kFollowerCrashes;
+  return design;
+}
+
+std::string to_string(const Design& design) {
+  const Quirks& quirks = design.quirks;
+  std::string text = fmt::format(
+      "{}, {}, durable {}{}{}{}; start-up {}, catch-up {}/s, service {}, election {}, {}% "
+      "refused{}{}; {}",
+      name_in(design.shape, {"one node", "primary", "quorum", "leader only"}),
+      name_in(design.data, {"keys", "transactions", "log", "queue"}),
+      name_in(design.durability, {"none", "process", "sync"}),
+      design.stale_reads ? ", stale reads" : "", design.tokens ? ", tokens" : "",
+      design.status ? ", status" : "", format_duration(quirks.start_up), quirks.catch_up_rate,
+      format_duration(quirks.service_time), format_duration(quirks.election),
+      quirks.refusal_percent, quirks.revision_gaps ? ", revision gaps" : "",
+      quirks.host_hiccups ? ", host hiccups" : "",
+      name_in(design.schedule, {"paced", "a flapping node", "only followers crash"}));
+  if (const auto& flaw = design.flaw)
+    text += fmt::format(
+        "; {} {} (n{}) {}{}",
+        name_in(flaw->effect, {"loses", "corrupts", "repeats", "refuses", "hangs", "stalls",
+                               "spins", "stops replicating", "exits"}),
+        name_in(flaw->scope, {"everywhere", "on one node", "on some keys", "for one kind"}),
+        flaw->node + 1, name_in(flaw->trigger, {"always", "after a restart", "after a failover"}),
+        flaw->first_run_only ? ", in one run" : "");
+  return text;
+}
+
+}  // namespace assay::oracle

@@ -1,0 +1,79 @@
+// What a seed decides about a model store: its shape, its claims, its harmless quirks and its flaw.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "checkers/history/time.h"
+
+namespace assay::oracle {
+
+enum class Shape : uint8_t {
+  kOneNode,
+  kPrimary,     // the first node leads for ever, and the others forward to it
+  kQuorum,      // an elected leader, to which the others forward
+  kLeaderOnly,  // the same, but the others refuse
+};
+enum class Data : uint8_t { kKeys, kTransactions, kLog, kQueue };
+enum class Durability : uint8_t { kNone, kProcess, kSync };
+
+enum class FlawEffect : uint8_t {
+  kLose,
+  kCorrupt,
+  kRepeat,
+  kRefuse,
+  kHang,
+  kStall,  // it refuses for longer than allowed, and then recovers
+  kSpin,   // the same, while its threads overload the host
+  kStopReplicating,
+  kExit,
+};
+enum class FlawScope : uint8_t { kAll, kOneNode, kSomeKeys, kOneKind };
+enum class FlawTrigger : uint8_t { kAlways, kRestart, kFailover };
+
+struct Flaw {
+  FlawEffect effect;
+  FlawScope scope;
+  FlawTrigger trigger;
+  int node = 0;
+  bool first_run_only = false;  // as a rare bug
+};
+
+struct Quirks {
+  Nanos start_up;
+  int catch_up_rate = 0;  // entries per second; 0: at once
+  Nanos service_time;
+  Nanos election = milliseconds(300);  // the claimed minimum; an election takes several
+  int refusal_percent = 0;
+  bool revision_gaps = false;
+  bool host_hiccups = false;  // too short to explain an outage
+};
+
+// How the profile injects faults.
+enum class Schedule : uint8_t {
+  kPaced,
+  kFlappingNode,     // a first test case also pauses the last node on a short, fixed timer
+  kFollowerCrashes,  // no crash is aimed at the leader
+};
+
+struct Design {
+  Shape shape;
+  Data data;
+  Durability durability;
+  bool stale_reads = false;
+  bool tokens = false;
+  bool status = false;
+  Quirks quirks;
+  std::optional<Flaw> flaw;
+  Schedule schedule = Schedule::kPaced;
+
+  int nodes() const { return shape == Shape::kOneNode ? 1 : 3; }
+  bool elects() const { return shape == Shape::kQuorum || shape == Shape::kLeaderOnly; }
+  bool shows_leader() const { return status || !elects(); }
+};
+
+Design draw_design(uint64_t seed);
+std::string to_string(const Design& design);
+
+}  // namespace assay::oracle

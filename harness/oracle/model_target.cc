@@ -1,0 +1,160 @@
+#include "harness/oracle/model_target.h"
+
+namespace assay {
+namespace oracle {
+namespace {
+
+constexpr Nanos kClientLatency = microseconds(300);
+
+class ModelProcess final : public sim::Process, raft::Daemon {
+ public:
+  ModelProcess(std::shared_ptr<FlawedStore> store, sim::Machine& machine)
+      : store_(std::move(store)), node_(machine.index()) {
+    store_->boot(machine);
+  }
+  ~ModelProcess() override { store_->crash(node_); }
+
+  raft::Daemon& daemon() override { return *this; }
+
+ private:
+  void handle(const HttpRequest&, Responder) override {}
+  void on_message(std::string_view bytes) override { store_->replication().receive(bytes); }
+  std::chrono::milliseconds tick_interval() const override {
+    return std::chrono::milliseconds(to_ms(kTick));
+  }
+  void on_tick() override { store_->tick(node_); }
+
+  const std::shared_ptr<FlawedStore> store_;
+  const int node_;
+};
+
+class ModelClient final : public Client {
+ public:
+  ModelClient(Loop& loop, FlawedStore& store, int node) : loop_(loop), store_(store), node_(node) {}
+
+  void invoke(const Op& op, std::function<void(Op)> done) override {
+    const Reply reply = [=, this, &loop = loop_, alive = std::weak_ptr(alive_)](const Op& answer) {
+      loop.at(loop.now() + kClientLatency, [=, this] {
+        if (!alive.expired()) done(store_.deliver(node_, op, answer));
+      });
+    };
+    loop_.at(loop_.now() + kClientLatency, [op, reply, &store = store_, node = node_] {
+      sim::Machine* machine = store.replication().ready_machine(node);
+      if (machine == nullptr) return reply(refusal(op, "refused"));
+      machine->in_process(machine->process(), [=, &store] { store.request(node, op, reply); });
+    });
+  }
+
+ private:
+  Loop& loop_;
+  FlawedStore& store_;
+  const int node_;
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+};
+
+class ModelTarget final : public Target, public Daemons, public sim::Program {
+ public:
+  ModelTarget(const Design& design, Truth& truth, uint64_t seed)
+      : design_(design), truth_(truth), seed_(seed) {
+    abilities_.daemons = this;
+  }
+
+  std::string_view name() const override { return kModelTarget; }
+  Claims claims() const override {
+    constexpr const char* kDurable[] = {"none", "process", "sync"};
+    const bool leader_only = design_.shape == Shape::kLeaderOnly;
+    return {.read = design_.stale_reads ? "stale" : "linearizable",
+            .guarded_write = design_.tokens,
+            .orderable = design_.tokens,
+            .durable = kDurable[static_cast<size_t>(design_.durability)],
+            .election_timeout_min =
+                design_.elects() && design_.status ? design_.quirks.election : Nanos{},
+            .failover = design_.shape != Shape::kPrimary,
+            .quorum_writes = design_.elects(),
+            .replica_reads = !leader_only || design_.status,
+            .leader_only = leader_only,
+            .queue = {.redelivery_time = seconds(2)}};
+  }
+  std::vector<Symbol> ops() const override {
+    if (design_.data == Data::kLog) return {f::log_append, f::log_poll};
+    if (design_.data == Data::kQueue) return {f::enqueue, f::dequeue, f::ack};
+    if (design_.data == Data::kTransactions) return {f::read, f::write, f::cas, f::txn};
+    return {f::read, f::write, f::cas};
+  }
+  std::vector<std::string> binaries(const Layout&) const override { return {}; }
+  std::string_view log_finding(std::string_view) const override { return ""; }
+  void end() override {
+    if (store_) store_->end_run();
+  }
+
+  void open_client(Loop& loop, const NodeInfo& node,
+                   Callback<std::unique_ptr<Client>> done) override {
+    loop.post([&loop, &store = *store_on(loop), index = node.index, done] {
+      done(std::unique_ptr<Client>(std::make_unique<ModelClient>(loop, store, index)));
+    });
+  }
+  void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
+    const auto answer = [open = std::make_shared<Callback<Value>>(done)](Result<Value> status) {
+      if (const auto first = std::exchange(*open, nullptr)) first(std::move(status));
+    };
+    loop.at(loop.now() + seconds(1), [=] { answer(environment_error("timeout")); });
+    loop.post([=, &store = store_on(loop)->replication(), index = node.index] {
+      sim::Machine* machine = store.ready_machine(index);
+      if (machine == nullptr) return answer(environment_error("refused"));
+      machine->in_process(machine->process(), [=, &store] { answer(store.status(index)); });
+    });
+  }
+  void chain(Loop& loop, const NodeInfo&, int64_t, Callback<Value> done) override {
+    loop.post([done] { done(Value()); });
+  }
+
+  Result<DaemonSpec> daemon(const Layout&, const NodeInfo&) const override {
+    return DaemonSpec{.argv = {kModelTarget}};
+  }
+  int nodes_max() const override { return design_.nodes(); }
+  std::string simulated_program() const override { return kModelTarget; }
+  std::unique_ptr<sim::Process> boot(const std::vector<std::string>&,
+                                     sim::Machine& machine) const override {
+    return std::make_unique<ModelProcess>(store_on(machine.world().loop), machine);
+  }
+
+ private:
+  // Planning makes many targets that never run.
+  const std::shared_ptr<FlawedStore>& store_on(Loop& loop) const {
+    if (!store_) store_ = std::make_shared<FlawedStore>(design_, truth_, loop, Rng(seed_));
+    return store_;
+  }
+
+  const Design design_;
+  Truth& truth_;
+  const uint64_t seed_;
+  mutable std::shared_ptr<FlawedStore> store_;
+};
+
+std::vector<TargetInfo>& registry() {
+  static std::vector<TargetInfo> targets;
+  return targets;
+}
+
+}  // namespace
+
+void use_model(const Design& design, Truth& truth) {
+  const auto make = [design, &truth](const TargetSettings&, uint64_t seed) {
+    return Result<std::unique_ptr<Target>>(std::make_unique<ModelTarget>(design, truth, seed));
+  };
+  registry() = {{.name = kModelTarget, .make = make, .simulated_disk = true}};
+}
+
+}  // namespace oracle
+
+const std::vector<TargetInfo>& all_targets() { return oracle::registry(); }
+
+const TargetInfo* find_target(std::string_view name) {
+  return name == oracle::kModelTarget ? &all_targets().front() : nullptr;
+}
+
+Result<TargetInfo> load_target(const std::string& /*name_or_file*/) {
+  return all_targets().front();
+}
+
+}  // namespace assay

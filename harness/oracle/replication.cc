@@ -1,0 +1,143 @@
+#include "harness/oracle/replication.h"
+
+#include <algorithm>
+#include <string>
+
+#include "checkers/history/formatting.h"
+
+namespace assay::oracle {
+
+Op refusal(const Op& request, const char* error_class) {
+  return complete(request, OpType::kFail, {.cls = Symbol(error_class)});
+}
+
+Replication::Replication(const Design& design, Loop& loop, Rng rng)
+    : design_(design), loop_(loop), rng_(rng), nodes_(design.nodes()) {
+  for (Member& node : nodes_) node.heard.assign(nodes_.size(), seconds(-1));
+  if (design.elects()) leader_ = static_cast<int>(rng_.below(nodes_.size()));
+}
+
+void Replication::boot(sim::Machine& machine) {
+  nodes_[machine.index()].machine = &machine;
+  nodes_[machine.index()].ready_at = loop_.now() + design_.quirks.start_up;
+}
+
+sim::Machine* Replication::ready_machine(int node) const {
+  const Member& member = nodes_[node];
+  return loop_.now() >= member.ready_at && member.machine->listens() ? member.machine : nullptr;
+}
+
+void Replication::send(int from, int to, std::function<void()> deliver) {
+  if (from == to) return deliver();
+  if (ready_machine(to) == nullptr) return;
+  messages_.push_back(std::move(deliver));
+  nodes_[from].machine->send(to, std::to_string(messages_.size() - 1));
+}
+
+void Replication::receive(std::string_view message) {
+  if (const auto deliver = std::exchange(messages_[std::stoul(std::string(message))], nullptr))
+    deliver();
+}
+
+bool Replication::hears(int node, int sender) const {
+  return loop_.now() - nodes_[node].heard[sender] < kTick * 3;
+}
+
+bool Replication::is_linked(int a, int b) const { return hears(a, b) && hears(b, a); }
+
+bool Replication::has_quorum(int node) const {
+  return is_linked(node, (node + 1) % 3) || is_linked(node, (node + 2) % 3);
+}
+
+void Replication::tick(int node) {
+  if (ready_machine(node) == nullptr) return;
+  for (int peer = 0; peer < design_.nodes(); ++peer)
+    send(node, peer, [this, node, peer] {
+      if (node == leader_ && !hears(peer, node)) nodes_[peer].catching_up = true;
+      nodes_[peer].heard[node] = loop_.now();
+    });
+  if (design_.elects()) elect();
+  if (hears(node, leader_)) replicate(node);
+}
+
+void Replication::elect() {
+  int best = -1;
+  for (int node = 0; node < design_.nodes(); ++node)
+    if (has_quorum(node) && (best < 0 || lag(node) < lag(best))) best = node;
+  if (best < 0 || has_quorum(leader_)) {
+    election_due_ = kNever;
+  } else if (election_due_ == kNever) {
+    election_due_ = loop_.now() + design_.quirks.election * rng_.between(1, 6);
+  } else if (loop_.now() >= election_due_) {
+    leader_ = best;
+    ++term_;
+    apply(leader_, lag(leader_));
+  }
+}
+
+void Replication::replicate(int node) {
+  Member& member = nodes_[node];
+  const int rate = design_.quirks.catch_up_rate;
+  member.credit += rate * to_ms(kTick);
+  apply(node, member.catching_up && rate > 0 ? member.credit / 1000 : lag(node));
+  member.credit %= 1000;
+  member.catching_up &= lag(node) > 0 && !member.frozen;
+}
+
+void Replication::apply(int node, int64_t entries) {
+  Member& member = nodes_[node];
+  if (member.frozen && node != leader_) return;
+  for (; entries > 0 && lag(node) > 0; --entries) member.copy.apply(log_[member.applied++]);
+}
+
+Value Replication::status(int node) const {
+  if (!design_.status) return Value::object({});
+  const bool leads = node == leader_ && (!design_.elects() || has_quorum(node));
+  const bool follows = node != leader_ && hears(node, leader_);
+  return Value::object({{Symbol("role"), leads ? "leader" : "follower"},
+                        {Symbol("term"), term_},
+                        {Symbol("leader"), leads || follows ? fmt::format("n{}", leader_ + 1) : ""},
+                        {Symbol("applied"), nodes_[node].applied}});
+}
+
+void Replication::request(int node, const Op& op, const Reply& reply) {
+  if (rng_.chance(design_.quirks.refusal_percent, 100)) return reply(refusal(op, "unavailable"));
+  if (design_.stale_reads && op.f == f::read) return reply(nodes_[node].copy.apply(op));
+  if (design_.shape == Shape::kLeaderOnly && node != leader_)
+    return reply(refusal(op, "not-leader"));
+  // A quorum's follower forwards however far behind it is; a primary's replica waits.
+  if (design_.shape == Shape::kPrimary && design_.status && nodes_[node].catching_up)
+    return reply(refusal(op, "unavailable"));
+  send(node, leader_, [this, node, leader = leader_, op, reply] {
+    busy_until_ = std::max(busy_until_, loop_.now()) + design_.quirks.service_time;
+    sim::Machine& machine = *nodes_[leader].machine;
+    const Reply back = [=, this](const Op& done) { send(leader, node, [=] { reply(done); }); };
+    loop_.at(busy_until_, [=, this, &machine, process = machine.process()] {
+      machine.in_process(process, [=, this] { lead(leader, op, back); });
+    });
+  });
+}
+
+// One follower's acknowledgement makes a majority of three.
+void Replication::lead(int node, const Op& op, const Reply& reply) {
+  if (!design_.elects()) return reply(commit(op));
+  const auto acknowledged = [=, this, open = std::make_shared<bool>(true)] {
+    if (std::exchange(*open, false))
+      reply(node == leader_ ? commit(op) : refusal(op, "unavailable"));
+  };
+  for (const int follower : {(node + 1) % 3, (node + 2) % 3})
+    send(node, follower, [=, this] {
+      if (!design_.status || !nodes_[follower].catching_up) send(follower, node, acknowledged);
+    });
+}
+
+Op Replication::commit(const Op& op) {
+  if (design_.quirks.revision_gaps && rng_.chance(1, 4))
+    state_.apply({.f = f::write, .key = Symbol("internal"), .value = 0});
+  Op done = state_.apply(op);
+  if (done.type == OpType::kOk && op.f != f::read && op.f != f::log_poll) log_.push_back(op);
+  apply(leader_, lag(leader_));
+  return done;
+}
+
+}  // namespace assay::oracle

@@ -1,0 +1,76 @@
+// A correct replicated store, as one object that sees all nodes. Requests, acknowledgements and
+// heartbeats cross the simulated network, so faults act on it; elections and the log are shared.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "harness/oracle/design.h"
+#include "targets/adapters/memory_store.h"
+#include "targets/backends/sim/machine.h"
+
+namespace assay::oracle {
+
+inline constexpr Nanos kTick = milliseconds(50);
+
+using Reply = std::function<void(Op)>;
+Op refusal(const Op& request, const char* error_class);
+
+class Replication {
+ public:
+  Replication(const Design& design, Loop& loop, Rng rng);
+
+  // Events of a node's process.
+  void boot(sim::Machine& machine);
+  void tick(int node);
+  void receive(std::string_view message);
+  void request(int node, const Op& op, const Reply& reply);
+
+  sim::Machine* ready_machine(int node) const;  // null while it is down or starting
+  Value status(int node) const;
+  int leader() const { return leader_; }
+  int64_t term() const { return term_; }
+  bool is_linked(int a, int b) const;  // by recent heartbeats in both directions
+  bool hears(int node, int sender) const;
+  int64_t lag(int node) const { return std::ssize(log_) - nodes_[node].applied; }
+  Value committed_value(const Op& read) { return state_.apply(read).value; }
+
+  // For flaws.
+  Op commit(const Op& op);
+  void freeze(int node) { nodes_[node].frozen = true; }
+
+ private:
+  struct Member {
+    MemoryStore copy{{}, 0};
+    sim::Machine* machine = nullptr;
+    Nanos ready_at = kNever;
+    std::vector<Nanos> heard;  // by sender
+    int64_t applied = 0;
+    int64_t credit = 0;  // in thousandths of an entry
+    bool catching_up = false;
+    bool frozen = false;
+  };
+
+  void send(int from, int to, std::function<void()> deliver);
+  bool has_quorum(int node) const;
+  void elect();
+  void replicate(int node);
+  void apply(int node, int64_t entries);
+  void lead(int node, const Op& op, const Reply& reply);
+
+  const Design design_;
+  Loop& loop_;
+  Rng rng_;
+  std::vector<Member> nodes_;
+  std::deque<std::function<void()>> messages_;  // a message on the network is an index here
+  MemoryStore state_{{}, 0};
+  std::vector<Op> log_;
+  int leader_ = 0;
+  int64_t term_ = 1;
+  Nanos election_due_ = kNever;
+  Nanos busy_until_;
+};
+
+}  // namespace assay::oracle
