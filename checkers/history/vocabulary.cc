@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/owed.h"
 
 namespace assay {
 namespace {
@@ -414,7 +415,7 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
     live = (live & 1) != 0 ? live & (links[0] | 1) : 0;
   const uint64_t clique = Clique(links).largest(live);
   std::vector<Symbol> members;
-  if (2 * static_cast<size_t>(std::popcount(clique)) <= voters) return members;
+  if (!is_majority(std::popcount(clique), voters)) return members;
   for (size_t i = 0; i < count; ++i) {
     if (clique >> i & 1) members.emplace_back(header.nodes[i]);
   }

@@ -1,0 +1,155 @@
+#include "checkers/history/owed.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/history/backoff.h"
+#include "checkers/history/fault_traits.h"
+
+namespace assay {
+namespace {
+
+bool is_among(const std::vector<Symbol>& nodes, Symbol node) {
+  return std::ranges::count(nodes, node) > 0;
+}
+
+// All that makes a node or a link unhealthy. A stated recovery time is the outage that clients may
+// see, so it includes starting and catching up. The default follows from election timeouts alone.
+std::vector<FaultInterval> impairments(const HistoryHeader& header,
+                                       const ClusterTimeline& timeline) {
+  std::vector<FaultInterval> all = timeline.faults;
+  if (header.raw["timing"].int_or("recovery_time", 0) > 0) {
+    for (FaultInterval& fault : all) {
+      const bool restarts =
+          fault.effect == FaultEffect::kCrash || fault.effect == FaultEffect::kPowerLoss;
+      if (restarts && fault.healed && !traits_of(header, fault.kind).flaps)
+        fault.healed_at = fault.end;
+    }
+  } else {
+    for (const auto& [node, begin, end] : timeline.view.catch_ups())
+      all.push_back(stopped_node(node, begin, end));
+  }
+  all.insert(all.end(), timeline.backoffs.begin(), timeline.backoffs.end());
+  return all;
+}
+
+// The cluster at one time.
+class ClusterMoment {
+ public:
+  ClusterMoment(const HistoryHeader& header, const std::vector<FaultInterval>& faults, Nanos time)
+      : header_(header), time_(time) {
+    for (const FaultInterval& fault : faults)
+      if (fault.asked <= time && time <= fault.healed_at) faults_.push_back(fault);
+    quorum_ = connected_majority(header, faults_, time, time);
+  }
+
+  const std::vector<Symbol>& quorum() const { return quorum_; }
+
+  bool owes(OwedService service, Symbol leader) const {
+    const Value& claims = header_.raw["claims"];
+    // A primary without failover may wait for any of its replicas.
+    const bool needs_all = !claims.bool_or("guaranteed-failover", true) ||
+                           (service == OwedService::kWrites && !claims.bool_or("failover", true));
+    if (quorum_.empty() || (needs_all && quorum_.size() < header_.nodes.size())) return false;
+    // A store may stop writing on purpose, as etcd does when one disk is full.
+    if (service == OwedService::kWrites &&
+        std::ranges::any_of(faults_, [this](const FaultInterval& one) { return degrades(one); }))
+      return false;
+    return is_among(quorum_, leader) ||
+           std::ranges::none_of(header_.nodes,
+                                [this](const auto& node) { return disturbs(Symbol(node)); });
+  }
+
+ private:
+  // A custom fault that declares no effect may do anything to its victims.
+  bool degrades(const FaultInterval& fault) const {
+    if (fault.of_links()) return !fault.delayed.empty() || !fault.faulty.empty();
+    return fault.effect == FaultEffect::kOther || traits_of(header_, fault.kind).degrades;
+  }
+
+  // Consensus protocols promise no election while an unhealthy node still reaches the quorum.
+  bool disturbs(Symbol node) const {
+    const auto silences = [&](const FaultInterval& fault) {
+      if (!fault.of_links())
+        return is_among(fault.victims, node) && fault.healed_at_of(node) >= time_ &&
+               !degrades(fault);
+      // Beside a send-only node there is a quorum only if the store claims to tolerate one.
+      return fault.acks_pass || std::ranges::all_of(quorum_, [&](Symbol member) {
+               return std::ranges::count(fault.cut, std::pair(node, member)) > 0;
+             });
+    };
+    return !is_among(quorum_, node) && std::ranges::none_of(faults_, silences);
+  }
+
+  const HistoryHeader& header_;
+  const Nanos time_;
+  std::vector<FaultInterval> faults_;
+  std::vector<Symbol> quorum_;
+};
+
+}  // namespace
+
+FaultInterval stopped_node(Symbol node, Nanos from, Nanos to) {
+  return {.victims = {node},
+          .completed = true,
+          .asked = from,
+          .healed_at = to,
+          .effect = FaultEffect::kPause};
+}
+
+ClusterTimeline cluster_timeline(const History& history) {
+  ClusterTimeline timeline{outages(history), with_backoffs(history, {}), ClusterView(history),
+                           history.end_time()};
+  // Unexpected exits follow the injected faults.
+  for (size_t i = fault_intervals(history).size(); i < timeline.faults.size(); ++i)
+    timeline.faults[i].effect = FaultEffect::kCrash;
+  return timeline;
+}
+
+std::vector<OwedSpan> owed(const HistoryHeader& header, const ClusterTimeline& timeline,
+                           OwedService service) {
+  const std::vector<FaultInterval> faults = impairments(header, timeline);
+  std::set<Nanos> bounds{Nanos{}, timeline.end};
+  for (const FaultInterval& fault : faults) {
+    bounds.insert({fault.asked, fault.begin, fault.end, fault.healed_at});
+    for (const auto& [node, time] : fault.back) bounds.insert(time);
+  }
+  for (const auto& [time, leader] : timeline.view.leader_changes()) bounds.insert(time);
+
+  std::vector<OwedSpan> spans;
+  for (auto bound = bounds.begin(); *bound < timeline.end; ++bound) {
+    const Nanos begin = *bound, end = *std::next(bound);
+    const ClusterMoment moment(header, faults, begin + Nanos{1});
+    const Symbol leader = timeline.view.leader_at(begin);
+    if (!moment.owes(service, leader)) continue;
+    const bool follows = !spans.empty() && spans.back().end == begin;
+    if (follows && spans.back().quorum == moment.quorum()) {
+      spans.back().end = end;
+    } else {
+      spans.push_back(
+          {begin, end, moment.quorum(),
+           follows && is_among(spans.back().quorum, leader) && is_among(moment.quorum(), leader)});
+    }
+  }
+  return spans;
+}
+
+bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> faults) {
+  for (FaultInterval& fault : faults) {
+    fault.asked = fault.begin = {};
+    fault.end = fault.healed_at = kNever;
+  }
+  return ClusterMoment(header, faults, {}).owes(OwedService::kReads, primary_of(header));
+}
+
+void LeaderCoverage::add(const FaultInterval& fault, Symbol leader) {
+  const auto majority = connected_majority(*header_, {fault}, fault.asked, fault.asked);
+  const auto is_hit = [&](Symbol node) {
+    return fault.of_links() ? !is_among(majority, node) : is_among(fault.victims, node);
+  };
+  std::erase_if(spared_, [&](const std::string& node) {
+    return is_hit(leader.empty() ? Symbol(node) : leader);
+  });
+}
+
+}  // namespace assay

@@ -1,0 +1,23 @@
+// The rules that a run was recorded under. How long a run waits and what the checkers demand of it
+// belong together, so a stored run keeps its rules.
+#pragma once
+
+#include <cstdint>
+
+#include "checkers/history/history.h"
+
+namespace assay {
+
+// The header member "rules" of a run that ends with the final audit.
+inline constexpr int64_t kAuditRules = 4;
+
+inline bool is_audited_run(const HistoryHeader& header) {
+  return header.raw.int_or("rules", 0) >= kAuditRules;
+}
+
+// Recorded by an earlier release of Assay. A history from elsewhere is neither.
+inline bool is_released_run(const HistoryHeader& header) {
+  return header.raw["spec"].is_object() && !is_audited_run(header);
+}
+
+}  // namespace assay
