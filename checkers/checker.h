@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/excuse.h"
 #include "checkers/history/fault_effect.h"
 #include "checkers/history/history.h"
 
@@ -73,6 +74,8 @@ struct FaultTally {
   int64_t took_effect = 0;
   int64_t healed = 0;
   Nanos first = kNever;  // when the first one was requested
+  // The nodes that may have led through all of them; empty if one hit the leader.
+  std::vector<std::string> spared = {};
 };
 
 struct Verdict {
@@ -86,6 +89,7 @@ struct Verdict {
   std::vector<Verdict> children;
   std::vector<Anomaly> anomalies;  // those that no child holds
   std::vector<FaultTally> faults;  // of the checker that audits them
+  std::vector<Excuse> excuses = {};
 
   Word word() const;  // invalid, else blocked, else unknown (of either), else vacuous, else valid
   // Adds a child and takes over its safety and progress where they are worse, with its reason.

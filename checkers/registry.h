@@ -36,6 +36,7 @@
   X(stats)                \
   X(non_vacuity)          \
   X(availability)         \
+  X(readable)             \
   X(member_agreement)     \
   X(node_exits)           \
   X(exposure)             \

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/backoff.h"
+#include "checkers/history/fault_traits.h"
 
 namespace assay {
 namespace {
@@ -18,9 +19,10 @@ bool awaits_election(const step::Await& await) {
   return await.condition == Condition::kLeader || await.condition == Condition::kCandidate;
 }
 
-FaultInterval in_force_by(const Op& started) {
+FaultInterval in_force_by(const HistoryHeader& header, const Op& started) {
   FaultInterval fault{.kind = std::string(started_fault(started.f))};
   fault.completed = true;
+  fault.effect = traits_of(header, fault.kind).effect;
   fault.bit = started.value.bool_or("bit", false);
   fault.acks_pass = started.value.bool_or("acks_pass", false);
   for (const Value& node : started.value["victims"].as_array())
@@ -63,6 +65,7 @@ Next Episode::next(const Context& context) {
     if (std::exchange(abandoned_, false)) steps_.clear();
   }
   if (!std::exchange(measured_, true)) result_.recovery = context.now - healing_began_;
+  shared_.traffic.spare({});
   // The next partition could drop the retransmission too. The waits would then add up, until a link
   // that the majority needs is silent for a minute.
   const Nanos resumed = std::min(links_resume_, shared_.outage.latest);
@@ -71,6 +74,8 @@ Next Episode::next(const Context& context) {
 
 void Episode::taken(const Context&, const Next& next) {
   current_.invoked = true;
+  const int leader = shared_.cluster.leader();
+  leader_at_start_ = leader < 0 ? Symbol() : Symbol(shared_.cluster.nodes()[leader].name);
   ++(started_fault(next.op.f).empty() ? stops_open_ : starts_open_);
 }
 
@@ -82,10 +87,13 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     if (const Nanos left = backoff.end - backoff.begin; left > kShortBackoff)
       links_resume_ = std::max(links_resume_, context.now + left);
   if (started) {
-    in_force_.push_back(in_force_by(completion));
+    in_force_.push_back(in_force_by(shared_.header, completion));
     result_.reached &= in_force_.back().bit;
     result_.took_effect |= in_force_.back().bit;
-    if (!majority_under({in_force_.back()}).empty()) result_.left_majority.emplace(kind);
+    if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
+    const auto coverage = shared_.coverage.find(kind);
+    if (coverage != shared_.coverage.end() && in_force_.back().bit)
+      coverage->second.add(in_force_.back(), leader_at_start_);
     // A step that did not wait for this start has counted answers from before the fault.
     shared_.traffic.restart_tally();
     ++faults_started_;
@@ -94,7 +102,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     --stops_open_;
   }
   find_majority();
-  const bool leader_lost = faults_started_ == 1 && clean_split_ && leader_before_ >= 0 &&
+  const bool leader_lost = faults_started_ == 1 && owed_ && leader_before_ >= 0 &&
                            std::ranges::count(majority_, leader_before_) == 0;
   leader_lost_ = leader_lost ? context.now : kNever;
 }
@@ -114,15 +122,6 @@ void Episode::begin_healing(Nanos now) {
   steps_.emplace_back(step::Await{Condition::kRecovered});
 }
 
-std::vector<Symbol> Episode::majority_under(const std::vector<FaultInterval>& faults) const {
-  HistoryHeader header;
-  for (const NodeInfo& node : shared_.cluster.nodes()) header.nodes.push_back(node.name);
-  const Value claims =
-      Value::object({{Symbol("tolerates-send-only"), shared_.means.tolerates_send_only}});
-  header.raw = Value::object({{Symbol("claims"), claims}});
-  return connected_majority(header, faults, {}, {});
-}
-
 void Episode::find_majority() {
   const auto& nodes = shared_.cluster.nodes();
   // A network that a sequence has slowed everywhere still carries a majority.
@@ -131,24 +130,16 @@ void Episode::find_majority() {
       0 < std::erase_if(faults, [&](const FaultInterval& fault) {
         return !fault.delayed.empty() && fault.delayed.size() == nodes.size() * (nodes.size() - 1);
       });
-  const std::vector<Symbol> members = majority_under(faults);
+  const std::vector<Symbol> members = connected_majority(shared_.header, faults, {}, {});
   majority_.clear();
-  clean_split_ = !members.empty() && !slowed_;
   for (const NodeInfo& node : nodes) {
-    const Symbol name(node.name);
-    if (std::ranges::count(members, name) > 0) {
+    if (std::ranges::count(members, Symbol(node.name)) > 0) {
       majority_.push_back(node.index);
-      continue;
+    } else if (!shared_.cluster.runs(node.index)) {
+      faults.push_back(stopped_node(Symbol(node.name), {}, kNever));
     }
-    const auto severs = [&](const FaultInterval& fault) {
-      // Beside a send-only node there is a majority only if the store claims to tolerate one.
-      if (fault.acks_pass) return true;
-      return std::ranges::all_of(members, [&](Symbol member) {
-        return std::ranges::count(fault.cut, std::pair(name, member)) > 0;
-      });
-    };
-    clean_split_ &= !shared_.cluster.runs(node.index) || std::ranges::any_of(faults, severs);
   }
+  owed_ = !slowed_ && is_owed_under(shared_.header, std::move(faults));
 }
 
 Next Episode::invoke(const std::string& kind, Op op, bool wait, const Context& context) const {
@@ -200,6 +191,7 @@ Next Episode::run(const step::Then& then, const Context&) {
 
 Next Episode::run(const step::Await& await, const Context& context) {
   observe(context.now);
+  if (await.condition == Condition::kRecovered) follow_recovery(context.now);
   const bool reached = holds(await, context);
   if (reached || context.now >= deadline(await, context.now)) {
     if (!reached) time_out(await);
@@ -215,6 +207,20 @@ Next Episode::run(const step::Await& await, const Context& context) {
     shared_.sample_now();
   }
   return Next::pending(context.now + poll / 2);
+}
+
+// A slow node might never catch up under load.
+void Episode::follow_recovery(Nanos now) {
+  if (serves_again() && !std::exchange(measured_, true)) result_.recovery = now - healing_began_;
+  const bool rests = shared_.view != nullptr && shared_.view->is_catching_up(now) &&
+                     now - current_.began > kRetryPause && current_.wrote;
+  shared_.traffic.spare(rests ? majority_ : NodeSet{});
+}
+
+bool Episode::serves_again() const {
+  const Tally served = shared_.traffic.tally(majority_);
+  return served.ok >= kServed && served.writes_ok > 0 && all_serve() &&
+         (shared_.cluster.leader() >= 0 || !shared_.means.has_leader);
 }
 
 void Episode::observe(Nanos now) {
@@ -246,7 +252,7 @@ bool Episode::awaits_failover(Nanos now) const {
   const Tally served = shared_.traffic.tally(majority_);
   const bool writing =
       served.write_asked && (served.writes_open > 0 || now - served.write_ended <= kRetryPause);
-  return clean_split_ && shared_.outage.must_fail_over &&
+  return owed_ && shared_.outage.must_fail_over &&
          ((served.asked && served.ok == 0) || (writing && !served.write_answered));
 }
 
@@ -296,7 +302,8 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
     case Condition::kRecovered:
       break;
   }
-  return busy && all_serve() && (leader >= 0 || !shared_.means.has_leader);
+  // A follower may forward requests while it is far behind.
+  return serves_again() && !has_lagging_node();
 }
 
 Nanos Episode::deadline(const step::Await& await, Nanos now) const {
@@ -305,8 +312,11 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   const Nanos patient =
       std::min(std::max(shared_.tick * 8, shared_.failover * 2), shared_.stall_limit * 2 / 3);
   if (await.condition == Condition::kHealed) return kNever;  // the operations have their own limits
-  if (await.condition == Condition::kRecovered && !all_serve())
-    return std::max(began + unavailable * 2, shared_.load_end);
+  if (await.condition == Condition::kRecovered && (!all_serve() || has_lagging_node())) {
+    const Nanos progress = shared_.view != nullptr ? shared_.view->progress_by(now) : Nanos{};
+    const ProgressWait wait{unavailable * 2, shared_.outage.latest};
+    return std::max({began + wait.timeout, wait.end(began, progress), shared_.load_end});
+  }
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
   // correct stores may stall too, so such a fault ends before that.
   if (stage_ == Stage::kFaults && awaits_failover(now))
@@ -315,13 +325,13 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   if (await.condition == Condition::kServing) return began + unavailable;
   if (current_.progress != kNever)
     return current_.progress + (awaits_election(await) ? shared_.tick * 2 : patient);
-  if (clean_split_ && shared_.outage.must_fail_over) return began + unavailable;
+  if (owed_ && shared_.outage.must_fail_over) return began + unavailable;
   return began + patient;
 }
 
 void Episode::time_out(const step::Await& await) {
   if (await.condition == Condition::kRecovered) {
-    result_.recovered = all_serve();
+    result_.recovered = all_serve() && !has_lagging_node();
     return;
   }
   result_.reached = false;

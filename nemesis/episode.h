@@ -9,12 +9,12 @@
 #include <set>
 #include <string>
 
-#include "checkers/history/vocabulary.h"
+#include "checkers/history/owed.h"
 #include "nemesis/steps.h"
 
 namespace assay {
 
-// How long a fault stays in place while a cleanly separated majority is unavailable.
+// How long a fault stays in place while a majority owes answers and gives none.
 struct OutageHold {
   bool must_fail_over = false;  // then until the stall limit has passed
   Nanos limit = {};             // and once in a run up to this long, to measure the outage
@@ -35,6 +35,10 @@ struct EpisodeContext {
   Nanos failover = {};  // the longest observed time from a fault to the next acknowledged write
   Nanos load_end = {};  // at the time limit
   std::set<std::string> silent_kinds = {};  // clients need not notice them
+  HistoryHeader header = {};
+  const ClusterView* view = nullptr;  // may be null
+  std::map<std::string, LeaderCoverage, std::less<>> coverage =
+      {};  // of kinds that must hit the leader
 };
 
 struct EpisodeResult {
@@ -90,9 +94,13 @@ class Episode final : public Generator {
   void observe(Nanos now);
   bool awaits_failover(Nanos now) const;
   bool all_serve() const;
+  bool serves_again() const;
+  bool has_lagging_node() const {
+    return shared_.view != nullptr && shared_.view->has_lagging_node();
+  }
+  void follow_recovery(Nanos now);
   bool held_long_enough(Nanos now) const { return now - current_.began >= shared_.tick * 5 / 2; }
   bool minority_was_asked(Nanos now) const;
-  std::vector<Symbol> majority_under(const std::vector<FaultInterval>& faults) const;
   void find_majority();
   void begin_healing(Nanos now);
 
@@ -102,14 +110,15 @@ class Episode final : public Generator {
   Current current_;
   bool abandoned_ = false;
   std::vector<FaultInterval> in_force_;
-  NodeSet majority_;         // connected and live under those; empty: there is none
-  bool clean_split_ = true;  // nothing outside the majority can disturb it
-  bool slowed_ = false;      // every link is delayed
+  NodeSet majority_;     // connected and live under those; empty: there is none
+  bool owed_ = true;     // it owes answers, wherever the leader was
+  bool slowed_ = false;  // every link is delayed
   int faults_started_ = 0;
   int starts_open_ = 0;
   int stops_open_ = 0;
   int64_t errors_before_;
   int leader_before_;
+  Symbol leader_at_start_;  // of the latest fault
   Nanos leader_lost_ = kNever;
   Nanos healing_began_;
   Nanos links_resume_;     // when TCP has retransmitted on all healed links

@@ -10,6 +10,7 @@ namespace {
 // Of a kind that clients do not notice, such as a skewed clock.
 constexpr int kOwedTriesMax = 3;
 constexpr int kDealTriesMax = 3;  // of a partition that does not take effect
+constexpr int kAimsMax = 5;       // at the leader; up to four minorities cover a cluster
 
 class PacedSchedule final : public Generator {
  public:
@@ -26,7 +27,11 @@ class PacedSchedule final : public Generator {
                 options_.outage,
                 options_.sample_now},
         deck_(cards(options_), rng.stream("deck")) {
+    shared_.view = options_.view;
+    shared_.header.raw = options_.header;
+    for (const NodeInfo& node : cluster.nodes()) shared_.header.nodes.push_back(node.name);
     for (const PacedFault& fault : options_.faults) {
+      if (fault.must_hit_leader) shared_.coverage.emplace(fault.kind, shared_.header);
       shared_.lanes[fault.kind] = fault.lane;
       if (fault.silent) shared_.silent_kinds.insert(fault.kind);
       kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
@@ -70,10 +75,11 @@ class PacedSchedule final : public Generator {
     int begun = 0;
     bool noticed = false;  // as in EpisodeResult, by any episode
     bool left_majority = false;
+    int aims_left = fault->must_hit_leader ? kAimsMax : 0;  // 0 once it has hit the leader
 
+    bool untested() const { return tries_owed > 0 && (left_majority || !noticed); }
     int owed() const {
-      const bool untested = tries_owed > 0 && (left_majority || !noticed);
-      return std::max(untested ? 1 : 0, fault->pattern.count_min - begun);
+      return std::max(untested() || aims_left > 0 ? 1 : 0, fault->pattern.count_min - begun);
     }
   };
 
@@ -121,6 +127,8 @@ class PacedSchedule final : public Generator {
       if (result.exercised.contains(kind.fault->kind)) kind.tries_owed = 0;
       kind.noticed |= result.noticed.contains(kind.fault->kind);
       kind.left_majority |= result.left_majority.contains(kind.fault->kind);
+      if (kind.aims_left > 0 && shared_.coverage.at(kind.fault->kind).spared().empty())
+        kind.aims_left = 0;
     }
   }
 
@@ -156,6 +164,7 @@ class PacedSchedule final : public Generator {
   // Clients are surest to notice a fault of the leader, and a majority to survive one of a
   // follower.
   void begin_owed(FaultKind& kind) {
+    if (!kind.untested() && kind.aims_left > 0) return begin_aimed(kind);
     if (kind.tries_owed == 0) return begin_single(kind, kind.shapes.draw());
     const PacedFault& fault = *kind.fault;
     const bool first = kind.tries_owed-- == kOwedTriesMax;
@@ -168,6 +177,22 @@ class PacedSchedule final : public Generator {
     const std::string wanted = first ? "leader" : "one";
     const bool allowed = std::ranges::count(fault.pattern.shapes, wanted) > 0;
     begin_single(kind, allowed ? wanted : kind.shapes.draw());
+  }
+
+  // Where no leader is known, a partition takes the nodes a minority at a time.
+  void begin_aimed(FaultKind& kind) {
+    --kind.aims_left;
+    if (shared_.cluster.leader() >= 0) return begin_single(kind, "leader");
+    if (kind.fault->takes_nodes) return begin_single(kind, "all");
+    const auto& spared = shared_.coverage.at(kind.fault->kind).spared();
+    NodeSet group;
+    for (const NodeInfo& node : shared_.cluster.nodes())
+      if (std::ranges::count(spared, node.name) > 0) group.push_back(node.index);
+    begin(kind.fault->kind, [group](Steps& s) mutable {
+      group.resize(std::min<size_t>(group.size(), std::max(1, s.minority())));
+      s.isolate(group);
+      s.add(step::Await{step::Condition::kExercised});
+    });
   }
 
   void begin_single(FaultKind& kind, const std::string& shape) {

@@ -17,8 +17,9 @@ struct PacedFault {
   std::string kind;
   FaultPattern pattern;
   Worker lane = 0;
-  bool takes_nodes = false;  // as in Nemesis
-  bool silent = false;       // as in FaultTraits
+  bool takes_nodes = false;      // as in Nemesis
+  bool silent = false;           // as in FaultTraits
+  bool must_hit_leader = false;  // or, if none is known, each node
 };
 
 struct PacedOptions {
@@ -42,6 +43,8 @@ struct PacedOptions {
   // After each episode; the name is that of its sequence, partition card or fault kind.
   std::function<void(std::string_view name, const EpisodeResult&)> report =
       [](std::string_view, const EpisodeResult&) {};
+  Value header = {};                  // of the history: the claims and the faults' traits
+  const ClusterView* view = nullptr;  // must outlive the generator; may be null
 };
 
 // Load and faults over all workers. The cluster must outlive the generator.

@@ -33,7 +33,7 @@ enum class Condition : uint8_t {
   kCandidate,  // one of `nodes` stands for election, or has already won
   kExercised,  // the faults in force have lasted long enough to have been tested
   kHealed,     // no fault operation is open
-  kRecovered,  // every running node serves, and writes are acknowledged
+  kRecovered,  // every running node serves and has caught up, and writes are acknowledged
 };
 // If the condition does not come true in time, the rest of the sequence is skipped.
 struct Await {

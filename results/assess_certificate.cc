@@ -54,7 +54,7 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known) {
   assessment = assess(certificate.obligations, runs, known, certificate.untestable);
   add_certificate_caveats(certificate, assessment.actual);
   add_certificate_caveats(certificate, assessment.apart_from_known);
-  if (certificate.rules == CertificateRules::kObligations) return;
+  if (certificate.rules >= CertificateRules::kObligations) return;
   // Earlier rules had no such status.
   for (GuaranteeResult& row : assessment.actual.guarantees)
     if (row.status == Status::kNotTested)

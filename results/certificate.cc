@@ -259,9 +259,18 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "rules", Value(static_cast<int>(certificate.rules)));
   const Assessment& assessment = certificate.assessment;
   put(members, "failures", failures_to_value(assessment.failures));
-  put(members, "warnings", list_to_value(assessment.warnings, [](const PortabilityWarning& warning) {
-        return Value::object({{Symbol("cell"), Value(warning.test_case)}, {Symbol("fingerprint"), Value(warning.fingerprint)},
-                              {Symbol("witness"), Value(warning.witness)}});
+  put(members, "excuses", list_to_value(assessment.excuses, [](const RunExcuse& one) {
+        Members excuse = excuse_to_value(one.excuse).as_object();
+        put(excuse, "cell", Value(one.test_case));
+        put(excuse, "run_folder", Value(one.run_folder));
+        return Value::object(std::move(excuse));
+      }));
+  std::vector<RunExcuse> warnings = assessment.excuses;
+  std::erase_if(warnings, [](const RunExcuse& one) { return one.excuse.cause != ExcuseCause::kPosixNames; });
+  put(members, "warnings", list_to_value(warnings, [](const RunExcuse& warning) {
+        return Value::object({{Symbol("cell"), Value(warning.test_case)},
+                              {Symbol("fingerprint"), Value(warning.fingerprint)},
+                              {Symbol("witness"), Value(warning.excuse.observation)}});
       }));
   put(members, "obligations", obligations_to_value(certificate.obligations));
   put(members, "untestable_faults", untestable_to_value(certificate.untestable));
@@ -306,7 +315,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
   }
   certificate.assessment.apart_from_known = conclusion;
   for (const Value& cell : items_in(value["cells"])) certificate.cells.push_back(cell_from_value(cell));
-  if (certificate.rules == CertificateRules::kObligations) {
+  if (certificate.rules >= CertificateRules::kObligations) {
     certificate.obligations = obligations_from_value(value["obligations"]);
     certificate.untestable = untestable_from_value(value["untestable_faults"]);
   } else {

@@ -61,10 +61,11 @@ enum class CertificateRules {
   kClausesOnly = 1,    // blocked, unknown and vacuous runs count only through the clauses
   kWorstTestCase = 2,  // never better than the worst test case
   kObligations = 3,    // the claims decide what must be tested, and a finding's kind what it violates
+  kAudit = 4,          // the same, over runs that end with the final audit (checkers/history/rules.h)
 };
 
 struct Certificate {
-  CertificateRules rules = CertificateRules::kObligations;
+  CertificateRules rules = CertificateRules::kAudit;
   std::string target;
   std::map<std::string, std::string> settings;
   std::string profile;   // quick, release, nightly, or the name of a file

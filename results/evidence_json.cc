@@ -93,7 +93,8 @@ Value tallies_to_value(const std::vector<FaultTally>& tallies) {
                           {"effect", to_string(tally.effect)},
                           {"took_effect", tally.took_effect},
                           {"healed", tally.healed},
-                          {"first", time_or_null(tally.first)}});
+                          {"first", time_or_null(tally.first)},
+                          {"spared", list_to_value(tally.spared)}});
   });
 }
 
@@ -103,8 +104,22 @@ std::vector<FaultTally> tallies_from_value(const Value& value) {
     tallies.push_back({text_member(item, "kind"),
                        parse_fault_effect(item.text_or("effect", "")).value_or(FaultEffect::kOther),
                        item.int_or("took_effect", 0), item.int_or("healed", 0),
-                       time_member(item, "first")});
+                       time_member(item, "first"), texts_in(item["spared"])});
   return tallies;
+}
+
+Value excuse_to_value(const Excuse& excuse) {
+  return sparse_object({{"cause", to_string(excuse.cause)},
+                        {"observation", excuse.observation},
+                        {"evidence", excuse.evidence}});
+}
+
+std::vector<Excuse> excuses_from_value(const Value& value) {
+  std::vector<Excuse> excuses;
+  for (const Value& item : items_in(value))
+    excuses.push_back({parse_excuse_cause(item.text_or("cause", "")).value_or(ExcuseCause::kHost),
+                       text_member(item, "observation"), text_member(item, "evidence")});
+  return excuses;
 }
 
 Value evidence_to_value(const RunEvidence& evidence) {
@@ -114,6 +129,7 @@ Value evidence_to_value(const RunEvidence& evidence) {
                         {"checks", text_map_to_value(evidence.checks)},
                         {"faults", tallies_to_value(evidence.faults)},
                         {"findings", list_to_value(evidence.findings, finding_value)},
+                        {"excuses", list_to_value(evidence.excuses, excuse_to_value)},
                         {"planned_checks", list_to_value(evidence.purpose.checks)},
                         {"planned_faults", list_to_value(evidence.purpose.faults, effect_name)},
                         {"beyond_claims", evidence.purpose.beyond_claims}});
@@ -128,6 +144,7 @@ RunEvidence evidence_from_value(const Value& value) {
       .purpose = {text_set(value["planned_checks"]),
                   parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
                   value.bool_or("beyond_claims", false)}};
+  evidence.excuses = excuses_from_value(value["excuses"]);
   for (const Value& item : items_in(value["findings"]))
     evidence.findings.push_back(finding_in(item));
   return evidence;

@@ -10,6 +10,8 @@ namespace assay {
 // The readers skip what they do not understand; files are checked against their schemas first.
 Value anomalies_to_value(const std::vector<Anomaly>& anomalies);
 std::vector<Anomaly> anomalies_from_value(const Value& value);
+Value excuse_to_value(const Excuse& excuse);
+std::vector<Excuse> excuses_from_value(const Value& value);
 Value tallies_to_value(const std::vector<FaultTally>& tallies);
 std::vector<FaultTally> tallies_from_value(const Value& value);
 

@@ -172,6 +172,9 @@ constexpr std::string_view kVerdict = R"json({
         "faults": {"title": "what the faults of each kind did", "type": "array", "items": {
           "type": "object", "required": ["kind", "effect", "took_effect", "healed"]
         }},
+        "excuses": {"title": "observations that a cause outside the store explains", "type": "array", "items": {
+          "type": "object", "required": ["cause", "observation", "evidence"]
+        }},
         "children": {"type": "array", "items": {"$ref": "#/$defs/node"}}
       }
     }
@@ -453,9 +456,11 @@ constexpr std::string_view kCertificate = R"json({
     "format": {"const": "assay-certificate"},
     "version": {"const": 1},
     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
-    "rules": {"enum": [1, 2, 3], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence"},
+    "rules": {"enum": [1, 2, 3, 4], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit"},
     "obligations": {"title": "per guarantee: why it is not claimed, or the checks and faults that it requires", "type": "object"},
     "untestable_faults": {"type": "array", "items": {"type": "object", "required": ["fault", "accepted"]}},
+    "excuses": {"title": "all observations that were set aside, with their causes", "type": "array",
+                "items": {"type": "object", "required": ["cell", "cause"]}},
     "warnings": {"title": "failures under faults beyond the store's claims", "type": "array",
                  "items": {"type": "object", "required": ["cell", "fingerprint", "witness"]}},
     "pages": {"title": "the hash of each page", "type": "object", "additionalProperties": {"type": "string"}},

@@ -7,6 +7,7 @@
 #include "checkers/history/json_text.h"
 #include "results/assessment/released.h"
 #include "results/evidence_json.h"
+#include "results/json_lists.h"
 #include "results/schema.h"
 
 namespace assay {
@@ -102,6 +103,7 @@ Value tree_value(const Verdict& verdict, const std::string& path, const History*
   if (verdict.witness) put("witness", witness_value(*verdict.witness, history));
   if (!verdict.anomalies.empty()) put("anomalies", anomalies_to_value(verdict.anomalies));
   if (!verdict.faults.empty()) put("faults", tallies_to_value(verdict.faults));
+  if (!verdict.excuses.empty()) put("excuses", list_to_value(verdict.excuses, excuse_to_value));
   Value::Array children;
   for (const Verdict& child : verdict.children) {
     // Paths are as Verdict::find takes them: from the root's children on.
@@ -161,6 +163,7 @@ Verdict tree_from(const Value& value) {  // of the schema's form
   if (!value["witness"].is_null()) verdict.witness = witness_from(value["witness"]);
   verdict.anomalies = anomalies_from_value(value["anomalies"]);
   verdict.faults = tallies_from_value(value["faults"]);
+  verdict.excuses = excuses_from_value(value["excuses"]);
   for (const Value& child : value["children"].as_array()) {
     verdict.children.push_back(tree_from(child));
   }

@@ -9,35 +9,8 @@
 namespace assay {
 namespace {
 
-constexpr Nanos kFinalReadPause = milliseconds(100);
-constexpr int kTurnedAwayMax = 10;  // in a row
 constexpr size_t kOldKeysMax = 64;
 constexpr Nanos kOldKeysSpan = seconds(1);
-
-// Done early where a node keeps answering that another one leads, and some other does serve: it
-// will not read for us.
-class UntilTurnedAway : public Generator {
- public:
-  UntilTurnedAway(std::shared_ptr<bool> served, Gen gen)
-      : served_(std::move(served)), gen_(std::move(gen)) {}
-
-  Next next(const Context& context) override {
-    return *served_ && times_ >= kTurnedAwayMax ? Next::done() : gen_->next(context);
-  }
-  void taken(const Context& context, const Next& next) override { gen_->taken(context, next); }
-  void update(const Context& context, Worker worker, const Op& done) override {
-    static const Symbol not_leader("not-leader");
-    const bool away = done.type == OpType::kFail && done.error && done.error->cls == not_leader;
-    times_ = away ? times_ + 1 : 0;
-    *served_ |= done.type == OpType::kOk;
-    gen_->update(context, worker, done);
-  }
-
- private:
-  const std::shared_ptr<bool> served_;  // by any node
-  Gen gen_;
-  int times_ = 0;
-};
 
 Result<void> check_options(const WorkloadOptions& o) {
   if (o.group_size < 1 || o.concurrency < 1 || o.concurrency % o.group_size != 0) {
@@ -77,13 +50,6 @@ Op plain_read(Symbol key) {
   read.f = f::read;
   read.key = key;
   return read;
-}
-
-// Asks until an answer is ok; a refusal that comes at once is not answered at once.
-Gen final_operation(Op op) {
-  put_extra(op, "phase", Value("final"));
-  return gen::until_ok(gen::cycle(
-      [op] { return gen::sequence(gen::once(gen::always(op)), gen::sleep(kFinalReadPause)); }));
 }
 
 // Final reads in batches of kFinalKeysMax keys. Time is checked only between batches, because the
@@ -164,20 +130,6 @@ Result<void> check_fixed_keys(const WorkloadOptions& options) {
                      std::to_string(options.keys));
 }
 
-Gen final_operations(const WorkloadOptions& options, std::function<std::vector<Op>()> operations) {
-  const int nodes = static_cast<int>(options.nodes.size());
-  const Worker readers = std::min(options.concurrency, std::max(options.group_size, nodes));
-  const auto served = std::make_shared<bool>(false);
-  return gen::time_limit(kFinalReadsSpan,
-                         gen::on_workers(0, readers, gen::each_worker([operations, served](Worker) {
-                                           std::vector<Gen> reads;
-                                           for (Op& op : operations())
-                                             reads.push_back(final_operation(std::move(op)));
-                                           return std::make_unique<UntilTurnedAway>(
-                                               served, gen::sequence(std::move(reads)));
-                                         })));
-}
-
 Gen final_reads_of(const WorkloadOptions& options, std::function<std::vector<Symbol>()> keys,
                    std::function<Op(Symbol key)> look) {
   if (!look) look = plain_read;
@@ -199,7 +151,7 @@ Value cas_register_header() {
 }
 
 std::vector<std::string> with_usual_checkers(std::vector<std::string> first) {
-  for (const char* usual : {"stats", "non-vacuity", "availability", "minority-silence",
+  for (const char* usual : {"stats", "non-vacuity", "availability", "readable", "minority-silence",
                             "member-agreement", "convergence", "node-exits", "exposure"})
     first.emplace_back(usual);
   return first;

@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "workloads/final_operations.h"
 #include "workloads/gen/keys.h"
 #include "workloads/workload.h"
 
@@ -64,9 +65,8 @@ int readers_of_group(int group_size);
 // For workloads whose keys are all in use throughout.
 Result<void> check_fixed_keys(const WorkloadOptions& options);
 
-// WorkloadRun::final_reads() of any operations that change nothing, asked for when they are due.
-Gen final_operations(const WorkloadOptions& options, std::function<std::vector<Op>()> operations);
-// The same of the keys that `keys` gives when it is asked, with `look` in place of a plain read.
+// final_operations() of the keys that `keys` gives when it is asked, with `look` in place of a
+// plain read.
 Gen final_reads_of(const WorkloadOptions& options, std::function<std::vector<Symbol>()> keys,
                    std::function<Op(Symbol key)> look = {});
 

@@ -81,14 +81,16 @@ class LogFollower final : public Actor {
 // turn, so that one that is stuck hides nothing of the others, and gives up without progress.
 class FinalLogReader final : public Generator {
  public:
-  explicit FinalLogReader(const std::vector<LogState>& logs) {
+  // All readers share `progress`: when any of them last got further.
+  FinalLogReader(const std::vector<LogState>& logs, Nanos audit_timeout, Nanos& progress)
+      : audit_timeout_(audit_timeout), progress_(progress) {
     for (const LogState& log : logs) left_.push_back({&log});
   }
 
   Next next(const Context& context) override {
-    if (give_up_ == kNever) give_up_ = context.now + kFinalReadsSpan;
+    if (progress_ == kNever) progress_ = context.now;
     if (!context.workers->is_free(context.begin)) return Next::pending();
-    if (left_.empty() || context.now >= give_up_) return Next::done();
+    if (left_.empty() || context.now >= progress_ + timeout_) return Next::done();
     if (context.now < resume_) return Next::pending(resume_);
     Op poll = poll_from(*left_.front().log, left_.front().next);
     poll.process = context.workers->process(context.begin);
@@ -103,9 +105,11 @@ class FinalLogReader final : public Generator {
     Place place = left_.front();
     left_.erase(left_.begin());
     const int64_t before = std::exchange(place.next, offset_after(done, place.next));
+    if (done.type != OpType::kOk) timeout_ = audit_timeout_;
     if (place.next > before) {
-      give_up_ = context.now + kFinalReadsSpan;
+      progress_ = context.now;
     } else if (done.type == OpType::kOk && place.next > place.log->highest_ack) {
+      progress_ = context.now;
       return;
     } else {
       resume_ = context.now + milliseconds(100);
@@ -122,7 +126,10 @@ class FinalLogReader final : public Generator {
   };
 
   std::vector<Place> left_;
-  Nanos give_up_ = kNever, resume_;
+  const Nanos audit_timeout_;
+  Nanos& progress_;
+  Nanos timeout_ = kFinalReadsSpan;  // a node that answers needs no time to recover
+  Nanos resume_;
   bool is_polling_ = false;
   int redirects_ = 0;  // in a row
 };
@@ -139,7 +146,8 @@ class LogRun final : public WorkloadRun {
   Gen final_reads() override {
     const int readers = std::min(options_.concurrency, static_cast<int>(options_.nodes.size()));
     return gen::on_workers(0, readers, gen::each_worker([this](Worker) {
-                             return std::make_unique<FinalLogReader>(logs_);
+                             return std::make_unique<FinalLogReader>(logs_, options_.audit_timeout,
+                                                                     final_progress_);
                            }));
   }
   std::vector<Symbol> ops() const override { return {f::log_append, f::log_poll}; }
@@ -156,6 +164,7 @@ class LogRun final : public WorkloadRun {
   const WorkloadOptions options_;
   std::vector<LogState> logs_;
   Gen load_;
+  Nanos final_progress_ = kNever;
 };
 
 class LogWorkload final : public Workload {

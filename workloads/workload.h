@@ -20,6 +20,11 @@ namespace assay {
 
 enum class ApiFeature : uint8_t;  // checkers/history/api_call.h
 
+inline constexpr Nanos kFinalReadsSpan = seconds(5);
+
+// What the nodes' reads may differ in.
+enum class Replicas : uint8_t { kCurrent, kLagging, kLaggingWithOwnRevisions };
+
 struct WorkloadOptions {
   explicit WorkloadOptions(Rng rng) : rng(rng) {}
   Rng rng;  // this run's stream for the workload
@@ -35,6 +40,8 @@ struct WorkloadOptions {
   std::map<std::string, std::string> settings;  // options of the workload; absent: the default
   std::set<ApiFeature> api;                     // those that the target declares
   QueueClaims queue;
+  Replicas replicas = Replicas::kCurrent;
+  Nanos audit_timeout = kFinalReadsSpan;  // final reads give up after this long without progress
 };
 
 // The node that a client worker is pinned to, as an index from 0: round-robin within each group of
@@ -54,9 +61,8 @@ class WorkloadRun {
   // Nemesis lanes, from worker `concurrency` on, that load() uses itself.
   virtual int lanes() const { return 0; }
   // After the recovery: the workers of one group (all nodes are covered) read the keys still in
-  // use, at most the kFinalKeysMax most recent ones. A read that was not answered ok is tried
-  // again, for kFinalReadsSpan in all, or until its node has said ten times that another one leads
-  // while some node does answer; then it is done. These reads come on top of the bounds per key.
+  // use, at most the kFinalKeysMax most recent ones. final_operations.h says when a read is
+  // tried again. These reads come on top of the bounds per key.
   // Which keys it is about is asked when the first read is due, so it may be put behind load() in
   // one generator.
   virtual Gen final_reads() = 0;
@@ -69,7 +75,6 @@ class WorkloadRun {
 };
 
 inline constexpr size_t kFinalKeysMax = 16;
-inline constexpr Nanos kFinalReadsSpan = seconds(5);
 
 class Workload {
  public:

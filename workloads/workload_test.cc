@@ -318,11 +318,34 @@ TEST(FinalReads, EndSoonWhereANodeKeepsSayingThatAnotherOneLeads) {
   });
   EXPECT_TRUE(simulated.done);
   EXPECT_LT(simulated.end, seconds(3));
-  std::map<Worker, int> away;
+  std::map<std::pair<Worker, Symbol>, int> asked;
   for (const SimulatedEvent& event : simulated.events)
-    away[event.worker] += event.op.type == OpType::kFail;
-  for (const auto& [worker, times] : away)
-    EXPECT_EQ(times, node_of_worker(worker, 4, 3) == 0 ? 0 : 10) << worker;
+    asked[{event.worker, event.op.key}] += event.op.type == OpType::kInvoke;
+  EXPECT_THAT(asked, Each(::testing::Pair(::testing::_, ::testing::Le(2))));
+}
+
+TEST(FinalReads, OfOneBadKeyDoNotHoldUpTheOthers) {
+  auto run = started("register", small(1));
+  const auto simulated = final_reads(*run, 8, 250, [&](const Op& op, Worker) {
+    const bool bad = op.extra["phase"] == Value("final") && op.key != Symbol("k1");
+    return complete(op, bad ? OpType::kFail : OpType::kOk);
+  });
+  EXPECT_EQ(std::ranges::count(simulated.events, OpType::kOk, [](const auto& event) { return event.op.type; }), 4);
+}
+
+TEST(FinalReads, GoOnWhileALaggingReplicaAdvances) {
+  const auto end = [](int64_t stops_at) {
+    WorkloadOptions options = small(1);
+    options.replicas = Replicas::kLagging;
+    auto run = started("register", options);
+    return final_reads(*run, 8, 100, [&](const Op& op, Worker w) {
+             Op done = complete(op, OpType::kOk);
+             if (op.f == f::read) done.value = w == 1 ? std::min(op.time / seconds(1), stops_at) : 20;
+             return done;
+           }).end / seconds(1);
+  };
+  EXPECT_EQ(end(20), 20);
+  EXPECT_EQ(end(7), 7 + 5);
 }
 
 TEST(FinalReads, CoverAllNodesWhereGroupsAreSmallerThanTheCluster) {

@@ -7,13 +7,18 @@
 // claimed that they converge (`claims.converges`: the weak contract) they lack progress (blocked), as
 // copies may be late, though not for ever; else it is said, and not held against them. Where a write of unknown
 // outcome, or one of the final phase itself, may have come between two reads, they may differ: unknown.
+// A run with the final audit reads copies again until they agree, so there any difference that stays is blocked.
 // That a node did not answer is availability's matter.
 #include <algorithm>
 #include <map>
 
+#include "checkers/cluster/audit.h"
+#include "checkers/cluster/recovery_time.h"
+#include "checkers/cluster/shortfall.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -137,7 +142,12 @@ class Convergence : public Checker {
                             "successful final reads of the same key on two nodes",
                             "see the availability verdict", verdict);
     const bool whole = ended_early(history).empty();
-    if (late > 0 && !claims_to_converge(history)) {
+    const HistoryHeader& header = history.header();
+    if (late + excused > 0 && is_audited_run(header) && read_claim(header) != "linearizable") {
+      const FinalReadAudit finals(history);
+      report_unmet(history, cluster_timeline(history), {first, finals.progress, finals.end},
+                   audit_time_of(header), verdict);
+    } else if (late > 0 && !claims_to_converge(history)) {
       verdict.progress = Progress::kOk;
       verdict.reason = "replicas are allowed to lag: " + first;
       verdict.facts.emplace_back(fact::kNotClaimed,

@@ -65,6 +65,8 @@ Load::Load(const History& history, const std::function<bool(const Operation&)>& 
       requests.push_back({operation.invoke_time(), operation.return_time(), operation.node()});
   }
   std::ranges::sort(requests, {}, &Request::begin);
+  for (const Request& request : requests)
+    ended.push_back(ended.empty() ? request.end : std::max(ended.back(), request.end));
   std::ranges::sort(invoked);
   std::ranges::sort(ok);
 }
@@ -85,7 +87,8 @@ std::span<const Load::Request> Load::invoked_in(Nanos from, Nanos to) const {
 }
 
 Demand::Demand(const Load& load, const MajoritySpan& span) {
-  for (const Load::Request& request : load.requests) {
+  const auto over = std::ranges::lower_bound(load.ended, span.begin) - load.ended.begin();
+  for (const Load::Request& request : std::span(load.requests).subspan(over)) {
     if (request.begin > span.end) break;
     if (request.end < span.begin) continue;
     if (!request.node.empty() && std::ranges::count(span.members, request.node) == 0) continue;

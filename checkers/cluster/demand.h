@@ -47,6 +47,7 @@ struct Load {
   std::vector<Request> requests;  // by invocation
   std::vector<Nanos> invoked;
   std::vector<Nanos> ok;
+  std::vector<Nanos> ended;  // by request: when it and all earlier ones had ended
 };
 
 // When requests were outstanding at a majority's nodes, or at a node that the history does not

@@ -9,7 +9,7 @@
 namespace assay {
 namespace {
 
-// Runnable threads per core. Lower, a store whose own nodes spin would excuse itself.
+// Runnable threads per core, without those of the run's own nodes.
 constexpr int64_t kOverloadPercent = 800;
 // The count alone says little: recent kernels include threads that have just gone to sleep.
 // A saturated host still idles for a few percent, while its threads wait for the disk.
@@ -34,6 +34,7 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
                          format_point(line.time - fsync));
     if (line.time < from || line.time > to) continue;
     load += std::clamp<int64_t>(line.value.int_or("load_percent", 0), 0, INT32_MAX);
+    load -= std::clamp<int64_t>(line.value.int_or("nodes_load_percent", 0), 0, INT32_MAX);
     idle += std::clamp<int64_t>(line.value.int_or("idle_percent", 0), 0, 100);
     ++lines;
   }

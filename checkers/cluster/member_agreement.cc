@@ -12,7 +12,10 @@
 #include <optional>
 #include <unordered_map>
 
+#include "checkers/cluster/recovery_time.h"
+#include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -176,8 +179,13 @@ std::optional<Verdict> check_convergence(const History& history,
       return verdict;
     }
   }
-  verdict.progress = ended_early(history).empty() ? Progress::kBlocked : Progress::kUnknown;
   verdict.reason = "the members did not converge after the last heal: " + why;
+  if (is_audited_run(history.header()) && ended_early(history).empty()) {
+    report_unmet(history, cluster_timeline(history), {verdict.reason, due, history.end_time()},
+                 audit_time_of(history.header()), verdict);
+    return verdict;
+  }
+  verdict.progress = ended_early(history).empty() ? Progress::kBlocked : Progress::kUnknown;
   const Timing timing = timing_of(history.header());
   for (const HostStall& stall : host_stalls(history, timing.election_timeout_min)) {
     if (timing.election_timeout_min.count == 0 || stall.end < due) continue;

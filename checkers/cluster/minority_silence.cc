@@ -27,6 +27,8 @@
 #include "checkers/cluster/no_op_writes.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/owed.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -70,7 +72,7 @@ struct Voters {
 
   bool lack_majority(uint64_t nodes) const {
     const uint64_t voters = certain | (possible & nodes);
-    return 2 * std::popcount(nodes & voters) <= std::popcount(voters);
+    return !is_majority(std::popcount(nodes & voters), std::popcount(voters));
   }
 };
 
@@ -176,6 +178,7 @@ class MinoritySilence : public Checker {
     const auto silent = silent_spans(history);
     const bool reads_latest = read_claim(history.header()) == "linearizable";
     const bool reads_ask = claims_quorum_reads(history.header());
+    bool write_prevented = false;  // a client that reads before it writes got no further
     NoOpWrites no_ops(history);
     std::map<std::pair<Symbol, bool>, size_t> told;
     std::set<std::pair<Symbol, bool>> keys;  // with an anomaly
@@ -198,6 +201,7 @@ class MinoritySilence : public Checker {
       if (!span) continue;
       if (reads && !reads_ask) {
         ++reads_left;
+        write_prevented |= op.type() != OpType::kOk && !intent_of(op).is_null();
         continue;
       }
       const bool answered = op.type() == OpType::kOk && op.return_time() < span->end;
@@ -226,6 +230,11 @@ class MinoritySilence : public Checker {
     if (reads_left > 0)
       left = counted(static_cast<size_t>(reads_left), "read", "reads") +
              " on such nodes left to the linearizable checker, because quorum reads are not claimed";
+    if (asked == 0 && write_prevented && is_audited_run(history.header())) {
+      verdict.reason = "isolated nodes refused the reads that precede this workload's writes";
+      verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
+      return verdict;
+    }
     if (asked == 0)
       nothing_judged("no request went to a node isolated from every majority" +
                          (left.empty() ? "" : ", apart from reads; " + left),

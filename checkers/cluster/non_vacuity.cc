@@ -28,6 +28,8 @@
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/owed.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -95,6 +97,7 @@ class Audit {
     audit_conflicts();
     std::set<std::string> kinds(header_.faults.begin(), header_.faults.end());
     verdict_.faults = tally_faults(history_);
+    if (is_audited_run(header_)) note_spared_nodes();
     for (const FaultTally& tally : verdict_.faults)
       if (kinds.contains(tally.kind)) audit_faults(tally);
     audit_message_rules(kinds);
@@ -131,6 +134,23 @@ class Audit {
         fact::kRemedy, failed_fast(history_) ? "a run without `--fail-fast`" : remedy);
     auto& facts = verdict_.facts;
     if (std::find(facts.begin(), facts.end(), fact) == facts.end()) facts.push_back(fact);
+  }
+
+  void note_spared_nodes() {
+    for (FaultTally& tally : verdict_.faults) {
+      LeaderCoverage coverage(header_);
+      for (const FaultInterval& fault : faults_)
+        if (fault.kind == tally.kind && fault.installed && fault.bit)
+          coverage.add(fault, timeline_.view.leader_at(fault.asked));
+      tally.spared = coverage.spared();
+    }
+  }
+
+  // Whether answers were owed in all of [from, to].
+  bool is_owed(Nanos from, Nanos to) const {
+    for (const OwedSpan& span : owed_)
+      if (span.begin <= from) from = std::max(from, span.end);
+    return from >= to || is_released_run(header_);
   }
 
   void audit_operations() {
@@ -286,10 +306,12 @@ class Audit {
     const std::vector<Symbol> members =
         paced_ ? connected_majority(header_, {fault}, fault.begin, fault.end)
                : connected_majority(header_, faults_, fault.begin, fault.end);
-    effect.majority = !members.empty();
+    effect.majority = !members.empty() && (paced_ ? is_released_run(header_) || is_owed_under(header_, {fault})
+                                                  : is_owed(fault.begin, fault.end));
     const Nanos after_end = std::min(fault.healed_at + after_heal_, history_.end_time());
     effect.majority_after =
-        !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty();
+        !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty() &&
+        is_owed(fault.healed_at, after_end);
     effect.felt = traits_of(header_, fault.kind).silent || seen_by_samples(fault) || seen_by_clocks(fault);
     for (size_t id = first_within_reach(fault.asked); id < history_.size(); ++id) {
       const Operation operation = history_[id];
@@ -401,6 +423,8 @@ class Audit {
   const std::vector<FaultInterval> faults_;
   const std::vector<StatusSample> samples_;
   const std::vector<ClockOffset> clocks_;
+  const ClusterTimeline timeline_ = cluster_timeline(history_);
+  const std::vector<OwedSpan> owed_ = owed(header_, timeline_, OwedService::kReads);
   const Nanos after_heal_ = kAfterHeal + stated_recovery_time(header_);
   const bool paced_ = header_.raw["sequences"].is_array();
   Verdict verdict_;

@@ -23,6 +23,20 @@ inline Nanos gap_allowed(const Timing& timing) {
   return std::max(kFailoverMin, failover_allowed(timing)) + timing.op_timeout;
 }
 
+// The longest outage that a history's store is allowed.
+inline Nanos gap_max_of(const HistoryHeader& header) {
+  return milliseconds(threshold_of(header, "gap_ms_max", to_ms(kDefaultGapMax)));
+}
+
+// How long the final audit may see no progress. One node may take longer than the store, because
+// it has to catch up, and few stores show the progress of a snapshot.
+inline Nanos audit_time(Nanos gap_max, Nanos op_timeout) {
+  return std::max(gap_max, kDefaultGapMax) + seconds(5) + op_timeout;
+}
+inline Nanos audit_time_of(const HistoryHeader& header) {
+  return audit_time(gap_max_of(header), timing_of(header).op_timeout);
+}
+
 // A run waits this long for an outage to end, in order to measure it.
 inline Nanos outage_limit(Nanos gap_max) {
   return gap_max + std::clamp(gap_max * 3, seconds(15), seconds(60));

@@ -1,5 +1,5 @@
 // Write stalls: times in which a healthy majority was offered writes and decided none, whatever
-// became of reads and deletes.
+// became of reads and deletes. Part of the frozen rules in released_availability.h.
 #pragma once
 
 #include <vector>

@@ -27,6 +27,8 @@
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/backoff.h"
+#include "checkers/history/owed.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -62,7 +64,12 @@ class Outages {
  public:
   explicit Outages(const History& history) : known_(!history.header().nodes.empty()) {
     if (!known_) return;
-    spans_ = majority_spans(history.header(), with_backoffs(history, outages(history)), history.end_time());
+    if (is_released_run(history.header())) {
+      spans_ = majority_spans(history.header(), with_backoffs(history, outages(history)), history.end_time());
+      return;
+    }
+    for (const OwedSpan& span : owed(history.header(), cluster_timeline(history), OwedService::kWrites))
+      spans_.push_back({span.begin, span.end});
   }
   Nanos within(Nanos begin, Nanos end) const {
     if (!known_) return {};

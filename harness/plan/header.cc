@@ -4,6 +4,7 @@
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
@@ -35,7 +36,7 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
   if (claims.guarded_write) extra.emplace_back("revisions");
   if (claims.read == "sequential") extra.emplace_back("sequential");
   // durable takes arrays for append-only lists, and a script may write any value.
-  if (claims.read == "linearizable" && plan.spec.script.is_null()) extra.emplace_back("durable");
+  if (plan.spec.script.is_null()) extra.emplace_back("durable");
   const std::vector<std::string> named = plan.checkers();
   std::erase_if(extra, [&](const std::string& checker) {
     return std::find(named.begin(), named.end(), checker) != named.end() ||
@@ -83,6 +84,7 @@ Value Plan::header() const {
   };
   put("target", target->name());
   put("workload", spec.workload);
+  put("rules", kAuditRules);
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
   put("checkers", list_of(checked_by));

@@ -117,6 +117,9 @@ Result<void> plan_workload(Plan& plan) {
   }
   options.script = spec.script;
   options.queue = plan.target->claims().queue;
+  options.audit_timeout = recovery_times(plan).audit.timeout;
+  if (plan.target->claims().read != "linearizable") options.replicas = Replicas::kLagging;
+  if (spec.weak_contract) options.replicas = Replicas::kLaggingWithOwnRevisions;
   options.api = api_features_of(plan.target->claims());
   auto settings = workload_settings_of(spec, *plan.workload);
   if (!settings) return settings.error();
@@ -150,7 +153,14 @@ Result<void> widen_groups(Plan& plan, const TestSpec& asked) {
   auto settings = workload_settings_of(plan.spec, *plan.workload);
   if (!settings) return settings.error();
   plan.contends = plan.workload->contends(*settings);
-  const int wanted = plan.workload->group_min(*settings);
+  int wanted = plan.workload->group_min(*settings);
+  // Half of a group writes, and conflicts need two writers on whichever node leads.
+  const int contending = 4 * static_cast<int>(plan.layout.nodes.size());
+  if (plan.target->claims().leader_only && plan.workload->guarded() && contending > std::max(wanted, plan.group_size) &&
+      asked.concurrency.value_or(contending) >= contending) {
+    wanted = contending;
+    plan.concurrency = asked.concurrency.value_or(plan.concurrency);
+  }
   if (wanted <= plan.group_size) return {};
   if (asked.concurrency && *asked.concurrency < wanted)
     return input_error("the workload \"" + plan.spec.workload + "\" requires " +

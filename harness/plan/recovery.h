@@ -1,7 +1,7 @@
 // How long the store of a run may be unavailable, and how long the run waits for it.
 #pragma once
 
-#include "checkers/history/time.h"
+#include "checkers/history/cluster_view.h"
 
 namespace assay {
 
@@ -12,6 +12,7 @@ struct RecoveryTimes {
   Nanos gap_max;       // a healthy majority that is silent for longer is unavailable
   Nanos outage_limit;  // an outage is measured for up to this long
   Nanos latest;        // but not past this time of the run, which leaves room before the deadline
+  ProgressWait audit;  // a little longer than the checkers allow, so that they can decide
 };
 
 RecoveryTimes recovery_times(const Plan& plan);

@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "checkers/history/vocabulary.h"
+#include "targets/agent/process/proc_fs.h"
 
 namespace assay {
 namespace {
@@ -20,6 +21,7 @@ namespace {
 constexpr Nanos kTick = milliseconds(20);
 constexpr Nanos kReport = seconds(1);
 constexpr Nanos kStallWorthALine = milliseconds(100);  // reported at once, so that its end is exact
+constexpr int64_t kLoadWorthAScan = 600;  // percent; listing threads is costly
 constexpr std::chrono::seconds kFsyncEvery{5};
 
 HostMonitor::CpuTicks cpu_ticks() {
@@ -39,6 +41,14 @@ int64_t runnable_threads() {
   int64_t runnable = 1;
   std::ifstream("/proc/loadavg") >> average >> average >> average >> runnable;
   return std::max<int64_t>(0, runnable - 1);
+}
+
+// The part of `load` that is the nodes' own, by their share of the runnable threads now.
+int64_t load_of_nodes(int64_t load, const std::vector<int>& agents) {
+  int64_t own = 0;
+  for (const int pid : agents)
+    own += std::ranges::count(agent::threads_of(agent::family_of_group(pid)), 'R', &agent::ThreadState::state);
+  return load * own / std::max({int64_t{1}, own, runnable_threads()});
 }
 
 }  // namespace
@@ -91,7 +101,8 @@ HostMonitor::HostMonitor(Loop& loop, Recorder& recorder, std::string folder)
 
 HostMonitor::~HostMonitor() { *alive_ = false; }
 
-void HostMonitor::start() {
+void HostMonitor::start(std::vector<int> agents) {
+  agents_ = std::move(agents);
   running_ = true;
   last_tick_ = last_report_ = loop_.now();
   cpu_ = cpu_ticks();
@@ -126,7 +137,9 @@ void HostMonitor::report() {
   value.emplace_back(Symbol("steal"), Value((cpu.stolen - cpu_.stolen) * tick_ns));
   if (ticks_ > 0 && cpu.all > cpu_.all) {
     value.emplace_back(Symbol("idle_percent"), Value(100 * (cpu.idle - cpu_.idle) / (cpu.all - cpu_.all)));
-    value.emplace_back(Symbol("load_percent"), Value(100 * runnable_ / ticks_ / ::sysconf(_SC_NPROCESSORS_ONLN)));
+    const int64_t load = 100 * runnable_ / ticks_ / ::sysconf(_SC_NPROCESSORS_ONLN);
+    value.emplace_back(Symbol("load_percent"), Value(load));
+    if (load >= kLoadWorthAScan) value.emplace_back(Symbol("nodes_load_percent"), load_of_nodes(load, agents_));
   }
   runnable_ = ticks_ = 0;
   if (fsync_->last >= 0) value.emplace_back(Symbol("fsync"), Value(fsync_->last.load()));

@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "harness/run/recorder.h"
 
@@ -17,7 +18,8 @@ class HostMonitor {
   // The fsync is of a small file in this folder.
   HostMonitor(Loop& loop, Recorder& recorder, std::string folder);
   ~HostMonitor();
-  void start();
+  // The threads below these processes are the nodes' own load, which excuses nothing.
+  void start(std::vector<int> agents);
   void stop();
 
   // USER_HZ ticks of all CPUs since boot; 0 where the kernel does not say.
@@ -33,6 +35,7 @@ class HostMonitor {
   Loop& loop_;
   Recorder& recorder_;
   std::unique_ptr<Fsync> fsync_;
+  std::vector<int> agents_;
   Nanos last_tick_{};
   Nanos last_report_{};
   Nanos stall_{};  // the longest gap since the last report

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/recovery.h"
 #include "harness/run/backend.h"
 #include "harness/run/fault_lanes.h"
 #include "harness/run/node_logs.h"
@@ -22,7 +23,7 @@ constexpr Nanos kStatusInterval = milliseconds(200);
 constexpr int64_t kChainLength = 1000;  // compared over all members at the end
 constexpr Nanos kWindUpMax =
     milliseconds(1500);                        // for nemesis operations under way at an interrupt
-constexpr Nanos kConvergenceMax = seconds(5);  // after the last operation
+constexpr Nanos kConvergenceMin = seconds(5);  // after the last operation
 constexpr Nanos kPartingMax = seconds(120);    // what lies on hosts is fetched for so long
 constexpr Nanos kSignalsAreOne = milliseconds(200);
 
@@ -168,6 +169,7 @@ class LiveRun::Impl {
       move_to(RunState::kRecovering);
     }
     observer_->note_phase(phase);
+    phase_began_ = loop_.now();
     console_.detail(format_point(loop_.now()) + ": " + std::string(phase));
   }
 
@@ -195,7 +197,10 @@ class LiveRun::Impl {
       return compare_chains(kChainLength);
     // Traffic has stopped: the members come to one state, or the checkers will say that they did
     // not.
-    observer_->watch([this, limit = loop_.now() + kConvergenceMax] {
+    observer_->watch([this, began = loop_.now(), audit = recovery_times(plan_).audit] {
+      Nanos limit = began + kConvergenceMin;
+      if (crashed_.empty() && !recorded_.proof)
+        limit = std::max(limit, audit.end(phase_began_, observer_->view().progress_by(loop_.now())));
       if (!observer_->converged() && loop_.now() < limit && !is_aborted()) return false;
       compare_chains(is_aborted() ? 0 : kChainLength);
       return true;
@@ -319,7 +324,7 @@ class LiveRun::Impl {
             [this](int node, const std::string& text) {
               NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
             },
-        .leader = [this] { return observer_->leader(); },
+        .leader = [this, elects = plan_.target->claims().failover] { return elects ? observer_->leader() : 0; },
         .candidate = [this] { return observer_->candidate(); },
         .term = [this] { return observer_->term(); },
         .clocked = [this](int node, Nanos offset) { observer_->note_clock(node, offset); },
@@ -359,6 +364,7 @@ class LiveRun::Impl {
   Recorded recorded_;
   RunState state_ = RunState::kStarting;
   Nanos load_due_end_ = kNever;
+  Nanos phase_began_;
   std::set<int> crashed_;  // nodes that have exited unexpectedly, and were not started since
   bool ended_by_crash_ = false;
   std::optional<Nanos> first_signal_;

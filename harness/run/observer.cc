@@ -14,10 +14,7 @@ struct Observer::Watched {
   NodeInfo info;
   bool asked = false;
   Value status;
-  Nanos led_since{};  // of one whose status says that it leads
 };
-
-static bool leads(const Value& status) { return status["role"] == Value("leader"); }
 
 namespace {
 
@@ -80,11 +77,12 @@ void Observer::sampled(int index, Result<Value> status) {
   Watched& node = nodes_[index];
   node.asked = false;
   if (!running_) return;
-  const bool led = leads(node.status);
   node.status = status ? *status : Value();
-  if (leads(node.status) && !led) node.led_since = loop_.now();
   const Value line = status ? *status : object({{"role", "down"}, {"why", status.error().message}});
-  recorder_.observe(f::status, with_node(node.info.name, line));
+  const Observation sample{
+      {.time = loop_.now(), .f = f::status, .value = with_node(node.info.name, line)}};
+  recorder_.observe(f::status, sample.op.value);
+  view_.add(*status_sample(sample));
   // A watcher may add further ones: those start with the next sample.
   auto watchers = std::move(watchers_);
   watchers_.clear();
@@ -96,16 +94,9 @@ void Observer::sampled(int index, Result<Value> status) {
 void Observer::watch(std::function<bool()> fn) { watchers_.push_back(std::move(fn)); }
 
 int Observer::leader() const {
-  int leader = -1;
-  std::pair<int64_t, Nanos> latest{-1, Nanos{}};
-  for (const Watched& node : nodes_) {
-    if (!leads(node.status)) continue;
-    const std::pair mine{node.status.int_or("term", 0), node.led_since};
-    if (leader >= 0 && mine <= latest) continue;
-    leader = node.info.index;
-    latest = mine;
-  }
-  return leader;
+  for (const Watched& node : nodes_)
+    if (node.info.name == view_.leader_at(kNever).text()) return node.info.index;
+  return -1;
 }
 
 int64_t Observer::term() const {
@@ -134,7 +125,7 @@ bool Observer::converged() const {
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const Watched& node) {
     return node.status.is_object() && node.status["term"] == head["term"] &&
            node.status["leader"] == Value(nodes_[leader].info.name) &&
-           node.status["applied"] == head["applied"];
+           node.status["applied"] == head["applied"] && node.status["at"] == head["at"];
   });
 }
 
@@ -144,6 +135,7 @@ void Observer::note_start(int node) {
 
 void Observer::note_exit(int node, int code, int signal, bool expected) {
   nodes_[node].status = Value();
+  view_.add({.node = Symbol(nodes_[node].info.name), .role = "down", .time = loop_.now()});
   recorder_.observe(f::exit, object({{"node", nodes_[node].info.name},
                                      {"code", code},
                                      {"signal", signal},

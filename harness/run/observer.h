@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/cluster_view.h"
 #include "harness/run/follower.h"
 #include "harness/run/recorder.h"
 #include "targets/api/target.h"
@@ -31,6 +32,7 @@ class Observer {
   // Of the nodes that report themselves leader the one of the highest term; where they say no term,
   // the one that began to last. -1: none does.
   int leader() const;
+  const ClusterView& view() const { return view_; }
   int64_t term() const;  // that leader's; -1: none, or it says none
   // The candidate of the highest term beyond that; -1: none, or nodes report no terms.
   int candidate() const;
@@ -63,6 +65,7 @@ class Observer {
   Recorder& recorder_;
   Target& target_;
   std::vector<Watched> nodes_;
+  ClusterView view_;
   std::vector<std::function<bool()>> watchers_;
   Nanos interval_{};
   int findings_left_;

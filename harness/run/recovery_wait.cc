@@ -2,54 +2,85 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 
-#include "checkers/cluster/demand.h"
+#include "checkers/cluster/audit.h"
 
 namespace assay {
 namespace {
 
+constexpr Nanos kRecoveryPoll = milliseconds(20);  // status samples arrive without a completion
+
 class UntilRecovered final : public Generator {
  public:
-  UntilRecovered(RecoveryWait wait, Gen load) : wait_(std::move(wait)), load_(std::move(load)) {}
+  UntilRecovered(RecoveryWait wait, Gen load)
+      : wait_(std::move(wait)), load_(std::move(load)), ledger_(wait_.nodes) {}
 
   Next next(const Context& context) override {
     if (began_ == kNever) began_ = context.now;
-    if (all_serve() && !is_unavailable(context.now)) return Next::done();
-    Nanos end = began_ + wait_.usual;
-    if (context.now >= end && is_unavailable(context.now) && wait_.can_recover())
-      end = std::min(began_ + wait_.limit, wait_.latest);
-    if (context.now >= end) return Next::done();
+    if (context.now >= next_look_) {
+      if (is_over(context.now)) return Next::done();
+      next_look_ = context.now + kRecoveryPoll;
+    }
+    // A slow node might never catch up under load.
+    if (served_ && wait_.view->is_catching_up(context.now)) return Next::pending(next_look_);
     Next next = load_->next(context);
-    if (next.kind == Next::Kind::kOp && next.op.time >= end) return Next::pending(end);
-    next.wake = std::min(next.wake, end);
+    if (next.kind == Next::Kind::kOp && next.op.time > next_look_) return Next::pending(next_look_);
+    next.wake = std::min(next.wake, next_look_);
     return next;
   }
 
   void taken(const Context& context, const Next& next) override {
     load_->taken(context, next);
-    if (demand::is_write(next.op)) writers_.insert(next.worker);
+    const Symbol node = wait_.node_of_worker[next.worker];
+    open_[next.worker] = {node, request_kind(next.op), context.now};
+    ++nodes_[node].asked;
   }
 
   void update(const Context& context, Worker worker, const Op& done) override {
     load_->update(context, worker, done);
-    Node& node = nodes_[done.node];
-    node.answered |= demand::was_decided(done) || demand::was_redirected(done);
+    const auto open = open_.extract(worker);
+    if (!open) return;
+    const ClientRequest request = client_request(done, open.mapped().begin, context.now);
+    ledger_.add(request);
+    Node& node = nodes_[request.node];
     node.ok += done.type == OpType::kOk;
-    node.refuses = demand::was_redirected(done);
-    if (writers_.erase(worker) > 0) retry_until_ = context.now + demand::kRetryPauseMax;
+    node.refuses = request.outcome == RequestOutcome::kRedirected;
     served_ |= done.type == OpType::kOk;
-    write_decided_ |= demand::was_decided(done) && demand::is_write(done);
   }
 
  private:
   static constexpr int kServedPerNode = 20;
+  // Enough to include each kind of operation that is not rare.
+  static constexpr int kAskedPerNode = 60;
+  static constexpr Nanos kRetryWithin = seconds(2);
 
   struct Node {
+    int asked = 0;
     int ok = 0;
-    bool answered = false;
     bool refuses = false;  // by its last answer
   };
+
+  bool is_over(Nanos now) const {
+    const bool is_late = now >= began_ + wait_.usual;
+    if (is_late && !wait_.can_recover()) return true;
+    const Nanos progress = wait_.view->progress_by(now);
+    // Longer than the audit, so that a kind which is asked for only now and then is decided too.
+    const ProgressWait longest{std::max(wait_.outage_limit, wait_.audit.timeout + kRetryWithin),
+                               wait_.audit.latest};
+    if (is_late && now >= longest.end(began_, progress)) return true;
+    bool settled = served_;
+    for (const Unserved& one : ledger_.unserved()) {
+      if (one.recovered) continue;
+      const bool persists = one.failures >= Unserved::kFailuresMin;
+      if (persists && one.served_elsewhere &&
+          one.end - std::max(one.begin, progress) >= wait_.audit.timeout)
+        return true;
+      settled &= !persists && now >= one.end + kRetryWithin;
+    }
+    for (const auto& [worker, request] : open_)
+      settled &= request.kind == f::watch || ledger_.has_answered(request.node, request.kind);
+    return settled && (all_serve() || now >= std::max(began_, progress) + wait_.usual);
+  }
 
   // Two nodes that serve are not enough for a leader-only store: one has yet to be deposed.
   bool all_serve() const {
@@ -57,25 +88,35 @@ class UntilRecovered final : public Generator {
     for (const auto& [name, node] : nodes_) {
       const bool refuses = wait_.leader_only && node.refuses;
       refusing += refuses;
-      serving += !refuses && node.ok >= kServedPerNode;
+      serving += !refuses && node.ok >= kServedPerNode && node.asked >= kAskedPerNode;
     }
     return serving + refusing == wait_.nodes && (!wait_.leader_only || serving == 1);
   }
 
-  bool is_unavailable(Nanos now) const {
-    const auto silent = [](const auto& node) { return !node.second.answered; };
-    const bool writing = !writers_.empty() || now < retry_until_;
-    return !served_ || (writing && !write_decided_) || std::ranges::any_of(nodes_, silent);
-  }
-
   const RecoveryWait wait_;
   Gen load_;
-  Nanos began_ = kNever;
+  AuditLedger ledger_;
+  Nanos began_ = kNever, next_look_;
+  std::map<Worker, ClientRequest> open_;
   std::map<Symbol, Node> nodes_;  // those that were asked
   bool served_ = false;
-  std::set<Worker> writers_;  // with an open write
-  Nanos retry_until_;
-  bool write_decided_ = false;
+};
+
+class UntilCaughtUp final : public Generator {
+ public:
+  explicit UntilCaughtUp(RecoveryWait wait) : wait_(std::move(wait)) {}
+
+  Next next(const Context& context) override {
+    began_ = std::min(began_, context.now);
+    const bool waits = wait_.view->has_lagging_node() && wait_.can_recover() &&
+                       context.now < wait_.audit.end(began_, wait_.view->progress_by(context.now));
+    return waits ? Next::pending(context.now + kRecoveryPoll) : Next::done();
+  }
+  void taken(const Context&, const Next&) override {}
+
+ private:
+  const RecoveryWait wait_;
+  Nanos began_ = kNever;
 };
 
 }  // namespace
@@ -83,5 +124,7 @@ class UntilRecovered final : public Generator {
 Gen until_recovered(RecoveryWait wait, Gen load) {
   return std::make_unique<UntilRecovered>(std::move(wait), std::move(load));
 }
+
+Gen until_caught_up(RecoveryWait wait) { return std::make_unique<UntilCaughtUp>(std::move(wait)); }
 
 }  // namespace assay

@@ -1,23 +1,29 @@
-// The load between the last heal and the final reads. It lasts until the store serves again, so
-// that an outage is measured to its end.
+// The waits between the last heal and the final reads. They last while the store makes progress.
 #pragma once
 
 #include <functional>
+#include <vector>
 
+#include "checkers/history/cluster_view.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
 
 struct RecoveryWait {
+  std::vector<Symbol> node_of_worker;
   int nodes = 0;
-  Nanos usual;            // the wait for every node to serve; some stores' followers never do
-  Nanos limit;            // the wait for every node to answer, and for a write to be decided
-  Nanos latest = kNever;  // the time of the run at which the second wait ends in any case
-  // False if the second wait is pointless, such as for a node that has crashed.
+  Nanos usual;         // for every node to serve; some stores' followers never do
+  ProgressWait audit;  // for a node that fails a kind of operation, or lags
+  Nanos outage_limit;  // for a kind that no node serves, in order to measure the outage
+  const ClusterView* view = nullptr;  // must outlive the generators
+  // False if waiting is pointless, such as for a node that has crashed.
   std::function<bool()> can_recover = [] { return true; };
   bool leader_only = false;  // it has recovered once one node serves and all others refuse
 };
 
+// The load, until every node has served every kind of operation that it is asked for.
 Gen until_recovered(RecoveryWait wait, Gen load);
+// No load, until no node lags.
+Gen until_caught_up(RecoveryWait wait);
 
 }  // namespace assay

@@ -18,9 +18,13 @@ double waited(const char* error, Nanos back, bool can_recover = true, bool leade
     done.node = Symbol(worker == 0 ? "n1" : "n2");
     return done;
   };
-  const Gen wait = until_recovered({.nodes = 2,
+  const ClusterView view;
+  const Gen wait = until_recovered({.node_of_worker = {Symbol("n1"), Symbol("n2")},
+                                    .nodes = 2,
                                     .usual = seconds(5),
-                                    .limit = seconds(20),
+                                    .audit = {seconds(15)},
+                                    .outage_limit = seconds(20),
+                                    .view = &view,
                                     .can_recover = [=] { return can_recover; },
                                     .leader_only = leader_only},
                                    gen::always({.f = f::write}));
@@ -28,9 +32,9 @@ double waited(const char* error, Nanos back, bool can_recover = true, bool leade
 }
 
 TEST(FinalRecovery, LastsUntilEveryNodeAnswersOrTheLimit) {
-  EXPECT_NEAR(waited("unavailable", {}), 0.2, 0.1);
+  EXPECT_NEAR(waited("unavailable", {}), 0.6, 0.1);
   EXPECT_NEAR(waited("unavailable", seconds(12)), 12, 0.1);
-  EXPECT_NEAR(waited("unavailable", kNever), 20, 0.1);
+  EXPECT_NEAR(waited("unavailable", kNever), 15, 0.1);
 }
 
 TEST(FinalRecovery, IsNotExtendedForAFollowerOrACrashedNode) {
@@ -39,7 +43,7 @@ TEST(FinalRecovery, IsNotExtendedForAFollowerOrACrashedNode) {
 }
 
 TEST(FinalRecovery, ALeaderOnlyStoreHasRecoveredOnceExactlyOneNodeServes) {
-  EXPECT_NEAR(waited("not-leader", kNever, true, true), 0.2, 0.1);
+  EXPECT_NEAR(waited("not-leader", kNever, true, true), 0.6, 0.1);
   EXPECT_NEAR(waited("not-leader", {}, true, true), 5, 0.1);
 }
 

@@ -12,6 +12,7 @@
 #include "harness/run/write_probes.h"
 #include "nemesis/paced_schedule.h"
 #include "nemesis/selection.h"
+#include "results/assessment/obligations.h"
 #include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
 
@@ -107,6 +108,13 @@ class Story {
     return pace(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
   }
 
+  // A certificate counts a required fault only if it did. Named sequences choose their own victims.
+  bool must_hit_leader(const Nemesis& nemesis) const {
+    const auto is_it = [&](FaultEffect effect) { return &standard_nemesis(effect) == &nemesis; };
+    return std::ranges::any_of(kRequiredFaults, is_it) && plan_.pacing->means.can(nemesis.kind()) &&
+           (!plan_.spec.sequences || plan_.spec.sequences->empty());
+  }
+
   Gen paced_by_observation(const Pacing& pacing) const {
     const TestSpec& spec = plan_.spec;
     const bool fails_over = plan_.target->claims().failover;
@@ -132,12 +140,15 @@ class Story {
         .report = [observer = parts_.observer](std::string_view name, const EpisodeResult& result) {
           observer->note_episode(name, result);
         }};
+    options.header = plan_.header();
+    options.view = &parts_.observer->view();
     options.traffic.unprobed_key = Symbol(kLargeValueKey);
     options.traffic.node_of_worker = nodes_of_workers(plan_.first_write_probe());
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
-           plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent});
+           plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent,
+           must_hit_leader(*plan_.faults[i].nemesis)});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
                           open_loop ? paced("load") : workload());
   }
@@ -178,7 +189,7 @@ class Story {
   // Steps of a script may break things too; the lanes are its own.
   bool scripted_faults() const { return plan_.starts_nodes && parts_.workload.lanes() > 0; }
 
-  Gen recovery() const {
+  RecoveryWait recovery_wait() const {
     const int nodes = static_cast<int>(plan_.layout.nodes.size());
     const Nanos usual = std::max(kRecoveryUsual, failover_allowed({plan_.target->claims().election_timeout_min}));
     const auto can_recover = [cluster = parts_.cluster, is_over = parts_.load_is_over, nodes] {
@@ -186,14 +197,22 @@ class Story {
         if (!cluster->runs(node)) return false;
       return !is_over();
     };
-    return clients(until_recovered({nodes, usual, recovery_.outage_limit, recovery_.latest, can_recover, plan_.target->claims().leader_only},
-                                   in_phase("recovery", paced("recovery"))));
+    RecoveryWait wait{{}, nodes, usual, recovery_.audit, recovery_.outage_limit, &parts_.observer->view(),
+                      can_recover, plan_.target->claims().leader_only};
+    for (const int node : nodes_of_workers(plan_.concurrency))
+      wait.node_of_worker.emplace_back(plan_.layout.nodes[node].name);
+    return wait;
+  }
+
+  Gen recovery() const {
+    return clients(until_recovered(recovery_wait(), in_phase("recovery", paced("recovery"))));
   }
 
   // Whatever answers from copies is given time for the last changes to come.
   Gen final_reads() const {
     std::vector<Gen> phases;
     if (plan_.starts_nodes) phases.push_back(gen::sleep(kQuiet));
+    phases.push_back(until_caught_up(recovery_wait()));
     phases.push_back(clients(in_phase("final", parts_.workload.final_reads())));
     return gen::phases(std::move(phases));
   }

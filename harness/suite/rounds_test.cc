@@ -79,7 +79,7 @@ TEST_F(RoundsTest, AFailureBeyondTheClaimsCountsOnlyIfItRecursWithinThem) {
         R"({"cases": [{"name": "a", "nemesis": "power-loss", "set": {"power-loss.names": "posix"}}]})",
         executor);
     EXPECT_EQ(made.cells.at(1).id, "a.as-claimed");
-    EXPECT_EQ(made.assessment.warnings.size(), 1U);
+    EXPECT_EQ(made.assessment.excuses.size(), 1U);
     EXPECT_EQ(made.verdict(), recurs ? Status::kInvalid : Status::kVacuous);
   }
 }

@@ -102,6 +102,8 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"watch/compacted", "", "", "", {kWatch}, {}, kWrongState | kExtraEvents},
       {"watch/", "", "", "", {kWatch}},
       {"availability", "", "unavailable", "", {kAvailability}, {}, kNodeDown},
+      {"readable", kRead, "unreadable", "unavailable", {kCommitBeforeAck}, {kAvailability}, kNodeDown},
+      {"readable", "", "unavailable", "", {kCommitBeforeAck}, {kAvailability}, kNodeDown},
       {"member-agreement/convergence", "", "unavailable", "", {kConvergence}, {kAvailability}, kNodeDown | kForkedLog},
       {},
   };

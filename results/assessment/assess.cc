@@ -160,6 +160,49 @@ std::vector<RunEvidence> all_without_excused(RunList runs, const KnownFailures& 
   return rest;
 }
 
+void add_excuses(const RunEvidence& run, std::vector<RunExcuse>& all) {
+  // One outage may show in several checks.
+  std::set<ExcuseCause> causes;
+  for (const Excuse& excuse : run.excuses)
+    if (causes.insert(excuse.cause).second) all.push_back({run.name, run.run_folder, excuse});
+  const auto warning = std::ranges::find_if(
+      run.findings, [&](const RunFinding& finding) { return run.is_warning(finding); });
+  if (warning != run.findings.end())
+    all.push_back({run.name,
+                   run.run_folder,
+                   {ExcuseCause::kPosixNames, warning->witness,
+                    "a power loss under strict POSIX directory rules, which the store does not "
+                    "claim to survive"},
+                   warning->fingerprint});
+  if (run.superseded && causes.empty())
+    all.push_back(
+        {run.name,
+         run.run_folder,
+         {ExcuseCause::kRetry, run.reason,
+          fmt::format("the attempt was {}, and another replaced it", to_string(run.outcome()))}});
+}
+
+std::string excuses_caveat(const std::vector<RunExcuse>& excuses) {
+  std::vector<std::string> outages;
+  size_t warnings = 0, retries = 0;
+  for (const RunExcuse& one : excuses) {
+    if (one.excuse.cause == ExcuseCause::kPosixNames) {
+      ++warnings;
+    } else if (one.excuse.cause == ExcuseCause::kRetry) {
+      ++retries;
+    } else {
+      outages.push_back(fmt::format("{} ({})", one.test_case, to_string(one.excuse.cause)));
+    }
+  }
+  std::string text;
+  if (!outages.empty())
+    text += fmt::format("; {} excused, in {}", counted(outages.size(), "outage", "outages"),
+                        listed(outages));
+  if (warnings > 0) text += "; " + counted(warnings, "portability warning", "portability warnings");
+  if (retries > 0) text += "; " + counted(retries, "retry", "retries");
+  return text;
+}
+
 }  // namespace
 
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
@@ -182,15 +225,11 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
       .apart_from_known =
           Concluder(obligations, all_without_excused(runs, known), untestable).conclude(),
       .failures = summarize_failures(counted_runs, known)};
-  for (const RunEvidence& run : runs) {
-    const auto first = std::ranges::find_if(
-        run.findings, [&](const RunFinding& finding) { return run.is_warning(finding); });
-    if (first != run.findings.end())
-      assessment.warnings.push_back({run.name, run.run_folder, first->fingerprint, first->witness});
-  }
-  if (const size_t warnings = assessment.warnings.size())
-    assessment.actual.reason +=
-        "; " + counted(warnings, "portability warning", "portability warnings");
+  for (const RunEvidence& run : runs)
+    if (!run.control_for) add_excuses(run, assessment.excuses);
+  std::ranges::stable_sort(assessment.excuses, {},
+                           [](const RunExcuse& one) { return one.excuse.cause; });
+  assessment.actual.reason += excuses_caveat(assessment.excuses);
   return assessment;
 }
 

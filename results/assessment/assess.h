@@ -49,15 +49,17 @@ struct Conclusion {
   std::vector<GuaranteeResult> guarantees;  // as in the obligations
 };
 
-struct PortabilityWarning {
-  std::string test_case, run_folder, fingerprint, witness;
+struct RunExcuse {
+  std::string test_case, run_folder;
+  Excuse excuse;
+  std::string fingerprint = {};  // of a finding that became a portability warning
 };
 
 struct Assessment {
   Conclusion actual;
   Conclusion apart_from_known;  // decides the exit code and JUnit
   FailureSummary failures;
-  std::vector<PortabilityWarning> warnings;
+  std::vector<RunExcuse> excuses;  // in the order of their causes
 };
 
 Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,

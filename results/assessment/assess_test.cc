@@ -231,7 +231,7 @@ TEST(Assess, AFailureAfterAPowerLossBeyondTheClaimsIsAWarning) {
   const Assessment warned = assess(obligations_of({}), Runs{passing(), crashing_at(seconds(2))});
   EXPECT_EQ(warned.actual.verdict, kValid);
   EXPECT_THAT(warned.actual.reason, HasSubstr("1 portability warning"));
-  EXPECT_EQ(warned.warnings.at(0).fingerprint, "crash: code 1");
+  EXPECT_EQ(warned.excuses.at(0).fingerprint, "crash: code 1");
   EXPECT_EQ(conclude({crashing_at(seconds(2))}).verdict, kVacuous) << "it is no evidence";
   EXPECT_EQ(conclude({passing(), crashing_at(milliseconds(500))}).verdict, kInvalid)
       << "before the first power loss";

@@ -44,6 +44,11 @@ void take_check(const Verdict& check, const std::string& path, RunEvidence& evid
   evidence.checks[path] = undecided != nullptr ? undecided->reason : "";
 }
 
+void take_excuses(const Verdict& check, RunEvidence& evidence) {
+  evidence.excuses.insert(evidence.excuses.end(), check.excuses.begin(), check.excuses.end());
+  for (const Verdict& child : check.children) take_excuses(child, evidence);
+}
+
 // Without a fault that can lose writes, an anomaly cannot be a lost write.
 bool may_follow_data_loss(const RunEvidence& run, const RunFinding& finding) {
   return std::ranges::any_of(run.faults, [&](const FaultTally& fault) {
@@ -91,6 +96,7 @@ bool RunEvidence::is_warning(const RunFinding& finding) const {
 RunEvidence evidence_of(const Verdict& run) {
   RunEvidence evidence{.findings = findings_of(run)};
   take_completion(run, evidence);
+  take_excuses(run, evidence);
   bool vacuous = run.safety == Safety::kVacuous;
   for (const Verdict& checker : run.children) {
     vacuous |= checker.safety == Safety::kVacuous;
@@ -115,6 +121,9 @@ RunStatus status_in_run(const RunEvidence& run, const Obligations& obligations,
     for (const auto& [check, undecided] : run.checks)
       if (obligation->checks.contains(check))
         take(undecided.empty() ? Status::kValid : Status::kUnknown, check, undecided);
+  for (const auto& [check, undecided] : run.checks)
+    if (!undecided.empty() && is_precondition(check, guarantee))
+      take(Status::kUnknown, check, undecided);
   for (const RunFinding& finding : run.findings) {
     if (counts_against(finding, obligations, guarantee)) {
       take(finding.status, finding.check, finding.witness);

@@ -31,6 +31,7 @@ struct RunEvidence {
   std::map<std::string, std::string> checks;
   std::vector<FaultTally> faults;
   std::vector<RunFinding> findings;
+  std::vector<Excuse> excuses;
   RunPurpose purpose;
 
   std::string name;  // of the test case, or else the run's folder
@@ -49,7 +50,7 @@ struct RunEvidence {
   bool is_warning(const RunFinding& finding) const;
 };
 
-// Fills in the members up to `findings`.
+// Fills in the members up to `excuses`.
 RunEvidence evidence_of(const Verdict& run);
 
 // What one run says of one guarantee, whichever faults it had.

@@ -64,6 +64,10 @@ class GuaranteeAssessor {
     for (const FaultTally& fault : run.faults) {
       result_.faults_took_effect += fault.took_effect;
       result_.faults_healed += fault.healed;
+      if (fault.took_effect == 0) continue;
+      std::erase_if(
+          spared_.try_emplace(fault.effect, fault.spared).first->second,
+          [&](const std::string& node) { return std::ranges::count(fault.spared, node) == 0; });
     }
   }
 
@@ -176,12 +180,13 @@ class GuaranteeAssessor {
   }
 
   void require_faults() {
-    std::vector<std::string> without_effect, left_out;
+    std::vector<std::string> without_effect, off_target, left_out;
     bool accepted = result_.status == Status::kValid;
     for (const RequiredFaultResult& required : result_.faults) {
-      if (required.took_effect > 0) continue;
       const std::string name(required_fault_name(required.fault));
-      if (planned_faults_.contains(required.fault)) {
+      if (required.took_effect > 0) {
+        if (!spared_[required.fault].empty()) off_target.push_back(name);
+      } else if (planned_faults_.contains(required.fault)) {
         without_effect.push_back(name);
       } else {
         left_out.push_back(name + (required.untestable ? " (not possible here)" : ""));
@@ -191,6 +196,9 @@ class GuaranteeAssessor {
     if (!without_effect.empty())
       worsen(Status::kVacuous, "required faults did not take effect in any run that covers it: " +
                                    listed(without_effect));
+    if (!off_target.empty())
+      worsen(Status::kVacuous,
+             "required faults hit neither the leader nor every node: " + listed(off_target));
     if (!left_out.empty()) worsen(Status::kNotTested, "not tested under " + listed(left_out));
     result_.accepted = accepted && result_.status == Status::kNotTested;
   }
@@ -201,6 +209,7 @@ class GuaranteeAssessor {
   GuaranteeResult result_;
   bool exercised_ = false, planned_ = false;
   std::set<FaultEffect> planned_faults_;
+  std::map<FaultEffect, std::vector<std::string>> spared_;  // in all runs, as in FaultTally
 };
 
 }  // namespace

@@ -221,6 +221,10 @@ std::set<std::string> usual_checks(Guarantee guarantee) {
   return demands_of(guarantee, store_claims({})).checks;
 }
 
+bool is_precondition(std::string_view check, Guarantee guarantee) {
+  return guarantee == Guarantee::kCommitBeforeAck && check == "readable";
+}
+
 std::string_view required_fault_name(FaultEffect fault) {
   return fault == FaultEffect::kCrash ? "kill" : to_string(fault);
 }

@@ -39,6 +39,9 @@ Obligations obligations_of(const Value& header, std::vector<std::string> token_k
 // The checks that exercise a guarantee in a store that claims all it can.
 std::set<std::string> usual_checks(Guarantee guarantee);
 
+// Whether a check is no evidence for the guarantee by itself, but must be met for others to be.
+bool is_precondition(std::string_view check, Guarantee guarantee);
+
 // The faults that a guarantee can require, and their names in certificates and --allow-untested.
 inline constexpr FaultEffect kRequiredFaults[] = {FaultEffect::kPartition, FaultEffect::kPause,
                                                   FaultEffect::kCrash, FaultEffect::kPowerLoss};

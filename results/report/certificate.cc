@@ -65,8 +65,11 @@ std::string notices_html(const Certificate& certificate) {
   }
   for (const RequirementResult& result : certificate.requirements)
     if (!result.met()) add(text_html(result.line()));
-  for (const PortabilityWarning& warning : certificate.assessment.warnings)
-    add(text_html(capitalised(warning_line(warning)), 400) + " " + run_link("witness", warning.run_folder));
+  std::vector<std::string> links;
+  for (const RunExcuse& one : certificate.assessment.excuses)
+    links.push_back(fmt::format("{} ({})", run_link(one.test_case, one.run_folder), to_string(one.excuse.cause)));
+  if (!links.empty())
+    add(fmt::format("{} set aside: {}", counted(std::ssize(links), "observation was", "observations were"), fmt::join(links, ", ")));
   return notices;
 }
 
@@ -147,6 +150,9 @@ std::string body_html(const Certificate& certificate) {
                       {"profile", certificate.profile + (certificate.shard.empty() ? "" : ", shard " + certificate.shard)}});
   body += notices_html(certificate) + guarantees_html(certificate);
   body += section("Failures", failures_html(certificate));
+  std::vector<std::string> excuses;
+  for (const RunExcuse& one : certificate.assessment.excuses) excuses.push_back(capitalised(excuse_line(one)));
+  body += section("Excuses", lines_html(excuses));
   body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
   body += section("Test cases", cells_html(certificate));
   body += section("Skipped", lines_html(certificate.exclusions) + lines_html(role_lines(certificate)));

@@ -134,11 +134,12 @@ std::vector<std::string> growth_lines(const Certificate& certificate) {
   return lines;
 }
 
-std::string warning_line(const PortabilityWarning& warning) {
-  return fmt::format(
-      "portability warning: {} failed after a power loss under strict POSIX directory rules, which "
-      "the store does not claim to survive: {}",
-      warning.test_case, warning.witness);
+std::string excuse_line(const RunExcuse& excused) {
+  const auto& [cause, observation, evidence] = excused.excuse;
+  if (cause == ExcuseCause::kPosixNames)
+    return fmt::format("portability warning: {} failed after {}: {}", excused.test_case, evidence,
+                       observation);
+  return fmt::format("excused in {}, because {}: {}", excused.test_case, evidence, observation);
 }
 
 std::string settings_text(const std::map<std::string, std::string>& settings) {

@@ -36,7 +36,7 @@ struct SpaceLines {
 std::vector<SpaceLines> space_lines(const Certificate& certificate);
 std::vector<std::string> role_lines(const Certificate& certificate);  // at most one
 std::vector<std::string> growth_lines(const Certificate& certificate);
-std::string warning_line(const PortabilityWarning& warning);
+std::string excuse_line(const RunExcuse& excused);
 std::string settings_text(const std::map<std::string, std::string>& settings);
 // Explains an exit code that differs from the verdict; empty if no failure is known.
 std::string known_failures_note(const Certificate& certificate);

@@ -95,8 +95,9 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
     text += fmt::format("and {} more fingerprints in the report\n", failures.size() - kFailuresMax);
   for (const FailureGroup& group : failures)
     if (!group.covered.empty()) add(coarse_entry_warning(group), 2 * kSummaryColumns);
-  if (const auto& warnings = certificate.assessment.warnings; !warnings.empty())
-    add(report::warning_line(warnings.front()), 2 * kSummaryColumns);
+  std::set<ExcuseCause> shown{ExcuseCause::kRetry};  // the progress lines have told of those
+  for (const RunExcuse& one : certificate.assessment.excuses)
+    if (shown.insert(one.excuse.cause).second) add(report::excuse_line(one), 2 * kSummaryColumns);
   return text + closing_lines(certificate, folder);
 }
 
@@ -126,8 +127,8 @@ std::string certificate_text(const Certificate& certificate, const std::string& 
         (cell.control_for || !report::attempt_passed(cell) || !cell.earlier_attempts.empty()))
       text += report::attempt_line(row);
   }
-  for (const PortabilityWarning& warning : certificate.assessment.warnings)
-    text += report::printable(report::warning_line(warning)) + "\n";
+  for (const RunExcuse& one : certificate.assessment.excuses)
+    text += report::printable(report::excuse_line(one)) + "\n";
   return text + failures_text(certificate.assessment.failures) + confidence_bound(certificate) +
          "\n" + closing_lines(certificate, folder);
 }
@@ -152,8 +153,8 @@ std::string certificate_markdown(const Certificate& certificate) {
   text += "\n" + failures_markdown(assessment.failures);
   if (const std::string note = report::known_failures_note(certificate); !note.empty())
     text += safe(note) + "\n\n";
-  for (const PortabilityWarning& warning : assessment.warnings)
-    text += "- " + safe(report::warning_line(warning)) + "\n";
+  for (const RunExcuse& one : assessment.excuses)
+    text += "- " + safe(report::excuse_line(one)) + "\n";
   for (const std::string& line : requirement_lines(certificate.requirements))
     text += "- " + safe(line) + "\n";
   if (!certificate.settings.empty())

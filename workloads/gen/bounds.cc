@@ -1,4 +1,4 @@
-// limit, once, time_limit, until_ok, until.
+// limit, once, time_limit, until.
 #include <algorithm>
 
 #include "workloads/gen/combinators.h"
@@ -49,29 +49,6 @@ class TimeLimit final : public Generator {
   Nanos end_ = kNever;
 };
 
-class UntilOk final : public Generator {
- public:
-  explicit UntilOk(Gen gen) : gen_(std::move(gen)) {}
-
-  Next next(const Context& context) override { return ok_ ? Next::done() : gen_->next(context); }
-  void taken(const Context& context, const Next& next) override {
-    own_.resize(static_cast<size_t>(context.workers->size()));
-    own_[next.worker] = true;
-    gen_->taken(context, next);
-  }
-  void update(const Context& context, Worker worker, const Op& completion) override {
-    const bool own = static_cast<size_t>(worker) < own_.size() && own_[worker];
-    if (own && completion.type == OpType::kOk) ok_ = true;
-    if (own) own_[worker] = false;
-    gen_->update(context, worker, completion);
-  }
-
- private:
-  Gen gen_;
-  std::vector<bool> own_;  // by worker: it runs an operation of ours
-  bool ok_ = false;
-};
-
 class Until final : public Generator {
  public:
   Until(std::function<bool(Nanos)> is_so, Gen gen)
@@ -97,7 +74,6 @@ Gen limit(int64_t operations, Gen gen) {
 }
 Gen once(Gen gen) { return limit(1, std::move(gen)); }
 Gen time_limit(Nanos span, Gen gen) { return std::make_unique<TimeLimit>(span, std::move(gen)); }
-Gen until_ok(Gen gen) { return std::make_unique<UntilOk>(std::move(gen)); }
 Gen until(std::function<bool(Nanos)> is_so, Gen gen) {
   return std::make_unique<Until>(std::move(is_so), std::move(gen));
 }

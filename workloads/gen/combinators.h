@@ -38,8 +38,6 @@ Gen once(Gen gen);
 // Nothing that is due at the end of the span or later. It takes the whole span, unless gen is done
 // before.
 Gen time_limit(Nanos span, Gen gen);
-// Until one of its operations completes as ok; then done, though others may be under way.
-Gen until_ok(Gen gen);
 // Done as soon as it is so at the given time, though operations may be under way.
 Gen until(std::function<bool(Nanos now)> is_so, Gen gen);
 

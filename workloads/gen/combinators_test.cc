@@ -170,32 +170,6 @@ TEST(TimeLimit, EndsEarlyWithItsChild) {
   EXPECT_EQ(run.end, milliseconds(1));
 }
 
-TEST(UntilOk, EndsAtTheFirstOkOfItsOwnOperations) {
-  SimulateOptions options;
-  options.lanes = 0;
-  options.effect = [n = 0](const Op& op, Worker) mutable {
-    if (op.f.text() == "other") return complete(op, OpType::kOk);
-    return complete(op, ++n < 4 ? OpType::kFail : OpType::kOk);
-  };
-  const auto run = run_on(2,
-                          gen::any(gen::on_workers(0, 1, gen::until_ok(named("mine"))),
-                                   gen::on_workers(1, 2, gen::limit(20, named("other")))),
-                          options);
-  const auto found = names(run);
-  EXPECT_EQ(std::count(found.begin(), found.end(), "mine"), 4);
-}
-
-TEST(UntilOk, IsNotEndedByAnOkOfAnotherOnItsWorkers) {
-  SimulateOptions options;
-  options.operations_max = 50;
-  options.effect = [](const Op& op, Worker) {
-    return complete(op, op.f.text() == "other" ? OpType::kOk : OpType::kFail);
-  };
-  const auto run = run_on(1, gen::any(gen::until_ok(named("mine")), named("other")), options);
-  const auto found = names(run);
-  EXPECT_EQ(std::count(found.begin(), found.end(), "mine"), 25);
-}
-
 struct StaggerCase {
   int clients;
   int64_t per_second;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/words.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/certify/certify.h"
@@ -34,7 +35,7 @@ class Verification {
  public:
   Verification(const Value& document, const Certificate& certificate, const std::string& folder, Console& console)
       : document_(document), certificate_(certificate), folder_(folder), console_(console),
-        released_(certificate.rules != CertificateRules::kObligations), again_(certificate), today_(certificate) {}
+        released_(certificate.rules < CertificateRules::kObligations), again_(certificate), today_(certificate) {}
 
   ExitCode run() {
     std::set<std::string> ids;
@@ -51,6 +52,8 @@ class Verification {
     check_conclusion();
     for (const std::string& line : broken_seals(document_, certificate_, folder_)) say(line);
     if (released_ && !wrong_) warn_of_todays_verdict();
+    if (unaudited_ > 0)
+      console_.say(fmt::format("note: an earlier release recorded {}, without the final audit", counted(unaudited_, "run", "runs")));
     console_.say(counted(same_, "history", "histories") + " checked again with the same verdict" +
                  (different_ > 0 ? fmt::format(", {} with a mismatch", different_) : "") +
                  (pruned_ > 0 ? fmt::format(", {} pruned and not checked again", pruned_) : "") +
@@ -113,6 +116,7 @@ class Verification {
                     fmt::format("{} {} {}", target, header.workload, header.seed)));
       if (const bool simulated = header.raw["backend"] == Value("sim"); simulated != certificate_.simulated)
         say(differs(cell.id + ": backend", simulated ? "process" : "sim", simulated ? "sim" : "process"));
+      unaudited_ += !is_audited_run(header);
       settings_[cell.id] = header.raw["spec"]["set"];
       if (!cell.control_for && cell.target == certificate_.target) headers_.push_back(header.raw);
     }
@@ -285,7 +289,7 @@ class Verification {
   Certificate again_, today_;   // as the stored runs say, under its own rules and under today's
   std::vector<Value> headers_;  // of the target's histories
   std::map<std::string, Value> settings_;  // in the history of each test case
-  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0;
+  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, unaudited_ = 0;
   bool wrong_ = false;
 };
 

@@ -21,7 +21,7 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
   if (!certificate) return certificate.error();
   ComparedTarget target{.verdict = std::string(to_string(certificate->verdict())),
                         .skipped = certificate->exclusions};
-  if (certificate->rules == CertificateRules::kObligations)
+  if (certificate->rules >= CertificateRules::kObligations)
     target.certified = certificate->assessment.actual.guarantees;
   target.store_version = certificate->store_version;
   for (const CertificateCell& cell : certificate->cells) {

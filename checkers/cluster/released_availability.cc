@@ -16,6 +16,8 @@
 //
 // Where the host itself stalled or was overloaded (host_trouble.h), what would be
 // blocked is unknown. Progress that was seen is never degraded.
+#include "checkers/cluster/released_availability.h"
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -30,7 +32,6 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
-#include "checkers/registry.h"
 #include "checkers/words.h"
 
 namespace assay {
@@ -445,29 +446,8 @@ class Progression {
   std::optional<std::pair<Gap, bool>> final_gap_;  // too long; whether the store ended it
 };
 
-class Availability : public Checker {
- public:
-  std::string_view name() const override { return "availability"; }
-  std::string_view summary() const override {
-    return "operations succeed while a majority is healthy, and on every node after the last heal";
-  }
-  // Where nobody says which nodes there are, no majority can be verified.
-  bool applies(const History& history) const override {
-    return !history.header().nodes.empty() && history.size() > 0;
-  }
-  Verdict check(const History& history, const Budget&) const override {
-    if (history.size() > 0) return Progression(history).run();
-    Verdict verdict{.name = "availability", .safety = Safety::kVacuous};
-    verdict.reason = "the history has no client operations";
-    return verdict;
-  }
-};
-
 }  // namespace
 
-const Checker& availability_checker() {
-  static const Availability checker;
-  return checker;
-}
+Verdict released_availability(const History& history) { return Progression(history).run(); }
 
 }  // namespace assay

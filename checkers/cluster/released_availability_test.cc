@@ -1,3 +1,5 @@
+#include "checkers/cluster/released_availability.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -22,10 +24,10 @@ const std::string kAllDown = R"({"victims":["n1","n2","n3"],"installed":true,"bi
 const std::string kOneDown = R"({"victims":["n3"],"installed":true,"bit":true})";
 
 Verdict judge(const Script& script, const std::string& header = kHeader) {
-  return availability_checker().check(history_of(script.text(), header), Budget{});
+  return released_availability(history_of(script.text(), header));
 }
 
-TEST(Availability, ProgressThroughoutIsOk) {
+TEST(ReleasedAvailability, ProgressThroughoutIsOk) {
   Script script;
   script.load(100, 100, 200, kNodes)
       .fault("kill", 5000, 8000, kOneDown)
@@ -40,7 +42,7 @@ TEST(Availability, ProgressThroughoutIsOk) {
   EXPECT_THAT(verdict.counts, Contains(Pair("heal to first ok ms", 91)));
 }
 
-TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
+TEST(ReleasedAvailability, ALongGapWhileAMajorityStandsIsBlocked) {
   Script script;
   script.load(100, 100, 50, kNodes)
       .fault("kill", 5200, 15'000, kOneDown)
@@ -52,7 +54,7 @@ TEST(Availability, ALongGapWhileAMajorityStandsIsBlocked) {
   EXPECT_THAT(verdict.counts, Contains(Pair("longest gap ms", 8000)));
 }
 
-TEST(Availability, ALinkIsNotHealthyWhileTcpBacksOffOnIt) {
+TEST(ReleasedAvailability, ALinkIsNotHealthyWhileTcpBacksOffOnIt) {
   // n1 and n2 are the majority while n3 is down.
   const auto verdict = [](const std::string& backoff) {
     Script script;
@@ -70,7 +72,7 @@ TEST(Availability, ALinkIsNotHealthyWhileTcpBacksOffOnIt) {
   EXPECT_EQ(verdict(R"(7,["n1","n2"],["n1","n2","9s"])"), Word::kBlocked);
 }
 
-TEST(Availability, ANodeThatIsSilentAtTheEndIsUnknownIfItsLinkHadNotResumed) {
+TEST(ReleasedAvailability, ANodeThatIsSilentAtTheEndIsUnknownIfItsLinkHadNotResumed) {
   const auto verdict = [](int64_t backoff_s) {
     Script script;
     script.load(100, 100, 200, {"n1", "n2"})
@@ -84,7 +86,7 @@ TEST(Availability, ANodeThatIsSilentAtTheEndIsUnknownIfItsLinkHadNotResumed) {
   EXPECT_EQ(verdict(3), Word::kBlocked);
 }
 
-TEST(Availability, AStatedRecoveryTimeIncludesStartUp) {
+TEST(ReleasedAvailability, AStatedRecoveryTimeIncludesStartUp) {
   const auto verdict = [](const std::string& kind, int64_t start_up, bool stated) {
     Script script;
     const int64_t ready = 6000 + start_up;
@@ -108,7 +110,7 @@ TEST(Availability, AStatedRecoveryTimeIncludesStartUp) {
     EXPECT_EQ(verdict(kind, 8000, true).word(), Word::kValid) << kind;
 }
 
-TEST(Availability, AStoreThatOnlyReadsAfterTheLastHealIsBlocked) {
+TEST(ReleasedAvailability, AStoreThatOnlyReadsAfterTheLastHealIsBlocked) {
   const auto verdict = [](const std::string& error, int64_t writes_until) {
     Script script;
     script.load(100, 100, 30, kNodes).fault("kill", 2000, 3000, kOneDown);
@@ -125,7 +127,7 @@ TEST(Availability, AStoreThatOnlyReadsAfterTheLastHealIsBlocked) {
   EXPECT_EQ(verdict("not-leader", 12'000).word(), Word::kValid);
 }
 
-TEST(Availability, SaysHowLongAnOutageLastedOrThatItDidNotEnd) {
+TEST(ReleasedAvailability, SaysHowLongAnOutageLastedOrThatItDidNotEnd) {
   const auto reason = [](bool recovers) {
     Script script;
     script.load(100, 100, 50, kNodes)
@@ -150,7 +152,7 @@ Script with_stalled_writes(const std::vector<std::string>& asked, const std::str
   return script;
 }
 
-TEST(Availability, AMajorityThatOnlyReadsIsBlocked) {
+TEST(ReleasedAvailability, AMajorityThatOnlyReadsIsBlocked) {
   for (const char* error : {"unavailable", "not-leader"}) {
     const Verdict verdict = judge(with_stalled_writes({"n1", "n2"}, error).fault("kill", 2900, 31'050, kOneDown));
     EXPECT_EQ(verdict.word(), Word::kBlocked) << error;
@@ -158,7 +160,7 @@ TEST(Availability, AMajorityThatOnlyReadsIsBlocked) {
   }
 }
 
-TEST(Availability, AMajorityThatOnlyDeletesIsBlocked) {
+TEST(ReleasedAvailability, AMajorityThatOnlyDeletesIsBlocked) {
   Script script = with_stalled_writes({"n1", "n2", "n3"}, "unavailable");
   for (int64_t at = 3100; at < 31'000; at += 200) script.op(at, at + 1, "delete", "n1");
   const Verdict verdict = judge(script);
@@ -166,7 +168,7 @@ TEST(Availability, AMajorityThatOnlyDeletesIsBlocked) {
   EXPECT_THAT(verdict.reason, HasSubstr("no write succeeded from 3.0 s to 31.2 s"));
 }
 
-TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
+TEST(ReleasedAvailability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
   const auto both = [] { return with_stalled_writes({"n1", "n2"}, "unavailable"); };
   Script changing = both();
   for (int64_t at = 2900; at < 31'000; at += 6000) changing.fault("kill", at, at + 3000, kOneDown);
@@ -181,7 +183,7 @@ TEST(Availability, StalledWritesThatWereNotDueAreStatedAndDoNotBlock) {
   }
 }
 
-TEST(Availability, WithoutGuaranteedFailoverAnOutageMayLastUntilTheHeal) {
+TEST(ReleasedAvailability, WithoutGuaranteedFailoverAnOutageMayLastUntilTheHeal) {
   const auto verdict = [](int64_t healed, bool guaranteed) {
     Script script;
     script.load(100, 100, 20, kNodes).fault("kill", 2100, healed, kOneDown);
@@ -196,13 +198,13 @@ TEST(Availability, WithoutGuaranteedFailoverAnOutageMayLastUntilTheHeal) {
   EXPECT_EQ(verdict(10'000, false).word(), Word::kBlocked);
 }
 
-TEST(Availability, WritesThatOnlyFollowersRedirectAreNoOutage) {
+TEST(ReleasedAvailability, WritesThatOnlyFollowersRedirectAreNoOutage) {
   const Verdict verdict = judge(with_stalled_writes({"n2", "n3"}, "not-leader"));
   EXPECT_EQ(verdict.word(), Word::kValid);
   EXPECT_THAT(verdict.reason, testing::Not(HasSubstr("for writes")));
 }
 
-TEST(Availability, WaitingLongerForANodeDoesNotExcuseIt) {
+TEST(ReleasedAvailability, WaitingLongerForANodeDoesNotExcuseIt) {
   const auto back_at = [](int64_t back) {
     Script script;
     script.load(100, 100, 300, {"n1", "n2"})
@@ -220,7 +222,7 @@ TEST(Availability, WaitingLongerForANodeDoesNotExcuseIt) {
   EXPECT_THAT(back_at(99'000).reason, HasSubstr("still unavailable after 26 s"));
 }
 
-TEST(Availability, OnlyWhoAsksTheMajorityIsOwedAnAnswer) {
+TEST(ReleasedAvailability, OnlyWhoAsksTheMajorityIsOwedAnAnswer) {
   const std::string one_cut = R"({"victims":["n3"],"cut":[["n1","n3"],["n3","n1"],["n2","n3"],)"
                               R"(["n3","n2"]],"installed":true,"bit":true})";
   const auto word = [&](const std::string& node) {
@@ -235,7 +237,7 @@ TEST(Availability, OnlyWhoAsksTheMajorityIsOwedAnAnswer) {
   EXPECT_EQ(word("n1"), Word::kBlocked);
 }
 
-TEST(Availability, WithoutAMajorityNothingIsDue) {
+TEST(ReleasedAvailability, WithoutAMajorityNothingIsDue) {
   Script script;
   script.load(100, 100, 50, kNodes)
       .fault("kill", 5200, 15'000, kAllDown)
@@ -244,7 +246,7 @@ TEST(Availability, WithoutAMajorityNothingIsDue) {
   EXPECT_EQ(judge(script).word(), Word::kValid);
 }
 
-TEST(Availability, AGapInWhichNobodyWaitedIsNone) {
+TEST(ReleasedAvailability, AGapInWhichNobodyWaitedIsNone) {
   Script script;
   script.load(100, 100, 10, kNodes).load(20'000, 100, 10, kNodes);
   // From 1 s to 20 s nothing was invoked.
@@ -252,7 +254,7 @@ TEST(Availability, AGapInWhichNobodyWaitedIsNone) {
   EXPECT_EQ(verdict.progress, Progress::kOk) << verdict.reason;
 }
 
-TEST(Availability, TheThresholdOfTheHeaderDecides) {
+TEST(ReleasedAvailability, TheThresholdOfTheHeaderDecides) {
   Script script;
   script.load(100, 100, 50, kNodes).op(5200, 8000, "read", "n1", "info").load(8100, 100, 5, kNodes);
   EXPECT_EQ(judge(script).word(), Word::kValid);
@@ -261,7 +263,7 @@ TEST(Availability, TheThresholdOfTheHeaderDecides) {
   EXPECT_EQ(judge(script, strict).word(), Word::kBlocked);
 }
 
-TEST(Availability, WhatBrokenClientProgramsKeptFromHappeningIsUnknown) {
+TEST(ReleasedAvailability, WhatBrokenClientProgramsKeptFromHappeningIsUnknown) {
   const auto answered = [](const char* other) {
     Script script;
     script.load(100, 100, 10, kNodes);
@@ -274,7 +276,7 @@ TEST(Availability, WhatBrokenClientProgramsKeptFromHappeningIsUnknown) {
   EXPECT_EQ(answered("timeout"), Word::kBlocked);
 }
 
-TEST(Availability, AStalledHostMakesItUnknown) {
+TEST(ReleasedAvailability, AStalledHostMakesItUnknown) {
   Script script;
   script.load(100, 100, 50, kNodes)
       .op(6000, 14'000, "read", "n1", "info")
@@ -292,7 +294,7 @@ TEST(Availability, AStalledHostMakesItUnknown) {
   EXPECT_EQ(judge(short_stall).word(), Word::kBlocked);
 }
 
-TEST(Availability, AnOverloadedHostMakesItUnknown) {
+TEST(ReleasedAvailability, AnOverloadedHostMakesItUnknown) {
   const auto verdict = [](int64_t at, const std::string& host_line) {
     Script script;
     script.load(100, 100, 50, kNodes)
@@ -309,7 +311,7 @@ TEST(Availability, AnOverloadedHostMakesItUnknown) {
   EXPECT_EQ(verdict(10'000, R"({"load_percent":900,"idle_percent":10})"), Word::kBlocked);
 }
 
-TEST(Availability, ProgressThatWasSeenIsNotDegradedByAStall) {
+TEST(ReleasedAvailability, ProgressThatWasSeenIsNotDegradedByAStall) {
   Script script;
   script.load(100, 100, 200, kNodes).observe(10'000, "host", R"({"stall":2300000000})");
   const Verdict verdict = judge(script);
@@ -318,7 +320,7 @@ TEST(Availability, ProgressThatWasSeenIsNotDegradedByAStall) {
 }
 
 // It may be the fault that keeps the node from answering.
-TEST(Availability, UnderAFaultThatNeverEndedASilentNodeIsUnknown) {
+TEST(ReleasedAvailability, UnderAFaultThatNeverEndedASilentNodeIsUnknown) {
   const auto ending = [](const char* end) {
     Script script;
     script.load(100, 100, 50, kNodes)
@@ -334,7 +336,7 @@ TEST(Availability, UnderAFaultThatNeverEndedASilentNodeIsUnknown) {
   EXPECT_EQ(ending(R"({"healed":false})"), Word::kUnknown);
 }
 
-TEST(Availability, ANodeThatWasNotAskedToTheEndDoesNotBlock) {
+TEST(ReleasedAvailability, ANodeThatWasNotAskedToTheEndDoesNotBlock) {
   Script script;
   script.load(100, 100, 50, kNodes)
       .observe(6'000, "phase", R"({"phase":"final"})")
@@ -344,7 +346,7 @@ TEST(Availability, ANodeThatWasNotAskedToTheEndDoesNotBlock) {
   EXPECT_EQ(judge(script).word(), Word::kUnknown) << judge(script).reason;
 }
 
-TEST(Availability, NoProgressBeforeTheFirstFaultIsBlocked) {
+TEST(ReleasedAvailability, NoProgressBeforeTheFirstFaultIsBlocked) {
   Script script;
   script.op(100, 1100, "read", "n1", "info")
       .op(200, 1200, "write", "n2", "info")
@@ -354,13 +356,13 @@ TEST(Availability, NoProgressBeforeTheFirstFaultIsBlocked) {
   EXPECT_EQ(verdict.word(), Word::kBlocked) << verdict.reason;
 }
 
-TEST(Availability, NoProgressAtAllIsBlocked) {
+TEST(ReleasedAvailability, NoProgressAtAllIsBlocked) {
   Script script;
   for (int i = 0; i < 50; ++i) script.op(100 + 100 * i, 1100 + 100 * i, "read", "n1", "info");
   EXPECT_EQ(judge(script).word(), Word::kBlocked);
 }
 
-TEST(Availability, NoProgressAfterTheLastHealIsBlocked) {
+TEST(ReleasedAvailability, NoProgressAfterTheLastHealIsBlocked) {
   Script script;
   script.load(100, 100, 40, kNodes)
       .fault("kill", 5000, 6000, kAllDown)
@@ -370,7 +372,7 @@ TEST(Availability, NoProgressAfterTheLastHealIsBlocked) {
   EXPECT_EQ(verdict.reason, "no operation succeeded after the last heal");
 }
 
-TEST(Availability, ANodeThatDoesNotAnswerInTheEndBlocks) {
+TEST(ReleasedAvailability, ANodeThatDoesNotAnswerInTheEndBlocks) {
   Script script;
   script.load(100, 100, 60, kNodes)
       .op(8000, 8001, "read", "n1", "ok", "phase=final")
@@ -383,7 +385,7 @@ TEST(Availability, ANodeThatDoesNotAnswerInTheEndBlocks) {
   EXPECT_EQ(verdict.reason, "n3 did not answer within 5 s after the recovery");
 }
 
-TEST(Availability, ANodeThatSaysThatAnotherOneLeadsHasAnswered) {
+TEST(ReleasedAvailability, ANodeThatSaysThatAnotherOneLeadsHasAnswered) {
   const auto ending = [](const char* n1, const char* error) {
     Script script;
     script.load(100, 100, 60, kNodes)
@@ -396,19 +398,15 @@ TEST(Availability, ANodeThatSaysThatAnotherOneLeadsHasAnswered) {
   EXPECT_EQ(ending("ok", "unavailable"), Word::kBlocked);
 }
 
-TEST(Availability, IsNotAskedWhereNobodySaysWhichNodesThereAre) {
-  EXPECT_FALSE(availability_checker().applies(history_of("0 invoke read k\n0 ok read k 1\n")));
-}
-
-TEST(Availability, TimeWithoutRequestsIsNotHeldAgainstTheStore) {
+TEST(ReleasedAvailability, TimeWithoutRequestsIsNotHeldAgainstTheStore) {
   const auto history =
       read_history(source_dir() + "/checkers/testdata/false-blocked.jsonl.gz");
   ASSERT_TRUE(history.ok()) << history.error().message;
-  const Verdict verdict = availability_checker().check(*history, Budget{});
+  const Verdict verdict = released_availability(*history);
   EXPECT_EQ(verdict.progress, Progress::kOk) << verdict.reason;
 }
 
-TEST(Availability, RequestsThatAreRefusedAtOnceAndRetriedAreOffered) {
+TEST(ReleasedAvailability, RequestsThatAreRefusedAtOnceAndRetriedAreOffered) {
   Script script;
   script.load(100, 100, 10, kNodes).load(9000, 100, 10, kNodes);
   for (int64_t at = 2000; at < 9000; at += 500)
@@ -416,7 +414,7 @@ TEST(Availability, RequestsThatAreRefusedAtOnceAndRetriedAreOffered) {
   EXPECT_EQ(judge(script).word(), Word::kBlocked);
 }
 
-TEST(Availability, ASlowStartBeforeAnEarlyFaultIsNotBlocked) {
+TEST(ReleasedAvailability, ASlowStartBeforeAnEarlyFaultIsNotBlocked) {
   Script script;
   script.op(100, 1700, "read", "n1", "info")
       .fault("kill", 1800, 2500, kOneDown)
@@ -424,7 +422,7 @@ TEST(Availability, ASlowStartBeforeAnEarlyFaultIsNotBlocked) {
   EXPECT_EQ(judge(script).word(), Word::kValid);
 }
 
-TEST(Availability, ASlowStoreIsBlockedOnlyAfterItsFailoverTime) {
+TEST(ReleasedAvailability, ASlowStoreIsBlockedOnlyAfterItsFailoverTime) {
   const auto asked_until = [](int64_t at) {
     Script script;
     script.load(100, 100, 40, kNodes)
@@ -437,7 +435,7 @@ TEST(Availability, ASlowStoreIsBlockedOnlyAfterItsFailoverTime) {
   EXPECT_EQ(asked_until(16'500), Word::kBlocked);
 }
 
-TEST(Availability, ProgressIsNotDueUnderADegradedLeader) {
+TEST(ReleasedAvailability, ProgressIsNotDueUnderADegradedLeader) {
   const auto led_by = [](const std::string& leader, const char* fault) {
     Script script;
     script.load(100, 100, 50, kNodes)

@@ -1,0 +1,90 @@
+#include "checkers/cluster/audit.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/history/message_calls.h"
+#include "checkers/history/vocabulary.h"
+
+namespace assay {
+
+void AuditLedger::add(const ClientRequest& request) {
+  Kind& kind = kinds_[request.kind.text()];
+  Entry& entry = kind.nodes[request.node.text()];
+  if (request.outcome == RequestOutcome::kServed) {
+    entry.served = std::min(entry.served, request.end);
+    kind.served = std::min(kind.served, request.end);
+    return;
+  }
+  if (request.outcome == RequestOutcome::kRedirected)
+    entry.redirected = std::min(entry.redirected, request.end);
+  if (request.begin < std::min(entry.served, std::max(entry.redirected, kind.served)))
+    entry.failed.push_back(request);
+}
+
+// A redirect is an answer if the leader serves, or if the leader may not have been asked.
+Nanos AuditLedger::answered_at(const Kind& kind, const Entry& entry) const {
+  const Nanos leader_serves = kind.nodes.size() < nodes_ ? Nanos{} : kind.served;
+  return std::min(entry.served, std::max(entry.redirected, leader_serves));
+}
+
+bool AuditLedger::has_answered(Symbol node, Symbol kind) const {
+  const auto of_kind = kinds_.find(kind.text());
+  if (of_kind == kinds_.end()) return false;
+  const auto entry = of_kind->second.nodes.find(node.text());
+  return entry != of_kind->second.nodes.end() &&
+         answered_at(of_kind->second, entry->second) != kNever;
+}
+
+std::vector<Unserved> AuditLedger::unserved() const {
+  std::vector<Unserved> all;
+  for (const auto& [name, kind] : kinds_) {
+    for (const auto& [node, entry] : kind.nodes) {
+      const Nanos answered = answered_at(kind, entry);
+      Unserved one{.node = Symbol(node),
+                   .kind = Symbol(name),
+                   .recovered = answered != kNever,
+                   .served_elsewhere = kind.served != kNever};
+      for (const ClientRequest& request : entry.failed) {
+        if (request.begin >= answered) continue;
+        one.begin = std::min(one.begin, request.begin);
+        one.end = std::max(one.end, std::min(request.end, answered));
+        ++one.failures;
+      }
+      if (one.failures > 0) all.push_back(one);
+    }
+  }
+  return all;
+}
+
+FinalReadAudit::FinalReadAudit(const History& history) {
+  AuditLedger ledger(history.header().nodes.size());
+  std::map<std::pair<Symbol, Symbol>, std::pair<Value, Token>> answers;  // the latest
+  std::set<Symbol> asked_nodes, asked_keys;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    if (phase_of(op) != "final" || op.return_position() == kOpen) continue;
+    ok += op.type() == OpType::kOk;
+    asked_nodes.insert(op.node());
+    if (is_queue_call(op.f())) continue;
+    ClientRequest request = client_request(op);
+    request.kind = !op.key().empty()       ? op.key()
+                   : is_multi_step(op.f()) ? Symbol(op.argument().to_json())
+                                           : op.f();
+    ledger.add(request);
+    asked_keys.insert(request.kind);
+    if (progress == kNever) progress = request.begin;
+    end = std::max(end, request.end);
+    if (op.type() != OpType::kOk) continue;
+    const std::pair answer(op.result(), op.revision());
+    const auto [last, is_first] = answers.try_emplace({request.node, request.kind});
+    if (std::exchange(last->second, answer) != answer || is_first)
+      progress = std::max(progress, request.end);
+  }
+  nodes = asked_nodes.size();
+  keys = asked_keys.size();
+  unread = ledger.unserved();
+  std::erase_if(unread, [](const Unserved& one) { return one.recovered; });
+}
+
+}  // namespace assay

@@ -1,0 +1,60 @@
+// The final audit: what each node was asked for after the last heal, and has not served. A run
+// keeps one to know when to stop waiting, and the checkers build it again from the history.
+#pragma once
+
+#include <map>
+#include <string_view>
+#include <vector>
+
+#include "checkers/cluster/requests.h"
+
+namespace assay {
+
+// The requests of one kind that one node failed before it served any.
+struct Unserved {
+  // Fewer may be chance, such as a connection that a fault broke.
+  static constexpr int kFailuresMin = 3;
+
+  Symbol node, kind;
+  Nanos begin = kNever, end;  // of the first and the last
+  int failures = 0;
+  bool recovered = false;  // it served one later
+  bool served_elsewhere = false;
+};
+
+class AuditLedger {
+ public:
+  explicit AuditLedger(size_t nodes) : nodes_(nodes) {}
+
+  void add(const ClientRequest& request);  // in any order
+  bool has_answered(Symbol node, Symbol kind) const;
+  std::vector<Unserved> unserved() const;
+
+ private:
+  struct Entry {
+    Nanos served = kNever, redirected = kNever;  // for the first time
+    std::vector<ClientRequest> failed;
+  };
+  struct Kind {
+    Nanos served = kNever;
+    std::map<std::string_view, Entry> nodes;
+  };
+
+  Nanos answered_at(const Kind& kind, const Entry& entry) const;
+
+  const size_t nodes_;
+  std::map<std::string_view, Kind> kinds_;
+};
+
+// The final reads of a history. A queue's drain is left to the queue checker.
+struct FinalReadAudit {
+  explicit FinalReadAudit(const History& history);
+
+  std::vector<Unserved> unread;  // never answered by that node; `kind` names the key
+  int64_t ok = 0;
+  size_t nodes = 0, keys = 0;  // that were asked
+  Nanos progress = kNever;     // the last answer that was new, or else the first request
+  Nanos end;
+};
+
+}  // namespace assay

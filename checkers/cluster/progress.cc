@@ -1,0 +1,246 @@
+// availability: no outage is longer than allowed, and after the last heal every node serves every
+// kind of operation and answers the final reads. Never a verdict on safety.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "checkers/cluster/audit.h"
+#include "checkers/cluster/recovery_time.h"
+#include "checkers/cluster/released_availability.h"
+#include "checkers/cluster/service_gaps.h"
+#include "checkers/cluster/shortfall.h"
+#include "checkers/facts.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
+#include "checkers/registry.h"
+#include "checkers/words.h"
+
+namespace assay {
+namespace {
+
+class ProgressCheck {
+ public:
+  explicit ProgressCheck(const History& history) : history_(history) {
+    for (const PhaseChange& change : phase_changes(history)) {
+      if (change.phase == "recovery") audit_begin_ = change.begin;
+      // From here on the clients may all wait for one node, which is the audit's matter.
+      if (change.phase == "final") timeline_.end = change.begin;
+    }
+    for (const FaultInterval& fault : timeline_.faults)
+      if (fault.healed) last_heal_ = std::max(last_heal_, fault.healed_at);
+    audit_begin_ = std::max(audit_begin_, last_heal_);
+  }
+
+  Verdict run() {
+    check_outages();
+    audit_operations();
+    audit_final_reads();
+    verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
+    if (verdict_.progress > Progress::kOk) return std::move(verdict_);
+    verdict_.progress = seen_.empty() ? Progress::kNotDue : Progress::kOk;
+    verdict_.reason = seen_.empty() ? "progress was not required: no healthy majority was verified"
+                                    : listed(seen_);
+    return std::move(verdict_);
+  }
+
+ private:
+  enum class Scope : uint8_t { kAllRequests, kSomeRequests };
+
+  void check_outages() {
+    const std::vector<OwedSpan> reads = owed(header_, timeline_, OwedService::kReads);
+    const std::vector<OwedSpan> writes = owed(header_, timeline_, OwedService::kWrites);
+    // A watch may end well on a node that is cut off, and a full store may still take deletes.
+    const ServiceGaps all(history_, requests_, [](const ClientRequest& request) {
+      return request.kind != f::watch || request.outcome != RequestOutcome::kServed;
+    });
+    const ServiceGaps storing(history_, requests_, [](const ClientRequest& request) {
+      return request.writes && request.kind != f::delete_;
+    });
+    report_outages("operation", all, reads, Scope::kAllRequests);
+    report_outages("write", storing, writes, Scope::kSomeRequests);
+    std::set<std::string_view> kinds;
+    for (const ClientRequest& request : requests_)
+      if (request.outcome != RequestOutcome::kServed) kinds.insert(request.kind.text());
+    // A single kind may depend on writes, as a dequeue or a read through the log does.
+    for (const std::string_view name : kinds) {
+      const auto of_kind = [kind = Symbol(name)](const ClientRequest& one) {
+        return one.kind == kind;
+      };
+      report_outages(name, {history_, requests_, of_kind}, writes, Scope::kSomeRequests);
+    }
+    note_longest_gaps(all.outages(reads, kNever), storing.outages(reads, kNever));
+    note_gap_not_owed("operation", all, OwedService::kReads);
+    note_gap_not_owed("write", storing, OwedService::kWrites);
+  }
+
+  bool is_reported(const demand::Gap& gap) const {
+    return std::ranges::any_of(reported_, [&](const demand::Gap& other) {
+      return other.begin < gap.begin + gap_max_ && gap.end < other.end + gap_max_;
+    });
+  }
+
+  // While other requests succeed, the failing ones may all have gone to one node that lags.
+  void report_outages(std::string_view what, const ServiceGaps& service,
+                      const std::vector<OwedSpan>& spans, Scope scope) {
+    for (const auto& [gap, ended, on_every_node] : service.outages(spans, gap_max_)) {
+      if (gap.length() <= gap_max_ || verdict_.progress == Progress::kBlocked) return;
+      if ((scope == Scope::kSomeRequests && !on_every_node) || is_reported(gap)) continue;
+      reported_.push_back(gap);
+      const Nanos inside = gap.begin + Nanos{1};
+      const bool starting = connected_majority(header_, timeline_.faults, inside, inside).empty();
+      const std::string text =
+          fmt::format("{} although a majority {}: {} {} (allowed: {})", gap_text(what, gap),
+                      starting ? "had been restarted" : "was healthy",
+                      ended ? "the outage lasted" : "still unavailable after",
+                      format_duration(gap.length()), format_duration(gap_max_));
+      report_shortfall(history_, {text, gap.begin, gap.end}, verdict_);
+    }
+  }
+
+  static std::string gap_text(std::string_view what, const demand::Gap& gap) {
+    return fmt::format("no {} succeeded from {} to {}", what, format_point(gap.begin),
+                       format_point(gap.end));
+  }
+
+  void note_longest_gaps(const std::vector<Outage>& of_all, const std::vector<Outage>& of_writes) {
+    if (of_all.empty()) return;
+    const Nanos longest = of_all.front().gap.length();
+    verdict_.counts.emplace_back("longest gap ms", to_ms(longest));
+    seen_.push_back("longest gap " + format_duration(longest));
+    if (of_writes.empty()) return;
+    const Nanos for_writes = of_writes.front().gap.length();
+    verdict_.counts.emplace_back("longest write gap ms", to_ms(for_writes));
+    if (for_writes > longest + milliseconds(100))
+      seen_.back() += fmt::format(" ({} for writes)", format_duration(for_writes));
+  }
+
+  // A long gap beside a connected majority stays visible, although it is not the store's fault.
+  void note_gap_not_owed(std::string_view what, const ServiceGaps& gaps, OwedService service) {
+    ClusterTimeline undelayed = timeline_;
+    undelayed.backoffs.clear();
+    for (const Outage& outage : gaps.outages(owed(header_, undelayed, service), gap_max_)) {
+      const demand::Gap& gap = outage.gap;
+      const auto backoff = std::ranges::find_if(timeline_.backoffs, [&](const FaultInterval& one) {
+        return one.asked < gap.end && one.healed_at > gap.begin;
+      });
+      if (gap.length() <= gap_max_ || is_reported(gap) || backoff == timeline_.backoffs.end() ||
+          verdict_.progress == Progress::kBlocked)
+        continue;
+      reported_.push_back(gap);
+      verdict_.excuses.push_back(backoff_excuse(gap_text(what, gap), *backoff));
+      seen_.push_back(fmt::format("a gap of {} in which {}", format_duration(gap.length()),
+                                  verdict_.excuses.back().evidence));
+    }
+    std::vector<OwedSpan> connected;
+    for (MajoritySpan& span : majority_spans(header_, timeline_.faults, timeline_.end))
+      connected.push_back({span.begin, span.end, std::move(span.members), true});
+    for (size_t i = 1; i < connected.size(); ++i)
+      connected[i].keeps_leader = connected[i - 1].end == connected[i].begin;
+    const std::vector<Outage> longest = gaps.outages(connected, kNever);
+    if (longest.empty() || longest[0].gap.length() <= gap_max_ || is_reported(longest[0].gap))
+      return;
+    reported_.push_back(longest[0].gap);
+    verdict_.facts.emplace_back(
+        fact::kNotClaimed,
+        "progress while faults change, or a node is degraded, partly connected "
+        "or catching up: " +
+            gap_text(what, longest[0].gap));
+  }
+
+  void audit_operations() {
+    AuditLedger ledger(header_.nodes.size());
+    Nanos first_served = kNever;
+    for (const ClientRequest& request : requests_) {
+      if (request.begin >= audit_begin_) ledger.add(request);
+      if (request.outcome == RequestOutcome::kServed && request.end >= last_heal_)
+        first_served = std::min(first_served, request.end);
+    }
+    if (last_heal_ > Nanos{} && first_served != kNever) {
+      verdict_.counts.emplace_back("heal to first ok ms", to_ms(first_served - last_heal_));
+      seen_.push_back(fmt::format("first success {} after the last heal",
+                                  format_duration(first_served - last_heal_)));
+    }
+    std::vector<Unserved> unserved = ledger.unserved();
+    std::ranges::stable_sort(unserved, {}, [](const Unserved& one) { return one.begin - one.end; });
+    for (const Unserved& one : unserved) {
+      const Nanos stuck = one.end - std::max(one.begin, timeline_.view.progress_by(one.end));
+      const bool is_sparse = one.failures < Unserved::kFailuresMin && first_served != kNever;
+      if (one.recovered && (stuck <= audit_time_ || is_sparse)) continue;
+      const std::string text = fmt::format("{} served no {} for {}{}", name_of(one.node),
+                                           one.kind.text(), format_duration(one.end - one.begin),
+                                           last_heal_ > Nanos{} ? " after the last heal" : "");
+      if (is_sparse) {
+        verdict_.facts.emplace_back(fact::kNotTested, text + ", but was hardly asked");
+      } else {
+        report_node(one.node, fmt::format("{} (allowed: {})", text, format_duration(audit_time_)),
+                    one.begin, one.end);
+      }
+    }
+  }
+
+  void audit_final_reads() {
+    const FinalReadAudit finals(history_);
+    if (finals.nodes == 0) return;
+    verdict_.counts.emplace_back("final operations ok", finals.ok);
+    std::map<std::string_view, std::vector<Unserved>> by_node;
+    for (const Unserved& one : finals.unread) by_node[one.node.text()].push_back(one);
+    for (const auto& [node, unread] : by_node)
+      report_node(Symbol(node),
+                  fmt::format("{} did not answer the final reads of {} of {}, such as {}",
+                              name_of(Symbol(node)), unread.size(),
+                              counted(finals.keys, "key", "keys"), unread.front().kind.text()),
+                  finals.progress, std::ranges::max(unread, {}, &Unserved::end).end);
+    seen_.push_back("final operations succeeded on " + counted(finals.nodes, "node", "nodes"));
+  }
+
+  static std::string name_of(Symbol node) {
+    return node.empty() ? "the store" : std::string(node.text());
+  }
+
+  // One violation says enough about a node.
+  void report_node(Symbol node, const std::string& text, Nanos begin, Nanos end) {
+    const std::vector<std::string> nodes{name_of(node)};
+    if (std::ranges::count(verdict_.anomalies, nodes, &Anomaly::nodes) == 0)
+      report_unmet(history_, timeline_, {text, begin, end, nodes}, audit_time_, verdict_);
+  }
+
+  const History& history_;
+  const HistoryHeader& header_ = history_.header();
+  const std::vector<ClientRequest> requests_ = client_requests(history_);
+  const Nanos gap_max_ = gap_max_of(header_);
+  const Nanos audit_time_ = audit_time_of(header_);
+  ClusterTimeline timeline_ = cluster_timeline(history_);
+  Nanos last_heal_, audit_begin_;
+  Verdict verdict_{.name = "availability"};
+  std::vector<std::string> seen_;
+  std::vector<demand::Gap> reported_;
+};
+
+class Availability : public Checker {
+ public:
+  std::string_view name() const override { return "availability"; }
+  std::string_view summary() const override {
+    return "operations succeed while a majority is healthy, and on every node after the last heal";
+  }
+  // Without the nodes' names, no majority can be verified.
+  bool applies(const History& history) const override {
+    return !history.header().nodes.empty() && history.size() > 0;
+  }
+  Verdict check(const History& history, const Budget&) const override {
+    if (history.size() == 0)
+      return {.name = "availability",
+              .safety = Safety::kVacuous,
+              .reason = "the history has no client operations"};
+    return is_released_run(history.header()) ? released_availability(history)
+                                             : ProgressCheck(history).run();
+  }
+};
+
+}  // namespace
+
+const Checker& availability_checker() {
+  static const Availability checker;
+  return checker;
+}
+
+}  // namespace assay

@@ -1,0 +1,53 @@
+#include "checkers/cluster/requests.h"
+
+#include <algorithm>
+
+#include "checkers/cluster/demand.h"
+
+namespace assay {
+namespace {
+
+Symbol kind_named(Symbol what, bool writes) {
+  static const Symbol writing("writing transaction");
+  return is_multi_step(what) && writes ? writing : what;
+}
+
+// Of an Op or an Operation.
+ClientRequest classified(const auto& op, ClientRequest request, Symbol error) {
+  static const Symbol already_compacted("out-of-range");
+  const Symbol what = request.kind;
+  if (demand::was_decided(op) || (what == f::compact && error == already_compacted)) {
+    request.outcome = RequestOutcome::kServed;
+    if (what == f::watch) request.end = request.begin;  // it stays open for as long as it is asked
+  } else if (demand::was_redirected(op)) {
+    request.outcome = RequestOutcome::kRedirected;
+  }
+  request.writes = demand::is_write(op);
+  request.kind = kind_named(what, request.writes);
+  return request;
+}
+
+}  // namespace
+
+Symbol request_kind(const Op& op) { return kind_named(op.f, demand::is_write(op)); }
+
+ClientRequest client_request(const Op& completion, Nanos begin, Nanos end) {
+  return classified(completion, {completion.node, completion.f, begin, end},
+                    completion.error ? completion.error->cls : Symbol());
+}
+
+ClientRequest client_request(const Operation& op) {
+  return classified(op, {op.node(), op.f(), op.invoke_time(), op.return_time()}, op.error_class());
+}
+
+std::vector<ClientRequest> client_requests(const History& history) {
+  std::vector<ClientRequest> requests;
+  requests.reserve(history.size());
+  for (size_t id = 0; id < history.size(); ++id) {
+    requests.push_back(client_request(history[id]));
+    requests.back().end = std::min(requests.back().end, history.end_time());
+  }
+  return requests;
+}
+
+}  // namespace assay

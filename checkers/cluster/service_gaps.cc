@@ -1,0 +1,59 @@
+#include "checkers/cluster/service_gaps.h"
+
+#include <algorithm>
+
+namespace assay {
+
+ServiceGaps::ServiceGaps(const History& history, const std::vector<ClientRequest>& requests,
+                         const Filter& filter)
+    : voters_(history.header().nodes.size()),
+      load_(history, [&](const Operation& op) { return filter(requests[op.id()]); }),
+      served_{kNever} {
+  for (const ClientRequest& request : requests)
+    if (request.outcome == RequestOutcome::kServed && filter(request))
+      served_.push_back(request.end);
+  std::ranges::sort(served_);
+}
+
+// Splits [from, to] wherever a correct store may have to begin its recovery again.
+std::vector<MajoritySpan> ServiceGaps::stable_quorums(const std::vector<OwedSpan>& spans,
+                                                      Nanos from, Nanos to) const {
+  std::vector<MajoritySpan> stable;
+  for (auto span = std::ranges::upper_bound(spans, from, {}, &OwedSpan::end);
+       span != spans.end() && span->begin < to; ++span) {
+    std::vector<Symbol> stayed;
+    if (!stable.empty() && span->keeps_leader) stayed = stable.back().members;
+    std::erase_if(stayed, [&](Symbol node) { return std::ranges::count(span->quorum, node) == 0; });
+    if (is_majority(stayed.size(), voters_)) {
+      stable.back() = {stable.back().begin, std::min(to, span->end), std::move(stayed)};
+    } else {
+      stable.push_back({std::max(from, span->begin), std::min(to, span->end), span->quorum});
+    }
+  }
+  return stable;
+}
+
+std::vector<Outage> ServiceGaps::outages(const std::vector<OwedSpan>& spans, Nanos allowed) const {
+  std::vector<Outage> found;
+  Nanos notable, last;
+  for (const Nanos served : served_) {
+    const Nanos from = std::exchange(last, served);
+    if (served - notable <= from) continue;
+    for (const MajoritySpan& span : stable_quorums(spans, from, served)) {
+      if (span.end - span.begin <= notable) continue;
+      const auto gap = demand::Demand(load_, span).within(span.begin, span.end);
+      if (!gap || gap->length() <= notable) continue;
+      notable = std::min(allowed, gap->length());
+      const auto late = load_.invoked_in(gap->end - (gap->end - gap->begin) / 2, gap->end);
+      found.push_back({*gap, span.end == served && served - gap->end <= demand::kRetryPauseMax,
+                       std::ranges::all_of(span.members, [&](Symbol node) {
+                         return std::ranges::count(late, node, &demand::Load::Request::node) > 0;
+                       })});
+    }
+  }
+  std::ranges::stable_sort(found, std::greater(),
+                           [](const Outage& one) { return one.gap.length(); });
+  return found;
+}
+
+}  // namespace assay

@@ -1,0 +1,40 @@
+// Outages: times in which a service was owed and offered requests, and none was served.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "checkers/cluster/demand.h"
+#include "checkers/cluster/requests.h"
+#include "checkers/history/owed.h"
+
+namespace assay {
+
+struct Outage {
+  demand::Gap gap;
+  bool ended = false;  // by a request that was served
+  // Every node of the quorum was asked in its second half, so whichever leads was asked too.
+  bool on_every_node = false;
+};
+
+class ServiceGaps {
+ public:
+  using Filter = std::function<bool(const ClientRequest&)>;
+
+  // The service consists of the `requests` of the history that pass the filter.
+  ServiceGaps(const History& history, const std::vector<ClientRequest>& requests,
+              const Filter& filter);
+
+  // Longest first: all that are longer than `allowed`, and the longest in any case.
+  std::vector<Outage> outages(const std::vector<OwedSpan>& spans, Nanos allowed) const;
+
+ private:
+  std::vector<MajoritySpan> stable_quorums(const std::vector<OwedSpan>& spans, Nanos from,
+                                           Nanos to) const;
+
+  const size_t voters_;
+  const demand::Load load_;
+  std::vector<Nanos> served_;  // sorted, and ends with kNever
+};
+
+}  // namespace assay

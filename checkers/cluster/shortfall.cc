@@ -1,0 +1,97 @@
+#include "checkers/cluster/shortfall.h"
+
+#include <algorithm>
+
+#include "checkers/cluster/host_trouble.h"
+#include "checkers/cluster/recovery_time.h"
+#include "checkers/cluster/requests.h"
+#include "checkers/facts.h"
+#include "checkers/history/formatting.h"
+
+namespace assay {
+namespace {
+
+// Trouble can cost an election, so it explains one recovery time after it, and no more.
+std::string explaining_trouble(const History& history, Nanos from, Nanos to) {
+  const Nanos election = timing_of(history.header()).election_timeout_min;
+  const Nanos window = gap_max_of(history.header());
+  const Nanos step = std::max(window / 10, milliseconds(100));
+  while (true) {
+    std::string trouble = host_trouble(history, from, std::min(to, from + window),
+                                       election > Nanos{} ? election : seconds(1));
+    if (trouble.empty() || from + window >= to) return trouble;
+    from = std::min(from + step, to - window);
+  }
+}
+
+// What the client programs said, if every error in that time was their own.
+std::string broken_clients(const History& history, Nanos from, Nanos to) {
+  static const Symbol lied("client-lied"), ended("client-ended");
+  std::string said;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const ClientRequest request = client_request(history[id]);
+    if (request.end < from || request.end > to || request.outcome != RequestOutcome::kFailed)
+      continue;
+    const Operation op = history[id];
+    if (op.error_class() != lied && op.error_class() != ended) return "";
+    if (said.empty()) said = op.error_text();
+    if (said.empty()) said = "client programs violated the client protocol";
+  }
+  return said;
+}
+
+void worsen_progress(Progress progress, const std::string& reason, Verdict& verdict) {
+  verdict.facts.emplace_back(fact::kMissing, reason);
+  if (progress <= verdict.progress) return;
+  verdict.progress = progress;
+  verdict.reason = reason;
+}
+
+void set_aside(Excuse excuse, Verdict& verdict) {
+  worsen_progress(Progress::kUnknown,
+                  fmt::format("{}; but {}", excuse.observation, excuse.evidence), verdict);
+  verdict.excuses.push_back(std::move(excuse));
+}
+
+}  // namespace
+
+void report_shortfall(const History& history, const Shortfall& shortfall, Verdict& verdict) {
+  const auto& [what, begin, end, nodes] = shortfall;
+  if (const std::string trouble = explaining_trouble(history, begin, end); !trouble.empty())
+    return set_aside({ExcuseCause::kHost, what, trouble}, verdict);
+  if (const std::string said = broken_clients(history, begin, end); !said.empty())
+    return set_aside({ExcuseCause::kClient, what, said}, verdict);
+  worsen_progress(Progress::kBlocked, what, verdict);
+  const Anomaly anomaly{.begin = begin, .end = std::min(end, begin + gap_max_of(history.header()))};
+  if (nodes.empty()) verdict.anomalies.push_back(anomaly);
+  for (const std::string& node : nodes) verdict.anomalies.emplace_back(anomaly).nodes = {node};
+}
+
+void report_unmet(const History& history, const ClusterTimeline& timeline, Shortfall shortfall,
+                  Nanos allowed, Verdict& verdict) {
+  const auto undecided = [&](const std::string& why) {
+    worsen_progress(Progress::kUnknown, fmt::format("{}; {}", shortfall.what, why), verdict);
+  };
+  for (const FaultInterval& fault : timeline.faults) {
+    if (!fault.installed || fault.asked > shortfall.end) continue;
+    if (fault.healed_at == kNever) return undecided("a fault was not confirmed as healed");
+    shortfall.begin = std::max(shortfall.begin, fault.healed_at);
+  }
+  shortfall.begin = std::max(shortfall.begin, timeline.view.progress_by(shortfall.end));
+  if (shortfall.end - shortfall.begin <= allowed)
+    return undecided(fmt::format("the run ended before {} had passed without progress",
+                                 format_duration(allowed)));
+  for (const FaultInterval& backoff : timeline.backoffs)
+    if (shortfall.end - backoff.healed_at <= allowed)
+      return set_aside(backoff_excuse(shortfall.what, backoff), verdict);
+  report_shortfall(history, shortfall, verdict);
+}
+
+Excuse backoff_excuse(const std::string& observation, const FaultInterval& backoff) {
+  return {ExcuseCause::kBackoff, observation,
+          fmt::format("TCP waited until {} to retransmit from {} to {}",
+                      format_point(backoff.healed_at), backoff.cut.front().first.text(),
+                      backoff.cut.front().second.text())};
+}
+
+}  // namespace assay

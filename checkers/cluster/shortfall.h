@@ -1,0 +1,28 @@
+// The one way in which a checker reports a lack of progress, and the excuses for it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/checker.h"
+#include "checkers/history/owed.h"
+
+namespace assay {
+
+struct Shortfall {
+  std::string what;  // a sentence
+  Nanos begin, end;
+  std::vector<std::string> nodes = {};  // empty: it is about the whole store
+};
+
+// BLOCKED, or UNKNOWN with an excuse if a recorded cause outside the store explains all of it.
+void report_shortfall(const History& history, const Shortfall& shortfall, Verdict& verdict);
+
+// For a part of the final audit that was not met. It is violated if the store was whole and made no
+// progress for longer than `allowed`, and otherwise undecided.
+void report_unmet(const History& history, const ClusterTimeline& timeline, Shortfall shortfall,
+                  Nanos allowed, Verdict& verdict);
+
+Excuse backoff_excuse(const std::string& observation, const FaultInterval& backoff);
+
+}  // namespace assay
