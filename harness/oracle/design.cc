@@ -29,6 +29,7 @@ Quirks draw_quirks(Rng& rng, const Design& design) {
   if (rng.chance(1, 4)) quirks.refusal_percent = 3;
   quirks.revision_gaps = design.tokens && rng.chance(1, 4);
   quirks.host_hiccups = rng.chance(1, 4);
+  quirks.plain_elections = rng.chance(1, 2);
   return quirks;
 }
 
@@ -87,6 +88,7 @@ Design draw_design(uint64_t seed) {
   if (rng.chance(2, 3)) design.flaw = draw_flaw(rng, design);
   if (design.nodes() == 1 || !design.shows_leader()) return design;
   if (rng.chance(1, 3)) design.schedule = Schedule::kFlappingNode;
+  if (design.elects() && rng.chance(1, 4)) design.schedule = Schedule::kLongPartitions;
   if (design.flaw && design.flaw->trigger == FlawTrigger::kRestart && rng.chance(1, 5))
     design.schedule = Schedule::kFollowerCrashes;
   return design;
@@ -96,7 +98,7 @@ std::string to_string(const Design& design) {
   const Quirks& quirks = design.quirks;
   std::string text = fmt::format(
       "{}, {}, durable {}{}{}{}; start-up {}, catch-up {}/s, service {}, election {}, {}% "
-      "refused{}{}; {}",
+      "refused{}{}{}; {}",
       name_in(design.shape, {"one node", "primary", "quorum", "leader only"}),
       name_in(design.data, {"keys", "transactions", "log", "queue"}),
       name_in(design.durability, {"none", "process", "sync"}),
@@ -105,7 +107,9 @@ std::string to_string(const Design& design) {
       format_duration(quirks.service_time), format_duration(quirks.election),
       quirks.refusal_percent, quirks.revision_gaps ? ", revision gaps" : "",
       quirks.host_hiccups ? ", host hiccups" : "",
-      name_in(design.schedule, {"paced", "a flapping node", "only followers crash"}));
+      quirks.plain_elections ? ", plain elections" : "",
+      name_in(design.schedule,
+              {"paced", "a flapping node", "long partitions", "only followers crash"}));
   if (const auto& flaw = design.flaw)
     text += fmt::format(
         "; {} {} (n{}) {}{}",

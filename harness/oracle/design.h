@@ -47,13 +47,15 @@ struct Quirks {
   Nanos election = milliseconds(300);  // the claimed minimum; an election takes several
   int refusal_percent = 0;
   bool revision_gaps = false;
-  bool host_hiccups = false;  // too short to explain an outage
+  bool host_hiccups = false;     // too short to explain an outage
+  bool plain_elections = false;  // a node that reaches only a follower keeps deposing the leader
 };
 
 // How the profile injects faults.
 enum class Schedule : uint8_t {
   kPaced,
   kFlappingNode,     // a first test case also pauses the last node on a short, fixed timer
+  kLongPartitions,   // a first test case also holds partitions for longer than an outage may last
   kFollowerCrashes,  // no crash is aimed at the leader
 };
 

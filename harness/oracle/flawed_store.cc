@@ -136,7 +136,9 @@ void FlawedStore::watch_stall() {
     for (int b = 0; b < design_.nodes(); ++b) whole &= store_.hears(a, b);
   // A primary may wait for any replica before it writes, and an unknown leader may be the victim.
   const bool needs_all = design_.elects() ? !design_.status : flaw_->scope != FlawScope::kAll;
-  if (streak_->term != store_.term() || (design_.nodes() > 1 && streak_->followers.empty()) ||
+  const bool deposed =
+      design_.elects() && (streak_->term != store_.term() || !store_.has_quorum(leader));
+  if (deposed || (design_.nodes() > 1 && streak_->followers.empty()) ||
       (!whole && (needs_all || design_.nodes() == 1)))
     streak_.reset();
 }

@@ -28,7 +28,9 @@ class InlineExecutor final : public Executor {
     if (!plan) return plan.error();
     const auto folder = RunFolder::create(folder_, {.test_case = test_case.id}, 0);
     if (!folder) return folder.error();
-    if (const auto failure = LiveRun(*plan, *folder, console_).record().failure) return *failure;
+    const Recorded recorded = LiveRun(*plan, *folder, console_).record();
+    if (recorded.failure) return *recorded.failure;
+    if (recorded.interrupted) return environment_error("interrupted");
     const auto checked = check_file(folder->history_path(), {}, {.jobs = 1});
     if (!checked) return checked.error();
     RunAttempt& attempt = finished_.emplace_back(started);
@@ -62,6 +64,10 @@ std::string profile_for(const Design& design) {
     cases.emplace_back(R"({"name": "flapping", "workload": "register", "nemesis": "pause:n3",
       "time_limit": "20s", "fault_duration": "2s", "nemesis_interval": "3s",
       "thresholds": {"ok_under_fault": 0}})");
+  if (design.schedule == Schedule::kLongPartitions)
+    cases.emplace_back(R"({"name": "partitions", "workload": "register",
+      "nemesis": "partition:one,partition:bridge", "time_limit": "45s", "fault_duration": "8s",
+      "nemesis_interval": "10s", "thresholds": {"ok_under_fault": 0}})");
   if (design.data == Data::kTransactions)
     cases.emplace_back(R"({"name": "transactions", "workload": "list-append"})");
   cases.emplace_back(R"({"name": "basic", "workload": "register"})");

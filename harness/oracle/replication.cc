@@ -46,7 +46,11 @@ bool Replication::hears(int node, int sender) const {
 bool Replication::is_linked(int a, int b) const { return hears(a, b) && hears(b, a); }
 
 bool Replication::has_quorum(int node) const {
-  return is_linked(node, (node + 1) % 3) || is_linked(node, (node + 2) % 3);
+  const int a = (node + 1) % 3, b = (node + 2) % 3;
+  if (design_.quirks.plain_elections &&
+      is_linked(node, a) + is_linked(node, b) + is_linked(a, b) == 2)
+    return false;
+  return is_linked(node, a) || is_linked(node, b);
 }
 
 void Replication::tick(int node) {
@@ -123,7 +127,7 @@ void Replication::lead(int node, const Op& op, const Reply& reply) {
   if (!design_.elects()) return reply(commit(op));
   const auto acknowledged = [=, this, open = std::make_shared<bool>(true)] {
     if (std::exchange(*open, false))
-      reply(node == leader_ ? commit(op) : refusal(op, "unavailable"));
+      reply(node == leader_ && has_quorum(node) ? commit(op) : refusal(op, "unavailable"));
   };
   for (const int follower : {(node + 1) % 3, (node + 2) % 3})
     send(node, follower, [=, this] {

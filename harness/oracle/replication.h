@@ -33,6 +33,7 @@ class Replication {
   int leader() const { return leader_; }
   int64_t term() const { return term_; }
   bool is_linked(int a, int b) const;  // by recent heartbeats in both directions
+  bool has_quorum(int node) const;
   bool hears(int node, int sender) const;
   int64_t lag(int node) const { return std::ssize(log_) - nodes_[node].applied; }
   Value committed_value(const Op& read) { return state_.apply(read).value; }
@@ -54,7 +55,6 @@ class Replication {
   };
 
   void send(int from, int to, std::function<void()> deliver);
-  bool has_quorum(int node) const;
   void elect();
   void replicate(int node);
   void apply(int node, int64_t entries);
