@@ -1,0 +1,80 @@
+// A small described store with flaws that must not pass (testdata/flawed/store.py).
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+#include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay::e2e {
+namespace {
+
+struct FlawedCase {
+  const char* name;
+  std::string command;
+  int exit_code;
+  const char* pattern;  // in the output
+};
+
+const std::string kCertifyFlawed = "certify --target=./s.json ";
+const std::string kRunFlawed = "run --nodes=3 --rate=150 ";
+
+class FlawedStores : public testing::TestWithParam<FlawedCase> {};
+
+TEST_P(FlawedStores, GetTheRightVerdict) {
+  ASSAY_SKIP_IF(prerequisites::missing_fuse());
+  const ScratchFolder out;
+  std::istringstream words(GetParam().command + " --seed=1 --out=" + out.path());
+  Launch launch = assay({std::istream_iterator<std::string>(words), {}});
+  launch.folder = source_dir() + "/harness/e2e/testdata/flawed";
+  const Ended ended = run(launch);
+  EXPECT_EQ(ended.code, GetParam().exit_code) << ended.out << ended.err;
+  EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(GetParam().pattern));
+}
+
+const FlawedCase kQuickFlaws[] = {
+    {"SanitizerReport",
+     kRunFlawed + "--target=./s.json --time-limit=3s --nemesis=none --set=s.flaw=race", 1,
+     "ThreadSanitizer"},
+    {"DetachedServer", kRunFlawed + "--target=./detached.json --time-limit=3s --nemesis=pause", 4,
+     "pause: took effect 0"},
+};
+
+const FlawedCase kSlowFlaws[] = {
+    {"None", kCertifyFlawed + "--profile=./tiny.json", 0, "guarantees held"},
+    {"UnreadableKeys", kCertifyFlawed + "--profile=./restart.json --set=s.flaw=unreadable", 3,
+     "BLOCKED +Commit before"},
+    {"DeafReplica", kCertifyFlawed + "--profile=./tiny.json --set=s.flaw=deaf", 3,
+     "BLOCKED +Convergence"},
+    {"SpinningThreads", kCertifyFlawed + "--profile=./restart.json --set=s.flaw=spin+once", 3,
+     "BLOCKED +Availability"},
+    {"AmnesiaUnderPosixNames",
+     kCertifyFlawed + "--profile=./posix.json --set=s.durable=sync --set=s.flaw=amnesia+once", 1,
+     "the store violates"},
+    {"LossBesideAKnownFailure",
+     kRunFlawed + "--target=./log.json --time-limit=5s --nemesis=kill:all "
+                  "--known-failures=known-duplicate.json --set=s.flaw=forget+duplicate",
+     1, "log/lost"},
+    {"AmnesiaOfThePrimary", kCertifyFlawed + "--profile=./tiny.json --set=s.flaw=amnesia", 1,
+     "the store violates"},
+    {"DataOutsideItsDirectory",
+     kRunFlawed + "--target=./s.json --time-limit=5s --nemesis=power-loss:all --set=s.durable=sync "
+                  "--set=s.flaw=outside",
+     0, "did not reach.*store.db"},
+    {"StallBesideAFlappingNode",
+     kRunFlawed + "--target=./s.json --time-limit=14s --nemesis=kill:n3 --fault-duration=2s "
+                  "--nemesis-interval=3s --set=s.flaw=stall",
+     3, "no operation succeeded"},
+    {"NoCompareAndSet", kCertifyFlawed + "--profile=./restart.json --set=s.flaw=cas-dies", 3,
+     "no cas"},
+    {"NodeWithoutWrites", kCertifyFlawed + "--profile=./tiny.json --set=s.flaw=n3-no-writes", 3,
+     "n3 served no"},
+};
+
+std::string flaw_name(const testing::TestParamInfo<FlawedCase>& test) { return test.param.name; }
+INSTANTIATE_TEST_SUITE_P(Quick, FlawedStores, testing::ValuesIn(kQuickFlaws), flaw_name);
+INSTANTIATE_TEST_SUITE_P(Slow, FlawedStores, testing::ValuesIn(kSlowFlaws), flaw_name);
+
+}  // namespace
+}  // namespace assay::e2e
