@@ -82,7 +82,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, series, hosts, certify, calibrate, fuzz, systems]
+        group: [tests, series, hosts, certify, calibrate, fuzz, systems, verdicts]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4

@@ -22,7 +22,7 @@ no_alarm() { # COMMAND…: of thousands of random runs, some exercise too little
   "$@" || [ $? -eq 4 ]
 }
 
-[ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems
+[ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems verdicts
 ./assay deps && ./assay build || exit 255
 for group in "$@"; do
   case $group in
@@ -70,6 +70,14 @@ for group in "$@"; do
       part designs $bin/assay certify --target naive
       part release $bin/assay certify --target raft --profile release
       ;;
+    verdicts)
+      part oracle env ASSAY_ORACLE_SEEDS=1..2000 ./assay test -R VerdictOracle
+      part oracle-mutants harness/oracle/mutants.py
+      for store in raft gokv postgres etcd; do
+        part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2 3
+      done
+      part gokv-bugs harness/e2e/outside_stores.sh gokv-bugs 1
+      ;;
     calibrate)
       # A little below the figure in the README: the rarest bugs depend on the seed and the machine.
       part calibrate ./assay calibrate --min-found 55
@@ -87,7 +95,7 @@ for group in "$@"; do
       part cgroup-v2 harness/e2e/cgroup_v2_vm.sh $bin/assay-static "$kernel"
       ;;
     *)
-      echo "nightly.sh: expected tests, series, hosts, certify, calibrate, fuzz or systems, found $group" >&2
+      echo "nightly.sh: expected tests, series, hosts, certify, calibrate, fuzz, systems or verdicts, found $group" >&2
       exit 254
       ;;
   esac
