@@ -112,7 +112,7 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
                     " directory entries were unsynced and discarded" +
                     lost->substr(std::min(lost->find(':'), lost->size()));
     if (!disk_->unobserved.empty())
-      seen.evidence += " (sync and syncfs were not observed: " + disk_->unobserved + ")";
+      seen.evidence += " (sync, syncfs and fadvise were not observed: " + disk_->unobserved + ")";
   }
   // A store that keeps its files elsewhere was merely killed, which proves nothing about its syncs.
   const std::string only = "{folder}/data, the only directory that loses power";

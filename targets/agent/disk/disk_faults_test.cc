@@ -99,6 +99,21 @@ TEST_F(DiskFaults, TheEndOfTheirProgramIsToldAsALossOfWhatWasPrepared) {
   }
 }
 
+TEST_F(DiskFaults, AfterAFailedSyncDroppingTheCacheShowsTheDisk) {
+  AgentUnderTest agent;
+  prepare(agent, "disk-error");
+  const auto shell = [&](const char* script) {
+    return agent.ask({{"do", "run"}, {"argv", {"sh", "-c", script}}, {"cwd", data()}})["stdout"];
+  };
+  const char* drop_and_read = "dd if=a iflag=nocache count=0 && cat a";
+  shell("printf one >a; sync a; printf two 1<>a");
+  EXPECT_EQ(shell(drop_and_read), "two") << "a dirty page stays";
+  agent.start_shell("d", "cd " + data() + "; while printf $((i += 1)) 1<>a && sync a; do :; done");
+  ASSERT_EQ(agent.ask({{"do", "fault"}, {"kind", "disk-error"}, {"daemon", "d"}})["bit"], true);
+  const json cached = shell("cat a");
+  EXPECT_NE(shell(drop_and_read), cached);
+}
+
 TEST_F(DiskFaults, SyncAndSyncfsMakeAllOfTheirFileSystemDurable) {
   AgentUnderTest agent;
   prepare(agent, "power-loss");

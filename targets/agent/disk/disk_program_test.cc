@@ -436,6 +436,25 @@ TEST_F(DiskProgram, AfterAFailedSyncOtherPagesAreDurableAroundZeros) {
   EXPECT_EQ(read_whole(path("a")), page + std::string(4096, 0) + "end");
 }
 
+TEST_F(DiskProgram, AfterAFailedSyncADirectReadSeesTheDisk) {
+  const auto read_directly = [&] {
+    alignas(4096) char page[4096];
+    const Fd file(::open(path("a").c_str(), O_RDONLY | O_DIRECT));
+    return std::string(page, std::max<ssize_t>(::read(file.get(), page, sizeof page), 0));
+  };
+  const std::string zeros(3, 0);
+  const std::pair<std::string, std::string> changes[] = {
+      {"rewrite a two", "one"}, {"append a two", "one" + zeros}, {"replace a two", zeros}};
+  for (const auto& [change, stored] : changes) {
+    play("create a one;fsync a;" + change);
+    EXPECT_THAT(read_directly(), testing::EndsWith("two")) << "no sync has failed yet";
+    ask("fail fsync 1");
+    play("fsync a = EIO");
+    EXPECT_EQ(read_directly(), stored) << change;
+    clear();
+  }
+}
+
 TEST_F(DiskProgram, AFullDiskRefusesAndHasRoomAgain) {
   play("create a one");
   EXPECT_EQ(ask("full 4"), "ok");

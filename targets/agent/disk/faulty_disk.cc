@@ -154,6 +154,8 @@ int FaultyDisk::allocate(int fd, int mode, off_t at, off_t size) {
 
 int FaultyDisk::read(int fd, off_t at, std::span<char> bytes, bool direct) {
   if (failure.strikes_read(fd, at, bytes.size(), direct)) return -EIO;
+  // Linux may evict a clean page at any time, so later reads need not see the cached version.
+  if (direct) unsynced.evict(stat_of_fd(fd).st_ino, at - at % kDiskBlock, at + std::ssize(bytes));
   const int size = or_errno(::pread(fd, bytes.data(), bytes.size(), at));
   if (damage && size > 0) damage->read(fd, at, bytes.first(size));
   return size;

@@ -304,9 +304,15 @@ void on_fsyncdir(fuse_req_t request, fuse_ino_t /*node*/, int /*data_only*/, fus
 }
 
 void on_ioctl(fuse_req_t request, fuse_ino_t /*node*/, unsigned command, void* /*argument*/,
-              fuse_file_info* /*file*/, unsigned /*flags*/, const void* /*in*/, size_t /*in_size*/,
+              fuse_file_info* /*file*/, unsigned /*flags*/, const void* in, size_t in_size,
               size_t /*out_size*/) {
-  const int status = command == kSyncAllRequest ? disk_in(request).sync_all() : -ENOTTY;
+  int status = 0;
+  if (EvictedRange range{}; command == kEvictRequest && in_size == sizeof range) {
+    std::memcpy(&range, in, sizeof range);
+    disk_in(request).unsynced.evict(range.inode, range.from, range.to);
+  } else {
+    status = command == kSyncAllRequest ? disk_in(request).sync_all() : -ENOTTY;
+  }
   if (status < 0) return reply(request, status);
   fuse_reply_ioctl(request, 0, nullptr, 0);
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <sys/ioctl.h>
+#include <sys/types.h>
 
 #include <memory>
 #include <string>
@@ -17,6 +18,13 @@ class FaultyDisk;
 
 // An ioctl on any directory of the mount, with the effect of syncfs (see sync_relay.h).
 inline constexpr unsigned kSyncAllRequest = _IO('A', 1);
+
+// Likewise, with the effect of POSIX_FADV_DONTNEED.
+struct EvictedRange {
+  ino_t inode;
+  off_t from, to;
+};
+inline constexpr unsigned kEvictRequest = _IOW('A', 2, EvictedRange);
 
 class FileSystem {
  public:

@@ -13,7 +13,9 @@
 #include <cstddef>
 #include <cstring>
 
+#include "targets/agent/disk/backing_file.h"
 #include "targets/agent/disk/file_system.h"
+#include "targets/agent/disk/unsynced_file.h"
 #include "targets/agent/process/child.h"
 
 namespace assay::agent {
@@ -32,8 +34,11 @@ Fd install_sync_filter() {
   constexpr uint16_t kLoad = BPF_LD | BPF_W | BPF_ABS, kIfEqual = BPF_JMP | BPF_JEQ | BPF_K;
   sock_filter steps[] = {
       BPF_STMT(kLoad, offsetof(seccomp_data, arch)),
-      BPF_JUMP(kIfEqual, kOwnArchitecture, 0, 6),
+      BPF_JUMP(kIfEqual, kOwnArchitecture, 0, 9),
       BPF_STMT(kLoad, offsetof(seccomp_data, nr)),
+      BPF_JUMP(kIfEqual, SYS_fadvise64, 0, 2),
+      BPF_STMT(kLoad, offsetof(seccomp_data, args[3])),
+      BPF_JUMP(kIfEqual, POSIX_FADV_DONTNEED, 4, 5),
       BPF_JUMP(kIfEqual, SYS_sync, 3, 0),
       BPF_JUMP(kIfEqual, SYS_syncfs, 0, 3),
       BPF_STMT(kLoad, offsetof(seccomp_data, args[1])),
@@ -51,15 +56,30 @@ Fd install_sync_filter() {
   return listener ? std::move(listener) : install(0);
 }
 
+// The file of a call whose first argument is a descriptor; zeros if it is unknown.
+struct stat file_of_call(const seccomp_notif& call) {
+  const std::string path = "/proc/" + std::to_string(call.pid) + "/fd/" +
+                           std::to_string(static_cast<int>(call.data.args[0]));
+  return stat_of_fd(Fd(::open(path.c_str(), O_PATH | O_CLOEXEC)).get());
+}
+
 // In doubt it is: that can hide a loss, but never invents one.
 bool is_for_mount(const seccomp_notif& call, int mount) {
   if (call.data.nr == SYS_sync) return true;
-  const std::string file = "/proc/" + std::to_string(call.pid) + "/fd/" +
-                           std::to_string(static_cast<int>(call.data.args[0]));
-  struct stat theirs {
-  }, ours{};
-  return ::stat(file.c_str(), &theirs) != 0 || ::fstat(mount, &ours) != 0 ||
-         theirs.st_dev == ours.st_dev;
+  const dev_t theirs = file_of_call(call).st_dev, ours = stat_of_fd(mount).st_dev;
+  return theirs == 0 || ours == 0 || theirs == ours;
+}
+
+// Linux keeps a page that the range covers only in part.
+void relay_eviction(const seccomp_notif& call, int mount) {
+  const struct stat file = file_of_call(call);
+  const auto from = static_cast<off_t>(call.data.args[1]);
+  const auto length = static_cast<off_t>(call.data.args[2]);
+  if (file.st_dev != stat_of_fd(mount).st_dev || from < 0 || length < 0) return;
+  const bool to_end = length == 0 || length >= file.st_size - from;
+  const EvictedRange range{file.st_ino, from,
+                           to_end ? file.st_size : (from + length) / kDiskBlock * kDiskBlock};
+  ::ioctl(mount, kEvictRequest, &range);
 }
 
 int relay_syncs(int listener, const std::string& folder) {
@@ -71,7 +91,10 @@ int relay_syncs(int listener, const std::string& folder) {
     }
     seccomp_notif_resp response{.id = call.id};
     const Fd mount(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!is_for_mount(call, mount.get())) {
+    if (call.data.nr == SYS_fadvise64) {
+      relay_eviction(call, mount.get());
+      response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;  // the kernel drops its own copy
+    } else if (!is_for_mount(call, mount.get())) {
       response.flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE;
     } else if (::syscall(SYS_syncfs, mount.get(), kFromRelay) != 0 ||  // writes mapped pages
                ::ioctl(mount.get(), kSyncAllRequest) != 0) {

@@ -1,7 +1,8 @@
 // SyncRelay: makes sync(2) and syncfs(2) reach the disk program. The kernel does not send them to a
 // plain FUSE server, so a store that relies on them would seem to lose what it had synced.
+// The same goes for POSIX_FADV_DONTNEED, with which a store can recover from a failed sync.
 //
-// A seccomp filter on the agent, which all later children inherit, hands both calls to a helper
+// A seccomp filter on the agent, which all later children inherit, hands these calls to a helper
 // process. The filter cannot be removed: these calls block while no helper runs.
 #pragma once
 

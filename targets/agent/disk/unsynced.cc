@@ -98,6 +98,10 @@ void Unsynced::sync_failed(int fd) {
   if (const auto found = files_.find(inode_of(fd)); found != files_.end()) found->second.sync_failed();
 }
 
+void Unsynced::evict(ino_t inode, off_t from, off_t to) {
+  if (const auto found = files_.find(inode); found != files_.end()) found->second.evict(from, to);
+}
+
 void Unsynced::all_synced() {
   commit(now_);
   for (auto& [inode, file] : files_) file.synced();

@@ -53,6 +53,7 @@ class Unsynced {
   void range_synced(int fd, off_t from, off_t to);  // by a write with O_DSYNC
   void metadata_synced(int fd);                     // in addition, by one with O_SYNC
   void sync_failed(int fd);
+  void evict(ino_t inode, off_t from, off_t to);  // as UnsyncedFile::evict
   void folder_synced(int fd);
   void all_synced();
 

@@ -127,6 +127,22 @@ void UnsyncedFile::sync_failed() {
   for (auto& [at, block] : blocks_) block.dirty = false;
 }
 
+void UnsyncedFile::evict(off_t from, off_t to) {
+  const off_t size = stat_of_fd(fd()).st_size;
+  for (auto one = blocks_.lower_bound(from);
+       one != blocks_.end() && one->first < std::min(to, size); ++one) {
+    auto& [at, block] = *one;
+    if (block.dirty) continue;
+    Version stored = block.versions.front();
+    // A truncation holds while the machine runs, committed or not.
+    for (const Epoch& epoch : epochs_)
+      if (epoch.began >= stored.replaced)
+        stored.bytes.resize(std::clamp<off_t>(epoch.sizes.front() - at, 0, kDiskBlock));
+    stored.bytes.resize(std::min(kDiskBlock, size - at));
+    if (::pwrite(fd(), stored.bytes.data(), stored.bytes.size(), at) > 0) block.versions.resize(1);
+  }
+}
+
 bool UnsyncedFile::is_durable() const {
   return blocks_.empty() && epochs_.size() == 1 && epochs_.front().sizes.size() == 1;
 }

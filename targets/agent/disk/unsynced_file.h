@@ -58,6 +58,9 @@ class UnsyncedFile {
   void synced();
   void range_synced(off_t from, off_t to);
   void sync_failed();
+  // The blocks that begin in this range leave the page cache. Those that a sync has failed to write
+  // go back to what the disk has.
+  void evict(off_t from, off_t to);
 
   int fd() const { return fd_.get(); }
   bool is_durable() const;
