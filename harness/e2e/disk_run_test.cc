@@ -54,6 +54,16 @@ TEST_F(DiskRun, AStoreThatRewritesInPlaceLosesItsState) {
   EXPECT_THAT(latest("history.jsonl"), testing::HasSubstr("its truncation survived"));
 }
 
+TEST_F(DiskRun, AGroupCommitMustNotCountWritesDuringItsSync) {
+  for (const auto& [mode, faults, code] :
+       {std::tuple("group", "2", 0), std::tuple("group-late", "40", 1)}) {
+    const Ended ended =
+        run_store(mode, {"--nemesis", "power-loss", "--min-faults", faults, "--concurrency", "16",
+                         "--set", "power-loss.overlap_ms=20"});
+    EXPECT_EQ(ended.code, code) << mode << ended.out << ended.err;
+  }
+}
+
 TEST_F(DiskRun, ARealFileSystemLosesOnlyWhatWasNotSynced) {
   ASSAY_SKIP_IF(prerequisites::missing_loop_disk());
   for (const auto& [mode, code] : {std::pair("fsync", 0), std::pair("no-sync", 1)}) {

@@ -3,6 +3,8 @@
 fsync, syncfs  append to a log and sync it with that call; both are correct
 no-sync        never syncs
 truncate       rewrites its state in place, so a crash can leave an empty file
+group          one thread syncs for all that have written before; correct
+group-late     the same, but it also counts what was written during the sync
 """
 import ctypes
 import json
@@ -18,18 +20,31 @@ whole_lines = stored[:stored.rfind(b"\n") + 1]
 os.ftruncate(state, len(whole_lines))
 os.fsync(state)
 values: dict[str, object] = dict(json.loads(line) for line in whole_lines.splitlines())
-lock = threading.Lock()
+lock, sync_lock = threading.Lock(), threading.Lock()
+written = durable = 0
 
 
 def persist(key: str) -> None:
+    global written
     if mode == "truncate":
         os.ftruncate(state, 0)
     keys = values if mode == "truncate" else [key]
     os.write(state, "".join(json.dumps([k, values[k]]) + "\n" for k in keys).encode())
     if mode == "syncfs":
         assert ctypes.CDLL(None).syncfs(state) == 0
+    elif mode.startswith("group"):
+        written += 1
     elif mode != "no-sync":
         os.fsync(state)
+
+
+def await_group(position: int) -> None:
+    global durable
+    with sync_lock:
+        if durable < position:
+            before = written
+            os.fsync(state)
+            durable = written if mode == "group-late" else before
 
 
 class Handler(socketserver.StreamRequestHandler):
@@ -42,6 +57,7 @@ class Handler(socketserver.StreamRequestHandler):
                 if matched and "set" in command:
                     values[command["key"]] = command["set"]
                     persist(command["key"])
+            await_group(written)
             self.wfile.write(json.dumps({"value": value, "matched": matched}).encode() + b"\n")
 
 

@@ -70,7 +70,9 @@ class CrashPointFault : public DiskFault {
   }
 
  private:
-  std::string first_command(const Settings& /*settings*/) const override { return "track points"; }
+  std::vector<std::string> first_commands(const Settings& /*settings*/) const override {
+    return {"track points"};
+  }
 
   void arm(const std::string& plan) {
     if (const auto told = ask("arm " + plan); !told) crash_ = told.error();

@@ -50,10 +50,9 @@ Result<void> DiskFault::mount(const Settings& settings) {
   if (auto mounted = disk_->fuse.mount(disk_->folder); !mounted) return mounted;
   if (const auto relayed = disk_->relay.start(disk_->folder); !relayed)
     disk_->unobserved = relayed.error().message;
-  const std::string command = first_command(settings);
-  if (command.empty()) return {};
-  const auto told = ask(command);
-  return told ? Result<void>() : told.error();
+  for (const std::string& command : first_commands(settings))
+    if (const auto told = ask(command); !told) return told.error();
+  return {};
 }
 
 void DiskFault::prepare(const Settings& settings, Done<Environment> done) {
@@ -111,6 +110,8 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
                     std::to_string(number_in(*lost, "entries")) +
                     " directory entries were unsynced and discarded" +
                     lost->substr(std::min(lost->find(':'), lost->size()));
+    if (number_in(*lost, "unheld") > 0)
+      seen.evidence += " (writes could not overlap syncs: ptrace was refused)";
     if (!disk_->unobserved.empty())
       seen.evidence += " (sync, syncfs and fadvise were not observed: " + disk_->unobserved + ")";
   }

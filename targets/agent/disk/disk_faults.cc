@@ -36,8 +36,8 @@ class PowerLoss : public DiskFault {
   }
 
  private:
-  std::string first_command(const Settings& settings) const override {
-    return "names " + setting(settings, "names", "journal");
+  std::vector<std::string> first_commands(const Settings& settings) const override {
+    return {"names " + setting(settings, "names", "journal"), "overlap " + setting(settings, "overlap_ms", "0")};
   }
 
   // The signal comes first, or the store would see errors that no power loss gives.
@@ -164,7 +164,7 @@ class Corruption : public DiskFault {
   }
 
  private:
-  std::string first_command(const Settings&) const override { return "track damage"; }
+  std::vector<std::string> first_commands(const Settings&) const override { return {"track damage"}; }
 
   Result<FaultSeen> explain_no_file(const Settings& settings) const {
     const std::string none = "no file in {folder}/data that matches " + settings.at("files");

@@ -112,6 +112,8 @@ class DiskCommands {
       disk_.syncs_delayed = 0;
     } else if (word == "names" && words >> word) {
       disk_.unsynced.set_strict(word == "posix");
+    } else if (word == "overlap" && words >> ms) {
+      disk_.sync_overlap = milliseconds(ms);
     } else if (word == "hang") {
       disk_.syncs_hang = true;
     } else if (word == "abort") {
@@ -155,7 +157,8 @@ class DiskCommands {
     const LostAtPowerOff lost = disk_.unsynced.lose(words >> seed ? std::optional(seed) : std::nullopt);
     if (disk_.damage) disk_.damage->lost_power();
     return "files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
-           std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) + list_changes(lost.changes);
+           std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) +
+           " unheld=" + std::to_string(disk_.held.refused()) + list_changes(lost.changes);
   }
 
   std::string seen() const {
@@ -209,7 +212,9 @@ int run_disk_program(const std::string& folder, const std::string& mount_name, i
   say(out, "ok mounted");
   while (!commands.have_ended()) {
     pollfd ready[] = {{file_system.fd(), POLLIN, 0}, {in, POLLIN, 0}};
-    if (poll(ready, 2, -1) < 0 && errno != EINTR) break;
+    HeldThreads& held = commands.disk().held;
+    held.release_due(disk_clock());
+    if (poll(ready, 2, held.empty() ? -1 : 1) < 0 && errno != EINTR) break;
     if (ready[0].revents && !file_system.serve()) break;
     if (ready[1].revents) commands.serve({});  // a blocked call may have served them already
   }

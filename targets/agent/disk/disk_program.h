@@ -4,13 +4,14 @@
 //
 // Commands come on one descriptor, a line each; each is answered by a line on the other:
 //   lose [SEED]      what was not synced is gone, but for what the seed draws
-//                                                -> ok files=… bytes=… torn=… entries=…[: changes]
+//                                                -> ok files=… bytes=… torn=… entries=… unheld=…[: changes]
 //   fail OP N        the N-th call of fsync, write or read from now on fails with EIO, once -> ok
 //   full BYTES       so many more bytes can be written, then ENOSPC                          -> ok
 //   slow MS          every sync takes so much longer                                         -> ok
 //   heal fail|full|slow|damage   ends that fault   -> as look
 //   look             -> ok failed=… refused=… delayed=… (since fail, full, slow)
 //   names WHEN       from now on an entry is durable: journal (the default) or posix (unsynced.h) -> ok
+//   overlap MS       a sync returns so long after its effect (held_threads.h)                -> ok
 //   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
 //   abort            a blocked call fails and does nothing more: kill its caller first        -> ok
 // After `track damage` (file_damage.h):

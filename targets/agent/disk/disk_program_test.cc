@@ -250,8 +250,8 @@ const Script kJournalScripts[] = {
 
 TEST_F(DiskProgram, NamesTheFilesThatAPowerLossChanged) {
   play("mkdir d;create d/a one;create b x;fsync b;fsync d/a;append d/a more;rename b c");
-  EXPECT_EQ(ask("lose"), "ok files=1 bytes=4 torn=0 entries=1: d/a lost 4 bytes, rename of b to c undone");
-  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0");
+  EXPECT_EQ(ask("lose"), "ok files=1 bytes=4 torn=0 entries=1 unheld=0: d/a lost 4 bytes, rename of b to c undone");
+  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0 unheld=0");
 }
 
 TEST_F(DiskProgram, WithAJournalNamesBecomeDurableInOrder) { lose_after_each(kJournalScripts); }
@@ -273,6 +273,26 @@ TEST_F(DiskProgram, ASyncThatHangsWhenThePowerFailsHasSyncedNothing) {
   ::close(fd);
   ask("lose");
   EXPECT_EQ(read_whole(path("a")), "base");
+}
+
+TEST_F(DiskProgram, AWriteThatOverlapsASyncIsNotDurable) {
+  play("create a before");
+  const Fd file(::open(path("a").c_str(), O_WRONLY));
+  ask("overlap 3600000");
+  const pid_t syncing = ::fork();
+  if (syncing == 0) {
+    ::close(to_);
+    ::_exit(::fsync(file.get()));
+  }
+  const std::string status = "/proc/" + std::to_string(syncing) + "/status";
+  EXPECT_TRUE(eventually([&] { return read_whole(status).find("tracing stop") != std::string::npos; }));
+  play("append a during");
+  ask("lose");
+  EXPECT_EQ(content(), "a=before");
+  stop();  // releases it
+  int exit = -1;
+  ::waitpid(syncing, &exit, 0);
+  EXPECT_EQ(exit, 0);
 }
 
 TEST_F(DiskProgram, AnAppendedPartIsTornAtASector) {

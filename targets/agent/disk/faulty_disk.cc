@@ -201,10 +201,11 @@ int FaultyDisk::flush(int fd, SyncScope scope) {
   return result;
 }
 
-int FaultyDisk::sync(int fd, SyncScope scope) {
+int FaultyDisk::sync(int fd, SyncScope scope, pid_t caller) {
   return pass(FileCall::kSync, labelled(fd), [&] {
     const int result = flush(fd, scope);
     if (result == 0) unsynced.synced(fd, scope);
+    if (result == 0 && sync_overlap > Nanos{}) held.hold(caller, clock_() + sync_overlap);
     return result;
   });
 }

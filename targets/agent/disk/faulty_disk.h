@@ -13,6 +13,7 @@
 #include "targets/agent/disk/crash_points.h"
 #include "targets/agent/disk/disk_quota.h"
 #include "targets/agent/disk/file_damage.h"
+#include "targets/agent/disk/held_threads.h"
 #include "targets/agent/disk/unsynced.h"
 
 namespace assay::agent {
@@ -60,7 +61,7 @@ class FaultyDisk {
   int allocate(int fd, int mode, off_t at, off_t size);
   int read(int fd, off_t at, std::span<char> bytes, bool direct);
   int write(int fd, off_t at, std::span<const char> bytes, WriteKind kind);
-  int sync(int fd, SyncScope scope);
+  int sync(int fd, SyncScope scope, pid_t caller);
   int sync_directory(int fd);
   int sync_all();
   // Lets the blocked call fail without any further effect. Kill its caller first.
@@ -76,6 +77,8 @@ class FaultyDisk {
   bool syncs_hang = false;
   Nanos sync_delay;
   uint64_t syncs_delayed = 0;
+  Nanos sync_overlap;  // from the effect of a file's sync to its return
+  HeldThreads held;
 
  private:
   int pass(FileCall call, const std::function<std::string()>& label,

@@ -248,12 +248,12 @@ void on_write(fuse_req_t request, fuse_ino_t /*node*/, const char* bytes, size_t
 }
 
 void on_fsync(fuse_req_t request, fuse_ino_t /*node*/, int data_only, fuse_file_info* file) {
-  const bool implied =
-      state_of(request).implied_syncs.erase({handle_of(file), fuse_req_ctx(request)->pid}) > 0;
+  const pid_t thread = fuse_req_ctx(request)->pid;
+  const bool implied = state_of(request).implied_syncs.erase({handle_of(file), thread}) > 0;
   const SyncScope scope = data_only != 0 ? SyncScope::kData : SyncScope::kDataAndMetadata;
   if (implied && scope == SyncScope::kDataAndMetadata)
     disk_in(request).unsynced.metadata_synced(handle_of(file));
-  reply(request, implied ? 0 : disk_in(request).sync(handle_of(file), scope));
+  reply(request, implied ? 0 : disk_in(request).sync(handle_of(file), scope, thread));
 }
 
 void on_fallocate(fuse_req_t request, fuse_ino_t /*node*/, int mode, off_t at, off_t size,
