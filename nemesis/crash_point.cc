@@ -83,6 +83,7 @@ class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
   static Effect with_crash(Effect sum, const Effect& seen, const std::string& prefix) {
     if (seen.point.empty()) return sum;
     sum.bit |= seen.bit;
+    sum.disks.insert(sum.disks.end(), seen.disks.begin(), seen.disks.end());
     sum.evidence += (sum.evidence.empty() ? "" : "; ") + prefix + seen.evidence;
     return sum;
   }

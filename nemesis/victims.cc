@@ -67,6 +67,7 @@ void on_each(const std::vector<int>& nodes, const Power& power, Bite bite, Callb
         gathered->effect.installed &= seen->installed;
         bool& bit = gathered->effect.bit;
         bit = bite == Bite::kEverywhere ? bit && seen->bit : bit || seen->bit;
+        std::ranges::copy(seen->disks, std::back_inserter(gathered->effect.disks));
         if (!seen->evidence.empty()) {
           gathered->effect.evidence +=
               (gathered->effect.evidence.empty() ? "" : "; ") + seen->evidence;
@@ -93,6 +94,20 @@ static void put_backoffs(Value::Object& members, const Result<Effect>& effect) {
   put(members, "backoff", Value::array(std::move(links)));
 }
 
+static void put_disks(Value::Object& members, const Result<Effect>& effect) {
+  if (!effect || effect->disks.empty()) return;
+  Value::Array disks;
+  for (const DiskLoss& loss : effect->disks) {
+    Value::Object disk;
+    put(disk, "node", loss.node);
+    put(disk, "modelled", loss.modelled);
+    put(disk, "posix_only", loss.posix_only);
+    put(disk, "outside", Value::array(Value::Array(loss.outside.begin(), loss.outside.end())));
+    disks.push_back(Value::object(std::move(disk)));
+  }
+  put(members, "disks", Value::array(std::move(disks)));
+}
+
 Op fault_started(const Op& op, const Cluster& cluster, const std::vector<int>& victims,
                  const std::vector<Cut>& links, const Result<Effect>& effect,
                  const char* links_name) {
@@ -113,6 +128,7 @@ Op fault_started(const Op& op, const Cluster& cluster, const std::vector<int>& v
   if (effect) put(members, "evidence", effect->evidence);
   if (!effect) put(members, "error", effect.error().message);
   put_backoffs(members, effect);
+  put_disks(members, effect);
   Op done = complete(op, OpType::kInfo);
   done.value = Value::object(std::move(members));
   return done;
@@ -125,6 +141,7 @@ Op fault_stopped(const Op& op, const Result<Effect>& effect, bool tells) {
   if (effect) put(members, "evidence", effect->evidence);
   if (!effect) put(members, "error", effect.error().message);
   put_backoffs(members, effect);
+  put_disks(members, effect);
   Op done = complete(op, OpType::kInfo);
   done.value = Value::object(std::move(members));
   return done;

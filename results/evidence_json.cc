@@ -66,6 +66,18 @@ RunFinding finding_in(const Value& value) {
           .time = time_member(value, "time")};
 }
 
+Value power_losses_value(const PowerLosses& losses) {
+  if (losses.first_modelled == kNever && losses.outside.empty()) return {};
+  return sparse_object({{"first_modelled", time_or_null(losses.first_modelled)},
+                        {"first_posix_only", time_or_null(losses.first_posix_only)},
+                        {"outside", list_to_value(losses.outside)}});
+}
+
+PowerLosses power_losses_in(const Value& value) {
+  return {time_member(value, "first_modelled"), time_member(value, "first_posix_only"),
+          text_set(value["outside"])};
+}
+
 }  // namespace
 
 Value anomalies_to_value(const std::vector<Anomaly>& anomalies) {
@@ -128,6 +140,7 @@ Value evidence_to_value(const RunEvidence& evidence) {
                         {"reason", evidence.completion == Status::kValid ? "" : evidence.reason},
                         {"checks", text_map_to_value(evidence.checks)},
                         {"faults", tallies_to_value(evidence.faults)},
+                        {"power_losses", power_losses_value(evidence.power_losses)},
                         {"findings", list_to_value(evidence.findings, finding_value)},
                         {"excuses", list_to_value(evidence.excuses, excuse_to_value)},
                         {"planned_checks", list_to_value(evidence.purpose.checks)},
@@ -141,6 +154,7 @@ RunEvidence evidence_from_value(const Value& value) {
       .reason = text_member(value, "reason"),
       .checks = text_map_from_value(value["checks"]),
       .faults = tallies_from_value(value["faults"]),
+      .power_losses = power_losses_in(value["power_losses"]),
       .purpose = {text_set(value["planned_checks"]),
                   parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
                   value.bool_or("beyond_claims", false)}};

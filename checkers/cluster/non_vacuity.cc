@@ -23,6 +23,7 @@
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/facts.h"
+#include "checkers/cluster/power_losses.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/clock_offsets.h"
 #include "checkers/history/fault_traits.h"
@@ -101,6 +102,7 @@ class Audit {
     for (const FaultTally& tally : verdict_.faults)
       if (kinds.contains(tally.kind)) audit_faults(tally);
     audit_message_rules(kinds);
+    note_power_losses(history_, verdict_);
     audit_end();
     for (const auto& [name, number] : thresholds_) {
       verdict_.facts.emplace_back("threshold " + name, std::to_string(number));

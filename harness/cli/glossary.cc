@@ -93,8 +93,8 @@ const std::vector<GlossaryEntry>& glossary() {
        "Next: `assay certify --plan`; `--allow-untested FAULT` accepts an impossible fault.\n"},
       {"portability-warning",
        {},
-       "A failure after a power loss under strict POSIX directory rules, in a store that does\n"
-       "not claim posix_names. It does not change the certificate's verdict.\n"},
+       "A failure after a power loss undid what only strict POSIX rules allow, in a store that\n"
+       "does not claim posix_names. It does not change the certificate's verdict.\n"},
       {"not-run",
        {"not played"},
        "A planned test case that has no result, for example because the suite stopped early.\n"

@@ -88,13 +88,16 @@ bool RunEvidence::is_detected() const {
 }
 
 bool RunEvidence::is_warning(const RunFinding& finding) const {
+  if (const Nanos first = power_losses.first_posix_only; power_losses.first_modelled != kNever)
+    return purpose.beyond_claims && first != kNever && first <= finding.time;
+  // The history does not say what its power losses undid.
   return purpose.beyond_claims && std::ranges::any_of(faults, [&](const FaultTally& fault) {
            return fault.effect == FaultEffect::kPowerLoss && fault.first <= finding.time;
          });
 }
 
 RunEvidence evidence_of(const Verdict& run) {
-  RunEvidence evidence{.findings = findings_of(run)};
+  RunEvidence evidence{.power_losses = power_losses(run), .findings = findings_of(run)};
   take_completion(run, evidence);
   take_excuses(run, evidence);
   bool vacuous = run.safety == Safety::kVacuous;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/cluster/power_losses.h"
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"
 #include "results/assessment/status.h"
@@ -30,6 +31,7 @@ struct RunEvidence {
   // for a run that exercised too little.
   std::map<std::string, std::string> checks;
   std::vector<FaultTally> faults;
+  PowerLosses power_losses;
   std::vector<RunFinding> findings;
   std::vector<Excuse> excuses;
   RunPurpose purpose;

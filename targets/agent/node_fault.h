@@ -11,10 +11,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "checkers/history/disk_loss.h"
 #include "checkers/history/error.h"
 #include "targets/agent/process/daemons.h"
 #include "targets/agent/poll_loop.h"
@@ -39,6 +41,7 @@ struct FaultSeen {
   int64_t figure = 0;      // of a look, for whom the kind has one: the offset of a clock, in ns
   std::map<std::string, int64_t> passed = {};  // how often the store passed each crash point
   std::string point = {};                      // the one at which it was crashed
+  std::optional<DiskLoss> disk = {};           // of a power loss, without the node's name
 };
 
 class NodeFault {

@@ -48,7 +48,7 @@
 //                                                 node needs -> env to add to its starts
 //   fault   kind daemon [settings]                begins a fault of the node (node_fault.h), settings
 //                                                 {name: text} -> installed, bit, evidence, figure,
-//                                                 passed {crash point: times}, point
+//                                                 passed {crash point: times}, point, disk (disk_loss.h)
 //   unfault kind                                  ends it -> installed (it is over), bit, evidence
 //   look    kind                                  -> what is to be seen of it now, as of fault
 //   break   kind from:[address…] [settings]       from now on exactly the links FROM these addresses

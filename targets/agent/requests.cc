@@ -60,12 +60,16 @@ void send_probes(const std::string& address, bool tcp, int64_t count, size_t byt
 NodeFault::Done<FaultSeen> telling(const Responder& responder) {
   return [responder](const Result<FaultSeen>& seen) {
     if (!seen) return responder.fail(seen.error().message);
+    json disk;
+    if (const auto& loss = seen->disk)
+      disk = {{"modelled", loss->modelled}, {"posix_only", loss->posix_only}, {"outside", loss->outside}};
     responder.ok({{"installed", seen->installed},
                   {"bit", seen->bit},
                   {"evidence", seen->evidence},
                   {"figure", seen->figure},
                   {"passed", seen->passed},
-                  {"point", seen->point}});
+                  {"point", seen->point},
+                  {"disk", disk}});
   };
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/history/disk_loss.h"
 #include "targets/api/link_delay.h"
 #include "targets/api/link_fault.h"
 #include "targets/api/message_rule.h"
@@ -31,6 +32,7 @@ struct Effect {
   std::vector<Backoff> backoffs = {};
   std::map<std::string, int64_t> passed = {};  // as in FaultReport
   std::string point = {};
+  std::vector<DiskLoss> disks = {};
 };
 
 // A directed cut: packets from `from` to `to` are lost at `to`.

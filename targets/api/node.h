@@ -10,11 +10,13 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/disk_loss.h"
 #include "checkers/history/error.h"
 #include "checkers/history/time.h"
 #include "targets/api/file_view.h"
@@ -77,6 +79,7 @@ struct FaultReport {
   int64_t figure = 0;  // of a look, where the kind has one: the offset of a clock, in ns
   std::map<std::string, int64_t> passed = {};  // how often the store passed each crash point
   std::string point = {};                      // the one at which it was crashed
+  std::optional<DiskLoss> disk = {};           // of a power loss, without the node's name
 };
 
 struct KillReport {

@@ -99,12 +99,15 @@ void DiskFault::look_for_strays(const std::string& daemon) {
 Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
   if (skipped()) return FaultSeen{.installed = true, .evidence = "nothing was dropped"};
   FaultSeen seen{.installed = true, .bit = true};
+  DiskLoss& loss = seen.disk.emplace();
   if (disk_->real.is_mounted()) {
     if (const auto restored = disk_->real.restore_power(); !restored) return restored.error();
     seen.evidence = "power lost: the file system was shut down without a flush, and mounted again";
   } else {
     const auto lost = ask("lose " + seed);
     if (!lost) return lost.error();
+    loss.modelled = true;
+    loss.posix_only = static_cast<int64_t>(number_in(*lost, "posix_only"));
     seen.evidence = "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
                     std::to_string(number_in(*lost, "files")) + " files and " +
                     std::to_string(number_in(*lost, "entries")) +
@@ -117,12 +120,15 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
   }
   // A store that keeps its files elsewhere was merely killed, which proves nothing about its syncs.
   const std::string only = "{folder}/data, the only directory that loses power";
-  if (!disk_->used)
-    return FaultSeen{.installed = true, .evidence = "the store has no file in " + only};
-  if (disk_->stray.empty()) return seen;
-  return FaultSeen{.installed = true,
-                   .evidence = "the store writes outside " + only + ": move " + disk_->stray +
-                               " there, or list it in \"scratch\" if it holds no data"};
+  if (!disk_->used) {
+    seen.bit = false;
+    seen.evidence = "the store has no file in " + only;
+  } else if (!disk_->stray.empty()) {
+    seen.bit = false;
+    seen.evidence = "the store writes outside " + only + ": move " + disk_->stray +
+                    " there, or list it in \"scratch\" if it holds no data";
+  }
+  return seen;
 }
 
 }  // namespace assay::agent

@@ -158,6 +158,7 @@ class DiskCommands {
     if (disk_.damage) disk_.damage->lost_power();
     return "files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
            std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) +
+           " posix_only=" + std::to_string(lost.posix_only) +
            " unheld=" + std::to_string(disk_.held.refused()) + list_changes(lost.changes);
   }
 

@@ -4,7 +4,7 @@
 //
 // Commands come on one descriptor, a line each; each is answered by a line on the other:
 //   lose [SEED]      what was not synced is gone, but for what the seed draws
-//                                                -> ok files=… bytes=… torn=… entries=… unheld=…[: changes]
+//                   -> ok files=… bytes=… torn=… entries=… posix_only=… unheld=…[: changes]
 //   fail OP N        the N-th call of fsync, write or read from now on fails with EIO, once -> ok
 //   full BYTES       so many more bytes can be written, then ENOSPC                          -> ok
 //   slow MS          every sync takes so much longer                                         -> ok

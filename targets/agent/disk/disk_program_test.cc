@@ -250,8 +250,26 @@ const Script kJournalScripts[] = {
 
 TEST_F(DiskProgram, NamesTheFilesThatAPowerLossChanged) {
   play("mkdir d;create d/a one;create b x;fsync b;fsync d/a;append d/a more;rename b c");
-  EXPECT_EQ(ask("lose"), "ok files=1 bytes=4 torn=0 entries=1 unheld=0: d/a lost 4 bytes, rename of b to c undone");
-  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0 unheld=0");
+  EXPECT_EQ(ask("lose"), "ok files=1 bytes=4 torn=0 entries=1 posix_only=0 unheld=0: d/a lost 4 bytes, rename of b to c undone");
+  EXPECT_EQ(ask("lose"), "ok files=0 bytes=0 torn=0 entries=0 posix_only=0 unheld=0");
+}
+
+TEST_F(DiskProgram, CountsWhatOnlyStrictRulesUndo) {
+  const std::pair<const char*, int> scripts[] = {
+      {"create a x", 0},  // a journal may lose it too
+      {"create a x;fsync a", 1},
+      {"create a x;fsync a;create b x", 1},
+      {"create a x;fsync a;fsync-dir .", 0},
+      {"mkdir d;create d/a x;fsync-dir d", 1},
+      {"create a x;fsync a;truncate a 0;create b x;fsync-dir .", 1}};
+  for (const bool strict : {true, false}) {
+    ask(strict ? "names posix" : "names journal");
+    for (const auto& [script, count] : scripts) {
+      play(script);
+      EXPECT_THAT(ask("lose"), testing::HasSubstr("posix_only=" + std::to_string(strict ? count : 0))) << script;
+      clear();
+    }
+  }
 }
 
 TEST_F(DiskProgram, WithAJournalNamesBecomeDurableInOrder) { lose_after_each(kJournalScripts); }

@@ -72,8 +72,10 @@ void Unsynced::will_resize(int fd, off_t size) {
 void Unsynced::commit_for(ino_t inode, SyncScope scope) {
   if (const auto file = files_.find(inode); file != files_.end()) file->second.commit(now_);
   const auto last = last_changes_.find(inode);
-  if (strict_ || last == last_changes_.end()) return;
-  commit(scope == SyncScope::kData ? last->second.data : last->second.any);
+  if (last == last_changes_.end()) return;
+  const JournalPosition through = scope == SyncScope::kData ? last->second.data : last->second.any;
+  journal_end_ = std::max(journal_end_, through);
+  if (!strict_) commit(through);
 }
 
 void Unsynced::synced(int fd, SyncScope scope) {
@@ -216,7 +218,8 @@ void Unsynced::commit(JournalPosition through) {
 }
 
 void Unsynced::folder_synced(int fd) {
-  if (!strict_) return commit_for(inode_of(fd), SyncScope::kDataAndMetadata);
+  commit_for(inode_of(fd), SyncScope::kDataAndMetadata);
+  if (!strict_) return;
   struct stat info {};
   std::set<ino_t> settled{inode_of(fd)};
   while (!settled.empty()) {
@@ -273,10 +276,16 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed) {
   const auto ends = uncommitted();
   if (seed && !ends.empty() && rng.chance(ends.size() > entries_.size() ? 3 : 2, 4)) {
     const JournalPosition end = ends[rng.below(ends.size())];
-    for (auto& [inode, file] : files_) file.commit(end);
+    for (auto& [inode, file] : files_) {
+      // A journal that has a truncation has all that came before it.
+      for (const JournalPosition position : file.truncations())
+        if (position <= end) journal_end_ = std::max(journal_end_, position);
+      file.commit(end);
+    }
     if (!strict_) commit(end);
   }
   LostAtPowerOff lost;
+  for (const JournalPosition position : uncommitted()) lost.posix_only += position <= journal_end_;
   for (auto& [inode, file] : files_) {
     const FileLoss loss = file.lose(seed ? &rng : nullptr);
     lost.bytes += loss.bytes;

@@ -31,6 +31,7 @@ struct LostAtPowerOff {
   uint64_t bytes = 0;    // that were overwritten, appended or cut off, and are not any more
   uint64_t torn = 0;     // files that kept a part of what was not synced
   uint64_t entries = 0;  // that were undone
+  uint64_t posix_only = 0;  // undone entries and truncations that a journal would have kept
   std::vector<std::string> changes;  // for people: "wal/1 lost 512 bytes", "creation of tmp undone"
 };
 
@@ -104,6 +105,7 @@ class Unsynced {
   std::map<ino_t, LastChange> last_changes_;  // that are not committed
   std::map<ino_t, nlink_t> buried_;
   JournalPosition now_ = 0;
+  JournalPosition journal_end_ = 0;  // how far a journal is committed, or would be if not strict
   uint64_t graves_ = 0;
   bool strict_ = false;
 };

@@ -27,12 +27,15 @@ std::string describe(const ProcessEnd& end) {
   return end.signal ? "signal " + std::to_string(end.signal) : "code " + std::to_string(end.code);
 }
 
-Effect effect_of(const FaultReport& report, const std::string& prefix) {
+Effect effect_of(const FaultReport& report, const std::string& node) {
+  std::vector<DiskLoss> disks;
+  if (report.disk) disks.emplace_back(*report.disk).node = node;
   return {.installed = report.installed,
           .bit = report.bit,
-          .evidence = report.evidence.empty() ? "" : prefix + report.evidence,
+          .evidence = report.evidence.empty() ? "" : node + ": " + report.evidence,
           .passed = report.passed,
-          .point = report.point};
+          .point = report.point,
+          .disks = std::move(disks)};
 }
 
 // Of nodes that have no network of their own: nothing can be done to it.
@@ -437,11 +440,12 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
          done = std::move(done)](Result<FaultReport> report) {
           if (!report)
             return done(environment_error(self->name(node) + ": " + report.error().message));
-          const Effect seen = effect_of(*report, self->name(node) + ": ");
+          const Effect seen = effect_of(*report, self->name(node));
           if (kind == kClock) self->look_at_clock(node);
           if (self->members[node].running || !seen.bit) return done(seen);
           self->confirm_down(node, seen.evidence, [seen, done](Result<Effect> down) {
-            if (down) std::tie(down->passed, down->point) = std::tie(seen.passed, seen.point);
+            if (down)
+              std::tie(down->passed, down->point, down->disks) = std::tie(seen.passed, seen.point, seen.disks);
             done(std::move(down));
           });
         });
@@ -467,7 +471,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     member.hand->end_fault(kind, [self = shared_from_this(), kind, node,
                                   done = std::move(done)](Result<FaultReport> report) {
       if (!report) return done(environment_error(self->name(node) + ": " + report.error().message));
-      const Effect seen = effect_of(*report, self->name(node) + ": ");
+      const Effect seen = effect_of(*report, self->name(node));
       if (kind == kClock) self->look_at_clock(node);
       if (!seen.installed) return done(seen);
       Member& member = self->members[node];

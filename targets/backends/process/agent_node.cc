@@ -50,10 +50,15 @@ ResumeReport read_resume(const Json& reply) {
   return {reply.at("running"), reply.at("held"), reply.at("why")};
 }
 
+std::optional<DiskLoss> read_disk_loss(const Json& disk) {
+  if (disk.is_null()) return std::nullopt;
+  return DiskLoss{.modelled = disk.at("modelled"), .posix_only = disk.at("posix_only"), .outside = disk.at("outside")};
+}
+
 FaultReport read_fault(const Json& reply) {
   return {reply.at("installed"), reply.at("bit"), reply.at("evidence"),
           reply.value("figure", int64_t{0}), reply.value("passed", std::map<std::string, int64_t>()),
-          reply.value("point", "")};
+          reply.value("point", ""), read_disk_loss(reply.value("disk", Json()))};
 }
 
 CommandOutput read_output(const Json& reply) {
