@@ -24,7 +24,7 @@ class DiskRun : public testing::Test {
   Ended run_store(const std::string& mode, std::vector<std::string> options) const {
     const std::string description = scratch_.path() + "/store.json";
     std::ofstream(description) << fmt::format(
-        R"({{"name": "store", "nodes_max": 1, "scratch": [], "ops": ["read", "write", "cas"],
+        R"({{"name": "store", "nodes_max": 1, "ops": ["read", "write", "cas"],
             "claims": {{"read": "linearizable", "durable": "sync"}},
             "client": {{"command": ["python3", "{0}/targets/adapters/examples/starter/client.py"],
                         "concurrent": true}},
@@ -46,6 +46,12 @@ class DiskRun : public testing::Test {
 TEST_F(DiskRun, AStoreThatUsesSyncfsLosesNothing) {
   const Ended ended = run_store("syncfs", {"--nemesis", "power-loss", "--min-faults", "2"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+}
+
+TEST_F(DiskRun, AFileBesideTheDataDirectoryIsNamedWithoutScratch) {
+  const Ended ended = run_store("outside", {"--nemesis", "power-loss"});
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.out, testing::HasSubstr("did not reach {folder}/index:"));
 }
 
 TEST_F(DiskRun, AStoreThatRewritesInPlaceLosesItsState) {

@@ -3,6 +3,7 @@
 fsync, syncfs  append to a log and sync it with that call; both are correct
 no-sync        never syncs
 truncate       rewrites its state in place, so a crash can leave an empty file
+outside        like fsync, and also writes a file beside the data directory
 group          one thread syncs for all that have written before; correct
 group-late     the same, but it also counts what was written during the sync
 """
@@ -22,6 +23,9 @@ os.fsync(state)
 values: dict[str, object] = dict(json.loads(line) for line in whole_lines.splitlines())
 lock, sync_lock = threading.Lock(), threading.Lock()
 written = durable = 0
+if mode == "outside":
+    with open(os.path.join(directory, "..", "index"), "w") as index:
+        index.write("data")
 
 
 def persist(key: str) -> None:

@@ -9,6 +9,7 @@
 #include "results/report/html_elements.h"
 #include "results/report/html_style.h"
 #include "results/report/markup.h"
+#include "results/report/power_loss_notes.h"
 
 namespace assay::report::certificate_page {
 namespace {
@@ -63,6 +64,7 @@ std::string notices_html(const Certificate& certificate) {
     if (attempt_passed(cell) || shown_elsewhere || cell.status() == Status::kNotRun || ++cases > kCasesMax) continue;
     add(fmt::format("{}: {}. {}", run_link(cell.id, cell.run_folder), escape(attempt_verdict(cell)), text_html(attempt_note(cell), 300)));
   }
+  for (const std::string& line : power_loss_lines(certificate)) add(text_html(capitalised(line), 400));
   for (const RequirementResult& result : certificate.requirements)
     if (!result.met()) add(text_html(result.line()));
   std::vector<std::string> links;

@@ -5,6 +5,7 @@
 #include "results/certificate.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
+#include "results/report/power_loss_notes.h"
 
 namespace assay {
 namespace {
@@ -35,6 +36,8 @@ std::string guarantee_table(const Certificate& certificate, bool details) {
 
 std::string closing_lines(const Certificate& certificate, const std::string& folder) {
   std::string text;
+  for (const std::string& line : report::power_loss_lines(certificate))
+    text += report::printable(line) + "\n";
   for (const std::string& line : requirement_lines(certificate.requirements)) text += line + "\n";
   if (const std::string note = report::known_failures_note(certificate); !note.empty())
     text += report::printable(note) + "\n";
@@ -156,6 +159,8 @@ std::string certificate_markdown(const Certificate& certificate) {
   for (const RunExcuse& one : assessment.excuses)
     text += "- " + safe(report::excuse_line(one)) + "\n";
   for (const std::string& line : requirement_lines(certificate.requirements))
+    text += "- " + safe(line) + "\n";
+  for (const std::string& line : report::power_loss_lines(certificate))
     text += "- " + safe(line) + "\n";
   if (!certificate.settings.empty())
     text += "- settings: " + safe(report::settings_text(certificate.settings)) + "\n";

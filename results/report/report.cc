@@ -1,6 +1,7 @@
 #include "results/report/report.h"
 
 #include "results/report/crash_point_rows.h"
+#include "results/report/power_loss_notes.h"
 #include "results/report/run_facts.h"
 
 namespace assay {
@@ -29,6 +30,7 @@ std::vector<std::pair<std::string, std::string>> scope_rows(const Report& report
   auto rows = report::run_facts(report.history, report.digest, report.info);
   if (const auto failure = time_of_failure(report))
     std::ranges::move(report::crash_point_rows(report.history, *failure), std::back_inserter(rows));
+  std::ranges::move(report::power_loss_rows(report.verdict), std::back_inserter(rows));
   return rows;
 }
 

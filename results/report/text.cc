@@ -9,6 +9,7 @@
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
 #include "results/report/outage_timeline.h"
+#include "results/report/power_loss_notes.h"
 #include "results/report/run_failures.h"
 #include "results/report/words.h"
 
@@ -203,7 +204,9 @@ void put_short_scope(const Report& report, TextPage& page) {
     if (name == "settings" || name == "faults" || name == "operations" || name == "errors")
       page.row(name, report::shortened(text, kSummaryTextMax));
   for (const auto& [name, text] : report.scope)
-    if (name == report::kCrashedAtRow || name == report::kRepeatPointRow) page.row(name, text);
+    if (name == report::kCrashedAtRow || name == report::kRepeatPointRow || name == report::kOutsideFilesRow ||
+        name == report::kCompareDiskRow)
+      page.row(name, text);
 }
 
 void put_checkers(const Report& report, TextPage& page) {

@@ -61,10 +61,12 @@ class Installation {
   // The image that those hosts need, once it is placed on them.
   virtual std::optional<ImageArchive> image_archive() const { return {}; }
   // Glob patterns, absolute or relative to the node's folder, of the files outside its data folder
-  // that a daemon may write. Any other one voids a power loss. Empty: this is not checked.
+  // that a daemon may write. Any other one is reported. Empty: this is not checked.
   virtual std::vector<std::string> scratch_files(const Layout&, const NodeInfo&) const {
     return {};
   }
+  // Whether that list is known to be complete, so that any other file voids a power loss.
+  virtual bool declares_scratch() const { return false; }
   // Prints the store's version on its first line, on this machine; no argv: there is none.
   virtual CommandSpec version_command() const { return {}; }
 };

@@ -209,8 +209,6 @@ std::optional<CommandSpec> Deployment::bootstrap(const Layout& layout) const {
 
 std::vector<std::string> Deployment::scratch_files(const Layout& layout,
                                                    const NodeInfo& node) const {
-  // Older descriptions could not exempt their harmless files.
-  if (!d_->declares_scratch && !image_) return {};
   std::vector<std::string> patterns = filled(d_->scratch, layout, node);
   for (const std::string& log : filled(d_->logs, layout, node)) patterns.push_back(log);
   patterns.push_back(d_->name + ".log");
@@ -220,6 +218,9 @@ std::vector<std::string> Deployment::scratch_files(const Layout& layout,
     if (pattern.starts_with(node.folder + "/")) pattern.erase(0, node.folder.size() + 1);
   return patterns;
 }
+
+// Older descriptions could not exempt their harmless files.
+bool Deployment::declares_scratch() const { return d_->declares_scratch || image_; }
 
 std::vector<std::string> Deployment::uploads() const {
   std::vector<std::string> paths;

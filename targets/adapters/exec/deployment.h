@@ -24,6 +24,7 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   std::vector<CommandSpec> preparations(const Layout& layout, const NodeInfo& node) const override;
   std::optional<CommandSpec> bootstrap(const Layout& layout) const override;
   std::vector<std::string> scratch_files(const Layout& layout, const NodeInfo& node) const override;
+  bool declares_scratch() const override;
   std::vector<std::string> uploads() const override;
   std::optional<ImageArchive> image_archive() const override;
   CommandSpec version_command() const override;

@@ -131,14 +131,12 @@ TEST_F(DeploymentTest, AnOptionTakesOnlyItsValues) {
   EXPECT_EQ(made.error().message, R"(s.o: expected one of a, b, found "c")");
 }
 
-TEST_F(DeploymentTest, StrayFilesAreSoughtOnlyIfScratchIsDeclared) {
+TEST_F(DeploymentTest, StrayFilesAreSoughtEvenIfScratchIsNotDeclared) {
   const Layout one{.nodes = {{.name = "n1", .folder = "/n1"}}};
-  EXPECT_TRUE(
-      (*make(R"("start": ["true"])"))->installation().scratch_files(one, one.nodes[0]).empty());
-  EXPECT_FALSE((*make(R"("start": ["true"], "scratch": [])"))
-                   ->installation()
-                   .scratch_files(one, one.nodes[0])
-                   .empty());
+  const auto plain = make(R"("start": ["true"])");
+  EXPECT_FALSE((*plain)->installation().scratch_files(one, one.nodes[0]).empty());
+  EXPECT_FALSE((*plain)->installation().declares_scratch());
+  EXPECT_TRUE((*make(R"("start": ["true"], "scratch": [])"))->installation().declares_scratch());
 }
 
 TEST_F(DeploymentTest, EndpointsMakeItASharedRunningCluster) {

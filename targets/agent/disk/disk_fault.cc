@@ -45,6 +45,7 @@ Result<void> DiskFault::probe(bool* leftover) {
 Result<void> DiskFault::mount(const Settings& settings) {
   disk_->folder = setting(settings, "folder", context_.data_folder.c_str());
   disk_->scratch = setting(settings, "scratch", "");
+  disk_->declares_scratch = settings.contains("declares_scratch");
   if (const std::string type = setting(settings, "filesystem", "fuse"); type != "fuse")
     return disk_->real.mount(disk_->folder, type);
   if (auto mounted = disk_->fuse.mount(disk_->folder); !mounted) return mounted;
@@ -92,14 +93,18 @@ void DiskFault::watch_for_strays() {
 
 void DiskFault::look_for_strays(const std::string& daemon) {
   disk_->used = disk_->used || holds_a_file(disk_->folder);
-  if (const auto& strays = disk_->strays; strays && disk_->stray.empty())
-    disk_->stray = strays->find(context_.daemons.tree(daemon));
+  constexpr size_t kOutsideMax = 8;
+  if (const auto& strays = disk_->strays)
+    for (const std::string& path : strays->find(context_.daemons.tree(daemon)))
+      if (disk_->outside.size() < kOutsideMax) disk_->outside.insert(path);
 }
 
 Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
   if (skipped()) return FaultSeen{.installed = true, .evidence = "nothing was dropped"};
   FaultSeen seen{.installed = true, .bit = true};
   DiskLoss& loss = seen.disk.emplace();
+  if (const auto& strays = disk_->strays)
+    for (const std::string& path : disk_->outside) loss.outside.push_back(strays->label(path));
   if (disk_->real.is_mounted()) {
     if (const auto restored = disk_->real.restore_power(); !restored) return restored.error();
     seen.evidence = "power lost: the file system was shut down without a flush, and mounted again";
@@ -123,9 +128,9 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
   if (!disk_->used) {
     seen.bit = false;
     seen.evidence = "the store has no file in " + only;
-  } else if (!disk_->stray.empty()) {
+  } else if (disk_->declares_scratch && !disk_->outside.empty()) {
     seen.bit = false;
-    seen.evidence = "the store writes outside " + only + ": move " + disk_->stray +
+    seen.evidence = "the store writes outside " + only + ": move " + *disk_->outside.begin() +
                     " there, or list it in \"scratch\" if it holds no data";
   }
   return seen;

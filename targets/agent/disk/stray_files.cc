@@ -51,15 +51,21 @@ StrayFiles::StrayFiles(const std::string& data_folder, const std::string& scratc
   initial_ = scan();
 }
 
-std::string StrayFiles::find(const std::vector<pid_t>& processes) const {
+std::set<std::string> StrayFiles::find(const std::vector<pid_t>& processes) const {
+  std::set<std::string> found;
   for (const auto& [path, written] : scan()) {
     const auto before = initial_.find(path);
-    if (before == initial_.end() || before->second != written) return path;
+    if (before == initial_.end() || before->second != written) found.insert(path);
   }
   for (const pid_t process : processes)
     for (const fs::path& path : files_written_by(process))
-      if (holds_data(path, "/proc/" + std::to_string(process) + "/root")) return path;
-  return "";
+      if (holds_data(path, "/proc/" + std::to_string(process) + "/root")) found.insert(path);
+  return found;
+}
+
+std::string StrayFiles::label(const std::string& path) const {
+  const std::string inside = node_folder_.string() + "/";
+  return path.starts_with(inside) ? "{folder}/" + path.substr(inside.size()) : path;
 }
 
 bool StrayFiles::is_exempt(const fs::path& path) const {

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,9 +17,11 @@ class StrayFiles {
   // relative to the node's folder, which is the parent of `data_folder`.
   StrayFiles(const std::string& data_folder, const std::string& scratch);
 
-  // A non-empty file that has changed in the node's folder since construction, or that one of the
-  // processes has open or mapped for writing anywhere; empty if there is none.
-  std::string find(const std::vector<pid_t>& processes) const;
+  // The non-empty files that have changed in the node's folder since construction, or that one of
+  // the processes has open or mapped for writing anywhere.
+  std::set<std::string> find(const std::vector<pid_t>& processes) const;
+  // A path as it is on every node: "{folder}/wal".
+  std::string label(const std::string& path) const;
 
  private:
   using WriteTimes = std::map<std::filesystem::path, std::filesystem::file_time_type>;

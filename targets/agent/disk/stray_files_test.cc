@@ -17,9 +17,9 @@ TEST(StrayFileSearch, FindsDataBesideTheDataFolderButNoLogsOrConfiguration) {
   const StrayFiles strays(node.path("data"), "store.log\ntmp/\n");
   for (const char* file : {"data/db", "tmp/a", "store.log", "node.log", "store.pid"})
     std::ofstream(node.path(file)) << "x";
-  EXPECT_EQ(strays.find({}), "");
+  EXPECT_EQ(strays.find({}).size(), 0U);
   std::ofstream(node.path("wal/1.log")) << "x";
-  EXPECT_EQ(strays.find({}), std::filesystem::canonical(node.path("wal/1.log")).string());
+  EXPECT_EQ(strays.find({}), std::set{std::filesystem::canonical(node.path("wal/1.log")).string()});
 }
 
 TEST(StrayFileSearch, FindsAFileElsewhereOnlyIfItIsOpenForWriting) {
@@ -35,8 +35,8 @@ TEST(StrayFileSearch, FindsAFileElsewhereOnlyIfItIsOpenForWriting) {
         [pid] { return read_whole("/proc/" + std::to_string(pid) + "/comm") == "sleep\n"; }));
     return pid;
   };
-  EXPECT_EQ(strays.find({holder("r", "<")}), "");
-  EXPECT_EQ(strays.find({holder("w", ">>")}), std::filesystem::canonical(file).string());
+  EXPECT_EQ(strays.find({holder("r", "<")}).size(), 0U);
+  EXPECT_EQ(strays.find({holder("w", ">>")}), std::set{std::filesystem::canonical(file).string()});
 }
 
 }  // namespace

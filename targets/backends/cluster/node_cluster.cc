@@ -293,6 +293,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     fault.settings["folder"] = layout.nodes[node].folder + "/data";
     for (const std::string& pattern : target.installation().scratch_files(layout, layout.nodes[node]))
       fault.settings["scratch"] += pattern + "\n";
+    if (target.installation().declares_scratch()) fault.settings["declares_scratch"] = "true";
     members[node].hand->prepare_fault(
         fault, [self = shared_from_this(), node, first, done = std::move(done)](const auto& env) {
           if (!env) return done(env.error());
