@@ -1,5 +1,6 @@
 #include "nemesis/networks.h"
 
+#include "nemesis/ext4.h"
 #include "nemesis/registry.h"
 
 namespace assay {
@@ -49,6 +50,9 @@ std::map<std::string, std::string> faults_unavailable_to(const NodePowers& agent
   for (const Nemesis* nemesis : all_nemeses())
     if (!nemesis->node_fault().empty())
       faults.emplace(nemesis->kind(), agent.no_fault(std::string(nemesis->node_fault())));
+  if (const auto ext4 = agent.facilities.find("ext4");
+      ext4 != agent.facilities.end() && !ext4->second.works)
+    faults[kPowerLossOnExt4] = ext4->second.text;
   if (controls_links) {
     if (!agent.cut) faults["partition"] = agent.no_cut;
     if (!agent.delay) faults["delay"] = agent.no_delay;

@@ -9,6 +9,7 @@
 #include "harness/suite/purpose.h"
 #include "harness/suite/redundant_cases.h"
 #include "harness/suite/suite.h"
+#include "nemesis/ext4.h"
 #include "nemesis/own.h"
 #include "nemesis/selection.h"
 #include "targets/api/guarded_transactions.h"
@@ -288,6 +289,10 @@ class SuitePlanner {
     auto spec = full_spec(entry, minimal);
     if (!spec) return spec.error();
     adapt_faults(*spec, fault_site(*served));
+    if (const std::string why = obstacle_to_ext4(*spec, fault_site(*served)); !why.empty()) {
+      exclude("test case " + entry.name, why);
+      return {};
+    }
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();
     SuiteCell cell{{id_of(entry, *plan), std::move(*spec)},
@@ -308,6 +313,16 @@ class SuitePlanner {
       fitted_.push_back(fitted_case(entry, profile_, cell.cell.spec, *plan, paired));
     add_token_kinds(std::move(cell), paired);
     return {};
+  }
+
+  // Why a case that the profile puts on ext4 cannot run. What --set asks for is never skipped.
+  std::string obstacle_to_ext4(const TestSpec& spec, const FaultSite& site) const {
+    if (!selects_ext4(spec.set) || selects_ext4(request_.settings)) return "";
+    const Nemesis& power_loss = standard_nemesis(FaultEffect::kPowerLoss);
+    if (const auto fits = power_loss.fits(site, options_in(spec.set, power_loss)); !fits)
+      return fits.error().message;
+    const auto unavailable = request_.unavailable_faults.find(kPowerLossOnExt4);
+    return unavailable == request_.unavailable_faults.end() ? "" : unavailable->second;
   }
 
   // Without damage or crash points, the rest of a case about them adds nothing.

@@ -200,6 +200,8 @@ void Agent::probe_faults() {
     if (const auto [name, detail] = fault->facility(); !name.empty())
       hello_["facilities"][name] = {{"works", probed.ok()},
                                     {"text", probed ? detail : probed.error().message}};
+    for (const auto& [name, tried] : fault->probe_optional())
+      hello_["facilities"][name] = {{"works", tried.ok()}, {"text", tried ? "" : tried.error().message}};
   }
 }
 

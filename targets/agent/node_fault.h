@@ -61,6 +61,8 @@ class NodeFault {
     std::string name, detail;
   };
   virtual Facility facility() const { return {}; }
+  // Tries the facilities that only some of its settings need, by name.
+  virtual std::map<std::string, Result<void>> probe_optional() const { return {}; }
   // Before a daemon's first start: what must be there from then on, and what to add to the
   // environment of every start.
   virtual void prepare(const Settings&, Done<Environment> done) { done(Environment{}); }

@@ -54,7 +54,7 @@ struct NodePowers {
   bool delay = false;
   std::string no_delay;
   std::map<std::string, std::string> faults;  // each kind -> why it is not possible; "": it is
-  std::map<std::string, FacilityProbe> facilities;  // "fuse", and cgroup controllers by name
+  std::map<std::string, FacilityProbe> facilities;  // "fuse", "ext4", and cgroup controllers by name
 
   // Why a kind is not possible here; empty where it is.
   std::string no_fault(const std::string& kind) const {

@@ -14,6 +14,9 @@ class PowerLoss : public DiskFault {
   using DiskFault::DiskFault;
   std::string kind() const override { return "power-loss"; }
   void will_start() override { watch_for_strays(); }
+  std::map<std::string, Result<void>> probe_optional() const override {
+    return {{"ext4", LoopDisk::probe("ext4")}};
+  }
 
   // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
   // torn writes show, and on a fast disk it would rarely happen by chance.

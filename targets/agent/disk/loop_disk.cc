@@ -4,6 +4,7 @@
 #include <linux/loop.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
+#include <sys/sysmacros.h>
 
 #include <cerrno>
 #include <filesystem>
@@ -28,7 +29,38 @@ Result<ToolOutput> make_file_system(const std::string& type, const std::string& 
                    "nodiscard,lazy_itable_init,lazy_journal_init", image});
 }
 
+// The path of a loop device that is free now.
+Result<std::string> free_loop_device() {
+  const Fd control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
+  if (!control) return errno_error("/dev/loop-control");
+  const int number = ::ioctl(control.get(), LOOP_CTL_GET_FREE);
+  if (number < 0) return errno_error("no free loop device");
+  const std::string name = "loop" + std::to_string(number);
+  std::string path = "/dev/" + name;
+  // A container's /dev has only the devices that existed at its start.
+  if (::access(path.c_str(), F_OK) != 0) {
+    std::istringstream id(text_in("/sys/block/" + name + "/dev"));
+    if (unsigned driver = 0, unit = 0; id >> driver && id.ignore() && id >> unit)
+      ::mknod(path.c_str(), S_IFBLK | 0600, makedev(driver, unit));
+  }
+  return path;
+}
+
 }  // namespace
+
+// The mount and the ioctl are meant to fail, with errors that come after all other checks.
+Result<void> LoopDisk::probe(const std::string& type) {
+  if (::mount("/dev/null", "/proc", type.c_str(), MS_SILENT, nullptr) != 0 && errno != ENOTBLK)
+    return errno_error("cannot mount " + type);
+  if (find_tool("mkfs." + type).empty()) return environment_error("mkfs." + type + " not found");
+  const auto path = free_loop_device();
+  if (!path) return path.error();
+  const Fd device(::open(path->c_str(), O_RDONLY | O_CLOEXEC));
+  loop_config no_file{.fd = UINT32_MAX};
+  if (!device || (::ioctl(device.get(), LOOP_CONFIGURE, &no_file) != 0 && errno != EBADF))
+    return errno_error(*path);
+  return {};
+}
 
 bool LoopDisk::remove_leftovers() const {
   bool found = false;
@@ -44,13 +76,12 @@ bool LoopDisk::remove_leftovers() const {
 }
 
 Result<void> LoopDisk::attach(const std::string& image) {
-  const Fd control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
   const Fd file(::open(image.c_str(), O_RDWR | O_CLOEXEC));
-  if (!control || !file) return errno_error("/dev/loop-control");
+  if (!file) return errno_error(image);
   for (;;) {
-    const int number = ::ioctl(control.get(), LOOP_CTL_GET_FREE);
-    if (number < 0) return errno_error("no free loop device");
-    device_path_ = "/dev/loop" + std::to_string(number);
+    const auto path = free_loop_device();
+    if (!path) return path.error();
+    device_path_ = *path;
     Fd device(::open(device_path_.c_str(), O_RDWR | O_CLOEXEC));
     loop_config config{.fd = static_cast<uint32_t>(file.get())};
     config.info.lo_flags = LO_FLAGS_AUTOCLEAR;

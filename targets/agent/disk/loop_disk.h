@@ -19,6 +19,8 @@ class LoopDisk {
   LoopDisk(const LoopDisk&) = delete;
   LoopDisk& operator=(const LoopDisk&) = delete;
 
+  // Why a file system of this type is not possible here. It mounts nothing.
+  static Result<void> probe(const std::string& type);
   bool remove_leftovers() const;  // true if there were any
 
   // The folder must be empty. `type` is "ext4" or "xfs".
