@@ -133,6 +133,7 @@ Value cell_to_value(const CertificateCell& cell) {
   put(members, "coverage", numbers(cell.coverage));
   if (!cell.spaces.empty()) put(members, "spaces", spaces_to_value(cell.spaces));
   if (!cell.growth.empty()) put(members, "growth", list_to_value(cell.growth));
+  if (!cell.ext4_repeat_of.empty()) put(members, "ext4_repeat_of", Value(cell.ext4_repeat_of));
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
   if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
@@ -167,6 +168,7 @@ CertificateCell cell_from_value(const Value& value) {
     for (const auto& [name, items] : value["spaces"].as_object())
       cell.spaces[std::string(name.text())] = numbers_in(items);
   cell.growth = texts_in(value["growth"]);
+  cell.ext4_repeat_of = text_in(value, "ext4_repeat_of");
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
   cell.requirements = requirements_from_value(value["requirements"]);

@@ -29,6 +29,7 @@ struct CertificateCell {
   uint64_t seed = 0;
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
   std::string token_kind;  // where the target has several; empty: it has one
+  std::string ext4_repeat_of;  // the test case whose failure it tries to show on ext4, if any
   std::string reason;
   std::string witness;
   std::string run_folder;    // relative to the certificate's folder

@@ -538,6 +538,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
     "spaces": {"title": "per enumerated space, how often each known item was covered", "type": "object",
                "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
+    "ext4_repeat_of": {"title": "the test case whose failure this run tries to show on ext4", "type": "string"},
     "growth": {"title": "resources of nodes that kept growing", "type": "array", "items": {"type": "string"}},
     "nodes": {"type": "integer"},
     "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},

@@ -110,6 +110,7 @@ CertificateCell blank_record(const SuiteCell& cell) {
   record.nodes = spec.nodes.value_or(0);
   record.control_for = cell.control_for;
   record.token_kind = cell.token_kind;
+  record.ext4_repeat_of = cell.ext4_repeat_of;
   return record;
 }
 

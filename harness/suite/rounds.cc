@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
+#include "harness/suite/follow_ups.h"
 #include "harness/suite/records.h"
 
 namespace assay {
@@ -104,19 +105,16 @@ class RoundRunner {
     return run_suite(options, executor_, console_);
   }
 
-  // A failure beyond the store's claims is only a warning. Its test case runs again within them, so
-  // that a bug which does not need the harsher fault still counts.
-  Result<SuiteEnd> run_follow_ups(const Suite& suite, int round) {
-    Suite follow_ups;
-    for (const SuiteCell& cell : suite.cells) {
-      const CertificateCell* record = recorded(cell.cell.id);
-      if (!cell.purpose.beyond_claims || record == nullptr || !is_violation(record->status()))
-        continue;
-      SuiteCell& again = follow_ups.cells.emplace_back(cell);
-      again.cell.id += ".as-claimed";
-      again.cell.spec.set = cell.claimed_settings;
-      again.purpose.beyond_claims = false;
-    }
+  Result<SuiteEnd> run_follow_ups(Suite suite, int round) {
+    const std::vector<SuiteCell> as_claimed = follow_ups_.as_claimed(suite);
+    auto end = run_more({as_claimed}, round);
+    if (!end || *end != SuiteEnd::kCompleted) return end;
+    suite.cells.insert(suite.cells.end(), as_claimed.begin(), as_claimed.end());
+    const auto on_ext4 = follow_ups_.on_ext4(suite);
+    return on_ext4 ? run_more({*on_ext4}, round) : on_ext4.error();
+  }
+
+  Result<SuiteEnd> run_more(const Suite& follow_ups, int round) {
     if (follow_ups.cells.empty()) return SuiteEnd::kCompleted;
     if (auto keyed = compute_keys(follow_ups); !keyed) return keyed.error();
     return run_round(follow_ups, round);
@@ -206,6 +204,7 @@ class RoundRunner {
   Console& console_;
   RoundsResult result_;
   RecordSet records_;
+  FollowUps follow_ups_{request_, options_.known_failures, records_};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
   std::map<std::string, int64_t> coverage_;  // situation -> times reached
   bool violated_ = false;

@@ -44,6 +44,7 @@ struct SuiteCell {
   // Of a test case beyond the target's claims: the settings without those that go beyond them.
   std::map<std::string, std::string> claimed_settings;
   Nanos duration;  // expected
+  std::string ext4_repeat_of = {};  // as in CertificateCell
 };
 
 struct Suite {

@@ -81,6 +81,15 @@ int64_t RunEvidence::took_effect(FaultEffect effect) const {
   return count;
 }
 
+std::vector<RunFinding> RunEvidence::after_modelled_power_loss() const {
+  if (power_losses.first_modelled == kNever) return {};
+  std::vector<RunFinding> after = findings;
+  std::erase_if(after, [&](const RunFinding& finding) {
+    return finding.consequence || finding.time < power_losses.first_modelled;
+  });
+  return after;
+}
+
 bool RunEvidence::is_detected() const {
   return control_for && std::ranges::any_of(findings, [&](const RunFinding& finding) {
            return finding.status == Status::kInvalid && finding.violates.contains(*control_for);

@@ -46,6 +46,8 @@ struct RunEvidence {
 
   Status outcome() const;
   int64_t took_effect(FaultEffect effect) const;
+  // The findings that may depend on the disk model, without their consequences.
+  std::vector<RunFinding> after_modelled_power_loss() const;
   // Whether it is a negative control that violated its own guarantee.
   bool is_detected() const;
   // Whether a finding is no more than a portability warning.

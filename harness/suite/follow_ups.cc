@@ -1,0 +1,87 @@
+#include "harness/suite/follow_ups.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "harness/plan/plan.h"
+#include "harness/suite/purpose.h"
+#include "nemesis/ext4.h"
+#include "nemesis/selection.h"
+
+namespace assay {
+namespace {
+
+constexpr int kRunsOnExt4 = 3;
+
+Result<TestSpec> spec_on_ext4(TestSpec spec) {
+  const auto plan = make_plan(spec);
+  if (!plan) return plan.error();
+  std::vector<FaultSpec>& faults = spec.nemesis.emplace();
+  for (const PlannedFault& fault : plan->faults) {
+    const Nemesis* counterpart = counterpart_on_ext4(*fault.nemesis);
+    if (counterpart != fault.nemesis) set_options(spec.set, *fault.nemesis, {});
+    if (counterpart == nullptr) continue;
+    const FaultSpec kept{std::string(counterpart->kind()), fault.shapes};
+    const auto is_same = [&](const FaultSpec& other) {
+      return other.kind == kept.kind && other.shapes == kept.shapes;
+    };
+    if (std::ranges::none_of(faults, is_same)) faults.push_back(kept);
+  }
+  select_ext4(spec.set);
+  return spec;
+}
+
+Result<void> add_runs_on_ext4(const SuiteCell& cell, std::vector<SuiteCell>& runs) {
+  const auto spec = spec_on_ext4(cell.cell.spec);
+  if (!spec) return spec.error();
+  const auto plan = make_plan(*spec);
+  if (!plan) return plan.error();
+  Rng seeds(plan->seed);
+  for (int number = 1; number <= kRunsOnExt4; ++number) {
+    SuiteCell& run = runs.emplace_back(cell);
+    run.cell = {fmt::format("{}.ext4-{}", cell.cell.id, number), *spec};
+    run.cell.spec.seed = seeds.next() >> 32;
+    run.purpose = purpose_of(*plan);
+    run.ext4_repeat_of = cell.cell.id;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<SuiteCell> FollowUps::as_claimed(const Suite& round) const {
+  std::vector<SuiteCell> runs;
+  for (const SuiteCell& cell : round.cells) {
+    const CertificateCell* record = records_.find(cell.cell.id);
+    if (record == nullptr) continue;
+    const auto is_warning = [&](const RunFinding& one) { return record->evidence.is_warning(one); };
+    if (std::ranges::none_of(record->evidence.findings, is_warning)) continue;
+    SuiteCell& run = runs.emplace_back(cell);
+    run.cell.id += ".as-claimed";
+    run.cell.spec.set = cell.claimed_settings;
+    run.purpose.beyond_claims = false;
+  }
+  return runs;
+}
+
+Result<std::vector<SuiteCell>> FollowUps::on_ext4(const Suite& round) {
+  std::vector<SuiteCell> runs;
+  if (request_.unavailable_faults.contains(kPowerLossOnExt4)) return runs;
+  const auto& token_kinds = round.obligations.token_kinds;
+  for (const SuiteCell& cell : round.cells) {
+    const CertificateCell* record = records_.find(cell.cell.id);
+    if (record == nullptr || cell.control_for) continue;
+    // A run with another kind of token would be half a pair.
+    if (!token_kinds.empty() && cell.token_kind != token_kinds.front()) continue;
+    const size_t before = repeated_.size();
+    for (const RunFinding& finding : record->evidence.after_modelled_power_loss())
+      if (const KnownFailure* entry = entry_for(finding, known_);
+          entry == nullptr || entry->expired)
+        repeated_.insert(finding.fingerprint);
+    if (repeated_.size() == before) continue;
+    if (const auto added = add_runs_on_ext4(cell, runs); !added) return added.error();
+  }
+  return runs;
+}
+
+}  // namespace assay
