@@ -735,7 +735,9 @@ void NodeCluster::look_at_fault(const std::string& kind, int node, Callback<Effe
   state_->members[node].hand->look_at_fault(
       kind, [name = state_->name(node), done = std::move(done)](const Result<FaultReport>& report) {
         if (!report) return done(environment_error(name + ": " + report.error().message));
-        done(effect_of(*report, ""));
+        Effect seen = effect_of(*report, name);
+        seen.evidence = report->evidence;  // the caller names the node
+        done(std::move(seen));
       });
 }
 void NodeCluster::await_election(Nanos patience, Callback<int> done) {
