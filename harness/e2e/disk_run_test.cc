@@ -24,7 +24,7 @@ class DiskRun : public testing::Test {
   Ended run_store(const std::string& mode, std::vector<std::string> options) const {
     const std::string description = scratch_.path() + "/store.json";
     std::ofstream(description) << fmt::format(
-        R"({{"name": "store", "nodes_max": 1, "ops": ["read", "write", "cas"],
+        R"({{"name": "store", "nodes_max": 1, "ops": ["read", "write", "cas", "delete"],
             "claims": {{"read": "linearizable", "durable": "sync"}},
             "client": {{"command": ["python3", "{0}/targets/adapters/examples/starter/client.py"],
                         "concurrent": true}},
@@ -65,8 +65,8 @@ TEST_F(DiskRun, AGroupCommitMustNotCountWritesDuringItsSync) {
   for (const auto& [mode, faults, code] :
        {std::tuple("group", "2", 0), std::tuple("group-late", "40", 1)}) {
     const Ended ended =
-        run_store(mode, {"--nemesis", "power-loss", "--min-faults", faults, "--concurrency", "16",
-                         "--set", "power-loss.overlap_ms=20"});
+        run_store(mode, {"--nemesis", "power-loss", "--min-faults", faults, "--workload", "churn",
+                         "--concurrency", "16", "--set", "power-loss.overlap_ms=20"});
     EXPECT_EQ(ended.code, code) << mode << ended.out << ended.err;
   }
 }
