@@ -38,6 +38,7 @@ struct Act {
 
 struct Wrongs {  // one in so many; 0: never
   uint64_t guard_ignored = 12, refused = 12, stale_read = 12, token_reused = 20, spoilt = 6;
+  uint64_t applied_twice = 12;
 };
 
 class Simulation {
@@ -116,6 +117,9 @@ class Simulation {
     if (act.unknown()) return;
     act.revision = next.revision;
     act.at = revision_;
+    if (act.deletes() || !one_in(wrongs_.applied_twice)) return;
+    next.revision = next.was = ++revision_;
+    states.push_back(next);
   }
   void spoil(Act& act) {
     if (!one_in(wrongs_.spoilt)) return;
@@ -148,6 +152,9 @@ inline History history_of(const std::vector<Act>& acts, bool orderable) {
   HistoryHeader header;
   header.present = true;
   header.token_orderable = orderable;
+  static const Value raw =
+      Value::object({{Symbol("claims"), Value::object({{Symbol("guarded-write"), Value(true)}})}});
+  header.raw = raw;
   builder.set_header(header);
   std::vector<Op> open(acts.size());
   for (const auto& [time, i] : lines) {
@@ -392,6 +399,35 @@ inline bool sound_tokens(const std::vector<Act>& acts, bool orderable) {
       if (a.key == b.key && a.ret < b.call && a.revision > b.revision) return false;
       if (scale && a.revision == b.revision) return false;
     }
+  }
+  return true;
+}
+// K4, a write has one token: some choice of a token for each unknown write explains every read. A
+// token that was read before any write of its value began is left to dirty-reads. Values may repeat.
+inline bool one_token_per_write(std::vector<Act> acts) {
+  const auto may_have_made = [](const Act& write, const Act& read) {
+    return write.what == What::kWrite && write.end != End::kConflict && write.key == read.key &&
+           write.value == read.value;
+  };
+  for (const Act& read : acts) {
+    if (read.writes() || read.revision == 0) continue;
+    int seen = read.ret;
+    for (const Act& other : acts)
+      if (!other.writes() && other.key == read.key && other.revision == read.revision)
+        seen = std::min(seen, other.ret);
+    bool written = false, explained = false;
+    for (const Act& write : acts) {
+      written |= may_have_made(write, read) && write.call < seen;
+      explained |= may_have_made(write, read) && write.revision == read.revision;
+    }
+    if (!written || explained) continue;
+    for (Act& write : acts) {
+      if (!may_have_made(write, read) || write.revision != 0 || write.call > seen) continue;
+      write.revision = read.revision;
+      if (one_token_per_write(acts)) return true;
+      write.revision = 0;
+    }
+    return false;
   }
   return true;
 }

@@ -5,6 +5,7 @@
 //                    same. Where tokens are ordered, a write that was invoked after another had
 //                    returned has the higher one. Where the revisions of keys are those of the store,
 //                    no two accepted changes have one, whatever their keys (a txn is one change).
+//                    If all that holds, a write must also have only one token (write_tokens.h).
 //                    A store that claims guarded writes and gives no tokens cannot tell states
 //                    apart: invalid where the clients need it (they compare tokens, or act on what
 //                    they have read), else there is nothing to judge
@@ -23,8 +24,11 @@
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/root_cause.h"
+#include "checkers/versions/write_tokens.h"
 #include "checkers/words.h"
 
 namespace assay::revisions {
@@ -156,16 +160,30 @@ Verdict judge_absence(const History& history, int64_t accepted) {
   return verdict;
 }
 
+void check_one_token_per_write(const History& history, const KeyEvents& events, const Budget& budget,
+                               Findings& findings, Verdict& verdict) {
+  std::vector<std::pair<Symbol, ExtraToken>> found;
+  each_key(events, budget, verdict, [&](const KeyTrack& track) {
+    if (auto extra = find_extra_token(history, track)) found.emplace_back(track.key, std::move(*extra));
+  });
+  // Other checkers see a repeated write only as a stale read, so reports lead with this witness.
+  std::stable_partition(found.begin(), found.end(), [](const auto& one) { return one.second.applied_twice; });
+  if (!found.empty() && found.front().second.applied_twice)
+    verdict.facts.emplace_back(fact::kRootCause, found.front().second.finding.headline);
+  for (auto& [key, extra] : found) findings.add(key, std::move(extra.finding));
+}
+
 Verdict judge_tokens(const History& history, const Budget& budget) {
   Verdict verdict{.name = "tokens"};
   const KeyEvents events(history);
   const bool orderable = history.header().token_orderable;
-  int64_t states = 0, accepted = 0, without = 0;
+  int64_t states = 0, accepted = 0, stored = 0, without = 0;
   Findings findings(history, verdict);
   each_key(events, budget, verdict, [&](const KeyTrack& track) {
     for (const KeyEvent& event : track.events) {
       states += tells_state(event);
       accepted += event.accepted();
+      stored += event.accepted() && !event.deletes();  // a delete makes no token
       without += event.accepted() && !event.deletes() && event.revision.none();
     }
     auto found = repeated_token(history, track);
@@ -176,8 +194,10 @@ Verdict judge_tokens(const History& history, const Budget& budget) {
     if (auto found = shared_by_keys(history, events))
       findings.add(found->first, std::move(found->second));
   }
+  if (verdict.safety == Safety::kValid && tokens_identify_writes(history) && !is_released_run(history.header()))
+    check_one_token_per_write(history, events, budget, findings, verdict);
   findings.conclude();
-  if (states == 0 && verdict.safety == Safety::kValid) return judge_absence(history, accepted);
+  if (states == 0 && verdict.safety == Safety::kValid) return judge_absence(history, stored);
   verdict.counts = {{"answers with a token", states}, {"writes accepted", accepted}};
   if (without > 0)
     verdict.facts.emplace_back(fact::kNotTested,
@@ -321,6 +341,7 @@ class Revisions : public Checker {
   Verdict check(const History& history, const Budget& budget) const override {
     Verdict verdict{.name = "revisions"};
     verdict.add(judge_tokens(history, budget));
+    if (names_root_cause(verdict.children[0])) verdict.facts.emplace_back(fact::kRootCause, verdict.reason);
     if (history.header().token_orderable) {
       if (auto header = judge_header(history)) {
         verdict.add(std::move(*header));

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/registry.h"
+#include "checkers/root_cause.h"
 #include "checkers/testing/testing_verdicts.h"
 
 namespace assay::revisions {
@@ -128,6 +129,44 @@ TEST(Revisions, WithoutTokensStatesCannotBeToldApartWhereThatIsClaimedAndNeeded)
   EXPECT_EQ(revisions_checker().check(history_of(loop), Budget{}).safety, Safety::kVacuous);
   EXPECT_EQ(testing_verdicts::without_time(revisions_checker(), write(1, 2)).safety,
             Safety::kUnknown);
+}
+
+constexpr const char* kGuarded = R"({"token":"orderable","claims":{"guarded-write":true}})";
+const std::string kUnknownWrite = "7 invoke write k 1\n7 info write k 1\n";
+std::string read_one(int revision) {
+  return "1 invoke read k\n1 ok read k 1 revision=" + std::to_string(revision) + "\n";
+}
+
+TEST(Revisions, AWriteHasOneToken) {
+  for (const std::string& first : {write(1, 3), kUnknownWrite + read_one(3)}) {
+    const Verdict verdict = judge(first + read_one(110), kGuarded);
+    EXPECT_EQ(verdict.reason, "write with two version tokens on k");
+    EXPECT_THAT(headline_of(verdict), HasSubstr("wrote 1 once, but it has revisions 3 and 110: either"));
+    EXPECT_FALSE(names_root_cause(verdict));
+  }
+}
+
+TEST(Revisions, AValueThatComesBackWithANewTokenWasAppliedTwice) {
+  for (const char* header : {kGuarded, R"({"token":"opaque","claims":{"guarded-write":true}})"}) {
+    for (const std::string& between : {write(2, 4), kDelete}) {
+      const Verdict verdict = judge(write(1, 3) + between + read_one(110), header);
+      EXPECT_EQ(verdict.reason, "write applied twice on k");
+      EXPECT_TRUE(names_root_cause(verdict));
+    }
+  }
+  const std::string failed = "7 invoke write k 1\n7 fail write k 1\n";
+  EXPECT_THAT(headline_of(judge(write(1, 3) + write(2, 4) + failed + read_one(110), kGuarded)),
+              HasSubstr("failed or has another revision"));
+}
+
+TEST(Revisions, ASecondTokenMayHaveAnotherSource) {
+  for (const std::string& source : {kUnknownWrite, write(1, 110), std::string("7 invoke write k 1\n7 ok write k 1\n"),
+                                    std::string("7 invoke add k 0\n7 ok add k 0\n")})
+    EXPECT_EQ(judge(write(1, 3) + source + read_one(110), kGuarded).safety, Safety::kValid) << source;
+  for (const char* header : {R"({"claims":{"guarded-write":false}})",
+                             R"({"claims":{"guarded-write":true,"own-revisions":true}})",
+                             R"({"claims":{"guarded-write":true},"initial":1})"})
+    EXPECT_EQ(judge(write(1, 3) + read_one(2), header).safety, Safety::kValid) << header;
 }
 
 }  // namespace

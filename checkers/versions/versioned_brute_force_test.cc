@@ -56,7 +56,7 @@ TEST_P(VersionedBruteForce, TheCheckersOfVersionsSayWhatTheDefinitionsSay) {
   Tally orders, paths, tokens, headers, conflicts;
   uint64_t no_order = 0;
   for (uint64_t i = 0; i < histories_of_a_shard(); ++i) {
-    const Wrongs wrongs = rng.chance(1, 3) ? Wrongs{0, 0, 0, 0, 0} : Wrongs{};
+    const Wrongs wrongs = rng.chance(1, 3) ? Wrongs{0, 0, 0, 0, 0, 0} : Wrongs{};
     const std::vector<Act> acts = Simulation(rng, wrongs).run();
     const bool orderable = rng.chance(3, 4);
     const History history = history_of(acts, orderable);
@@ -83,7 +83,7 @@ TEST_P(VersionedBruteForce, TheCheckersOfVersionsSayWhatTheDefinitionsSay) {
     }
     ASSERT_EQ(says_valid(update_chain_checker(), history), path) << orderable << text_of(acts);
     paths.add(path);
-    const bool sound = sound_tokens(acts, orderable);
+    const bool sound = sound_tokens(acts, orderable) && one_token_per_write(acts);
     ASSERT_EQ(says_valid(revisions_checker(), history, "tokens"), sound) << text_of(acts);
     tokens.add(sound);
     if (!judged) {
@@ -110,6 +110,22 @@ TEST_P(VersionedBruteForce, TheCheckersOfVersionsSayWhatTheDefinitionsSay) {
   std::printf("orders %lu/%lu paths %lu/%lu tokens %lu/%lu headers %lu/%lu conflicts %lu/%lu none %lu\n",
               orders.valid, orders.invalid, paths.valid, paths.invalid, tokens.valid, tokens.invalid,
               headers.valid, headers.invalid, conflicts.valid, conflicts.invalid, no_order);
+}
+
+TEST(VersionedBruteForceOfWrites, EachHasOneTokenAlsoIfValuesRepeat) {
+  Rng rng(1);
+  uint64_t extra_tokens = 0;
+  for (uint64_t i = 0; i < histories_of_a_shard(); ++i) {
+    const bool correct = rng.chance(1, 3);
+    std::vector<Act> acts = Simulation(rng, correct ? Wrongs{0, 0, 0, 0, 0, 0} : Wrongs{0, 0, 6, 0, 6, 3}).run();
+    for (Act& act : acts) act.value = act.value == 0 ? 0 : 1 + act.value % 2;
+    if (!sound_tokens(acts, false)) continue;
+    const bool valid = says_valid(revisions_checker(), history_of(acts, false), "tokens");
+    ASSERT_EQ(valid, one_token_per_write(acts)) << text_of(acts);
+    ASSERT_TRUE(valid || !correct) << text_of(acts);
+    extra_tokens += !valid;
+  }
+  EXPECT_GT(extra_tokens, histories_of_a_shard() / 100);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
 #include "checkers/messaging/message_findings.h"
+#include "checkers/versions/write_tokens.h"
 
 namespace assay {
 namespace {
@@ -34,6 +35,7 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"dirty-reads", "", "dirty-read", "", dirty, {}, kForkedLog, kWrongState},
       {"one-history", "", "divergent-history", "", forked, {}, kWrongState, divergence},
       {"convergence", "", "divergent-history/replicas", "divergent-history", {kConvergence}, {}, kWrongState, divergence},
+      {"revisions/tokens", revisions::kTwoTokens, "write-with-two-tokens", "", {kUniqueVersions}, {}, kWrongState, kWrongState},
       {"revisions/tokens", "", "divergent-history/tokens", "divergent-history", {kUniqueVersions}, {}, kWrongState, kWrongState},
       {"update-chain", "", "lost-update", "", {kConflictDetection, kNoLostUpdates, kRetryAfterConflict}, {}, kWrongState, kWrongUpdate | kWrongOrder},
       {"durable", kUpdate, "lost-write/update", "lost-write", {kNoLostUpdates, kRetryAfterConflict}, lost, updates, kWrongUpdate | kWrongOrder},
