@@ -1,5 +1,6 @@
 // api: every answer to a generated call is the one that the reference model gives.
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "checkers/facts.h"
 #include "checkers/findings.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -81,21 +83,39 @@ class ApiAudit {
         prefixes_[watch.op.key().text()].watches.push_back(&watch);
       }
     }
-    for (const auto& [name, prefix] : prefixes_) {
+    replay_prefixes([&](const PrefixCalls& prefix) {
       ReplayResult result = replay_by_revision(prefix, timeline, budget_);
+      if (ordered || !result.violation) return result;
       // Revisions that are no order would make right answers look wrong.
-      if (!ordered && result.violation) result.violation->kind = ViolationKind::kRevision;
-      take(name, result);
-    }
+      result.violation->kind = ViolationKind::kRevision;
+      if (goes_on_)
+        result.undecided = "answers cannot be checked once their revisions are out of order";
+      return result;
+    });
   }
 
   void check_without_revisions() {
-    for (const auto& [name, prefix] : prefixes_) take(name, replay_in_sequence(prefix, budget_));
+    replay_prefixes([&](const PrefixCalls& prefix) { return replay_in_sequence(prefix, budget_); });
     const auto is_unchecked = [](const Call& call) { return call.is_ok() && call.stale; };
     if (std::ranges::any_of(calls_.calls, is_unchecked))
       verdict_.add({.name = "stale-reads",
                     .safety = Safety::kUnknown,
                     .reason = "reads that may be stale cannot be checked without revisions"});
+  }
+
+  // A replay stops at a violation. It is repeated past each kind that it has found, so that a known
+  // failure hides no other kind.
+  void replay_prefixes(const std::function<ReplayResult(const PrefixCalls&)>& replay) {
+    for (auto& [name, prefix] : prefixes_) {
+      while (true) {
+        const ReplayResult result = replay(prefix);
+        take(name, result);
+        if (!goes_on_ || !result.violation || !result.undecided.empty()) break;
+        prefix.reported.insert(result.violation->kind);
+        // Wrong watches must not decide which indeterminate writes took effect.
+        if (result.violation->kind == ViolationKind::kWatch) prefix.watches.clear();
+      }
+    }
   }
 
   void take(std::string_view prefix, const ReplayResult& result) {
@@ -141,6 +161,10 @@ class ApiAudit {
                        {"indeterminate writes", indeterminate},
                        {"of these, took effect", resolved_},
                        {"possible states, at most", states_max_}};
+    if (goes_on_ && verdict_.safety == Safety::kInvalid && rejected > 0)
+      verdict_.add({.name = "rejected-calls",
+                    .safety = Safety::kUnknown,
+                    .reason = "the store rejected calls that its claims allow"});
     if (verdict_.safety != Safety::kValid) return;
     if (rejected > 0) {
       nothing_judged(fmt::format("the store rejected {} that its claims allow",
@@ -160,6 +184,7 @@ class ApiAudit {
   const History& history_;
   const Calls& calls_;
   const Budget& budget_;
+  const bool goes_on_ = !is_released_run(history_.header());
   std::map<std::string_view, PrefixCalls> prefixes_;
   std::map<ViolationKind, size_t> found_;
   int64_t resolved_ = 0, states_max_ = 0;

@@ -229,6 +229,35 @@ TEST(ApiChecker, ChecksInSequenceWithoutRevisions) {
       "unknown");
 }
 
+TEST(ApiChecker, AViolationHidesNoOtherKind) {
+  const auto outcomes = [](const std::string& rest) {
+    return testing_verdicts::outcomes_of(judge(kStart + rest));
+  };
+  const std::string wrong_read = read(kGetAll, kOldA, 4);
+  const std::string wrong_delete = write(R"({"op":"delete","key":"a"})", R"({"count":2})", 5);
+  EXPECT_EQ(outcomes(wrong_read + write(put("c", "4"), "{}", 5)), "read");
+  EXPECT_EQ(outcomes(watch(kEventA) + wrong_read + wrong_delete), "watch read write");
+  EXPECT_EQ(outcomes(write(put("c", "4"), "{}", 4) + wrong_read), "revision revision unknown");
+}
+
+TEST(ApiChecker, FollowsTheBranchThatAWrongComparisonTook) {
+  const auto txn = [](const char* value) {
+    return fmt::format(
+        R"({{"op":"txn","if":[{{"key":"a","field":"version","is":">","operand":9}}],)"
+        R"("then":[{}]}})",
+        put("a", value));
+  };
+  const auto outcomes = [&](const std::string& between, const char* entry) {
+    return testing_verdicts::outcomes_of(
+        judge(kStart + write(txn("4"), R"({"succeeded":true,"steps":[{}]})", 5) + between +
+              read(R"({"op":"get","key":"a"})",
+                   fmt::format(R"({{"entries":[{}],"count":1}})", entry), 6)));
+  };
+  EXPECT_EQ(outcomes("", R"(["a","4",2,5,3])"), "comparison");
+  EXPECT_EQ(outcomes(lost(txn("5")), R"(["a","5",2,6,4])"), "comparison");
+  EXPECT_EQ(outcomes("", R"(["a","3",2,4,2])"), "comparison read");
+}
+
 TEST(ApiChecker, WhatItCannotCheckIsNeverValid) {
   EXPECT_EQ(testing_verdicts::without_time(api_checker(), kStart, kRevisions).word(),
             Word::kUnknown);

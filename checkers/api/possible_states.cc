@@ -53,6 +53,13 @@ PossibleStates::PossibleStates(const PrefixCalls& prefix, const Budget& budget, 
     : prefix_(prefix), budget_(budget), guesses_max_(guesses_max) {
   for (const Call* call : prefix.calls)
     if (call->is_indeterminate_write()) indeterminate_.push_back(call);
+  for (const Call* call : indeterminate_) {
+    outcomes_.emplace_back(call, BranchChoice::kByComparison);
+    if (branch_choice() == BranchChoice::kByComparison || call->request.as<ApiTxn>() == nullptr)
+      continue;
+    outcomes_.emplace_back(call, BranchChoice::kSuccess);
+    outcomes_.emplace_back(call, BranchChoice::kFailure);
+  }
 }
 
 ReplayResult PossibleStates::finish() {
@@ -64,11 +71,11 @@ ReplayResult PossibleStates::finish() {
 void PossibleStates::branch(size_t first, const Attempt& attempt) {
   const size_t last = states_.size();
   for (size_t i = first; i < last && !stopped(); ++i) {
-    for (const Call* call : indeterminate_) {
+    for (const auto& [call, choice] : outcomes_) {
       const size_t id = call->op.id();
       if (std::ranges::binary_search(states_[i].applied, id)) continue;
       PossibleState next{states_[i].model, states_[i].applied, states_[i].guesses, {}};
-      const Placement placement = attempt(*call, next.model);
+      const Placement placement = attempt(*call, choice, next.model);
       if (placement == Placement::kImpossible) continue;
       if (placement == Placement::kGuessed && ++next.guesses > guesses_max_) {
         result_.exhaustive = false;
@@ -98,8 +105,11 @@ void PossibleStates::keep(const Operation& op, int64_t revision, const Test& tes
       simplest = std::move(mismatch);
     }
   }
-  if (kept.empty() && simplest) return report(op, revision, *simplest);
-  states_ = std::move(kept);
+  if (!kept.empty()) {
+    states_ = std::move(kept);
+  } else if (simplest && !prefix_.reported.contains(simplest->kind)) {
+    report(op, revision, *simplest);
+  }
 }
 
 void PossibleStates::require_any(const Operation& op, const Test& test) {

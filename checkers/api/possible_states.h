@@ -29,7 +29,7 @@ class PossibleStates {
   // Advances one state, or returns why the answer does not fit it.
   using Test = std::function<std::optional<Mismatch>(PossibleState&)>;
   // Applies an indeterminate write to a model.
-  using Attempt = std::function<Placement(const Call&, ReferenceModel&)>;
+  using Attempt = std::function<Placement(const Call&, BranchChoice, ReferenceModel&)>;
 
   // Both references must outlive it. States that need more guesses are left out.
   PossibleStates(const PrefixCalls& prefix, const Budget& budget, size_t guesses_max = SIZE_MAX);
@@ -39,6 +39,11 @@ class PossibleStates {
   void give_up(std::string why) { result_.undecided = std::move(why); }
   ReplayResult finish();
 
+  // For calls that were answered.
+  BranchChoice branch_choice() const {
+    return prefix_.reported.contains(ViolationKind::kComparison) ? BranchChoice::kAsAnswered
+                                                                 : BranchChoice::kByComparison;
+  }
   const std::vector<const Call*>& indeterminate() const { return indeterminate_; }
   size_t size() const { return states_.size(); }
 
@@ -61,6 +66,7 @@ class PossibleStates {
   const Budget& budget_;
   const size_t guesses_max_;
   std::vector<const Call*> indeterminate_, writes_;
+  std::vector<std::pair<const Call*, BranchChoice>> outcomes_;  // of the indeterminate writes
   std::vector<PossibleState> states_ = std::vector<PossibleState>(1);
   ReplayResult result_;
 };

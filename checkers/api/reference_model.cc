@@ -64,7 +64,8 @@ void sort_entries(const ApiGet& get, const ApiAnswer* actual, std::vector<ApiEnt
 // One call on one model.
 class Execution {
  public:
-  Execution(ReferenceModel& model, int64_t revision) : model_(model), revision_(revision) {}
+  Execution(ReferenceModel& model, int64_t revision, BranchChoice choice)
+      : model_(model), revision_(revision), choice_(choice) {}
 
   Effect run(const ApiCall& call, const ApiAnswer* actual) {
     // Comparisons at every depth see the state before the call.
@@ -133,8 +134,14 @@ class Execution {
     return answer;
   }
 
+  bool succeeds(const ApiTxn& txn, const ApiAnswer* actual) const {
+    if (choice_ == BranchChoice::kAsAnswered && actual != nullptr) return actual->succeeded;
+    return choice_ == BranchChoice::kSuccess ||
+           (choice_ != BranchChoice::kFailure && succeeds_.at(&txn));
+  }
+
   ApiAnswer answer_to(const ApiTxn& txn, const ApiAnswer* actual) {
-    ApiAnswer answer{.succeeded = succeeds_.at(&txn)};
+    ApiAnswer answer{.succeeded = succeeds(txn, actual)};
     for (const ApiCall& call : answer.succeeded ? txn.success : txn.failure) {
       const size_t i = answer.steps.size();
       const bool answered = actual != nullptr && i < actual->steps.size();
@@ -145,12 +152,14 @@ class Execution {
 
   ReferenceModel& model_;
   const int64_t revision_;
+  const BranchChoice choice_;
   std::map<const ApiTxn*, bool> succeeds_;
   std::vector<Change> changes_;
 };
 
-Effect ReferenceModel::apply(const ApiCall& call, int64_t revision, const ApiAnswer* actual) {
-  return Execution(*this, revision).run(call, actual);
+Effect ReferenceModel::apply(const ApiCall& call, int64_t revision, const ApiAnswer* actual,
+                             BranchChoice choice) {
+  return Execution(*this, revision, choice).run(call, actual);
 }
 
 std::vector<ApiEntry> ReferenceModel::entries_in(const KeyRange& range) const {

@@ -24,13 +24,17 @@ struct Effect {
   std::vector<Change> changes;
 };
 
+// Which branch a transaction takes. All but the first follow a store whose comparisons are wrong.
+enum class BranchChoice : uint8_t { kByComparison, kAsAnswered, kSuccess, kFailure };
+
 class ReferenceModel {
  public:
   // Runs a call whose changes get this revision; 0 in a store without revisions. The model holds
   // one state, so a get at a past revision is answered as if it were at the current one.
-  // `actual` is the store's answer, if there is one. It only breaks ties in a sort, whose order the
-  // specification leaves open.
-  Effect apply(const ApiCall& call, int64_t revision, const ApiAnswer* actual = nullptr);
+  // `actual` is the store's answer, if there is one. It breaks ties in a sort, whose order the
+  // specification leaves open, and serves kAsAnswered.
+  Effect apply(const ApiCall& call, int64_t revision, const ApiAnswer* actual = nullptr,
+               BranchChoice choice = BranchChoice::kByComparison);
 
   friend bool operator==(const ReferenceModel&, const ReferenceModel&) = default;
   uint64_t hash() const;

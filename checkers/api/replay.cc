@@ -12,8 +12,9 @@ namespace assay::api {
 namespace {
 
 std::optional<Mismatch> run_and_compare(const ApiCall& call, const ApiAnswer& actual,
-                                        int64_t revision, PossibleState& state) {
-  return compare_answers(call, state.model.apply(call, revision, &actual).answer, actual);
+                                        int64_t revision, BranchChoice choice,
+                                        PossibleState& state) {
+  return compare_answers(call, state.model.apply(call, revision, &actual, choice).answer, actual);
 }
 
 // Walks through the revisions that matter to a prefix. Others are only room for indeterminate
@@ -54,7 +55,8 @@ class RevisionReplay {
       }
       for (const Reading& reading : stop.readings)
         states_.keep(reading.call->op, revision, [&, at = revision](PossibleState& state) {
-          return run_and_compare(*reading.step, *reading.answer, at + 1, state);
+          return run_and_compare(*reading.step, *reading.answer, at + 1, states_.branch_choice(),
+                                 state);
         });
       if (states_.size() != before || stop.write != nullptr) states_.merge_duplicates();
       previous = revision;
@@ -127,9 +129,10 @@ class RevisionReplay {
   // Lets the states from `first` on take one indeterminate write at this revision.
   void branch_at(int64_t revision, size_t first, const std::set<Symbol>& sighted) {
     const std::vector<const Watch*>& watches = watches_at(revision);
-    states_.branch(first, [&](const Call& call, ReferenceModel& model) {
+    states_.branch(first, [&](const Call& call, BranchChoice choice, ReferenceModel& model) {
       if (revision <= timeline_.revision_before(call.op)) return Placement::kImpossible;
-      const std::vector<Change> changes = model.apply(call.request, revision).changes;
+      const std::vector<Change> changes =
+          model.apply(call.request, revision, nullptr, choice).changes;
       const auto disagrees = [&](const Watch* watch) {
         return compare_watch(*watch, revision, changes).has_value();
       };
@@ -169,7 +172,8 @@ class RevisionReplay {
   void apply_write(const Call& call) {
     const std::vector<const Watch*>& watches = watches_at(call.at);
     states_.keep(call.op, call.at, [&](PossibleState& state) {
-      Effect effect = state.model.apply(call.request, call.at, &call.answer);
+      Effect effect =
+          state.model.apply(call.request, call.at, &call.answer, states_.branch_choice());
       state.changes = std::move(effect.changes);
       return compare_answers(call.request, effect.answer, call.answer);
     });
@@ -217,16 +221,16 @@ ReplayResult replay_in_sequence(const PrefixCalls& prefix, const Budget& budget)
     }
     for (size_t first = 0; first < states.size() && !states.stopped();) {
       const size_t before = states.size();
-      states.branch(first, [&](const Call& write, ReferenceModel& model) {
+      states.branch(first, [&](const Call& write, BranchChoice choice, ReferenceModel& model) {
         if (write.op.invoke_position() > end) return Placement::kImpossible;
-        const auto changes = model.apply(write.request, 0).changes;
+        const auto changes = model.apply(write.request, 0, nullptr, choice).changes;
         const auto differs = [](const Change& change) { return change.before != change.after; };
         return std::ranges::any_of(changes, differs) ? Placement::kGuessed : Placement::kImpossible;
       });
       first = before;
     }
     const auto test = [&](PossibleState& state) {
-      return run_and_compare(call.request, call.answer, 0, state);
+      return run_and_compare(call.request, call.answer, 0, states.branch_choice(), state);
     };
     // Overlapping reads may have run in either order, so neither may rule out a state for the
     // other.

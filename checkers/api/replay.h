@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,10 +22,11 @@ namespace assay::api {
 struct PrefixCalls {
   std::vector<const Call*> calls;
   std::vector<const Watch*> watches;  // each with its events in order of revision
+  std::set<ViolationKind> reported;   // by earlier replays; this one goes on past them
 };
 
 struct ReplayResult {
-  std::optional<Violation> violation;  // the first
+  std::optional<Violation> violation;  // the first of a new kind
   std::string undecided;               // why it stopped early; empty if it did not
   int64_t resolved = 0;                // indeterminate writes that must have taken effect
   int64_t states_max = 0;

@@ -7,9 +7,12 @@
 //     form, as in Jepsen, that holds only among the sends of one process.
 //   - With linearizable reads, a poll is empty only if no such record was known before it began.
 //
-// Apart from one sort of the offsets, the time is linear. log_test.cc has the brute-force oracle.
+// A record that one rule has blamed is left out of the later ones, which check all the others.
+// Apart from sorting and searching the offsets, the time is linear. log_test.cc has the brute-force
+// oracle.
 #include <algorithm>
 #include <unordered_map>
+#include <utility>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
@@ -43,17 +46,21 @@ class LogCheck {
       }
   }
 
-  // Each step counts on those before it: without one sequence, gaps in it mean nothing.
-  std::optional<Finding> run() {
+  MessageFindings run(LogTotals& totals) && {
     for (const auto step :
          {&LogCheck::place_records, &LogCheck::order_records, &LogCheck::check_final_polls,
           &LogCheck::check_polls, &LogCheck::check_passed_records, &LogCheck::check_append_order,
-          &LogCheck::check_empty_polls})
-      if (auto finding = (this->*step)()) return finding;
-    return std::nullopt;
+          &LogCheck::check_empty_polls}) {
+      (this->*step)();
+      std::erase_if(order_,
+                    [&](const Placement& placed) { return facts_[placed.record].is_blamed; });
+    }
+    add_to(totals);
+    return std::move(found_);
   }
 
-  void add_to(LogTotals& totals, bool is_valid) const {
+ private:
+  void add_to(LogTotals& totals) const {
     totals.polls += std::ssize(log_.polls);
     const bool is_stuck = every_node_waits();
     const auto in_log = [&](uint32_t record) {
@@ -62,7 +69,8 @@ class LogCheck {
     for (uint32_t record = 0; record < facts_.size(); ++record) {
       totals.acknowledged += is_acknowledged(record);
       totals.read += facts_[record].reader != kNoOperation;
-      if (!is_valid || !is_acknowledged(record)) continue;
+      // Where records were lost, further missing ones are the same violation.
+      if (!is_acknowledged(record) || facts_[record].is_blamed || found_.has(kLost)) continue;
       // An earlier read of a record shows nothing about the faults that followed.
       const bool is_unchecked =
           totals.has_final_polls ? !facts_[record].is_kept : is_unread(record);
@@ -72,15 +80,14 @@ class LogCheck {
     }
   }
 
- private:
   struct Facts {
     int64_t offset = kNoOffset;
     uint32_t first = kNoOperation;   // the first operation to return its offset
     uint32_t last = kNoOperation;    // the last of them to begin
     uint32_t reader = kNoOperation;  // the first poll of them
     Position known = kOpen;          // when `first` returned
-    uint32_t rank = 0;               // in order_
     bool is_kept = false;            // a final poll returned it
+    bool is_blamed = false;          // it is lost, or shares its offset
   };
 
   bool is_acknowledged(uint32_t record) const { return log_.records[record].is_acknowledged; }
@@ -115,7 +122,7 @@ class LogCheck {
     facts.first = id;
   }
 
-  std::optional<Finding> place_records() {
+  void place_records() {
     for (uint32_t record = 0; record < facts_.size(); ++record) {
       const LogRecord& appended = log_.records[record];
       if (appended.acknowledged_at != kNoOffset)
@@ -123,8 +130,7 @@ class LogCheck {
     }
     for (const Poll& poll : log_.polls)
       for (const Placement& seen : log_.results_of(poll))
-        if (auto finding = place(seen, history_[poll.id])) return finding;
-    return std::nullopt;
+        if (auto finding = place(seen, history_[poll.id])) found_.add(std::move(*finding));
   }
 
   std::optional<Finding> place(const Placement& seen, const Operation& poll) {
@@ -151,16 +157,18 @@ class LogCheck {
     return std::nullopt;
   }
 
-  std::optional<Finding> order_records() {
+  void order_records() {
     for (uint32_t record = 0; record < facts_.size(); ++record)
       if (facts_[record].offset != kNoOffset) order_.push_back({facts_[record].offset, record});
     std::ranges::stable_sort(order_, {}, &Placement::offset);
-    for (uint32_t rank = 0; rank < order_.size(); ++rank) {
-      facts_[order_[rank].record].rank = rank;
-      if (rank > 0 && order_[rank - 1].offset == order_[rank].offset)
-        return collision(order_[rank - 1].record, order_[rank].record);
+    for (size_t rank = 1; rank < order_.size(); ++rank) {
+      if (order_[rank - 1].offset != order_[rank].offset) continue;
+      const uint32_t a = order_[rank - 1].record, b = order_[rank].record;
+      Finding finding = collision(a, b);
+      // A log that has lost records gives their offsets to others.
+      if (finding.variant != kOffsetReused || !found_.has(kLost)) found_.add(std::move(finding));
+      facts_[a].is_blamed = facts_[b].is_blamed = true;
     }
-    return std::nullopt;
   }
 
   // Whether an acknowledged record gave way to another for good.
@@ -190,21 +198,23 @@ class LogCheck {
   }
 
   // A record that was read once is lost too, if the final polls pass it and none returns it.
-  std::optional<Finding> check_final_polls() {
-    if (final_polls_.empty()) return std::nullopt;
+  void check_final_polls() {
+    if (final_polls_.empty()) return;
     std::vector<Placement> absent;
     for (const Placement& placed : order_)
-      if (is_acknowledged(placed.record) && facts_[placed.record].last < final_polls_.front().id)
+      if (is_acknowledged(placed.record) && !facts_[placed.record].is_kept &&
+          facts_[placed.record].last < final_polls_.front().id)
         absent.push_back(placed);
     for (const Poll& poll : final_polls_) {
-      const auto first = std::ranges::lower_bound(absent, poll.from, {}, &Placement::offset);
-      if (first == absent.end()) continue;
+      auto next = std::ranges::lower_bound(absent, poll.from, {}, &Placement::offset);
       for (const Placement& seen : log_.results_of(poll))
-        if (seen.offset > first->offset)
-          return lost(first->record, "no final poll returned it: " + skip_text(poll, seen.offset),
-                      {facts_[first->record].reader, poll.id});
+        for (; next != absent.end() && next->offset < seen.offset; ++next) {
+          if (std::exchange(facts_[next->record].is_blamed, true)) continue;
+          found_.add(lost(next->record,
+                          "no final poll returned it: " + skip_text(poll, seen.offset),
+                          {facts_[next->record].reader, poll.id}));
+        }
     }
-    return std::nullopt;
   }
 
   std::string skip_text(const Poll& poll, int64_t went_to) const {
@@ -220,41 +230,52 @@ class LogCheck {
                  {facts_[record].first, facts_[record].reader, poll.id, poll.previous});
   }
 
-  std::optional<Finding> check_polls() {
+  void check_polls() {
     for (const Poll& poll : log_.polls) {
       int64_t least = poll.from;  // of the next record
+      auto expected = std::ranges::lower_bound(order_, least, {}, &Placement::offset);
       for (const Placement& seen : log_.results_of(poll)) {
-        if (seen.offset < least)
-          return found(kReordered, "reordered records",
-                       fmt::format("{} expected offset {} or later, but read {}",
-                                   who(history_[poll.id]), least, named(seen.record)),
-                       {poll.id, poll.previous});
-        const uint32_t rank = facts_[seen.record].rank;
-        if (least != kNoOffset && rank > 0 && order_[rank - 1].offset >= least)
-          return skipped(order_[rank - 1].record, poll, seen.offset);
+        if (seen.offset < least) {
+          found_.add(
+              found(kReordered, "reordered records",
+                    fmt::format("{} expected offset {} or later, but read record {} at offset {}",
+                                who(history_[poll.id]), least,
+                                message_text(log_.records[seen.record].value), seen.offset),
+                    {poll.id, poll.previous}));
+          continue;
+        }
+        if (expected != order_.end() && expected->offset < seen.offset) {
+          expected = std::ranges::lower_bound(order_, seen.offset, {}, &Placement::offset);
+          if (least != kNoOffset)
+            found_.add(skipped(std::prev(expected)->record, poll, seen.offset));
+        }
+        if (expected != order_.end() && expected->offset == seen.offset) {
+          // Only a duplicate, aborted or unwritten record can stand in another's place here.
+          if (expected->record != seen.record)
+            found_.add(skipped(expected->record, poll, seen.offset));
+          ++expected;
+        }
         least = seen.offset == INT64_MAX ? seen.offset : seen.offset + 1;
       }
     }
-    return std::nullopt;
   }
 
   // A kafka history does not say where a consumer began, but together they must not pass a record.
-  std::optional<Finding> check_passed_records() {
-    if (logs_.form != LogForm::kKafka) return std::nullopt;
+  void check_passed_records() {
+    if (logs_.form != LogForm::kKafka) return;
     std::optional<uint32_t> unread;
     for (const Placement& placed : order_) {
       const uint32_t reader = facts_[placed.record].reader;
       if (unread && reader != kNoOperation)
-        return lost(*unread,
-                    fmt::format("nobody read it, although {} read offset {}", who(history_[reader]),
-                                placed.offset),
-                    {reader});
+        return found_.add(lost(*unread,
+                               fmt::format("nobody read it, although {} read offset {}",
+                                           who(history_[reader]), placed.offset),
+                               {reader}));
       if (!unread && is_unread(placed.record)) unread = placed.record;
     }
-    return std::nullopt;
   }
 
-  std::optional<Finding> check_append_order() {
+  void check_append_order() {
     // For each process, or for all as one: of the records with higher offsets, the first known.
     std::unordered_map<int64_t, uint32_t> earliest;
     const bool by_process = logs_.form == LogForm::kKafka;
@@ -264,18 +285,17 @@ class LogCheck {
       uint32_t& later =
           earliest.try_emplace(by_process ? append.process().id : 0, placed->record).first->second;
       if (facts_[later].known < append.invoke_position())
-        return found(kReordered, "reordered records",
-                     fmt::format("{} appended {} after {} was already in the log", who(append),
-                                 named(placed->record), named(later)),
-                     {facts_[later].first, log_.records[placed->record].append,
-                      facts_[placed->record].first});
+        return found_.add(found(kReordered, "reordered records",
+                                fmt::format("{} appended {} after {} was already in the log",
+                                            who(append), named(placed->record), named(later)),
+                                {facts_[later].first, log_.records[placed->record].append,
+                                 facts_[placed->record].first}));
       if (facts_[placed->record].known < facts_[later].known) later = placed->record;
     }
-    return std::nullopt;
   }
 
-  std::optional<Finding> check_empty_polls() {
-    if (read_claim(history_.header()) != "linearizable") return std::nullopt;
+  void check_empty_polls() {
+    if (read_claim(history_.header()) != "linearizable") return;
     std::vector<uint32_t> earliest(order_.size());  // of the records from each rank on
     for (size_t rank = order_.size(); rank-- > 0;) {
       earliest[rank] = order_[rank].record;
@@ -291,13 +311,15 @@ class LogCheck {
       if (facts_[record].known > history_[poll.id].invoke_position()) continue;
       const std::string nothing = fmt::format("{} later found nothing from offset {} on",
                                               who(history_[poll.id]), poll.from);
-      if (is_unreachable(record)) return lost(record, nothing, {poll.id});
-      return found(kStale, "stale poll",
-                   fmt::format("{} was given {}, but {}", who(history_[facts_[record].first]),
-                               named(record), nothing),
-                   {facts_[record].first, poll.id});
+      if (is_unreachable(record)) {
+        found_.add(lost(record, nothing, {poll.id}));
+      } else {
+        found_.add(found(kStale, "stale poll",
+                         fmt::format("{} was given {}, but {}", who(history_[facts_[record].first]),
+                                     named(record), nothing),
+                         {facts_[record].first, poll.id}));
+      }
     }
-    return std::nullopt;
   }
 
   // Whether the final polls were still waiting for an acknowledged record when the history ended.
@@ -322,11 +344,12 @@ class LogCheck {
   const LogEvents& log_;
   std::vector<Facts> facts_;      // by record
   std::vector<Placement> order_;  // by offset
+  MessageFindings found_;
   std::vector<Poll> final_polls_;
   int64_t final_reach_ = kNoOffset;  // the highest offset that they returned
 };
 
-void conclude_logs(const History& history, const LogTotals& totals, Verdict& verdict) {
+void describe_logs(const History& history, const LogTotals& totals, Verdict& verdict) {
   verdict.counts.insert(verdict.counts.end(), {{"records acknowledged", totals.acknowledged},
                                                {"records read", totals.read},
                                                {"polls", totals.polls}});
@@ -335,7 +358,9 @@ void conclude_logs(const History& history, const LogTotals& totals, Verdict& ver
     verdict.facts.emplace_back(
         fact::kConvention,
         R"(polls are linearizable; a header with "claims":{"read":"stale"} lets them lag)");
-  if (verdict.safety != Safety::kValid) return;
+}
+
+void conclude_logs(const History& history, const LogTotals& totals, Verdict& verdict) {
   if (log_form_of(history) == LogForm::kAssay && !totals.has_final_polls)
     verdict.facts.emplace_back(
         fact::kConvention,
@@ -388,15 +413,14 @@ class LogChecker : public Checker {
     LogTotals totals{.has_final_polls = logs.has_final_polls};
     for (const LogEvents& log : logs.logs) {
       if (is_out_of_time(budget, verdict)) break;
-      LogCheck check(history, logs, log);
-      std::optional<Finding> finding = check.run();
-      check.add_to(totals, !finding);
-      if (finding) findings.add(log.key, std::move(*finding));
+      LogCheck(history, logs, log).run(totals).report(history, log.key, findings, verdict);
     }
     budget.on_phase(findings.size() > 0 ? CheckPhase::kRefuted : CheckPhase::kDecided);
     findings.conclude();
     verdict.counts = {{"logs", std::ssize(logs.logs)}};
-    conclude_logs(history, totals, verdict);
+    describe_logs(history, totals, verdict);
+    conclude_beside_violations(history, verdict,
+                               [&](Verdict& rest) { conclude_logs(history, totals, rest); });
     return verdict;
   }
 

@@ -7,6 +7,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/test_history.h"
 #include "checkers/messaging/testing_histories.h"
+#include "checkers/testing/testing_verdicts.h"
 
 namespace assay::messaging {
 namespace {
@@ -57,6 +58,23 @@ TEST(Log, NamesEachAnomalyWithAWitness) {
     EXPECT_EQ(verdict.worst()->anomalies.at(0).variant, variant) << script;
     EXPECT_FALSE(verdict.worst()->witness->operations.empty()) << script;
   }
+}
+
+TEST(Log, AViolationHidesNoOtherKind) {
+  const std::string all = "[[0,7],[1,7],[2,8]]";
+  const auto outcomes = [&](const std::string& rest, const char* header = "{}") {
+    return testing_verdicts::outcomes_of(
+        log_verdict(history_of(appended(7, 0) + appended(8, 2) + polled(0, all) + rest, header)));
+  };
+  const std::string emptied = polled(0, "[]", "phase=final");
+  EXPECT_EQ(outcomes(polled(0, all, "phase=final")), "duplicate");
+  EXPECT_EQ(outcomes(emptied), "duplicate lost");
+  EXPECT_EQ(outcomes(appended(9, 0) + polled(0, "[[0,9]]", "phase=final")), "duplicate lost");
+  EXPECT_EQ(outcomes(polled(0, "[[2,8]]") + polled(0, "[]")), "duplicate skipped stale");
+  EXPECT_EQ(outcomes(polled(2, "[[2,7]]")), "duplicate skipped");
+  EXPECT_EQ(outcomes(emptied, kStaleLog), "duplicate blocked");
+  EXPECT_EQ(outcomes(appended(9, 3)), "duplicate unknown");
+  EXPECT_EQ(outcomes(emptied, R"({"spec":{}})"), "duplicate") << "recorded under older rules";
 }
 
 TEST(Log, TheWitnessOfASkipHasThePollThatReturnedTheRecord) {

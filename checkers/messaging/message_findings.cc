@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 
 namespace assay {
 namespace {
@@ -36,6 +37,40 @@ Finding message_finding(const History& history, std::string_view variant, std::s
   finding.assumes_failures = variant == message_variant::kAborted;
   finding.variant = variant;
   return finding;
+}
+
+bool MessageFindings::has(std::string_view variant) const {
+  return std::ranges::count(found_, variant, &Finding::variant) > 0;
+}
+
+void MessageFindings::add(Finding finding) {
+  if (!has(finding.variant)) found_.push_back(std::move(finding));
+}
+
+void MessageFindings::report(const History& history, Symbol key, Findings& findings,
+                             Verdict& verdict) && {
+  if (found_.empty()) return;
+  findings.add(key, std::move(found_.front()));
+  if (is_released_run(history.header())) return;
+  for (size_t i = 1; i < found_.size(); ++i) {
+    if (findings.size() > kKeysExplained) {
+      findings.add_unlisted(key, found_[i]);
+      continue;
+    }
+    // Through its own Findings, so that the key is counted once.
+    Findings(history, verdict, verdict.name).add(key, found_[i]);
+    verdict.children.back().name += fmt::format(" ({})", found_[i].variant);
+  }
+}
+
+void conclude_beside_violations(const History& history, Verdict& verdict,
+                                const std::function<void(Verdict&)>& conclude) {
+  if (verdict.safety == Safety::kValid) return conclude(verdict);
+  if (verdict.safety != Safety::kInvalid || is_released_run(history.header())) return;
+  Verdict rest{.name = "other messages"};
+  conclude(rest);
+  if (rest.word() == Word::kVacuous) rest.safety = Safety::kUnknown;
+  if (rest.word() != Word::kValid) verdict.add(std::move(rest));
 }
 
 }  // namespace assay

@@ -71,15 +71,17 @@ class QueueCheck {
     std::ranges::stable_sort(deliveries_, {}, &Delivered::returned);
   }
 
-  std::optional<Finding> run(QueueTotals& totals) {
-    std::optional<Finding> finding = check_deliveries(totals);
-    if (!finding && at_least_once()) finding = check_losses(totals);
-    if (!finding && rules_.claims.fifo) finding = check_order();
+  MessageFindings run(QueueTotals& totals) {
+    MessageFindings found = check_deliveries(totals);
+    if (auto lost = at_least_once() ? check_losses(totals) : std::nullopt)
+      found.add(std::move(*lost));
+    if (auto overtaken = rules_.claims.fifo ? check_order() : std::nullopt)
+      found.add(std::move(*overtaken));
     for (const Message& message : messages_) {
       totals.enqueued += message.accepted;
       totals.undelivered += std::max(0, message.accepted - message.delivered);
     }
-    return finding;
+    return found;
   }
 
  private:
@@ -138,7 +140,8 @@ class QueueCheck {
     }
   }
 
-  std::optional<Finding> check_deliveries(QueueTotals& totals) {
+  MessageFindings check_deliveries(QueueTotals& totals) {
+    MessageFindings found;
     auto next = ids_.begin();
     for (const Delivered& delivery : deliveries_) {
       for (; next != ids_.end() && history_[*next].invoke_position() < delivery.returned; ++next) {
@@ -148,9 +151,9 @@ class QueueCheck {
         message.failed |= op.type() == OpType::kFail;
         message.offered += op.type() != OpType::kFail || !rules_.trusts_failures;
       }
-      if (auto finding = check_delivery(delivery, totals)) return finding;
+      if (auto finding = check_delivery(delivery, totals)) found.add(std::move(*finding));
     }
-    return std::nullopt;
+    return found;
   }
 
   std::optional<Finding> check_delivery(const Delivered& delivery, QueueTotals& totals) {
@@ -285,19 +288,24 @@ class QueueCheck {
   Nanos final_begin_ = kNever;
 };
 
-void conclude_queues(const QueueRules& rules, const QueueTotals& totals, Verdict& verdict) {
+std::string promise_of(const QueueRules& rules) {
+  return fmt::format("{}{}", to_string(rules.claims.delivery),
+                     rules.claims.fifo ? " and FIFO" : "");
+}
+
+void describe_queues(const QueueRules& rules, const QueueTotals& totals, Verdict& verdict) {
   verdict.counts.insert(verdict.counts.end(), {{"messages enqueued", totals.enqueued},
                                                {"messages delivered", totals.delivered},
                                                {"delivered again", totals.duplicates},
                                                {"never delivered", totals.undelivered}});
-  const std::string promise =
-      fmt::format("{}{}", to_string(rules.claims.delivery), rules.claims.fifo ? " and FIFO" : "");
-  verdict.facts.emplace_back(fact::kConvention, "delivery is " + promise);
+  verdict.facts.emplace_back(fact::kConvention, "delivery is " + promise_of(rules));
   if (totals.failed_but_delivered > 0 && !rules.trusts_failures)
     verdict.facts.emplace_back(
         fact::kNotTested, counted(totals.failed_but_delivered, "message was", "messages were") +
                               " delivered although the enqueue failed, which this model allows");
-  if (verdict.safety != Safety::kValid) return;
+}
+
+void conclude_queues(const QueueRules& rules, const QueueTotals& totals, Verdict& verdict) {
   if (totals.delivered == 0) {
     nothing_judged("no dequeue returned a message", "messages that were delivered",
                    "dequeue after the enqueues", verdict);
@@ -312,8 +320,9 @@ void conclude_queues(const QueueRules& rules, const QueueTotals& totals, Verdict
             ? "give the drain's dequeues time to answer, with a longer `--op-timeout`"
             : "drain the queue for longer than its redelivery time");
   } else {
-    verdict.reason = fmt::format("delivery of {} was {}",
-                                 counted(totals.delivered, "message", "messages"), promise);
+    verdict.reason =
+        fmt::format("delivery of {} was {}", counted(totals.delivered, "message", "messages"),
+                    promise_of(rules));
   }
 }
 
@@ -365,13 +374,14 @@ class QueueChecker : public Checker {
     QueueTotals totals;
     for (const linearizable::KeyGroup& queue : queues) {
       if (is_out_of_time(budget, verdict)) break;
-      if (auto finding = QueueCheck(history, rules, queue).run(totals))
-        findings.add(queue.key, std::move(*finding));
+      QueueCheck(history, rules, queue).run(totals).report(history, queue.key, findings, verdict);
     }
     budget.on_phase(findings.size() > 0 ? CheckPhase::kRefuted : CheckPhase::kDecided);
     findings.conclude();
     verdict.counts = {{"queues", std::ssize(queues)}};
-    conclude_queues(rules, totals, verdict);
+    describe_queues(rules, totals, verdict);
+    conclude_beside_violations(history, verdict,
+                               [&](Verdict& rest) { conclude_queues(rules, totals, rest); });
     return verdict;
   }
 };

@@ -7,6 +7,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/test_history.h"
 #include "checkers/messaging/testing_histories.h"
+#include "checkers/testing/testing_verdicts.h"
 
 namespace assay::messaging {
 namespace {
@@ -111,6 +112,18 @@ TEST(Queue, ChecksOnlyWhatIsClaimed) {
   EXPECT_EQ(queue_outcome(two + taken("3"), once), "unwritten");
   EXPECT_EQ(queue_outcome(sent("enqueue", 1, "fail") + taken("1"), once), "aborted");
   EXPECT_THAT(queue_outcome(two + sent("enqueue", 1), fifo), testing::HasSubstr("a second 1"));
+}
+
+TEST(Queue, AViolationHidesNoOtherKind) {
+  const auto outcomes = [](const std::string& rest) {
+    const std::string start =
+        sent("enqueue", 1) + sent("enqueue", 2) + sent("enqueue", 3) + taken("9");
+    return testing_verdicts::outcomes_of(find_checker("queue")->check(
+        history_of(start + rest, header_without_acks(Delivery::kAtLeastOnce, true)), {}));
+  };
+  EXPECT_EQ(outcomes(taken("1") + taken("2") + taken("3")), "unwritten");
+  EXPECT_EQ(outcomes(taken("2") + taken("1") + taken("null")), "unwritten lost reordered");
+  EXPECT_EQ(outcomes(taken("1")), "unwritten unknown");
 }
 
 TEST(Queue, TakesJepsensHistories) {

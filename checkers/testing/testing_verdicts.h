@@ -29,6 +29,16 @@ inline std::string headline_of(const Verdict& verdict) {
   return "none";
 }
 
+// For each child, the variant of its anomaly or else its word: "duplicate lost unknown".
+inline std::string outcomes_of(const Verdict& verdict) {
+  std::string outcomes;
+  for (const Verdict& child : verdict.children) {
+    if (!outcomes.empty()) outcomes += ' ';
+    outcomes += child.anomalies.empty() ? to_string(child.word()) : child.anomalies[0].variant;
+  }
+  return outcomes;
+}
+
 // What a checker says when its time is up at once.
 inline Verdict without_time(const Checker& checker, std::string_view script,
                             std::string_view header = R"({"token":"orderable"})") {
