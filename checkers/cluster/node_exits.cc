@@ -1,9 +1,9 @@
 // node-exits: did a node end, or say something in its log, that nobody asked for?
 //
 // A node that ends by itself is a crash: invalid, whatever the clients saw. So is a log line that
-// speaks of a panic, a failed assertion, or damaged data. Other findings are shown, not judged.
-// A panic is a legitimate way to stop on a disk that the nemesis broke, and so is a report of the
-// corruption that it caused.
+// speaks of a panic, a failed assertion, or damaged data, and a fatal error after which the node
+// runs on. Other findings are shown, not judged. A panic is a legitimate way to stop on a disk that
+// the nemesis broke, and so is a report of the corruption that it caused.
 #include "checkers/cluster/node_exits.h"
 
 #include <algorithm>
@@ -12,6 +12,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -23,6 +24,8 @@ constexpr std::array<std::string_view, 5> kGrave = {"panic", "assertion", "corru
                                                     "sanitizer"};
 constexpr size_t kLinesMax = 10;
 constexpr Nanos kAround = seconds(2);
+constexpr Nanos kShutdown = seconds(30);
+constexpr std::string_view kFatalError = "fatal";
 
 bool is_grave(std::string_view finding) {
   return std::find(kGrave.begin(), kGrave.end(), finding) != kGrave.end();
@@ -54,14 +57,13 @@ bool restarted_between(const History& history, Symbol node, Nanos from, Nanos to
 // runtime takes seconds to shut down.
 const LogLine* explanation(const History& history, const NodeExit& exit,
                            const std::vector<LogLine>& logs) {
-  constexpr Nanos kShutdown = seconds(30);
   const LogLine* found = nullptr;
   for (const LogLine& log : logs) {
     if (log.node != exit.node || log.finding.empty()) continue;
     if (log.time + kShutdown >= exit.time && log.time <= exit.time + kAround) found = &log;
   }
   if (!found || found->time + kAround >= exit.time) return found;
-  const bool announces_exit = is_grave(found->finding) || found->finding == "fatal";
+  const bool announces_exit = is_grave(found->finding) || found->finding == kFatalError;
   return announces_exit && !restarted_between(history, exit.node, found->time, exit.time) ? found
                                                                                           : nullptr;
 }
@@ -69,14 +71,27 @@ const LogLine* explanation(const History& history, const NodeExit& exit,
 // A panic under a fault that entitles the node to stop. One after the restart is a failed recovery.
 bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faults,
                   const LogLine& log) {
-  if (log.finding != "panic" && log.finding != "corruption") return false;
+  const bool is_error = log.finding == kFatalError;
+  if (!is_error && log.finding != "panic" && log.finding != "corruption") return false;
   return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
     const MayStop allowed = traits_of(history.header(), fault.kind).may_stop;
     const bool may_stop = allowed == MayStop::kWithCorruption ||
-                          (allowed == MayStop::kWithPanic && log.finding == "panic");
+                          (allowed == MayStop::kWithPanic && log.finding != "corruption") ||
+                          (is_error && fault.effect == FaultEffect::kMembership);
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
            log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
            !restarted_between(history, log.node, fault.end, log.time);
+  });
+}
+
+// Whether the line is part of a process's end, so that the exit decides. A kill that comes much
+// later says nothing about the line.
+bool accompanies_exit(const History& history, const LogLine& log) {
+  return std::ranges::any_of(node_exits(history), [&](const NodeExit& exit) {
+    return exit.node == log.node && log.time <= exit.time + kAround &&
+           exit.time <= log.time + (exit.expected ? kAround : kShutdown) &&
+           !restarted_between(history, log.node, std::min(log.time, exit.time),
+                              std::max(log.time, exit.time));
   });
 }
 
@@ -157,7 +172,9 @@ class NodeExits : public Checker {
 
 bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& faults,
                       const LogLine& log) {
-  return is_grave(log.finding) && !is_fail_stop(history, faults, log);
+  const bool runs_on_broken = log.finding == kFatalError && !is_released_run(history.header()) &&
+                              !accompanies_exit(history, log);
+  return (is_grave(log.finding) || runs_on_broken) && !is_fail_stop(history, faults, log);
 }
 
 const Checker& node_exits_checker() {

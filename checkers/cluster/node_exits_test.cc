@@ -120,5 +120,22 @@ TEST(NodeExits, ANodeMayPanicOnABrokenDiskButNotAfterItsRestart) {
   EXPECT_EQ(panic("power-loss", "n1", 2000), Word::kInvalid);
 }
 
+TEST(NodeExits, AFatalErrorIsInvalidUnlessAnExitOrAFaultAccountsForIt) {
+  const auto fatal = [] {
+    return run_script::Script().observe(2000, "log", R"({"node":"n1","line":"FATAL: x","finding":"fatal"})");
+  };
+  const auto anomalies = [](const run_script::Script& script) { return judge_exits(script.text()).anomalies.size(); };
+  const std::string killed = R"({"node":"n1","signal":9,"expected":true})";
+  const std::string on_n1 = R"({"victims":["n1"],"installed":true,"bit":true})";
+  EXPECT_EQ(judge_exits(fatal().text()).word(), Word::kInvalid);
+  EXPECT_EQ(anomalies(fatal().observe(9000, "exit", killed)), 1u);
+  EXPECT_EQ(anomalies(fatal().observe(1500, "exit", killed).observe(1800, "start", R"({"node":"n1"})")), 1u);
+  EXPECT_EQ(anomalies(fatal().fault("partition", 1000, 3000, on_n1)), 1u);
+  EXPECT_EQ(anomalies(fatal().observe(9000, "exit", R"({"node":"n1","code":1})")), 1u);
+  EXPECT_EQ(anomalies(fatal().observe(2100, "exit", killed)), 0u);
+  EXPECT_EQ(anomalies(fatal().fault("disk-error", 1000, 3000, on_n1)), 0u);
+  EXPECT_EQ(anomalies(fatal().fault("membership", 1000, 3000, on_n1)), 0u);
+}
+
 }  // namespace
 }  // namespace assay

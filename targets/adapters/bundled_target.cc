@@ -1,20 +1,14 @@
 #include "targets/adapters/bundled_target.h"
 
+#include "targets/adapters/log_findings.h"
+
 namespace assay {
 namespace {
 
 // Log text that indicates a bug, and the finding that it is reported as.
 constexpr std::pair<std::string_view, std::string_view> kBundledLogFindings[] = {
-    {"broken promise", "panic"},
-    {"terminate called", "panic"},
-    {"Assertion", "panic"},
-    {"Segmentation fault", "panic"},
-    {"AddressSanitizer", "sanitizer"},
-    {"ThreadSanitizer", "sanitizer"},
-    {"LeakSanitizer", "sanitizer"},
-    {"runtime error:", "sanitizer"},
-    {"corrupt", "corruption"},
-    {"fatal", "fatal"},
+    {"broken promise", "panic"},     {"terminate called", "panic"}, {"Assertion", "panic"},
+    {"Segmentation fault", "panic"}, {"corrupt", "corruption"},     {"fatal: ", "fatal"},
 };
 
 std::string cluster_as_seen_by(const Layout& layout, const NodeInfo& node) {
@@ -64,10 +58,7 @@ void BundledTarget::chain(Loop& loop, const NodeInfo& node, int64_t count, Callb
 }
 
 std::string_view BundledTarget::log_finding(std::string_view line) const {
-  for (const auto& [text, finding] : kBundledLogFindings) {
-    if (line.find(text) != std::string_view::npos) return finding;
-  }
-  return "";
+  return classify_log_line(line, kBundledLogFindings);
 }
 
 }  // namespace assay

@@ -10,6 +10,7 @@
 #include "targets/adapters/etcd/etcd_access.h"
 #include "targets/adapters/etcd/etcd_members.h"
 #include "targets/adapters/etcd/etcd_membership.h"
+#include "targets/adapters/log_findings.h"
 #include "targets/adapters/look_up.h"
 #include "targets/adapters/store_version.h"
 
@@ -45,7 +46,6 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
     {"panic: ", "panic"},
     {"fatal error: ", "panic"},
     {"[signal SIG", "panic"},
-    {"WARNING: DATA RACE", "sanitizer"},
     {"data inconsistency", "corruption"},
     {"CORRUPT", "corruption"},
     {"crc mismatch", "corruption"},
@@ -154,10 +154,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
   }
 
   std::string_view log_finding(std::string_view line) const override {
-    for (const auto& [words, finding] : kFindings) {
-      if (line.find(words) != std::string_view::npos) return finding;
-    }
-    return "";
+    return classify_log_line(line, kFindings);
   }
 
  private:

@@ -14,6 +14,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
+#include "targets/adapters/log_findings.h"
 #include "targets/asio/asio_loop.h"
 #include "targets/adapters/exec/deployment.h"
 #include "checkers/history/formatting.h"
@@ -215,10 +216,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   }
 
   std::string_view log_finding(std::string_view line) const override {
-    for (const auto& [words, finding] : d_->findings) {
-      if (line.find(words) != std::string_view::npos) return finding;
-    }
-    return "";
+    return classify_log_line(line, d_->findings);
   }
 
  private:

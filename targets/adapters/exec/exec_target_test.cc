@@ -83,6 +83,17 @@ TEST_F(ExecTargetTest, TheDaemonIsStartedAsDescribed) {
   EXPECT_THAT(binaries, Contains(rehearsal_));
 }
 
+TEST_F(ExecTargetTest, SanitizerReportsNeedNoEntryInFindings) {
+  const auto made = target("answer", R"(, "findings": {"WARNING": "note", "panic: ": "panic"})");
+  for (const char* report : {"WARNING: ThreadSanitizer: data race (pid=7)", "WARNING: DATA RACE",
+                             "==7==ERROR: LeakSanitizer: detected memory leaks",
+                             "wal.c:12:5: runtime error: signed integer overflow"})
+    EXPECT_EQ(made->log_finding(report), "sanitizer") << report;
+  for (const char* harmless : {"built with AddressSanitizer", "client 127.0.0.1:4000: runtime error: no such function"})
+    EXPECT_EQ(made->log_finding(harmless), "") << harmless;
+  EXPECT_EQ(made->log_finding("panic: runtime error: index out of range"), "panic");
+}
+
 TEST_F(ExecTargetTest, FaultsOfItsOwnAreCommandsInTheNodesFolder) {
   const auto made = target("answer", R"(, "faults": {
       "full": {"begin": ["fill", "{node}"], "end": ["drain"], "verify": ["is-full"], "within": "3s"},

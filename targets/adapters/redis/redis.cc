@@ -2,6 +2,7 @@
 
 #include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
+#include "targets/adapters/log_findings.h"
 #include "targets/adapters/look_up.h"
 #include "targets/adapters/redis/redis_client.h"
 #include "targets/adapters/redis/redis_config.h"
@@ -32,16 +33,13 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
     {"=== ASSERTION FAILED", "panic"},
     {"crashed by signal", "panic"},
     {"Out Of Memory allocating", "panic"},
-    {"AddressSanitizer", "sanitizer"},
-    {"ThreadSanitizer", "sanitizer"},
-    {"runtime error:", "sanitizer"},
     {"Bad file format reading the append only file", "corruption"},
     {"Unexpected end of file reading the append only file", "corruption"},
     {"Unrecoverable error reading the append only file", "corruption"},
     {"Internal error in RDB reading", "corruption"},
     {"Wrong signature trying to load DB", "corruption"},
     {"RDB file was corrupted", "corruption"},
-    {"AOF write error", "fatal"},
+    {"recover from AOF write error", "fatal"},
     {"Fatal error", "fatal"},
     {"FATAL", "fatal"},
 };
@@ -119,10 +117,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
   }
 
   std::string_view log_finding(std::string_view line) const override {
-    for (const auto& [words, finding] : kFindings) {
-      if (line.find(words) != std::string_view::npos) return finding;
-    }
-    return "";
+    return classify_log_line(line, kFindings);
   }
 
  private:
