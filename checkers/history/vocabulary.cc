@@ -6,8 +6,10 @@
 #include <map>
 #include <set>
 
+#include "checkers/history/answered_pauses.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/owed.h"
+#include "checkers/history/rules.h"
 
 namespace assay {
 namespace {
@@ -207,6 +209,7 @@ std::vector<FaultInterval> fault_intervals(const History& history) {
       std::erase_if(open, [&](size_t i) { return faults[i].healed; });
     }
   }
+  if (is_audited_run(history.header())) discount_answered_pauses(history, faults);
   return faults;
 }
 
