@@ -5,6 +5,7 @@
 #include "workloads/churn.h"
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <unordered_set>
 
@@ -21,9 +22,8 @@ constexpr size_t kWriteOnceStride = 4;  // every fourth cold key never changes
 constexpr size_t kFinalColdKeys = 192;
 // Long enough for a crash or failover that loses a change to have begun.
 constexpr Nanos kRereadDelay = seconds(1);
-constexpr Nanos kLargeInterval = seconds(2);
-constexpr Nanos kLargeLifetimeMax = milliseconds(200);
-constexpr int kLargeReads = 3;
+constexpr Nanos kLargeLifetime = seconds(2);  // and as long without a value
+constexpr Nanos kSizedRetryDelay = milliseconds(100);
 
 Op operation(Symbol function, Symbol key, Value value = {}) {
   Op op;
@@ -90,44 +90,61 @@ class ColdKeys {
   std::unordered_set<Symbol> rereading_;
 };
 
-// The cycle of kLargeValueKey: write, read a few times, delete, rest.
-class LargeKey {
+// A key for values that are too large to be written often. Its value is read once a second. If it
+// has a lifetime, it is deleted only after a read at that age, so no fault that it met goes
+// unchecked.
+class SizedKey {
  public:
+  explicit SizedKey(std::string_view key, std::optional<Nanos> lifetime = std::nullopt)
+      : key_(key), lifetime_(lifetime) {}
+
   std::optional<Op> due(bool reading, Nanos now, int64_t value) const {
-    if (reading) return reads_left_ > 0 ? std::optional(operation(f::read, key_)) : std::nullopt;
-    if (now < next_change_) return std::nullopt;
-    return present_ ? operation(f::delete_, key_) : operation(f::write, key_, value);
+    if (now < due_ || reading != (step_ == Step::kRead)) return std::nullopt;
+    if (step_ == Step::kWrite) return operation(f::write, key_, value);
+    return operation(reading ? f::read : f::delete_, key_);
   }
 
   void invoked(const Op& op, Nanos now) {
-    if (op.f == f::read) {
-      --reads_left_;
-    } else {
-      next_change_ = now + kLargeInterval;
-      reads_left_ = answers_left_ = 0;
-    }
+    if (op.key == key_) due_ = now + (op.f == f::read ? kRereadDelay : kLargeLifetime);
   }
 
   void completed(const Op& op, Nanos now) {
-    if (op.f == f::read && answers_left_ > 0) {
-      if (op.type != OpType::kOk) ++reads_left_;
-      if (op.type == OpType::kOk && --answers_left_ == 0) next_change_ = now;
-    } else if (op.f == f::write && op.type != OpType::kFail) {
-      present_ = true;
-      reads_left_ = answers_left_ = kLargeReads;
-      next_change_ = now + kLargeLifetimeMax;
-    } else if (op.f == f::delete_) {
-      present_ = op.type != OpType::kOk;
-      if (present_) next_change_ = now;
+    if (op.key != key_) return;
+    const bool ok = op.type == OpType::kOk;
+    if (step_ == Step::kWrite && op.f == f::write) {
+      written(op.type, now);
+    } else if (step_ == Step::kRead && op.f == f::read) {
+      if (!ok) {
+        due_ = now + kSizedRetryDelay;
+      } else if (now >= expires_) {
+        step_ = Step::kDelete;
+        due_ = now;
+      }
+    } else if (step_ == Step::kDelete && op.f == f::delete_) {
+      step_ = ok ? Step::kWrite : Step::kDelete;
+      if (!ok) due_ = now;
     }
   }
 
  private:
-  const Symbol key_{kLargeValueKey};
-  Nanos next_change_{};
-  int reads_left_ = 0;    // to invoke
-  int answers_left_ = 0;  // to wait for, so that the delete does not overtake the reads
-  bool present_ = false;  // possibly
+  enum class Step : uint8_t { kWrite, kRead, kDelete };
+
+  // A value that is to stay must be acknowledged. Any other must be deleted if it may be there.
+  void written(OpType outcome, Nanos now) {
+    if (outcome == OpType::kOk || (lifetime_ && outcome == OpType::kInfo)) {
+      step_ = Step::kRead;
+      due_ = now;
+      expires_ = lifetime_ ? now + *lifetime_ : kNever;
+    } else if (!lifetime_) {
+      due_ = now + kSizedRetryDelay;
+    }
+  }
+
+  Symbol key_;
+  std::optional<Nanos> lifetime_;
+  Step step_ = Step::kWrite;
+  Nanos due_{};
+  Nanos expires_ = kNever;
 };
 
 enum class Role : uint8_t { kWriter, kReader, kBoth };
@@ -152,18 +169,19 @@ std::vector<Role> assign_roles(const WorkloadOptions& options) {
 struct State {
   std::vector<Role> roles;
   ColdKeys cold;
-  LargeKey large;
+  std::array<SizedKey, 3> sized = {SizedKey(kLargeValueKey, kLargeLifetime),
+                                   SizedKey(kKeptLargeKey), SizedKey(kKeptMediumKey)};
   int64_t next_value = 1;
 
   static bool is_cold(Symbol key) { return key.text().starts_with('c'); }
   void invoked(const Op& op, Nanos now) {
     if (op.f != f::read) ++next_value;
     if (is_cold(op.key)) cold.invoked(op, now);
-    if (op.key.text() == kLargeValueKey) large.invoked(op, now);
+    for (SizedKey& key : sized) key.invoked(op, now);
   }
   void completed(const Op& op, Nanos now) {
     if (is_cold(op.key)) cold.completed(op, now);
-    if (op.key.text() == kLargeValueKey) large.completed(op, now);
+    for (SizedKey& key : sized) key.completed(op, now);
   }
 };
 
@@ -197,7 +215,8 @@ class GroupLoad final : public Generator {
     Rng rng(seed_);
     const int64_t value = state_.next_value;
     const bool reading = role == Role::kBoth ? rng.chance(1, 2) : role == Role::kReader;
-    if (auto op = state_.large.due(reading, now, value)) return *op;
+    for (const SizedKey& key : state_.sized)
+      if (auto op = key.due(reading, now, value)) return *op;
     if (reading) {
       const bool hot = state_.cold.empty() || rng.chance(1, 2);
       return hot ? operation(f::read, hot_) : state_.cold.read(rng, now);
@@ -232,7 +251,9 @@ class Churn final : public Workload {
     KeyedShape shape;
     shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
     shape.other_keys = [state, rng = options.rng.stream("final")] {
-      return state->cold.for_final_reads(rng);
+      std::vector<Symbol> keys = state->cold.for_final_reads(rng);
+      keys.insert(keys.begin(), {Symbol(kKeptLargeKey), Symbol(kKeptMediumKey)});
+      return keys;
     };
     const auto make = [state](Symbol key, Rng rng) {
       return std::make_unique<GroupLoad>(*state, key, rng);

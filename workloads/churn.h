@@ -7,8 +7,12 @@ namespace assay {
 
 inline constexpr std::string_view kChurnName = "churn";
 
-// Churn writes this key every few seconds, reads it a few times and deletes it. --vary-values gives
-// it the largest values: on any other key they would stay and slow down every snapshot.
+// Churn keeps a value in this key for half of the time. --vary-values gives it the largest values:
+// on any other key they would stay and slow down every snapshot.
 inline constexpr std::string_view kLargeValueKey = "large";
+
+// Churn writes these keys at the start and never again. --vary-values gives them the sizes that are
+// too rare on other keys, so that every snapshot and every restart meets those.
+inline constexpr std::string_view kKeptMediumKey = "medium-kept", kKeptLargeKey = "large-kept";
 
 }  // namespace assay

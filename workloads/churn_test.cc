@@ -82,12 +82,33 @@ TEST_F(ChurnTest, OffersReadsOnEveryNodeWhileWritesHangAndViceVersa) {
   }
 }
 
-TEST_F(ChurnTest, TheLargeKeyIsWrittenReadAndDeleted) {
+// The initials of a key's successful operations.
+std::string successes_on(std::string_view key, const SimulatedRun& run) {
   std::string initials;
-  for (const auto& [op, worker] : run().events) {
-    if (op.type == OpType::kInvoke && op.key.text() == kLargeValueKey) initials += op.f.text()[0];
-  }
-  EXPECT_EQ(initials, "wrrrdwrrrdwrrrd");
+  for (const auto& [op, worker] : run.events)
+    if (op.type == OpType::kOk && op.key.text() == key) initials += op.f.text()[0];
+  return initials;
+}
+
+TEST_F(ChurnTest, TheLargeKeyIsWrittenReadAndDeleted) {
+  EXPECT_EQ(successes_on(kLargeValueKey, run()), "wrrrdwr");
+}
+
+TEST_F(ChurnTest, ALargeValueIsReadAfterAnOutageBeforeItIsDeleted) {
+  simulation_.effect = [](const Op& op, Worker) {
+    const bool down = op.time > milliseconds(500) && op.time < seconds(4);
+    return complete(op, down ? OpType::kFail : OpType::kOk);
+  };
+  EXPECT_EQ(successes_on(kLargeValueKey, run()), "wrrd");
+}
+
+TEST_F(ChurnTest, KeptKeysAreWrittenUntilAcknowledgedAndThenOnlyRead) {
+  simulation_.effect = [](const Op& op, Worker) {
+    return complete(op, op.time < milliseconds(500) ? OpType::kInfo : OpType::kOk);
+  };
+  const SimulatedRun simulated = run();
+  EXPECT_EQ(successes_on(kKeptLargeKey, simulated), "wrrrrr");
+  EXPECT_EQ(successes_on(kKeptMediumKey, simulated), "wrrrrr");
 }
 
 }  // namespace

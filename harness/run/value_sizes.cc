@@ -79,7 +79,9 @@ ValueSizes::ValueSizes(ValuePadding padding)
 std::optional<int64_t> ValueSizes::pick_size(Symbol key, Rng& rng) {
   if (budget_bytes_ <= 0) return std::nullopt;
   if (key.text() == kLargeValueKey)
-    return large_values_++ % 4 == 0 ? bytes_max_ : size_below(bytes_max_, 6, rng);
+    return large_values_++ % 2 == 0 ? bytes_max_ : size_below(bytes_max_, 6, rng);
+  if (key.text() == kKeptLargeKey) return kOrdinaryBytesMax + size_below(8 << 10, 3, rng);
+  if (key.text() == kKeptMediumKey) return size_below(kOrdinaryBytesMax, 3, rng);
   if (rng.chance(1, 2000)) return size_below(kOrdinaryBytesMax, 3, rng);
   if (rng.chance(1, 25)) return size_below(8 << 10, 5, rng);
   if (rng.chance(1, 25)) return 0;

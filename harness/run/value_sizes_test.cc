@@ -43,6 +43,11 @@ TEST_F(ValueSizesTest, SizesRangeFromEmptyToTheLimitAndAverageLittle) {
   EXPECT_LT(total / 2000, 250u);
 }
 
+TEST_F(ValueSizesTest, TheKeptKeysGetTheRareSizes) {
+  EXPECT_GT(write(kKeptLargeKey, 1).as_text().size(), 64u << 10);
+  EXPECT_GE(write(kKeptMediumKey, 1).to_json().size(), 8u << 10);
+}
+
 TEST_F(ValueSizesTest, TheMappingIsStableAndReversibleBeyondTheBudget) {
   std::vector<Value> stored(12'000);
   size_t total = 0;
