@@ -11,6 +11,7 @@
 // What guards the object ("effects"): plain: nothing, the lock is trusted. fenced: a transaction that
 // also compares the lock's revision with that of the acquisition. guarded: the object's own revision,
 // whoever holds the lock.
+#include "checkers/history/formatting.h"
 #include "workloads/intent_workload.h"
 #include "workloads/registry.h"
 
@@ -26,20 +27,39 @@ enum class Effects { kPlain, kFenced, kGuarded };
 struct LockOptions {
   Nanos ttl;
   Nanos work;  // of a hold, on average
-  int64_t slow_percent = 0;
-  Nanos pause;  // of a slow holder: up to so long
-  int64_t dies_percent = 0;
+  Nanos pause_min, pause;  // of a slow holder
   Effects effects = Effects::kPlain;
   bool renews = false;
 };
 
+// Picks a percentage of the holders at even intervals. Random picks could miss a short run, or end it
+// at its first holder.
+class HolderQuota {
+ public:
+  explicit HolderQuota(int64_t percent) : percent_(percent) {}
+  bool picks_next() {
+    credit_ = credit_ % 100 + percent_;
+    return credit_ >= 100;
+  }
+
+ private:
+  int64_t percent_;
+  int64_t credit_ = 0;
+};
+
+// Shared by the contenders for all locks.
+struct Holders {
+  Numbers numbers;
+  HolderQuota dying, slow;
+};
+
 class Contender final : public Actor {
  public:
-  Contender(Symbol key, const LockOptions& options, std::shared_ptr<Numbers> numbers, Rng rng)
+  Contender(Symbol key, const LockOptions& options, std::shared_ptr<Holders> holders, Rng rng)
       : lock_(std::string(key.text()) + "/lock"),
         object_(std::string(key.text()) + "/object"),
         options_(options),
-        numbers_(std::move(numbers)),
+        holders_(std::move(holders)),
         rng_(rng) {}
 
   bool between() const override { return step_ == Step::kRest; }
@@ -47,7 +67,7 @@ class Contender final : public Actor {
   Turn turn(Nanos now) override {
     if (step_ == Step::kRest) {
       step_ = Step::kLookAtLock;
-      self_ = numbers_->next();
+      self_ = holders_->numbers.next();
     }
     return {next_op(), std::max(now, not_before_)};
   }
@@ -162,11 +182,11 @@ class Contender final : public Actor {
     held_ = completion.revision;
     renewed_at_ = now;
     writes_left_ = kWritesPerHold;
-    if (rng_.chance(static_cast<uint64_t>(options_.dies_percent), 100)) return rest(now);
+    if (holders_->dying.picks_next()) return rest(now);
     step_ = Step::kLookAtObject;
-    const bool slow = rng_.chance(static_cast<uint64_t>(options_.slow_percent), 100);
-    slow_ = slow;
-    wait(now, Nanos{rng_.between(0, slow ? options_.pause.count : options_.work.count)});
+    slow_ = holders_->slow.picks_next();
+    wait(now, Nanos{slow_ ? rng_.between(options_.pause_min.count, options_.pause.count)
+                          : rng_.between(0, options_.work.count)});
   }
   void renewed(const Op& completion) {
     held_ = completion.revision;
@@ -192,7 +212,7 @@ class Contender final : public Actor {
 
   const Symbol lock_, object_;
   const LockOptions options_;
-  std::shared_ptr<Numbers> numbers_;
+  std::shared_ptr<Holders> holders_;
   Rng rng_;
   Step step_ = Step::kRest;
   Nanos not_before_;
@@ -256,6 +276,7 @@ class Lock final : public Workload {
             {"work", "20ms", "maximum delay between a holder's steps"},
             {"slow", kind_.slow, "percentage of holders that pause"},
             {"pause", "1s", "maximum pause of a slow holder"},
+            {"pause-min", "0ms", "minimum pause of a slow holder"},
             {"dies", kind_.dies, "percentage of holders that never release the lock"},
             {"effects", kind_.effects, "how writes to the object are protected: plain, fenced, "
                                        "guarded (conditional)"}};
@@ -265,18 +286,21 @@ class Lock final : public Workload {
     SettingsReader settings(name(), options.settings, this->options());
     LockOptions lock{.ttl = settings.duration("ttl"),
                      .work = settings.duration("work"),
-                     .slow_percent = settings.number("slow", 0, 100),
+                     .pause_min = settings.duration("pause-min"),
                      .pause = settings.duration("pause"),
-                     .dies_percent = settings.number("dies", 0, 100),
                      .renews = kind_.renews};
     const std::string effects = settings.one_of("effects", {"plain", "fenced", "guarded"});
+    const auto holders = std::make_shared<Holders>(Holders{.dying = HolderQuota(settings.number("dies", 0, 100)),
+                                                           .slow = HolderQuota(settings.number("slow", 0, 100))});
     if (settings.mistake()) return *settings.mistake();
+    if (lock.pause_min > lock.pause)
+      return input_error(fmt::format("{}.pause-min: expected at most the pause of {}, found {}", name(),
+                                     format_duration(lock.pause), format_duration(lock.pause_min)));
     if (effects == "fenced") lock.effects = Effects::kFenced;
     if (effects == "guarded") lock.effects = Effects::kGuarded;
-    const auto numbers = std::make_shared<Numbers>();
     const auto make_key = [=](Symbol key, Rng rng) {
       const auto make_actor = [=](int place) {
-        return std::make_unique<Contender>(key, lock, numbers,
+        return std::make_unique<Contender>(key, lock, holders,
                                            rng.stream("contender" + std::to_string(place)));
       };
       return actors(make_actor, operations_of_key(options, rng));

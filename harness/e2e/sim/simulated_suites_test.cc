@@ -73,6 +73,14 @@ TEST_F(SimulatedSuite, ExperimentsWithSingleMessagesComeOutAsExpected) {
   EXPECT_EQ(ended.json()["as_expected"], Value(9));
 }
 
+TEST_F(SimulatedSuite, ExperimentsOnTimeoutsBringAboutTheirSituationAtTheFirstAttempt) {
+  const Ended ended =
+      command("experiment only-slow lock-the-object forgotten-lock --seed 1972058097 --json");
+  ASSERT_EQ(ended.code, 0) << ended.err;
+  const Value result = ended.json();
+  for (const Value& run : result["runs"].as_array()) EXPECT_EQ(run["tries"], Value(1)) << ended.err;
+}
+
 TEST_F(SimulatedSuite, AShrunkFailureRepeatsExactlyAndIsDrawn) {
   ASSERT_EQ(
       simulate("--seed 1 --rate 90 --time 10s --set raft.early-ack=true --nemesis partition,kill")
