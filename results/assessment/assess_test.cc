@@ -237,6 +237,30 @@ TEST(Assess, AFailureAfterAPowerLossBeyondTheClaimsIsAWarning) {
       << "before the first power loss";
 }
 
+TEST(Assess, TheVerdictNamesAnOutageThatARetryReplaced) {
+  RunEvidence first{.completion = kUnknown, .name = "restarts", .superseded = true};
+  EXPECT_THAT(conclude({first, passing()}).reason, testing::EndsWith("; 1 retry"));
+  first.excuses = {{ExcuseCause::kHost, "no operation succeeded", "host stalled"}};
+  EXPECT_THAT(conclude({first, passing()}).reason,
+              testing::EndsWith("; 1 outage excused, in restarts (host)"));
+}
+
+TEST(Assess, ARequiredFaultMustHitTheLeaderOrEachNode) {
+  const auto sparing = [](std::vector<std::string> nodes) {
+    RunEvidence run = passing();
+    run.faults.back().spared = std::move(nodes);
+    return run;
+  };
+  EXPECT_EQ(ids_with(conclude({sparing({"n1", "n2"}), sparing({"n2"})}), kVacuous), "H3 H5 V1");
+  EXPECT_EQ(conclude({sparing({"n1", "n2"}), sparing({"n3"})}).verdict, kValid);
+}
+
+TEST(Assess, UndecidedFinalReadsLeaveDurabilityUndecided) {
+  RunEvidence run = passing();
+  run.checks["readable"] = "no node returned k1";
+  EXPECT_EQ(ids_with(conclude({run}), kUnknown), "V1");
+}
+
 class RandomSuite {
  public:
   explicit RandomSuite(uint64_t seed) : rng_(seed) {

@@ -216,5 +216,18 @@ TEST_F(Assessed, CertificatesOfTheLastReleaseVerifyRenderAndMerge) {
   EXPECT_EQ(command("verify sequential").code, 5);
 }
 
+// Commit d0f17604 passed both stores, whose flaws today's rules find (flawed_stores_test.cc).
+TEST_F(Assessed, CertificatesWithoutTheFinalAuditVerifyUnderTheirOwnRules) {
+  const std::string archive =
+      source_dir() + "/harness/suite/certify/testdata/certificates-d0f17604.tar.gz";
+  ASSERT_EQ(run({.argv = {"/bin/tar", "xzf", archive, "-C", path("")}}).code, 0);
+  for (const std::string name : {"deaf", "no-writes"}) {
+    const Ended verified = command("verify " + name);
+    EXPECT_EQ(verified.code, 0) << verified.out;
+    EXPECT_THAT(verified.out, HasSubstr("is VALID"));
+    EXPECT_THAT(verified.out, HasSubstr("1 run, without the final audit"));
+  }
+}
+
 }  // namespace
 }  // namespace assay::e2e::assessment_test
