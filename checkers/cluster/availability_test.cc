@@ -6,7 +6,7 @@
 #include "checkers/registry.h"
 #include "checkers/testing/run_script.h"
 
-namespace assay::progress_test {
+namespace assay::availability_test {
 namespace {
 
 using run_script::Script;
@@ -205,4 +205,4 @@ TEST(Availability, KeepsTheRulesOfARunThatAnEarlierReleaseRecorded) {
 }
 
 }  // namespace
-}  // namespace assay::progress_test
+}  // namespace assay::availability_test
