@@ -16,7 +16,7 @@ class DiskNemesis : public NodeFaultNemesis {
   using NodeFaultNemesis::NodeFaultNemesis;
   std::vector<NodeFault> prepared(const Settings& settings, const Claims&) const override {
     NodeFault fault{.kind = std::string(kind_.kind), .settings = {{"filesystem", "fuse"}}};
-    for (const char* name : {"names", "filesystem", "overlap_ms"})
+    for (const char* name : {"names", "filesystem"})
       if (settings.contains(name)) fault.settings[name] = settings.at(name);
     return {std::move(fault)};
   }
@@ -74,7 +74,7 @@ NodeFaultKind power_loss() {
                   {"filesystem", "fuse",
                    "fuse (a model that explores rare outcomes), or a real ext4 or xfs on a loop device"},
                   {"hang_ms", "50", "syncs hang for this long before the power fails"},
-                  {"overlap_ms", "0", "each sync returns this much later, while other threads can write"}};
+                  {"overlap_ms", "0", "the last syncs before that return this much later, while other threads can write"}};
   kind.read = [](SettingsReader& settings) {
     settings.number("seed", 0, INT64_MAX, "a whole number");
     settings.number("hang_ms", 0, 500, "milliseconds from 0 to 500");

@@ -70,9 +70,7 @@ class CrashPointFault : public DiskFault {
   }
 
  private:
-  std::vector<std::string> first_commands(const Settings& /*settings*/) const override {
-    return {"track points"};
-  }
+  std::string first_command(const Settings& /*settings*/) const override { return "track points"; }
 
   void arm(const std::string& plan) {
     if (const auto told = ask("arm " + plan); !told) crash_ = told.error();

@@ -51,9 +51,10 @@ Result<void> DiskFault::mount(const Settings& settings) {
   if (auto mounted = disk_->fuse.mount(disk_->folder); !mounted) return mounted;
   if (const auto relayed = disk_->relay.start(disk_->folder); !relayed)
     disk_->unobserved = relayed.error().message;
-  for (const std::string& command : first_commands(settings))
-    if (const auto told = ask(command); !told) return told.error();
-  return {};
+  const std::string command = first_command(settings);
+  if (command.empty()) return {};
+  const auto told = ask(command);
+  return told ? Result<void>() : told.error();
 }
 
 void DiskFault::prepare(const Settings& settings, Done<Environment> done) {

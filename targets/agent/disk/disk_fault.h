@@ -6,7 +6,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "targets/agent/disk/disk_mount.h"
 #include "targets/agent/disk/loop_disk.h"
@@ -50,8 +49,8 @@ class DiskFault : public NodeFault {
   static std::string setting(const Settings& settings, const char* name, const char* fallback);
   static uint64_t number_in(const std::string& answer, const std::string& name);  // of "name=2"
 
-  // Commands for the disk program, once it is mounted.
-  virtual std::vector<std::string> first_commands(const Settings& /*settings*/) const { return {}; }
+  // A command for the disk program, once it is mounted.
+  virtual std::string first_command(const Settings& /*settings*/) const { return ""; }
   Result<std::string> ask(const std::string& command) const { return disk_->fuse.ask(command); }
   bool is_prepared() const { return prepared_; }
   bool skipped() const { return context_.skip.contains("no-" + kind()); }

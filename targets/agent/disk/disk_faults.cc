@@ -18,12 +18,30 @@ class PowerLoss : public DiskFault {
     return {{"ext4", LoopDisk::probe("ext4")}};
   }
 
-  // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
-  // torn writes show, and on a fast disk it would rarely happen by chance.
   void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
     look_for_strays(daemon);
     if (skipped()) return cut_power(settings, daemon, Extinction(), done);
     if (disk_->real.is_mounted()) return cut_real_power(settings, daemon, done);
+    const int64_t overlap_ms = strtoll(setting(settings, "overlap_ms", "0").c_str(), nullptr, 10);
+    if (overlap_ms == 0) return hang_and_cut(settings, daemon, done);
+    // Only the last syncs matter, and a store may sync thousands of files as it starts.
+    constexpr int kOverlappedSyncs = 5;
+    if (const auto told = ask("overlap " + std::to_string(overlap_ms)); !told) return done(told.error());
+    context_.loop.after(milliseconds(overlap_ms * kOverlappedSyncs),
+                        [this, settings, daemon, done] { hang_and_cut(settings, daemon, done); });
+  }
+  void end(Done<FaultSeen> done) override {
+    done(FaultSeen{.installed = true, .bit = std::exchange(lost_, false)});
+  }
+
+ private:
+  std::string first_command(const Settings& settings) const override {
+    return "names " + setting(settings, "names", "journal");
+  }
+
+  // Syncs hang first, so that the power fails during one: that is when early acknowledgements and
+  // torn writes show, and on a fast disk it would rarely happen by chance.
+  void hang_and_cut(const Settings& settings, const std::string& daemon, const Done<FaultSeen>& done) {
     const Nanos hang = milliseconds(strtoll(setting(settings, "hang_ms", "0").c_str(), nullptr, 10));
     if (hang == Nanos{}) return cut_power(settings, daemon, Extinction(), done);
     if (const auto told = ask("hang"); !told) return done(told.error());
@@ -33,14 +51,6 @@ class PowerLoss : public DiskFault {
       if (const auto told = ask("abort"); !told) return done(told.error());
       cut_power(settings, daemon, begun, done);
     });
-  }
-  void end(Done<FaultSeen> done) override {
-    done(FaultSeen{.installed = true, .bit = std::exchange(lost_, false)});
-  }
-
- private:
-  std::vector<std::string> first_commands(const Settings& settings) const override {
-    return {"names " + setting(settings, "names", "journal"), "overlap " + setting(settings, "overlap_ms", "0")};
   }
 
   // The signal comes first, or the store would see errors that no power loss gives.
@@ -167,7 +177,7 @@ class Corruption : public DiskFault {
   }
 
  private:
-  std::vector<std::string> first_commands(const Settings&) const override { return {"track damage"}; }
+  std::string first_command(const Settings&) const override { return "track damage"; }
 
   Result<FaultSeen> explain_no_file(const Settings& settings) const {
     const std::string none = "no file in {folder}/data that matches " + settings.at("files");

@@ -156,6 +156,7 @@ class DiskCommands {
     uint64_t seed = 0;
     const LostAtPowerOff lost = disk_.unsynced.lose(words >> seed ? std::optional(seed) : std::nullopt);
     if (disk_.damage) disk_.damage->lost_power();
+    disk_.sync_overlap = {};
     return "files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
            std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) +
            " posix_only=" + std::to_string(lost.posix_only) +

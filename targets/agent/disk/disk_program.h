@@ -11,7 +11,7 @@
 //   heal fail|full|slow|damage   ends that fault   -> as look
 //   look             -> ok failed=… refused=… delayed=… (since fail, full, slow)
 //   names WHEN       from now on an entry is durable: journal (the default) or posix (unsynced.h) -> ok
-//   overlap MS       a sync returns so long after its effect (held_threads.h)                -> ok
+//   overlap MS       until `lose`, a sync returns so long after its effect (held_threads.h)  -> ok
 //   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
 //   abort            a blocked call fails and does nothing more: kill its caller first        -> ok
 // After `track damage` (file_damage.h):
