@@ -136,7 +136,9 @@ Result<void> LoopDisk::cut_power() const {
 }
 
 Result<void> LoopDisk::restore_power() const {
-  if (::umount2(folder_.c_str(), 0) != 0) return errno_error("cannot unmount " + folder_);
+  // A child that was just being forked, or was exiting, can outlive the store for a moment.
+  for (int waited_ms = 0; ::umount2(folder_.c_str(), 0) != 0; waited_ms += 10, ::usleep(10'000))
+    if (errno != EBUSY || waited_ms == 2'000) return errno_error("cannot unmount " + folder_);
   // A mount in another namespace keeps the dead file system, and the new mount would be the same.
   // That of a dead daemon, or of one that is just starting on another node, lets go in a moment.
   for (int waited_ms = 0; !Fd(::open(device_path_.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
