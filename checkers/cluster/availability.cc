@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/cluster/audit.h"
+#include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/released_availability.h"
 #include "checkers/cluster/service_gaps.h"
@@ -21,11 +22,12 @@ namespace {
 class ProgressCheck {
  public:
   explicit ProgressCheck(const History& history) : history_(history) {
-    for (const PhaseChange& change : phase_changes(history)) {
+    for (const PhaseChange& change : phase_changes(history))
       if (change.phase == "recovery") audit_begin_ = change.begin;
-      // From here on the clients may all wait for one node, which is the audit's matter.
-      if (change.phase == "final") timeline_.end = change.begin;
-    }
+    // In the final reads the clients may all wait for one node, which is the audit's matter.
+    for (size_t id = 0; id < history.size(); ++id)
+      if (phase_of(history[id]) == "final")
+        timeline_.end = std::min(timeline_.end, requests_[id].begin);
     for (const FaultInterval& fault : timeline_.faults)
       if (fault.healed) last_heal_ = std::max(last_heal_, fault.healed_at);
     audit_begin_ = std::max(audit_begin_, last_heal_);
@@ -38,6 +40,8 @@ class ProgressCheck {
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     if (verdict_.progress > Progress::kOk) return std::move(verdict_);
     verdict_.progress = seen_.empty() ? Progress::kNotDue : Progress::kOk;
+    const std::string trouble = host_trouble(history_, {}, history_.end_time(), seconds(1));
+    if (!seen_.empty() && !trouble.empty()) seen_.push_back(trouble);
     verdict_.reason = seen_.empty() ? "progress was not required: no healthy majority was verified"
                                     : listed(seen_);
     return std::move(verdict_);

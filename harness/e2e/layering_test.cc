@@ -298,6 +298,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"results/schemas.cc", {"rate"}},
       // A stall of the driver's host.
       {"checkers/history/vocabulary.cc", {"stall"}},
+      {"harness/oracle/flawed_store.cc", {"stall"}},
       {"harness/run/host_monitor.cc", {"stall"}},
       {"results/report/run_strip.cc", {"stall"}},
       {"checkers/history/formats/field_audit.cc", {"clock"}},           // a field with a time

@@ -30,6 +30,7 @@ Quirks draw_quirks(Rng& rng, const Design& design) {
   quirks.revision_gaps = design.tokens && rng.chance(1, 4);
   quirks.host_hiccups = rng.chance(1, 4);
   quirks.plain_elections = rng.chance(1, 2);
+  quirks.cached_reads = design.stale_reads && rng.chance(1, 3);
   return quirks;
 }
 
@@ -98,7 +99,7 @@ std::string to_string(const Design& design) {
   const Quirks& quirks = design.quirks;
   std::string text = fmt::format(
       "{}, {}, durable {}{}{}{}; start-up {}, catch-up {}/s, service {}, election {}, {}% "
-      "refused{}{}{}; {}",
+      "refused{}{}{}{}; {}",
       name_in(design.shape, {"one node", "primary", "quorum", "leader only"}),
       name_in(design.data, {"keys", "transactions", "log", "queue"}),
       name_in(design.durability, {"none", "process", "sync"}),
@@ -106,7 +107,7 @@ std::string to_string(const Design& design) {
       design.status ? ", status" : "", format_duration(quirks.start_up), quirks.catch_up_rate,
       format_duration(quirks.service_time), format_duration(quirks.election),
       quirks.refusal_percent, quirks.revision_gaps ? ", revision gaps" : "",
-      quirks.host_hiccups ? ", host hiccups" : "",
+      quirks.host_hiccups ? ", host hiccups" : "", quirks.cached_reads ? ", cached reads" : "",
       quirks.plain_elections ? ", plain elections" : "",
       name_in(design.schedule,
               {"paced", "a flapping node", "long partitions", "only followers crash"}));

@@ -46,6 +46,7 @@ struct Quirks {
   Nanos service_time;
   Nanos election = milliseconds(300);  // the claimed minimum; an election takes several
   int refusal_percent = 0;
+  bool cached_reads = false;  // stale reads are up to 3 s older still, on every node
   bool revision_gaps = false;
   bool host_hiccups = false;     // too short to explain an outage
   bool plain_elections = false;  // a node that reaches only a follower keeps deposing the leader

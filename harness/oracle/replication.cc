@@ -104,9 +104,17 @@ Value Replication::status(int node) const {
                         {Symbol("applied"), nodes_[node].applied}});
 }
 
+Op Replication::read_locally(int node, const Op& op) {
+  Op done = nodes_[node].copy.apply(op);
+  if (!design_.quirks.cached_reads) return done;
+  done.value =
+      nodes_[node].cache.try_emplace({op.key, loop_.now() / seconds(3)}, done.value).first->second;
+  return done;
+}
+
 void Replication::request(int node, const Op& op, const Reply& reply) {
   if (rng_.chance(design_.quirks.refusal_percent, 100)) return reply(refusal(op, "unavailable"));
-  if (design_.stale_reads && op.f == f::read) return reply(nodes_[node].copy.apply(op));
+  if (design_.stale_reads && op.f == f::read) return reply(read_locally(node, op));
   if (design_.shape == Shape::kLeaderOnly && node != leader_)
     return reply(refusal(op, "not-leader"));
   // A quorum's follower forwards however far behind it is; a primary's replica waits.

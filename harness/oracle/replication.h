@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <string_view>
 #include <vector>
 
@@ -45,6 +46,7 @@ class Replication {
  private:
   struct Member {
     MemoryStore copy{{}, 0};
+    std::map<std::pair<Symbol, int64_t>, Value> cache;  // by key and period
     sim::Machine* machine = nullptr;
     Nanos ready_at = kNever;
     std::vector<Nanos> heard;  // by sender
@@ -58,6 +60,7 @@ class Replication {
   void elect();
   void replicate(int node);
   void apply(int node, int64_t entries);
+  Op read_locally(int node, const Op& op);
   void lead(int node, const Op& op, const Reply& reply);
 
   const Design design_;

@@ -211,7 +211,9 @@ class Story {
   // Whatever answers from copies is given time for the last changes to come.
   Gen final_reads() const {
     std::vector<Gen> phases;
-    if (plan_.starts_nodes) phases.push_back(gen::sleep(kQuiet));
+    // Stale reads may lag alike on all nodes, which would look like a lost write.
+    const bool may_lag = plan_.target->claims().read != "linearizable";
+    if (plan_.starts_nodes || may_lag) phases.push_back(gen::sleep(may_lag ? recovery_.gap_max : kQuiet));
     phases.push_back(until_caught_up(recovery_wait()));
     phases.push_back(clients(in_phase("final", parts_.workload.final_reads())));
     return gen::phases(std::move(phases));

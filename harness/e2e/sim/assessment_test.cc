@@ -61,7 +61,7 @@ TEST_F(Assessed, ALostWriteViolatesDurabilityUnderAnyWorkload) {
 // In a whole check, the reused revisions violate these guarantees as well.
 TEST_F(Assessed, ALostWriteAloneViolatesDurabilityUnderChurn) {
   simulate(
-      "--nodes 3 --rate 100 --time-limit 5s --seed 1 --workload churn --nemesis power-loss:all "
+      "--nodes 3 --rate 100 --time-limit 5s --seed 2 --workload churn --nemesis power-loss:all "
       "--min-faults 3 --set sim.invariants=false --set sim.bug=log-flushed-by-timer");
   EXPECT_THAT(command("check results/runs/latest --checker durable -v").out,
               testing::ContainsRegex("invalid: H3[^:]*H5[^:]*V1"));
@@ -173,7 +173,7 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
       {"certificate.json", R"("faults_bit": )", R"("faults_bit": 9)",
        "clause H1: faults_bit: expected 9"},
       {"certificate.json", R"("host": ")", R"("host": "x)", "certificate.json: changed"},
-      {"certificate.json", R"("rules": 3)", R"("rules": 2)", "certificate.json: changed"},
+      {"certificate.json", R"("rules": 4)", R"("rules": 2)", "certificate.json: changed"},
       {"certificate.html", R"(invalid">INVALID)", R"(valid">VALID)",
        "certificate.html: expected the verdict invalid"},
       {"certificate.html", R"(<td><span class="badge invalid">INVALID)",

@@ -25,6 +25,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <iostream>
 #include <map>
 #include <sstream>
@@ -200,7 +201,7 @@ std::string member(const std::string& line, const std::string& name) {
 
 std::string word(const std::string& json) { return json == "null" ? "-" : json; }
 
-// caching: gives every read of a key the answer of its first one.
+// caching: gives every read of a key the answer of its first one, for up to two seconds.
 int client(bool flaky, bool caching) {
   Line store;
   std::map<std::string, std::string> cache;
@@ -219,7 +220,8 @@ int client(bool flaky, bool caching) {
     std::string answer = store.ask(address_of(address), port_of(address), question,
                                    std::atoi(member(line, "timeout_ms").c_str()));
     if (caching && f == "read" && answer.starts_with("ok "))
-      answer = cache.try_emplace(key, answer).first->second;
+      answer = cache.try_emplace(key + " " + std::to_string(std::time(nullptr) / 2), answer)
+                   .first->second;
     std::string out = "{\"id\":" + id;
     if (answer.starts_with("ok ")) {
       const std::string now = answer.substr(3);
