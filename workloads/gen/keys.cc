@@ -67,7 +67,9 @@ Next ConcurrentKeys::next_with_stragglers(Group& group, const Context& share) {
       if (available.is_free(w) && old.gen->holds(w - share.begin)) available.occupy(w);
     }
     wake = std::min(wake, next.wake);
-    if (next.kind == Next::Kind::kOp && group.proposing == 0) {
+    // Old keys take turns, or one whose workers are always refused would hold all the others.
+    const bool is_next = group.proposing <= group.last_old_key && at->first > group.last_old_key;
+    if (next.kind == Next::Kind::kOp && (group.proposing == 0 || is_next)) {
       if (next.op.key.empty()) next.op.key = old.key;
       straggler = std::move(next);
       group.proposing = at->first;
@@ -126,6 +128,7 @@ void ConcurrentKeys::taken(const Context& context, const Next& next) {
   Group& group = groups_[chosen_];
   if (group.proposing != 0) {
     group.since_straggler = 0;
+    group.last_old_key = group.proposing;
     key_number_of_worker_[next.worker - context.begin] = group.proposing;
     return group.old_keys.at(group.proposing).gen->taken(share_of(context, chosen_), next);
   }

@@ -68,6 +68,7 @@ class ConcurrentKeys final : public Generator {
     std::map<int64_t, OldKey> old_keys;  // that still hold stragglers, by key number
     int64_t proposing = 0;               // the old key that made the last proposal; 0: none
     int64_t since_straggler = 0;         // operations since the last one on an old key
+    int64_t last_old_key = 0;  // whose straggler had the last turn
     Gen gen;  // of the current key; none between two
     int64_t key_number = 0;
     Symbol key;
