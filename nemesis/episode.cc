@@ -136,7 +136,7 @@ void Episode::find_majority() {
     if (std::ranges::count(members, Symbol(node.name)) > 0) {
       majority_.push_back(node.index);
     } else if (!shared_.cluster.runs(node.index)) {
-      faults.push_back(stopped_node(Symbol(node.name), {}, kNever));
+      faults.push_back(stopped_node(Symbol(node.name)));
     }
   }
   owed_ = !slowed_ && is_owed_under(shared_.header, std::move(faults));

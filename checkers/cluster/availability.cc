@@ -48,7 +48,7 @@ class ProgressCheck {
   }
 
  private:
-  enum class Scope : uint8_t { kAllRequests, kSomeRequests };
+  enum class Asked : uint8_t { kAnyNode, kEveryNode };
 
   void check_outages() {
     const std::vector<OwedSpan> reads = owed(header_, timeline_, OwedService::kReads);
@@ -60,8 +60,13 @@ class ProgressCheck {
     const ServiceGaps storing(history_, requests_, [](const ClientRequest& request) {
       return request.writes && request.kind != f::delete_;
     });
-    report_outages("operation", all, reads, Scope::kAllRequests);
-    report_outages("write", storing, writes, Scope::kSomeRequests);
+    const ServiceGaps accepted(history_, requests_, [](const ClientRequest& request) {
+      return request.outcome == RequestOutcome::kFailed ||
+             (request.outcome == RequestOutcome::kServed && request.kind != f::watch);
+    });
+    report_outages("operation", all, reads, Asked::kEveryNode);
+    report_outages("operation", accepted, reads, Asked::kAnyNode);
+    report_outages("write", storing, writes, Asked::kEveryNode);
     std::set<std::string_view> kinds;
     for (const ClientRequest& request : requests_)
       if (request.outcome != RequestOutcome::kServed) kinds.insert(request.kind.text());
@@ -70,7 +75,7 @@ class ProgressCheck {
       const auto of_kind = [kind = Symbol(name)](const ClientRequest& one) {
         return one.kind == kind;
       };
-      report_outages(name, {history_, requests_, of_kind}, writes, Scope::kSomeRequests);
+      report_outages(name, {history_, requests_, of_kind}, writes, Asked::kEveryNode);
     }
     note_longest_gaps(all.outages(reads, kNever), storing.outages(reads, kNever));
     note_gap_not_owed("operation", all, OwedService::kReads);
@@ -83,12 +88,12 @@ class ProgressCheck {
     });
   }
 
-  // While other requests succeed, the failing ones may all have gone to one node that lags.
+  // Redirects, and failures beside other requests that succeed, may all have missed the leader.
   void report_outages(std::string_view what, const ServiceGaps& service,
-                      const std::vector<OwedSpan>& spans, Scope scope) {
+                      const std::vector<OwedSpan>& spans, Asked asked) {
     for (const auto& [gap, ended, on_every_node] : service.outages(spans, gap_max_)) {
       if (gap.length() <= gap_max_ || verdict_.progress == Progress::kBlocked) return;
-      if ((scope == Scope::kSomeRequests && !on_every_node) || is_reported(gap)) continue;
+      if ((asked == Asked::kEveryNode && !on_every_node) || is_reported(gap)) continue;
       reported_.push_back(gap);
       const Nanos inside = gap.begin + Nanos{1};
       const bool starting = connected_majority(header_, timeline_.faults, inside, inside).empty();

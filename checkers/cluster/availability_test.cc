@@ -72,6 +72,18 @@ TEST(Outages, OfOneKindBlockIfEveryNodeWasAsked) {
   EXPECT_EQ(checked(failing(5, 13, kAll, {"cas"}, "mismatch")).word(), kValid);
 }
 
+TEST(Outages, DoNotIncludeRedirectsToALeaderThatWasNotAsked) {
+  const auto word = [](const char* error) {
+    Script script;
+    for (int64_t at = 100; at < 9000; at += 500)
+      script.op(at, at + 1, "read", "n2", "fail", error)
+          .op(at, at + 1, "read", "n3", "fail", error);
+    return checked(script.load(9000, 100, 10, {"n1"})).word();
+  };
+  EXPECT_EQ(word("error=not-leader"), kValid);
+  EXPECT_EQ(word("error=unavailable"), kBlocked);
+}
+
 TEST(Outages, DoNotIncludeTimeWithoutRequests) {
   Script script;
   script.load(100, 100, 10, kAll).op(2000, 2001, "read", "n1", "info").load(20'000, 100, 10, kAll);
@@ -104,6 +116,7 @@ TEST(Outages, BesideADisturbingNodeBlockOnlyUnderAHealthyLeader) {
       failing(5, 13).fault("partition", 4000, 14'000,
                            R"({"cut":[["n1","n3"],["n3","n1"]],"installed":true,"bit":true})");
   EXPECT_EQ(checked(led_by("n2", bridged)).word(), kBlocked);
+  EXPECT_EQ(checked(led_by("n3", bridged)).word(), kBlocked);
   EXPECT_EQ(checked(bridged).word(), kValid);
 }
 

@@ -45,10 +45,15 @@ std::vector<Outage> ServiceGaps::outages(const std::vector<OwedSpan>& spans, Nan
       if (!gap || gap->length() <= notable) continue;
       notable = std::min(allowed, gap->length());
       const auto late = load_.invoked_in(gap->end - (gap->end - gap->begin) / 2, gap->end);
+      // The request that ended the outage does not count, unless it had to wait.
+      const auto was_asked = [&](Symbol node) {
+        return std::ranges::any_of(late, [&](const demand::Load::Request& one) {
+          return one.node == node &&
+                 (one.end < served || gap->end - one.begin > demand::kRetryPauseMax);
+        });
+      };
       found.push_back({*gap, span.end == served && served - gap->end <= demand::kRetryPauseMax,
-                       std::ranges::all_of(span.members, [&](Symbol node) {
-                         return std::ranges::count(late, node, &demand::Load::Request::node) > 0;
-                       })});
+                       std::ranges::all_of(span.members, was_asked)});
     }
   }
   std::ranges::stable_sort(found, std::greater(),

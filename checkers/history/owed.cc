@@ -13,21 +13,21 @@ bool is_among(const std::vector<Symbol>& nodes, Symbol node) {
   return std::ranges::count(nodes, node) > 0;
 }
 
-// All that makes a node or a link unhealthy. A stated recovery time is the outage that clients may
-// see, so it includes starting and catching up. The default follows from election timeouts alone.
+// A stated recovery time is the outage that clients may see, so it includes starting and catching
+// up. The default follows from election timeouts alone.
+bool states_recovery_time(const HistoryHeader& header) {
+  return header.raw["timing"].int_or("recovery_time", 0) > 0;
+}
+
 std::vector<FaultInterval> impairments(const HistoryHeader& header,
                                        const ClusterTimeline& timeline) {
   std::vector<FaultInterval> all = timeline.faults;
-  if (header.raw["timing"].int_or("recovery_time", 0) > 0) {
-    for (FaultInterval& fault : all) {
-      const bool restarts =
-          fault.effect == FaultEffect::kCrash || fault.effect == FaultEffect::kPowerLoss;
-      if (restarts && fault.healed && !traits_of(header, fault.kind).flaps)
-        fault.healed_at = fault.end;
-    }
-  } else {
-    for (const auto& [node, begin, end] : timeline.view.catch_ups())
-      all.push_back(stopped_node(node, begin, end));
+  for (FaultInterval& fault : all) {
+    const bool restarts =
+        fault.effect == FaultEffect::kCrash || fault.effect == FaultEffect::kPowerLoss;
+    if (restarts && fault.healed && states_recovery_time(header) &&
+        !traits_of(header, fault.kind).flaps)
+      fault.healed_at = fault.end;
   }
   all.insert(all.end(), timeline.backoffs.begin(), timeline.backoffs.end());
   return all;
@@ -36,16 +36,22 @@ std::vector<FaultInterval> impairments(const HistoryHeader& header,
 // The cluster at one time.
 class ClusterMoment {
  public:
-  ClusterMoment(const HistoryHeader& header, const std::vector<FaultInterval>& faults, Nanos time)
-      : header_(header), time_(time) {
+  ClusterMoment(const HistoryHeader& header, const std::vector<FaultInterval>& faults, Nanos time,
+                Symbol leader, std::vector<Symbol> catching_up = {})
+      : header_(header), time_(time), leader_(leader) {
     for (const FaultInterval& fault : faults)
       if (fault.asked <= time && time <= fault.healed_at) faults_.push_back(fault);
-    quorum_ = connected_majority(header, faults_, time, time);
+    quorum_ = majority_without(catching_up);
+    if (leader.empty() || is_among(quorum_, leader)) return;
+    // A partial partition leaves several majorities, and the leader's is the one that serves.
+    std::vector<Symbol> excluded = std::move(catching_up);
+    std::ranges::copy(badly_linked_to(leader), std::back_inserter(excluded));
+    if (auto own = majority_without(excluded); is_among(own, leader)) quorum_ = std::move(own);
   }
 
   const std::vector<Symbol>& quorum() const { return quorum_; }
 
-  bool owes(OwedService service, Symbol leader) const {
+  bool owes(OwedService service) const {
     const Value& claims = header_.raw["claims"];
     // A primary without failover may wait for any of its replicas.
     const bool needs_all = !claims.bool_or("guaranteed-failover", true) ||
@@ -55,12 +61,27 @@ class ClusterMoment {
     if (service == OwedService::kWrites &&
         std::ranges::any_of(faults_, [this](const FaultInterval& one) { return degrades(one); }))
       return false;
-    return is_among(quorum_, leader) ||
+    return is_among(quorum_, leader_) ||
            std::ranges::none_of(header_.nodes,
                                 [this](const auto& node) { return disturbs(Symbol(node)); });
   }
 
  private:
+  std::vector<Symbol> majority_without(const std::vector<Symbol>& nodes) const {
+    std::vector<FaultInterval> faults = faults_;
+    for (const Symbol node : nodes) faults.push_back(stopped_node(node));
+    return connected_majority(header_, faults, time_, time_);
+  }
+
+  std::vector<Symbol> badly_linked_to(Symbol node) const {
+    std::vector<Symbol> peers;
+    for (const FaultInterval& fault : faults_)
+      for (const auto* links : {&fault.cut, &fault.delayed, &fault.faulty})
+        for (const auto& [from, to] : *links)
+          if (from == node || to == node) peers.push_back(from == node ? to : from);
+    return peers;
+  }
+
   // A custom fault that declares no effect may do anything to its victims.
   bool degrades(const FaultInterval& fault) const {
     if (fault.of_links()) return !fault.delayed.empty() || !fault.faulty.empty();
@@ -69,32 +90,33 @@ class ClusterMoment {
 
   // Consensus protocols promise no election while an unhealthy node still reaches the quorum.
   bool disturbs(Symbol node) const {
+    const auto holds = [&](const FaultInterval& fault) {
+      return is_among(fault.victims, node) && fault.healed_at_of(node) >= time_;
+    };
     const auto silences = [&](const FaultInterval& fault) {
-      if (!fault.of_links())
-        return is_among(fault.victims, node) && fault.healed_at_of(node) >= time_ &&
-               !degrades(fault);
+      if (!fault.of_links()) return holds(fault) && !degrades(fault);
       // Beside a send-only node there is a quorum only if the store claims to tolerate one.
       return fault.acks_pass || std::ranges::all_of(quorum_, [&](Symbol member) {
                return std::ranges::count(fault.cut, std::pair(node, member)) > 0;
              });
     };
-    return !is_among(quorum_, node) && std::ranges::none_of(faults_, silences);
+    const auto in_quorum = [this](Symbol peer) { return is_among(quorum_, peer); };
+    const bool is_hit = std::ranges::any_of(faults_, holds) ||
+                        std::ranges::any_of(badly_linked_to(node), in_quorum);
+    return is_hit && !in_quorum(node) && std::ranges::none_of(faults_, silences);
   }
 
   const HistoryHeader& header_;
   const Nanos time_;
+  const Symbol leader_;
   std::vector<FaultInterval> faults_;
   std::vector<Symbol> quorum_;
 };
 
 }  // namespace
 
-FaultInterval stopped_node(Symbol node, Nanos from, Nanos to) {
-  return {.victims = {node},
-          .completed = true,
-          .asked = from,
-          .healed_at = to,
-          .effect = FaultEffect::kPause};
+FaultInterval stopped_node(Symbol node) {
+  return {.victims = {node}, .completed = true, .effect = FaultEffect::kPause};
 }
 
 ClusterTimeline cluster_timeline(const History& history) {
@@ -115,13 +137,19 @@ std::vector<OwedSpan> owed(const HistoryHeader& header, const ClusterTimeline& t
     for (const auto& [node, time] : fault.back) bounds.insert(time);
   }
   for (const auto& [time, leader] : timeline.view.leader_changes()) bounds.insert(time);
+  std::vector<ClusterView::CatchUp> catch_ups;
+  if (!states_recovery_time(header)) catch_ups = timeline.view.catch_ups();
+  for (const auto& [node, begin, end] : catch_ups) bounds.insert({begin, end});
 
   std::vector<OwedSpan> spans;
   for (auto bound = bounds.begin(); *bound < timeline.end; ++bound) {
     const Nanos begin = *bound, end = *std::next(bound);
-    const ClusterMoment moment(header, faults, begin + Nanos{1});
+    std::vector<Symbol> catching_up;
+    for (const ClusterView::CatchUp& one : catch_ups)
+      if (one.begin <= begin && end <= one.end) catching_up.push_back(one.node);
     const Symbol leader = timeline.view.leader_at(begin);
-    if (!moment.owes(service, leader)) continue;
+    const ClusterMoment moment(header, faults, begin + Nanos{1}, leader, std::move(catching_up));
+    if (!moment.owes(service)) continue;
     const bool follows = !spans.empty() && spans.back().end == begin;
     if (follows && spans.back().quorum == moment.quorum()) {
       spans.back().end = end;
@@ -139,7 +167,7 @@ bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> fault
     fault.asked = fault.begin = {};
     fault.end = fault.healed_at = kNever;
   }
-  return ClusterMoment(header, faults, {}).owes(OwedService::kReads, primary_of(header));
+  return ClusterMoment(header, faults, {}, primary_of(header)).owes(OwedService::kReads);
 }
 
 void LeaderCoverage::add(const FaultInterval& fault, Symbol leader) {

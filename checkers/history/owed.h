@@ -20,8 +20,8 @@ struct ClusterTimeline {
 };
 ClusterTimeline cluster_timeline(const History& history);
 
-// That a node is stopped, whatever the reason.
-FaultInterval stopped_node(Symbol node, Nanos from, Nanos to);
+// That a node is stopped at all times, whatever the reason.
+FaultInterval stopped_node(Symbol node);
 
 struct OwedSpan {
   Nanos begin, end;
