@@ -81,6 +81,18 @@ TEST(MinoritySilence, ReadsThatNeedNotBeOfTheLatestStateMayBeAnswered) {
 }
 
 // A leader with a lease answers reads until it has run out.
+TEST(MinoritySilence, ARefusedReadBeforeAWriteLeavesWritesUntestedButTheRunNotVacuous) {
+  const auto verdict = [](const char* type, const char* more) {
+    return judge(Script().fault("partition", 1000, 5000, cut(true)).op(2000, 3000, "read", "n1", type, more),
+                 R"({"rules":4,"nodes":["n1","n2","n3","n4","n5"]})");
+  };
+  const Verdict prevented = verdict("info", "phase=load intent=1");
+  EXPECT_EQ(prevented.safety, Safety::kValid);
+  EXPECT_EQ(prevented.find("changes"), nullptr);
+  EXPECT_EQ(verdict("ok", "phase=load intent=1").safety, Safety::kVacuous);
+  EXPECT_EQ(verdict("info", "").safety, Safety::kVacuous);
+}
+
 TEST(MinoritySilence, ReadsAreLeftAloneWhereTheStoreDoesNotClaimThatTheyAskAMajority) {
   const char* header = R"({"nodes":["n1","n2","n3","n4","n5"],"claims":{"read":"linearizable"}})";
   Script script;

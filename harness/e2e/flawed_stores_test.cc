@@ -65,7 +65,7 @@ const FlawedCase kSlowFlaws[] = {
     {"StallBesideAFlappingNode",
      kRunFlawed + "--target=./s.json --time-limit=14s --nemesis=kill:n3 --fault-duration=2s "
                   "--nemesis-interval=3s --set=s.flaw=stall",
-     3, "no operation succeeded"},
+     3, "No operation succeeded"},
     {"NoCompareAndSet", kCertifyFlawed + "--profile=./restart.json --set=s.flaw=cas-dies", 3,
      "no cas"},
     {"NodeWithoutWrites", kCertifyFlawed + "--profile=./tiny.json --set=s.flaw=n3-no-writes", 3,

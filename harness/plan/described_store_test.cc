@@ -38,6 +38,23 @@ TEST(DescribedStore, TheEtcdExampleGetsTheTestCasesOfTheBuiltInTarget) {
               testing::ElementsAreArray(planned_cases("etcd")));
 }
 
+TEST(DescribedStore, ALeaderOnlyOneGetsTwoWritersOfAKeyOnEachNode) {
+  TempFolder folder;
+  TestSpec spec;
+  spec.target = folder / "s.json";
+  spec.workload = "counter";
+  spec.nodes = 3;
+  std::ofstream(spec.target) << R"({"name": "s", "start": ["true"], "client": ["true"],
+      "claims": {"read": "linearizable", "guarded_write": true, "leader_only": true}})";
+  for (const char* time : {"first", "again, as for a rerun"}) {
+    const auto plan = make_plan(spec);
+    ASSERT_TRUE(plan.ok()) << plan.error().message;
+    EXPECT_EQ(plan->group_size, 12) << time;
+    EXPECT_EQ(plan->concurrency, 24) << time;
+    spec = plan->spec;
+  }
+}
+
 TEST(DescribedStore, ClaimsFollowOptionsAndWatchesNeedNoTransactions) {
   TempFolder folder;
   TestSpec spec;
