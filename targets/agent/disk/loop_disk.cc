@@ -46,6 +46,10 @@ Result<std::string> free_loop_device() {
   return path;
 }
 
+bool copy_owner_and_mode(const struct stat& from, const Fd& to) {
+  return ::fchown(to.get(), from.st_uid, from.st_gid) == 0 && ::fchmod(to.get(), from.st_mode) == 0;
+}
+
 }  // namespace
 
 // The mount and the ioctl are meant to fail, with errors that come after all other checks.
@@ -121,9 +125,7 @@ Result<void> LoopDisk::mount(const std::string& folder, const std::string& type)
   const struct stat hidden = stat_of_fd(hidden_.get());
   const Fd root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   ::unlinkat(root.get(), "lost+found", AT_REMOVEDIR);
-  if (::fchown(root.get(), hidden.st_uid, hidden.st_gid) != 0 ||
-      ::fchmod(root.get(), hidden.st_mode) != 0 || ::fsync(root.get()) != 0)
-    return errno_error(folder);
+  if (!copy_owner_and_mode(hidden, root) || ::fsync(root.get()) != 0) return errno_error(folder);
   return {};
 }
 
@@ -135,12 +137,24 @@ Result<void> LoopDisk::cut_power() const {
   return {};
 }
 
-Result<void> LoopDisk::restore_power() const {
+// Any program that has made a mount namespace since the mount has a copy of it. Removing a
+// directory detaches what is mounted on it in all other namespaces.
+Result<void> LoopDisk::renew_mount_point() {
+  const struct stat old = stat_of_fd(hidden_.get());
+  if (::rmdir(folder_.c_str()) != 0) return {};  // that matters only if the device stays in use
+  if (::mkdir(folder_.c_str(), 0700) != 0) return errno_error(folder_);
+  hidden_ = Fd(::open(folder_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!copy_owner_and_mode(old, hidden_)) return errno_error(folder_);
+  return {};
+}
+
+Result<void> LoopDisk::restore_power() {
   // A child that was just being forked, or was exiting, can outlive the store for a moment.
   for (int waited_ms = 0; ::umount2(folder_.c_str(), 0) != 0; waited_ms += 10, ::usleep(10'000))
     if (errno != EBUSY || waited_ms == 2'000) return errno_error("cannot unmount " + folder_);
+  if (auto renewed = renew_mount_point(); !renewed) return renewed;
   // A mount in another namespace keeps the dead file system, and the new mount would be the same.
-  // That of a dead daemon, or of one that is just starting on another node, lets go in a moment.
+  // The bind mount of a dead daemon lets go in a moment.
   for (int waited_ms = 0; !Fd(::open(device_path_.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
        ++waited_ms, ::usleep(1'000))
     if (waited_ms == 1'000)

@@ -29,13 +29,14 @@ class LoopDisk {
   // From now on nothing reaches the disk.
   Result<void> cut_power() const;
   // Replays the journal. No process may have a file open.
-  Result<void> restore_power() const;
+  Result<void> restore_power();
   // Copies the files into the folder that the mount has hidden.
   void unmount();
 
  private:
   Result<void> attach(const std::string& image);
   Result<void> mount_device() const;
+  Result<void> renew_mount_point();
 
   const std::string name_;
   std::string folder_, type_, device_path_;
