@@ -41,8 +41,7 @@ struct ClientPool::Filling {
   Callback<void> done;
 };
 
-// Starting a program blocks the loop, the longer the more others are starting. All at once, they
-// could hold up the agents' heartbeats.
+// A few at a time, so that a busy machine does not make them all miss their deadline.
 void ClientPool::fill(int count, Callback<void> done) {
   const auto filling = std::make_shared<Filling>(Filling{count, count, std::move(done)});
   size_ += static_cast<size_t>(count);
@@ -78,13 +77,37 @@ void ClientPool::close() {
   closed_ = true;
   ready_.clear();
   starting_.clear();
+  unlaunched_.clear();
   waiting_.clear();
 }
 
 // Its end, whatever it is, comes later than this call.
 void ClientPool::start() {
-  const auto starting = std::make_shared<Starting>();
-  starting_.push_back(starting);
+  unlaunched_.push_back(starting_.emplace_back(std::make_shared<Starting>()));
+  launch_next();
+}
+
+// All workers time out together, and each new program blocks the loop. A rest after each lets the
+// agents' heartbeats through.
+void ClientPool::launch_next() {
+  constexpr Nanos kRest = milliseconds(1);
+  while (!resting_ && !unlaunched_.empty()) {
+    const auto next = unlaunched_.front();
+    unlaunched_.pop_front();
+    const Nanos before = loop_.now();
+    launch(next);
+    resting_ = loop_.now() - before >= kRest;
+    if (!resting_) continue;
+    loop_.at(loop_.now() + kRest, [weak = weak_from_this()] {
+      if (const auto self = weak.lock()) {
+        self->resting_ = false;
+        self->launch_next();
+      }
+    });
+  }
+}
+
+void ClientPool::launch(const std::shared_ptr<Starting>& starting) {
   const auto end = [weak = weak_from_this(), asked = std::weak_ptr(starting),
                     &loop = loop_](Result<void> result) {
     // Later, since it may be the client's own callback that runs now.

@@ -39,6 +39,8 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
   struct Filling;
   void fill_next(const std::shared_ptr<Filling>& filling);
   void start();
+  void launch_next();
+  void launch(const std::shared_ptr<Starting>& starting);
   void started(const std::shared_ptr<Starting>& starting, Result<void> result);
   void returned(std::unique_ptr<Client> client, bool in_order);
 
@@ -46,6 +48,8 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
   Options options_;
   std::deque<std::unique_ptr<Client>> ready_;
   std::deque<std::shared_ptr<Starting>> starting_;
+  std::deque<std::shared_ptr<Starting>> unlaunched_;  // those of them without a program yet
+  bool resting_ = false;
   std::deque<Callback<std::unique_ptr<Client>>> waiting_;
   size_t size_ = 0;  // as filled: never more wait, nor are being started
   bool closed_ = false;

@@ -97,6 +97,32 @@ TEST_F(ClientPoolTest, FillingStartsAFewAtATimeAndStopsAtAFailure) {
   EXPECT_EQ(count_.started, 9);
 }
 
+TEST_F(ClientPoolTest, ReplacingManyProgramsLeavesTheLoopTimeForOtherWork) {
+  struct BlockedLoop : Loop {
+    explicit BlockedLoop(Loop& inner) : inner(inner) {}
+    Nanos now() const override { return inner.now() + blocked; }
+    void at(Nanos time, std::function<void()> fn) override {
+      inner.at(time - blocked, std::move(fn));
+    }
+    void post(std::function<void()> fn) override { inner.post(std::move(fn)); }
+    Loop& inner;
+    Nanos blocked;
+  } slow(loop_);
+  const auto start = [&] {
+    slow.blocked += milliseconds(200);
+    return Result<std::unique_ptr<Client>>(std::make_unique<PoolClient>(loop_, count_));
+  };
+  pool_ = std::make_shared<ClientPool>(slow, ClientPool::Options{start, read("k")});
+  ASSERT_TRUE(filled(20).ok());
+  std::vector<std::unique_ptr<Client>> clients(20);
+  for (auto& client : clients) client = taken();
+  for (auto& client : clients) client->invoke(read("k"), [](const Op&) {});
+  clients.clear();
+  EXPECT_EQ(count_.started, 21);
+  loop_.run();
+  EXPECT_EQ(count_.started, 40);
+}
+
 TEST_F(ClientPoolTest, AClientDroppedBetweenOperationsComesBack) {
   auto client = taken();
   bool done = false;
