@@ -13,6 +13,10 @@ if [ "$1" = install ]; then
   exec sync data # initdb does not sync the entry of the directory that it creates
 fi
 
+# A crash can leave the lock file without a process id, and the server then refuses to start.
+# Debian's pg_ctlcluster removes it too.
+head -n 1 data/pg/postmaster.pid 2>/dev/null | grep -qx '[0-9][0-9]*' || rm -f data/pg/postmaster.pid
+
 NODES=$4
 PEERS=$5
 if [ "$INDEX" = 1 ]; then
