@@ -18,7 +18,7 @@ install(TARGETS checkers checkers_history EXPORT assay
 install(DIRECTORY checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONENT checkers
         FILES_MATCHING PATTERN "*.h"
         PATTERN "testing_*" EXCLUDE PATTERN "*oracle*.h" EXCLUDE PATTERN "random_histories.h" EXCLUDE
-        PATTERN "formatting.h" EXCLUDE PATTERN "equal_span.h" EXCLUDE
+        PATTERN "formatting.h" EXCLUDE PATTERN "equal_span.h" EXCLUDE PATTERN "op_classes.h" EXCLUDE
         PATTERN "reg_sim.h" EXCLUDE PATTERN "testdata" EXCLUDE PATTERN "example" EXCLUDE)
 # A released header that has moved keeps its include path through a forwarding header.
 file(STRINGS cmake/released_headers.txt moves REGEX "^checkers/.* ")

@@ -11,8 +11,9 @@ namespace {
 using step::Condition;
 
 constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
-constexpr Nanos kRetryPause = seconds(1);    // as in the availability checker
-constexpr Nanos kStallMargin = seconds(1);   // so that the checker is sure to see a stall
+constexpr Nanos kRetryPause = seconds(1);   // as in the availability checker
+constexpr Nanos kStallMargin = seconds(1);  // so that the checker is sure to see a stall
+constexpr Nanos kWriteWaitMax = seconds(2);
 constexpr Nanos kShortBackoff = seconds(2);  // not worth a wait
 
 bool awaits_election(const step::Await& await) {
@@ -77,6 +78,7 @@ void Episode::taken(const Context&, const Next& next) {
   const int leader = shared_.cluster.leader();
   leader_at_start_ = leader < 0 ? Symbol() : Symbol(shared_.cluster.nodes()[leader].name);
   ++(started_fault(next.op.f).empty() ? stops_open_ : starts_open_);
+  shared_.traffic.stay_awake(starts_open_ > 0);
 }
 
 void Episode::update(const Context& context, Worker, const Op& completion) {
@@ -101,6 +103,8 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   } else {
     --stops_open_;
   }
+  shared_.traffic.stay_awake(starts_open_ > 0);
+  shared_.traffic.wake();
   find_majority();
   const bool leader_lost = faults_started_ == 1 && owed_ && leader_before_ >= 0 &&
                            std::ranges::count(majority_, leader_before_) == 0;
@@ -173,6 +177,7 @@ Next Episode::run(const step::SetLoad& load, const Context&) {
 
 Next Episode::run(const step::AimReads& reads, const Context&) {
   shared_.traffic.aim_reads(reads.nodes);
+  shared_.traffic.wake();
   return Next::done();
 }
 
@@ -266,14 +271,16 @@ bool Episode::all_serve() const {
 }
 
 // The clients of an isolated node often hang before the cut is confirmed. Only a request sent after
-// that tests whether the node refuses. A node that stays idle for long has no clients.
+// that tests whether the node refuses, and a read may be served under a lease. A node that stays
+// idle for long has no clients, and some workloads write only after a successful read.
 bool Episode::minority_was_asked(Nanos now) const {
   if (in_force_.empty() || in_force_.front().cut.empty()) return true;
   NodeSet minority;
   for (const NodeInfo& node : shared_.cluster.nodes())
     if (std::ranges::count(majority_, node.index) == 0) minority.push_back(node.index);
   const Tally tally = shared_.traffic.tally(minority);
-  return tally.invoked || minority.empty() || (!tally.asked && held_long_enough(now));
+  if (tally.invoked) return tally.write_asked || now - current_.began >= kWriteWaitMax;
+  return minority.empty() || (!tally.asked && held_long_enough(now));
 }
 
 bool Episode::holds(const step::Await& await, const Context& context) const {
@@ -323,6 +330,7 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
     return std::max(began + unavailable,
                     std::min(began + shared_.outage.limit, shared_.outage.latest));
   if (await.condition == Condition::kServing) return began + unavailable;
+  if (await.condition == Condition::kWrites && current_.wrote && now >= shared_.cutoff) return now;
   if (current_.progress != kNever)
     return current_.progress + (awaits_election(await) ? shared_.tick * 2 : patient);
   if (owed_ && shared_.outage.must_fail_over) return began + unavailable;

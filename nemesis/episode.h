@@ -32,8 +32,9 @@ struct EpisodeContext {
   Nanos stall_limit;  // a healthy majority that answers nothing for longer is unavailable
   OutageHold outage;
   std::function<void()> sample_now;  // asks all nodes for their status
-  Nanos failover = {};  // the longest observed time from a fault to the next acknowledged write
-  Nanos load_end = {};  // at the time limit
+  Nanos failover = {};    // the longest observed time from a fault to the next acknowledged write
+  Nanos load_end = {};    // at the time limit
+  Nanos cutoff = kNever;  // from then on, one write ends a wait for many
   std::set<std::string> silent_kinds = {};  // clients need not notice them
   HistoryHeader header = {};
   const ClusterView* view = nullptr;  // may be null

@@ -43,6 +43,9 @@ class PacedSchedule final : public Generator {
   Next next(const Context& context) override {
     Next fault = next_fault(context);
     if (fault.kind != Next::Kind::kPending) return fault;
+    if (const int leader = shared_.cluster.leader();
+        leader >= 0 && std::exchange(leader_, leader) != leader)
+      traffic_.wake();
     Next load = traffic_.next(context);
     load.wake = std::min(load.wake, fault.wake);
     // The runner sleeps until a proposed operation is due, whatever else wants to wake.
@@ -100,6 +103,7 @@ class PacedSchedule final : public Generator {
     if (origin_ == kNever) {
       origin_ = context.now;
       shared_.load_end = origin_ + options_.time_limit;
+      if (options_.cutoff != kNever) shared_.cutoff = origin_ + options_.cutoff;
       begin("", [this](Steps& s) { s.hold(options_.lead_in); });
     }
     while (episode_) {
@@ -135,20 +139,21 @@ class PacedSchedule final : public Generator {
   void choose(Nanos elapsed) {
     if (elapsed >= options_.latest) return;
     if (options_.max_faults > 0 && completed_ >= options_.max_faults) return;
+    const int min_faults = elapsed < options_.cutoff ? options_.min_faults : 0;
+    if (elapsed >= options_.cutoff) undealt_.clear();
     if (!undealt_.empty()) {
       const PartitionCard& card = *undealt_.back().card;
       return begin(card.name, [&card](Steps& s) { deal_partition(card, s); });
     }
     // Testing each kind first could leave no room for the chosen sequences.
-    if (options_.max_faults > 0 && completed_ < options_.min_faults)
-      return begin_card(deck_.draw());
+    if (options_.max_faults > 0 && completed_ < min_faults) return begin_card(deck_.draw());
     const auto is_owed = [](const FaultKind& kind) { return kind.owed() > 0; };
     int64_t owed = 0;
     for (const FaultKind& kind : kinds_) owed += kind.owed();
     const Nanos usual =
         completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
     const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
-    if (has_time || completed_ + owed < options_.min_faults) return begin_card(deck_.draw());
+    if (has_time || completed_ + owed < min_faults) return begin_card(deck_.draw());
     if (owed > 0) begin_owed(*std::ranges::find_if(kinds_, is_owed));
   }
 
@@ -222,6 +227,7 @@ class PacedSchedule final : public Generator {
   std::unique_ptr<Episode> episode_;
   std::string_view name_;
   int completed_ = 0;
+  int leader_ = -1;
 };
 
 }  // namespace

@@ -38,7 +38,8 @@ struct PacedOptions {
   Nanos time_limit;
   Nanos latest = kNever;
   int min_faults = 0;
-  int max_faults = 0;  // overrides all of the above; 0: unlimited
+  int max_faults = 0;     // overrides all of the above; 0: unlimited
+  Nanos cutoff = kNever;  // from then on, only the kinds that are untested begin
   std::function<void()> sample_now = [] {};
   // After each episode; the name is that of its sequence, partition card or fault kind.
   std::function<void(std::string_view name, const EpisodeResult&)> report =

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/history/api_call.h"
 #include "nemesis/testing_cluster.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"
@@ -144,6 +145,47 @@ TEST(PacedSchedule, WaitsUntilASlowStoreHasRecovered) {
   }
   EXPECT_NEAR(to_seconds(failover), 3, 0.1);
   EXPECT_NEAR(to_seconds(recovery), 4, 0.3);
+}
+
+TEST(PacedSchedule, EveryKindOfWriteShowsThatTheStoreServes) {
+  for (const Symbol what : {f::write, f::api_write, f::lease_grant}) {
+    PacedRun run(3, {"partition"});
+    run.load = gen::always({.f = what});
+    run.run();
+    ASSERT_FALSE(run.reported.empty());
+    for (const auto& [name, result] : run.reported)
+      EXPECT_LT(result.recovery, seconds(1)) << what.text();
+  }
+}
+
+TEST(PacedSchedule, AnIdleRateAppliesOnlyBetweenChanges) {
+  PacedRun run(3, {"kill"});
+  run.failover = run.restart = seconds(3);
+  run.options.traffic.idle_rate = 20;
+  const SimulatedRun played = run.run();
+  int64_t all = 0, changes = 0, just_after = 0;
+  Nanos until;
+  for (const auto& [op, worker] : played.events) {
+    if (!op.process.is_client() && op.time >= until) {
+      until = op.time + milliseconds(100);
+      ++changes;
+    } else if (op.process.is_client() && op.type == OpType::kInvoke) {
+      ++all;
+      just_after += op.time < until;
+    }
+  }
+  EXPECT_LT(all / to_seconds(played.end), 80);
+  EXPECT_GT(just_after / (0.1 * changes), 130);
+}
+
+TEST(PacedSchedule, AfterTheCutoffOnlyUntestedKindsBegin) {
+  PacedRun run(3, {"partition", "kill"});
+  run.options.time_limit = run.options.cutoff = seconds(2);
+  run.options.min_faults = 100;
+  run.options.partitions = partition_deck(run.options.means);
+  run.run();
+  EXPECT_LT(run.reported.size(), run.options.partitions.size());
+  EXPECT_TRUE(run.reported.back().result.exercised.contains("kill"));
 }
 
 TEST(PacedSchedule, BeginsNoFaultWhileTcpBacksOffForLong) {

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "checkers/history/message_calls.h"
-#include "checkers/history/txn_steps.h"
+#include "checkers/history/op_classes.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
 
@@ -16,24 +15,18 @@ constexpr Nanos kProbeGap =
     milliseconds(4);  // a node that refuses at once must not flood the history
 constexpr Nanos kSlowAnswer = milliseconds(110);  // the non-vacuity checker counts 100 ms as slow
 constexpr size_t kProbedKeys = 3;
+// With an idle rate:
+constexpr int kOpsPerChange = 40;
+constexpr Nanos kReturnGapMin = milliseconds(500);
+constexpr Nanos kRefusedGap = milliseconds(10);  // a node that is down would take most of a burst
 
 bool writes_one_key(Symbol what) {
   return what == f::write || what == f::cas || what == f::delete_;
 }
 
-bool is_write(const Op& op) {
-  const Symbol what = op.f;
-  if (is_multi_step(what)) return has_write_step(op.value);
-  return writes_one_key(what) || what == f::txn || what == f::add || what == f::append ||
-         stores_message(what);
-}
-
 bool shows_a_working_node(const Op& completion) {
-  static const Symbol conflict("conflict"), mismatch("mismatch"), not_leader("not-leader");
-  if (completion.type != OpType::kFail) return completion.type == OpType::kOk;
-  if (!completion.error) return true;
-  const Symbol cls = completion.error->cls;
-  return cls == conflict || cls == mismatch || cls == not_leader;
+  const std::string_view error = op_class::error_of(completion);
+  return op_class::decides(completion.type, error) || op_class::redirects(completion.type, error);
 }
 
 }  // namespace
@@ -43,19 +36,47 @@ Traffic::Traffic(TrafficOptions options, Rng rng, Gen load)
       rng_(rng),
       load_(std::move(load)),
       slots_(options_.node_of_worker.size()),
-      tallies_(options_.nodes) {
+      tallies_(options_.nodes),
+      nodes_(options_.nodes) {
+  wake();
   set_level(LoadLevel::kNormal);
 }
 
 void Traffic::set_level(LoadLevel level) {
+  level_ = level;
+  pace();
+}
+
+void Traffic::wake() { until_idle_ = kOpsPerChange; }
+
+void Traffic::stay_awake(bool awake) { stays_awake_ = awake; }
+
+bool Traffic::is_idle() const {
+  return options_.idle_rate > 0 && until_idle_ == 0 && !stays_awake_;
+}
+
+int64_t Traffic::wanted_rate() const {
   int64_t rate = options_.rate;
-  if (level == LoadLevel::kBurst) rate *= kBurstFactor;
-  if (level == LoadLevel::kTrickle && (rate == 0 || rate > kTrickleRate)) rate = kTrickleRate;
+  if (level_ == LoadLevel::kBurst) return rate * kBurstFactor;
+  const auto limit_to = [&](int64_t most) { rate = rate == 0 ? most : std::min(rate, most); };
+  if (level_ == LoadLevel::kTrickle) limit_to(kTrickleRate);
+  if (is_idle()) limit_to(options_.idle_rate);
+  return rate;
+}
+
+void Traffic::pace() {
+  rate_ = wanted_rate();
   paced_ = gen::borrow(*load_);
-  if (rate > 0) paced_ = gen::stagger(seconds(1) / rate, Rng(rng_.next()), std::move(paced_));
+  if (rate_ > 0) paced_ = gen::stagger(seconds(1) / rate_, Rng(rng_.next()), std::move(paced_));
+}
+
+Nanos Traffic::next_request_to(int node) const {
+  if (std::ranges::count(spared_, node) > 0) return kNever;
+  return options_.idle_rate > 0 && !nodes_[node].works ? nodes_[node].asked + kRefusedGap : Nanos{};
 }
 
 Next Traffic::next(const Context& context) {
+  if (rate_ != wanted_rate()) pace();
   Next probe = next_probe(context);
   if (probe.kind == Next::Kind::kOp) return probe;
   Next next = next_load(context.within(0, options_.workers));
@@ -64,23 +85,34 @@ Next Traffic::next(const Context& context) {
 }
 
 Next Traffic::next_load(const Context& context) {
-  if (spared_.empty()) return paced_->next(context);
+  if (spared_.empty() && options_.idle_rate == 0) return paced_->next(context);
   Workers available = *context.workers;
-  for (Worker worker = context.begin; worker < context.end; ++worker)
-    if (available.is_free(worker) &&
-        std::ranges::count(spared_, options_.node_of_worker[worker]) > 0)
-      available.occupy(worker);
-  return paced_->next({context.now, &available, context.begin, context.end});
+  Nanos soonest = kNever;
+  for (Worker worker = context.begin; worker < context.end; ++worker) {
+    const Nanos due = next_request_to(options_.node_of_worker[worker]);
+    if (!available.is_free(worker) || due <= context.now) continue;
+    available.occupy(worker);
+    soonest = std::min(soonest, due);
+  }
+  Next next = paced_->next({context.now, &available, context.begin, context.end});
+  next.wake = std::min(next.wake, soonest);
+  return next;
 }
 
 Next Traffic::next_probe(const Context& context) const {
-  Nanos wake = kNever;
+  Nanos soonest = kNever;
   if (aimed_.empty() || written_.empty()) return Next::pending();
   for (Worker worker = options_.workers; worker < static_cast<int>(slots_.size()); ++worker) {
     const Slot& slot = slots_[worker];
-    if (slot.open || std::ranges::count(aimed_, options_.node_of_worker[worker]) == 0) continue;
-    wake = std::min(wake, slot.invoked + kProbeGap);
-    if (slot.invoked + kProbeGap > context.now) continue;
+    const int node = options_.node_of_worker[worker];
+    if (slot.open || std::ranges::count(aimed_, node) == 0) continue;
+    Nanos gap = kProbeGap;
+    // A node's first answers are the ones that matter.
+    if (is_idle())
+      gap = nodes_[node].works ? std::max(gap, seconds(options_.nodes) / options_.idle_rate)
+                               : kRefusedGap;
+    soonest = std::min(soonest, slot.invoked + gap);
+    if (slot.invoked + gap > context.now) continue;
     Op read;
     read.f = f::read;
     read.key = written_[key_choice_ % written_.size()];
@@ -88,20 +120,24 @@ Next Traffic::next_probe(const Context& context) const {
     read.time = context.now;
     return Next::ready(std::move(read), worker);
   }
-  return Next::pending(wake);
+  return Next::pending(soonest);
 }
 
 void Traffic::taken(const Context& context, const Next& next) {
   // A watch stays open by design, and may end ok on a node that is cut off.
   const bool telling = next.op.f != f::watch;
-  slots_[next.worker] = {
-      .open = telling, .tallied = telling, .writes = is_write(next.op), .invoked = context.now};
+  slots_[next.worker] = {.open = telling,
+                         .tallied = telling,
+                         .writes = op_class::writes(next.op),
+                         .invoked = context.now};
   Tally& tally = tallies_[options_.node_of_worker[next.worker]];
   tally.asked |= telling;
   tally.invoked |= telling;
-  tally.write_asked |= is_write(next.op);
-  tally.writes_open += is_write(next.op);
+  tally.write_asked |= op_class::writes(next.op);
+  tally.writes_open += op_class::writes(next.op);
   if (next.worker < options_.workers) {
+    until_idle_ -= until_idle_ > 0;
+    nodes_[options_.node_of_worker[next.worker]].asked = context.now;
     paced_->taken(context.within(0, options_.workers), next);
   } else {
     key_choice_ = rng_.next();
@@ -116,18 +152,32 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   errors_ +=
       !working || (slots_[worker].open && context.now - slots_[worker].invoked > kSlowAnswer);
   if (ok && writes_one_key(completion.f)) remember_key(completion.key);
+  if (slots_[worker].open)
+    note_answer(slots_[worker], working, nodes_[options_.node_of_worker[worker]]);
   slots_[worker].open = false;
   if (!slots_[worker].tallied) return;
   Tally& tally = tallies_[options_.node_of_worker[worker]];
   tally.answered |= working;
-  tally.write_answered |= working && is_write(completion);
+  tally.write_answered |= working && op_class::writes(completion);
   if (slots_[worker].writes) {
     --tally.writes_open;
     tally.write_ended = context.now;
   }
   tally.ok += ok;
-  tally.writes_ok += ok && is_write(completion);
+  tally.writes_ok += ok && op_class::writes(completion);
   tally.compactions += ok && completion.f == f::compact;
+}
+
+// The timeout of an old request says nothing about a node that has served a later one.
+void Traffic::note_answer(const Slot& slot, bool works, NodeState& node) {
+  if (!works && slot.invoked < node.served) return;
+  if (works) node.served = std::max(node.served, slot.invoked);
+  // A node that serves only some requests does not come back with each of them.
+  if (works && !node.works && slot.invoked >= node.next_return) {
+    node.next_return = slot.invoked + kReturnGapMin;
+    wake();
+  }
+  node.works = works;
 }
 
 void Traffic::remember_key(Symbol key) {

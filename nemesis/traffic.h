@@ -22,6 +22,7 @@ struct TrafficOptions {
   int nodes = 0;
   Symbol unprobed_key;              // too large to be read in bursts
   std::vector<int> node_of_worker;  // for every client worker
+  int64_t idle_rate = 0;            // replaces `rate` while nothing happens; 0: it never does
 };
 
 // What became of the operations that were sent to one node since Traffic::restart_tally.
@@ -47,6 +48,10 @@ class Traffic final : public Generator {
   void update(const Context& context, Worker worker, const Op& completion) override;
 
   void set_level(LoadLevel level);
+  // Something has changed in the cluster, so the next operations go out at the full rate.
+  void wake();
+  // For as long as a fault is being started.
+  void stay_awake(bool awake);
   // The probes of these nodes read the most recently written keys until they are aimed elsewhere.
   // They have their own workers because the workload's are often stuck during a fault.
   void aim_reads(NodeSet nodes) { aimed_ = std::move(nodes); }
@@ -68,19 +73,36 @@ class Traffic final : public Generator {
     Nanos invoked;
   };
 
+  struct NodeState {
+    bool works = true;  // by its latest answer
+    Nanos asked;        // last, by the workload
+    Nanos served;       // when the latest request that it answered was sent
+    Nanos next_return;
+  };
+
+  bool is_idle() const;
+  int64_t wanted_rate() const;
+  void pace();
+  Nanos next_request_to(int node) const;
   Next next_load(const Context& context);
   Next next_probe(const Context& context) const;
+  void note_answer(const Slot& slot, bool works, NodeState& node);
   void remember_key(Symbol key);
 
   const TrafficOptions options_;
   Rng rng_;
   Gen load_;
-  Gen paced_;  // borrows load_
+  Gen paced_;         // borrows load_
+  int64_t rate_ = 0;  // of paced_
+  LoadLevel level_ = LoadLevel::kNormal;
+  int until_idle_ = 0;  // operations
+  bool stays_awake_ = false;
   NodeSet aimed_, spared_;
   std::deque<Symbol> written_;  // newest first
   size_t key_choice_ = 0;
   std::vector<Slot> slots_;
   std::vector<Tally> tallies_;
+  std::vector<NodeState> nodes_;
   int64_t errors_ = 0;
 };
 

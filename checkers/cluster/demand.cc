@@ -2,38 +2,13 @@
 
 #include <algorithm>
 
-#include "checkers/history/api_call.h"
-#include "checkers/history/message_calls.h"
-#include "checkers/history/txn_steps.h"
+#include "checkers/history/op_classes.h"
 
 namespace assay::demand {
-namespace {
 
-bool always_writes(Symbol what) {
-  return what == f::write || what == f::cas || what == f::delete_ || what == f::txn ||
-         what == f::add || what == f::append || what == f::api_write || what == f::lease_grant ||
-         what == f::lease_revoke || stores_message(what);
-}
+using op_class::always_writes, op_class::decides, op_class::error_of, op_class::redirects;
 
-bool decides(OpType type, std::string_view error) {
-  return type == OpType::kOk ||
-         (type == OpType::kFail && (error.empty() || error == "conflict" || error == "mismatch" ||
-                                    api_error::is_answer(error)));
-}
-
-bool redirects(OpType type, std::string_view error) {
-  return type == OpType::kFail && error == "not-leader";
-}
-
-std::string_view error_of(const Op& completion) {
-  return completion.error ? completion.error->cls.text() : "";
-}
-
-}  // namespace
-
-bool is_write(const Op& op) {
-  return is_multi_step(op.f) ? has_write_step(op.value) : always_writes(op.f);
-}
+bool is_write(const Op& op) { return op_class::writes(op); }
 
 bool is_write(const Operation& operation) {
   return is_multi_step(operation.f()) ? has_write_step(operation.argument())

@@ -49,6 +49,8 @@ Result<void> plan_pacing(Plan& plan) {
   const bool paced = !plan.faults.empty() && !needs_fixed_timing(plan);
   if (plan.spec.max_faults > 0 && !plan.faults.empty() && !paced)
     return input_error("--max-faults: expected paced faults, found fixed fault timing");
+  if (plan.spec.idle_rate > 0 && (!paced || plan.spec.measure))
+    plan.not_tested.emplace_back("--idle-rate: it needs paced faults, and no --measure");
   Pacing pacing{.means = sequence_means(plan)};
   if (plan.spec.sequences) {
     for (const std::string& name : *plan.spec.sequences) {

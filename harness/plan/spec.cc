@@ -189,6 +189,16 @@ const Option kOptions[] = {
        }
        return put(integer("rate", v, 1, 100'000'000), s.rate);
      }},
+    {"idle-rate",
+     [](TestSpec& s, const std::string& v) {
+       return put(integer("idle-rate", v, 10, 100'000'000), s.idle_rate);
+     }},
+    {"overtime",
+     [](TestSpec& s, const std::string& v) -> Result<void> {
+       const auto time = duration("overtime", v, Nanos{});
+       if (time && *time > kOvertimeMax) return expected("overtime", "at most 24h", v);
+       return put(time, s.overtime);
+     }},
     {"concurrency", set_concurrency},
     {"keys",
      [](TestSpec& s, const std::string& v) {
@@ -536,6 +546,8 @@ Value spec_to_value(const TestSpec& spec) {
   }
   if (spec.min_faults) put("min-faults", spec.min_faults);
   if (spec.max_faults) put("max-faults", spec.max_faults);
+  if (spec.idle_rate) put("idle-rate", spec.idle_rate);
+  if (spec.overtime) time("overtime", *spec.overtime);
   if (spec.fail_fast) put("fail-fast", true);
   if (spec.measure) put("measure", true);
   if (!spec.require.empty()) put("require", Value::array(Value::Array(spec.require.begin(), spec.require.end())));

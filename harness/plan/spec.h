@@ -35,6 +35,8 @@ enum class BackendKind : uint8_t { kProcess, kSim };
 const char* name_of(BackendKind backend);
 Result<BackendKind> parse_backend(const std::string& text);
 
+inline constexpr Nanos kOvertimeMax = seconds(86'400);
+
 struct TestSpec {
   std::string target = "raft";
   std::string workload;  // empty: the only one of the target, or register
@@ -43,6 +45,7 @@ struct TestSpec {
   std::optional<int> nodes;  // unset: as many as the target runs on already, else 5
   Nanos time_limit = seconds(30);
   int64_t rate = 1000;                 // operations/s over all workers; 0: as fast as answers come
+  int64_t idle_rate = 0;               // of a paced run, while nothing changes; 0: the same
   std::optional<int> concurrency;      // workers
   int concurrency_per_node = 0;        // of "--concurrency 4n"
   int64_t keys = 0;                    // 0: unlimited
@@ -75,6 +78,7 @@ struct TestSpec {
   std::optional<std::vector<std::string>> sequences;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
   int max_faults = 0;  // of a paced run, counted like min_faults; 0: unlimited
+  std::optional<Nanos> overtime;  // the most by which min_faults and all_partitions extend the load
   bool fail_fast = false;  // the load ends at the first anomaly that is proven
   bool measure = false;    // set the run up for measurements (measuring.h)
   std::vector<std::string> require;  // "p99<50ms" (results/requirement.h)

@@ -141,6 +141,8 @@ class Story {
           observer->note_episode(name, result);
         }};
     options.header = plan_.header();
+    if (spec.overtime) options.cutoff = spec.time_limit + *spec.overtime;
+    if (!spec.measure) options.traffic.idle_rate = spec.idle_rate;
     options.view = &parts_.observer->view();
     options.traffic.unprobed_key = Symbol(kLargeValueKey);
     options.traffic.node_of_worker = nodes_of_workers(plan_.first_write_probe());

@@ -27,6 +27,7 @@ void keep_only_faults(TestSpec& spec, const std::vector<FaultSpec>& faults) {
 TestSpec with_episodes(TestSpec spec, const std::vector<FaultSpec>& faults, int count) {
   spec.fault_duration.reset();
   spec.nemesis_interval.reset();
+  spec.overtime.reset();
   spec.min_faults = spec.max_faults = count;
   spec.time_limit = std::min(spec.time_limit, seconds(1 + count));
   keep_only_faults(spec, faults);
