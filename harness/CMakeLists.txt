@@ -1,6 +1,6 @@
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
-             FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/shrink
+             FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
              DEPS nemesis workloads results targets targets_backends_sim formatting)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
 assay_embed(harness harness/suite/profile.h profile_files suite/profiles/*.json)

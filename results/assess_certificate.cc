@@ -21,6 +21,14 @@ void count_through_clauses_only(RunEvidence& run) {
 
 void add_certificate_caveats(const Certificate& certificate, Conclusion& conclusion) {
   if (certificate.simulated) conclusion.reason.insert(0, "in simulation, ");
+  const CertificateBudget& budget = certificate.budget;
+  if (budget.needed > Nanos{}) {
+    conclusion.reason += fmt::format("; {} was too short, allow about {}",
+                                     format_duration(budget.time), format_duration(budget.needed));
+  } else if (!budget.left_out.empty()) {
+    conclusion.reason += fmt::format("; {} left out for time",
+                                     counted(budget.left_out.size(), "test case", "test cases"));
+  }
   const size_t missed =
       std::ranges::count(certificate.requirements, false, &RequirementResult::met);
   if (missed > 0)

@@ -80,6 +80,32 @@ GuaranteeResult clause_in(const Value& value, Guarantee guarantee) {
   return row;
 }
 
+Value planned_to_value(const PlannedCase& planned) {
+  Members members;
+  put(members, "id", Value(planned.id));
+  put(members, "target", Value(planned.target));
+  if (planned.control_for) put(members, "canary_of", Value(info_of(*planned.control_for).id));
+  if (planned.beyond_claims) put(members, "beyond_claims", Value(true));
+  if (!planned.settings.empty()) put(members, "settings", text_map_to_value(planned.settings));
+  return Value::object(std::move(members));
+}
+
+std::vector<PlannedCase> planned_in(const Value& list) {
+  std::vector<PlannedCase> planned;
+  for (const Value& item : items_in(list))
+    planned.push_back({text_in(item, "id"), text_in(item, "target"), parse_guarantee(item.text_or("canary_of", "")),
+                       item.bool_or("beyond_claims", false), text_map_from_value(item["settings"])});
+  return planned;
+}
+
+Value budget_to_value(const CertificateBudget& budget) {
+  Members members;
+  put(members, "time_ms", Value(to_ms(budget.time)));
+  put(members, "left_out", list_to_value(budget.left_out));
+  if (budget.needed > Nanos{}) put(members, "needed_ms", Value(to_ms(budget.needed)));
+  return Value::object(std::move(members));
+}
+
 // A certificate of an earlier release has its obligations only in its rows. It accepted every fault
 // that was not possible, and named a test case after any token kind but the usual one.
 void recover_obligations(Certificate& certificate) {
@@ -274,6 +300,8 @@ Value certificate_to_value(const Certificate& certificate) {
                               {Symbol("fingerprint"), Value(warning.fingerprint)},
                               {Symbol("witness"), Value(warning.excuse.observation)}});
       }));
+  if (certificate.planned) put(members, "planned", list_to_value(*certificate.planned, planned_to_value));
+  if (certificate.budget.time > Nanos{}) put(members, "budget", budget_to_value(certificate.budget));
   put(members, "obligations", obligations_to_value(certificate.obligations));
   put(members, "untestable_faults", untestable_to_value(certificate.untestable));
   put(members, "clauses", list_to_value(assessment.actual.guarantees,
@@ -307,6 +335,10 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
   certificate.requirements = requirements_from_value(value["requirements"]);
   certificate.exclusions = texts_in(value["exclusions"]);
   certificate.unmapped_roles = texts_in(value["unmapped_roles"]);
+  if (value["planned"].is_array()) certificate.planned = planned_in(value["planned"]);
+  const Value& budget = value["budget"];
+  certificate.budget = {milliseconds(budget.int_or("time_ms", 0)), texts_in(budget["left_out"]),
+                        milliseconds(budget.int_or("needed_ms", 0))};
   Conclusion& conclusion = certificate.assessment.actual;
   conclusion = {status_in(value["word"]), text_in(value, "sentence")};
   for (const Value& clause : items_in(value["clauses"])) {

@@ -65,6 +65,20 @@ enum class CertificateRules {
   kAudit = 4,          // the same, over runs that end with the final audit (checkers/history/rules.h)
 };
 
+// A test case of the first round, as the suite planned it.
+struct PlannedCase {
+  std::string id, target;
+  std::optional<Guarantee> control_for;
+  bool beyond_claims = false;
+  std::map<std::string, std::string> settings;  // its values of the certificate's settings
+};
+
+struct CertificateBudget {
+  Nanos time;                         // zero: the suite had none
+  std::vector<std::string> left_out;  // planned test cases that no guarantee needed
+  Nanos needed;                       // if the time ended before the other test cases; else zero
+};
+
 struct Certificate {
   CertificateRules rules = CertificateRules::kAudit;
   std::string target;
@@ -86,6 +100,8 @@ struct Certificate {
   Obligations obligations;
   UntestableFaults untestable;
   std::vector<CertificateCell> cells;
+  std::optional<std::vector<PlannedCase>> planned;  // earlier releases did not store them
+  CertificateBudget budget;
   RequirementResults requirements;  // the worst of all runs
   Assessment assessment;            // only `actual` is read back from the file
 

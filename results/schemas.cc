@@ -49,6 +49,8 @@ constexpr std::string_view kSpec = R"json({
     "all_partitions": {"type": "boolean"},
     "sequences": {"type": "string"},
     "max_faults": {"type": "integer", "minimum": 1},
+    "idle_rate": {"type": "integer", "minimum": 10},
+    "overtime": {"$ref": "#/$defs/duration"},
     "measure": {"type": "boolean"},
     "require": {"$ref": "#/$defs/names"},
     "min_faults": {"type": "integer", "minimum": 0},
@@ -491,6 +493,16 @@ constexpr std::string_view kCertificate = R"json({
     "coverage": {"type": "object", "additionalProperties": {"type": "integer"}},
     "spaces": {"title": "per enumerated space, how often each known item was covered", "type": "object",
                "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
+    "planned": {"title": "the test cases of the first round", "type": "array", "items": {
+      "type": "object", "required": ["id", "target"],
+      "properties": {"id": {"type": "string"}, "target": {"type": "string"}, "canary_of": {"type": "string"},
+                     "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}}}
+    }},
+    "budget": {"type": "object", "required": ["time_ms", "left_out"], "properties": {
+      "time_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
+      "left_out": {"$ref": "#/$defs/texts"},
+      "needed_ms": {"title": "an estimate, if the time was too short", "type": "integer", "minimum": 0, "maximum": 9223372036854}
+    }},
     "unmapped_roles": {"$ref": "#/$defs/texts"},
     "not_exercised": {"$ref": "#/$defs/texts"},
     "clauses": {"type": "array", "items": {

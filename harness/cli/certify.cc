@@ -9,6 +9,7 @@
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
+#include "harness/signal_flag.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -21,6 +22,25 @@ Result<void> take_shard(const std::string& text, CertifyRequest& request) {
       request.shard >= 1 && request.shard <= request.shards && request.shards <= 1000)
     return {};
   return input_error("--shard: expected I/N with 1 <= I <= N, found \"" + text + "\"");
+}
+
+Result<Nanos> suite_duration(const std::string& option, const std::string& text) {
+  auto time = parse_duration(text);
+  if (time && time->count > 0) return time;
+  return input_error(fmt::format("{}: expected a duration such as 8h, found {:?}", option, text));
+}
+
+Result<void> take_times(const CertifyArgs& args, CertifyOptions& options) {
+  if (!args.max_time.empty()) {
+    const auto time = suite_duration("--max-time", args.max_time);
+    if (!time) return time.error();
+    options.max_time = *time;
+  }
+  if (args.resume.empty() || args.time_limit.empty()) return {};
+  const auto limit = suite_duration("--time-limit", args.time_limit);
+  if (!limit) return limit.error();
+  options.new_time_limit = *limit;
+  return {};
 }
 
 Result<void> take_executor(const CertifyArgs& args, CertifyOptions& options) {
@@ -73,13 +93,10 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.seed = args.seed ? *args.seed : std::random_device{}();
   if (auto taken = take_shard(args.shard, request); !taken) return taken.error();
   request.time_limit = request.profile.time_budget.value_or(Nanos{});
-  if (!args.time_limit.empty()) {
-    if (!request.profile.time_budget)
-      return input_error("--time-limit: expected a profile with a time budget, such as nightly, found " + request.profile.name);
-    auto limit = parse_duration(args.time_limit);
-    if (!limit || limit->count <= 0)
-      return input_error("--time-limit: expected a duration such as 8h, found \"" + args.time_limit + "\"");
-    request.time_limit = *limit;
+  if (!args.time_limit.empty() && args.resume.empty()) {
+    const auto limit = suite_duration("--time-limit", args.time_limit);
+    if (!limit) return limit.error();
+    if (auto set = set_time_limit(request, *limit); !set) return set.error();
   }
   for (const std::string& list : args.allow_untested) {
     auto faults = parse_required_faults(list);
@@ -157,6 +174,7 @@ int certify_verb(const CertifyArgs& args) {
   if (request->shards > 1 && !args.seed && !args.plan)
     console.error(fmt::format("warning: `assay merge` needs the same --seed in every shard; this one has {}", request->seed));
   if (auto taken = take_executor(args, options); !taken) return fail(taken.error());
+  if (auto taken = take_times(args, options); !taken) return fail(taken.error());
   options.storage.compress = args.compress;
   if (args.keep_valid) {
     const auto size = *args.keep_valid == "0" ? Result<uint64_t>(0) : parse_size(*args.keep_valid);
@@ -166,6 +184,7 @@ int certify_verb(const CertifyArgs& args) {
     options.storage.keep_valid_bytes = *size;
   }
   const auto targets = targets_of(args);
+  if (options.max_time != kNever) options.max_time = options.max_time / std::ssize(targets);
   ExitCode worst = kExitValid;
   std::vector<Certificate> made;
   for (const std::string& target : targets) {
@@ -178,13 +197,14 @@ int certify_verb(const CertifyArgs& args) {
       options.request.net = loopback_fallback(spec, console) ? "loopback" : "";
     }
     if (args.plan) {
-      if (auto printed = print_suite(options.request, options.jobs, console); !printed) worst = worse(worst, static_cast<ExitCode>(fail(printed.error())));
+      if (auto printed = print_suite(options, console); !printed) worst = worse(worst, static_cast<ExitCode>(fail(printed.error())));
       continue;
     }
     Certificate certificate;
     const ExitCode code = certify(options, console, &certificate);
     worst = worse(worst, code);
     if (code == kExitInterrupted || code == kExitBadInput || code == kExitHarness) return code;
+    if (SignalFlag::was_raised() && &target != &targets.back()) return code == kExitValid ? kExitInterrupted : code;
     made.push_back(std::move(certificate));
   }
   const bool met = std::ranges::all_of(made, all_met, &Certificate::requirements);

@@ -74,6 +74,8 @@ constexpr SpecFlag kSpecFlags[] = {
     {"all-partitions", "", "first inject each shape of partition with the leader on each side"},
     {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
     {"max-faults", "N", "inject at most N faults or fault sequences"},
+    {"overtime", "TIME", "the most by which --min-faults and --all-partitions extend the load"},
+    {"idle-rate", "N", "operations per second while no fault begins or ends and no node returns (default: --rate)"},
     {"fail-fast", "", "stop the workload at the first proven violation"},
     {"bin-dir", "DIR", "directory of assay-agent and assay-raft (default: that of this program)"},
 };
@@ -472,7 +474,7 @@ class Cli {
                     "the nine flawed designs"))
         ->delimiter(',');
     suite_option(sub->add_option("--profile", certify_.profile,
-                    "quick (default; a few minutes), release (30 minutes), nightly, simulation (default with --backend sim), "
+                    "quick (default; 5 minutes), release (30 minutes), nightly, simulation (default with --backend sim), "
                     "or a JSON file"))
         ->type_name("PROFILE")
         ->check(not_empty());
@@ -494,7 +496,10 @@ class Cli {
     suite_option(sub->add_option("--shard", certify_.shard, "run shard I of N"))
         ->type_name("I/N")
         ->check(not_empty());
-    suite_option(sub->add_option("--time-limit", certify_.time_limit, "time budget of release or nightly (default: the profile's)"))
+    sub->add_option("--max-time", certify_.max_time, "hard limit for any profile: run what the guarantees need, then what fits")
+        ->type_name("TIME")
+        ->check(not_empty());
+    sub->add_option("--time-limit", certify_.time_limit, "time budget of release or nightly; their first round always runs whole")
         ->type_name("TIME")
         ->check(not_empty());
     suite_option(sub->add_option("--nodes", certify_.nodes, "size of the cluster (default: the profile's)"))

@@ -92,6 +92,7 @@ struct CertifyArgs {
   std::vector<std::string> sbatch_options;
   std::string probe;  // a folder
   std::string time_limit;  // empty: the profile's time budget
+  std::string max_time;
   std::map<std::string, std::string> timing;  // option of `run` -> value
   std::optional<int> nodes;
   std::string net, hosts;

@@ -269,7 +269,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"checkers/history/fault_effect.cc", effects},
       {"targets/adapters/exec/description_schema.cc", effects},
       // The data of released profiles, as in harness/suite/profiles/*.json.
-      {"harness/suite/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
+      {"harness/suite/released/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
       // The words of scripts, with the fault that each starts or stops.
       {"workloads/gen/script_words.h", {"partition", "kill", "pause", "delay", "messages"}},
       // The names of hatchings.

@@ -74,7 +74,8 @@ for group in "$@"; do
       part oracle env ASSAY_ORACLE_SEEDS=1..2000 ./assay test -R VerdictOracle
       part oracle-mutants harness/oracle/mutants.py
       for store in raft gokv postgres etcd; do
-        part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2 3
+        part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2
+        part "correct-$store-in-full" env ASSAY_MAX_TIME=1h harness/e2e/outside_stores.sh "$store" 3
       done
       part gokv-bugs harness/e2e/outside_stores.sh gokv-bugs 1
       ;;

@@ -4,6 +4,7 @@
 #   etcd       Debian sid's release, which must be valid apart from its documented findings
 #   gokv       testdata/gokv without bugs
 #   gokv-bugs  each of its bugs, which must be found
+# ASSAY_MAX_TIME is passed on as --max-time; 1h leaves no test case out.
 set -u
 cd "$(dirname "$0")/../.." || exit 255
 [ $# -ge 2 ] || { echo "usage: $0 STORE SEED..." >&2; exit 254; }
@@ -43,7 +44,7 @@ status=0
 expect() { # EXIT_CODE OPTION...
   wanted=$1
   shift
-  ./assay certify --seed "$seed" "$@"
+  ./assay certify --seed "$seed" ${ASSAY_MAX_TIME:+"--max-time=$ASSAY_MAX_TIME"} "$@"
   found=$?
   echo "== seed $seed, $*: expected exit code $wanted, found $found"
   [ "$found" = "$wanted" ] || status=1

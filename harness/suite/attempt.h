@@ -40,6 +40,7 @@ struct RunAttempt {
   std::optional<Verdict> verdict;
   bool rechecked = false;  // the history was checked again with a larger budget
   Nanos took;
+  Nanos cpu;  // of all its processes on this machine; zero if that is unknown
 
   RunOutcome outcome() const;
   std::string word() const;     // "valid", ..., "failed", "interrupted"

@@ -85,6 +85,7 @@ AttemptCommand AttemptCommand::recheck(const TestCase& test_case, const RunAttem
 
 RunAttempt AttemptCommand::result(const CapturedProcess::Exit& exit, bool stopped) const {
   RunAttempt finished = attempt;
+  finished.cpu += exit.cpu;
   is_recheck() ? finish_recheck(finished, test_case.spec, exit, stopped)
                : finish_run(finished, exit, stopped);
   return finished;

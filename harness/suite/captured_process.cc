@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -66,10 +67,13 @@ CapturedProcess::Exit CapturedProcess::finish() {
   while (read_some()) {
   }
   int status = 0;
-  while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+  rusage usage{};
+  while (::wait4(pid_, &status, 0, &usage) < 0 && errno == EINTR) {
   }
   Exit exit{WIFEXITED(status) ? WEXITSTATUS(status) : -1, std::move(output_),
             last_line_in(error_fd_)};
+  for (const timeval& time : {usage.ru_utime, usage.ru_stime})
+    exit.cpu += seconds(time.tv_sec) + microseconds(time.tv_usec);
   ::close(output_fd_);
   ::close(error_fd_);
   return exit;

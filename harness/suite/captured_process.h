@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/time.h"
 
 namespace assay {
 
@@ -16,6 +17,7 @@ class CapturedProcess {
     int code = -1;  // -1: killed by a signal
     std::string output;
     std::string last_error_line;
+    Nanos cpu = {};  // with its descendants
   };
 
   static Result<CapturedProcess> start(const std::string& program, std::vector<std::string> argv);

@@ -49,39 +49,35 @@ Result<void> add_runs_on_ext4(const SuiteCell& cell, std::vector<SuiteCell>& run
 
 }  // namespace
 
-std::vector<SuiteCell> FollowUps::as_claimed(const Suite& round) const {
+Result<std::vector<SuiteCell>> FollowUps::after(const SuiteCell& cell,
+                                                const Obligations& obligations) {
   std::vector<SuiteCell> runs;
-  for (const SuiteCell& cell : round.cells) {
-    const CertificateCell* record = records_.find(cell.cell.id);
-    if (record == nullptr) continue;
-    const auto is_warning = [&](const RunFinding& one) { return record->evidence.is_warning(one); };
-    if (std::ranges::none_of(record->evidence.findings, is_warning)) continue;
+  const CertificateCell* record = records_.find(cell.cell.id);
+  if (record == nullptr || cell.control_for || record->evidence.findings.empty() ||
+      !followed_.insert(cell.cell.id).second)
+    return runs;
+  const auto is_warning = [&](const RunFinding& one) { return record->evidence.is_warning(one); };
+  if (std::ranges::any_of(record->evidence.findings, is_warning)) {
     SuiteCell& run = runs.emplace_back(cell);
     run.cell.id += ".as-claimed";
     run.cell.spec.set = cell.claimed_settings;
     run.purpose.beyond_claims = false;
   }
+  // A run with another kind of token would be half a pair.
+  const auto& kinds = obligations.token_kinds;
+  if ((kinds.empty() || cell.token_kind == kinds.front()) && is_new_for_ext4(*record))
+    if (const auto added = add_runs_on_ext4(cell, runs); !added) return added.error();
   return runs;
 }
 
-Result<std::vector<SuiteCell>> FollowUps::on_ext4(const Suite& round) {
-  std::vector<SuiteCell> runs;
-  if (request_.unavailable_faults.contains(kPowerLossOnExt4)) return runs;
-  const auto& token_kinds = round.obligations.token_kinds;
-  for (const SuiteCell& cell : round.cells) {
-    const CertificateCell* record = records_.find(cell.cell.id);
-    if (record == nullptr || cell.control_for) continue;
-    // A run with another kind of token would be half a pair.
-    if (!token_kinds.empty() && cell.token_kind != token_kinds.front()) continue;
-    const size_t before = repeated_.size();
-    for (const RunFinding& finding : record->evidence.after_modelled_power_loss())
-      if (const KnownFailure* entry = entry_for(finding, known_);
-          entry == nullptr || entry->expired)
-        repeated_.insert(finding.fingerprint);
-    if (repeated_.size() == before) continue;
-    if (const auto added = add_runs_on_ext4(cell, runs); !added) return added.error();
-  }
-  return runs;
+bool FollowUps::is_new_for_ext4(const CertificateCell& record) {
+  if (request_.unavailable_faults.contains(kPowerLossOnExt4) || !record.ext4_repeat_of.empty())
+    return false;
+  const size_t before = repeated_.size();
+  for (const RunFinding& finding : record.evidence.after_modelled_power_loss())
+    if (const KnownFailure* entry = entry_for(finding, known_); entry == nullptr || entry->expired)
+      repeated_.insert(finding.fingerprint);
+  return repeated_.size() > before;
 }
 
 }  // namespace assay

@@ -11,24 +11,27 @@
 
 namespace assay {
 
-// Its arguments must outlive it. The same records give the same runs, so a suite can be resumed.
+// Its arguments must outlive it. The same records in the same order give the same runs, so a suite
+// can be resumed.
 class FollowUps {
  public:
   FollowUps(const CertifyRequest& request, const KnownFailures& known, const RecordSet& records)
       : request_(request), known_(known), records_(records) {}
 
-  // A test case with a portability warning runs again within the store's claims, so that a bug
-  // which does not need the harsher fault still counts.
-  std::vector<SuiteCell> as_claimed(const Suite& round) const;
-
-  // The first test case with each new failure after a modelled power loss is repeated on ext4.
-  Result<std::vector<SuiteCell>> on_ext4(const Suite& round);
+  // The new runs that the cell's record calls for:
+  // - After a portability warning it runs again within the store's claims, so that a bug which
+  //   does not need the harsher fault still counts.
+  // - The first test case with each new failure after a modelled power loss is repeated on ext4.
+  Result<std::vector<SuiteCell>> after(const SuiteCell& cell, const Obligations& obligations);
 
  private:
+  bool is_new_for_ext4(const CertificateCell& record);
+
   const CertifyRequest& request_;
   const KnownFailures& known_;
   const RecordSet& records_;
   std::set<std::string> repeated_;  // fingerprints
+  std::set<std::string> followed_;  // test cases
 };
 
 }  // namespace assay

@@ -8,6 +8,7 @@
 #include "harness/plan/plan.h"
 #include "harness/suite/purpose.h"
 #include "harness/suite/redundant_cases.h"
+#include "harness/suite/released/planning.h"
 #include "harness/suite/suite.h"
 #include "nemesis/ext4.h"
 #include "nemesis/own.h"
@@ -94,13 +95,9 @@ class SuitePlanner {
 
   Result<Suite> plan() {
     if (auto examined = examine_target(); !examined) return examined.error();
-    for (int i = 0; i < std::max(1, profile_.legacy_seeds); ++i) {
-      legacy_seed_ =
-          (request_.seed + static_cast<uint64_t>(round_) * profile_.legacy_seeds + i) & INT64_MAX;
+    for (; repeat_ < rules_->repeats(); ++repeat_)
       if (auto added = add_all(target_cases()); !added) return added.error();
-    }
-    drop_redundant_cases();
-    legacy_seed_ = request_.seed;
+    if (rules_->trims_cases()) drop_redundant_cases();
     if (round_ == 0 && needs_controls())
       if (auto added = add_all(profile_.negative_controls); !added) return added.error();
     keep_shard();
@@ -126,8 +123,7 @@ class SuitePlanner {
     has_own_transactions_ = std::ranges::any_of(plan->target->ops(), is_multi_step);
     basic_workload_ = &basic_workload(plan->target->ops());
     for (const Nemesis* nemesis : all_nemeses())
-      if (!request_.released_planning || is_in_second_release(*nemesis))
-        known_faults_.emplace_back(nemesis->kind());
+      if (rules_->knows(*nemesis)) known_faults_.emplace_back(nemesis->kind());
     for (const OwnFault& fault : plan->target->custom_faults().faults()) {
       custom_faults_.push_back(own_nemesis(fault));
       if (std::ranges::count(known_faults_, fault.kind) == 0) known_faults_.push_back(fault.kind);
@@ -137,7 +133,7 @@ class SuitePlanner {
     if (auto upgraded = make_trial_plan(with_trial_settings(spec, upgrade)); !upgraded)
       return upgraded.error();
     if (plan->starts_nodes && plan->target->claims().election_timeout_min == Nanos{} &&
-        !profile_.is_legacy())
+        rules_->has_sequences())
       exclude("fault sequences aimed at a leader",
               "the target does not claim an election_timeout_min");
 
@@ -196,12 +192,10 @@ class SuitePlanner {
   std::string obstacle_to(const std::string& fault, TestSpec minimal, const Claims& claims,
                           const TestSpec& test_case = {}) const {
     if (const Nemesis* nemesis = find_nemesis(fault, custom_faults_)) {
-      if (std::string why = nemesis->beyond(claims, {}); !why.empty() && !profile_.is_legacy())
-        return why;
       minimal = with_trial_settings(std::move(minimal), *nemesis, test_case);
-      if (request_.released_planning && nemesis == &standard_nemesis(FaultEffect::kCorruption) &&
-          !info_.simulated_disk && options_in(minimal.set, *nemesis).empty())
-        return "in that release only the bundled store claimed to survive damage";
+      std::string why =
+          rules_->exemption(*nemesis, claims, info_, options_in(minimal.set, *nemesis));
+      if (!why.empty()) return why;
     }
     minimal.nemesis = std::vector<FaultSpec>{{fault}};
     if (const auto plan = make_plan(minimal); !plan) return plan.error().message;
@@ -251,13 +245,9 @@ class SuitePlanner {
     return {};
   }
 
-  bool is_control_wanted(Guarantee guarantee) const {
-    const bool always_ran = request_.released_planning && guarantee < Guarantee::kWatch;
-    return suite_.obligations.claims(guarantee) || always_ran || profile_.is_legacy();
-  }
-
   Result<void> add(const ProfileCase& entry) {
-    if (entry.control_for && !is_control_wanted(*entry.control_for)) return {};
+    if (entry.control_for && !rules_->wants_control(*entry.control_for, suite_.obligations))
+      return {};
     if (request_.contract == "weak" && has_transactions(entry.spec.workload)) return {};
     TestSpec minimal = minimal_spec(request_, entry);
     const auto served = choose_workload(entry, minimal);
@@ -295,20 +285,20 @@ class SuitePlanner {
     }
     const auto plan = make_plan(*spec);
     if (!plan) return plan.error();
-    SuiteCell cell{{id_of(entry, *plan), std::move(*spec)},
+    SuiteCell cell{{rules_->id(entry, *plan, round_), std::move(*spec)},
                    entry.control_for,
                    "",
                    entry.name,
                    purpose_of(*plan)};
     cell.duration = expected_duration(*plan);
+    cell.features = features_of(cell.cell.spec, *plan);
     if (!entry.control_for) {
       note_settings_beyond(claims, cell);
       suite_.unmapped_roles.insert(plan->unmapped_roles.begin(), plan->unmapped_roles.end());
     }
     cell.cell.negative_control = entry.control_for.has_value();
-    // Later rounds can be cut short, which would leave half a pair.
     const bool paired =
-        entry.each_token_kind && plan->load->guarded() && (round_ == 0 || profile_.is_legacy());
+        entry.each_token_kind && plan->load->guarded() && rules_->pairs_tokens_in(round_);
     if (!entry.control_for)
       fitted_.push_back(fitted_case(entry, profile_, cell.cell.spec, *plan, paired));
     add_token_kinds(std::move(cell), paired);
@@ -330,7 +320,7 @@ class SuitePlanner {
     const std::string corruption = standard_fault(FaultEffect::kCorruption);
     if (left.empty() && names_fault(asked, corruption)) return true;
     const auto wanted = faults_in(asked);
-    if (request_.released_planning || wanted.empty()) return false;
+    if (!rules_->trims_cases() || wanted.empty()) return false;
     const std::string& first = wanted.front().kind;
     if (first == corruption) return asked.sequences && left.front().kind != corruption;
     const Nemesis* built_in = find_nemesis(first);
@@ -354,7 +344,6 @@ class SuitePlanner {
   }
 
   void drop_redundant_cases() {
-    if (request_.released_planning || profile_.is_legacy()) return;
     const std::vector<std::string> reasons = redundancies(fitted_);
     for (size_t i = 0; i < reasons.size(); ++i) {
       if (reasons[i].empty()) continue;
@@ -393,7 +382,7 @@ class SuitePlanner {
     TestSpec spec = entry.spec;
     if (spec.workload != minimal.workload) spec.script = minimal.script;
     // Workloads that retire their keys would end before the first fault with a few.
-    if (spec.workload != minimal.workload && !entry.fallback.empty() && !request_.released_planning)
+    if (spec.workload != minimal.workload && !entry.fallback.empty() && rules_->trims_cases())
       spec.keys = TestSpec{}.keys;
     spec.workload = minimal.workload;
     spec.nemesis = minimal.nemesis;
@@ -403,11 +392,7 @@ class SuitePlanner {
     spec.hosts = minimal.hosts;
     spec.bin_dir = minimal.bin_dir;
     spec.weak_contract = request_.contract == "weak";
-    // Seeds follow from names, so that adding a test case does not change the others.
-    spec.seed =
-        profile_.is_legacy()
-            ? legacy_seed_
-            : Rng(request_.seed).stream(fmt::format("{}/{}", entry.name, round_)).next() >> 32;
+    spec.seed = rules_->seed(request_.seed, entry, round_, repeat_);
     if (!entry.control_for)
       for (const std::string& text : request_.requirements)
         if (auto set = set_option(spec, "require", text); !set) return set.error();
@@ -435,22 +420,13 @@ class SuitePlanner {
     return owner != info_.name && find_target(owner) == nullptr && find_workload(owner) == nullptr;
   }
 
-  std::string id_of(const ProfileCase& entry, const Plan& plan) const {
-    const bool control = entry.control_for.has_value();
-    if (profile_.is_legacy())
-      return fmt::format("{}{}-{}-{}", control ? "canary-" + entry.spec.target + "-" : "",
-                         plan.spec.workload, plan.faults_name(), plan.seed);
-    if (control) return "control." + entry.name;
-    return round_ == 0 ? entry.name : fmt::format("{}.round{}", entry.name, round_ + 1);
-  }
-
   void add_token_kinds(SuiteCell cell, bool paired) {
     const auto& kinds = suite_.obligations.token_kinds;
     if (!kinds.empty() && !cell.control_for) cell.token_kind = kinds.front();
     suite_.cells.push_back(cell);
     for (size_t i = 1; paired && i < kinds.size(); ++i) {
       SuiteCell& twin = suite_.cells.emplace_back(cell);
-      twin.cell.id += (profile_.is_legacy() ? "-" : ".") + kinds[i];
+      twin.cell.id += rules_->id_separator() + kinds[i];
       twin.cell.spec.set[token_option()] = twin.claimed_settings[token_option()] = twin.token_kind =
           kinds[i];
     }
@@ -470,7 +446,8 @@ class SuitePlanner {
   const CertifyRequest& request_;
   const Profile& profile_;
   const int round_;
-  uint64_t legacy_seed_ = 0;
+  const std::unique_ptr<PlanningRules> rules_ = planning_rules_of(request_);
+  int repeat_ = 0;
   TargetInfo info_;
   std::vector<std::string> known_faults_;
   std::vector<std::unique_ptr<Nemesis>> custom_faults_;

@@ -35,6 +35,7 @@ constexpr std::string_view kProfileSchema = R"json({
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
     "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
+    "target_time": {"type": "string", "title": "such as 5m; only the test cases that a guarantee needs may end later"},
     "allow_untested": {"type": "string", "title": "as --allow-untested, such as power-loss"},
     "defaults": {"type": "object", "title": "spec members (`assay schema spec`) for every case"},
     "cases": {"type": "array", "title": "required unless the profile extends another", "items": {
@@ -162,10 +163,12 @@ class ProfileReader {
       if (profile_.jobs_per_core <= 0 || profile_.jobs_per_core > 64)
         return expected(json, {}, "jobs_per_core", "a number above 0 and at most 64");
     }
-    if (const Value& budget = json["time_budget"]; !budget.is_null()) {
-      const auto time = parse_duration(budget.as_text());
-      if (!time || *time <= Nanos{}) return expected(json, {}, "time_budget", "a time such as 40m");
-      profile_.time_budget = *time;
+    for (const auto& [name, member] : {std::pair{"time_budget", &profile_.time_budget},
+                                       {"target_time", &profile_.target_time}}) {
+      if (json[name].is_null()) continue;
+      const auto time = parse_duration(json[name].as_text());
+      if (!time || *time <= Nanos{}) return expected(json, {}, name, "a time such as 40m");
+      *member = *time;
     }
     if (const Value& list = json["allow_untested"]; !list.is_null()) {
       auto faults = parse_required_faults(std::string(list.as_text()));

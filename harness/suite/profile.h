@@ -32,6 +32,7 @@ struct Profile {
   double jobs_per_core = 1;
   int rounds = 1;                    // at most
   std::optional<Nanos> time_budget;  // limits the rounds after the first
+  std::optional<Nanos> target_time;  // only required test cases may end later
   int legacy_seeds = 0;              // seeds per round of a legacy profile
 
   bool is_legacy() const { return legacy_seeds > 0; }
@@ -48,10 +49,6 @@ Result<std::set<FaultEffect>> parse_required_faults(const std::string& list);
 
 // Whether a name is safe in a file name and in a shell command.
 bool is_plain_name(std::string_view name);
-
-// The suites of certificates whose folders store no profile. They are frozen, and used only to
-// verify, merge and resume such folders.
-Result<Profile> legacy_profile(const std::string& name);
 
 // Name and text of each file in profiles/, embedded by the build.
 const std::vector<std::pair<std::string_view, std::string_view>>& profile_files();

@@ -42,9 +42,10 @@ Value merged_cases(const Value& base, const Value& extension, std::string_view l
 
 Value merge_profiles(const Value& base, const Value& extension) {
   Value::Object inherited = base.as_object();
-  // A profile that accepts an untested fault has to say so itself.
+  // A profile that accepts an untested fault, or test cases that do not run, has to say so itself.
   std::erase_if(inherited, [](const auto& member) {
-    return member.first.text() == "allow_untested" || member.first.text() == "description";
+    const std::string_view name = member.first.text();
+    return name == "allow_untested" || name == "target_time" || name == "description";
   });
   Value::Object members = overlaid(Value::object(std::move(inherited)), extension).as_object();
   std::erase_if(members, [](const auto& member) {

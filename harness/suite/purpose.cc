@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "results/json_lists.h"
 
@@ -28,6 +29,23 @@ RunPurpose purpose_of(const Plan& plan) {
   drop_unless(plan.layout.nodes.size() > 1, {"convergence"});
   if (checks.contains("revisions")) checks.insert("revisions/tokens");
   return purpose;
+}
+
+std::set<std::string> features_of(const TestSpec& asked, const Plan& plan) {
+  std::set<std::string> features{
+      "workload " + plan.spec.workload,
+      fmt::format("nodes {} {}", plan.layout.nodes.size(), asked.all_partitions)};
+  for (const PlannedFault& fault : plan.faults)
+    features.insert(fmt::format("fault {}", fault.nemesis->kind()));
+  // A run that may use any sequence has time for few.
+  if (plan.pacing && asked.sequences)
+    for (const FaultSequence* sequence : plan.pacing->sequences)
+      features.insert(fmt::format("sequence {}", sequence->name));
+  for (const OptionRole role : asked.roles)
+    if (std::ranges::count(plan.unmapped_roles, role) == 0)
+      features.insert(fmt::format("role {}", static_cast<int>(role)));
+  for (const auto& [name, value] : asked.set) features.insert(fmt::format("{}={}", name, value));
+  return features;
 }
 
 Nanos expected_duration(const Plan& plan) {

@@ -13,6 +13,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/upgrade.h"
+#include "harness/suite/released/legacy_profile.h"
 #include "harness/suite/seal.h"
 #include "results/text_map.h"
 #include "results/json_lists.h"
@@ -196,10 +197,19 @@ std::vector<CertificateCell> RecordSet::take_all() {
   return {std::make_move_iterator(all.begin()), std::make_move_iterator(all.end())};
 }
 
-void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records) {
+void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records, const std::vector<std::string>& left_out) {
   for (const SuiteCell& cell : suite.cells)
-    if (std::none_of(records.begin(), records.end(), [&](const auto& r) { return r.id == cell.cell.id; }))
+    if (std::ranges::count(records, cell.cell.id, &CertificateCell::id) + std::ranges::count(left_out, cell.cell.id) == 0)
       records.push_back(blank_record(cell));
+}
+
+std::vector<PlannedCase> planned_cases(const CertifyRequest& request, const Suite& suite) {
+  std::vector<PlannedCase> planned;
+  for (const SuiteCell& cell : suite.cells) {
+    planned.push_back({cell.cell.id, cell.cell.spec.target, cell.control_for, cell.purpose.beyond_claims, cell.cell.spec.set});
+    std::erase_if(planned.back().settings, [&](const auto& setting) { return !request.settings.contains(setting.first); });
+  }
+  return planned;
 }
 
 std::string cells_path(const std::string& folder) { return folder + "/cells.jsonl"; }

@@ -54,8 +54,10 @@ class RecordSet {
   std::map<std::string, std::list<CertificateCell>::iterator> by_id_;
 };
 
-// Adds a blank record for each test case that has none.
-void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records);
+// Adds a blank record for each test case that has none and was not left out.
+void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records,
+                         const std::vector<std::string>& left_out = {});
+std::vector<PlannedCase> planned_cases(const CertifyRequest& request, const Suite& suite);
 
 std::string cells_path(const std::string& folder);
 Result<void> append_record(const std::string& folder, const CertificateCell& record);

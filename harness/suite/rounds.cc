@@ -1,22 +1,23 @@
 #include "harness/suite/rounds.h"
 
 #include <algorithm>
-#include <numeric>
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "harness/suite/follow_ups.h"
+#include "harness/suite/machine_load.h"
 #include "harness/suite/records.h"
+#include "harness/suite/round_plan.h"
 
 namespace assay {
 namespace {
 
-std::vector<size_t> longest_first(const std::vector<SuiteCell>& cells) {
-  std::vector<size_t> order(cells.size());
-  std::iota(order.begin(), order.end(), 0);
-  std::stable_sort(order.begin(), order.end(),
-                   [&](size_t a, size_t b) { return cells[a].duration > cells[b].duration; });
-  return order;
+// For the last runs to heal and be checked, and for the certificate.
+constexpr Nanos kWindUpTime = seconds(6);
+
+Nanos rounded_up(Nanos time) {
+  const Nanos step = seconds(time < seconds(120) ? 10 : 60);
+  return step * (time / step + 1);
 }
 
 class RoundRunner {
@@ -32,6 +33,7 @@ class RoundRunner {
     for (CertificateCell& record : stored->cells) {
       spent_before_ = std::max(spent_before_, milliseconds(record.elapsed_ms));
       if (auto retained = retention_.add(record); !retained) return retained.error();
+      if (!record.evidence.findings.empty()) failed_before_.push_back(record.id);
       remember(std::move(record));
     }
 
@@ -39,11 +41,10 @@ class RoundRunner {
          ++round) {
       const auto suite = make_suite(request_, round);
       if (!suite) return suite.error();
-      if (round == 0) result_.first_round = *suite;
+      if (round == 0) begin(*suite);
       if (suite->cells.empty()) break;
       if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
-      auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
-      if (end && *end == SuiteEnd::kCompleted && !error_) end = run_follow_ups(*suite, round);
+      const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
       if (!end) error_ = end.error();
       result_.end = error_ ? SuiteEnd::kStopped : *end;
       if (round > 0)
@@ -59,11 +60,56 @@ class RoundRunner {
   }
 
  private:
+  void begin(const Suite& first_round) {
+    result_.first_round = first_round;
+    if (budget_ != kNever) result_.budget.time = budget_;
+    Nanos work;
+    for (const SuiteCell& cell : first_round.cells) work += cell.duration;
+    sizing_ = LoadSizing({sample_machine(usable_cpus()).cores, jobs_.most, budget_, work});
+  }
+
+  RoundTime time_of(int round) const {
+    RoundTime time{.budget = budget_};
+    const Nanos end = budget_ - options_.used - std::min(kWindUpTime, budget_ / 2);
+    if (options_.max_time != kNever) {
+      time.deadline = time.limit = end;
+    } else if (budget_ != kNever) {
+      time.deadline = end - spent_before_;
+    }
+    if (request_.profile.time_budget && round > 0)
+      time.deadline = std::min(time.deadline, request_.time_limit - spent_before_);
+    return time;
+  }
+
   Result<SuiteEnd> run_round(const Suite& suite, int round) {
-    const auto& cells = suite.cells;
-    SuiteOptions options{.size = cells.size(), .jobs = suite_jobs(request_, options_.jobs)};
-    options.test_case = [&](size_t index) {
-      TestCase test_case = cells[index].cell;
+    const RoundTime time = time_of(round);
+    // A suite that may stop at any result keeps its order, which puts the likeliest finds first.
+    const ScheduleOptions schedule{.in_order = jobs_.most == 1 || options_.fail_fast,
+                                   .parallel = static_cast<double>(jobs_.most),
+                                   .slowdown = slowdown_};
+    RoundPlan plan(suite, {time, round == 0, schedule}, records_, options_.known_failures, sizing_);
+    for (const std::string& id : std::as_const(failed_before_)) {
+      const auto& cells = plan.suite().cells;
+      const auto cell =
+          std::ranges::find(cells, id, [](const SuiteCell& one) { return one.cell.id; });
+      if (cell == cells.end()) continue;
+      if (auto added = add_follow_ups(cell - cells.begin(), plan); !added) return added.error();
+    }
+    SuiteOptions options = suite_options(plan, round);
+    if (round > 0) options.deadline = time.deadline;
+    options.limit = time.limit;
+    announce(plan, round, options);
+    auto end = run_suite(options, executor_, console_);
+    slowdown_ = plan.schedule().slowdown();
+    if (end && *end != SuiteEnd::kStopped) note_unfinished(plan, round, *end);
+    return end;
+  }
+
+  SuiteOptions suite_options(RoundPlan& plan, int round) {
+    const auto& cells = plan.suite().cells;
+    SuiteOptions options{.jobs = jobs_, .schedule = &plan.schedule()};
+    options.test_case = [&, round](size_t index) {
+      TestCase test_case = plan.sized_case(index, executor_.now());
       test_case.spec.fail_fast |= options_.fail_fast && !cells[index].purpose.beyond_claims;
       // The first anomaly may be a known one.
       if (!options_.known_failures.entries.empty()) test_case.spec.fail_fast = false;
@@ -73,8 +119,12 @@ class RoundRunner {
         test_case.spec.sequences = least_reached(cells[index]);
       return test_case;
     };
-    options.on_attempt = [&](const RunAttempt& attempt) {
-      if (auto kept = keep(cells[attempt.test_case], attempt); !kept) error_ = kept.error();
+    options.on_attempt = [&, round](const RunAttempt& attempt) {
+      auto kept = keep(cells[attempt.test_case], attempt, round);
+      if (kept && !must_stop()) kept = add_follow_ups(attempt.test_case, plan);
+      if (!kept) error_ = kept.error();
+      plan.attempt_ended(attempt);
+      if (round == 0) warn_of_overrun(plan);
       return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
     options.lacks_evidence = [&](const RunAttempt& attempt) {
@@ -83,9 +133,12 @@ class RoundRunner {
                                         : is_inconclusive(attempt);
     };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
+    return options;
+  }
 
-    std::string heading = fmt::format("{}, {}", counted(cells.size(), "test case", "test cases"),
-                                      options.jobs.text());
+  void announce(RoundPlan& plan, int round, SuiteOptions& options) {
+    std::string heading = fmt::format(
+        "{}, {}", counted(plan.suite().cells.size(), "test case", "test cases"), jobs_.text());
     if (request_.profile.rounds > 1) {
       heading = fmt::format("round {}: {}", round + 1, heading);
       options.label = request_.profile.time_budget
@@ -94,30 +147,44 @@ class RoundRunner {
     }
     if (request_.profile.time_budget) {
       const Nanos deadline = request_.time_limit - spent_before_;
-      if (round > 0) options.deadline = deadline;
       heading += fmt::format(", {} of the time budget left",
                              format_duration(std::max(Nanos{}, deadline - executor_.now())));
     }
-    // A suite that may end early keeps the profile's order, which puts the likeliest finds first.
-    if (options.jobs.most > 1 && !options_.fail_fast && options.deadline == kNever)
-      options.order = longest_first(cells);
+    if (budget_ != kNever && round == 0)
+      heading += fmt::format("; the required ones first, then what fits into {}",
+                             format_duration(budget_));
     console_.note(heading);
-    return run_suite(options, executor_, console_);
+    if (round == 0 && spent_before_ == Nanos{}) warn_of_overrun(plan);
   }
 
-  Result<SuiteEnd> run_follow_ups(Suite suite, int round) {
-    const std::vector<SuiteCell> as_claimed = follow_ups_.as_claimed(suite);
-    auto end = run_more({as_claimed}, round);
-    if (!end || *end != SuiteEnd::kCompleted) return end;
-    suite.cells.insert(suite.cells.end(), as_claimed.begin(), as_claimed.end());
-    const auto on_ext4 = follow_ups_.on_ext4(suite);
-    return on_ext4 ? run_more({*on_ext4}, round) : on_ext4.error();
+  void warn_of_overrun(RoundPlan& plan) {
+    if (warned_ || budget_ != kNever) return;
+    const Nanos now = executor_.now();
+    const std::string warning =
+        overrun_warning(request_, spent_before_ + now + plan.schedule().time_left(now));
+    warned_ = !warning.empty();
+    if (warned_) console_.error(warning);
   }
 
-  Result<SuiteEnd> run_more(const Suite& follow_ups, int round) {
-    if (follow_ups.cells.empty()) return SuiteEnd::kCompleted;
-    if (auto keyed = compute_keys(follow_ups); !keyed) return keyed.error();
-    return run_round(follow_ups, round);
+  Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
+    auto runs = follow_ups_.after(plan.suite().cells[index], plan.suite().obligations);
+    if (!runs) return runs.error();
+    if (auto keyed = compute_keys({*runs}); !keyed) return keyed;
+    for (SuiteCell& run : *runs) plan.add_required(std::move(run));
+    return {};
+  }
+
+  void note_unfinished(RoundPlan& plan, int round, SuiteEnd end) {
+    for (const ScheduledCase& one : plan.schedule().waiting())
+      if (const SuiteCell& cell = plan.suite().cells[one.index];
+          one.required && records_.find(cell.cell.id) == nullptr)
+        records_.add(blank_record(cell));
+    if (end != SuiteEnd::kOutOfTime) return;
+    if (round == 0) result_.budget.left_out = plan.left_out();
+    // Less than the estimate would fail every second time.
+    const Nanos now = executor_.now(), missing = plan.schedule().time_left(now);
+    if (now >= time_of(round).limit && missing > Nanos{})
+      result_.budget.needed = rounded_up(options_.used + now + missing * 2 + kWindUpTime);
   }
 
   bool must_stop() const { return options_.fail_fast && has_new_failure_; }
@@ -181,8 +248,17 @@ class RoundRunner {
     return {};
   }
 
-  Result<void> keep(const SuiteCell& cell, const RunAttempt& attempt) {
-    if (attempt.outcome() == RunOutcome::kInterrupted) return {};
+  // A stopped run may have been waiting for a blocked store, so no budget may leave it out.
+  Result<void> keep_stopped(const SuiteCell& cell, int round) {
+    const bool is_owed = round == 0 || executor_.now() >= time_of(round).limit;
+    if (budget_ == kNever || must_stop() || !is_owed || records_.find(cell.cell.id) != nullptr)
+      return {};
+    records_.add(blank_record(cell));
+    return append_record(options_.folder, blank_record(cell));
+  }
+
+  Result<void> keep(const SuiteCell& cell, const RunAttempt& attempt, int round) {
+    if (attempt.outcome() == RunOutcome::kInterrupted) return keep_stopped(cell, round);
     // The first test case reveals a program that was replaced between two rounds.
     for (const SuiteCell* checked : {&cell, &std::as_const(result_).first_round.cells.front()})
       if (const auto key = key_of(*checked); !key || *key != keys_[checked->cell.id])
@@ -202,6 +278,13 @@ class RoundRunner {
   const RoundsOptions& options_;
   Executor& executor_;
   Console& console_;
+  const Jobs jobs_ = suite_jobs(request_, options_.jobs);
+  const Nanos budget_ =
+      options_.queued ? options_.max_time : suite_budget(request_, options_.max_time);
+  LoadSizing sizing_{LoadSizing::Options{}};
+  double slowdown_ = 1;
+  bool warned_ = false;
+  std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;
   RecordSet records_;
   FollowUps follow_ups_{request_, options_.known_failures, records_};
@@ -220,6 +303,20 @@ Jobs suite_jobs(const CertifyRequest& request, int wanted) {
   if (!request.hosts.empty()) return 1;  // concurrent runs would cut each other's links
   if (wanted > 0) return wanted;
   return Jobs::automatic(request.backend, request.profile.jobs_per_core);
+}
+
+// A shard cannot know what evidence the others will have.
+Nanos suite_budget(const CertifyRequest& request, Nanos max_time) {
+  return max_time != kNever || request.shards > 1 ? max_time
+                                                  : request.profile.target_time.value_or(kNever);
+}
+
+std::string overrun_warning(const CertifyRequest& request, Nanos first_round) {
+  if (!request.profile.time_budget || first_round <= request.time_limit) return "";
+  return fmt::format(
+      "warning: the first round always runs whole, and will take about {} instead of {}; "
+      "--max-time sets a hard limit",
+      format_duration(rounded_up(first_round)), format_duration(request.time_limit));
 }
 
 Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,

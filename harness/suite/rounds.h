@@ -17,17 +17,27 @@ struct RoundsOptions {
   KnownFailures known_failures;  // fail_fast does not stop at these
   bool fail_fast = false;        // stop everything at the target's first violation
   StorageOptions storage;
+  Nanos max_time = kNever;  // of this command
+  Nanos used = {};          // of it, before the executor's clock began
+  bool queued = false;  // runs wait for other machines, so the profile's target time means nothing
 };
 
 struct RoundsResult {
   SuiteEnd end = SuiteEnd::kCompleted;
   Suite first_round;
   std::vector<CertificateCell> records;  // in the order in which they finished
-  bool disk_filled = false;              // after a violation; without one, a full disk is an error
+  CertificateBudget budget;
+  bool disk_filled = false;  // after a violation; without one, a full disk is an error
 };
 
 // How many test cases run at once. `wanted` is as RoundsOptions::jobs.
 Jobs suite_jobs(const CertifyRequest& request, int wanted);
+
+// The time to which the suite is planned: --max-time, or the profile's target time. May be kNever.
+Nanos suite_budget(const CertifyRequest& request, Nanos max_time);
+
+// Empty unless the first round, which ignores the profile's time budget, is expected to exceed it.
+std::string overrun_warning(const CertifyRequest& request, Nanos first_round);
 
 // An input error if the folder's records come from other programs or settings.
 Result<RoundsResult> run_rounds(const CertifyRequest& request, const RoundsOptions& options,

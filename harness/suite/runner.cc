@@ -14,6 +14,7 @@ namespace assay {
 namespace {
 
 constexpr size_t kWitnessShown = 80;  // characters in a progress line
+constexpr Nanos kSilenceMax = seconds(25);
 
 bool is_safety_undecided(const RunAttempt& attempt) {
   return attempt.outcome() == RunOutcome::kUnknown &&
@@ -43,15 +44,18 @@ class SuiteRunner {
 
   Result<SuiteEnd> run() {
     while (true) {
-      for (; !stopping() && next_ < options_.size && has_room(); ++next_)
-        begin(options_.order.empty() ? next_ : options_.order[next_]);
+      while (!stopping() && has_room() && begin_next()) {
+      }
       if (running_.empty()) break;
-      if (executor_.interrupted()) executor_.cancel();
+      if (executor_.interrupted() || is_past_limit()) executor_.cancel();
       if (executor_.now() > options_.deadline) executor_.cancel_queued();
       if (const auto attempt = executor_.wait()) finish(*attempt);
+      if (executor_.now() - last_line_ >= kSilenceMax && !running_.empty()) show(running_text());
     }
     if (error_) return *error_;
-    return executor_.interrupted() ? SuiteEnd::kInterrupted : end_;
+    if (executor_.interrupted()) return SuiteEnd::kInterrupted;
+    if (stopped_) return SuiteEnd::kStopped;
+    return done_ < size() ? SuiteEnd::kOutOfTime : SuiteEnd::kCompleted;
   }
 
  private:
@@ -60,7 +64,9 @@ class SuiteRunner {
     Nanos since;
   };
 
-  bool stopping() const { return end_ == SuiteEnd::kStopped || error_ || executor_.interrupted(); }
+  size_t size() const { return std::max(options_.size, schedule_.size()); }
+  bool is_past_limit() const { return executor_.now() >= options_.limit; }
+  bool stopping() const { return stopped_ || error_ || executor_.interrupted() || is_past_limit(); }
 
   bool has_room() const {
     return std::ssize(running_) < options_.jobs.most &&
@@ -75,20 +81,31 @@ class SuiteRunner {
     return attempt.number < options_.attempts_max && options_.lacks_evidence(attempt);
   }
 
+  bool begin_next() {
+    // A series may be too long to list.
+    while (schedule_.waiting().size() < 2 && schedule_.size() < options_.size) {
+      ScheduledCase next{.index = schedule_.size()};
+      if (options_.deadline != kNever)
+        next.at_least = least_duration(options_.test_case(next.index).spec);
+      schedule_.add(next);
+    }
+    const auto index = schedule_.take(executor_.now());
+    if (index) begin(*index);
+    return index.has_value();
+  }
+
   void begin(size_t index) {
     const TestCase test_case = options_.test_case(index);
     const auto previous = options_.previous ? options_.previous(index) : std::nullopt;
-    if (!previous) {
-      const Nanos at_least =
-          test_case.spec.backend == BackendKind::kSim ? Nanos{} : test_case.spec.time_limit;
-      if (executor_.now() + std::max(at_least, mean_time()) <= options_.deadline)
-        return start(test_case, {.test_case = index});
-      end_ = SuiteEnd::kOutOfTime;
-    } else if (needs_recheck(*previous)) {
-      return recheck(test_case, *previous);
-    } else if (previous->outcome() == RunOutcome::kFailed || needs_retry(test_case, *previous)) {
+    if (!previous) return start(test_case, {.test_case = index});
+    if (needs_recheck(*previous)) return recheck(test_case, *previous);
+    if (previous->outcome() == RunOutcome::kFailed || needs_retry(test_case, *previous))
       return start(test_case, {.test_case = index, .number = previous->number + 1});
-    }
+    count_done(index);
+  }
+
+  void count_done(size_t index) {
+    schedule_.done(index, executor_.now());
     ++done_;
   }
 
@@ -98,6 +115,8 @@ class SuiteRunner {
     longer.spec.time_limit = longer.spec.time_limit * factor;
     longer.spec.deadline = longer.spec.deadline * factor;
     longer.spec.min_faults *= factor;
+    if (attempt.number > 1) longer.spec.idle_rate = 0;  // it may be why the evidence was too thin
+    schedule_.retry(attempt.test_case, factor, executor_.now());
     track(executor_.start(longer, attempt), test_case, attempt);
   }
 
@@ -122,65 +141,71 @@ class SuiteRunner {
       if (!error_) return;
     }
     const SuiteControl control = options_.on_attempt(attempt);
-    if (control != SuiteControl::kContinue) end_ = SuiteEnd::kStopped;
+    stopped_ |= control != SuiteControl::kContinue;
     if (control == SuiteControl::kAbort) executor_.cancel();
     if (failed_on_full_disk(test_case, attempt)) {
       error_ = environment_error(fmt::format("stopped at {}: {}", test_case.id, attempt.reason));
       return executor_.cancel();
     }
     if (attempt.outcome() == RunOutcome::kInterrupted) {
-      if (!stopping() && executor_.now() > options_.deadline) end_ = SuiteEnd::kOutOfTime;
+      if (!stopping() && executor_.now() <= options_.deadline) count_done(attempt.test_case);
       return;
     }
 
-    ++attempts_;
-    time_spent_ += attempt.took;
+    schedule_.attempt_ended(attempt.test_case, attempt.took);
     const bool retry = !stopping() && needs_retry(test_case, attempt);
     if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
-    if (!retry) ++done_;
-    console_.note(progress_line(test_case, attempt) + (retry ? " (retrying for longer)" : ""));
+    if (!retry) count_done(attempt.test_case);
+    show(attempt_text(test_case, attempt) + (retry ? " (retrying for longer)" : ""));
   }
 
-  Nanos mean_time() const { return time_spent_ / std::max<int64_t>(1, attempts_); }
-
-  Nanos time_left() const {
-    Nanos work = mean_time() * static_cast<int64_t>(options_.size - next_);
-    for (const auto& [index, active] : running_)
-      work += std::max(Nanos{}, active.since + mean_time() - executor_.now());
-    const int64_t jobs = options_.jobs.by_load ? std::ssize(running_) + 1 : options_.jobs.most;
-    return work / std::min<int64_t>(jobs, static_cast<int64_t>(options_.size - done_));
-  }
-
-  std::string progress_line(const TestCase& test_case, const RunAttempt& attempt) const {
+  void show(const std::string& text) {
+    last_line_ = executor_.now();
     std::string line = fmt::format("[{}{}{}/{}", options_.label, options_.label.empty() ? "" : ", ",
-                                   done_, options_.size);
-    if (done_ < options_.size && !stopping()) {
-      const int64_t left = time_left() / seconds(1) + 1;
+                                   done_, size());
+    const Nanos time = std::min(schedule_.time_left(last_line_, size() - schedule_.size()),
+                                options_.limit - last_line_);
+    if (time > Nanos{} && !stopping()) {
+      const int64_t left = time / seconds(1) + 1;
       line += fmt::format(", {}:{:02} left", left / 60, left % 60);
     }
+    console_.note(report::printable(line + "] " + text));
+  }
+
+  std::string running_text() const {
+    const auto oldest =
+        std::ranges::min_element(running_, {}, [](const auto& one) { return one.second.since; });
+    const auto& [test_case, since] = oldest->second;
+    return fmt::format("waiting for {} (started {} s ago){}", test_case.id,
+                       (executor_.now() - since) / seconds(1),
+                       running_.size() > 1 ? fmt::format(" and {} more", running_.size() - 1) : "");
+  }
+
+  std::string attempt_text(const TestCase& test_case, const RunAttempt& attempt) const {
     const bool detected = test_case.negative_control && is_violation(attempt.outcome()) &&
                           !stopping() && !options_.lacks_evidence(attempt);
-    line += fmt::format("] {}: {} in {}", test_case.id,
-                        detected ? "detected, as expected," : attempt.word(),
-                        format_point(attempt.took));
+    std::string line = fmt::format("{}: {} in {}", test_case.id,
+                                   detected ? "detected, as expected," : attempt.word(),
+                                   format_point(attempt.took));
     if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);
     // A failure's message is its only record on the terminal; a witness is also in the result.
     const bool whole = console_.verbose() || attempt.outcome() == RunOutcome::kFailed;
     if (attempt.outcome() != RunOutcome::kValid && (whole || !detected))
       line +=
           ": " + (whole ? attempt.witness() : report::shortened(attempt.witness(), kWitnessShown));
-    return report::printable(line);
+    return line;
   }
 
   const SuiteOptions& options_;
   Executor& executor_;
   Console& console_;
   std::map<size_t, Active> running_;
-  size_t next_ = 0;
+  Schedule by_index_{
+      {.deadline = options_.deadline, .parallel = static_cast<double>(options_.jobs.most)}};
+  Schedule& schedule_ = options_.schedule != nullptr ? *options_.schedule : by_index_;
   size_t done_ = 0;
-  int64_t attempts_ = 0;
-  Nanos time_spent_;
-  SuiteEnd end_ = SuiteEnd::kCompleted;
+  Nanos last_line_ = executor_.now();
+  bool stopped_ = false;
   std::optional<Error> error_;
 };
 
@@ -197,6 +222,10 @@ Jobs Jobs::automatic(BackendKind backend, double per_core_max) {
 std::string Jobs::text() const {
   return by_load ? fmt::format("up to {} at a time, as the machine's load allows", most)
                  : fmt::format("{} at a time", most);
+}
+
+Nanos least_duration(const TestSpec& spec) {
+  return spec.backend == BackendKind::kSim ? Nanos{} : spec.time_limit;
 }
 
 bool is_inconclusive(const RunAttempt& attempt) {

@@ -13,6 +13,7 @@
 
 #include "harness/console.h"
 #include "harness/suite/executor.h"
+#include "harness/suite/schedule.h"
 
 namespace assay {
 
@@ -24,6 +25,8 @@ enum class SuiteControl {
 
 // True for a vacuous run, and for one whose progress could not be checked.
 bool is_inconclusive(const RunAttempt& attempt);
+
+Nanos least_duration(const TestSpec& spec);  // in real time
 
 // How many test cases run at once.
 struct Jobs {
@@ -48,15 +51,18 @@ struct SuiteOptions {
   std::function<std::optional<RunAttempt>(size_t index)> previous;
   std::string label = {};  // "round 2/4": begins each progress line
   Jobs jobs;
-  std::vector<size_t> order = {};  // in which the test cases start; empty: by index
+  // Its owner may add test cases as results come. Null: `size` of them start by index.
+  Schedule* schedule = nullptr;
   int attempts_max = 3;
   // On the executor's clock. A test case that would end later is not started.
   Nanos deadline = kNever;
+  Nanos limit = kNever;  // then the running attempts are stopped
 };
 
 enum class SuiteEnd { kCompleted, kOutOfTime, kStopped, kInterrupted };
 
-// Prints a progress line per attempt. An error means that a run could not be started.
+// Prints a progress line per attempt, and during long waits. An error means that a run could not be
+// started.
 Result<SuiteEnd> run_suite(const SuiteOptions& options, Executor& executor, Console& console);
 
 }  // namespace assay

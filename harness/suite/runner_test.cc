@@ -77,7 +77,9 @@ TEST(SuiteRunner, StartsInTheGivenOrderAndOnlyWhereTheMachineHasRoom) {
   for (const bool by_load : {true, false}) {
     FullMachine executor([](const TestCase&, const RunAttempt&) { return Verdict{}; });
     std::vector<std::pair<size_t, size_t>> ended;  // and how many had started by then
-    SuiteOptions options{.size = 3, .jobs = 3, .order = {2, 0, 1}};
+    Schedule schedule({});
+    for (const size_t index : {2, 0, 1}) schedule.add({index});
+    SuiteOptions options{.jobs = 3, .schedule = &schedule};
     options.jobs.by_load = by_load;
     options.test_case = [](size_t) { return TestCase{}; };
     options.on_attempt = [&](const RunAttempt& attempt) {

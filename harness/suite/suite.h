@@ -45,6 +45,7 @@ struct SuiteCell {
   std::map<std::string, std::string> claimed_settings;
   Nanos duration;  // expected
   std::string ext4_repeat_of = {};  // as in CertificateCell
+  std::set<std::string> features = {};  // see features_of()
 };
 
 struct Suite {

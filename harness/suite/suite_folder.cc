@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "harness/signal_flag.h"
 #include "harness/suite/on_slurm.h"
 #include "harness/suite/probe.h"
 #include "harness/suite/records.h"
@@ -21,9 +22,13 @@ Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOp
   if (!suite) return suite.error();
   for (const SuiteCell& cell : suite->cells)
     if (auto key = key_of(cell); !key) return key.error();
-  const auto probed = options.slurm
-                          ? probe_slurm_node(request, options.out, *options.slurm, console)
-                          : probe_machines(request, console);
+  auto probed = options.slurm ? probe_slurm_node(request, options.out, *options.slurm, console)
+                              : probe_machines(request, console);
+  // A signal to the process group may have ended the probe, and made faults look impossible.
+  if (SignalFlag::was_raised() && !options.slurm && request.hosts.empty()) {
+    request = options.request;
+    probed = probe_machines(request, console);
+  }
   if (!probed) return probed.error();
   return make_new_folder(
       fs::absolute(options.out).lexically_normal().string() + "/" +
@@ -32,6 +37,15 @@ Result<std::string> create_suite_folder(CertifyRequest& request, const CertifyOp
 }
 
 }  // namespace
+
+Result<void> set_time_limit(CertifyRequest& request, Nanos limit) {
+  if (!request.profile.time_budget)
+    return input_error(
+        "--time-limit: expected a profile with a time budget, such as nightly, found " +
+        request.profile.name + " (--max-time limits any profile)");
+  request.time_limit = limit;
+  return {};
+}
 
 Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console) {
   CertifyRequest request = options.request;
@@ -45,6 +59,11 @@ Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& co
     if (auto written = write_request(*path, request); !written) return written.error();
   auto stored = read_request(*path);
   if (!stored) return stored.error();
+  if (options.new_time_limit) {
+    auto changed = set_time_limit(*stored, *options.new_time_limit);
+    if (changed) changed = write_request(*path, *stored);
+    if (!changed) return changed.error();
+  }
   stored->bin_dir = request.bin_dir;
   return SuiteFolder{*path, std::move(*stored), std::move(*lock)};
 }

@@ -31,6 +31,8 @@ struct CertifyOptions {
   bool fail_fast = false;
   StorageOptions storage;
   std::optional<SlurmSite> slurm;  // unset: run on this machine
+  Nanos max_time = kNever;
+  std::optional<Nanos> new_time_limit;  // for the suite that is resumed
 };
 
 struct SuiteFolder {
@@ -38,6 +40,8 @@ struct SuiteFolder {
   CertifyRequest request;
   FolderLock lock;
 };
+
+Result<void> set_time_limit(CertifyRequest& request, Nanos limit);
 
 // Opens the folder to resume, or probes the machines and creates a folder that holds the request.
 Result<SuiteFolder> open_suite_folder(const CertifyOptions& options, Console& console);

@@ -157,7 +157,7 @@ std::string body_html(const Certificate& certificate) {
   body += section("Excuses", lines_html(excuses));
   body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
   body += section("Test cases", cells_html(certificate));
-  body += section("Skipped", lines_html(certificate.exclusions) + lines_html(role_lines(certificate)));
+  body += section("Skipped", lines_html(certificate.exclusions) + lines_html(omission_lines(certificate)));
   body += section("Evidence", definitions_html(certificate) + lines_html(evidence_lines(certificate)));
   body += section("Coverage", spaces_html(certificate) + lines_html(coverage_lines(certificate)));
   body += section("Resources that kept growing", lines_html(growth_lines(certificate)));

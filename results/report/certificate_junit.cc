@@ -48,6 +48,8 @@ class CertificateJunit {
     for (size_t i = 0; i < assessment_.actual.guarantees.size(); ++i)
       add_guarantee(assessment_.actual.guarantees[i], assessment_.apart_from_known.guarantees[i]);
     for (const CertificateCell& cell : certificate_.cells) add_test_case(cell);
+    for (const std::string& id : certificate_.budget.left_out)
+      add("test case " + id, skipped("left out for time"), "");
     for (const RequirementResult& result : certificate_.requirements)
       add("require " + result.requirement.text,
           result.met() ? "" : problem("failure", "missed", result.line(), ""), "");

@@ -119,10 +119,15 @@ std::vector<SpaceLines> space_lines(const Certificate& certificate) {
   return spaces;
 }
 
-std::vector<std::string> role_lines(const Certificate& certificate) {
-  if (certificate.unmapped_roles.empty()) return {};
-  return {fmt::format("roles that the target does not map: {}",
-                      fmt::join(certificate.unmapped_roles, ", "))};
+std::vector<std::string> omission_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  if (!certificate.unmapped_roles.empty())
+    lines.push_back(fmt::format("roles that the target does not map: {}",
+                                fmt::join(certificate.unmapped_roles, ", ")));
+  if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
+    lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
+                                format_duration(budget.time), fmt::join(budget.left_out, ", ")));
+  return lines;
 }
 
 std::vector<std::string> growth_lines(const Certificate& certificate) {

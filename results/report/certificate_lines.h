@@ -34,7 +34,8 @@ struct SpaceLines {
   std::vector<std::string> uncovered;  // users' text
 };
 std::vector<SpaceLines> space_lines(const Certificate& certificate);
-std::vector<std::string> role_lines(const Certificate& certificate);  // at most one
+// The roles that the target does not map, and the test cases that the budget left out.
+std::vector<std::string> omission_lines(const Certificate& certificate);
 std::vector<std::string> growth_lines(const Certificate& certificate);
 std::string excuse_line(const RunExcuse& excused);
 std::string settings_text(const std::map<std::string, std::string>& settings);

@@ -12,15 +12,22 @@ namespace {
 
 constexpr size_t kSummaryColumns = 120;
 
-// Without `details`, each guarantee gets one short line, and those not claimed share one.
+// Without `details`, each guarantee gets one short line, and those not claimed or not reached share
+// one.
 std::string guarantee_table(const Certificate& certificate, bool details) {
   const std::vector<GuaranteeResult>& rows = certificate.assessment.actual.guarantees;
   size_t width = 0;
   for (const GuaranteeResult& row : rows) width = std::max(width, report::row_label(row).size());
   std::string text =
       certificate.simulated ? "SIMULATED: no real process, network or disk was tested\n" : "";
-  std::vector<std::string_view> not_claimed;
+  const bool is_unfinished =
+      std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0;
+  std::vector<std::string_view> not_claimed, not_reached;
   for (const GuaranteeResult& row : rows) {
+    if (!details && is_unfinished && row.status == Status::kVacuous) {
+      not_reached.push_back(info_of(row.guarantee).id);
+      continue;
+    }
     if (!details && row.status == Status::kNotClaimed) {
       not_claimed.push_back(info_of(row.guarantee).id);
       continue;
@@ -30,6 +37,8 @@ std::string guarantee_table(const Certificate& certificate, bool details) {
         row.status >= Status::kUnknown ? row.test_case + ": " : "", report::row_note(row)));
     text += (details ? line : report::shortened(line, kSummaryColumns)) + "\n";
   }
+  if (!not_reached.empty())
+    text += fmt::format("VACUOUS     {}: the suite is unfinished\n", fmt::join(not_reached, ", "));
   if (!not_claimed.empty()) text += fmt::format("NOT CLAIMED {}\n", fmt::join(not_claimed, ", "));
   return text;
 }
@@ -79,7 +88,8 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
   };
   for (const report::SpaceLines& space : report::space_lines(certificate))
     add("covered " + space.summary, kSummaryColumns);
-  for (const std::string& line : report::role_lines(certificate)) add(line, 2 * kSummaryColumns);
+  for (const std::string& line : report::omission_lines(certificate))
+    add(line, 2 * kSummaryColumns);
   if (const auto growth = report::growth_lines(certificate); !growth.empty())
     add(fmt::format("kept growing in {}{}", growth.front(),
                     growth.size() > 1 ? fmt::format(" (and {} more)", growth.size() - 1) : ""),
@@ -112,7 +122,7 @@ std::string certificate_text(const Certificate& certificate, const std::string& 
   };
   for (const std::string& line : certificate.exclusions)
     text += "skipped: " + report::printable(line) + "\n";
-  for (const std::string& line : report::role_lines(certificate))
+  for (const std::string& line : report::omission_lines(certificate))
     text += report::printable(line) + "\n";
   if (!certificate.store_version.empty())
     text += "store: " + report::printable(certificate.store_version) + "\n";
@@ -165,7 +175,8 @@ std::string certificate_markdown(const Certificate& certificate) {
   if (!certificate.settings.empty())
     text += "- settings: " + safe(report::settings_text(certificate.settings)) + "\n";
   for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
-  for (const std::string& line : report::role_lines(certificate)) text += "- " + safe(line) + "\n";
+  for (const std::string& line : report::omission_lines(certificate))
+    text += "- " + safe(line) + "\n";
   const auto list = [&](const char* title, const std::vector<std::string>& lines) {
     if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
     for (const std::string& line : lines) text += "- " + safe(line) + "\n";

@@ -1,12 +1,14 @@
 #include "harness/suite/certify/certify.h"
 
 #include <algorithm>
+#include <chrono>
 #include <ctime>
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
+#include "harness/signal_flag.h"
 #include "harness/suite/on_slurm.h"
 #include "harness/suite/certify/recheck.h"
 #include "harness/suite/records.h"
@@ -14,6 +16,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "results/files.h"
+#include "results/report/headline.h"
 #include "results/report/markup.h"
 #include "results/store.h"
 #include "targets/backends/process/ssh/shell_words.h"
@@ -28,6 +31,19 @@ ExitCode failed(const Error& error, Console& console) {
   return exit_code(error);
 }
 
+// The whole witness of the failure that a user should look at first; empty if there is none.
+std::string first_finding(const Certificate& certificate, const std::string& folder) {
+  const CertificateCell* problem = first_problem(certificate);
+  if (problem == nullptr || problem->control_for || !is_violation(problem->status())) return "";
+  const std::string run_folder = folder + "/" + problem->run_folder;
+  const auto verdict = stored_verdict(run_folder);
+  if (!verdict) return "";
+  const report::Headline headline = report::headline_of(*verdict, {});
+  std::string text = report::printable(fmt::format("{} in {}: {}", headline.word, problem->id, headline.sentence)) + "\n";
+  for (const std::string& line : headline.lines) text += "  " + report::printable(line) + "\n";
+  return text + "  " + report::printable(run_folder) + "/report.html\n";
+}
+
 void print_certificate(const Certificate& certificate, const std::string& folder, Console& console) {
   std::string next = "assay verify " + shell_word(folder);
   if (const CertificateCell* problem = first_problem(certificate))
@@ -40,12 +56,15 @@ void print_certificate(const Certificate& certificate, const std::string& folder
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
 Value shared_by_shards(CertifyRequest request) {
   for (auto& [fault, why] : request.unavailable_faults) why.clear();
+  request.time_limit = {};  // --resume may have changed it
   return request_to_value(request);
 }
 
 }  // namespace
 
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
+  const auto began = std::chrono::steady_clock::now();
+  const SignalFlag signals;  // from here on, a signal leaves a certificate
   const auto folder = open_suite_folder(options, console);
   if (!folder) return failed(folder.error(), console);
   const CertifyRequest& request = folder->request;
@@ -55,31 +74,36 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   if (!executor) return failed(executor.error(), console);
   auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .known_failures = options.known_failures,
                                      .fail_fast = options.fail_fast,
-                                     .storage = options.storage},
+                                     .storage = options.storage, .max_time = options.max_time,
+                                     .used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()},
+                                     .queued = options.slurm.has_value()},
                            **executor, console);
   executor->reset();
   if (!result) return failed(result.error(), console);
-  if (result->end == SuiteEnd::kInterrupted) {
-    console.error(fmt::format("interrupted: continue with `assay certify --resume {}{}`", folder->path,
-                              options.slurm ? " --executor slurm" : ""));
-    return kExitInterrupted;
-  }
 
   if (auto added = record_late_violations(request, folder->path, result->records, console); !added)
     return failed(added.error(), console);
   restore_evidence(folder->path, result->first_round, result->records);
-  add_missing_records(result->first_round, result->records);
-  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures);
+  add_missing_records(result->first_round, result->records, result->budget.left_out);
+  Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures,
+                                             result->budget);
   certificate.assay_version = ASSAY_VERSION;
   certificate.started = utc_stamp(std::time(nullptr));
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
+  if (result->end == SuiteEnd::kStopped || result->end == SuiteEnd::kInterrupted)
+    if (const std::string finding = first_finding(certificate, folder->path); !finding.empty()) console.say(finding);
   print_certificate(certificate, folder->path, console);
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;
-  const ExitCode code = exit_code(certificate.assessment.apart_from_known.verdict);
+  ExitCode code = exit_code(certificate.assessment.apart_from_known.verdict);
+  if (result->end == SuiteEnd::kInterrupted) {
+    console.error(fmt::format("interrupted: continue with `assay certify --resume {}{}`", folder->path,
+                              options.slurm ? " --executor slurm" : ""));
+    if (!is_violation(certificate.assessment.apart_from_known.verdict)) code = kExitInterrupted;
+  }
   if (result->disk_filled) return worse(code, kExitHarness);
   return worse(code, written ? kExitValid : failed(written.error(), console));
 }
@@ -92,6 +116,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   if (fs::exists(to)) return failed(input_error(to + ": the output folder already exists"), console);
   std::map<std::string, size_t> positions;  // in `records`, by test case
   Certificate versions;
+  CertificateBudget budget;
   for (const std::string& folder : folders) {
     auto one = read_request(folder);
     if (!one) return failed(one.error(), console);
@@ -105,6 +130,9 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     if (request && (part->binaries != versions.binaries || part->assay_version != versions.assay_version))
       return failed(input_error(folder + ": its programs or Assay version differ from those of " + folders.front()), console);
     versions = *part;
+    budget.time = std::max(budget.time, part->budget.time);
+    budget.needed = std::max(budget.needed, part->budget.needed);
+    budget.left_out.insert(budget.left_out.end(), part->budget.left_out.begin(), part->budget.left_out.end());
     request = std::move(*one);
     const auto relocate = [&](CertificateCell& run) {
       if (!run.run_folder.empty()) run.run_folder = fs::relative(fs::absolute(folder) / run.run_folder, to).string();
@@ -128,8 +156,9 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   if (!suite) return failed(suite.error(), console);
   if (auto made = make_folders(to); !made) return failed(made.error(), console);
   restore_evidence(to, *suite, records);
-  add_missing_records(*suite, records);
-  Certificate certificate = make_certificate(*request, *suite, std::move(records), known);
+  std::erase_if(budget.left_out, [&](const std::string& id) { return positions.contains(id); });
+  add_missing_records(*suite, records, budget.left_out);
+  Certificate certificate = make_certificate(*request, *suite, std::move(records), known, budget);
   certificate.assay_version = versions.assay_version;
   certificate.binaries = versions.binaries;
   certificate.store_version = versions.store_version;

@@ -20,8 +20,8 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
 Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite);
 
 // Prints the test cases, the best status that each guarantee can reach and the expected duration. Runs
-// nothing. `jobs` is as in CertifyOptions.
-Result<void> print_suite(CertifyRequest request, int jobs, Console& console);
+// nothing.
+Result<void> print_suite(const CertifyOptions& options, Console& console);
 
 // Joins the folders of shards of one request into `out`: their records, and a certificate of all. The
 // run folders stay where they are. Refuses folders of different requests, versions or programs, and
@@ -36,7 +36,8 @@ ExitCode verify_certificate(const std::string& path, Console& console);
 
 // From the records: what they say, clause by clause.
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
-                             std::vector<CertificateCell> cells, const KnownFailures& known = {});
+                             std::vector<CertificateCell> cells, const KnownFailures& known = {},
+                             CertificateBudget budget = {});
 
 // A design x clause table over several certificates, with what is expected next to what was seen;
 // `wrong` counts what differs.

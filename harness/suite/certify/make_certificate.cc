@@ -3,6 +3,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/option_role.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/records.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -23,7 +24,7 @@ std::map<Guarantee, Status> expected_of(std::string_view target) {
 }  // namespace
 
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
-                             std::vector<CertificateCell> cells, const KnownFailures& known) {
+                             std::vector<CertificateCell> cells, const KnownFailures& known, CertificateBudget budget) {
   Certificate certificate{.target = request.target,
                           .settings = request.settings,
                           .profile = request.profile.name,
@@ -35,7 +36,9 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                           .expected = expected_of(request.target),
                           .obligations = suite.obligations,
                           .untestable = suite.untestable,
-                          .cells = std::move(cells)};
+                          .cells = std::move(cells),
+                          .planned = planned_cases(request, suite),
+                          .budget = std::move(budget)};
   for (const OptionRole role : suite.unmapped_roles)
     certificate.unmapped_roles.emplace_back(info_of(role).name);
   RequirementResults of_runs;

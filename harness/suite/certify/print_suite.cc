@@ -4,6 +4,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/priorities.h"
 #include "harness/suite/probe.h"
 #include "harness/suite/purpose.h"
 #include "harness/suite/records.h"
@@ -27,18 +28,6 @@ std::string sequences_text(const TestSpec& spec, const Plan& plan) {
   return text;
 }
 
-// The record of a test case in which everything goes as planned.
-CertificateCell best_record(const SuiteCell& cell) {
-  CertificateCell record = blank_record(cell);
-  RunEvidence& evidence = record.evidence;
-  evidence.completion = Status::kValid;
-  for (const std::string& check : cell.purpose.checks) evidence.checks[check] = "";
-  for (const FaultEffect effect : cell.purpose.faults)
-    evidence.faults.push_back({.effect = effect, .took_effect = 1});
-  if (cell.control_for) evidence.findings.push_back({.violates = {*cell.control_for}});
-  return record;
-}
-
 std::string best_statuses_text(const CertifyRequest& request, const Suite& suite) {
   const Conclusion best = best_conclusion(request, suite);
   size_t width = 0;
@@ -60,19 +49,45 @@ std::string best_statuses_text(const CertifyRequest& request, const Suite& suite
   return text + (is_plain ? "\n" : ": " + best.reason + "\n");
 }
 
-std::string duration_text(const CertifyRequest& request, Nanos work, size_t cases,
-                          int wanted_jobs) {
-  const Jobs jobs = suite_jobs(request, wanted_jobs);
-  Nanos total = work / std::clamp<int64_t>(static_cast<int64_t>(cases), 1, jobs.most);
-  total =
-      request.profile.time_budget
-          ? std::clamp(request.time_limit, total, total * std::min(request.profile.rounds, 100'000))
-          : total * request.profile.rounds;
-  const int64_t in_seconds = std::max<int64_t>(1, total / seconds(1));
-  return fmt::format("expected duration: about {}, with {}\n",
-                     in_seconds < 100 ? fmt::format("{} s", in_seconds)
-                                      : fmt::format("{} min", (in_seconds + 30) / 60),
-                     jobs.text());
+std::string rough_duration(Nanos time) {
+  const int64_t in_seconds = std::max<int64_t>(1, time / seconds(1));
+  return in_seconds < 100 ? fmt::format("{} s", in_seconds)
+                          : fmt::format("{} min", (in_seconds + 30) / 60);
+}
+
+Nanos side_by_side(const Suite& suite, const std::set<size_t>& cases, const Jobs& jobs) {
+  Schedule schedule({.parallel = static_cast<double>(jobs.most)});
+  for (const size_t index : cases) schedule.add({index, suite.cells[index].duration});
+  return schedule.time_left({});
+}
+
+std::string duration_text(const CertifyRequest& request, const Suite& suite,
+                          const CertifyOptions& options) {
+  const Jobs jobs = suite_jobs(request, options.jobs);
+  std::set<size_t> all;
+  while (all.size() < suite.cells.size()) all.insert(all.size());
+  const Nanos round = side_by_side(suite, all, jobs);
+  Nanos total = scaled_time(round, request.profile.rounds);
+  if (request.profile.time_budget) total = std::max(round, std::min(request.time_limit, total));
+  std::string text, more;
+  if (const Nanos budget = suite_budget(request, options.max_time); budget != kNever) {
+    const std::set<size_t> required = required_cases(suite, all, {}, {});
+    std::vector<std::string_view> names;
+    names.reserve(required.size());
+    for (const size_t index : required) names.push_back(suite.cells[index].cell.id);
+    const Nanos least = side_by_side(suite, required, jobs);
+    text =
+        fmt::format("required, in {} or more: {}\n", rough_duration(least), fmt::join(names, ", "));
+    if (least > options.max_time) text += "warning: --max-time is too short for them\n";
+    if (total < budget)
+      more =
+          fmt::format("; up to {} if the store is slow or needs much CPU", rough_duration(budget));
+    total = std::min({total, std::max(least, budget), options.max_time});
+  } else if (text = overrun_warning(request, round); !text.empty()) {
+    text += "\n";
+  }
+  return text + fmt::format("expected duration: about {}, with {}{}\n", rough_duration(total),
+                            jobs.text(), more);
 }
 
 }  // namespace
@@ -85,18 +100,17 @@ Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite) {
   return make_certificate(unmeasured, suite, std::move(records)).assessment.actual;
 }
 
-Result<void> print_suite(CertifyRequest request, int jobs, Console& console) {
+Result<void> print_suite(const CertifyOptions& options, Console& console) {
+  CertifyRequest request = options.request;
   if (auto suite = make_suite(request, 0); !suite) return suite.error();
   if (request.hosts.empty())  // a plan contacts no host
     if (auto probed = probe_machines(request, console); !probed) return probed;
   const auto suite = make_suite(request, 0);
   if (!suite) return suite.error();
   std::string text = "runs:\n";
-  Nanos work;
   for (const SuiteCell& cell : suite->cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return plan.error();
-    work += cell.duration;
     const CertificateCell run = blank_record(cell);
     text += fmt::format(
         "  {:<32} {}, {} node{}, {}, faults {}{}\n", run.id, run.workload, run.nodes,
@@ -109,10 +123,9 @@ Result<void> print_suite(CertifyRequest request, int jobs, Console& console) {
     text += sequences_text(cell.cell.spec, *plan);
   }
   for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
-  for (const std::string& line : report::role_lines(make_certificate(request, *suite, {})))
+  for (const std::string& line : report::omission_lines(make_certificate(request, *suite, {})))
     text += line + "\n";
-  console.say(text + best_statuses_text(request, *suite) +
-              duration_text(request, work, suite->cells.size(), jobs));
+  console.say(text + best_statuses_text(request, *suite) + duration_text(request, *suite, options));
   return {};
 }
 

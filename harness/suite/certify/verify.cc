@@ -10,8 +10,8 @@
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/certify/recheck.h"
 #include "harness/suite/records.h"
+#include "harness/suite/released/verification.h"
 #include "harness/suite/seal.h"
-#include "results/assessment/released.h"
 #include "results/json_lists.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/markup.h"
@@ -143,13 +143,7 @@ class Verification {
     take_verdict(run.verdict, certificate_.obligations, cell);
     if (run.history) take_history(*run.history, cell);
     today.evidence = cell.evidence;
-    if (released_) {
-      cell.clauses = released_statuses(run.verdict, cell.workload);
-      cell.evidence = released_evidence(status_of(run.verdict.word()), cell.clauses);
-      for (const FaultTally& tally : today.evidence.faults)
-        if (!recorded["bit"][tally.kind].is_null() || tally.took_effect > 0)
-          cell.evidence.faults.push_back(released_tally(tally.kind, tally.took_effect, tally.healed));
-    }
+    if (released_) released::restate(run.verdict, recorded, cell);
     const Value derived = cell_to_value(cell);
     if (!compare(cell.id + ": verdict", recorded, derived, {"word"}) ||
         !compare(cell.id, recorded, derived, {"operations", "bit", "healed"}))
@@ -163,74 +157,50 @@ class Verification {
       say(differs(fmt::format("{}: {}", cell.id, info.id), word_in(recorded), word_in(derived)));
       return false;
     }
-    return released_ ? has_recorded_fingerprints(recorded, run.verdict, cell) && has_recorded_measurements(recorded, derived, cell)
-                     : compare(cell.id, recorded, derived, {"coverage", "spaces", "requirements"}) &&
-                           (cell.evidence.completion >= Status::kUnknown || compare(cell.id, recorded, derived, {"fingerprints"}));
-  }
-
-  bool has_recorded_fingerprints(const Value& recorded, const Verdict& verdict, const CertificateCell& cell) {
-    const std::vector<std::string> names = texts_in(recorded["fingerprints"]);
-    // A finding that is a consequence today may have had its own fingerprint then.
-    if (names.empty() || !recorded.bool_or("fully_checked", true) ||
-        std::ranges::any_of(names, [&](const std::string& name) { return has_fingerprint(verdict, name); }))
-      return true;
-    say(differs(cell.id + ": fingerprints", listed(names), fingerprint(verdict)));
+    if (!compare(cell.id, recorded, derived, {"coverage", "spaces", "requirements"})) return false;
+    if (!released_) return cell.evidence.completion >= Status::kUnknown || compare(cell.id, recorded, derived, {"fingerprints"});
+    if (released::has_fingerprints_of(recorded, run.verdict)) return true;
+    say(differs(cell.id + ": fingerprints", listed(texts_in(recorded["fingerprints"])), fingerprint(run.verdict)));
     return false;
   }
 
-  // Earlier releases measured less, so a figure that they left out stays out.
-  bool has_recorded_measurements(const Value& recorded, const Value& derived, CertificateCell& cell) {
-    if (std::ranges::any_of(items_in(recorded["requirements"]), [](const Value& result) { return result["value"].is_null(); }) ||
-        recorded["requirements"].is_null()) {
-      cell.requirements = requirements_from_value(recorded["requirements"]);
-      return compare(cell.id, recorded, derived, {"coverage"});
-    }
-    return compare(cell.id, recorded, derived, {"coverage", "requirements"});
-  }
-
-  Result<CertifyRequest> stored_request() const {
-    if (certificate_.rules != CertificateRules::kClausesOnly || fs::exists(folder_ + "/certify.json")) return read_request(folder_);
-    CertifyRequest request{.target = certificate_.target, .settings = certificate_.settings, .contract = certificate_.contract,
-                           .seed = certificate_.seed, .released_planning = true};
-    auto profile = legacy_profile(certificate_.profile);
-    if (!profile) return profile.error();
-    request.profile = std::move(*profile);
-    if (!certificate_.shard.empty())
-      std::sscanf(certificate_.shard.c_str(), "%d/%d", &request.shard, &request.shards);
-    if (request.shard < 1 || request.shard > request.shards)
-      return input_error(differs("shard", "I/N with 1 <= I <= N", certificate_.shard));
-    return request;
-  }
-
   void check_request() {
-    const auto request = stored_request();
+    const auto request = released::request_of(certificate_, folder_);
     if (!request) return say(request.error().message);
-    const auto suite = make_suite(*request, 0);
+    const auto suite = certificate_.planned ? stored_suite(*request) : released::planned_suite(*request, certificate_);
     Certificate asked = make_certificate(*request, suite ? *suite : Suite{}, again_.cells);
     again_.requirements = asked.requirements;
     const Value expected = certificate_to_value(asked);
     compare("the certificate", document_, expected, {"target", "settings", "profile", "contract", "seed", "shard", "requirements"});
     if (!suite) return console_.note("cannot determine which test cases the suite requires: " + suite.error().message);
     if (!released_) compare("the certificate", document_, expected, {"untestable_faults"});
-    for (const SuiteCell& cell : suite->cells) check_planned_case(cell);
+    for (const PlannedCase& planned : certificate_.planned.value_or(planned_cases(*request, *suite))) check_planned_case(planned);
+  }
+
+  // Only the request can accept that a fault was not tested.
+  Result<Suite> stored_suite(const CertifyRequest& request) const {
+    Suite suite{.untestable = certificate_.untestable};
+    std::erase_if(suite.untestable.accepted, [&](FaultEffect fault) {
+      return !request.allow_untested.contains(fault) && !request.profile.allow_untested.contains(fault);
+    });
+    return suite;
   }
 
   // Of a run that is left out nothing can be wrong.
-  void check_planned_case(const SuiteCell& asked) {
-    const TestSpec& spec = asked.cell.spec;
-    const auto cell = std::ranges::find_if(certificate_.cells, [&](const CertificateCell& one) {
-      return one.id == asked.cell.id || (one.target == spec.target && one.workload == spec.workload && one.control_for == asked.control_for &&
-                                         one.seed == spec.seed && one.token_kind == asked.token_kind);
-    });
-    if (cell == certificate_.cells.end()) return say(asked.cell.id + ": test case is missing from the certificate");
-    if (cell->target != spec.target || cell->control_for != asked.control_for ||
-        (cell->evidence.purpose.beyond_claims && !asked.purpose.beyond_claims))
-      say(asked.cell.id + ": test case differs from that of the profile");
+  void check_planned_case(const PlannedCase& asked) {
+    const auto cell = std::ranges::find(certificate_.cells, asked.id, &CertificateCell::id);
+    if (cell == certificate_.cells.end()) {
+      if (asked.control_for || std::ranges::count(certificate_.budget.left_out, asked.id) == 0)
+        say(asked.id + ": test case is missing from the certificate");
+      return;
+    }
+    if (cell->target != asked.target || cell->control_for != asked.control_for ||
+        (cell->evidence.purpose.beyond_claims && !asked.beyond_claims))
+      say(asked.id + ": test case differs from that of the profile");
     const auto ran = settings_.find(cell->id);
     if (ran == settings_.end()) return;
-    for (const auto& [name, value] : certificate_.settings)
-      if (spec.set.contains(name) && ran->second[name] != Value(spec.set.at(name)))
-        say(differs(cell->id + ": " + name, spec.set.at(name), shown_value(ran->second[name])));
+    for (const auto& [name, value] : asked.settings)
+      if (ran->second[name] != Value(value)) say(differs(cell->id + ": " + name, value, shown_value(ran->second[name])));
   }
 
   // A test case's own settings may change the claims, so one history that agrees is enough.
@@ -245,8 +215,7 @@ class Verification {
         if (!released_)
           return recorded != nullptr && recorded->is_claimed() && recorded->level == obligation.level &&
                  recorded->faults == obligation.faults;
-        // Earlier rules let the profile waive the guarantees from V6 on.
-        return obligation.guarantee >= Guarantee::kTokenIndependence || certificate_.obligations.claims(obligation.guarantee);
+        return released::covers(certificate_.obligations, obligation.guarantee);
       });
     };
     if (std::ranges::none_of(headers_, agrees)) say("the certificate's obligations differ from the claims in its histories");
@@ -260,9 +229,7 @@ class Verification {
       say(differs("guarantees", std::to_string(rows.size()), std::to_string(derived_rows.size())));
     for (size_t i = 0; i < std::min(rows.size(), derived_rows.size()); ++i) {
       const GuaranteeResult& row = certificate_.assessment.actual.guarantees[i];
-      // Earlier rules had no verdict on V6 if V2 to V5 failed with every type of token.
-      const bool changed = row.guarantee == Guarantee::kTokenIndependence && row.status != Status::kValid;
-      if (released_ && (changed || row.status == Status::kNotClaimed)) continue;
+      if (released_ && !released::is_comparable(row)) continue;
       compare(fmt::format("clause {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
               {"id", "word", "level", "accepted", "cells", "operations", "faults_bit", "recoveries", "threats"});
     }
@@ -271,14 +238,10 @@ class Verification {
 
   void warn_of_todays_verdict() {
     if (headers_.empty()) return;
-    today_.rules = CertificateRules::kObligations;
-    const auto& kinds = certificate_.obligations.token_kinds;
-    today_.obligations = obligations_of(headers_.front(), kinds);
-    std::erase_if(today_.untestable.accepted, [](FaultEffect fault) { return fault != FaultEffect::kPowerLoss; });
-    assess_certificate(today_, {});
-    if (today_.verdict() > certificate_.verdict())
+    const Conclusion today = released::todays_conclusion(today_, headers_.front());
+    if (today.verdict > certificate_.verdict())
       console_.say(report::printable(fmt::format("warning: made under older rules; today it would be {}: {}",
-                                                 to_string(today_.verdict()), today_.assessment.actual.reason)));
+                                                 to_string(today.verdict), today.reason)));
   }
 
   const Value& document_;

@@ -1,7 +1,8 @@
+#include "harness/suite/released/legacy_profile.h"
+
 #include <climits>
 
 #include "checkers/history/formatting.h"
-#include "harness/suite/profile.h"
 
 namespace assay {
 namespace {
