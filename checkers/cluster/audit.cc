@@ -14,11 +14,13 @@ void AuditLedger::add(const ClientRequest& request) {
   if (request.outcome == RequestOutcome::kServed) {
     entry.served = std::min(entry.served, request.end);
     kind.served = std::min(kind.served, request.end);
+    kind.succeeded |= !request.declined;
     return;
   }
   if (request.outcome == RequestOutcome::kRedirected)
     entry.redirected = std::min(entry.redirected, request.end);
-  if (request.begin < std::min(entry.served, std::max(entry.redirected, kind.served)))
+  if (!kind.succeeded ||
+      request.begin < std::min(entry.served, std::max(entry.redirected, kind.served)))
     entry.failed.push_back(request);
 }
 
@@ -36,6 +38,22 @@ bool AuditLedger::has_answered(Symbol node, Symbol kind) const {
          answered_at(of_kind->second, entry->second) != kNever;
 }
 
+bool AuditLedger::has_succeeded(Symbol kind) const {
+  const auto of_kind = kinds_.find(kind.text());
+  return of_kind != kinds_.end() && of_kind->second.succeeded;
+}
+
+// A store may answer the requests that change nothing, and fail all that would.
+Unserved AuditLedger::failures_beside_declines(Unserved one, const Entry& entry) {
+  for (const ClientRequest& request : entry.failed) {
+    if (request.begin < entry.served || request.outcome != RequestOutcome::kFailed) continue;
+    one.begin = std::min(one.begin, request.begin);
+    one.end = std::max(one.end, request.end);
+    ++one.failures;
+  }
+  return one;
+}
+
 std::vector<Unserved> AuditLedger::unserved() const {
   std::vector<Unserved> all;
   for (const auto& [name, kind] : kinds_) {
@@ -51,6 +69,9 @@ std::vector<Unserved> AuditLedger::unserved() const {
         one.end = std::max(one.end, std::min(request.end, answered));
         ++one.failures;
       }
+      if (one.failures > 0) all.push_back(one);
+      if (kind.succeeded) continue;
+      one = failures_beside_declines({one.node, one.kind}, entry);
       if (one.failures > 0) all.push_back(one);
     }
   }

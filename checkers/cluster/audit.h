@@ -10,7 +10,8 @@
 
 namespace assay {
 
-// The requests of one kind that one node failed before it served any.
+// The requests of one kind that one node failed before it served any, or while none succeeded
+// anywhere.
 struct Unserved {
   // Fewer may be chance, such as a connection that a fault broke.
   static constexpr int kFailuresMin = 3;
@@ -28,6 +29,7 @@ class AuditLedger {
 
   void add(const ClientRequest& request);  // in any order
   bool has_answered(Symbol node, Symbol kind) const;
+  bool has_succeeded(Symbol kind) const;  // on any node
   std::vector<Unserved> unserved() const;
 
  private:
@@ -37,9 +39,11 @@ class AuditLedger {
   };
   struct Kind {
     Nanos served = kNever;
+    bool succeeded = false;
     std::map<std::string_view, Entry> nodes;
   };
 
+  static Unserved failures_beside_declines(Unserved one, const Entry& entry);
   Nanos answered_at(const Kind& kind, const Entry& entry) const;
 
   const size_t nodes_;

@@ -13,11 +13,12 @@ Symbol kind_named(Symbol what, bool writes) {
 }
 
 // Of an Op or an Operation.
-ClientRequest classified(const auto& op, ClientRequest request, Symbol error) {
+ClientRequest classified(const auto& op, OpType type, ClientRequest request, Symbol error) {
   static const Symbol already_compacted("out-of-range");
   const Symbol what = request.kind;
   if (demand::was_decided(op) || (what == f::compact && error == already_compacted)) {
     request.outcome = RequestOutcome::kServed;
+    request.declined = type != OpType::kOk;
     if (what == f::watch) request.end = request.begin;  // it stays open for as long as it is asked
   } else if (demand::was_redirected(op)) {
     request.outcome = RequestOutcome::kRedirected;
@@ -32,12 +33,13 @@ ClientRequest classified(const auto& op, ClientRequest request, Symbol error) {
 Symbol request_kind(const Op& op) { return kind_named(op.f, demand::is_write(op)); }
 
 ClientRequest client_request(const Op& completion, Nanos begin, Nanos end) {
-  return classified(completion, {completion.node, completion.f, begin, end},
+  return classified(completion, completion.type, {completion.node, completion.f, begin, end},
                     completion.error ? completion.error->cls : Symbol());
 }
 
 ClientRequest client_request(const Operation& op) {
-  return classified(op, {op.node(), op.f(), op.invoke_time(), op.return_time()}, op.error_class());
+  return classified(op, op.type(), {op.node(), op.f(), op.invoke_time(), op.return_time()},
+                    op.error_class());
 }
 
 std::vector<ClientRequest> client_requests(const History& history) {

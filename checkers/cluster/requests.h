@@ -19,6 +19,7 @@ struct ClientRequest {
   Nanos begin, end;
   RequestOutcome outcome = RequestOutcome::kFailed;
   bool writes = false;
+  bool declined = false;  // served, but not ok
 };
 
 Symbol request_kind(const Op& op);

@@ -87,6 +87,9 @@ Design draw_design(uint64_t seed) {
   design.status = rng.chance(1, 2);
   design.quirks = draw_quirks(rng, design);
   if (rng.chance(2, 3)) design.flaw = draw_flaw(rng, design);
+  if (auto& flaw = design.flaw;
+      flaw && flaw->scope == FlawScope::kOneKind && flaw->effect != FlawEffect::kStall)
+    flaw->spares_mismatches = design.data == kKeys && Rng(seed).stream("mismatches").chance(1, 2);
   if (design.nodes() == 1 || !design.shows_leader()) return design;
   if (rng.chance(1, 3)) design.schedule = Schedule::kFlappingNode;
   if (design.elects() && rng.chance(1, 4)) design.schedule = Schedule::kLongPartitions;
@@ -119,7 +122,7 @@ std::string to_string(const Design& design) {
         name_in(flaw->scope, {"everywhere", "on one node", "on some keys", "for one kind"}),
         flaw->node + 1, name_in(flaw->trigger, {"always", "after a restart", "after a failover"}),
         flaw->first_run_only ? ", in one run" : "");
-  return text;
+  return text + (design.flaw && design.flaw->spares_mismatches ? ", if it would match" : "");
 }
 
 }  // namespace assay::oracle

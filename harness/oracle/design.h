@@ -37,7 +37,8 @@ struct Flaw {
   FlawScope scope;
   FlawTrigger trigger;
   int node = 0;
-  bool first_run_only = false;  // as a rare bug
+  bool first_run_only = false;     // as a rare bug
+  bool spares_mismatches = false;  // a compare-and-set that would not match is still answered
 };
 
 struct Quirks {

@@ -92,6 +92,9 @@ void FlawedStore::request(int node, const Op& op, const Reply& reply) {
     truth_.broken.insert(Guarantee::kNoCrashes);
     throw sim::ProcessExit({.code = 2}, "");
   }
+  if (flaw_->spares_mismatches && op.f == f::cas &&
+      op.value.as_array()[0] != store_.committed_value({.f = f::read, .key = op.key}))
+    return reply(refusal(op, "mismatch"));
   if (has(kHang) || has(kRefuse)) note_failure(op);
   if (is_stalled()) note_stall(op);
   if (has(kHang)) return;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "checkers/cluster/audit.h"
 
@@ -42,6 +43,7 @@ class UntilRecovered final : public Generator {
     if (!open) return;
     const ClientRequest request = client_request(done, open.mapped().begin, context.now);
     ledger_.add(request);
+    if (request.declined) declined_.insert(request.kind);
     Node& node = nodes_[request.node];
     node.ok += done.type == OpType::kOk;
     node.refuses = request.outcome == RequestOutcome::kRedirected;
@@ -79,6 +81,8 @@ class UntilRecovered final : public Generator {
     }
     for (const auto& [worker, request] : open_)
       settled &= request.kind == f::watch || ledger_.has_answered(request.node, request.kind);
+    // Failed comparisons do not show that a successful one is possible.
+    for (const Symbol kind : declined_) settled &= is_late || ledger_.has_succeeded(kind);
     return settled && (all_serve() || now >= std::max(began_, progress) + wait_.usual);
   }
 
@@ -99,6 +103,7 @@ class UntilRecovered final : public Generator {
   Nanos began_ = kNever, next_look_;
   std::map<Worker, ClientRequest> open_;
   std::map<Symbol, Node> nodes_;  // those that were asked
+  std::set<Symbol> declined_;     // kinds
   bool served_ = false;
 };
 
