@@ -41,7 +41,8 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
   if (options.time.budget != kNever) order = cases_by_value(suite_);
   for (const size_t index : order)
     if (records.find(suite_.cells[index].cell.id) != nullptr) promised_.insert(index);
-  std::ranges::stable_partition(order, [&](size_t index) { return promised_.contains(index); });
+  std::stable_partition(order.begin(), order.end(),
+                        [&](size_t index) { return promised_.contains(index); });
   for (const size_t index : order) enqueue(index);
   update_required();
 }

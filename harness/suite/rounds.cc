@@ -14,6 +14,8 @@ namespace {
 
 // For the last runs to heal and be checked, and for the certificate.
 constexpr Nanos kWindUpTime = seconds(6);
+// About what it takes to prove a store blocked, at the default recovery time.
+constexpr Nanos kBlockedRunTime = seconds(40);
 
 Nanos rounded_up(Nanos time) {
   const Nanos step = seconds(time < seconds(120) ? 10 : 60);
@@ -184,7 +186,8 @@ class RoundRunner {
     // Less than the estimate would fail every second time.
     const Nanos now = executor_.now(), missing = plan.schedule().time_left(now);
     if (now >= time_of(round).limit && missing > Nanos{})
-      result_.budget.needed = rounded_up(options_.used + now + missing * 2 + kWindUpTime);
+      result_.budget.needed =
+          rounded_up(options_.used + now + std::max(missing * 2, kBlockedRunTime) + kWindUpTime);
   }
 
   bool must_stop() const { return options_.fail_fast && has_new_failure_; }

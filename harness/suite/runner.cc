@@ -148,6 +148,10 @@ class SuiteRunner {
       return executor_.cancel();
     }
     if (attempt.outcome() == RunOutcome::kInterrupted) {
+      if (is_past_limit())
+        show(fmt::format(
+            "{}: stopped at the limit after {}; it counts as not run, and the store may be stuck",
+            test_case.id, format_point(attempt.took)));
       if (!stopping() && executor_.now() <= options_.deadline) count_done(attempt.test_case);
       return;
     }

@@ -92,7 +92,7 @@ Nanos Schedule::rest_of(const Running& run, Nanos now) const {
 
 std::vector<ScheduledCase> Schedule::fitting(Nanos now) const {
   std::vector<ScheduledCase> all = waiting_, cases;
-  std::ranges::stable_partition(all, &ScheduledCase::required);
+  std::stable_partition(all.begin(), all.end(), [](const auto& one) { return one.required; });
   if (options_.deadline == kNever) return all;
   const Nanos left = options_.deadline - now;
   Nanos capacity = scaled_time(left, parallel_);

@@ -46,6 +46,8 @@ std::string first_finding(const Certificate& certificate, const std::string& fol
 
 void print_certificate(const Certificate& certificate, const std::string& folder, Console& console) {
   std::string next = "assay verify " + shell_word(folder);
+  if (std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0)
+    next = "assay certify --resume " + shell_word(folder);
   if (const CertificateCell* problem = first_problem(certificate))
     next = fmt::format("assay {} {}", is_violation(problem->status()) && !problem->control_for ? "shrink" : "rerun",
                        shell_word(folder + "/" + problem->run_folder));

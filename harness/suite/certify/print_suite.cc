@@ -78,7 +78,8 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     const Nanos least = side_by_side(suite, required, jobs);
     text =
         fmt::format("required, in {} or more: {}\n", rough_duration(least), fmt::join(names, ", "));
-    if (least > options.max_time) text += "warning: --max-time is too short for them\n";
+    if (least > options.max_time)
+      text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";
     if (total < budget)
       more =
           fmt::format("; up to {} if the store is slow or needs much CPU", rough_duration(budget));
