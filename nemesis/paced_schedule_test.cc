@@ -162,10 +162,10 @@ TEST(PacedSchedule, AnIdleRateAppliesOnlyBetweenChanges) {
   PacedRun run(3, {"kill"});
   run.failover = run.restart = seconds(3);
   run.options.traffic.idle_rate = 20;
-  const SimulatedRun played = run.run();
+  const SimulatedRun result = run.run();
   int64_t all = 0, changes = 0, just_after = 0;
   Nanos until;
-  for (const auto& [op, worker] : played.events) {
+  for (const auto& [op, worker] : result.events) {
     if (!op.process.is_client() && op.time >= until) {
       until = op.time + milliseconds(100);
       ++changes;
@@ -174,7 +174,7 @@ TEST(PacedSchedule, AnIdleRateAppliesOnlyBetweenChanges) {
       just_after += op.time < until;
     }
   }
-  EXPECT_LT(all / to_seconds(played.end), 80);
+  EXPECT_LT(all / to_seconds(result.end), 80);
   EXPECT_GT(just_after / (0.1 * changes), 130);
 }
 
