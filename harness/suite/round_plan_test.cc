@@ -156,7 +156,7 @@ TEST_F(RoundPlanTest, WarnsOnceIfTheFirstRoundWillExceedTheTimeBudget) {
   request_.profile.time_budget = request_.time_limit = seconds(600);
   executor_.slowdown = 5;
   EXPECT_EQ(run().cells.size(), 23U);
-  EXPECT_LT(progress_.find("warning: the first round"), progress_.find(" 3/23"));
+  EXPECT_LT(progress_.find("warning: the first round"), progress_.find("[3/23"));
   EXPECT_EQ(progress_.find("warning"), progress_.rfind("warning"));
 }
 
