@@ -1,6 +1,6 @@
 # cmake -DSTORES=DIR -DFILES=a.cc;b.cc -DOUT=DIR -P mutate.cmake
-# Copies FILES from STORES to OUT with the edits of bugs.cmake, and writes catalog.cc and the
-# manual's table, bugs.md, beside them. Fails if an edit's anchor is not in its file exactly once.
+# Copies FILES from STORES to OUT with the edits of bugs.cmake, and writes catalog.cc beside them.
+# Fails if an edit's anchor is not in its file exactly once.
 cmake_minimum_required(VERSION 3.25)
 
 foreach(file ${FILES})
@@ -21,7 +21,6 @@ macro(bug name)
     set(simulated false)
   endif()
   string(APPEND catalog "    {\"${name}\", BugClass{'${B_CLASS}'}, ${B_ROW}, ${simulated}, \"${B_SUMMARY}\"},\n")
-  string(APPEND table "| `${name}` | ${B_CLASS} | ${B_SUMMARY} | ${B_TRIGGER} | ${B_REPORT} |\n")
 endmacro()
 
 # Puts BEFORE, CODE and AFTER in place of ANCHOR. Every line keeps its number, so that a failed
@@ -65,4 +64,3 @@ foreach(file ${FILES})
 endforeach()
 file(WRITE ${OUT}/catalog.cc "${prologue}namespace assay {\nconstexpr BugInfo kBugs[] = {\n${catalog}};\n"
                              "constinit const std::span<const BugInfo> kBugCatalog = kBugs;\n}\n")
-file(WRITE ${OUT}/bugs.md "${table}")

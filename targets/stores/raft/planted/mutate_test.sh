@@ -1,5 +1,5 @@
 #!/bin/sh
-# The manual lists the bugs of bugs.cmake, and a bug that no longer applies fails the build.
+# Planting keeps line numbers, and a bug that no longer applies fails the build.
 set -eux
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 root=$here/../../../..
@@ -13,7 +13,6 @@ mutate() {
 }
 
 mutate
-grep '^| `' "$root/docs/internals/planted-bugs.md" | diff -u - "$work/out/bugs.md"
 test "$(wc -l <"$work/out/raft/core/core.cc")" = "$(($(wc -l <raft/core/core.cc) + 3))"
 
 for change in 's/is_up_to_date/is_current/' '/^bool is_up_to_date/p'; do

@@ -12,4 +12,4 @@ assay_add_sources(planted_store ${copies} ${out}/catalog.cc)
 target_link_libraries(planted_store PUBLIC Threads::Threads)
 target_compile_options(planted_store PRIVATE -Wno-misleading-indentation)  # edits share their anchor's line
 
-assay_script_test(PlantedBugsApplyAndAreDocumented 120 ${CMAKE_CURRENT_LIST_DIR}/mutate_test.sh)
+assay_script_test(PlantedBugsApply 120 ${CMAKE_CURRENT_LIST_DIR}/mutate_test.sh)
