@@ -24,9 +24,11 @@ void LoadSizing::measure(const RunAttempt& attempt, Nanos expected) {
   operations_ += static_cast<double>(attempt.printed["operations"].int_or("ok", 0));
 }
 
+double LoadSizing::usable_cores() const { return kUsableShare * options_.cores; }
+
 // Cheaper runs help only until the suite fits, or until the most runs at a time do.
 double LoadSizing::affordable_share() const {
-  const double cores = kUsableShare * options_.cores;
+  const double cores = usable_cores();
   const double whole_suite = cpu_seconds_ / expected_seconds_ * to_seconds(options_.work);
   return std::max(cores * to_seconds(options_.budget) / whole_suite,
                   cores / (options_.jobs * cpu_seconds_ / run_seconds_));

@@ -20,6 +20,8 @@ class LoadSizing {
   void measure(const RunAttempt& attempt, Nanos expected);
   // False if the load stays as it is.
   bool lower(TestSpec& spec) const;
+  // What the runs get on average, if they start as the machine's load allows.
+  double usable_cores() const;
 
  private:
   double affordable_share() const;

@@ -190,6 +190,19 @@ TEST(Schedule, TheEstimateFollowsTheStoreAndCountsRetries) {
   EXPECT_EQ(schedule.time_left(seconds(60)), seconds(60 + 60));
 }
 
+TEST(Schedule, TheEstimateCountsOnNoMoreRunsAtATimeThanTheCoresCanServe) {
+  const auto time_left = [](int64_t cpu_seconds) {
+    Schedule schedule({.parallel = 8, .cores = 2});
+    for (size_t index = 0; index <= 16; ++index) schedule.add({index, seconds(10)});
+    schedule.attempt_ended(schedule.take({}).value_or(0), seconds(10), seconds(cpu_seconds));
+    schedule.done(0, {});
+    return schedule.time_left({});
+  };
+  EXPECT_EQ(time_left(1), seconds(20));
+  EXPECT_EQ(time_left(5), seconds(40));
+  EXPECT_EQ(time_left(40), seconds(160));
+}
+
 TEST(LoadSizing, LowersTheLoadOnlyAsFarAsTheMachineNeeds) {
   const auto rates = [](int64_t cpu_seconds, double cores, int jobs,
                         TestSpec spec = {.rate = 300}) {

@@ -88,7 +88,8 @@ class RoundRunner {
     // A suite that may stop at any result keeps its order, which puts the likeliest finds first.
     const ScheduleOptions schedule{.in_order = jobs_.most == 1 || options_.fail_fast,
                                    .parallel = static_cast<double>(jobs_.most),
-                                   .slowdown = slowdown_};
+                                   .slowdown = slowdown_,
+                                   .cores = jobs_.by_load ? sizing_.usable_cores() : 0};
     RoundPlan plan(suite, {time, round == 0, schedule}, records_, options_.known_failures, sizing_);
     for (const std::string& id : std::as_const(failed_before_)) {
       const auto& cells = plan.suite().cells;

@@ -156,7 +156,7 @@ class SuiteRunner {
       return;
     }
 
-    schedule_.attempt_ended(attempt.test_case, attempt.took);
+    schedule_.attempt_ended(attempt.test_case, attempt.took, attempt.cpu);
     const bool retry = !stopping() && needs_retry(test_case, attempt);
     if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
     if (!retry) count_done(attempt.test_case);

@@ -42,10 +42,11 @@ std::optional<size_t> Schedule::take(Nanos now) {
   return next.index;
 }
 
-void Schedule::attempt_ended(size_t index, Nanos took) {
+void Schedule::attempt_ended(size_t index, Nanos took, Nanos cpu) {
   Running& run = running_.at(index);
   if (!run.planned.of_target) return;
   spent_ += took;
+  cpu_ += cpu;
   if (run.measured) return;
   run.measured = true;
   expected_ += run.planned.expected;
@@ -75,7 +76,14 @@ Nanos Schedule::time_left(Nanos now, size_t more) const {
   };
   for (const auto& [index, run] : running_) count(rest_of(run, now));
   for (const ScheduledCase& one : fitting(now)) count(forecast(one));
-  return std::max(longest, scaled_time(work, 1 / parallel_));
+  return std::max(longest, scaled_time(work, 1 / parallel()));
+}
+
+// More runs fit while cheap ones, such as negative controls, are among them. That does not last.
+double Schedule::parallel() const {
+  if (options_.cores == 0 || cpu_ == Nanos{}) return parallel_;
+  const double affordable = options_.cores * to_seconds(spent_) / to_seconds(cpu_);
+  return std::min(parallel_, std::max(1.0, affordable));
 }
 
 Nanos Schedule::forecast(const ScheduledCase& one) const {
@@ -95,7 +103,7 @@ std::vector<ScheduledCase> Schedule::fitting(Nanos now) const {
   std::stable_partition(all.begin(), all.end(), [](const auto& one) { return one.required; });
   if (options_.deadline == kNever) return all;
   const Nanos left = options_.deadline - now;
-  Nanos capacity = scaled_time(left, parallel_);
+  Nanos capacity = scaled_time(left, parallel());
   for (const auto& [index, run] : running_) capacity -= rest_of(run, now);
   for (const ScheduledCase& one : all) {
     const Nanos time = forecast(one);

@@ -25,6 +25,7 @@ struct ScheduleOptions {
   bool in_order = true;     // false: long cases go ahead, so that none runs alone at the end
   double parallel = 1;      // runs at a time, until that has been observed
   double slowdown = 1;      // as measured before
+  double cores = 0;         // that the runs share; 0: their cost does not limit their number
 };
 
 class Schedule {
@@ -37,7 +38,7 @@ class Schedule {
 
   // The case to start now. Nothing: none is waiting, or none fits.
   std::optional<size_t> take(Nanos now);
-  void attempt_ended(size_t index, Nanos took);
+  void attempt_ended(size_t index, Nanos took, Nanos cpu = {});
   void retry(size_t index, int times_as_long, Nanos now);
   void done(size_t index, Nanos now);
 
@@ -56,6 +57,7 @@ class Schedule {
     bool measured = false;
   };
 
+  double parallel() const;
   Nanos forecast(const ScheduledCase& one) const;
   Nanos rest_of(const Running& run, Nanos now) const;
   std::vector<ScheduledCase> fitting(Nanos now) const;
@@ -69,7 +71,7 @@ class Schedule {
   Nanos observed_ = kNever;
   // Of the target's cases that have ended an attempt.
   int64_t measured_ = 0;
-  Nanos expected_, spent_;
+  Nanos expected_, spent_, cpu_;
 };
 
 // Saturates far beyond any suite's length.
