@@ -1,4 +1,5 @@
 // The simulator, in virtual time. Nothing of the host may reach the history, so it has no monitors.
+#include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
@@ -10,8 +11,37 @@
 namespace assay {
 namespace {
 
-// The deadline is in virtual time, so it would never end such a run.
-constexpr int64_t kSimultaneousEventsMax = 10'000'000;
+// Notices a simulation that does much work in little virtual time, which no deadline would end.
+class LoopDetector {
+ public:
+  // Call it after each event.
+  Result<void> check(const sim::World& world) {
+    const Nanos now = world.loop.now();
+    simultaneous_ = now == std::exchange(last_event_, now) ? simultaneous_ + 1 : 0;
+    if (simultaneous_ == kSimultaneousEventsMax)
+      return environment_error("the simulation is in a loop: its time stopped at " +
+                               format_point(now));
+    if (now >= second_ + seconds(1)) {
+      second_ = now;
+      sent_before_ = world.peer_bytes;
+    }
+    const int64_t sent = world.peer_bytes - sent_before_;
+    if (sent <= kFreeBytes + kCopiesPerNode * std::ssize(world.nodes) * world.request_bytes)
+      return {};
+    return environment_error(
+        fmt::format("the simulation is in a loop: at {} the nodes sent each other {} MiB within a "
+                    "second, although clients have sent only {} KiB",
+                    format_point(now), sent >> 20, world.request_bytes >> 10));
+  }
+
+ private:
+  static constexpr int64_t kSimultaneousEventsMax = 10'000'000;
+  // Links have no bandwidth limit. A node that catches up needs one copy of the data.
+  static constexpr int64_t kFreeBytes = 16 << 20, kCopiesPerNode = 10;
+
+  Nanos last_event_, second_;
+  int64_t simultaneous_ = 0, sent_before_ = 0;
+};
 
 template <typename Mark>
 void add_branches(const auto& marks, Value::Object& branches) {
@@ -29,13 +59,10 @@ class SimBackend final : public Backend {
   Loop& loop() override { return simulation_; }
   void run(std::function<void()> on_signal) override {
     const SignalFlag signal;
-    int64_t simultaneous = 0;
-    for (Nanos before; !stopped_ && simulation_.step(); before = simulation_.now()) {
+    LoopDetector loops;
+    while (!stopped_ && simulation_.step()) {
       if (on_signal && *signal.flag()) std::exchange(on_signal, nullptr)();
-      simultaneous = simulation_.now() == before ? simultaneous + 1 : 0;
-      if (simultaneous == kSimultaneousEventsMax)
-        return fail_(environment_error("the simulation is in a loop: its time stopped at " +
-                                       format_point(before)));
+      if (auto checked = loops.check(simulation_.world()); !checked) return fail_(checked.error());
     }
   }
   void stop() override { stopped_ = true; }

@@ -52,9 +52,19 @@ TEST_F(SimulatedRun, EverySimulatedFaultTakesEffectAndIsSurvived) {
 // A node that a crash loop had just killed stayed down after the other fault, and the loop spun.
 TEST_F(SimulatedRun, OverlappingCrashFaultsLeaveNoNodeDown) {
   const Ended ended = command(
-      "run --backend sim --swarm --seeds 1..60 --rate 20 --time 20s "
+      "run --backend sim --swarm --seeds 1..60 --rate 20 --time 20s --json "
       "--nemesis crash-loop,power-loss,disk-error,corruption");
-  EXPECT_THAT(ended.code, testing::AnyOf(0, 4)) << ended.out;
+  const Value verdicts = ended.json()["verdicts"];
+  EXPECT_EQ(verdicts.int_or("valid", 0) + verdicts.int_or("vacuous", 0), 60) << ended.out;
+  EXPECT_GE(verdicts.int_or("valid", 0), 40) << verdicts.to_json();
+}
+
+TEST_F(SimulatedRun, NodesThatResendASnapshotForeverEndTheRun) {
+  const Ended ended = simulate(
+      "--nodes 3 --rate 100 --time 15s --seed 13 --workload churn --stress --nemesis kill "
+      "--set sim.bug=restore-lowers-revision --set sim.invariants=false");
+  EXPECT_THAT(ended.err, HasSubstr("the nodes sent each other"));
+  EXPECT_EQ(ended.code, 1);  // the stale read before it stands
 }
 
 TEST_F(SimulatedRun, AViolatedInvariantIsNamedAndEndsTheLoad) {

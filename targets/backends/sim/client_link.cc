@@ -72,6 +72,7 @@ class ClientLink final : public HttpTransport {
   void stream(std::string_view method, std::string_view target, std::string_view body,
               OnPiece on_piece, OnReply done) override {
     World& world = machine_.world();
+    world.request_bytes += std::ssize(body);
     const Nanos way_back = draw(rng_, world.settings.latency);
     const auto exchange =
         std::make_shared<Exchange>(world.loop, way_back, std::move(on_piece), std::move(done));

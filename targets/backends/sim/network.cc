@@ -24,6 +24,7 @@ Network::Network(World& world, const Program& program, const std::vector<Machine
       links_(world.nodes.size() * world.nodes.size()) {}
 
 void Network::send(int from, int to, std::string bytes) {
+  world_.peer_bytes += std::ssize(bytes);
   Envelope envelope{from, to, std::move(bytes), world_.loop.now(), machines_[to]->process()};
   const Link& path = link(from, to);
   if (path.cut || (path.loss_percent > 0 && fault_rng_.chance(path.loss_percent, 100))) {

@@ -23,6 +23,7 @@ struct World {
   // The rare branches that ended processes have taken.
   raft::Marks core_marks;
   raft::ReplicaMarks replica_marks;
+  int64_t request_bytes = 0, peer_bytes = 0;  // that clients and nodes have sent so far
 
   void after(Nanos delay, std::function<void()> fn) const {
     loop.at(loop.now() + delay, std::move(fn));
