@@ -1,5 +1,6 @@
 #!/bin/sh
 # install_packages.sh PACKAGE...: installs Debian packages so that none of their services starts, now or at boot.
+# It takes them as in a Depends field, so that apt chooses among "a | b" once it has current package lists.
 # Without packages, it only repairs what a killed installation left. Needs root; apt's output goes to standard output.
 #
 # Debian's maintainer scripts ask policy-rc.d before they start a service, but enable it without asking. So the policy
@@ -13,7 +14,7 @@ mark='# Written by ./assay while it installs packages. The next ./assay removes 
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 export NEEDRESTART_SUSPEND=1  # its apt hook restarts services that were there before
 
-apt_install() { apt-get install -y --no-install-recommends "$@" </dev/null 2>&1; }
+apt_get() { apt-get -y --no-install-recommends "$@" </dev/null 2>&1; }
 
 status_of() { dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null; }
 
@@ -82,7 +83,7 @@ all_configured() {
 
 finish_dpkg() {
   all_configured && return 0
-  dpkg --configure --pending </dev/null || apt_install --fix-broken --no-remove
+  dpkg --configure --pending </dev/null || apt_get install --fix-broken --no-remove
 }
 
 guarded() { # COMMAND...
@@ -140,8 +141,8 @@ exec 9<"$system/var/lib/dpkg" && flock 9 || exit
 [ $# -gt 0 ] || exit 0
 
 apt-get update </dev/null 2>&1 || exit
-simulation=$(apt_install --simulate "$@") || { echo "$simulation"; exit 1; }
+simulation=$(apt_get satisfy --simulate "$@") || { echo "$simulation"; exit 1; }
 refuse_to_remove_services "$simulation" || exit
-apt_install --download-only "$@" || exit
+apt_get satisfy --download-only "$@" || exit
 write_journal "$simulation" || exit
-uninterrupted apt_install "$@"
+uninterrupted apt_get satisfy "$@"

@@ -37,6 +37,7 @@ MOCKS = {
         for package in $(grep -l unpacked ./*); do configure "${package#./}"; done""",
     "apt-get": r"""
         cd "$DPKG_ROOT"
+        echo "$*" >>apt-calls
         case $* in
           update | *--download-only*) exit 0 ;;
           *--simulate*)
@@ -121,6 +122,19 @@ class InstallTest(unittest.TestCase):
         self.assert_as_before()
         self.assertEqual(self.before, ["S01old", "old-alias.service", "old.service"])
         self.assertEqual((self.root / "etc/postgresql/15/main/start.conf").read_text(), "manual\n")
+
+    def test_apt_chooses_among_alternatives_after_it_has_package_lists(self):
+        (self.root / "src/packages.txt").write_text("[test]\ngone | store\nnew | old\nhelper\n")
+        self.finish(self.start(), 0)
+        calls = (self.root / "apt-calls").read_text().splitlines()
+        self.assertEqual(calls[0], "update")
+        self.assertEqual(calls[-1], "-y --no-install-recommends satisfy gone|store, helper")
+
+    def test_the_advice_without_root_keeps_the_alternatives(self):
+        (self.root / "src/packages.txt").write_text("[test]\ngone | store\n")
+        self.script("bin/id", "echo 1000")
+        self.assertRegex(self.finish(self.start(), 255),
+                         r"apt-get update && apt-get satisfy .* 'gone\|store'")
 
     def test_a_policy_that_allows_starts_is_overruled_and_restored(self):
         self.script("bin/allow", "exit 0")
