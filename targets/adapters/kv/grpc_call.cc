@@ -3,11 +3,14 @@
 #include <grpc/byte_buffer_reader.h>
 #include <grpc/grpc.h>
 #include <grpc/grpc_security.h>
-#include <grpc/support/log.h>
 #include <pthread.h>
+#if __has_include(<grpc/credentials.h>)  // newer releases split it from grpc_security.h
+#include <grpc/credentials.h>
+#endif
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+#include <cstdlib>
 #include <fstream>
 #include <map>
 #include <set>
@@ -71,14 +74,23 @@ GrpcChannel new_channel(const GrpcServer& server) {
   return channel;
 }
 
+// gRPC logs to the terminal, and only this variable silences every release of it. Stores and client
+// programs must not inherit it.
+void init_grpc_silently() {
+  constexpr const char* kVerbosity = "GRPC_VERBOSITY";
+  const bool chosen = std::getenv(kVerbosity) != nullptr;
+  if (!chosen) ::setenv(kVerbosity, "NONE", 0);
+  grpc_init();
+  if (!chosen) ::unsetenv(kVerbosity);
+}
+
 // Owns the channels, and the thread that passes gRPC's events to the io_context.
 class GrpcService : public boost::asio::io_context::service {
  public:
   static inline boost::asio::io_context::id id;
 
   explicit GrpcService(boost::asio::io_context& io) : service(io) {
-    gpr_set_log_function([](gpr_log_func_args*) {});  // it would write to the terminal
-    grpc_init();
+    init_grpc_silently();
     queue = grpc_completion_queue_create_for_next(nullptr);
     poller = std::thread([this] { poll(); });
   }
