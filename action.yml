@@ -5,8 +5,8 @@ inputs:
     description: A shipped target, or the path of a description.
     required: true
   package:
-    description: The path or URL of the .deb from `./assay package`.
-    required: true
+    description: The path or URL of the .deb from `./assay package`. At a release's tag, the default is that release's.
+    default: ""
   profile:
     description: A built-in profile, or the path of a custom one.
     default: quick
@@ -33,6 +33,9 @@ runs:
       shell: bash
       run: '"$GITHUB_ACTION_PATH/.ci/action.sh"'
       env:
+        # A composite action gets these two only through env (actions/runner#2473).
+        ACTION_REF: ${{ github.action_ref }}
+        ACTION_REPOSITORY: ${{ github.action_repository }}
         INPUT_TARGET: ${{ inputs.target }}
         INPUT_PACKAGE: ${{ inputs.package }}
         INPUT_PROFILE: ${{ inputs.profile }}

@@ -3,7 +3,29 @@
 set -euf
 work=$(mktemp -d "$RUNNER_TEMP/assay-XXXXXX")
 chmod 755 "$work"
+
+fail() {
+  printf 'assay: %s\n' "$2" >&2
+  exit "$1"
+}
+
+download_release() (
+  case $ACTION_REF in
+    v[0-9]*.*.*) ;;
+    *) fail 254 "package: expected a path or URL, or the action at a tag vX.Y.Z, found it at \"$ACTION_REF\"" ;;
+  esac
+  release=$GITHUB_SERVER_URL/$ACTION_REPOSITORY/releases/download/$ACTION_REF
+  deb=assay_${ACTION_REF#v}_$(dpkg --print-architecture).deb
+  cd "$work"
+  for file in SHA256SUMS "$deb"; do
+    curl -fsSL -o "$file" "$release/$file" || fail 255 "cannot download $release/$file"
+  done
+  grep -qxF "$(sha256sum "$deb")" SHA256SUMS || fail 255 "$deb does not match the release's checksum"
+  mv "$deb" assay.deb
+)
+
 case $INPUT_PACKAGE in
+  '') download_release ;;
   http://* | https://*) curl -fsSL -o "$work/assay.deb" "$INPUT_PACKAGE" ;;
   *) cp -- "$INPUT_PACKAGE" "$work/assay.deb" ;;
 esac

@@ -43,6 +43,7 @@ endif()
 assay_script_test(AModelOfOnesOwnIsBuiltAgainstTheInstalledPackage 300 ${PROJECT_SOURCE_DIR}/checkers/models/example/test.sh
                   ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${flags})
 assay_script_test(InstallingPackagesLeavesNoServiceEnabled 120 ${CMAKE_CURRENT_LIST_DIR}/install_packages_test.py)
+assay_script_test(TheActionInstallsTheRightPackage 60 ${PROJECT_SOURCE_DIR}/.ci/action_test.py)
 if(NOT ASSAY_SANITIZE)
   add_dependencies(tests assay-static)
   assay_script_test(ThePackagesWorkOutsideTheSourceTree 900 ${CMAKE_CURRENT_LIST_DIR}/package_test.sh ${PROJECT_BINARY_DIR})

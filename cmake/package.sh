@@ -1,5 +1,5 @@
 #!/bin/sh
-# package.sh BUILD OUT: writes a .deb and a relocatable tarball of a finished build into OUT.
+# package.sh BUILD OUT: writes a .deb and a relocatable tarball of a finished build, and their checksums, into OUT.
 # All their programs are static, so that they do not depend on the system that built them.
 set -eu
 umask 022
@@ -40,3 +40,6 @@ EOF
 # Debian 11 cannot read zstd, which is the default on Ubuntu.
 quietly dpkg-deb --root-owner-group -Zgzip --build "$work/deb" "$out/assay_${version}_$architecture.deb"
 echo "$out/assay_${version}_$architecture.deb"
+
+cd "$out"
+sha256sum "$name.tar.gz" "assay_${version}_$architecture.deb" >SHA256SUMS

@@ -31,11 +31,11 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
-      - run: chown -R root . && ./assay package && mv build/packages/assay_*.deb assay.deb
+      - run: chown -R root . && ./assay package
       - uses: actions/upload-artifact@v4
         with:
           name: package
-          path: assay.deb
+          path: build/packages
 
   action:
     needs: package
@@ -49,11 +49,30 @@ jobs:
       - uses: actions/download-artifact@v4
         with:
           name: package
+      - run: mv assay_*.deb assay.deb
       - uses: ./
         with:
           target: raft
           package: assay.deb
           artifact: certificate-${{ matrix.system }}
+
+  release:
+    if: github.event_name == 'push' && startsWith(github.ref, 'refs/tags/v')
+    needs: [test, action]
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: package
+      # These files exist only if the tag names the version in CMakeLists.txt.
+      - run: >-
+          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes SHA256SUMS
+          "assay_${GITHUB_REF_NAME#v}_amd64.deb" "assay-${GITHUB_REF_NAME#v}-linux-x86_64.tar.gz"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
 
   sanitizers:
     if: github.event_name != 'push' || github.ref == 'refs/heads/main'

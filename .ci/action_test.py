@@ -1,0 +1,59 @@
+#!/usr/bin/env python3
+"""Runs action.sh against a release in a scratch folder, with mocks for curl, dpkg and sudo."""
+import hashlib
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+MOCKS = {
+    "curl": 'cp "$4" "$3"',
+    "dpkg": "echo amd64",
+    "sudo": 'for word in "$@"; do case $word in *.deb) cat "$word" ;; esac; done',
+}
+
+
+class ActionTest(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.root = Path(scratch.name)
+        for name, text in MOCKS.items():
+            (self.root / name).write_text(f"#!/bin/sh\n{text}\n")
+            (self.root / name).chmod(0o755)
+        self.deb = self.root / "owner/assay/releases/download/v1.2.3/assay_1.2.3_amd64.deb"
+        self.deb.parent.mkdir(parents=True)
+        self.deb.write_text("released")
+        digest = hashlib.sha256(b"released").hexdigest()
+        self.deb.with_name("SHA256SUMS").write_text(f"{digest}  {self.deb.name}\n")
+
+    def run_action(self, ref, package=""):
+        """Returns the exit code and the content of the package that was installed."""
+        env = {"PATH": f"{self.root}:/usr/bin:/bin", "RUNNER_TEMP": self.root,
+               "GITHUB_SERVER_URL": self.root, "GITHUB_OUTPUT": self.root / "output",
+               "ACTION_REPOSITORY": "owner/assay", "ACTION_REF": ref, "INPUT_PACKAGE": package,
+               "INPUT_TARGET": "raft", "INPUT_PROFILE": "quick", "INPUT_ARGUMENTS": "",
+               "INPUT_PACKAGES": ""}
+        ended = subprocess.run([Path(__file__).resolve().with_name("action.sh")], env=env,
+                               text=True, capture_output=True)
+        return ended.returncode, ended.stdout
+
+    def test_a_tag_installs_its_release(self):
+        self.assertEqual(self.run_action("v1.2.3"), (0, "released"))
+
+    def test_a_given_package_is_used_at_any_ref(self):
+        (self.root / "mine").write_text("mine")
+        for ref in ("v1.2.3", "main"):
+            self.assertEqual(self.run_action(ref, self.root / "mine"), (0, "mine"))
+
+    def test_a_branch_needs_a_package(self):
+        self.assertEqual(self.run_action("main"), (254, ""))
+
+    def test_a_missing_or_altered_release_is_not_installed(self):
+        self.deb.write_text("altered")
+        for ref in ("v1.2.3", "v9.9.9"):
+            self.assertEqual(self.run_action(ref), (255, ""))
+
+
+if __name__ == "__main__":
+    unittest.main()
