@@ -15,19 +15,18 @@ foreach(target checkers checkers_history)
 endforeach()
 install(TARGETS checkers checkers_history EXPORT assay
         ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT checkers)
-install(DIRECTORY checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONENT checkers
-        FILES_MATCHING PATTERN "*.h"
-        PATTERN "testing_*" EXCLUDE PATTERN "*oracle*.h" EXCLUDE PATTERN "random_histories.h" EXCLUDE
-        PATTERN "formatting.h" EXCLUDE PATTERN "equal_span.h" EXCLUDE PATTERN "op_classes.h" EXCLUDE
-        PATTERN "reg_sim.h" EXCLUDE PATTERN "testdata" EXCLUDE PATTERN "example" EXCLUDE)
-# A released header that has moved keeps its include path through a forwarding header.
-file(STRINGS cmake/released_headers.txt moves REGEX "^checkers/.* ")
-foreach(move ${moves})
-  separate_arguments(move)
-  list(POP_FRONT move from to)
-  file(CONFIGURE OUTPUT ${forwarders}/${from} CONTENT "#include \"${to}\"\n")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/installed_headers.txt)
+file(STRINGS cmake/installed_headers.txt lines REGEX "^checkers/")
+foreach(line ${lines})
+  separate_arguments(line)
+  list(POP_FRONT line header moved_to)
+  cmake_path(GET header PARENT_PATH folder)
+  if(moved_to)
+    set(header ${forwarders}/${header})
+    file(CONFIGURE OUTPUT ${header} CONTENT "#include \"${moved_to}\"\n")
+  endif()
+  install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay/${folder} COMPONENT checkers)
 endforeach()
-install(DIRECTORY ${forwarders}/checkers DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay COMPONENT checkers)
 install(EXPORT assay NAMESPACE assay:: FILE assay-targets.cmake DESTINATION ${package_dir} COMPONENT checkers)
 write_basic_package_version_file(${PROJECT_BINARY_DIR}/assay-config-version.cmake COMPATIBILITY SameMinorVersion)
 install(FILES cmake/assay-config.cmake cmake/library_dependencies.cmake ${PROJECT_BINARY_DIR}/assay-config-version.cmake

@@ -7,6 +7,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 "$root/cmake/package.sh" "$1" "$work"
+test "$(sha256sum --check SHA256SUMS | grep -c OK)" = 2
 dpkg-deb --field assay_*.deb Depends | grep -x 'iproute2, nftables, iptables'
 dpkg-deb --extract assay_*.deb deb
 mkdir 'my tools'
@@ -29,6 +30,6 @@ for program in 'my tools'/bin/*; do
 done
 'my tools/bin/assay' run --nodes 3 --nemesis none --time-limit 2s --expect valid
 
-sed -n 's/^\(checkers[^ ]*\).*/#include "\1"/p' "$root/cmake/released_headers.txt" >headers.cc
-test -s headers.cc
+sed -n 's/^\(checkers[^ ]*\).*/#include "\1"/p' "$root/cmake/installed_headers.txt" >headers.cc
+test "$(wc -l <headers.cc)" = "$(find 'my tools/include' -type f | wc -l)"
 c++ -std=c++20 -fsyntax-only -I 'my tools/include/assay' headers.cc
