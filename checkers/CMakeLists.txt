@@ -9,6 +9,7 @@ assay_module(checkers
 add_library(testing_paths STATIC EXCLUDE_FROM_ALL testing/testing_paths.cc)
 target_compile_definitions(testing_paths PRIVATE ASSAY_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                            ASSAY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+add_library(replay_main STATIC EXCLUDE_FROM_ALL testing/replay_main.cc)
 
 # Unlike other tests, these search millions of states.
 set_source_files_properties(
