@@ -90,9 +90,9 @@ TEST_F(CertifyTest, KilledInTheMiddleItGoesOnWithWhatIsMissing) {
   EXPECT_FALSE(fs::exists(folder + "/certificate.json"));
   const std::string first = text_of_file(folder + "/cells.jsonl");
   const Ended resumed = run(assay({"certify", "--resume", folder}), seconds(120));
-  EXPECT_NE(resumed.code, 254) << resumed.err;
+  EXPECT_EQ(resumed.code, 4) << resumed.err;  // the suite has no faults
   EXPECT_THAT(text_of_file(folder + "/cells.jsonl"), ::testing::StartsWith(first));
-  EXPECT_GE(lines_of(folder + "/cells.jsonl"), 2u);
+  EXPECT_EQ(lines_of(folder + "/cells.jsonl"), 3u);
   EXPECT_TRUE(fs::exists(folder + "/certificate.html"));
   EXPECT_THAT(text_of_file(folder + "/certificate.json"), HasSubstr("assay-certificate"));
 

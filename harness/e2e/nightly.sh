@@ -18,8 +18,13 @@ tests() { # PROGRAM FILTER: a filter that finds nothing is a failure too
   "$bin/$1" --gtest_filter="$2" --gtest_list_tests | grep -q '^  ' && "$bin/$1" --gtest_filter="$2" --gtest_brief=1
 }
 
-no_alarm() { # COMMAND…: of thousands of random runs, some exercise too little (4)
-  "$@" || [ $? -eq 4 ]
+mostly_valid() { # SERIES…: up to a tenth of random runs may exercise too little
+  "$@" --json | python3 -c '
+import json, sys
+series = json.load(sys.stdin)
+counts = series["verdicts"]
+print(counts)
+sys.exit(series["exit_code"] not in (0, 4) or counts.get("valid", 0) <= 9 * counts.get("vacuous", 0))'
 }
 
 [ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems verdicts
@@ -29,7 +34,7 @@ for group in "$@"; do
     tests)
       part test ./assay test --all
       export ASSAY_HISTORIES=20000000 ASSAY_KILL_MOMENTS=10
-      part seeds-10000 no_alarm $bin/assay run --backend sim --swarm --seeds 1..10000 --jobs 2 --rate 50 --time-limit 20s --compress -q
+      part seeds-10000 mostly_valid $bin/assay run --backend sim --swarm --seeds 1..10000 --jobs 2 --rate 50 --time-limit 20s --compress -q
       part histories tests checkers_test '*AgreesWithBruteForce*'
       part versions tests checkers_test '*VersionedBruteForce*:*WatchBruteForce*'
       part benches cmake --build build/release --target benches

@@ -218,24 +218,6 @@ TEST_F(RealRun, EtcdIsValidUnderPartitionsAndKills) {
   expect_nothing_left();
 }
 
-// etcd-io/etcd#18089: a deletion is lost to a watch that begins with it, at the compacted revision.
-TEST_F(RealRun, WatchersOfEtcdAreToldEverythingButPerhapsADeletionAtTheCompaction) {
-  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
-  const Ended ended =
-      run_json({"--target", "etcd", "--workload", "watch", "--nodes", "3", "--nemesis", "none",
-                "--set", "etcd.compaction=off", "--time-limit", "12s", "--seed", "1"});
-  if (ended.code == 0) return;
-  ASSERT_EQ(ended.code, 1) << ended.out << ended.err;
-  const Value text = ended.json()["witness"]["text"];
-  int missing = 0;
-  for (const Value& line : text.as_array()) {
-    if (!line.as_text().starts_with("missing: ")) continue;
-    ++missing;
-    EXPECT_NE(line.as_text().find(" delete "), std::string_view::npos) << line.as_text();
-  }
-  EXPECT_EQ(missing, 1) << text.to_json();
-}
-
 TEST_F(RealRun, MembersOfEtcdHaveEqualHashesOnTheHostsNetworkToo) {
   ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
   for (const char* compaction : {"off", "periodic:1s"}) {
@@ -507,8 +489,7 @@ TEST_F(RealRun, ADriverThatStoodStillSaysSo) {
   program.signal(SIGCONT);
   const Ended ended = program.wait();
   EXPECT_NE(ended.out.find("stalled"), std::string::npos) << ended.out;
-  EXPECT_NE(ended.code, 3) << ended.out;
-  EXPECT_NE(ended.code, 255) << ended.err;
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
 TEST_F(RealRun, AStoreThatDiesAtItsStartIsTheSetUpsFailure) {

@@ -140,7 +140,7 @@ TEST(HtmlReport, TheSizeDoesNotFollowTheHistory) {
   EXPECT_LT(page_of(large, "large").size(), 2 * page_of(small, "small").size());
 }
 
-TEST(HtmlReport, ManyNodesStillFit) {
+TEST(HtmlReport, PagesOfManyNodesAreWellFormedAndWithinTheCap) {
   page_of(sample::valid({.nodes = 33, .processes = 66}), "many_nodes");
   page_of(sample::invalid({.nodes = 9, .processes = 36}), "nine_nodes");
 }

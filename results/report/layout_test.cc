@@ -40,6 +40,12 @@ function layoutProblems(page) {
     }
   }
   if (visible === 0) problems.add('no verdict');
+  const labels = [...page.querySelectorAll('svg text')]
+    .filter(text => /^n[0-9]+$/.test(text.textContent)).map(text => text.getBoundingClientRect());
+  // A box is higher than its letters, so neighbours may touch.
+  const covers = (a, b) => a !== b && a.left < b.right && b.left < a.right &&
+                           Math.abs(a.top - b.top) < 0.7 * a.height;
+  if (labels.some(a => labels.some(b => covers(a, b)))) problems.add('overlapping nodes');
   return [...problems].join(', ') || 'ok';
 }
 onload = () => {
@@ -57,12 +63,15 @@ TEST(PageLayout, FitsPhoneAndDesktopWidthsWithoutBreakingVerdicts) {
   const std::map<std::string, std::string> pages = {
       {"valid", render(sample::valid())},
       {"invalid", render(sample::invalid())},
+      {"33 nodes", render(sample::valid({.nodes = 33, .processes = 66}))},
+      {"9 nodes", render(sample::invalid({.nodes = 9, .processes = 36}))},
       {"certificate", certificate_html(sample::certificate())},
       {"comparison", comparison_html(sample::comparison())},
-      // Has both problems, to show that the script detects them.
+      // Has these problems, to show that the script detects them.
       {"control",
        "<!doctype html><hr style='width: 2000px'>"
-       "<p style='width: 1em; overflow-wrap: anywhere'>invalid</p>"}};
+       "<p style='width: 1em; overflow-wrap: anywhere'>invalid</p>"
+       "<svg><text y='20'>n1</text><text y='24'>n2</text></svg>"}};
 
   // Iframes give exact widths (a browser window has a minimum) and need only one browser start.
   constexpr int kWidths[] = {400, 1300};
@@ -76,7 +85,7 @@ TEST(PageLayout, FitsPhoneAndDesktopWidthsWithoutBreakingVerdicts) {
   ASSERT_TRUE(measured.ok()) << measured.error().message;
 
   for (const auto& [name, page] : pages) {
-    const char* expected = name == "control" ? "overflow, broken invalid" : "ok";
+    const char* expected = name == "control" ? "overflow, broken invalid, overlapping nodes" : "ok";
     for (const int width : kWidths)
       EXPECT_THAT(*measured, testing::HasSubstr(fmt::format("[{} {}: {}]", name, width, expected)));
   }
