@@ -99,7 +99,10 @@ TEST_F(Assessed, NoKnownBugExcusesAnotherWithOtherSymptoms) {
   const std::vector<std::string> switches = {"raft.local-reads=true", "raft.early-ack=true",
                                              "raft.buffered-ack=true"};
   std::map<std::string, std::vector<std::string>> alone;
-  for (const std::string& option : switches) alone[option] = symptoms("--set " + option);
+  // A switch changes the whole execution, so a rare bug needs time to occur in that one too.
+  const std::string longer = "--time-limit 30s ";
+  for (const std::string& option : switches)
+    alone[option] = symptoms(fmt::format("{}--set {}", longer, option));
   int pairs = 0;
   for (const BugInfo& info : kBugCatalog) {
     const std::string bug = fmt::format("sim.bug={}", info.name);
@@ -115,7 +118,7 @@ TEST_F(Assessed, NoKnownBugExcusesAnotherWithOtherSymptoms) {
       if (alone[option].empty() || shares_one(alone[option], possible)) continue;
       ++pairs;
       const std::string both = fmt::format("--set {} --set {}", option, bug);
-      EXPECT_NE(run_knowing(alone[option], both).code, 0) << option << " excuses " << bug;
+      EXPECT_NE(run_knowing(alone[option], longer + both).code, 0) << option << " excuses " << bug;
       EXPECT_NE(run_knowing(of_bug, both).code, 0) << bug << " excuses " << option;
     }
   }
