@@ -82,8 +82,9 @@ class LogFollower final : public Actor {
 class FinalLogReader final : public Generator {
  public:
   // All readers share `progress`: when any of them last got further.
-  FinalLogReader(const std::vector<LogState>& logs, Nanos audit_timeout, Nanos& progress)
-      : audit_timeout_(audit_timeout), progress_(progress) {
+  FinalLogReader(const std::vector<LogState>& logs, const WorkloadOptions& options, Nanos& progress)
+      : audit_timeout_(options.audit_timeout), progress_(progress) {
+    if (options.replicas != Replicas::kCurrent) timeout_ = audit_timeout_;
     for (const LogState& log : logs) left_.push_back({&log});
   }
 
@@ -128,7 +129,7 @@ class FinalLogReader final : public Generator {
   std::vector<Place> left_;
   const Nanos audit_timeout_;
   Nanos& progress_;
-  Nanos timeout_ = kFinalReadsSpan;  // a node that answers needs no time to recover
+  Nanos timeout_ = kFinalReadsSpan;  // a current node that answers needs no more time
   Nanos resume_;
   bool is_polling_ = false;
   int redirects_ = 0;  // in a row
@@ -146,7 +147,7 @@ class LogRun final : public WorkloadRun {
   Gen final_reads() override {
     const int readers = std::min(options_.concurrency, static_cast<int>(options_.nodes.size()));
     return gen::on_workers(0, readers, gen::each_worker([this](Worker) {
-                             return std::make_unique<FinalLogReader>(logs_, options_.audit_timeout,
+                             return std::make_unique<FinalLogReader>(logs_, options_,
                                                                      final_progress_);
                            }));
   }

@@ -124,7 +124,34 @@ class UntilCaughtUp final : public Generator {
   Nanos began_ = kNever;
 };
 
+class UntilFutile final : public Generator {
+ public:
+  UntilFutile(std::function<bool(Worker)> is_futile, Nanos span, Gen reads)
+      : is_futile_(std::move(is_futile)), span_(span), reads_(std::move(reads)) {}
+
+  Next next(const Context& context) override {
+    return is_over_ ? Next::done() : reads_->next(context);
+  }
+  void taken(const Context& context, const Next& next) override { reads_->taken(context, next); }
+  void update(const Context& context, Worker worker, const Op& done) override {
+    reads_->update(context, worker, done);
+    since_ = is_futile_(worker) ? std::min(since_, context.now) : kNever;
+    is_over_ |= since_ <= context.now - span_;
+  }
+
+ private:
+  const std::function<bool(Worker)> is_futile_;
+  const Nanos span_;
+  Gen reads_;
+  Nanos since_ = kNever;
+  bool is_over_ = false;
+};
+
 }  // namespace
+
+Gen until_futile(std::function<bool(Worker)> is_futile, Nanos span, Gen reads) {
+  return std::make_unique<UntilFutile>(std::move(is_futile), span, std::move(reads));
+}
 
 Gen until_recovered(RecoveryWait wait, Gen load) {
   return std::make_unique<UntilRecovered>(std::move(wait), std::move(load));

@@ -213,11 +213,18 @@ class Story {
   // Whatever answers from copies is given time for the last changes to come.
   Gen final_reads() const {
     std::vector<Gen> phases;
-    // Stale reads may lag alike on all nodes, which would look like a lost write.
-    const bool may_lag = plan_.target->claims().read != "linearizable";
+    // Stale reads may lag alike on all nodes, which would look like a lost write. Not so in
+    // a log, whose readers wait for the last acknowledged record, or in a transaction's snapshot.
+    const auto needs_no_pause = [](Symbol op) { return op == f::log_poll || is_multi_step(op); };
+    const bool may_lag = plan_.target->claims().read != "linearizable" && std::ranges::none_of(parts_.workload.ops(), needs_no_pause);
     if (plan_.starts_nodes || may_lag) phases.push_back(gen::sleep(may_lag ? recovery_.gap_max : kQuiet));
     phases.push_back(until_caught_up(recovery_wait()));
-    phases.push_back(clients(in_phase("final", parts_.workload.final_reads())));
+    // The run has failed already, and nothing will start that node again.
+    const auto is_futile = [&plan = plan_, cluster = parts_.cluster, is_over = parts_.load_is_over](Worker worker) {
+      return cluster && !cluster->runs(plan.node_of(worker)) && is_over();
+    };
+    phases.push_back(clients(until_futile(is_futile, plan_.spec.op_timeout + seconds(1),
+                                          in_phase("final", parts_.workload.final_reads()))));
     return gen::phases(std::move(phases));
   }
 

@@ -59,6 +59,18 @@ TEST_F(SimulatedRun, OverlappingCrashFaultsLeaveNoNodeDown) {
   EXPECT_GE(verdicts.int_or("valid", 0), 40) << verdicts.to_json();
 }
 
+TEST_F(SimulatedRun, TheFinalReadsDoNotWaitOutTheRecoveryTimeForACrashedNode) {
+  const auto operations = [&](const std::string& recovery_time) {
+    const Ended ended = simulate(
+        "--nodes 3 --seed 1 --rate 100 --time 30s --stress --nemesis power-loss:one --fail-fast "
+        "--set sim.invariants=false --set sim.bug=torn-tail-fatal --recovery-time " +
+        recovery_time);
+    EXPECT_EQ(ended.code, 1) << ended.err;
+    return ended.json()["operations"].to_json();
+  };
+  EXPECT_EQ(operations("10s"), operations("60s"));
+}
+
 TEST_F(SimulatedRun, NodesThatResendASnapshotForeverEndTheRun) {
   const Ended ended = simulate(
       "--nodes 3 --rate 100 --time 15s --seed 13 --workload churn --stress --nemesis kill "
