@@ -86,7 +86,7 @@ for group in "$@"; do
       ;;
     calibrate)
       # A little below the figure in the README: the rarest bugs depend on the seed and the machine.
-      part calibrate ./assay calibrate --min-found 55
+      part calibrate ./assay calibrate --min-found 66
       ;;
     fuzz)
       part fuzz harness/e2e/fuzz.sh "$root" 600
