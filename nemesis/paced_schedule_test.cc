@@ -158,6 +158,21 @@ TEST(PacedSchedule, EveryKindOfWriteShowsThatTheStoreServes) {
   }
 }
 
+TEST(PacedSchedule, ANodeThatOutlivesADiskErrorLosesPowerWithAndWithoutARestartBetween) {
+  PacedRun run(3, {"disk-error", "power-loss"});
+  run.options.sequences = {find_sequence("crash-after-disk-error")};
+  run.options.single_faults = false;
+  run.options.min_faults = run.options.max_faults = 12;
+  std::set<Symbol> after_error;
+  Symbol last;
+  for (const auto& [op, worker] : run.run().events) {
+    if (op.process.is_client() || op.f == last) continue;
+    if (std::exchange(last, op.f) == start_of("disk-error")) after_error.insert(op.f);
+  }
+  EXPECT_EQ(after_error, (std::set{start_of("power-loss"), stop_of("disk-error")}));
+  EXPECT_TRUE(run.is_whole());
+}
+
 TEST(PacedSchedule, AnIdleRateAppliesOnlyBetweenChanges) {
   PacedRun run(3, {"kill"});
   run.failover = run.restart = seconds(3);

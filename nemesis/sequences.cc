@@ -279,6 +279,19 @@ void damaged_node_leads(Steps& s) {
   s.await_writes(10);
 }
 
+// The heal of a disk error restarts a node that outlived it, and recovery can write the lost pages
+// again from the cache. An ignored error shows only if the power fails before that.
+void cut_power_of_survivors(Steps& s, const NodeSet& victims) {
+  if (s.running(victims).empty()) return;
+  s.hold(s.tick());
+  s.then([victims](Steps& later) {
+    const NodeSet survivors = later.running(victims);
+    if (survivors.empty()) return;
+    later.strike("power-loss", survivors);
+    later.stop("power-loss");
+  });
+}
+
 void crash_after_disk_error(Steps& s) {
   const NodeSet victims = s.pick(s.minority(), {});
   // The failed sync is to cover whole pages, which no later append writes again.
@@ -290,6 +303,9 @@ void crash_after_disk_error(Steps& s) {
   if (slows) s.stop("disk-delay");
   s.load(LoadLevel::kNormal);
   s.await_writes(3);
+  // Not always: a survivor that recovers from the cache is a test too.
+  if (s.means().can("power-loss") && s.rng().chance(2, 3))
+    s.then([victims](Steps& later) { cut_power_of_survivors(later, victims); });
   s.stop("disk-error");
   s.await_serving(victims);
   s.stop(s.crash(victims));

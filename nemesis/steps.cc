@@ -24,6 +24,11 @@ NodeSet Steps::all_but(const NodeSet& excluded) const {
   return nodes;
 }
 
+NodeSet Steps::running(NodeSet among) const {
+  std::erase_if(among, [&](int node) { return !cluster_.runs(node); });
+  return among;
+}
+
 NodeSet Steps::pick(int count, const NodeSet& excluded) {
   NodeSet nodes = all_but(excluded);
   rng_.shuffle(nodes);

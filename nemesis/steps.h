@@ -89,6 +89,7 @@ class Steps {
   int candidate() const { return cluster_.candidate(); }
   int minority() const { return (means_.nodes - 1) / 2; }
   NodeSet all_but(const NodeSet& excluded) const;
+  NodeSet running(NodeSet among) const;
   // Up to `count` random nodes that are not excluded.
   NodeSet pick(int count, const NodeSet& excluded);
 
