@@ -1,5 +1,6 @@
 assay_module(checkers_history FOLDERS history history/formats
              DEPS nlohmann_json::nlohmann_json assay::compression)
+set_source_files_properties(history/formatting.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 assay_module(checkers
              FOLDERS . api cluster invariants messaging models txn versions linearizable linearizable/direct
                      linearizable/explain linearizable/generic linearizable/register
@@ -16,4 +17,4 @@ set_source_files_properties(
   linearizable/register/search_test.cc linearizable/register/unique_test.cc
   linearizable/generic/general_search_test.cc linearizable/direct/direct_test.cc txn/oracle_test.cc
   versions/versioned_brute_force_test.cc versions/watch_brute_force_test.cc
-  PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
+  PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)

@@ -21,6 +21,8 @@ endif()
 
 find_program(CCACHE ccache)
 if(CCACHE)
-  # A fresh clone in another folder finds what was compiled in an earlier one.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
+  # A fresh clone in another folder finds what was compiled in an earlier one. ccache requires the
+  # sloppiness for precompiled headers.
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+                                  CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()

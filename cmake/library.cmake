@@ -28,6 +28,7 @@ foreach(line ${lines})
   install(FILES ${header} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/assay/${folder} COMPONENT checkers)
 endforeach()
 install(EXPORT assay NAMESPACE assay:: FILE assay-targets.cmake DESTINATION ${package_dir} COMPONENT checkers)
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/assay-config-version.cmake COMPATIBILITY SameMinorVersion)
+# Releases only add to the library, so a project that asks for 0.1 accepts this one.
+write_basic_package_version_file(${PROJECT_BINARY_DIR}/assay-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES cmake/assay-config.cmake cmake/library_dependencies.cmake ${PROJECT_BINARY_DIR}/assay-config-version.cmake
         DESTINATION ${package_dir} COMPONENT checkers)

@@ -1,7 +1,7 @@
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
              FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
-             DEPS nemesis workloads results targets targets_backends_sim formatting)
+             DEPS nemesis workloads results targets targets_backends_sim)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
 assay_embed(harness harness/suite/profile.h profile_files suite/profiles/*.json)
 
@@ -19,8 +19,6 @@ assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json
 assay_program(assay cli/main.cc PLANTED DEPS harness_cli)
 # The packages' `assay`, which runs on any Linux.
 assay_program(assay-static "cli/main.cc;cli/static/runtime.cc" PORTABLE EXTRA PLANTED DEPS harness_cli)
-set_source_files_properties(cli/static/runtime.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-                            COMPILE_OPTIONS "-fkeep-inline-functions;-fno-inline")
 
 set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun EtcdFindings Guide Try
                    ProtocolClients ImageRun */FlawedStores */Mistakes */Endings */ShippedStores HostsRun LabCommand */NodeFaultRuns)
@@ -31,7 +29,7 @@ assay_module(harness_e2e_sim PLANTED FOLDERS e2e/sim DEPS harness_e2e TEST_NEEDS
 # It defines the functions of targets/registry.cc, so its only target is the model store.
 assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness)
 # Otherwise the whole program would use its unoptimized copies of inline functions.
-set_source_files_properties(oracle/oracle_test.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
+set_source_files_properties(oracle/oracle_test.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
 
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
 assay_script_test(FuzzersFindNothingInFiveSeconds 1800 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/fuzz.sh ${PROJECT_SOURCE_DIR} 5)

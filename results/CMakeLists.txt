@@ -1,5 +1,5 @@
 assay_module(results FOLDERS . assessment report
-             DEPS checkers Boost::headers formatting nlohmann_json::nlohmann_json)
+             DEPS checkers Boost::headers nlohmann_json::nlohmann_json)
 assay_embed(results results/report/history_browser.h report_scripts report/history_browser.js)
 
 assay_module(results_index FOLDERS index DEPS results)

@@ -37,9 +37,9 @@ assay_module(targets_backends_process
              DEPS targets_api targets_agent targets_asio_process targets_digest ssh2 crypto ${json}
              TEST_NEEDS assay-agent assay-rehearsal)
 assay_program(assay-rehearsal backends/process/rehearsal/main.cc EXTRA DEPS targets_backends_process)
-assay_module(targets_backends_sim PLANTED FOLDERS backends/sim DEPS targets_backends_process targets_stores_naive_server formatting)
+assay_module(targets_backends_sim PLANTED FOLDERS backends/sim DEPS targets_backends_process targets_stores_naive_server)
 
-assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http tls grpc_client formatting)
+assay_module(targets_adapters_kv FOLDERS adapters/kv DEPS targets_api targets_stores_kv_http tls grpc_client)
 assay_embed(targets_adapters_kv targets/adapters/kv/etcd_messages.h etcd_api_files adapters/kv/etcd_api.proto)
 assay_module(targets FOLDERS . adapters adapters/etcd adapters/exec adapters/image adapters/protocols adapters/redis
              DEPS targets_adapters_kv targets_agent targets_digest hiredis ${json}

@@ -1,9 +1,6 @@
 // What the static `assay` of the packages needs in place of shared libraries.
 #include <nss.h>
 
-// Debian has no archive of fmt. The build keeps every function that this header defines.
-#include "checkers/history/formatting.h"
-
 namespace {
 
 // The machine's name service modules belong to another C library, and would crash in this one.
