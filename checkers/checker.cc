@@ -4,6 +4,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/facts.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/root_cause.h"
 #include "checkers/selection.h"
@@ -126,7 +127,7 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
   locate_anomalies(history, run);
-  if (read_claim(history.header()) == "sequential" && !run.find("sequential"))
+  if (claimed::read(history.header().raw) == ReadLevel::kSequential && !run.find("sequential"))
     run.facts.emplace_back(fact::kNotTested, "sequential reads: their order was not checked");
   if (!selection->unchecked.empty()) {
     Verdict unchecked{.name = "unchecked", .safety = Safety::kUnknown};

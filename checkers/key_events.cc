@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -59,7 +60,7 @@ class Reader {
          const std::unordered_set<Symbol>* only = nullptr)
       : history_(history),
         only_(only),
-        reads_latest_(read_claim(history.header()) == "linearizable"),
+        reads_latest_(claimed::linearizable_reads(history.header())),
         keys_(keys) {}
 
   void read_all() {

@@ -36,7 +36,7 @@ class ClockNemesis : public NodeFaultNemesis {
             .read = read_clock,
         }) {}
   std::vector<NodeFault> prepared(const Settings&, const Claims& target) const override {
-    return {{.kind = "clock", .settings = {{"by", target.clock}}}};
+    return {{.kind = "clock", .settings = {{"by", std::string(choice_name(target.clock))}}}};
   }
 };
 

@@ -45,7 +45,7 @@ class DiskErrorNemesis : public DiskNemesis {
   using DiskNemesis::DiskNemesis;
   // A store that does not claim to sync may never call fsync.
   void adapt(const FaultSite& site, Settings& settings) const override {
-    if (site.claims.durable != "sync") settings.emplace("call", "write");
+    if (site.claims.durable != Durability::kSync) settings.emplace("call", "write");
   }
 };
 

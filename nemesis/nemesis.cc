@@ -4,11 +4,11 @@ namespace assay {
 
 std::string Nemesis::beyond(const Claims& claims, const FaultSettings& /*settings*/) const {
   const FaultTraits needed = traits();
-  if (needed.durability == DurabilityNeeded::kSync && claims.durable != "sync")
+  if (needed.durability == DurabilityNeeded::kSync && claims.durable != Durability::kSync)
     return needed.effect == FaultEffect::kPowerLoss
                ? "the target does not claim to survive power loss"
                : "the target does not claim to sync its writes";
-  if (needed.durability == DurabilityNeeded::kProcess && claims.durable == "none")
+  if (needed.durability == DurabilityNeeded::kProcess && claims.durable == Durability::kNone)
     return "the target does not claim to keep its data across a crash";
   return "";
 }

@@ -47,10 +47,10 @@ std::vector<std::string_view> faults_beyond(const Claims& claims) {
 
 TEST(FaultsBeyondClaims, FollowFromDurability) {
   using Kinds = std::vector<std::string_view>;
-  EXPECT_EQ(faults_beyond({.durable = "sync"}), Kinds{});
-  EXPECT_EQ(faults_beyond({.durable = "process"}),
+  EXPECT_EQ(faults_beyond({.durable = Durability::kSync}), Kinds{});
+  EXPECT_EQ(faults_beyond({.durable = Durability::kProcess}),
             (Kinds{"power-loss", "disk-delay", "power-loss-point"}));
-  EXPECT_EQ(faults_beyond({.durable = "none"}),
+  EXPECT_EQ(faults_beyond({.durable = Durability::kNone}),
             (Kinds{"kill", "power-loss", "disk-error", "disk-full", "disk-delay", "crash-loop",
                    "memory-limit", "upgrade", "corruption", "crash-point", "power-loss-point"}));
 }
@@ -68,7 +68,7 @@ FaultSettings adapted(const Nemesis& nemesis, const FaultSite& site, FaultSettin
 }
 
 TEST(FaultOptions, AdaptToTheSite) {
-  const FaultSite no_sync{.claims = {.durable = "process"}};
+  const FaultSite no_sync{.claims = {.durable = Durability::kProcess}};
   EXPECT_EQ(adapted(disk_error_nemesis(), {}, {}), FaultSettings{});
   EXPECT_EQ(adapted(disk_error_nemesis(), no_sync, {}).at("call"), "write");
   EXPECT_EQ(adapted(disk_error_nemesis(), no_sync, {{"call", "read"}}).at("call"), "read");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 #include "results/run_info.h"
@@ -248,16 +249,16 @@ std::string ComparedTarget::protocol() const {
 }
 
 std::string ComparedTarget::claims() const {
-  const Value& claims = first_header(*this)["claims"];
-  if (!claims.is_object()) return "not recorded";
-  const std::string_view durable = claims.text_or("durable", "none");
-  const std::string_view isolation = claims.text_or("isolation", "");
-  return fmt::format("{} reads{}{}{}", claims.text_or("read", "linearizable"),
-                     claims.bool_or("guarded-write", false) ? ", conditional writes" : "",
-                     isolation.empty() ? "" : fmt::format(", {} transactions", isolation),
-                     durable == "sync"      ? ", survives power loss"
-                     : durable == "process" ? ", survives crashes"
-                                            : "");
+  const Value& header = first_header(*this);
+  if (!header["claims"].is_object()) return "not recorded";
+  const Claims claims = claims_in_header(header);
+  return fmt::format(
+      "{} reads{}{}{}", choice_name(claims.read),
+      claims.guarded_write ? ", conditional writes" : "",
+      claims.isolation.empty() ? "" : fmt::format(", {} transactions", claims.isolation),
+      claims.durable == Durability::kSync      ? ", survives power loss"
+      : claims.durable == Durability::kProcess ? ", survives crashes"
+                                               : "");
 }
 
 std::string ComparedTarget::version() const {

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/cluster/demand.h"
+#include "checkers/history/claims.h"
 
 namespace assay {
 namespace {
@@ -139,7 +140,7 @@ std::optional<Measurement> count_lost_writes(const History& history) {
   std::map<Symbol, Value> acknowledged;
   std::map<Symbol, std::map<Symbol, bool>> found;  // node -> key -> present
   // If reads may lag, a write counts as long as any node has it.
-  const bool pooled = read_claim(history.header()) != "linearizable";
+  const bool pooled = !claimed::linearizable_reads(history.header());
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
     if (op.type() != OpType::kOk || !is_probe(op)) continue;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/cluster/demand.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 
@@ -19,7 +20,7 @@ Result<Call> call_of(const History& history, const Operation& op, bool has_revis
                                             abridged(op.argument())));
   Call call{op, std::move(*request)};
   call.stale = op.f() == f::api_read && (op.invoke_extra().bool_or("stale", false) ||
-                                         read_claim(history.header()) != "linearizable");
+                                         !claimed::linearizable_reads(history.header()));
   if (!call.is_ok()) return call;
 
   auto answer = api_answer_in(op.result());

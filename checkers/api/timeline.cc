@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 
 namespace assay::api {
@@ -38,7 +39,7 @@ Position completion_of(const Call* call) { return call->op.return_position(); }
 }  // namespace
 
 Timeline::Timeline(const History& history, const Calls& calls)
-    : calls_(calls), compacts_itself_(history.header().raw["claims"].bool_or("compacts", false)) {
+    : calls_(calls), compacts_itself_(claimed::compacts(history.header().raw)) {
   std::vector<const Call*> answered;
   for (const Call& call : calls.calls) {
     if (call.is_ok()) answered.push_back(&call);

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/cluster/audit.h"
+#include "checkers/cluster/count_names.h"
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/released_availability.h"
@@ -114,7 +115,7 @@ class ProgressCheck {
   void note_longest_gaps(const std::vector<Outage>& of_all, const std::vector<Outage>& of_writes) {
     if (of_all.empty()) return;
     const Nanos longest = of_all.front().gap.length();
-    verdict_.counts.emplace_back("longest gap ms", to_ms(longest));
+    verdict_.counts.emplace_back(count_name::kLongestGapMs, to_ms(longest));
     seen_.push_back("longest gap " + format_duration(longest));
     if (of_writes.empty()) return;
     const Nanos for_writes = of_writes.front().gap.length();

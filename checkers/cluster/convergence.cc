@@ -17,6 +17,7 @@
 #include "checkers/cluster/shortfall.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
@@ -80,7 +81,7 @@ class Convergence : public Checker {
   Result<void> accepts(const History& history) const override { return key_events_fit(history); }
   Verdict check(const History& history, const Budget& budget) const override {
     Verdict verdict{.name = "convergence"};
-    const bool latest = read_claim(history.header()) == "linearizable";
+    const bool latest = claimed::linearizable_reads(history.header());
     const bool by_revision = shares_revisions(history.header());
     const KeyEvents events(history);
     const FinalReads finals(history, events);
@@ -132,7 +133,7 @@ class Convergence : public Checker {
     });
   }
   static bool claims_to_converge(const History& history) {
-    return history.header().raw["claims"].bool_or("converges", false);
+    return claimed::converges(history.header().raw);
   }
   static void conclude(const History& history, int64_t compared, int64_t late, int64_t excused,
                        const std::string& first, const std::string& gaps, Verdict& verdict) {
@@ -143,7 +144,7 @@ class Convergence : public Checker {
                             "see the availability verdict", verdict);
     const bool whole = ended_early(history).empty();
     const HistoryHeader& header = history.header();
-    if (late + excused > 0 && is_audited_run(header) && read_claim(header) != "linearizable") {
+    if (late + excused > 0 && is_audited_run(header) && !claimed::linearizable_reads(header)) {
       const FinalReadAudit finals(history);
       report_unmet(history, cluster_timeline(history), {first, finals.progress, finals.end},
                    audit_time_of(header), verdict);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
@@ -110,7 +111,7 @@ class Exposure : public Checker {
     add_reconfigurations(history.header(), faults, verdict);
     const bool claimed = !history.header().faults.empty();
     // Reads that may be stale show nothing there that would be held against the target.
-    if (read_claim(history.header()) == "linearizable") {
+    if (claimed::linearizable_reads(history.header())) {
       tell(cut_off, claimed, "read was served", "reads were served",
            " by nodes isolated from the majority",
            "reads on isolated nodes: none succeeded", verdict);

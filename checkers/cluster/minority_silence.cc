@@ -26,6 +26,7 @@
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/no_op_writes.h"
 #include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/rules.h"
@@ -176,7 +177,7 @@ class MinoritySilence : public Checker {
     Verdict verdict{.name = "minority-silence"};
     Verdict changes{.name = "changes"}, latest{.name = "reads"};
     const auto silent = silent_spans(history);
-    const bool reads_latest = read_claim(history.header()) == "linearizable";
+    const bool reads_latest = claimed::linearizable_reads(history.header());
     const bool reads_ask = claims_quorum_reads(history.header());
     bool write_prevented = false;  // a client that reads before it writes got no further
     NoOpWrites no_ops(history);

@@ -23,11 +23,13 @@
 #include <optional>
 #include <set>
 
+#include "checkers/cluster/count_names.h"
 #include "checkers/cluster/demand.h"
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/write_stalls.h"
 #include "checkers/facts.h"
 #include "checkers/history/backoff.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
@@ -77,7 +79,7 @@ std::vector<MajoritySpan> healthy_spans(const History& history,
   const HistoryHeader& header = history.header();
   std::vector<MajoritySpan> spans = majority_spans(
       header, with_backoffs(history, with_start_up_counted(header, faults)), history.end_time());
-  if (!header.raw["claims"].bool_or("guaranteed-failover", true))
+  if (!claimed::guaranteed_failover(header.raw))
     std::erase_if(spans, [&](const MajoritySpan& span) {
       return span.members.size() < header.nodes.size();
     });
@@ -241,7 +243,7 @@ class Progression {
       consider(span.end, false);
     }
     if (!longest) return;
-    verdict_.counts.emplace_back("longest gap ms", to_ms(longest->length()));
+    verdict_.counts.emplace_back(count_name::kLongestGapMs, to_ms(longest->length()));
     if (stalls_.longest > Nanos{})
       verdict_.counts.emplace_back("longest write gap ms", to_ms(stalls_.longest));
     if (longest->length() > gap_max_) {
@@ -258,7 +260,7 @@ class Progression {
   // full, and a fault that declares no effect may have stopped writes. A primary without failover
   // may wait for any of its replicas.
   bool writes_were_due(const WriteStall& stall) const {
-    const bool fails_over = header_.raw["claims"].bool_or("failover", true);
+    const bool fails_over = claimed::failover(header_.raw);
     const auto excuses = [&](const FaultInterval& fault) {
       return fault.asked < stall.gap.end && fault.healed_at > stall.gap.begin &&
              (degrades(header_, fault) || !fails_over ||

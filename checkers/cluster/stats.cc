@@ -4,6 +4,7 @@
 #include <string>
 #include <unordered_map>
 
+#include "checkers/cluster/count_names.h"
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/resource_growth.h"
 #include "checkers/registry.h"
@@ -90,7 +91,7 @@ class Stats : public Checker {
     }
     for (auto& [name, outcomes] : by_f) {
       if (outcomes.latencies.count() == 0) continue;
-      verdict.counts.emplace_back(name + " median us", outcomes.latencies.quantile(0.5).count / 1000);
+      verdict.counts.emplace_back(count_name::median_us(name), outcomes.latencies.quantile(0.5).count / 1000);
     }
     for (const auto& [name, count] : errors) verdict.counts.emplace_back("error " + name, count);
     for (std::string& line : growing_resources(history)) verdict.facts.emplace_back(kGrowthFact, std::move(line));

@@ -4,6 +4,8 @@
 #include <span>
 #include <utility>
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 namespace {
 
@@ -205,7 +207,7 @@ ApiFeatures api_features_in(const Value& names) {
 }
 
 ApiFeatures claimed_api_features(const HistoryHeader& header) {
-  return usable_api_features(api_features_in(header.raw["claims"]["api"]));
+  return usable_api_features(api_features_in(claimed::api.json(header.raw)));
 }
 
 std::string text_of_bytes(std::string_view bytes) {

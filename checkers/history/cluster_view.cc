@@ -1,5 +1,7 @@
 #include "checkers/history/cluster_view.h"
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 namespace {
 
@@ -11,7 +13,7 @@ bool says_it_leads(const StatusSample& sample) { return sample.role == "leader";
 }  // namespace
 
 Symbol primary_of(const HistoryHeader& header) {
-  const bool elects = header.nodes.size() > 1 && header.raw["claims"].bool_or("failover", true);
+  const bool elects = header.nodes.size() > 1 && claimed::failover(header.raw);
   return elects || header.nodes.empty() ? Symbol() : Symbol(header.nodes.front());
 }
 

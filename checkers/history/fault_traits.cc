@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/history/claim_types.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -50,7 +51,6 @@ constexpr auto kReleasedFaults = [] {
 
 // In the order of the enumerators.
 using TraitNames = std::array<std::string_view, 3>;
-constexpr TraitNames kDurabilityNames = {"none", "process", "sync"};
 constexpr TraitNames kMayStopNames = {"never", "panic", "corruption"};
 
 template <typename Enum>
@@ -84,7 +84,7 @@ bool is_reserved_fault_name(std::string_view kind) {
 Value traits_to_value(const FaultTraits& traits) {
   return Value::object(
       {{Symbol("effect"), Value(to_string(traits.effect))},
-       {Symbol("needs_durable"), Value(kDurabilityNames[static_cast<size_t>(traits.durability)])},
+       {Symbol("needs_durable"), Value(choice_name(traits.durability))},
        {Symbol("may_stop"), Value(kMayStopNames[static_cast<size_t>(traits.may_stop)])},
        {Symbol("degrades"), Value(traits.degrades)},
        {Symbol("silent"), Value(traits.silent)},
@@ -95,7 +95,7 @@ FaultTraits traits_from_value(const Value& value) {
   FaultTraits traits =
       custom_traits(parse_fault_effect(value.text_or("effect", "")).value_or(FaultEffect::kOther));
   traits.durability =
-      trait_named(kDurabilityNames, value.text_or("needs_durable", ""), traits.durability);
+      claim_type::Choice<Durability>::parse(value["needs_durable"]).value_or(traits.durability);
   traits.may_stop = trait_named(kMayStopNames, value.text_or("may_stop", ""), traits.may_stop);
   traits.degrades = value.bool_or("degrades", traits.degrades);
   traits.silent = value.bool_or("silent", traits.silent);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/history/backoff.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 
 namespace assay {
@@ -52,10 +53,9 @@ class ClusterMoment {
   const std::vector<Symbol>& quorum() const { return quorum_; }
 
   bool owes(OwedService service) const {
-    const Value& claims = header_.raw["claims"];
     // A primary without failover may wait for any of its replicas.
-    const bool needs_all = !claims.bool_or("guaranteed-failover", true) ||
-                           (service == OwedService::kWrites && !claims.bool_or("failover", true));
+    const bool needs_all = !claimed::guaranteed_failover(header_.raw) ||
+                           (service == OwedService::kWrites && !claimed::failover(header_.raw));
     if (quorum_.empty() || (needs_all && quorum_.size() < header_.nodes.size())) return false;
     // A store may stop writing on purpose, as etcd does when one disk is full.
     if (service == OwedService::kWrites &&

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/history/answered_pauses.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/rules.h"
@@ -333,15 +334,15 @@ Timing timing_of(const HistoryHeader& header) {
 }
 
 bool shares_revisions(const HistoryHeader& header) {
-  return !header.raw["claims"].bool_or("own-revisions", false);
+  return !claimed::own_revisions(header.raw);
 }
 
 std::string_view read_claim(const HistoryHeader& header) {
-  return header.raw["claims"].text_or("read", "linearizable");
+  return choice_name(claimed::read(header.raw));
 }
 
 bool claims_quorum_reads(const HistoryHeader& header) {
-  return header.raw["claims"].bool_or("quorum-reads", false);
+  return claimed::quorum_reads(header.raw);
 }
 
 int64_t threshold_of(const HistoryHeader& header, std::string_view name, int64_t fallback) {
@@ -414,7 +415,7 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
       }
     }
   }
-  if (count > 0 && !header.raw["claims"].bool_or("failover", true))
+  if (count > 0 && !claimed::failover(header.raw))
     live = (live & 1) != 0 ? live & (links[0] | 1) : 0;
   const uint64_t clique = Clique(links).largest(live);
   std::vector<Symbol> members;
@@ -425,7 +426,7 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
   const auto disturbs = [&](const FaultInterval& fault) {
     return overlaps(fault, from, to) && leaves_send_only_node(fault, members);
   };
-  if (!header.raw["claims"].bool_or("tolerates-send-only", false) && std::ranges::any_of(faults, disturbs))
+  if (!claimed::tolerates_send_only(header.raw) && std::ranges::any_of(faults, disturbs))
     members.clear();
   return members;
 }

@@ -21,6 +21,7 @@
 #include "checkers/attempts.h"
 #include "checkers/findings.h"
 #include "checkers/final_reads.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -235,7 +236,7 @@ class Durable : public Checker {
   Verdict check(const History& history, const Budget& budget) const override {
     Verdict verdict{.name = "durable"};
     const bool counters = counts(history.header());
-    const bool latest = read_claim(history.header()) == "linearizable";
+    const bool latest = claimed::linearizable_reads(history.header());
     const std::optional<Counters> sums =
         counters ? std::optional<Counters>(history) : std::nullopt;
     const bool scale = one_scale(history);

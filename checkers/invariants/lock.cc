@@ -27,6 +27,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/backoff.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
@@ -365,7 +366,7 @@ class LockChecker : public Checker {
     const Activity activity(history);
     const Outages outages(history);
     const FencedWrites fenced(history);
-    const bool exclusive = history.header().raw["claims"].text_or("lock", "") == "exclusive";
+    const bool exclusive = claimed::lock(history.header().raw) == LockLevel::kExclusive;
     Nanos longest{0};
     size_t holds = 0, overlaps = 0, violations = 0, gone = 0;
     int64_t ms_blocked = 0;

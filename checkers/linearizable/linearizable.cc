@@ -7,6 +7,7 @@
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
+#include "checkers/history/claims.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
 #include "checkers/key_events.h"
@@ -181,7 +182,7 @@ void conclude_unobserved(const History& history, const UnclaimedReads& reads, Ve
                                "not claimed");
     return;
   }
-  const bool claimed = read_claim(history.header()) == "linearizable";
+  const bool claimed = claimed::linearizable_reads(history.header());
   verdict.reason = history.size() == 0 ? "the history has no client operations"
                    : claimed           ? "no operation observed a value, so the history is "
                                          "trivially linearizable"

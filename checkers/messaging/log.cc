@@ -14,6 +14,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
@@ -295,7 +296,7 @@ class LogCheck {
   }
 
   void check_empty_polls() {
-    if (read_claim(history_.header()) != "linearizable") return;
+    if (!claimed::linearizable_reads(history_.header())) return;
     std::vector<uint32_t> earliest(order_.size());  // of the records from each rank on
     for (size_t rank = order_.size(); rank-- > 0;) {
       earliest[rank] = order_[rank].record;
@@ -353,8 +354,7 @@ void describe_logs(const History& history, const LogTotals& totals, Verdict& ver
   verdict.counts.insert(verdict.counts.end(), {{"records acknowledged", totals.acknowledged},
                                                {"records read", totals.read},
                                                {"polls", totals.polls}});
-  if (log_form_of(history) == LogForm::kAssay &&
-      history.header().raw["claims"].text_or("read", "").empty())
+  if (log_form_of(history) == LogForm::kAssay && !claimed::read.stated(history.header().raw))
     verdict.facts.emplace_back(
         fact::kConvention,
         R"(polls are linearizable; a header with "claims":{"read":"stale"} lets them lag)");

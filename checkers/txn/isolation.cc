@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 
 std::string_view to_string(TxnModel model) {
@@ -29,7 +31,7 @@ bool records_order(const HistoryHeader& header, TxnOrder order) {
 
 Result<std::vector<ConsistencyModel>> claimed_models(const HistoryHeader& header) {
   Value names = header.raw["consistency_models"];
-  if (names.is_null()) names = header.raw["claims"]["isolation"];
+  if (names.is_null()) names = claimed::isolation.json(header.raw);
   for (const TxnOrder order : {TxnOrder::kRealTime, TxnOrder::kSession, TxnOrder::kAny})
     if (names.is_null() && records_order(header, order))
       return std::vector{ConsistencyModel{.order = order}};

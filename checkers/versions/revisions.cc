@@ -23,6 +23,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
@@ -139,7 +140,8 @@ bool clients_need_tokens(const History& history) {
 // Of a history without any token.
 Verdict judge_absence(const History& history, int64_t accepted) {
   Verdict verdict{.name = "tokens"};
-  const bool claims = history.header().raw["claims"].bool_or("guarded-write", false);
+  // Tokens are checked wherever they appear, but only a store that promises them must have them.
+  const bool claims = claimed::guarded_write.stated(history.header().raw) == true;
   if (claims && accepted > 0 && clients_need_tokens(history)) {
     verdict.safety = Safety::kInvalid;
     verdict.reason = "no version token: the versions of a key cannot be distinguished";
@@ -272,7 +274,7 @@ std::string answered(const Operation& op) {
 // Nothing where no two answers carry it: a part that judged nothing speaks for no clause.
 std::optional<Verdict> judge_header(const History& history) {
   Verdict verdict{.name = "header-revision"};
-  const bool reads_latest = read_claim(history.header()) == "linearizable";
+  const bool reads_latest = claimed::linearizable_reads(history.header());
   std::vector<Answer> latest;
   std::unordered_map<uint64_t, std::vector<Answer>> local;  // by node and life
   const Lives lives = lives_of(history);
@@ -330,7 +332,7 @@ class Revisions : public Checker {
   }
   // Where no token is claimed and none is given, none is missing.
   bool applies(const History& history) const override {
-    if (history.header().raw["claims"].bool_or("guarded-write", false) &&
+    if (claimed::guarded_write.stated(history.header().raw) == true &&
         clients_need_tokens(history))
       return true;
     for (size_t id = 0; id < history.size(); ++id)

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "checkers/findings.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -191,7 +192,8 @@ class SequentialChecker final : public Checker {
     return "reads may lag, but all processes see one order of writes and never go back in it";
   }
   bool applies(const History& history) const override {
-    return read_claim(history.header()) == "sequential" && !changes_in_other_words(history);
+    return claimed::read(history.header().raw) == ReadLevel::kSequential &&
+           !changes_in_other_words(history);
   }
   Result<void> accepts(const History& history) const override { return key_events_fit(history); }
 

@@ -19,6 +19,7 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -161,7 +162,7 @@ class Key {
 // The store's revision in a session's answers; per session and node.
 std::optional<std::pair<uint32_t, uint32_t>> session_going_back(const History& history) {
   std::map<std::pair<std::string, Symbol>, uint32_t> last;
-  const bool all = read_claim(history.header()) != "linearizable";
+  const bool all = !claimed::linearizable_reads(history.header());
   for (uint32_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
     if ((op.f() != f::read && op.f() != f::list) || op.type() != OpType::kOk || !op.at().is_number())
@@ -189,7 +190,7 @@ class SnapshotReads : public Checker {
   }
   bool applies(const History& history) const override {
     if (!history.header().token_orderable) return false;
-    const bool all = read_claim(history.header()) != "linearizable";
+    const bool all = !claimed::linearizable_reads(history.header());
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation op = history[id];
       if ((op.f() == f::read || op.f() == f::list) &&

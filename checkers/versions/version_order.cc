@@ -28,6 +28,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -316,7 +317,7 @@ class VersionOrder : public Checker {
     });
     findings.conclude();
     verdict.counts = {{"operations with a revision", placed}, {"states", states}};
-    if (read_claim(history.header()) != "linearizable")
+    if (!claimed::linearizable_reads(history.header()))
       verdict.facts.emplace_back(fact::kNotClaimed,
                                  "linearizable reads: the revisions of reads are not checked");
     if (const size_t lists = events.lists_without_absence())

@@ -26,6 +26,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/key_events.h"
 #include "checkers/registry.h"
@@ -288,8 +289,7 @@ class Audit {
       });
     }
     // A store that forgets by itself may have forgotten anything.
-    const Value& claim = history_.header().raw["claims"]["compacts"];
-    if (claim == Value(true) || (claim.is_null() && !evidence_.compactions_asked)) return;
+    if (claimed::compacts.stated(history_.header().raw).value_or(!evidence_.compactions_asked)) return;
     const int64_t asked = evidence_.compaction_asked(op_of(leg).return_position());
     if (compact <= asked) return;
     compacted_.breaks([&] {

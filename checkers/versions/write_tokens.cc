@@ -4,6 +4,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 
@@ -99,7 +100,7 @@ ExtraToken explain_extra_token(const History& history, const KeyTrack& track,
 }  // namespace
 
 bool tokens_identify_writes(const History& history) {
-  return history.header().raw["claims"].bool_or("guarded-write", false) &&
+  return claimed::guarded_write.stated(history.header().raw) == true &&
          shares_revisions(history.header()) && !changes_in_other_words(history);
 }
 

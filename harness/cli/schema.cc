@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "checkers/history/json_text.h"
 #include "harness/build_commit.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/profile.h"
@@ -12,7 +13,7 @@ namespace assay {
 
 int schema_verb(const std::string& name) {
   if (name == "target") {  // what a user writes, and the target reads
-    std::printf("%s\n", std::string(exec::description_schema()).c_str());
+    std::fputs(pretty_json(*parse_json(exec::description_schema(), "schema")).c_str(), stdout);
     return kExitValid;
   }
   if (name == "hosts") {

@@ -58,7 +58,7 @@ const std::vector<Rule>& rules() {
       {"targets/agent/",
        {"targets/encoding/", "checkers/history/error.h", "checkers/history/time.h", "checkers/history/rng.h",
         "checkers/history/disk_loss.h",
-        "targets/api/damage.h", "targets/api/file_view.h", "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/skewed_clock.h"}},
+        "checkers/history/damage.h", "targets/api/file_view.h", "targets/api/link_delay.h", "targets/api/link_fault.h", "targets/api/skewed_clock.h"}},
       {"targets/backends/sim/", {"targets/api/", "targets/backends/cluster/", "targets/stores/", "checkers/history/"}},
       {"targets/backends/", {"targets/encoding/", "targets/digest/", "targets/api/", "targets/agent/", "targets/asio/", "checkers/history/"}},
       {"targets/adapters/",

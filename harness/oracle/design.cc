@@ -76,7 +76,7 @@ Flaw draw_flaw(Rng& rng, const Design& design) {
 Design draw_design(uint64_t seed) {
   using enum Shape;
   using enum Data;
-  using enum Durability;
+  using enum DurabilityNeeded;
   Rng rng = Rng(seed).stream("design");
   Design design{one_of(rng, {kOneNode, kPrimary, kPrimary, kQuorum, kQuorum, kLeaderOnly}),
                 one_of(rng, {kKeys, kKeys, kKeys, kKeys, kTransactions, kLog, kQueue}),

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "checkers/history/claim_types.h"
 #include "checkers/history/time.h"
 
 namespace assay::oracle {
@@ -16,7 +17,6 @@ enum class Shape : uint8_t {
   kLeaderOnly,  // the same, but the others refuse
 };
 enum class Data : uint8_t { kKeys, kTransactions, kLog, kQueue };
-enum class Durability : uint8_t { kNone, kProcess, kSync };
 
 enum class FlawEffect : uint8_t {
   kLose,

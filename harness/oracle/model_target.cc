@@ -61,19 +61,18 @@ class ModelTarget final : public Target, public Daemons, public sim::Program {
 
   std::string_view name() const override { return kModelTarget; }
   Claims claims() const override {
-    constexpr const char* kDurable[] = {"none", "process", "sync"};
     const bool leader_only = design_.shape == Shape::kLeaderOnly;
-    return {.read = design_.stale_reads ? "stale" : "linearizable",
+    return {.read = design_.stale_reads ? ReadLevel::kStale : ReadLevel::kLinearizable,
             .guarded_write = design_.tokens,
             .orderable = design_.tokens,
-            .durable = kDurable[static_cast<size_t>(design_.durability)],
+            .durable = design_.durability,
             .election_timeout_min =
                 design_.elects() && design_.status ? design_.quirks.election : Nanos{},
             .failover = design_.shape != Shape::kPrimary,
             .quorum_writes = design_.elects(),
             .replica_reads = !leader_only || design_.status,
             .leader_only = leader_only,
-            .queue = {.redelivery_time = seconds(2)}};
+            .redelivery_time = seconds(2)};
   }
   std::vector<Symbol> ops() const override {
     if (design_.data == Data::kLog) return {f::log_append, f::log_poll};

@@ -56,9 +56,9 @@ Powers powers_of(const Plan& plan) {
     powers.absent[std::string(standard_nemesis(effect).kind())] = std::move(why);
   };
   const Claims claims = plan.target->claims();
-  if (claims.clock.starts_with("no: "))
+  if (claims.clock == ClockSkew::kNone)
     rule_out(FaultEffect::kClock,
-             "the clock of " + plan.spec.target + " cannot be skewed: " + claims.clock.substr(4));
+             "the clock of " + plan.spec.target + " cannot be skewed: " + claims.why_no_clock);
   if (std::string why = why_no_membership(plan); !why.empty())
     rule_out(FaultEffect::kMembership, std::move(why));
   if (!plan.upgraded)

@@ -34,7 +34,7 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
                                     "conflicts",     "dirty-reads", "watch"};
   const Claims claims = plan.target->claims();
   if (claims.guarded_write) extra.emplace_back("revisions");
-  if (claims.read == "sequential") extra.emplace_back("sequential");
+  if (claims.read == ReadLevel::kSequential) extra.emplace_back("sequential");
   // durable takes arrays for append-only lists, and a script may write any value.
   if (plan.spec.script.is_null()) extra.emplace_back("durable");
   const std::vector<std::string> named = plan.checkers();
@@ -43,6 +43,22 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
            (plan.spec.weak_contract && !of_weak_contract(checker));
   });
   return extra;
+}
+
+// The target's claims, completed from its other traits and limited to the plan's contract.
+Claims claims_under_test(const Plan& plan) {
+  const Target& target = *plan.target;
+  Claims claims = target.claims();
+  claims.isolation = claimed_isolation(target);
+  claims.api = api_features_of(claims);
+  claims.replicated = target.daemons() == nullptr || target.daemons()->nodes_max() != 1;
+  claims.ops = target.ops();
+  if (plan.spec.weak_contract) {
+    claims.read = ReadLevel::kStale;
+    claims.quorum_reads = false;
+    claims.converges = claims.own_revisions = true;
+  }
+  return claims;
 }
 
 // Of every fault that the run can inject.
@@ -105,35 +121,10 @@ Value Plan::header() const {
   if (recovery.gap_max != kDefaultGapMax) thresholds["gap_ms_max"] = Value(to_ms(recovery.gap_max));
   if (!contends) thresholds["conflicts_percent"] = Value(0);
   for (const auto& [name, number] : spec.thresholds) thresholds[name] = Value(number);
-  const Claims claims = target->claims();
+  const Claims claims = claims_under_test(*this);
   put("token", claims.orderable ? "orderable" : "opaque");
   if (!claims.token_kind.empty()) put("token_kind", claims.token_kind);
-  Value::Object claimed;
-  claimed.emplace_back(Symbol("read"), Value(spec.weak_contract ? "stale" : claims.read));
-  if (spec.weak_contract) {
-    claimed.emplace_back(Symbol("converges"), Value(true));
-    claimed.emplace_back(Symbol("own-revisions"), Value(true));
-  }
-  claimed.emplace_back(Symbol("quorum-reads"), Value(claims.quorum_reads && !spec.weak_contract));
-  claimed.emplace_back(Symbol("guarded-write"), Value(claims.guarded_write));
-  claimed.emplace_back(Symbol("durable"), Value(claims.durable));
-  if (const std::string isolation = claimed_isolation(*target); !isolation.empty())
-    claimed.emplace_back(Symbol("isolation"), Value(isolation));
-  if (!claims.failover) claimed.emplace_back(Symbol("failover"), Value(false));
-  if (!claims.guaranteed_failover)
-    claimed.emplace_back(Symbol("guaranteed-failover"), Value(false));
-  if (claims.watch) claimed.emplace_back(Symbol("compacts"), Value(claims.compacts));
-  if (!claims.quorum_writes) claimed.emplace_back(Symbol("quorum-writes"), Value(false));
-  if (claims.tolerates_send_only) claimed.emplace_back(Symbol("tolerates-send-only"), Value(true));
-  if (!claims.replica_reads) claimed.emplace_back(Symbol("replica-reads"), Value(false));
-  if (target->daemons() != nullptr && target->daemons()->nodes_max() == 1)
-    claimed.emplace_back(Symbol("replicated"), Value(false));
-  if (std::ranges::any_of(target->ops(), is_api_call))
-    claimed.emplace_back(Symbol("api"), to_value(api_features_of(claims)));
-  if (std::ranges::any_of(target->ops(), is_queue_call))
-    claimed.emplace_back(Symbol("queue"), to_value(claims.queue));
-  claimed.emplace_back(Symbol("ops"), list_of(target->ops()));
-  put("claims", Value::object(std::move(claimed)));
+  put("claims", claims_to_header(claims));
   Value::Array nodes;
   for (const NodeInfo& node : layout.nodes) nodes.emplace_back(node.name);
   put("nodes", Value::array(std::move(nodes)));

@@ -68,7 +68,7 @@ TEST(PlanHeader, RecordsWhatCustomFaultsDeclare) {
             (FaultTraits{.effect = FaultEffect::kCrash,
                          .durability = DurabilityNeeded::kProcess,
                          .may_stop = MayStop::kWithPanic}));
-  EXPECT_NE(plan->faults.at(1).nemesis->beyond({.durable = "none"}, {}), "");
+  EXPECT_NE(plan->faults.at(1).nemesis->beyond({.durable = Durability::kNone}, {}), "");
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ void note_what_is_not_claimed(Plan& plan) {
   if (!claims.quorum_writes && plan.layout.nodes.size() > 1)
     plan.not_claimed.emplace_back(
         "quorum writes: a node without a majority may acknowledge writes");
-  if (plan.starts_nodes && claims.durable != "sync")
+  if (plan.starts_nodes && claims.durable != Durability::kSync)
     plan.not_claimed.emplace_back("acknowledged writes are not claimed to survive power loss");
   if (plan.spec.weak_contract && asks(*plan.load, f::watch))
     plan.not_claimed.emplace_back(

@@ -84,11 +84,11 @@ Result<void> check_vocabulary(const Plan& plan) {
     return input_error(fmt::format("workload {}: expected the strong contract, found the weak one", plan.spec.workload));
   // Only revisions say which state a stale read has seen, and leases end without one.
   const Claims claims = plan.target->claims();
-  if (calls_api && claims.read != "linearizable" &&
+  if (calls_api && !claims.linearizable_reads() &&
       (!api_features_of(claims).contains(ApiFeature::kRevisions) ||
        std::ranges::any_of(plan.load->ops(), is_lease_call)))
     return input_error(fmt::format("workload {}: expected linearizable reads, found the claim {}",
-                                   plan.spec.workload, claims.read));
+                                   plan.spec.workload, choice_name(claims.read)));
   if (plan.spec.workload == "watch" && !plan.target->claims().watch) {
     return input_error("the workload \"watch\" requires resumable watches, but the target \"" +
                        plan.spec.target + "\" does not claim them (claims.watch)");
@@ -116,9 +116,9 @@ Result<void> plan_workload(Plan& plan) {
                        "\" does not run scripts: use --workload script");
   }
   options.script = spec.script;
-  options.queue = plan.target->claims().queue;
+  options.queue = plan.target->claims().queue();
   options.audit_timeout = recovery_times(plan).audit.timeout;
-  if (plan.target->claims().read != "linearizable") options.replicas = Replicas::kLagging;
+  if (!plan.target->claims().linearizable_reads()) options.replicas = Replicas::kLagging;
   if (spec.weak_contract) options.replicas = Replicas::kLaggingWithOwnRevisions;
   options.api = api_features_of(plan.target->claims());
   auto settings = workload_settings_of(spec, *plan.workload);

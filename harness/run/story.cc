@@ -216,7 +216,7 @@ class Story {
     // Stale reads may lag alike on all nodes, which would look like a lost write. Not so in
     // a log, whose readers wait for the last acknowledged record, or in a transaction's snapshot.
     const auto needs_no_pause = [](Symbol op) { return op == f::log_append || op == f::log_poll || is_multi_step(op); };
-    const bool may_lag = plan_.target->claims().read != "linearizable" &&
+    const bool may_lag = !plan_.target->claims().linearizable_reads() &&
                          !std::ranges::all_of(parts_.workload.ops(), needs_no_pause);
     if (plan_.starts_nodes || may_lag) phases.push_back(gen::sleep(may_lag ? recovery_.gap_max : kQuiet));
     phases.push_back(until_caught_up(recovery_wait()));

@@ -47,7 +47,7 @@ Result<void> probe_machines(CertifyRequest& request, Console& console) {
                       obstacle != nullptr ? obstacle->text : "the agent does not answer"));
     }
     auto faults = *machine.unavailable_faults;
-    if (plan->target->claims().clock == "libfaketime")
+    if (plan->target->claims().clock == ClockSkew::kLibfaketime)
       for (const Prerequisite& found : machine.prerequisites)
         if (found.what == "clock faults" && found.outcome == Prerequisite::Outcome::kFails)
           faults.emplace(standard_nemesis(FaultEffect::kClock).kind(), found.text);

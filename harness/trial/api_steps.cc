@@ -11,7 +11,7 @@ void Steps::api_calls() {
   constexpr int kRounds = 15;
   const std::string name = "API calls";
   const Claims claims = plan_.target->claims();
-  if (!serves(f::api_read) || !serves(f::api_write) || claims.read != "linearizable") return;
+  if (!serves(f::api_read) || !serves(f::api_write) || !claims.linearizable_reads()) return;
   ApiFeatures features = api_features_of(claims);
   features.erase(ApiFeature::kHistory);  // the model has one state
   const bool has_revisions = features.contains(ApiFeature::kRevisions);

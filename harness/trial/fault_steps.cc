@@ -181,7 +181,7 @@ void Steps::started_again() {
     return add(name, Grade::kWrong,
                "no write succeeded within " + format_duration(patience) + ": " + words(write),
                "see node.log in " + folder_.node_path(node().name));
-  if (plan_.target->claims().durable == "none")
+  if (plan_.target->claims().durable == Durability::kNone)
     return add(name, Grade::kFine, "ok (durability is not claimed)");
   if (shows(client_, "try-kept", 1, kPatience))
     return add(name, Grade::kFine, "ok, and the earlier write survived");

@@ -43,7 +43,7 @@ void Steps::log_calls() {
 void Steps::queue_calls() {
   const std::string name = "queue", key = "try-queue";
   if (!serves(f::enqueue)) return;
-  const QueueClaims claims = plan_.target->claims().queue;
+  const QueueClaims claims = plan_.target->claims().queue();
   const bool redelivers = claims.delivery == Delivery::kAtLeastOnce;
   if (!succeeded(name, ask_until_ok(client_, op_of(f::enqueue, key, 71)))) return;
   Value::Array delivered;

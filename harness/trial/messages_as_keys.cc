@@ -74,7 +74,7 @@ std::unique_ptr<MessagesAsKeys> MessagesAsKeys::of(const Target& target) {
   if (look == f::read) return nullptr;
   auto keys = std::make_unique<MessagesAsKeys>();
   keys->uses_log_ = look == f::log_poll;
-  keys->acknowledges_ = target.claims().queue.delivery == Delivery::kAtLeastOnce;
+  keys->acknowledges_ = target.claims().delivery == Delivery::kAtLeastOnce;
   return keys;
 }
 

@@ -221,7 +221,7 @@ bool Rig::shows(std::unique_ptr<Client>& client, const std::string& key, const V
 }
 
 Nanos Rig::patience_of_reads() const {
-  return plan_.target->claims().read == "linearizable" ? Nanos{} : kEcho;
+  return plan_.target->claims().linearizable_reads() ? Nanos{} : kEcho;
 }
 
 bool Rig::serves(Symbol f) const {

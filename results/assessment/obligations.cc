@@ -2,57 +2,49 @@
 
 #include <algorithm>
 
+#include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/time.h"
+#include "checkers/history/vocabulary.h"
 
 namespace assay {
 namespace {
 
-struct StoreClaims {
-  std::string read, isolation;
-  bool weak_contract, survives_crash, survives_power_loss, tokens, watch, replicated, quorum_writes,
-      replica_reads, single_keys, cas, own_transactions, real_time_transactions, api_calls;
-  Nanos recovery_time;  // 0: not stated
-  bool log;
-  std::optional<QueueClaims> queue;
-  bool guaranteed_failover;
-
-  bool keeps_queued_messages() const { return queue && queue->delivery == Delivery::kAtLeastOnce; }
-};
-
-StoreClaims store_claims(const Value& header) {
-  const Value& claims = header["claims"];
-  const bool stated = claims.is_object();
-  const auto serves = [&](const char* op, bool fallback) {
-    const Value& ops = claims["ops"];
-    return ops.is_array() ? std::ranges::count(ops.as_array(), Value(op)) > 0 : fallback;
-  };
-  const std::string isolation(claims.text_or("isolation", stated ? "" : "strict-serializable"));
-  const auto model = parse_consistency_model(isolation);
-  return {.read = std::string(claims.text_or("read", "linearizable")),
-          .isolation = isolation,
-          .weak_contract = claims.bool_or("converges", false),
-          .survives_crash = claims.text_or("durable", "sync") != "none",
-          .survives_power_loss = claims.text_or("durable", "sync") == "sync",
-          .tokens = claims.bool_or("guarded-write", true),
-          .watch = !stated || !claims["compacts"].is_null(),
-          .replicated = claims.bool_or("replicated", true),
-          .quorum_writes = claims.bool_or("quorum-writes", true),
-          .replica_reads = claims.bool_or("replica-reads", true),
-          .single_keys = serves("read", true),
-          .cas = serves("cas", true),
-          .own_transactions = serves("list-txn", false) || serves("register-txn", false),
-          .real_time_transactions = model && model->order == TxnOrder::kRealTime,
-          .api_calls = serves("api-write", false),
-          .recovery_time = {header["timing"].int_or("recovery_time", 0)},
-          .log = serves("log-append", false),
-          .queue = queue_claims_in(header),
-          .guaranteed_failover = claims.bool_or("guaranteed-failover", true)};
+// A history from elsewhere may leave claims open. It is then held to those of a key-value store.
+Claims assessed_claims(const Value& header) {
+  Claims claims = claims_in_header(header);
+  if (!header["claims"].is_object()) {
+    claims.isolation = "strict-serializable";
+    claims.watch = true;
+  }
+  if (!claimed::ops.stated(header)) claims.ops = {f::read, f::cas};
+  std::erase(claims.ops, f::enqueue);
+  if (queue_claims_in(header)) claims.ops.push_back(f::enqueue);
+  claims.recovery_time = {header["timing"].int_or("recovery_time", 0)};
+  return claims;
 }
 
-std::string claimed_recovery(const StoreClaims& claims) {
+bool claims_op(const Claims& claims, Symbol op) { return std::ranges::count(claims.ops, op) > 0; }
+bool has_single_keys(const Claims& claims) { return claims_op(claims, f::read); }
+bool has_log(const Claims& claims) { return claims_op(claims, f::log_append); }
+bool has_queue(const Claims& claims) { return claims_op(claims, f::enqueue); }
+bool has_own_transactions(const Claims& claims) {
+  return std::ranges::any_of(claims.ops, is_multi_step);
+}
+
+bool has_real_time_transactions(const Claims& claims) {
+  const auto model = parse_consistency_model(claims.isolation);
+  return model && model->order == TxnOrder::kRealTime;
+}
+
+bool keeps_queued_messages(const Claims& claims) {
+  return has_queue(claims) && claims.delivery == Delivery::kAtLeastOnce;
+}
+
+std::string claimed_recovery(const Claims& claims) {
   std::string time =
       claims.recovery_time > Nanos{} ? "recovery in " + format_duration(claims.recovery_time) : "";
   if (claims.guaranteed_failover) return time;
@@ -60,27 +52,28 @@ std::string claimed_recovery(const StoreClaims& claims) {
 }
 
 // The checks that notice a lost or reordered write.
-std::set<std::string> write_order_checks(const StoreClaims& claims) {
+std::set<std::string> write_order_checks(const Claims& claims) {
   std::set<std::string> checks = {"one-history", "member-agreement/chains"};
   // Without either, `linearizable` accepts any order of writes.
-  if (claims.read == "linearizable" || claims.cas) checks.emplace("linearizable");
-  if (claims.read == "sequential") checks.emplace("sequential");
-  if (claims.own_transactions && claims.real_time_transactions) checks.emplace("isolation");
-  if (claims.api_calls) checks.emplace("api");
-  if (claims.log) checks.emplace("log");
+  if (claims.linearizable_reads() || claims_op(claims, f::cas)) checks.emplace("linearizable");
+  if (claims.read == ReadLevel::kSequential) checks.emplace("sequential");
+  if (has_own_transactions(claims) && has_real_time_transactions(claims))
+    checks.emplace("isolation");
+  if (claims_op(claims, f::api_write)) checks.emplace("api");
+  if (has_log(claims)) checks.emplace("log");
   return checks;
 }
 
 // A guarantee's checks and faults, before the claims rule any fault out.
-Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
+Obligation demands_of(Guarantee guarantee, const Claims& claims) {
   using enum FaultEffect;
   const auto needs = [&](std::set<std::string> checks, std::vector<FaultEffect> faults,
-                         std::string level = {}) {
-    return Obligation{guarantee, "", std::move(level), std::move(checks), std::move(faults)};
+                         std::string_view level = {}) {
+    return Obligation{guarantee, "", std::string(level), std::move(checks), std::move(faults)};
   };
   std::set<std::string> durability = write_order_checks(claims);
   durability.emplace("durable");
-  if (claims.keeps_queued_messages()) durability.emplace("queue");
+  if (keeps_queued_messages(claims)) durability.emplace("queue");
   switch (guarantee) {
     case Guarantee::kSingleHistory:
       return needs(write_order_checks(claims), {kPartition, kPause});
@@ -89,9 +82,9 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
     case Guarantee::kNoSplitBrain:
       return needs(durability, {kPartition, kCrash, kPowerLoss});
     case Guarantee::kLinearizableReads:
-      if (!claims.single_keys)
-        return needs({claims.log ? "log" : "isolation"}, {kPartition, kPause, kCrash});
-      if (claims.api_calls)
+      if (!has_single_keys(claims))
+        return needs({has_log(claims) ? "log" : "isolation"}, {kPartition, kPause, kCrash});
+      if (claims_op(claims, f::api_write))
         return needs({"linearizable", "version-order", "api"}, {kPartition, kPause, kCrash});
       return needs({"linearizable", "version-order"}, {kPartition, kPause, kCrash});
     case Guarantee::kQuorumWrites:
@@ -115,66 +108,66 @@ Obligation demands_of(Guarantee guarantee, const StoreClaims& claims) {
       return needs({"watch"}, {kPartition, kCrash});
     case Guarantee::kIsolation:
       // Transactions that Assay builds from guarded writes are as durable as those writes.
-      if (!claims.own_transactions)
+      if (!has_own_transactions(claims))
         return needs({"isolation"}, {kPartition, kPause, kCrash}, claims.isolation);
       return needs({"isolation"}, {kPartition, kPause, kCrash, kPowerLoss}, claims.isolation);
     case Guarantee::kWeakerReads:
-      if (claims.read == "sequential")
-        return needs({"sequential"}, {kPartition, kPause, kCrash}, claims.read);
-      return needs({"snapshot-reads", "dirty-reads"}, {kPartition, kPause, kCrash}, claims.read);
+      if (claims.read == ReadLevel::kSequential)
+        return needs({"sequential"}, {kPartition, kPause, kCrash}, choice_name(claims.read));
+      return needs({"snapshot-reads", "dirty-reads"}, {kPartition, kPause, kCrash},
+                   choice_name(claims.read));
     case Guarantee::kAvailability:
       return needs({"availability"}, {kPartition, kPause, kCrash}, claimed_recovery(claims));
     case Guarantee::kNoCrashes:
       return needs({"node-exits"}, {kPartition, kPause, kCrash});
     case Guarantee::kLog:
       return needs({"log"}, {kPartition, kPause, kCrash, kPowerLoss});
-    case Guarantee::kQueue: {
-      const QueueClaims queue = claims.queue.value_or(QueueClaims{});
+    case Guarantee::kQueue:
       return needs({"queue"}, {kPartition, kPause, kCrash, kPowerLoss},
-                   fmt::format("{}{}", to_string(queue.delivery), queue.fifo ? ", FIFO" : ""));
-    }
+                   fmt::format("{}{}", to_string(claims.delivery), claims.fifo ? ", FIFO" : ""));
   }
   return {};
 }
 
 // For the guarantees on one history of writes, in a store without single keys.
-std::string why_no_write_history(Guarantee guarantee, const StoreClaims& claims) {
-  if (claims.log || claims.real_time_transactions) return "";
-  if (!claims.queue)
+std::string why_no_write_history(Guarantee guarantee, const Claims& claims) {
+  if (has_log(claims) || has_real_time_transactions(claims)) return "";
+  if (!has_queue(claims))
     return "the store has only transactions, and their order need not respect real time";
   if (guarantee == Guarantee::kSingleHistory || guarantee == Guarantee::kLinearizableReads)
     return "the store has only queues";
-  return claims.keeps_queued_messages() ? ""
-                                        : "a queue that delivers at most once may lose messages";
+  return keeps_queued_messages(claims) ? ""
+                                       : "a queue that delivers at most once may lose messages";
 }
 
-bool has_row(Guarantee guarantee, const StoreClaims& claims) {
-  if (guarantee == Guarantee::kLog) return claims.log;
-  if (guarantee == Guarantee::kQueue) return claims.queue.has_value();
+bool has_row(Guarantee guarantee, const Claims& claims) {
+  if (guarantee == Guarantee::kLog) return has_log(claims);
+  if (guarantee == Guarantee::kQueue) return has_queue(claims);
   return guarantee != Guarantee::kWeakerReads ||
-         (claims.read != "linearizable" && claims.single_keys);
+         (!claims.linearizable_reads() && has_single_keys(claims));
 }
 
-std::string why_not_claimed(Guarantee guarantee, const StoreClaims& claims, size_t token_kinds) {
+std::string why_not_claimed(Guarantee guarantee, const Claims& claims, size_t token_kinds) {
   using enum Guarantee;
   const auto among = [&](const GuaranteeSet& set) { return set.contains(guarantee); };
-  if (claims.weak_contract && !among({kConvergence, kWeakerReads, kAvailability, kNoCrashes}))
+  if (claims.converges && !among({kConvergence, kWeakerReads, kAvailability, kNoCrashes}))
     return "the weak contract does not require it";
   if (!claims.replicated && among({kConvergence, kNoSplitBrain, kQuorumWrites}))
     return "the store has one node";
-  if (!claims.tokens && among({kUniqueVersions, kConflictDetection, kNoLostUpdates,
-                               kRetryAfterConflict, kTokenIndependence}))
+  if (!claims.guarded_write && among({kUniqueVersions, kConflictDetection, kNoLostUpdates,
+                                      kRetryAfterConflict, kTokenIndependence}))
     return "the store has no version tokens";
-  if (!claims.single_keys &&
+  if (!has_single_keys(claims) &&
       among({kSingleHistory, kNoSplitBrain, kLinearizableReads, kQuorumWrites, kCommitBeforeAck}))
     if (std::string why = why_no_write_history(guarantee, claims); !why.empty()) return why;
-  if (guarantee == kConvergence && !claims.single_keys)
-    return claims.own_transactions ? "the store has only transactions"
-                                   : "the store has no keys that replicas could be compared by";
+  if (guarantee == kConvergence && !has_single_keys(claims))
+    return has_own_transactions(claims)
+               ? "the store has only transactions"
+               : "the store has no keys that replicas could be compared by";
   if (guarantee == kConvergence && !claims.replica_reads)
     return "only the leader serves reads, so clients cannot compare replicas";
-  if (guarantee == kLinearizableReads && claims.read != "linearizable")
-    return fmt::format("the store claims only {} reads", claims.read);
+  if (guarantee == kLinearizableReads && !claims.linearizable_reads())
+    return fmt::format("the store claims only {} reads", choice_name(claims.read));
   if (guarantee == kQuorumWrites && !claims.quorum_writes)
     return "the store acknowledges writes without a majority";
   if (guarantee == kTokenIndependence && token_kinds < 2) return "the store has one token type";
@@ -183,10 +176,10 @@ std::string why_not_claimed(Guarantee guarantee, const StoreClaims& claims, size
   return "";
 }
 
-bool must_survive(FaultEffect fault, const StoreClaims& claims) {
+bool must_survive(FaultEffect fault, const Claims& claims) {
   if (fault == FaultEffect::kPartition) return claims.replicated;
-  if (fault == FaultEffect::kCrash) return claims.survives_crash;
-  return fault != FaultEffect::kPowerLoss || claims.survives_power_loss;
+  if (fault == FaultEffect::kCrash) return claims.durable != Durability::kNone;
+  return fault != FaultEffect::kPowerLoss || claims.durable == Durability::kSync;
 }
 
 }  // namespace
@@ -202,7 +195,7 @@ bool Obligations::claims(Guarantee guarantee) const {
 }
 
 Obligations obligations_of(const Value& header, std::vector<std::string> token_kinds) {
-  const StoreClaims claims = store_claims(header);
+  const Claims claims = assessed_claims(header);
   Obligations obligations{.token_kinds = std::move(token_kinds),
                           .ordered_revisions = header.text_or("token", "orderable") == "orderable"};
   for (const GuaranteeInfo& info : all_guarantees()) {
@@ -218,7 +211,7 @@ Obligations obligations_of(const Value& header, std::vector<std::string> token_k
 }
 
 std::set<std::string> usual_checks(Guarantee guarantee) {
-  return demands_of(guarantee, store_claims({})).checks;
+  return demands_of(guarantee, assessed_claims({})).checks;
 }
 
 bool is_precondition(std::string_view check, Guarantee guarantee) {

@@ -11,8 +11,10 @@
 #include <thread>
 #include <tuple>
 
+#include "checkers/cluster/count_names.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/vocabulary.h"
 #include "results/assessment/findings.h"
 #include "results/files.h"
 #include "results/index/suites.h"
@@ -91,16 +93,21 @@ void take_run_verdict(const Verdict& verdict, IndexEntry& entry) {
   entry.state = state_named(to_string(verdict.word()));
   entry.reason = verdict.reason;
   if (!entry.negative_control) entry.fingerprints = fingerprints(verdict);
-  entry.read_us = count_in(verdict, "stats", "read median us");
-  for (const char* name : {"write median us", "cas median us", "txn median us"})
-    if (!entry.write_us) entry.write_us = count_in(verdict, "stats", name);
-  if (const auto ms = count_in(verdict, "availability", "longest gap ms"))
+  const auto median = [&](Symbol op) {
+    return count_in(verdict, "stats", count_name::median_us(op.text()));
+  };
+  entry.read_us = median(f::read);
+  for (const Symbol op : {f::write, f::cas, f::txn})
+    if (!entry.write_us) entry.write_us = median(op);
+  if (const auto ms = count_in(verdict, "availability", count_name::kLongestGapMs))
     entry.recovery_us = *ms * 1000;
 }
 
 bool expects_violation(const Value& expect) {
-  if (expect.is_string())
-    return expect.as_text().starts_with("invalid") || expect.as_text().starts_with("blocked");
+  if (expect.is_string()) {  // VERDICT[:CHECKER]
+    const EntryState state = state_named(expect.as_text().substr(0, expect.as_text().find(':')));
+    return state == EntryState::kInvalid || state == EntryState::kBlocked;
+  }
   return expect.is_object() &&
          std::any_of(expect.as_object().begin(), expect.as_object().end(),
                      [](const auto& member) { return expects_violation(member.second); });

@@ -79,7 +79,7 @@ class MemoryTarget : public Target {
 
   std::string_view name() const override { return "memory"; }
   Claims claims() const override {
-    return {.watch = true, .durable = "none", .value_bytes_max = 1 << 20};
+    return {.watch = true, .durable = Durability::kNone, .value_bytes_max = 1 << 20};
   }
   std::vector<Symbol> ops() const override {
     return {f::read,        f::write, f::cas,   f::delete_,
@@ -112,9 +112,9 @@ class MemoryBroker final : public MemoryTarget {
   Claims claims() const override {
     return {.guarded_write = false,
             .orderable = false,
-            .durable = "none",
+            .durable = Durability::kNone,
             .value_bytes_max = 1 << 20,
-            .queue = {.delivery = delivery_, .fifo = true, .redelivery_time = seconds(1)}};
+            .delivery = delivery_, .fifo = true, .redelivery_time = seconds(1)};
   }
   std::vector<Symbol> ops() const override {
     return {f::log_append, f::log_poll, f::enqueue, f::dequeue, f::ack};

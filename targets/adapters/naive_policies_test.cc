@@ -95,9 +95,9 @@ TEST(NaivePolicies, ClaimWhatTheirBuilderWouldClaim) {
     ASSERT_TRUE(target.ok()) << info.name;
     EXPECT_EQ((*target)->name(), info.name);
     const Claims claims = (*target)->claims();
-    EXPECT_EQ(claims.read, "linearizable");
+    EXPECT_EQ(claims.read, ReadLevel::kLinearizable);
     EXPECT_TRUE(claims.guarded_write);
-    EXPECT_EQ(claims.durable, "sync");
+    EXPECT_EQ(claims.durable, Durability::kSync);
     const bool in_order = info.name != "naive-unversioned" && info.name != "naive-content-hash";
     EXPECT_EQ(claims.orderable, in_order) << info.name;
   }
@@ -149,7 +149,7 @@ TEST(NaiveTargets, EachStartsItsDesign) {
     EXPECT_EQ("naive-" + std::string(options.design.name), info.name);
     EXPECT_EQ(options.common.name, "n1");
     EXPECT_EQ(options.common.cluster.size(), 3u);
-    EXPECT_EQ((*target)->claims().read, "linearizable");
+    EXPECT_EQ((*target)->claims().read, ReadLevel::kLinearizable);
     EXPECT_TRUE((*target)->claims().orderable);
   }
 }

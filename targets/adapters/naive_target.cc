@@ -54,7 +54,7 @@ class NaiveTarget : public BundledTarget {
     return {.quorum_reads = true,
             .watch = true,
             .election_timeout_min = election_timeout_,
-            .clock = "hook",
+            .clock = ClockSkew::kHook,
             .api = kv_api_features(KvTokens::kRevision)};
   }
 

@@ -61,7 +61,7 @@ class RaftTarget : public BundledTarget {
             .token_kind = settings_.token_kind,
             .watch = kv_client_watches(policy_.client.tokens),
             .election_timeout_min = milliseconds(settings_.election_ms_min),
-            .clock = "hook",
+            .clock = ClockSkew::kHook,
             .value_bytes_max = kValueBytesMax,
             .damage = {{"wal-*", {Damage::kFlip, Damage::kZero, Damage::kStale}},
                        {"snap-????????????????????",

@@ -144,7 +144,7 @@ bool needs_guarded_transactions(const Target& target) {
   if (std::ranges::any_of(ops, is_multi_step) || std::ranges::count(ops, f::txn) == 0) return false;
   const Claims claims = target.claims();
   return std::ranges::count(ops, f::read) > 0 && claims.guarded_write &&
-         claims.read == "linearizable";
+         claims.linearizable_reads();
 }
 
 std::string claimed_isolation(const Target& target) {

@@ -14,50 +14,16 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/error.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/op.h"
 #include "checkers/history/settings_reader.h"
 #include "targets/api/abilities.h"
-#include "targets/api/damage.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"
 
 namespace assay {
-
-enum class ApiFeature : uint8_t;  // checkers/history/api_call.h
-
-// What a store promises. What is not claimed is reported as not claimed.
-struct Claims {
-  std::string read = "linearizable";  // linearizable, sequential, stale
-  bool quorum_reads = false;          // each asks a majority, so none is answered without one
-  bool guarded_write = true;          // compares a token of its own
-  bool orderable = true;              // tokens may be ordered
-  std::string token_kind;             // what they are, in a word; empty: not said
-  bool watch = false;                 // changes can be followed, and a watch resumed at a revision
-  bool compacts = false;              // forgets old changes without being asked to
-  std::string durable = "sync";       // sync: survives power loss; process: survives SIGKILL; none
-  Nanos election_timeout_min{};       // 0: no elections
-  // How its daemons' clocks can be skewed: "hook" (they read ASSAY_CLOCK_FILE, skewed_clock.h),
-  // "libfaketime" (preloaded), or not, and why: "no: Go programs bypass libfaketime".
-  std::string clock = "no: it is not known to work with libfaketime";
-  int64_t value_bytes_max = 0;  // the longest text value that it stores; 0: not stated
-  bool shared = false;  // holds data of others: nothing may act outside the run's own keys
-  std::string isolation;  // the consistency model of list-txn and register-txn; empty: not claimed
-  bool failover = true;   // false: only the first node ever accepts writes
-  std::vector<DamageClaim> damage = {};  // that it survives
-  bool quorum_writes = true;   // a node without a majority acknowledges no write
-  bool replica_reads = true;   // false: only the leader answers reads, so replicas cannot be compared
-  bool posix_names = false;    // survives a power loss that undoes names in unsynced directories
-  Nanos recovery_time{};       // the longest outage with a healthy majority; 0: not stated
-  bool leader_only = false;    // other nodes refuse requests, with the class "not-leader"
-  // A majority keeps serving beside a node that sends but receives nothing. Raft needs pre-vote and
-  // check-quorum for that.
-  bool tolerates_send_only = false;
-  std::set<ApiFeature> api = {};  // what its api-read and api-write calls may use
-  QueueClaims queue = {};
-  bool guaranteed_failover = true;  // false: it may wait for a failed node instead
-};
 
 // What a nemesis may do to it where it runs.
 struct Powers {

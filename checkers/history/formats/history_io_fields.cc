@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 namespace {
 
@@ -245,9 +247,8 @@ std::optional<JsonError> read_header(const Value& line, const JsonColumns& colum
   fields.texts("nodes", header.nodes);
   fields.texts("faults", header.faults);
   const Value& claims = line["claims"];
-  const std::string_view reads = claims.text_or("read", "");
-  const bool known = reads == "linearizable" || reads == "sequential" || reads == "stale";
-  if (!claims.is_null() && !(claims.is_object() && (claims["read"].is_null() || known)))
+  const bool known = claimed::read.json(line).is_null() || claimed::read.stated(line);
+  if (!claims.is_null() && !(claims.is_object() && known))
     fields.wrong("claims", R"(an object whose "read" is linearizable, sequential or stale)");
   int64_t seed = 0;
   fields.not_negative("seed", seed);

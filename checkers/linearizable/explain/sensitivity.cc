@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/register/judge.h"
 
@@ -238,7 +239,7 @@ bool make_edit(const KeyHistory& key, Edit kind, Rng& rng, EditedKey& out) {
 Sensitivity measure_sensitivity(const History& history, const std::vector<KeyGroup>& groups,
                                 Rng rng, const SensitivityOptions& options, const Judge& judge) {
   Sensitivity result;
-  result.reads = read_claim(history.header()) == "linearizable";
+  result.reads = claimed::linearizable_reads(history.header());
   DrawnKeys keys(history, groups, options.operations_max);
   if (keys.total() == 0) return result;
   uint64_t work_left = options.work_max;

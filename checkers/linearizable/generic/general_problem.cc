@@ -4,6 +4,7 @@
 #include <numeric>
 #include <unordered_map>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/models/registry.h"
 
@@ -152,7 +153,7 @@ class Builder {
   const History& history_;
   const GeneralOptions& options_;
   // Reads that a target does not claim to be linearizable accuse nobody.
-  const bool reads_claimed_ = read_claim(history_.header()) == "linearizable";
+  const bool reads_claimed_ = claimed::linearizable_reads(history_.header());
   GeneralProblem problem_;
   std::unordered_map<ModelOp, uint32_t, OpHash> ids_;
   std::vector<Position> last_;  // by class

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/interner.h"
 
@@ -86,7 +87,7 @@ KeyOp key_op(const Operation& operation) {
 }
 
 bool judges_reads(const History& history) {
-  return read_claim(history.header()) == "linearizable";
+  return claimed::linearizable_reads(history.header());
 }
 
 Conventions conventions_of(const History& history, const KeyGroup& group) {

@@ -73,7 +73,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
             .watch = revisions,
             .compacts = settings_.compaction != kCompactionOff,
             .election_timeout_min = milliseconds(ticks * settings_.heartbeat_ms),
-            .clock = "no: Go programs bypass libfaketime",
+            .why_no_clock = "Go programs bypass libfaketime",
             .value_bytes_max = kValueBytesMax,
             // Its bbolt file has no checksums, and it can take damage in its log for a torn write.
             .damage = {{"etcd/member/snap/*.snap", {Damage::kFlip, Damage::kZero, Damage::kTruncate}, false}},

@@ -6,8 +6,11 @@
 
 namespace assay::exec {
 
-// Overrides the claims that `json` names and that an option may change.
-void override_claims(const Value& json, Claims& claims);
+// `json` is the description's member "claims".
+Claims described_claims(const Value& json);
+
+// The "properties" of a JSON schema, for the claims that `source` can set.
+std::string claim_schemas(ClaimSource source);
 
 // `options` is the description's member of that name.
 Claims claims_with_settings(Claims claims, const Value& options, const TargetSettings& settings);

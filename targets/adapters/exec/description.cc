@@ -333,15 +333,11 @@ class Reader {
   }
 
   // What is not said is not claimed.
-  DamageClaim damage_claim(const Value& json) {
-    DamageClaim claim{.files = std::string(json["files"].as_text()), .log = json.bool_or("log", true)};
-    for (const Value& name : json["kinds"].as_array())
-      if (const auto kind = parse_damage(name.as_text())) claim.kinds.push_back(*kind);
+  void check_damage(const DamageClaim& claim) {
     if (claim.files.empty() || !is_data_pattern(claim.files))
       wrong({"claims", "damage"}, "expected \"files\" to be a glob pattern of up to 255 bytes, relative to {folder}/data, found " +
-                                      json["files"].to_json());
+                                      Value(claim.files).to_json());
     if (claim.kinds.empty()) wrong({"claims", "damage"}, "expected at least one of \"kinds\", found none");
-    return claim;
   }
 
   void message_claims(const Value& json, Description& d) {
@@ -358,8 +354,7 @@ class Reader {
     for (const char* claim : {"delivery", "fifo", "redelivery_time"})
       if (!has_queue && !json["claims"][claim].is_null())
         wrong({"claims", claim}, R"(expected enqueue and dequeue in "ops", found neither)", true);
-    Nanos& redelivery = d.claims.queue.redelivery_time;
-    redelivery = duration(json, {"claims", "redelivery_time"}, redelivery);
+    const Nanos redelivery = d.claims.redelivery_time;
     if (redelivery > kFaultMax)
       wrong({"claims", "redelivery_time"},
             fmt::format("expected at most {}, found {}", format_duration(kFaultMax), format_duration(redelivery)));
@@ -367,8 +362,9 @@ class Reader {
 
   void claims(const Value& json, Description& d) {
     const Value& claims = json["claims"];
-    d.claims = {.guarded_write = false, .orderable = false, .durable = "none"};
-    override_claims(claims, d.claims);
+    d.claims = described_claims(claims);
+    for (const ClaimInfo& claim : all_claims())
+      if (claim.syntax.is_duration) duration(json, {"claims", std::string(claim.name)}, {});
     if (std::ranges::any_of(d.ops, is_multi_step) == d.claims.isolation.empty()) {
       wrong({"claims"}, d.claims.isolation.empty()
                             ? R"(expected "isolation" because "ops" has list-txn or register-txn, found none)"
@@ -383,14 +379,9 @@ class Reader {
     }
     message_claims(json, d);
     d.options_json = json["options"];
-    if (claims.text_or("clock", "none") != "none") d.claims.clock = claims["clock"].as_text();
-    d.claims.election_timeout_min = duration(json, {"claims", "election_timeout_min"}, Nanos{});
-    d.claims.recovery_time = duration(json, {"claims", "recovery_time"}, Nanos{});
     if (d.claims.recovery_time > seconds(86'400))
       wrong({"claims", "recovery_time"}, "expected at most 24h, found " + claims["recovery_time"].to_json());
-    if (claims["damage"].is_array())
-      for (const Value& claim : claims["damage"].as_array()) d.claims.damage.push_back(damage_claim(claim));
-    d.claims.value_bytes_max = claims.normalized().int_or("value_bytes_max", 0);
+    for (const DamageClaim& claim : d.claims.damage) check_damage(claim);
     const bool has_status = d.client_status || !d.status.empty();
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {
       wrong({"claims", "election_timeout_min"},

@@ -1,9 +1,10 @@
+#include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/description.h"
 
 namespace assay::exec {
 
 std::string_view description_schema() {
-  return R"json({
+  static const std::string schema = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "target description: how to run a store on nodes, and the guarantees it claims",
   "type": "object",
@@ -99,45 +100,8 @@ std::string_view description_schema() {
     "claims": {
       "type": "object",
       "required": ["read"],
-      "properties": {
-        "read": {"enum": ["linearizable", "sequential", "stale"]},
-        "isolation": {"$ref": "#/$defs/isolation"},
-        "failover": {"description": "false: only the first node accepts writes, so no progress is required without it", "type": "boolean"},
-        "guaranteed_failover": {"description": "false: it fails over only when that is safe, and otherwise waits for the failed node, so progress is required only while every node is healthy", "type": "boolean"},
-        "quorum_reads": {"description": "every read contacts a majority: a node that cannot reach one serves no reads, not even briefly under a leader lease", "type": "boolean"},
-        "quorum_writes": {"description": "false: a node that cannot reach a majority may acknowledge writes, as a primary with asynchronous replicas does", "type": "boolean"},
-        "replica_reads": {"description": "false: only the leader answers reads, so clients cannot see whether replicas converge", "type": "boolean"},
-        "leader_only": {"description": "other nodes refuse requests with the class not-leader, so most of the load follows the leader; implies replica_reads: false", "type": "boolean"},
-        "tolerates_send_only": {"description": "a majority keeps serving beside a node that sends but receives nothing", "type": "boolean"},
-        "posix_names": {"description": "it survives a power loss that undoes every name whose directory was not synced", "type": "boolean"},
-        "damage": {
-          "description": "damage to its files after which a node stops or repairs itself, and neither serves wrong data nor forgets a write",
-          "type": "array",
-          "items": {
-            "type": "object",
-            "required": ["files", "kinds"],
-            "properties": {
-              "files": {"description": "a glob pattern, relative to {folder}/data", "type": "string"},
-              "kinds": {"type": "array", "items": {"enum": ["flip", "zero", "stale", "truncate", "missing"]}},
-              "log": {"description": "false: the files are written once, as snapshots are, so their last write may be damaged too", "type": "boolean"}
-            },
-            "additionalProperties": false
-          }
-        },
-        "delivery": {"description": "how often a queue delivers each message", "enum": ["at-least-once", "at-most-once"]},
-        "fifo": {"description": "a queue first delivers its messages in the order in which they were enqueued", "type": "boolean"},
-        "redelivery_time": {"description": "a message that was not acknowledged is available again within this time; default 10s", "$ref": "#/$defs/duration"},
-        "guarded_write": {"type": "boolean"},
-        "orderable": {"type": "boolean"},
-        "api": {"description": "what api-read and api-write may use", "type": "array", "items": {"enum": ["binary", "transactions", "nested", "compare-only", "order", "revisions", "consecutive", "history", "txn-history", "filters", "stale", "watch"]}},
-        "watch": {"type": "boolean"},
-        "compacts": {"description": "it discards old revisions without being asked", "type": "boolean"},
-        "durable": {"enum": ["sync", "process", "none"]},
-        "clock": {"description": "how to skew the daemon's clock: libfaketime works for programs that read the time through the C library (Go programs do not); hook for those that read ASSAY_CLOCK_FILE", "enum": ["libfaketime", "hook", "none"]},
-        "value_bytes_max": {"description": "the largest value that it stores, in bytes of JSON text; --vary-values writes values up to this size", "type": "integer", "minimum": 16},
-        "election_timeout_min": {"$ref": "#/$defs/duration"},
-        "recovery_time": {"description": "the longest outage while a majority is healthy", "$ref": "#/$defs/duration"}
-      },
+      "properties": )json" + claim_schemas(ClaimSource::kDescription) +
+                                    R"json(,
       "additionalProperties": false
     },
     "options": {
@@ -157,23 +121,8 @@ std::string_view description_schema() {
             "type": "object",
             "additionalProperties": {
               "type": "object",
-              "properties": {
-                "read": {"enum": ["linearizable", "sequential", "stale"]},
-                "durable": {"enum": ["sync", "process", "none"]},
-                "isolation": {"$ref": "#/$defs/isolation"},
-                "delivery": {"enum": ["at-least-once", "at-most-once"]},
-                "fifo": {"type": "boolean"},
-                "quorum_reads": {"type": "boolean"},
-                "quorum_writes": {"type": "boolean"},
-                "guaranteed_failover": {"type": "boolean"},
-                "replica_reads": {"type": "boolean"},
-                "leader_only": {"type": "boolean"},
-                "election_timeout_min": {"$ref": "#/$defs/duration"},
-                "guarded_write": {"type": "boolean"},
-                "orderable": {"type": "boolean"},
-                "watch": {"type": "boolean"},
-                "compacts": {"type": "boolean"}
-              },
+              "properties": )json" + claim_schemas(ClaimSource::kOption) +
+                                    R"json(,
               "additionalProperties": false
             }
           },
@@ -236,6 +185,7 @@ std::string_view description_schema() {
     }
   }
 })json";
+  return schema;
 }
 
 }  // namespace assay::exec

@@ -60,11 +60,11 @@ Error error_of(const std::string& text) {
 TEST(ExecDescription, WhatIsNotSaidIsNotClaimed) {
   const auto d = parse_description(kSmallest, "s.json");
   ASSERT_TRUE(d.ok()) << d.error().message;
-  EXPECT_EQ(d->claims.read, "linearizable");
+  EXPECT_EQ(d->claims.read, ReadLevel::kLinearizable);
   EXPECT_FALSE(d->claims.guarded_write);
   EXPECT_FALSE(d->claims.orderable);
   EXPECT_FALSE(d->claims.watch);
-  EXPECT_EQ(d->claims.durable, "none");
+  EXPECT_EQ(d->claims.durable, Durability::kNone);
   EXPECT_THAT(d->ops, ElementsAre(f::read, f::write, f::cas));
   EXPECT_TRUE(d->ready.tcp);
 }
@@ -77,8 +77,8 @@ TEST(ExecDescription, AQueueSaysHowItDelivers) {
   const std::string queue = R"("enqueue", "dequeue")";
   const auto d = parse_description(with(queue, R"(, "delivery": "at-most-once", "fifo": true)"), "s.json");
   ASSERT_TRUE(d.ok()) << d.error().message;
-  EXPECT_EQ(d->claims.queue.delivery, Delivery::kAtMostOnce);
-  EXPECT_TRUE(d->claims.queue.fifo);
+  EXPECT_EQ(d->claims.delivery, Delivery::kAtMostOnce);
+  EXPECT_TRUE(d->claims.fifo);
   EXPECT_THAT(error_of(with(queue, "")).message, HasSubstr(R"(expected "delivery")"));
   EXPECT_THAT(error_of(with(queue, R"(, "delivery": "at-least-once")")).message, HasSubstr(R"(expected "ack")"));
   EXPECT_THAT(error_of(with(R"("log-append")", "")).message, HasSubstr(R"(expected "log-poll")"));
@@ -142,7 +142,7 @@ TEST(ExecDescription, EveryMemberIsRead) {
   EXPECT_TRUE(d->errors.at("no-leader").definite);
   EXPECT_EQ(d->errors.at("no-leader").cls, "unavailable");
   EXPECT_EQ(d->errors.at("lost").cls, "lost");
-  EXPECT_EQ(d->claims.read, "sequential");
+  EXPECT_EQ(d->claims.read, ReadLevel::kSequential);
   EXPECT_TRUE(d->claims.guarded_write && d->claims.orderable && d->claims.watch);
   EXPECT_EQ(d->claims.election_timeout_min, milliseconds(300));
   ASSERT_EQ(d->options.size(), 1u);

@@ -244,7 +244,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return {.errors = std::shared_ptr<const ErrorTable>(d_, &d_->errors),
             .ops = d_->ops,
             .concurrent = d_->concurrent,
-            .sequential_reads = claims().read == "sequential"};
+            .sequential_reads = claims().read == ReadLevel::kSequential};
   }
 
   Result<std::unique_ptr<Connector>> own_program_connector() const {

@@ -121,8 +121,8 @@ TEST_F(RedisTarget, ReadsOfAnyNodeAreACanary) {
   for (const SettingInfo& option : redis_target().options)
     EXPECT_EQ(option.canary, option.name == "reads") << option.name;
   const Claims claims = (*made_with({}))->claims();
-  EXPECT_EQ(claims.read, "linearizable");
-  EXPECT_EQ(claims.durable, "sync");
+  EXPECT_EQ(claims.read, ReadLevel::kLinearizable);
+  EXPECT_EQ(claims.durable, Durability::kSync);
   EXPECT_FALSE(claims.guarded_write);
   EXPECT_FALSE(claims.orderable);
   EXPECT_EQ(claims.election_timeout_min.count, 0);

@@ -17,9 +17,9 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/damage.h"
 #include "checkers/history/rng.h"
 #include "targets/agent/fd.h"
-#include "targets/api/damage.h"
 
 namespace assay::agent {
 

@@ -1,0 +1,17 @@
+// The names of counts (Verdict::counts) that are read from stored verdicts. They are part of the
+// format; reports show labels instead.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace assay::count_name {
+
+// Of the checker `availability`.
+inline constexpr std::string_view kLongestGapMs = "longest gap ms";
+// Of the checker `stats`.
+inline std::string median_us(std::string_view operation) {
+  return std::string(operation) + " median us";
+}
+
+}  // namespace assay::count_name

@@ -1,0 +1,98 @@
+#include "checkers/history/claims.h"
+
+#include <algorithm>
+
+#include "checkers/history/api_call.h"
+#include "checkers/history/history.h"
+
+namespace assay {
+namespace {
+
+std::string header_claim_name(std::string_view name) {
+  std::string dashed(name);
+  std::ranges::replace(dashed, '_', '-');
+  return dashed;
+}
+
+template <typename ClaimType, auto kMember, ClaimRecord kRecord>
+ClaimInfo claim_info(std::string_view name, ClaimSource source, std::string_view text) {
+  ClaimInfo info{name, header_claim_name(name), source, kRecord, text, ClaimType::syntax()};
+  info.set = [](Claims& claims, const Value& json) {
+    auto parsed = ClaimType::parse(json);
+    if (!parsed) return false;
+    claims.*kMember = std::move(*parsed);
+    return true;
+  };
+  if constexpr (kRecord != ClaimRecord::kNever)
+    info.get = [](const Claims& claims) { return ClaimType::write(claims.*kMember); };
+  return info;
+}
+
+bool header_records(const ClaimInfo& claim, const Claims& claims) {
+  switch (claim.record) {
+    case ClaimRecord::kNever:
+      return false;
+    case ClaimRecord::kAlways:
+      return true;
+    case ClaimRecord::kUnlessDefault:
+      return claim.get(claims) != claim.get({});
+    case ClaimRecord::kWithWatches:
+      return claims.watch;
+    case ClaimRecord::kWithApiCalls:
+      return std::ranges::any_of(claims.ops, is_api_call);
+    case ClaimRecord::kInQueue:
+      return std::ranges::any_of(claims.ops, is_queue_call);
+  }
+  return false;
+}
+
+}  // namespace
+
+std::span<const ClaimInfo> all_claims() {
+  static const ClaimInfo all[] = {
+#define ASSAY_CLAIM(name, type, fallback, source, record, text)                                \
+  claim_info<claim_type::type, &Claims::name, ClaimRecord::record>(#name, ClaimSource::source, \
+                                                                   text),
+#include "checkers/history/claims.def"
+#undef ASSAY_CLAIM
+  };
+  return all;
+}
+
+Value claims_to_header(const Claims& claims) {
+  Value::Object members, queue;
+  for (const ClaimInfo& claim : all_claims()) {
+    if (!header_records(claim, claims)) continue;
+    if (claim.is_header_claim())
+      members.emplace_back(Symbol(claim.header_name), claim.get(claims));
+    else
+      queue.emplace_back(Symbol(claim.name), claim.get(claims));
+  }
+  if (!queue.empty()) members.emplace_back(Symbol("queue"), Value::object(std::move(queue)));
+  return Value::object(std::move(members));
+}
+
+Claims claims_in_header(const Value& header) {
+  const Value& json = header["claims"];
+  Claims claims;
+  for (const ClaimInfo& claim : all_claims()) {
+    if (claim.is_header_claim()) claim.set(claims, json[claim.header_name]);
+    if (claim.record == ClaimRecord::kInQueue) claim.set(claims, json["queue"][claim.name]);
+    if (claim.record == ClaimRecord::kWithWatches)
+      claims.watch |= !json[claim.header_name].is_null();
+  }
+  return claims;
+}
+
+namespace claimed {
+#define ASSAY_CLAIM(name, type, fallback, source, record, text) \
+  const ClaimReader<claim_type::type, ClaimRecord::record> name{header_claim_name(#name), fallback};
+#include "checkers/history/claims.def"
+#undef ASSAY_CLAIM
+
+bool linearizable_reads(const HistoryHeader& header) {
+  return read(header.raw) == ReadLevel::kLinearizable;
+}
+}  // namespace claimed
+
+}  // namespace assay
