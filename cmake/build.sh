@@ -27,6 +27,7 @@ fi
 rm -f "$build/.built"
 (cd "$root" && cmake --build "$build" --target "$@" 2>&1 9>&- && touch "$build/.built") | tee "$log" | {
   told=0
+  began=$(date +%s)
   while IFS= read -r line; do
     case $line in '['[0-9]*/[0-9]*']'*) ;; *) continue ;; esac
     step=${line#[}
@@ -34,7 +35,11 @@ rm -f "$build/.built"
     tenth=$((10 * ${step%/*} / ${step#*/}))
     if [ "${step#*/}" -ge 50 ] && [ $tenth -gt $told ] && [ $tenth -lt 10 ]; then
       told=$tenth
-      echo "assay: built ${step%/*} of ${step#*/}" >&2
+      left=$((($(date +%s) - began) * (${step#*/} - ${step%/*}) / ${step%/*}))
+      estimate=
+      # The first units are larger than the average.
+      [ $tenth -lt 2 ] || [ $left -lt 30 ] || estimate=", about $(((left + 30) / 60)) min left"
+      echo "assay: built ${step%/*} of ${step#*/}$estimate" >&2
     fi
   done
 }
