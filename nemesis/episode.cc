@@ -41,10 +41,13 @@ FaultInterval in_force_by(const HistoryHeader& header, const Op& started) {
 
 }  // namespace
 
-Episode::Episode(EpisodeContext& shared, std::function<void(Steps&)> write)
+Episode::Episode(EpisodeContext& shared, const Aim& aim, std::function<void(Steps&)> write)
     : shared_(shared),
+      group_(aim.group),
       errors_before_(shared.traffic.errors()),
-      leader_before_(shared.cluster.leader()) {
+      leader_before_(shared.cluster.leader(group_)) {
+  if (!aim.is_global && shared.cluster.topology()[group_].shard > 0)
+    shared.traffic.count_only(group_);
   steps_.emplace_back(step::Then{std::move(write)});
   find_majority();
 }
@@ -75,8 +78,11 @@ Next Episode::next(const Context& context) {
 
 void Episode::taken(const Context&, const Next& next) {
   current_.invoked = true;
-  const int leader = shared_.cluster.leader();
-  leader_at_start_ = leader < 0 ? Symbol() : Symbol(shared_.cluster.nodes()[leader].name);
+  const Topology& topology = shared_.cluster.topology();
+  leaders_at_start_.assign(topology.group_count(), {});
+  for (int group = 0; group < topology.group_count(); ++group)
+    if (const int leader = shared_.cluster.leader(group); leader >= 0)
+      leaders_at_start_[group] = topology.nodes()[leader];
   ++(started_fault(next.op.f).empty() ? stops_open_ : starts_open_);
   shared_.traffic.stay_awake(starts_open_ > 0);
 }
@@ -95,7 +101,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
     const auto coverage = shared_.coverage.find(kind);
     if (coverage != shared_.coverage.end() && in_force_.back().bit)
-      coverage->second.add(in_force_.back(), leader_at_start_);
+      coverage->second.add(in_force_.back(), leaders_at_start_);
     // A step that did not wait for this start has counted answers from before the fault.
     shared_.traffic.restart_tally();
     ++faults_started_;
@@ -115,6 +121,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
 void Episode::begin_healing(Nanos now) {
   stage_ = Stage::kHealing;
   healing_began_ = now;
+  shared_.traffic.count_only(std::nullopt);
   shared_.traffic.set_level(LoadLevel::kNormal);
   shared_.traffic.spare({});
   for (const FaultInterval& fault : in_force_) {
@@ -130,10 +137,12 @@ void Episode::find_majority() {
   const auto& nodes = shared_.cluster.nodes();
   // A network that a sequence has slowed everywhere still carries a majority.
   std::vector<FaultInterval> faults = in_force_;
-  slowed_ =
-      0 < std::erase_if(faults, [&](const FaultInterval& fault) {
-        return !fault.delayed.empty() && fault.delayed.size() == nodes.size() * (nodes.size() - 1);
-      });
+  const size_t size = shared_.cluster.topology()[group_].size;
+  slowed_ = 0 < std::erase_if(faults, [&](const FaultInterval& fault) {
+              const size_t links = fault.delayed.size();
+              return links > 0 &&
+                     (links == size * (size - 1) || links == nodes.size() * (nodes.size() - 1));
+            });
   const std::vector<Symbol> members = connected_majority(shared_.header, faults, {}, {});
   majority_.clear();
   for (const NodeInfo& node : nodes) {
@@ -176,7 +185,7 @@ Next Episode::run(const step::SetLoad& load, const Context&) {
 }
 
 Next Episode::run(const step::AimReads& reads, const Context&) {
-  shared_.traffic.aim_reads(reads.nodes);
+  shared_.traffic.aim_reads(entrances_to(reads.nodes));
   shared_.traffic.wake();
   return Next::done();
 }
@@ -187,7 +196,7 @@ Next Episode::run(const step::Spare& spare, const Context&) {
 }
 
 Next Episode::run(const step::Then& then, const Context&) {
-  Steps builder(shared_.cluster, shared_.means, shared_.tick, shared_.rng);
+  Steps builder(shared_.cluster, group_, shared_.means, shared_.tick, shared_.rng);
   then.write(builder);
   const std::vector<FaultStep> more = builder.take();
   steps_.insert(std::next(steps_.begin()), more.begin(), more.end());
@@ -224,8 +233,16 @@ void Episode::follow_recovery(Nanos now) {
 
 bool Episode::serves_again() const {
   const Tally served = shared_.traffic.tally(majority_);
-  return served.ok >= kServed && served.writes_ok > 0 && all_serve() &&
-         (shared_.cluster.leader() >= 0 || !shared_.means.has_leader);
+  const Topology& topology = shared_.cluster.topology();
+  for (int group = 0; shared_.means.has_leader && group < topology.group_count(); ++group)
+    if (topology[group].leads && shared_.cluster.leader(group) < 0) return false;
+  return served.ok >= kServed && served.writes_ok > 0 && all_serve();
+}
+
+// The nodes through which clients reach these nodes of the episode's group.
+NodeSet Episode::entrances_to(const NodeSet& nodes) const {
+  const Topology& topology = shared_.cluster.topology();
+  return nodes.empty() || topology[group_].clients ? nodes : topology.client_nodes();
 }
 
 void Episode::observe(Nanos now) {
@@ -286,17 +303,17 @@ bool Episode::minority_was_asked(Nanos now) const {
 bool Episode::holds(const step::Await& await, const Context& context) const {
   const Tally served = shared_.traffic.tally(majority_);
   const bool busy = served.ok >= kServed && served.writes_ok > 0;
-  const int leader = shared_.cluster.leader();
+  const int leader = shared_.cluster.leader(group_);
   switch (await.condition) {
     case Condition::kWrites:
       return served.writes_ok >= await.count;
     case Condition::kCompacted:
       return served.compactions > 0;
     case Condition::kServing:
-      return std::ranges::all_of(await.nodes,
+      return std::ranges::all_of(entrances_to(await.nodes),
                                  [&](int node) { return shared_.traffic.tally(node).answered; });
     case Condition::kCandidate:
-      if (std::ranges::count(await.nodes, shared_.cluster.candidate()) > 0) return true;
+      if (std::ranges::count(await.nodes, shared_.cluster.candidate(group_)) > 0) return true;
       [[fallthrough]];
     case Condition::kLeader:
       return std::ranges::count(await.nodes, leader) > 0;

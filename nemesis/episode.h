@@ -10,6 +10,7 @@
 #include <string>
 
 #include "checkers/history/owed.h"
+#include "nemesis/aim.h"
 #include "nemesis/steps.h"
 
 namespace assay {
@@ -57,7 +58,7 @@ struct EpisodeResult {
 
 class Episode final : public Generator {
  public:
-  Episode(EpisodeContext& shared, std::function<void(Steps&)> write);
+  Episode(EpisodeContext& shared, const Aim& aim, std::function<void(Steps&)> write);
 
   Next next(const Context& context) override;
   void taken(const Context& context, const Next& next) override;
@@ -94,6 +95,7 @@ class Episode final : public Generator {
   void time_out(const step::Await& await);
   void observe(Nanos now);
   bool awaits_failover(Nanos now) const;
+  NodeSet entrances_to(const NodeSet& nodes) const;
   bool all_serve() const;
   bool serves_again() const;
   bool has_lagging_node() const {
@@ -106,6 +108,7 @@ class Episode final : public Generator {
   void begin_healing(Nanos now);
 
   EpisodeContext& shared_;
+  const int group_;
   std::deque<FaultStep> steps_;
   Stage stage_ = Stage::kFaults;
   Current current_;
@@ -119,7 +122,7 @@ class Episode final : public Generator {
   int stops_open_ = 0;
   int64_t errors_before_;
   int leader_before_;
-  Symbol leader_at_start_;  // of the latest fault
+  std::vector<Symbol> leaders_at_start_;  // of the latest fault, by group
   Nanos leader_lost_ = kNever;
   Nanos healing_began_;
   Nanos links_resume_;     // when TCP has retransmitted on all healed links

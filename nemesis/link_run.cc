@@ -20,14 +20,17 @@ class LinkRun : public NemesisRun {
     if (op.f == stop_of(actions_.kind))
       return actions_.restore(
           [op, done](const Result<Effect>& seen) { done(fault_stopped(op, seen)); });
+    // A sequence gives the links itself.
     const std::string shape(op.value.text_or("shape", actions_.default_shape));
-    const bool led = cluster_.leader() >= 0;
-    const auto links =
-        shape == "all" ? links_from_to(cluster_, -1, -1) : links_of_fault(op, cluster_, rng_);
-    actions_.strike(op, links, [this, op, shape, led, links, done](const Result<Effect>& seen) {
-      done(fault_started(op, cluster_, receivers_of(links), links, aimed(shape, led, seen),
-                         actions_.links_name));
-    });
+    const Aim aim = op.value["links"].is_array() ? Aim{0, shape}
+                                                 : take_aim(shape, cluster_, options_.reach, rng_);
+    const bool led = cluster_.leader(aim.group) >= 0;
+    const auto links = links_of_fault(op, aim, cluster_, rng_);
+    actions_.strike(op, links,
+                    [this, op, shape = aim.shape, led, links, done](const Result<Effect>& seen) {
+                      done(fault_started(op, cluster_, receivers_of(links), links,
+                                         aimed(shape, led, seen), actions_.links_name));
+                    });
   }
 
  private:

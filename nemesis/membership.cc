@@ -44,7 +44,7 @@ class MembershipRun : public NemesisRun {
     const int node = choose_victims(aim, cluster_, rng_).front();
     const bool removes = shape.starts_with("remove");
     out_ = node;
-    const auto finish = [this, op, aim, node, removes, led = cluster_.leader() >= 0,
+    const auto finish = [this, op, aim, node, removes, led = cluster_.leader(0) >= 0,
                          done](const Result<Effect>& seen) {
       const Op started = fault_started(op, cluster_, {node}, {}, aimed(aim, led, seen));
       if (!seen || !seen->installed) return done(started);

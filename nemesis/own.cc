@@ -18,6 +18,7 @@ class Own : public Nemesis {
   std::vector<std::string_view> deck() const override {
     return {"one", "minority", "majority", "leader", "all"};
   }
+  GroupType reach() const override { return GroupType::kData; }
   bool takes_nodes() const override { return true; }
   bool available(const Powers& powers) const override { return powers.run; }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,

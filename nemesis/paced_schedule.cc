@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/fault_traits.h"
 #include "workloads/gen/deck.h"
 
 namespace assay {
@@ -31,10 +32,13 @@ class PacedSchedule final : public Generator {
     shared_.header.raw = options_.header;
     for (const NodeInfo& node : cluster.nodes()) shared_.header.nodes.push_back(node.name);
     for (const PacedFault& fault : options_.faults) {
-      if (fault.must_hit_leader) shared_.coverage.emplace(fault.kind, shared_.header);
+      if (fault.must_hit_leader)
+        shared_.coverage.try_emplace(fault.kind, shared_.header,
+                                     traits_of(shared_.header, fault.kind).effect);
       shared_.lanes[fault.kind] = fault.lane;
       if (fault.silent) shared_.silent_kinds.insert(fault.kind);
       kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
+      kinds_.back().aims_left *= topology().group_count();
     }
     for (const PartitionCard& card : options_.partitions) undealt_.push_back({&card});
     rng.stream("partitions").shuffle(undealt_);
@@ -43,7 +47,7 @@ class PacedSchedule final : public Generator {
   Next next(const Context& context) override {
     Next fault = next_fault(context);
     if (fault.kind != Next::Kind::kPending) return fault;
-    if (const int leader = shared_.cluster.leader();
+    if (const int leader = shared_.cluster.leader(aim_.group);
         leader >= 0 && std::exchange(leader_, leader) != leader)
       traffic_.wake();
     Next load = traffic_.next(context);
@@ -104,7 +108,7 @@ class PacedSchedule final : public Generator {
       origin_ = context.now;
       shared_.load_end = origin_ + options_.time_limit;
       if (options_.cutoff != kNever) shared_.cutoff = origin_ + options_.cutoff;
-      begin("", [this](Steps& s) { s.hold(options_.lead_in); });
+      begin("", {.is_global = true}, [this](Steps& s) { s.hold(options_.lead_in); });
     }
     while (episode_) {
       Next next = episode_->next(context);
@@ -143,7 +147,11 @@ class PacedSchedule final : public Generator {
     if (elapsed >= options_.cutoff) undealt_.clear();
     if (!undealt_.empty()) {
       const PartitionCard& card = *undealt_.back().card;
-      return begin(card.name, [&card](Steps& s) { deal_partition(card, s); });
+      const auto is_like_main = [this](const SequenceMeans& means) {
+        return means.nodes == options_.means.nodes && means.has_leader == options_.means.has_leader;
+      };
+      return begin(card.name, draw_group(is_like_main),
+                   [&card](Steps& s) { deal_partition(card, s); });
     }
     // Testing each kind first could leave no room for the chosen sequences.
     if (options_.max_faults > 0 && completed_ < min_faults) return begin_card(deck_.draw());
@@ -157,10 +165,25 @@ class PacedSchedule final : public Generator {
     if (owed > 0) begin_owed(*std::ranges::find_if(kinds_, is_owed));
   }
 
+  const Topology& topology() const { return shared_.cluster.topology(); }
+
+  // Among the groups with replicas. The plan has made sure that the main one fits.
+  Aim draw_group(const std::function<bool(const SequenceMeans&)>& fits) {
+    std::vector<int> groups{topology().main_group()};
+    for (int i = 0; i < topology().group_count(); ++i) {
+      const NodeGroup& group = topology()[i];
+      if (i != groups[0] && group.type == GroupType::kData && group.size > 1 &&
+          fits(options_.means.in(group)))
+        groups.push_back(i);
+    }
+    return {groups[groups.size() == 1 ? 0 : shared_.rng.below(groups.size())]};
+  }
+
   void begin_card(const Card& card) {
     if (card.sequence == nullptr)
       return begin_single(kinds_[card.kind], kinds_[card.kind].shapes.draw());
-    begin(card.sequence->name, [sequence = card.sequence](Steps& s) {
+    const auto allows = [&](const SequenceMeans& means) { return card.sequence->possible(means); };
+    begin(card.sequence->name, draw_group(allows), [sequence = card.sequence](Steps& s) {
       if (s.means().has_leader) s.await_leader(s.all_but({}));
       s.then(sequence->write);
     });
@@ -175,9 +198,11 @@ class PacedSchedule final : public Generator {
     const bool first = kind.tries_owed-- == kOwedTriesMax;
     if (fault.pattern.shapes.size() == 1 || fault.pattern.duration != kNever) kind.tries_owed = 0;
     if (!first && fault.takes_nodes && options_.means.can(fault.kind)) {
-      const auto& nodes = shared_.cluster.nodes();
-      const size_t follower = std::max(shared_.cluster.leader(), 0) + 1 + kind.tries_owed;
-      return begin_single(kind, nodes[follower % nodes.size()].name);
+      const int main = topology().main_group();
+      const NodeGroup& group = topology()[main];
+      const int follower =
+          std::max(shared_.cluster.leader(main) - group.first, 0) + 1 + kind.tries_owed;
+      return begin_single(kind, shared_.cluster.nodes()[group.first + follower % group.size].name);
     }
     const std::string wanted = first ? "leader" : "one";
     const bool allowed = std::ranges::count(fault.pattern.shapes, wanted) > 0;
@@ -187,13 +212,21 @@ class PacedSchedule final : public Generator {
   // Where no leader is known, a partition takes the nodes a minority at a time.
   void begin_aimed(FaultKind& kind) {
     --kind.aims_left;
-    if (shared_.cluster.leader() >= 0) return begin_single(kind, "leader");
-    if (kind.fault->takes_nodes) return begin_single(kind, "all");
     const auto& spared = shared_.coverage.at(kind.fault->kind).spared();
-    NodeSet group;
-    for (const NodeInfo& node : shared_.cluster.nodes())
-      if (std::ranges::count(spared, node.name) > 0) group.push_back(node.index);
-    begin(kind.fault->kind, [group](Steps& s) mutable {
+    const int aimed = topology().group_of(Symbol(spared.at(0)));
+    const auto strike = [&](const char* shape) {
+      begin_single(kind, Aim{aimed, shape}.text(topology()));
+    };
+    if (shared_.cluster.leader(aimed) >= 0) return strike("leader");
+    if (topology().has_groups() &&
+        (topology()[aimed].type != GroupType::kData || topology()[aimed].size == 1))
+      return strike("one");
+    if (kind.fault->takes_nodes) return strike("all");
+    NodeSet group = topology()[aimed].nodes();
+    std::erase_if(group, [&](int node) {
+      return std::ranges::count(spared, shared_.cluster.nodes()[node].name) == 0;
+    });
+    begin(kind.fault->kind, {aimed}, [group](Steps& s) mutable {
       group.resize(std::min<size_t>(group.size(), std::max(1, s.minority())));
       s.isolate(group);
       s.add(step::Await{step::Condition::kExercised});
@@ -203,7 +236,8 @@ class PacedSchedule final : public Generator {
   void begin_single(FaultKind& kind, const std::string& shape) {
     const PacedFault& fault = *kind.fault;
     ++kind.begun;
-    begin(fault.kind, [&fault, shape](Steps& s) {
+    const Aim aim = take_aim(shape, shared_.cluster, fault.reach, shared_.rng);
+    begin(fault.kind, aim, [&fault, shape = aim.text(topology())](Steps& s) {
       s.add(step::Start{fault.kind, Value::object({{Symbol("shape"), Value(shape)}})});
       if (fault.pattern.duration == kNever) return s.add(step::Await{step::Condition::kExercised});
       s.hold(fault.pattern.duration);
@@ -212,9 +246,10 @@ class PacedSchedule final : public Generator {
     });
   }
 
-  void begin(std::string_view name, std::function<void(Steps&)> write) {
+  void begin(std::string_view name, const Aim& aim, std::function<void(Steps&)> write) {
+    aim_ = aim;
     name_ = name;
-    episode_ = std::make_unique<Episode>(shared_, std::move(write));
+    episode_ = std::make_unique<Episode>(shared_, aim, std::move(write));
   }
 
   const PacedOptions options_;
@@ -225,6 +260,7 @@ class PacedSchedule final : public Generator {
   std::vector<Undealt> undealt_;  // the last one is next, or is being dealt
   Nanos origin_ = kNever;
   std::unique_ptr<Episode> episode_;
+  Aim aim_;
   std::string_view name_;
   int completed_ = 0;
   int leader_ = -1;

@@ -111,11 +111,32 @@ std::vector<Cut> placed_partition_cuts(std::string_view shape, int n, LeaderPlac
   return cuts_in_shape(shape, rank, static_cast<int>(std::ranges::find(rank, 0) - rank.begin()));
 }
 
-std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rng) {
+std::vector<Cut> in_group(std::vector<Cut> cuts, const NodeGroup& group) {
+  for (Cut& cut : cuts) cut = {cut.from + group.first, cut.to + group.first, cut.acks_pass};
+  return cuts;
+}
+
+static std::vector<Cut> links_in_shape(const Aim& aim, const Cluster& cluster, Rng& rng) {
+  const Topology& topology = cluster.topology();
+  const NodeGroup& group = topology[aim.group];
+  const int n = static_cast<int>(cluster.nodes().size()), leader = cluster.leader(aim.group);
+  if (auto links = links_between_sides(aim.shape, topology)) return *links;
+  if (aim.shape == "all")
+    return cut_unless(n, [&](int a, int b) { return !aim.is_global && !group.contains(a) && !group.contains(b); });
+  if (topology.has_groups() && (group.type != GroupType::kData || group.size == 1)) {
+    const int alone = group.first + static_cast<int>(rng.below(group.size));
+    return cut_unless(n, [&](int a, int b) { return a != alone && b != alone; });
+  }
+  std::vector<Cut> cuts = in_group(partition_cuts(aim.shape, group.size, leader - group.first, rng), group);
+  if (!topology.has_groups()) return cuts;
+  if (cuts.empty()) cuts = in_group(partition_cuts("one", group.size, -1, rng), group);  // two nodes form no bridge
+  const int outcast = aim.shape == "leader" ? leader : group.first + static_cast<int>(rng.below(group.size));
+  return with_other_groups(std::move(cuts), topology, outcast);
+}
+
+std::vector<Cut> links_of_fault(const Op& start, const Aim& aim, const Cluster& cluster, Rng& rng) {
   const auto& nodes = cluster.nodes();
-  if (!start.value["links"].is_array())
-    return partition_cuts(start.value.text_or("shape", "one"), static_cast<int>(nodes.size()),
-                          cluster.leader(), rng);
+  if (!start.value["links"].is_array()) return links_in_shape(aim, cluster, rng);
   const auto index = [&](const Value& name) { return listed_nodes(name.as_text(), nodes)->front(); };
   std::vector<Cut> links;
   for (const Value& link : start.value["links"].as_array())

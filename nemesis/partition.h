@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "checkers/history/rng.h"
+#include "nemesis/aim.h"
 #include "targets/api/cluster.h"
 
 namespace assay {
@@ -30,7 +31,10 @@ struct LeaderPlace {
 std::vector<Cut> placed_partition_cuts(std::string_view shape, int n, LeaderPlace leader, Rng& rng);
 
 // The links that a start operation lists ("links": [[from, to] …]), else those of its shape.
-std::vector<Cut> links_of_fault(const Op& start, const Cluster& cluster, Rng& rng);
+std::vector<Cut> links_of_fault(const Op& start, const Aim& aim, const Cluster& cluster, Rng& rng);
+
+// Cuts between nodes that are numbered from 0, as cuts between the nodes of a group.
+std::vector<Cut> in_group(std::vector<Cut> cuts, const NodeGroup& group);
 
 // Every link from one node to another; -1 stands for any node.
 std::vector<Cut> links_from_to(const Cluster& cluster, int from, int to);

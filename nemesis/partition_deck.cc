@@ -46,7 +46,8 @@ void deal_partition(const PartitionCard& card, Steps& steps) {
   if (steps.means().has_leader) steps.await_leader(steps.all_but({}));
   steps.then([&card](Steps& s) {
     const int nodes = s.means().nodes;
-    s.cut(placed_partition_cuts(card.shape, nodes, {s.leader(), card.leader_rank}, s.rng()),
+    const LeaderPlace leader{s.leader() - s.group().first, card.leader_rank};
+    s.cut(in_group(placed_partition_cuts(card.shape, nodes, leader, s.rng()), s.group()),
           card.shape);
     s.aim_reads(s.all_but({}));
     // No failover ends the wait here, and a side that wrongly elects a leader needs time to use it.

@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "checkers/history/vocabulary.h"
+#include "nemesis/aim.h"
 #include "nemesis/schedule.h"
 
 namespace assay {
@@ -34,23 +35,31 @@ class ProcessFaultRun : public NemesisRun {
 
  private:
   void start(const Op& op, std::function<void(Op)> done) {
-    const std::string shape(op.value.text_or("shape", "one"));
-    if (shape != "elected") return strike(op, choose_victims(shape, cluster_, victims_rng_), done);
-    cluster_.await_election(kElectionPatience, [this, op, done = std::move(done)](
+    const Aim aim = take_aim(op.value.text_or("shape", "one"), cluster_, options_.reach, victims_rng_);
+    if (aim.shape != "elected") return strike(op, aim, victims_of(aim), done);
+    cluster_.await_election(aim.group, kElectionPatience, [this, op, aim, done = std::move(done)](
                                                    const Result<int>& elected) {
       const bool came = elected && *elected >= 0;
       strike(
-          op, came ? std::vector<int>{*elected} : choose_victims("leader", cluster_, victims_rng_),
+          op, aim, came ? std::vector<int>{*elected} : victims_of({aim.group, "leader"}),
           done, came ? "" : "no leader was elected within " + format_duration(kElectionPatience));
     });
   }
 
-  void strike(const Op& op, std::vector<int> victims, const std::function<void(Op)>& done,
+  std::vector<int> victims_of(const Aim& aim) {
+    if (!aim.is_global || aim.shape != "all") return choose_victims(aim.shape, cluster_, victims_rng_, aim.group);
+    std::vector<int> all;
+    for (const NodeGroup& group : cluster_.topology().groups())
+      if (group.type <= options_.reach) std::ranges::copy(group.nodes(), std::back_inserter(all));
+    return all;
+  }
+
+  void strike(const Op& op, const Aim& aim, std::vector<int> victims, const std::function<void(Op)>& done,
               const std::string& remark = "") {
-    const std::string shape(op.value.text_or("shape", "one"));
-    const bool led = cluster_.leader() >= 0;
+    const std::string& shape = aim.shape;
+    const bool led = cluster_.leader(aim.group) >= 0;
     if (fault_.strikes != Strikes::kAny) {
-      std::vector<int> running = those_that_run(victims);
+      std::vector<int> running = those_that_run(victims, aim.group);
       if (running.empty() && fault_.strikes == Strikes::kRunningOnly)
         return done(fault_started(op, cluster_, {}, {}, Effect{false, false, "no node is running"}));
       if (!running.empty()) victims = std::move(running);
@@ -63,11 +72,11 @@ class ProcessFaultRun : public NemesisRun {
             });
   }
 
-  // The first node that does, where none of them does.
-  std::vector<int> those_that_run(std::vector<int> nodes) const {
+  // The group's first node that does, where none of them does.
+  std::vector<int> those_that_run(std::vector<int> nodes, int group) const {
     std::erase_if(nodes, [&](int node) { return !cluster_.runs(node); });
-    for (int node = 0; nodes.empty() && node < static_cast<int>(cluster_.nodes().size()); ++node)
-      if (cluster_.runs(node)) nodes = {node};
+    for (const int node : cluster_.topology()[group].nodes())
+      if (nodes.empty() && cluster_.runs(node)) nodes = {node};
     return nodes;
   }
 
@@ -80,7 +89,7 @@ class ProcessFaultRun : public NemesisRun {
 }  // namespace
 
 std::vector<std::string_view> process_victims() {
-  return {"one", "minority", "majority", "leader", "followers", "elected", "all"};
+  return {"one", "minority", "majority", "leader", "followers", "elected", "all", "follower"};
 }
 
 std::unique_ptr<NemesisRun> run_process_fault(Cluster& cluster, const NemesisOptions& options,

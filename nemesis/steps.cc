@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "nemesis/aim.h"
+
 namespace assay {
 namespace {
 
@@ -15,11 +17,18 @@ std::vector<Cut> links_between(const NodeSet& senders, const NodeSet& receivers)
 
 }  // namespace
 
+SequenceMeans SequenceMeans::in(const NodeGroup& group) const {
+  SequenceMeans own = *this;
+  own.nodes = group.size;
+  own.has_leader &= group.leads;
+  return own;
+}
+
 void Steps::add(FaultStep step) { steps_.push_back(std::move(step)); }
 
 NodeSet Steps::all_but(const NodeSet& excluded) const {
   NodeSet nodes;
-  for (int node = 0; node < means_.nodes; ++node)
+  for (const int node : group().nodes())
     if (std::ranges::count(excluded, node) == 0) nodes.push_back(node);
   return nodes;
 }
@@ -47,7 +56,9 @@ Value::Object Steps::on_links(const std::vector<Cut>& links, std::string_view sh
 }
 
 void Steps::cut(const std::vector<Cut>& links, std::string_view shape) {
-  Value::Object value = on_links(links, shape);
+  Value::Object value = on_links(
+      with_other_groups(links, cluster_.topology(), links.empty() ? -1 : links.front().from),
+      shape);
   if (!links.empty() && links.front().acks_pass) value.emplace_back(Symbol("acks_pass"), true);
   add(step::Start{"partition", Value::object(std::move(value))});
 }

@@ -65,7 +65,7 @@ using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::Hold,
 
 // What sequences have to work with in one run.
 struct SequenceMeans {
-  int nodes = 0;
+  int nodes = 0;  // of the main group
   bool has_leader = false;
   bool has_probes = false;
   std::set<std::string, std::less<>> faults;  // kinds whose victims the user left open
@@ -74,19 +74,26 @@ struct SequenceMeans {
 
   bool can(std::string_view kind) const { return faults.contains(kind); }
   bool can_crash() const { return can("kill") || can("power-loss"); }
+  SequenceMeans in(const NodeGroup& group) const;
 };
 
+// Its nodes, leader and minorities are those of one group.
 class Steps {
  public:
   // `tick` is the store's time scale: its shortest election timeout.
-  Steps(const Cluster& cluster, const SequenceMeans& means, Nanos tick, Rng& rng)
-      : cluster_(cluster), means_(means), tick_(tick), rng_(rng) {}
+  Steps(const Cluster& cluster, int group, const SequenceMeans& means, Nanos tick, Rng& rng)
+      : cluster_(cluster),
+        group_(group),
+        means_(means.in(cluster.topology()[group])),
+        tick_(tick),
+        rng_(rng) {}
 
+  const NodeGroup& group() const { return cluster_.topology()[group_]; }
   const SequenceMeans& means() const { return means_; }
   Rng& rng() { return rng_; }
   Nanos tick() const { return tick_; }
-  int leader() const { return cluster_.leader(); }  // -1: none is known
-  int candidate() const { return cluster_.candidate(); }
+  int leader() const { return cluster_.leader(group_); }  // -1: none is known
+  int candidate() const { return cluster_.candidate(group_); }
   int minority() const { return (means_.nodes - 1) / 2; }
   NodeSet all_but(const NodeSet& excluded) const;
   NodeSet running(NodeSet among) const;
@@ -128,7 +135,8 @@ class Steps {
   Value::Object on_links(const std::vector<Cut>& links, std::string_view shape = "sequence") const;
 
   const Cluster& cluster_;
-  const SequenceMeans& means_;
+  const int group_;
+  const SequenceMeans means_;
   const Nanos tick_;
   Rng& rng_;
   std::vector<FaultStep> steps_;

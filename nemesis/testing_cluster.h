@@ -18,10 +18,12 @@ class FakeCluster : public Cluster,
                     UpgradeControl,
                     MessageControl {
  public:
-  explicit FakeCluster(int n) {
+  explicit FakeCluster(int n, std::vector<NodeGroup> groups = {}) {
     due().clear();
     for (int i = 0; i < n; ++i) nodes_.push_back({.index = i, .name = "n" + std::to_string(i + 1)});
+    topology_ = Layout{.nodes = nodes_, .groups = std::move(groups)}.topology();
   }
+  const Topology& topology() const override { return topology_; }
   const std::vector<NodeInfo>& nodes() const override { return nodes_; }
   Powers powers() const override {
     Powers all{true, true, true, true, true, {std::begin(kPacketFaults), std::end(kPacketFaults)},
@@ -30,7 +32,7 @@ class FakeCluster : public Cluster,
     all.messages = true;
     return all;
   }
-  int leader() const override { return leader_; }
+  int leader(int group) const override { return topology_[group].contains(leader_) ? leader_ : -1; }
   bool runs(int node) const override { return !down.contains(node) && !paused.contains(node); }
   void kill(int node, Callback<Effect> done) override {
     down.insert(node);
@@ -82,7 +84,7 @@ class FakeCluster : public Cluster,
     answer(done);
   }
   void look_at_fault(const std::string&, int, Callback<Effect> done) override { answer(done); }
-  void await_election(Nanos, Callback<int> done) override { done(elected); }
+  void await_election(int, Nanos, Callback<int> done) override { done(elected); }
   void break_links(const LinkFault& fault, const std::vector<Cut>& links,
                    Callback<Effect> done) override {
     broken_links[fault.kind] = {fault, links};
@@ -135,6 +137,7 @@ class FakeCluster : public Cluster,
     done(Effect{!powerless, !powerless, "seen"});
   }
   std::vector<NodeInfo> nodes_;
+  Topology topology_;
 };
 
 }  // namespace assay

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/op_classes.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "workloads/gen/combinators.h"
 
@@ -158,11 +159,14 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   if (!slots_[worker].tallied) return;
   Tally& tally = tallies_[options_.node_of_worker[worker]];
   tally.answered |= working;
-  tally.write_answered |= working && op_class::writes(completion);
   if (slots_[worker].writes) {
     --tally.writes_open;
     tally.write_ended = context.now;
   }
+  if (const int shard = shard_ ? named_shard(options_.topology, completion.extra) : -1;
+      shard >= 0 && shard != shard_)
+    return;
+  tally.write_answered |= working && op_class::writes(completion);
   tally.ok += ok;
   tally.writes_ok += ok && op_class::writes(completion);
   tally.compactions += ok && completion.f == f::compact;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "checkers/history/rng.h"
+#include "checkers/history/topology.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
@@ -23,6 +24,7 @@ struct TrafficOptions {
   Symbol unprobed_key;              // too large to be read in bursts
   std::vector<int> node_of_worker;  // for every client worker
   int64_t idle_rate = 0;            // replaces `rate` while nothing happens; 0: it never does
+  Topology topology = Topology();
 };
 
 // What became of the operations that were sent to one node since Traffic::restart_tally.
@@ -58,6 +60,8 @@ class Traffic final : public Generator {
   // The workload sends nothing to these nodes until others are named. Probes still do.
   void spare(NodeSet nodes) { spared_ = std::move(nodes); }
 
+  // Successes on other shards than this group say nothing of its failover, and are not tallied.
+  void count_only(std::optional<int> shard) { shard_ = shard; }
   void restart_tally();
   const Tally& tally(int node) const { return tallies_[node]; }
   Tally tally(const NodeSet& nodes) const;
@@ -97,6 +101,7 @@ class Traffic final : public Generator {
   LoadLevel level_ = LoadLevel::kNormal;
   int until_idle_ = 0;  // operations
   bool stays_awake_ = false;
+  std::optional<int> shard_;
   NodeSet aimed_, spared_;
   std::deque<Symbol> written_;  // newest first
   size_t key_choice_ = 0;

@@ -37,7 +37,7 @@ class UpgradeRun : public NemesisRun {
     for (const auto& [option, value] : options_.settings)
       change.append(" ").append(option).append("=").append(value);
     cluster_.upgrades()->upgrade(
-        node, [this, op, node, change, led = cluster_.leader() >= 0, done](Result<Effect> seen) {
+        node, [this, op, node, change, led = cluster_.leader(0) >= 0, done](Result<Effect> seen) {
           if (seen)
             seen->evidence = cluster_.nodes()[node].name + ": " + change + "; " + seen->evidence;
           done(fault_started(op, cluster_, {node}, {},
@@ -58,7 +58,7 @@ class UpgradeRun : public NemesisRun {
     const bool complete = upgraded_.size() == cluster_.nodes().size();
     for (const NodeInfo& node : cluster_.nodes()) {
       if (!cluster_.runs(node.index) || (!complete && upgraded_.contains(node.index))) continue;
-      if (shape == "leader" && node.index == cluster_.leader()) return node.index;
+      if (shape == "leader" && node.index == cluster_.leader(0)) return node.index;
       due.push_back(node.index);
     }
     if (due.empty()) return std::nullopt;

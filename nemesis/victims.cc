@@ -2,22 +2,26 @@
 
 #include <algorithm>
 #include <memory>
-#include <numeric>
 #include <set>
 
 namespace assay {
 
-std::vector<int> choose_victims(std::string_view shape, const Cluster& cluster, Rng& rng) {
-  const int n = static_cast<int>(cluster.nodes().size());
-  std::vector<int> order(n);
-  std::iota(order.begin(), order.end(), 0);
+bool is_about_leader(std::string_view shape) {
+  return shape == "leader" || shape == "follower" || shape == "followers" || shape == "elected";
+}
+
+std::vector<int> choose_victims(std::string_view shape, const Cluster& cluster, Rng& rng,
+                                int group) {
+  const int n = cluster.topology()[group].size, leader = cluster.leader(group);
+  std::vector<int> order = cluster.topology()[group].nodes();
   rng.shuffle(order);
   if (const auto listed = listed_nodes(shape, cluster.nodes())) return *listed;
-  if (shape == "leader" && cluster.leader() >= 0) return {cluster.leader()};
-  if (shape == "followers") {
-    const int spared = cluster.leader() >= 0 ? cluster.leader() : order[0];
+  if (shape == "leader" && leader >= 0) return {leader};
+  if (shape == "followers" || shape == "follower") {
+    const int spared = leader >= 0 ? leader : order[0];
     std::erase(order, spared);
     if (order.empty()) order = {spared};
+    if (shape == "follower") order.resize(1);
     std::sort(order.begin(), order.end());
     return order;
   }
@@ -46,7 +50,7 @@ std::optional<std::vector<int>> listed_nodes(std::string_view list,
 }
 
 Result<Effect> aimed(std::string_view shape, bool leader_known, Result<Effect> effect) {
-  if (effect && (shape == "leader" || shape == "followers") && !leader_known)
+  if (effect && is_about_leader(shape) && shape != "elected" && !leader_known)
     effect->evidence =
         "no leader was known" + (effect->evidence.empty() ? "" : "; " + effect->evidence);
   return effect;

@@ -14,9 +14,11 @@
 namespace assay {
 
 // Node indexes for "one", "minority", "majority", "all", "leader" (one at random while no leader is
-// known), "followers" (all but that one) or a list of nodes ("n1+n3"), drawn from rng, in ascending
-// order.
-std::vector<int> choose_victims(std::string_view shape, const Cluster& cluster, Rng& rng);
+// known), "followers" (all but that one), "follower" (one of those) or a list of nodes ("n1+n3"),
+// drawn from rng among the nodes of a group, in ascending order.
+std::vector<int> choose_victims(std::string_view shape, const Cluster& cluster, Rng& rng,
+                                int group = 0);
+bool is_about_leader(std::string_view shape);
 
 // The nodes of a list such as "n1+n3", each once; absent where one is unknown.
 std::optional<std::vector<int>> listed_nodes(std::string_view list,

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/history/message_calls.h"
+#include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -79,7 +80,7 @@ std::vector<Unserved> AuditLedger::unserved() const {
 }
 
 FinalReadAudit::FinalReadAudit(const History& history) {
-  AuditLedger ledger(history.header().nodes.size());
+  AuditLedger ledger(Topology(history.header()).client_nodes().size());
   std::map<std::pair<Symbol, Symbol>, std::pair<Value, Token>> answers;  // the latest
   std::set<Symbol> asked_nodes, asked_keys;
   for (size_t id = 0; id < history.size(); ++id) {

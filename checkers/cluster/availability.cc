@@ -12,6 +12,7 @@
 #include "checkers/cluster/service_gaps.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/registry.h"
@@ -35,7 +36,10 @@ class ProgressCheck {
   }
 
   Verdict run() {
-    check_outages();
+    check_outages(topology_, kWholeStore);
+    for (int group = 0; group < topology_.group_count(); ++group)
+      if (topology_[group].shard > 0) check_shard(group);
+    note_longest_gaps();
     audit_operations();
     audit_final_reads();
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
@@ -51,23 +55,40 @@ class ProgressCheck {
  private:
   enum class Asked : uint8_t { kAnyNode, kEveryNode };
 
-  void check_outages() {
-    const std::vector<OwedSpan> reads = owed(header_, timeline_, OwedService::kReads);
-    const std::vector<OwedSpan> writes = owed(header_, timeline_, OwedService::kWrites);
+  static constexpr int kWholeStore = -1;
+
+  void check_shard(int group) {
+    if (std::ranges::count(requests_, group, &ClientRequest::shard) > 0)
+      return check_outages(
+          claimed::independent_shards(header_.raw) ? topology_.serving(group) : topology_, group);
+    verdict_.facts.emplace_back(
+        fact::kNotTested,
+        fmt::format("availability of {}: no response names it or one of its nodes",
+                    topology_[group].name));
+  }
+
+  void check_outages(const Topology& needed, int shard) {
+    const std::vector<OwedSpan> reads = owed(header_, needed, timeline_, OwedService::kReads);
+    const std::vector<OwedSpan> writes = owed(header_, needed, timeline_, OwedService::kWrites);
+    const std::string where = shard == kWholeStore ? "" : " on " + topology_[shard].name;
+    const auto service = [&](const ServiceGaps::Filter& filter) {
+      return ServiceGaps(history_, needed, requests_, [&](const ClientRequest& request) {
+        return (shard == kWholeStore || request.shard == shard) && filter(request);
+      });
+    };
     // A watch may end well on a node that is cut off, and a full store may still take deletes.
-    const ServiceGaps all(history_, requests_, [](const ClientRequest& request) {
+    const ServiceGaps all = service([](const ClientRequest& request) {
       return request.kind != f::watch || request.outcome != RequestOutcome::kServed;
     });
-    const ServiceGaps storing(history_, requests_, [](const ClientRequest& request) {
-      return request.writes && request.kind != f::delete_;
-    });
-    const ServiceGaps accepted(history_, requests_, [](const ClientRequest& request) {
+    const ServiceGaps storing = service(
+        [](const ClientRequest& request) { return request.writes && request.kind != f::delete_; });
+    const ServiceGaps accepted = service([](const ClientRequest& request) {
       return request.outcome == RequestOutcome::kFailed ||
              (request.outcome == RequestOutcome::kServed && request.kind != f::watch);
     });
-    report_outages("operation", all, reads, Asked::kEveryNode);
-    report_outages("operation", accepted, reads, Asked::kAnyNode);
-    report_outages("write", storing, writes, Asked::kEveryNode);
+    report_outages("operation" + where, all, reads, Asked::kEveryNode);
+    report_outages("operation" + where, accepted, reads, Asked::kAnyNode);
+    report_outages("write" + where, storing, writes, Asked::kEveryNode);
     std::set<std::string_view> kinds;
     for (const ClientRequest& request : requests_)
       if (request.outcome != RequestOutcome::kServed) kinds.insert(request.kind.text());
@@ -76,11 +97,14 @@ class ProgressCheck {
       const auto of_kind = [kind = Symbol(name)](const ClientRequest& one) {
         return one.kind == kind;
       };
-      report_outages(name, {history_, requests_, of_kind}, writes, Asked::kEveryNode);
+      report_outages(std::string(name) + where, service(of_kind), writes, Asked::kEveryNode);
     }
-    note_longest_gaps(all.outages(reads, kNever), storing.outages(reads, kNever));
-    note_gap_not_owed("operation", all, OwedService::kReads);
-    note_gap_not_owed("write", storing, OwedService::kWrites);
+    for (const Outage& one : all.outages(reads, kNever))
+      longest_ = std::max(longest_, one.gap.length());
+    for (const Outage& one : storing.outages(reads, kNever))
+      longest_for_writes_ = std::max(longest_for_writes_, one.gap.length());
+    note_gap_not_owed("operation" + where, all, needed, OwedService::kReads);
+    note_gap_not_owed("write" + where, storing, needed, OwedService::kWrites);
   }
 
   bool is_reported(const demand::Gap& gap) const {
@@ -97,7 +121,8 @@ class ProgressCheck {
       if ((asked == Asked::kEveryNode && !on_every_node) || is_reported(gap)) continue;
       reported_.push_back(gap);
       const Nanos inside = gap.begin + Nanos{1};
-      const bool starting = connected_majority(header_, timeline_.faults, inside, inside).empty();
+      const bool starting =
+          healthy_quorum(header_, service.topology(), timeline_.faults, inside, inside).empty();
       const std::string text =
           fmt::format("{} although a majority {}: {} {} (allowed: {})", gap_text(what, gap),
                       starting ? "had been restarted" : "was healthy",
@@ -112,23 +137,22 @@ class ProgressCheck {
                        format_point(gap.end));
   }
 
-  void note_longest_gaps(const std::vector<Outage>& of_all, const std::vector<Outage>& of_writes) {
-    if (of_all.empty()) return;
-    const Nanos longest = of_all.front().gap.length();
-    verdict_.counts.emplace_back(count_name::kLongestGapMs, to_ms(longest));
-    seen_.push_back("longest gap " + format_duration(longest));
-    if (of_writes.empty()) return;
-    const Nanos for_writes = of_writes.front().gap.length();
-    verdict_.counts.emplace_back("longest write gap ms", to_ms(for_writes));
-    if (for_writes > longest + milliseconds(100))
-      seen_.back() += fmt::format(" ({} for writes)", format_duration(for_writes));
+  void note_longest_gaps() {
+    if (longest_ == Nanos{}) return;
+    verdict_.counts.emplace_back(count_name::kLongestGapMs, to_ms(longest_));
+    seen_.insert(seen_.begin(), "longest gap " + format_duration(longest_));
+    if (longest_for_writes_ == Nanos{}) return;
+    verdict_.counts.emplace_back("longest write gap ms", to_ms(longest_for_writes_));
+    if (longest_for_writes_ > longest_ + milliseconds(100))
+      seen_.front() += fmt::format(" ({} for writes)", format_duration(longest_for_writes_));
   }
 
   // A long gap beside a connected majority stays visible, although it is not the store's fault.
-  void note_gap_not_owed(std::string_view what, const ServiceGaps& gaps, OwedService service) {
+  void note_gap_not_owed(std::string_view what, const ServiceGaps& gaps, const Topology& needed,
+                         OwedService service) {
     ClusterTimeline undelayed = timeline_;
     undelayed.backoffs.clear();
-    for (const Outage& outage : gaps.outages(owed(header_, undelayed, service), gap_max_)) {
+    for (const Outage& outage : gaps.outages(owed(header_, needed, undelayed, service), gap_max_)) {
       const demand::Gap& gap = outage.gap;
       const auto backoff = std::ranges::find_if(timeline_.backoffs, [&](const FaultInterval& one) {
         return one.asked < gap.end && one.healed_at > gap.begin;
@@ -158,7 +182,7 @@ class ProgressCheck {
   }
 
   void audit_operations() {
-    AuditLedger ledger(header_.nodes.size());
+    AuditLedger ledger(topology_.client_nodes().size());
     Nanos first_served = kNever;
     for (const ClientRequest& request : requests_) {
       if (request.begin >= audit_begin_) ledger.add(request);
@@ -216,11 +240,13 @@ class ProgressCheck {
 
   const History& history_;
   const HistoryHeader& header_ = history_.header();
+  const Topology topology_{header_};
   const std::vector<ClientRequest> requests_ = client_requests(history_);
   const Nanos gap_max_ = gap_max_of(header_);
   const Nanos audit_time_ = audit_time_of(header_);
   ClusterTimeline timeline_ = cluster_timeline(history_);
   Nanos last_heal_, audit_begin_;
+  Nanos longest_, longest_for_writes_;  // gaps
   Verdict verdict_{.name = "availability"};
   std::vector<std::string> seen_;
   std::vector<demand::Gap> reported_;

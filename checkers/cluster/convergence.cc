@@ -20,6 +20,7 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
+#include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -42,7 +43,7 @@ std::string says(const Operation& op, const KeyEvent& read) {
 class Answers {
  public:
   explicit Answers(const History& history) {
-    for (const std::string& node : history.header().nodes) keys_[node];
+    for (const int node : Topology(history.header()).client_nodes()) keys_[history.header().nodes[node]];
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation op = history[id];
       if (!op.node().empty() && phase_of(op) == "final") keys_[std::string(op.node().text())];

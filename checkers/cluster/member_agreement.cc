@@ -16,6 +16,7 @@
 #include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
 #include "checkers/history/rules.h"
+#include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -152,14 +153,13 @@ std::string disagreement(const std::map<Symbol, StatusSample>& latest, size_t no
   return "";
 }
 
-std::optional<Verdict> check_convergence(const History& history,
+std::optional<Verdict> check_convergence(const History& history, size_t nodes,
                                          const std::vector<StatusSample>& samples) {
-  const auto& nodes = history.header().nodes;
   Nanos due{-1};
   for (const PhaseChange& change : phase_changes(history)) {
     if (due.count < 0 && change.phase == "recovery") due = change.begin;
   }
-  if (nodes.empty() || due.count < 0) return std::nullopt;
+  if (nodes == 0 || due.count < 0) return std::nullopt;
   for (const FaultInterval& fault : fault_intervals(history)) {
     if (fault.healed_at == kNever)
       return std::nullopt;  // members that are still cut off owe nothing
@@ -171,7 +171,7 @@ std::optional<Verdict> check_convergence(const History& history,
   for (const StatusSample& sample : samples) {
     if (sample.time < due) continue;
     latest[sample.node] = sample;
-    why = disagreement(latest, nodes.size());
+    why = disagreement(latest, nodes);
     if (why.empty()) {
       verdict.reason = "all members converged " + format_duration(sample.time - due) +
                        " after the recovery began";
@@ -215,6 +215,38 @@ std::optional<Verdict> check_invariants(const History& history) {
   return Verdict{.name = "invariants", .reason = "Raft's invariants held after every simulated step"};
 }
 
+struct GroupReports {
+  size_t nodes = 0;
+  std::vector<StatusSample> samples;
+  std::vector<ChainLine> chains;
+};
+
+// Each group has a log and terms of its own.
+std::vector<GroupReports> reports_by_group(const History& history) {
+  const Topology topology(history.header());
+  std::vector<GroupReports> groups;
+  for (const NodeGroup& group : topology.groups()) groups.push_back({static_cast<size_t>(group.size)});
+  for (const StatusSample& one : status_samples(history)) groups[topology.group_of(one.node)].samples.push_back(one);
+  for (const ChainLine& one : chain_lines(history)) groups[topology.group_of(one.node)].chains.push_back(one);
+  const auto has_position = [](const StatusSample& one) { return one.term >= 0 || one.applied >= 0; };
+  std::erase_if(groups, [&](const GroupReports& group) {
+    return topology.has_groups() && group.chains.empty() && std::ranges::none_of(group.samples, has_position);
+  });
+  return groups;
+}
+
+std::optional<Verdict> worst_of_groups(const std::vector<GroupReports>& groups, const auto& check) {
+  std::optional<Verdict> worst;
+  const auto rank = [](const Verdict& verdict) { return std::pair(verdict.safety, verdict.progress); };
+  for (const GroupReports& group : groups)
+    if (std::optional<Verdict> one = check(group); one && (!worst || rank(*one) > rank(*worst))) worst = std::move(one);
+  return worst;
+}
+
+std::optional<Verdict> check_elections(const std::vector<GroupReports>& groups) {
+  return worst_of_groups(groups, [](const GroupReports& group) { return check_elections(group.samples); });
+}
+
 class MemberAgreement : public Checker {
  public:
   std::string_view name() const override { return "member-agreement"; }
@@ -237,17 +269,21 @@ class MemberAgreement : public Checker {
       verdict.reason = "no member reported its state";
       return verdict;
     }
-    const std::vector<StatusSample> samples = status_samples(history);
-    verdict.counts = {{"status samples", static_cast<int64_t>(samples.size())}};
+    const std::vector<GroupReports> groups = reports_by_group(history);
+    int64_t samples = 0;
+    for (const GroupReports& group : groups) samples += std::ssize(group.samples);
+    verdict.counts = {{"status samples", samples}};
+    const auto chains = [](const GroupReports& group) { return check_chains(group.samples, group.chains); };
+    const auto converged = [&](const GroupReports& group) { return check_convergence(history, group.nodes, group.samples); };
     if (auto child = check_invariants(history)) verdict.add(std::move(*child));
-    if (auto child = check_chains(samples, chain_lines(history))) {
+    if (auto child = worst_of_groups(groups, chains)) {
       verdict.add(std::move(*child));
     } else {
       verdict.facts.emplace_back(fact::kNotTested,
                                  "log agreement: members report no chain hash");
     }
-    if (auto child = check_elections(samples)) verdict.add(std::move(*child));
-    if (auto child = check_convergence(history, samples)) verdict.add(std::move(*child));
+    if (auto child = check_elections(groups)) verdict.add(std::move(*child));
+    if (auto child = worst_of_groups(groups, converged)) verdict.add(std::move(*child));
     if (verdict.reason.empty() && !verdict.children.empty()) {
       verdict.reason = verdict.children.front().reason;
     } else if (verdict.children.empty()) {
@@ -259,7 +295,7 @@ class MemberAgreement : public Checker {
   }
 
   bool refutes_excerpt(const History& excerpt) const override {
-    const auto elections = check_elections(status_samples(excerpt));
+    const auto elections = check_elections(reports_by_group(excerpt));
     return elections && elections->safety == Safety::kInvalid;
   }
 };

@@ -7,6 +7,9 @@
 // a span is answered ok before the span ends. The voters are the header's nodes, less those that a
 // membership change has removed; one whose membership is in doubt counts where that excuses the store.
 //
+// With groups, that must hold for every group with data, since any of them might serve the request.
+// Stateless nodes pass nothing on between the others.
+//
 // Changes and reads are parts of their own. Reads are judged where the store claims that each asks a
 // majority: a leader with a lease may rightly answer one just after it was cut off, and whether an answer
 // was out of date is for the checker "linearizable" to say. A write that may have changed nothing is judged
@@ -29,6 +32,7 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/owed.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -71,9 +75,9 @@ struct Voters {
   uint64_t certain;
   uint64_t possible;
 
-  bool lack_majority(uint64_t nodes) const {
-    const uint64_t voters = certain | (possible & nodes);
-    return !is_majority(std::popcount(nodes & voters), std::popcount(voters));
+  bool lack_quorum(uint64_t nodes, const NodeGroup& group) const {
+    const uint64_t voters = (certain | (possible & nodes)) & group.mask();
+    return group.votes ? !is_majority(std::popcount(nodes & voters), std::popcount(voters)) : (nodes & voters) == 0;
   }
 };
 
@@ -104,11 +108,17 @@ Voters voters_during(const Span& span, const std::vector<FaultInterval>& changes
 // Links between the nodes of the header, by number, without those that are cut.
 class Links {
  public:
-  explicit Links(size_t nodes) : out_(nodes, nodes >= 64 ? ~0ull : (1ull << nodes) - 1) {}
+  explicit Links(const Topology& topology)
+      : topology_(topology), out_(topology.nodes().size(), ~0ull >> (64 - topology.nodes().size())) {
+    for (const NodeGroup& group : topology.groups())
+      if (group.type == GroupType::kStateless) stateless_ |= group.mask();
+  }
   void cut(size_t from, size_t to) { out_[from] &= ~(1ull << to); }
   // At most half of the voters get what it sends, or at most half reach it.
   bool minority(size_t node, const Voters& voters) const {
-    return voters.lack_majority(reached(node)) || voters.lack_majority(reaching(node));
+    return std::ranges::all_of(topology_.groups(), [&, out = reached(node), in = reaching(node)](const NodeGroup& group) {
+      return group.type != GroupType::kData || voters.lack_quorum(out, group) || voters.lack_quorum(in, group);
+    });
   }
 
  private:
@@ -116,7 +126,7 @@ class Links {
     uint64_t seen = 1ull << node;
     for (uint64_t todo = seen; todo;) {
       const uint64_t more = out_[static_cast<size_t>(std::countr_zero(todo))] & ~seen;
-      todo = (todo & (todo - 1)) | more;
+      todo = (todo & (todo - 1)) | (more & ~stateless_);
       seen |= more;
     }
     return seen;
@@ -127,7 +137,9 @@ class Links {
       if (reached(from) >> node & 1) seen |= 1ull << from;
     return seen;
   }
+  const Topology& topology_;
   std::vector<uint64_t> out_;
+  uint64_t stateless_ = 0;
 };
 
 // The spans in which each node is bound to be silent.
@@ -137,14 +149,15 @@ std::map<Symbol, std::vector<Span>> silent_spans(const History& history) {
   std::map<Symbol, std::vector<Span>> silent;
   std::map<Symbol, size_t> number;
   for (const std::string& node : header.nodes) number.emplace(Symbol(node), number.size());
-  if (number.empty() || number.size() > 64) return silent;
+  if (number.empty() || header.nodes.size() > 64) return silent;
+  const Topology topology(header);
   std::set<Nanos> bounds;
   for (const FaultInterval& cut : cuts) bounds.insert({cut.begin, cut.end});
   for (const FaultInterval& change : changes)
     bounds.insert({change.asked, change.begin, change.end, change.healed_at});
   for (auto at = bounds.begin(); at != bounds.end() && std::next(at) != bounds.end(); ++at) {
     const Span span{*at, *std::next(at)};
-    Links links(number.size());
+    Links links(topology);
     for (const FaultInterval& cut : cuts) {
       if (cut.begin > span.begin || cut.end < span.end) continue;
       for (const auto& [from, to] : cut.cut)
@@ -180,6 +193,7 @@ class MinoritySilence : public Checker {
     const bool reads_latest = claimed::linearizable_reads(history.header());
     const bool reads_ask = claims_quorum_reads(history.header());
     bool write_prevented = false;  // a client that reads before it writes got no further
+    const Routing routing(history.header());
     NoOpWrites no_ops(history);
     std::map<std::pair<Symbol, bool>, size_t> told;
     std::set<std::pair<Symbol, bool>> keys;  // with an anomaly
@@ -191,7 +205,7 @@ class MinoritySilence : public Checker {
         break;
       }
       const Operation op = history[id];
-      const auto of = silent.find(op.node());
+      const auto of = silent.find(routing.receiver(op));
       if (of == silent.end() || op.invoke_time().count < 0 || op.f() == f::watch) continue;
       if (op.f() == f::lease_renew) continue;  // a leader may renew on its own
       if (op.f() == f::dequeue || op.f() == f::ack) continue;  // need no quorum to be at least once
@@ -213,12 +227,12 @@ class MinoritySilence : public Checker {
       ++broken;
       Verdict& part = reads ? latest : changes;
       const bool is_new_key = keys.emplace(op.key(), reads).second;
-      if (told[{op.node(), reads}]++ > 0 || told.size() > 10) {
+      if (told[{of->first, reads}]++ > 0 || told.size() > 10) {
         part.safety = Safety::kInvalid;
         if (is_new_key) add_unlisted_anomaly(anomaly_of(history, {&id, 1}), part);
         continue;
       }
-      part.add(tell(op, *span));
+      part.add(tell(op, of->first, *span));
     }
     if (reads_asked > 0) verdict.add(std::move(latest));
     if (changes_asked > 0) verdict.add(std::move(changes));
@@ -233,6 +247,14 @@ class MinoritySilence : public Checker {
              " on such nodes left to the linearizable checker, because quorum reads are not claimed";
     if (asked == 0 && write_prevented && is_audited_run(history.header())) {
       verdict.reason = "isolated nodes refused the reads that precede this workload's writes";
+      verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
+      return verdict;
+    }
+    const Topology topology(history.header());
+    const auto has_clients = [&](const auto& of) { return topology.serves_clients(of.first); };
+    if (asked == 0 && !silent.empty() &&
+        (claimed::routing(history.header().raw) || std::ranges::none_of(silent, has_clients))) {
+      verdict.reason = "requests are routed, and no response names an isolated node";
       verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
       return verdict;
     }
@@ -262,17 +284,17 @@ class MinoritySilence : public Checker {
     const Span& span = *std::prev(next);
     return time < span.end ? &span : nullptr;
   }
-  static Verdict tell(const Operation& op, const Span& span) {
-    Verdict child{.name = std::string(op.node().text()), .safety = Safety::kInvalid};
-    child.reason = "success without a quorum on " + std::string(op.node().text());
-    const std::string cut = std::string(op.node().text()) +
+  static Verdict tell(const Operation& op, Symbol node, const Span& span) {
+    Verdict child{.name = std::string(node.text()), .safety = Safety::kInvalid};
+    child.reason = "success without a quorum on " + std::string(node.text());
+    const std::string cut = std::string(node.text()) +
                             " was isolated from every majority from " +
                             format_point(span.begin) + " to " +
                             (span.end == kNever ? "the end" : format_point(span.end));
     child.witness = Witness{
         .operations = {op.id()},
         .lines = {author_text(op) + " successfully completed " + std::string(op.f().text()) + " " +
-                      std::string(op.key().text()) + " on " + std::string(op.node().text()) + ", " +
+                      std::string(op.key().text()) + " on " + std::string(node.text()) + ", " +
                       (span.end == kNever ? "during a partition that was never healed"
                                           : format_duration(span.end - op.return_time()) +
                                                 " before that node's partition was healed"),

@@ -140,10 +140,10 @@ class Audit {
 
   void note_spared_nodes() {
     for (FaultTally& tally : verdict_.faults) {
-      LeaderCoverage coverage(header_);
+      LeaderCoverage coverage(header_, tally.effect);
       for (const FaultInterval& fault : faults_)
         if (fault.kind == tally.kind && fault.installed && fault.bit)
-          coverage.add(fault, timeline_.view.leader_at(fault.asked));
+          coverage.add(fault, timeline_.view.leaders_at(fault.asked));
       tally.spared = coverage.spared();
     }
   }
@@ -426,7 +426,7 @@ class Audit {
   const std::vector<StatusSample> samples_;
   const std::vector<ClockOffset> clocks_;
   const ClusterTimeline timeline_ = cluster_timeline(history_);
-  const std::vector<OwedSpan> owed_ = owed(header_, timeline_, OwedService::kReads);
+  const std::vector<OwedSpan> owed_ = owed(header_, Topology(header_), timeline_, OwedService::kReads);
   const Nanos after_heal_ = kAfterHeal + stated_recovery_time(header_);
   const bool paced_ = header_.raw["sequences"].is_array();
   Verdict verdict_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/demand.h"
+#include "checkers/history/routing.h"
 
 namespace assay {
 namespace {
@@ -45,9 +46,11 @@ ClientRequest client_request(const Operation& op) {
 std::vector<ClientRequest> client_requests(const History& history) {
   std::vector<ClientRequest> requests;
   requests.reserve(history.size());
+  const std::vector<int> shards = Routing(history.header()).shards(history);
   for (size_t id = 0; id < history.size(); ++id) {
     requests.push_back(client_request(history[id]));
     requests.back().end = std::min(requests.back().end, history.end_time());
+    requests.back().shard = shards[id];
   }
   return requests;
 }

@@ -20,6 +20,7 @@ struct ClientRequest {
   RequestOutcome outcome = RequestOutcome::kFailed;
   bool writes = false;
   bool declined = false;  // served, but not ok
+  int shard = -1;         // its group, where the history tells
 };
 
 Symbol request_kind(const Op& op);

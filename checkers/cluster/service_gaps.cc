@@ -4,9 +4,9 @@
 
 namespace assay {
 
-ServiceGaps::ServiceGaps(const History& history, const std::vector<ClientRequest>& requests,
-                         const Filter& filter)
-    : voters_(history.header().nodes.size()),
+ServiceGaps::ServiceGaps(const History& history, Topology topology,
+                         const std::vector<ClientRequest>& requests, const Filter& filter)
+    : topology_(std::move(topology)),
       load_(history, [&](const Operation& op) { return filter(requests[op.id()]); }),
       served_{kNever} {
   for (const ClientRequest& request : requests)
@@ -24,7 +24,7 @@ std::vector<MajoritySpan> ServiceGaps::stable_quorums(const std::vector<OwedSpan
     std::vector<Symbol> stayed;
     if (!stable.empty() && span->keeps_leader) stayed = stable.back().members;
     std::erase_if(stayed, [&](Symbol node) { return std::ranges::count(span->quorum, node) == 0; });
-    if (is_majority(stayed.size(), voters_)) {
+    if (topology_.works_with(stayed)) {
       stable.back() = {stable.back().begin, std::min(to, span->end), std::move(stayed)};
     } else {
       stable.push_back({std::max(from, span->begin), std::min(to, span->end), span->quorum});
@@ -47,10 +47,11 @@ std::vector<Outage> ServiceGaps::outages(const std::vector<OwedSpan>& spans, Nan
       const auto late = load_.invoked_in(gap->end - (gap->end - gap->begin) / 2, gap->end);
       // The request that ended the outage does not count, unless it had to wait.
       const auto was_asked = [&](Symbol node) {
-        return std::ranges::any_of(late, [&](const demand::Load::Request& one) {
-          return one.node == node &&
-                 (one.end < served || gap->end - one.begin > demand::kRetryPauseMax);
-        });
+        return !topology_.serves_clients(node) ||
+               std::ranges::any_of(late, [&](const demand::Load::Request& one) {
+                 return one.node == node &&
+                        (one.end < served || gap->end - one.begin > demand::kRetryPauseMax);
+               });
       };
       found.push_back({*gap, span.end == served && served - gap->end <= demand::kRetryPauseMax,
                        std::ranges::all_of(span.members, was_asked)});

@@ -22,8 +22,10 @@ class ServiceGaps {
   using Filter = std::function<bool(const ClientRequest&)>;
 
   // The service consists of the `requests` of the history that pass the filter.
-  ServiceGaps(const History& history, const std::vector<ClientRequest>& requests,
+  ServiceGaps(const History& history, Topology topology, const std::vector<ClientRequest>& requests,
               const Filter& filter);
+
+  const Topology& topology() const { return topology_; }
 
   // Longest first: all that are longer than `allowed`, and the longest in any case.
   std::vector<Outage> outages(const std::vector<OwedSpan>& spans, Nanos allowed) const;
@@ -32,7 +34,7 @@ class ServiceGaps {
   std::vector<MajoritySpan> stable_quorums(const std::vector<OwedSpan>& spans, Nanos from,
                                            Nanos to) const;
 
-  const size_t voters_;
+  const Topology topology_;
   const demand::Load load_;
   std::vector<Nanos> served_;  // sorted, and ends with kNever
 };

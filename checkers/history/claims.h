@@ -73,8 +73,10 @@ struct ClaimReader {
 
 // As in claimed::failover(history.header().raw).
 namespace claimed {
+// NOLINTBEGIN(bugprone-macro-parentheses): `name` is being declared
 #define ASSAY_CLAIM(name, type, fallback, source, record, text) \
   extern const ClaimReader<claim_type::type, ClaimRecord::record> name;
+// NOLINTEND(bugprone-macro-parentheses)
 #include "checkers/history/claims.def"
 #undef ASSAY_CLAIM
 

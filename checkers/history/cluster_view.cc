@@ -12,12 +12,19 @@ bool says_it_leads(const StatusSample& sample) { return sample.role == "leader";
 
 }  // namespace
 
-Symbol primary_of(const HistoryHeader& header) {
-  const bool elects = header.nodes.size() > 1 && claimed::failover(header.raw);
-  return elects || header.nodes.empty() ? Symbol() : Symbol(header.nodes.front());
+Symbol primary_of(const HistoryHeader& header, const Topology& topology, const NodeGroup& group) {
+  const bool elects = group.size > 1 && claimed::failover(header.raw);
+  return elects || group.size == 0 || group.type != GroupType::kData
+             ? Symbol()
+             : topology.nodes()[group.first];
 }
 
-ClusterView::ClusterView(const History& history) : primary_(primary_of(history.header())) {
+ClusterView::ClusterView(Topology topology)
+    : topology_(std::move(topology)), groups_(topology_.groups().size()) {}
+
+ClusterView::ClusterView(const History& history) : ClusterView(Topology(history.header())) {
+  for (int i = 0; i < topology_.group_count(); ++i)
+    groups_[i].primary = primary_of(history.header(), topology_, topology_[i]);
   for (const Observation& line : history.observations()) {
     if (const auto sample = status_sample(line)) add(*sample);
     if (line.op.f == f::exit)
@@ -28,24 +35,26 @@ ClusterView::ClusterView(const History& history) : primary_(primary_of(history.h
 }
 
 void ClusterView::add(const StatusSample& sample) {
-  Member& member = members_[sample.node.text()];
+  const int group = topology_.group_of(sample.node);
+  Member& member = groups_[group].members[sample.node.text()];
   if (!says_it_leads(member.last)) member.led_since = sample.time;
-  if (sample.applied >= 0) track_lag(member, sample);
+  if (sample.applied >= 0) track_lag(groups_[group], member, sample);
   member.last = sample;
-  track_leader(sample.time);
+  track_leader(group, sample.time);
 }
 
-void ClusterView::track_leader(Nanos now) {
+void ClusterView::track_leader(int group, Nanos now) {
   const Member* leader = nullptr;
   const auto rank = [](const Member& one) { return std::pair(one.last.term, one.led_since); };
-  for (const auto& [name, member] : members_)
+  for (const auto& [name, member] : groups_[group].members)
     if (says_it_leads(member.last) && (leader == nullptr || rank(member) > rank(*leader)))
       leader = &member;
   const Symbol node = leader != nullptr ? leader->last.node : Symbol();
-  if (primary_.empty() && node != leader_at(now)) leaders_[now] = node;
+  if (groups_[group].primary.empty() && node != leader_at(now, group))
+    groups_[group].leaders[now] = node;
 }
 
-void ClusterView::track_lag(Member& member, const StatusSample& sample) {
+void ClusterView::track_lag(Group& group, Member& member, const StatusSample& sample) {
   const Nanos now = sample.time;
   if (member.lags && sample.applied > member.applied) {
     const auto last =
@@ -58,23 +67,40 @@ void ClusterView::track_lag(Member& member, const StatusSample& sample) {
   }
   member.applied = sample.applied;
   int64_t head = 0;
-  for (const auto& [name, other] : members_) head = std::max(head, other.applied);
-  heads_.emplace_back(now, head);
-  while (heads_.size() > 1 && heads_[1].first <= now - kUsualLag) heads_.pop_front();
+  for (const auto& [name, other] : group.members) head = std::max(head, other.applied);
+  group.heads.emplace_back(now, head);
+  while (group.heads.size() > 1 && group.heads[1].first <= now - kUsualLag) group.heads.pop_front();
   // A node that lags has to come closer than the usual lag, or it would alternate.
-  member.lags = member.applied < std::min(head, member.lags ? member.head : heads_.front().second);
+  member.lags =
+      member.applied < std::min(head, member.lags ? member.head : group.heads.front().second);
   member.head = head;
 }
 
-Symbol ClusterView::leader_at(Nanos time) const {
-  const auto next = leaders_.upper_bound(time);
-  return next == leaders_.begin() ? primary_ : std::prev(next)->second;
+Symbol ClusterView::leader_at(Nanos time, int group) const {
+  const auto& leaders = groups_[group].leaders;
+  const auto next = leaders.upper_bound(time);
+  return next == leaders.begin() ? groups_[group].primary : std::prev(next)->second;
+}
+
+std::vector<Symbol> ClusterView::leaders_at(Nanos time) const {
+  std::vector<Symbol> leaders(groups_.size());
+  for (int group = 0; group < topology_.group_count(); ++group)
+    leaders[group] = leader_at(time, group);
+  return leaders;
+}
+
+std::vector<Nanos> ClusterView::leader_changes() const {
+  std::vector<Nanos> times;
+  for (const Group& group : groups_)
+    for (const auto& [time, leader] : group.leaders) times.push_back(time);
+  return times;
 }
 
 bool ClusterView::has_lagging_node() const {
-  return std::ranges::any_of(members_, [](const auto& member) {
-    return member.second.lags && member.second.last.reachable();
-  });
+  for (const Group& group : groups_)
+    for (const auto& [name, member] : group.members)
+      if (member.lags && member.last.reachable()) return true;
+  return false;
 }
 
 bool ClusterView::is_catching_up(Nanos now) const {

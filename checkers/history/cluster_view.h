@@ -7,6 +7,7 @@
 #include <map>
 #include <vector>
 
+#include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -19,18 +20,18 @@ class ClusterView {
     Nanos begin, end;
   };
 
-  // `primary` leads whatever the samples say; empty for a store that elects its leader.
-  explicit ClusterView(Symbol primary = {}) : primary_(primary) {}
+  explicit ClusterView(Topology topology = Topology());
   explicit ClusterView(const History& history);
 
   void add(const StatusSample& sample);  // in order of time
 
-  // Of the nodes that say they lead, the one with the highest term, or else the latest to begin.
-  // Empty if there is none.
-  Symbol leader_at(Nanos time) const;
-  const std::map<Nanos, Symbol>& leader_changes() const { return leaders_; }
+  // Of a group's nodes that say they lead, the one with the highest term, or else the latest to
+  // begin. Empty if there is none.
+  Symbol leader_at(Nanos time, int group) const;
+  std::vector<Symbol> leaders_at(Nanos time) const;  // by group
+  std::vector<Nanos> leader_changes() const;
 
-  // Whether a node lacks entries that another had applied a second earlier.
+  // Whether a node lacks entries that another of its group had applied a second earlier.
   bool has_lagging_node() const;
   bool is_catching_up(Nanos now) const;
   const std::vector<CatchUp>& catch_ups() const { return catch_ups_; }
@@ -46,18 +47,23 @@ class ClusterView {
     bool lags = false;
   };
 
-  void track_leader(Nanos now);
-  void track_lag(Member& member, const StatusSample& sample);
+  struct Group {
+    Symbol primary;  // leads whatever the samples say
+    std::map<std::string_view, Member> members;
+    std::map<Nanos, Symbol> leaders;
+    std::deque<std::pair<Nanos, int64_t>> heads;  // of the last second
+  };
 
-  Symbol primary_;
-  std::map<std::string_view, Member> members_;
-  std::map<Nanos, Symbol> leaders_;
-  std::deque<std::pair<Nanos, int64_t>> heads_;  // of the last second
+  void track_leader(int group, Nanos now);
+  void track_lag(Group& group, Member& member, const StatusSample& sample);
+
+  Topology topology_;
+  std::vector<Group> groups_;
   std::vector<CatchUp> catch_ups_;
 };
 
-// The node that always leads, by the claims; empty if any may.
-Symbol primary_of(const HistoryHeader& header);
+// The node that always leads a group, by the claims; empty if any may.
+Symbol primary_of(const HistoryHeader& header, const Topology& topology, const NodeGroup& group);
 
 // A wait that goes on while the store makes progress.
 struct ProgressWait {

@@ -37,17 +37,34 @@ std::vector<FaultInterval> impairments(const HistoryHeader& header,
 // The cluster at one time.
 class ClusterMoment {
  public:
-  ClusterMoment(const HistoryHeader& header, const std::vector<FaultInterval>& faults, Nanos time,
-                Symbol leader, std::vector<Symbol> catching_up = {})
-      : header_(header), time_(time), leader_(leader) {
+  ClusterMoment(const HistoryHeader& header, const Topology& topology,
+                const std::vector<FaultInterval>& faults, Nanos time, std::vector<Symbol> leaders,
+                const std::vector<Symbol>& catching_up = {})
+      : header_(header), topology_(topology), time_(time), leaders_(std::move(leaders)) {
     for (const FaultInterval& fault : faults)
       if (fault.asked <= time && time <= fault.healed_at) faults_.push_back(fault);
     quorum_ = majority_without(catching_up);
-    if (leader.empty() || is_among(quorum_, leader)) return;
     // A partial partition leaves several majorities, and the leader's is the one that serves.
-    std::vector<Symbol> excluded = std::move(catching_up);
-    std::ranges::copy(badly_linked_to(leader), std::back_inserter(excluded));
-    if (auto own = majority_without(excluded); is_among(own, leader)) quorum_ = std::move(own);
+    for (const Symbol leader : leaders_) {
+      if (leader.empty() || is_among(quorum_, leader)) continue;
+      std::vector<Symbol> excluded = catching_up;
+      std::ranges::copy(badly_linked_to(leader), std::back_inserter(excluded));
+      if (auto own = majority_without(excluded); is_among(own, leader)) quorum_ = std::move(own);
+    }
+  }
+
+  // Whether no group that is needed may have had to elect since the quorum was `earlier`.
+  bool keeps_leaders_of(const std::vector<Symbol>& earlier) const {
+    for (int i = 0; i < topology_.group_count(); ++i) {
+      if (!topology_[i].is_needed() || topology_[i].type == GroupType::kStateless) continue;
+      const bool unchanged = std::ranges::all_of(topology_[i].nodes(), [&](int node) {
+        return is_among(earlier, topology_.nodes()[node]) ==
+               is_among(quorum_, topology_.nodes()[node]);
+      });
+      if (!unchanged && !(is_among(earlier, leaders_[i]) && is_among(quorum_, leaders_[i])))
+        return false;
+    }
+    return true;
   }
 
   const std::vector<Symbol>& quorum() const { return quorum_; }
@@ -61,16 +78,22 @@ class ClusterMoment {
     if (service == OwedService::kWrites &&
         std::ranges::any_of(faults_, [this](const FaultInterval& one) { return degrades(one); }))
       return false;
-    return is_among(quorum_, leader_) ||
-           std::ranges::none_of(header_.nodes,
-                                [this](const auto& node) { return disturbs(Symbol(node)); });
+    return std::ranges::none_of(topology_.nodes(), [this](Symbol node) {
+      const int group = topology_.group_of(node);
+      return !is_stateless(node) && topology_[group].is_needed() &&
+             !is_among(quorum_, leaders_[group]) && disturbs(node);
+    });
   }
 
  private:
+  bool is_stateless(Symbol node) const {
+    return topology_[topology_.group_of(node)].type == GroupType::kStateless;
+  }
+
   std::vector<Symbol> majority_without(const std::vector<Symbol>& nodes) const {
     std::vector<FaultInterval> faults = faults_;
     for (const Symbol node : nodes) faults.push_back(stopped_node(node));
-    return connected_majority(header_, faults, time_, time_);
+    return healthy_quorum(header_, topology_, faults, time_, time_);
   }
 
   std::vector<Symbol> badly_linked_to(Symbol node) const {
@@ -97,7 +120,8 @@ class ClusterMoment {
       if (!fault.of_links()) return holds(fault) && !degrades(fault);
       // Beside a send-only node there is a quorum only if the store claims to tolerate one.
       return fault.acks_pass || std::ranges::all_of(quorum_, [&](Symbol member) {
-               return std::ranges::count(fault.cut, std::pair(node, member)) > 0;
+               return is_stateless(member) ||
+                      std::ranges::count(fault.cut, std::pair(node, member)) > 0;
              });
     };
     const auto in_quorum = [this](Symbol peer) { return is_among(quorum_, peer); };
@@ -107,8 +131,9 @@ class ClusterMoment {
   }
 
   const HistoryHeader& header_;
+  const Topology& topology_;
   const Nanos time_;
-  const Symbol leader_;
+  const std::vector<Symbol> leaders_;  // by group
   std::vector<FaultInterval> faults_;
   std::vector<Symbol> quorum_;
 };
@@ -128,15 +153,15 @@ ClusterTimeline cluster_timeline(const History& history) {
   return timeline;
 }
 
-std::vector<OwedSpan> owed(const HistoryHeader& header, const ClusterTimeline& timeline,
-                           OwedService service) {
+std::vector<OwedSpan> owed(const HistoryHeader& header, const Topology& topology,
+                           const ClusterTimeline& timeline, OwedService service) {
   const std::vector<FaultInterval> faults = impairments(header, timeline);
   std::set<Nanos> bounds{Nanos{}, timeline.end};
   for (const FaultInterval& fault : faults) {
     bounds.insert({fault.asked, fault.begin, fault.end, fault.healed_at});
     for (const auto& [node, time] : fault.back) bounds.insert(time);
   }
-  for (const auto& [time, leader] : timeline.view.leader_changes()) bounds.insert(time);
+  for (const Nanos time : timeline.view.leader_changes()) bounds.insert(time);
   std::vector<ClusterView::CatchUp> catch_ups;
   if (!states_recovery_time(header)) catch_ups = timeline.view.catch_ups();
   for (const auto& [node, begin, end] : catch_ups) bounds.insert({begin, end});
@@ -147,16 +172,15 @@ std::vector<OwedSpan> owed(const HistoryHeader& header, const ClusterTimeline& t
     std::vector<Symbol> catching_up;
     for (const ClusterView::CatchUp& one : catch_ups)
       if (one.begin <= begin && end <= one.end) catching_up.push_back(one.node);
-    const Symbol leader = timeline.view.leader_at(begin);
-    const ClusterMoment moment(header, faults, begin + Nanos{1}, leader, std::move(catching_up));
+    const ClusterMoment moment(header, topology, faults, begin + Nanos{1},
+                               timeline.view.leaders_at(begin), catching_up);
     if (!moment.owes(service)) continue;
     const bool follows = !spans.empty() && spans.back().end == begin;
     if (follows && spans.back().quorum == moment.quorum()) {
       spans.back().end = end;
     } else {
       spans.push_back(
-          {begin, end, moment.quorum(),
-           follows && is_among(spans.back().quorum, leader) && is_among(moment.quorum(), leader)});
+          {begin, end, moment.quorum(), follows && moment.keeps_leaders_of(spans.back().quorum)});
     }
   }
   return spans;
@@ -167,17 +191,43 @@ bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> fault
     fault.asked = fault.begin = {};
     fault.end = fault.healed_at = kNever;
   }
-  return ClusterMoment(header, faults, {}, primary_of(header)).owes(OwedService::kReads);
+  const Topology topology(header);
+  std::vector<Symbol> primaries;
+  for (const NodeGroup& group : topology.groups())
+    primaries.push_back(primary_of(header, topology, group));
+  return ClusterMoment(header, topology, faults, {}, primaries).owes(OwedService::kReads);
 }
 
-void LeaderCoverage::add(const FaultInterval& fault, Symbol leader) {
-  const auto majority = connected_majority(*header_, {fault}, fault.asked, fault.asked);
-  const auto is_hit = [&](Symbol node) {
-    return fault.of_links() ? !is_among(majority, node) : is_among(fault.victims, node);
-  };
+LeaderCoverage::LeaderCoverage(const HistoryHeader& header, FaultEffect effect)
+    : header_(&header), topology_(header), spared_(header.nodes) {
   std::erase_if(spared_, [&](const std::string& node) {
-    return is_hit(leader.empty() ? Symbol(node) : leader);
+    return topology_[topology_.group_of(Symbol(node))].type > reach_of(effect);
   });
+}
+
+bool LeaderCoverage::hits(const FaultInterval& fault, Symbol node) const {
+  if (!fault.of_links()) return is_among(fault.victims, node);
+  const auto quorum = connected_majority(*header_, {fault}, fault.asked, fault.asked);
+  if (!quorum.empty() || !topology_.has_groups()) return !is_among(quorum, node);
+  // One group without a quorum does not mean that the others were hit.
+  const auto of_node = [&](const auto& link) { return link.first == node; };
+  return 2 * std::ranges::count_if(fault.cut, of_node) >= std::ssize(topology_.nodes());
+}
+
+void LeaderCoverage::add(const FaultInterval& fault, const std::vector<Symbol>& leaders) {
+  const auto group_of = [this](const std::string& node) {
+    return topology_.group_of(Symbol(node));
+  };
+  for (int i = 0; i < topology_.group_count(); ++i) {
+    const size_t hit = std::erase_if(spared_, [&](const std::string& node) {
+      return group_of(node) == i && hits(fault, leaders[i].empty() ? Symbol(node) : leaders[i]);
+    });
+    if (hit > 0 &&
+        (topology_[i].type != GroupType::kData || std::ranges::count(spared_, i, group_of) == 0))
+      std::erase_if(spared_, [&](const std::string& node) {
+        return topology_[group_of(node)].kind == topology_[i].kind;
+      });
+  }
 }
 
 }  // namespace assay

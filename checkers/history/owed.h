@@ -8,7 +8,9 @@
 
 namespace assay {
 
-inline bool is_majority(size_t nodes, size_t voters) { return 2 * nodes > voters; }
+// connected_majority() for a topology that may need fewer groups than the header's.
+std::vector<Symbol> healthy_quorum(const HistoryHeader& header, const Topology& topology,
+                                   const std::vector<FaultInterval>& faults, Nanos from, Nanos to);
 
 enum class OwedService : uint8_t { kReads, kWrites };
 
@@ -26,27 +28,31 @@ FaultInterval stopped_node(Symbol node);
 struct OwedSpan {
   Nanos begin, end;
   std::vector<Symbol> quorum;  // the healthy nodes
-  // The previous span ends where this one begins, and the leader is in both quorums.
+  // The previous span ends where this one begins, and the leaders are in both quorums.
   bool keeps_leader = false;
 };
 
-// The header gives the topology, which is one majority group, and the claims. In order of time.
-std::vector<OwedSpan> owed(const HistoryHeader& header, const ClusterTimeline& timeline,
-                           OwedService service);
+// In order of time. The topology is the header's, or that of one shard (Topology::serving).
+std::vector<OwedSpan> owed(const HistoryHeader& header, const Topology& topology,
+                           const ClusterTimeline& timeline, OwedService service);
 
 // Whether reads are owed while these faults are all in force, wherever the leader was.
 bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> faults);
 
-// Whether the faults of one kind have hit the leader or, while none was known, each node.
+// Whether the faults of one kind have hit the leader or, while none was known, each node. That is
+// required of one group of each kind; in a group without data, any node will do.
 class LeaderCoverage {
  public:
-  explicit LeaderCoverage(const HistoryHeader& header) : header_(&header), spared_(header.nodes) {}
-  void add(const FaultInterval& fault, Symbol leader);
-  // The nodes that may have led through all of them; empty once the leader was hit.
+  LeaderCoverage(const HistoryHeader& header, FaultEffect effect);
+  void add(const FaultInterval& fault, const std::vector<Symbol>& leaders);  // by group
+  // The nodes that may have led through all of them; empty once the leaders were hit.
   const std::vector<std::string>& spared() const { return spared_; }
 
  private:
+  bool hits(const FaultInterval& fault, Symbol node) const;
+
   const HistoryHeader* header_;
+  Topology topology_;
   std::vector<std::string> spared_;
 };
 

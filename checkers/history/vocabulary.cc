@@ -382,6 +382,11 @@ std::vector<HostStall> host_stalls(const History& history, Nanos longer_than) {
 std::vector<Symbol> connected_majority(const HistoryHeader& header,
                                        const std::vector<FaultInterval>& faults, Nanos from,
                                        Nanos to) {
+  return healthy_quorum(header, Topology(header), faults, from, to);
+}
+
+std::vector<Symbol> healthy_quorum(const HistoryHeader& header, const Topology& topology,
+                                   const std::vector<FaultInterval>& faults, Nanos from, Nanos to) {
   const size_t count = std::min<size_t>(header.nodes.size(), 64);
   std::map<Symbol, size_t> index;
   for (size_t i = 0; i < count; ++i) index.emplace(Symbol(header.nodes[i]), i);
@@ -415,14 +420,18 @@ std::vector<Symbol> connected_majority(const HistoryHeader& header,
       }
     }
   }
-  if (count > 0 && !claimed::failover(header.raw))
-    live = (live & 1) != 0 ? live & (links[0] | 1) : 0;
+  for (const NodeGroup& group : topology.groups()) {
+    if (primary_of(header, topology, group).empty() || !group.is_needed()) continue;
+    const uint64_t primary = uint64_t{1} << group.first;
+    live = (live & primary) != 0 ? live & (links[group.first] | primary) : 0;
+  }
   const uint64_t clique = Clique(links).largest(live);
   std::vector<Symbol> members;
-  if (!is_majority(std::popcount(clique), voters)) return members;
   for (size_t i = 0; i < count; ++i) {
     if (clique >> i & 1) members.emplace_back(header.nodes[i]);
   }
+  if (voters == header.nodes.size() ? !topology.works_with(members) : !is_majority(members.size(), voters))
+    return {};
   const auto disturbs = [&](const FaultInterval& fault) {
     return overlaps(fault, from, to) && leaves_send_only_node(fault, members);
   };

@@ -69,7 +69,7 @@ class Outages {
       spans_ = majority_spans(history.header(), with_backoffs(history, outages(history)), history.end_time());
       return;
     }
-    for (const OwedSpan& span : owed(history.header(), cluster_timeline(history), OwedService::kWrites))
+    for (const OwedSpan& span : owed(history.header(), Topology(history.header()), cluster_timeline(history), OwedService::kWrites))
       spans_.push_back({span.begin, span.end});
   }
   Nanos within(Nanos begin, Nanos end) const {

@@ -25,6 +25,7 @@
 #include "checkers/findings.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -278,6 +279,7 @@ std::optional<Verdict> judge_header(const History& history) {
   std::vector<Answer> latest;
   std::unordered_map<uint64_t, std::vector<Answer>> local;  // by node and life
   const Lives lives = lives_of(history);
+  const Routing routing(history.header());
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
     const bool refused = op.type() == OpType::kFail && !op.error_current().none();
@@ -287,10 +289,10 @@ std::optional<Verdict> judge_header(const History& history) {
     const bool reads = op.f() == f::read || op.f() == f::list;
     if (!reads || (reads_latest && !op.invoke_extra().bool_or("stale", false))) {
       latest.push_back(answer);
-    } else if (!op.node().empty()) {
-      const size_t life = life_at(lives, op.node(), answer.call);
-      if (life == life_at(lives, op.node(), answer.ret))
-        local[uint64_t{op.node().id()} << 32 | life].push_back(answer);
+    } else if (const Symbol node = routing.receiver(op); !node.empty() && !routing.hides_replica(op)) {
+      const size_t life = life_at(lives, node, answer.call);
+      if (life == life_at(lives, node, answer.ret))
+        local[uint64_t{node.id()} << 32 | life].push_back(answer);
     }
   }
   size_t judged = latest.size();

@@ -20,6 +20,7 @@
 
 #include "checkers/findings.h"
 #include "checkers/history/claims.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -131,9 +132,10 @@ class Key {
     if (!found || *found == 0) return std::nullopt;
     if (!shares_revisions(history_.header())) ++judged_;
     const Operation op = history_[read.id];
+    if (routing_.hides_replica(op)) return std::nullopt;
     const Value session = op.invoke_extra()["session"];
     const Value name = session.is_null() ? Value(op.process().id) : session;
-    const auto [last, fresh] = sessions_.try_emplace(std::pair(name, op.node()), &read);
+    const auto [last, fresh] = sessions_.try_emplace(std::pair(name, routing_.receiver(op)), &read);
     if (fresh) return std::nullopt;
     const KeyEvent& before = *last->second;
     if (before.ret < read.call && *number_of(before.revision) > *found)
@@ -156,12 +158,14 @@ class Key {
   std::vector<State> states_;              // accepted changes by revision
   std::vector<const KeyEvent*> unplaced_;  // may have happened, nobody knows at which
   std::unordered_map<std::pair<Value, Symbol>, const KeyEvent*, Hasher> sessions_;
+  const Routing routing_{history_.header()};
   int64_t judged_ = 0;
 };
 
 // The store's revision in a session's answers; per session and node.
 std::optional<std::pair<uint32_t, uint32_t>> session_going_back(const History& history) {
   std::map<std::pair<std::string, Symbol>, uint32_t> last;
+  const Routing routing(history.header());
   const bool all = !claimed::linearizable_reads(history.header());
   for (uint32_t id = 0; id < history.size(); ++id) {
     const Operation op = history[id];
@@ -169,9 +173,10 @@ std::optional<std::pair<uint32_t, uint32_t>> session_going_back(const History& h
       continue;
     const Value extra = op.invoke_extra();
     if (!all && !extra.bool_or("stale", false)) continue;
+    if (routing.hides_replica(op)) continue;
     const std::string session = extra["session"].is_null() ? std::to_string(op.process().id)
                                                            : extra["session"].to_json();
-    const auto [at, fresh] = last.try_emplace({session, op.node()}, id);
+    const auto [at, fresh] = last.try_emplace({session, routing.receiver(op)}, id);
     if (fresh) continue;
     const Operation before = history[at->second];
     if (before.return_position() > op.invoke_position()) continue;

@@ -29,7 +29,13 @@ void print_run_plan(const Plan& plan, Console& console) {
        plan.is_simulated()  ? "simulated"
        : plan.hosts.empty() ? "on this machine"
                             : "on SSH hosts"});
-  std::vector<std::string> settings, faults, sequences;
+  std::vector<std::string> groups, settings, faults, sequences;
+  for (const NodeGroup& group : plan.layout.groups) {
+    std::vector<std::string> names;
+    for (const int node : group.nodes()) names.push_back(plan.layout.nodes[node].name);
+    groups.push_back(fmt::format("{} ({})", group.name, fmt::join(names, " ")));
+  }
+  put("groups", groups);
   for (const auto& [name, value] : plan.settings)
     if (!value.empty()) settings.push_back(fmt::format("{}={}", name, value));
   put("settings", settings);

@@ -52,7 +52,7 @@ bool fits(const Flaw& flaw, const Design& design) {
     case kSpin:
       return flaw.scope == FlawScope::kAll;
     case kStopReplicating:
-      return design.nodes() > 1 && design.data == Data::kKeys &&
+      return design.replicas() > 1 && design.data == Data::kKeys &&
              (design.status || design.stale_reads) &&
              (flaw.scope == FlawScope::kAll || flaw.scope == FlawScope::kOneNode);
     case kExit:
@@ -66,9 +66,20 @@ Flaw draw_flaw(Rng& rng, const Design& design) {
   while (true) {
     const Flaw flaw{static_cast<FlawEffect>(rng.below(9)), static_cast<FlawScope>(rng.below(4)),
                     static_cast<FlawTrigger>(rng.below(3)),
-                    static_cast<int>(rng.below(design.nodes())), rng.chance(1, 2)};
+                    static_cast<int>(rng.below(design.replicas())), rng.chance(1, 2)};
     if (fits(flaw, design)) return flaw;
   }
+}
+
+// Routers hide the replicas, so a flaw of one need not show. Shards share no tokens.
+bool draw_groups(Rng rng, Design& design) {
+  const auto& flaw = design.flaw;
+  if (design.shape != Shape::kQuorum || design.stale_reads ||
+      (flaw && flaw->scope == FlawScope::kOneNode) || rng.chance(1, 2))
+    return false;
+  design.routers = static_cast<int>(rng.between(1, 2));
+  if (design.data == Data::kKeys && !design.tokens) design.shards = 2;
+  return true;
 }
 
 }  // namespace
@@ -90,7 +101,8 @@ Design draw_design(uint64_t seed) {
   if (auto& flaw = design.flaw;
       flaw && flaw->scope == FlawScope::kOneKind && flaw->effect != FlawEffect::kStall)
     flaw->spares_mismatches = design.data == kKeys && Rng(seed).stream("mismatches").chance(1, 2);
-  if (design.nodes() == 1 || !design.shows_leader()) return design;
+  if (draw_groups(Rng(seed).stream("groups"), design)) return design;
+  if (design.replicas() == 1 || !design.shows_leader()) return design;
   if (rng.chance(1, 3)) design.schedule = Schedule::kFlappingNode;
   if (design.elects() && rng.chance(1, 4)) design.schedule = Schedule::kLongPartitions;
   if (design.flaw && design.flaw->trigger == FlawTrigger::kRestart && rng.chance(1, 5))
@@ -114,6 +126,8 @@ std::string to_string(const Design& design) {
       quirks.plain_elections ? ", plain elections" : "",
       name_in(design.schedule,
               {"paced", "a flapping node", "long partitions", "only followers crash"}));
+  if (design.routers > 0)
+    text += fmt::format("; {} shards behind {} routers", design.shards, design.routers);
   if (const auto& flaw = design.flaw)
     text += fmt::format(
         "; {} {} (n{}) {}{}",

@@ -71,8 +71,11 @@ struct Design {
   Quirks quirks;
   std::optional<Flaw> flaw;
   Schedule schedule = Schedule::kPaced;
+  int shards = 1;
+  int routers = 0;  // the last nodes; if there are any, only they serve clients
 
-  int nodes() const { return shape == Shape::kOneNode ? 1 : 3; }
+  int replicas() const { return shape == Shape::kOneNode ? 1 : 3; }
+  int nodes() const { return shards * replicas() + routers; }
   bool elects() const { return shape == Shape::kQuorum || shape == Shape::kLeaderOnly; }
   bool shows_leader() const { return status || !elects(); }
 };

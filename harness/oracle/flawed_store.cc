@@ -19,7 +19,7 @@ Nanos allowed_outage(const Design& design) {
 
 FlawedStore::FlawedStore(const Design& design, Truth& truth, Loop& loop, Rng rng)
     : design_(design), truth_(truth), loop_(loop), store_(design, loop, rng), flaw_(design.flaw) {
-  if (++truth.runs > 1 && flaw_ && flaw_->first_run_only) flaw_.reset();
+  if (truth.runs > 1 && flaw_ && flaw_->first_run_only) flaw_.reset();
 }
 
 bool FlawedStore::has(FlawEffect effect) const {
@@ -56,7 +56,7 @@ void FlawedStore::crash(int node) {
 
 void FlawedStore::boot(sim::Machine& machine) {
   store_.boot(machine);
-  if (!awaiting_restart_.contains(machine.index())) return;
+  if (!awaiting_restart_.contains(machine.index() % design_.replicas())) return;
   truth_.restart_reached = true;
   trigger(FlawTrigger::kRestart);
 }
@@ -131,18 +131,18 @@ void FlawedStore::note_stall(const Op& op) {
 void FlawedStore::watch_stall() {
   const int leader = store_.leader();
   std::erase_if(streak_->followers, [&](int node) {
-    return node == leader || node >= design_.nodes() || !store_.is_linked(leader, node) ||
+    return node == leader || node >= design_.replicas() || !store_.is_linked(leader, node) ||
            store_.lag(node) > 5;
   });
   bool whole = true;
-  for (int a = 0; a < design_.nodes(); ++a)
-    for (int b = 0; b < design_.nodes(); ++b) whole &= store_.hears(a, b);
+  for (int a = 0; a < design_.replicas(); ++a)
+    for (int b = 0; b < design_.replicas(); ++b) whole &= store_.hears(a, b);
   // A primary may wait for any replica before it writes, and an unknown leader may be the victim.
   const bool needs_all = design_.elects() ? !design_.status : flaw_->scope != FlawScope::kAll;
   const bool deposed =
       design_.elects() && (streak_->term != store_.term() || !store_.has_quorum(leader));
-  if (deposed || (design_.nodes() > 1 && streak_->followers.empty()) ||
-      (!whole && (needs_all || design_.nodes() == 1)))
+  if (deposed || (design_.replicas() > 1 && streak_->followers.empty()) ||
+      (!whole && (needs_all || design_.replicas() == 1)))
     streak_.reset();
 }
 
@@ -182,7 +182,7 @@ void FlawedStore::falsify(const Op& request, Op& answer) {
 }
 
 void FlawedStore::end_run() {
-  for (int node = 0; has(kStopReplicating) && node < design_.nodes(); ++node)
+  for (int node = 0; has(kStopReplicating) && node < design_.replicas(); ++node)
     if (in_scope(node, {}) && store_.lag(node) > 0 && (design_.status || stale_in_the_end_))
       truth_.broken.insert(Guarantee::kConvergence);
 }

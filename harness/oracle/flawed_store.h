@@ -28,6 +28,7 @@ class FlawedStore {
   void request(int node, const Op& op, const Reply& reply);
   // Called when a client that still waits receives its answer.
   Op deliver(int node, const Op& request, Op answer);
+  void excuse_stall() { streak_.reset(); }
   void end_run();
 
  private:

@@ -1,5 +1,7 @@
 #include "harness/oracle/model_target.h"
 
+#include "harness/oracle/model_cluster.h"
+
 namespace assay {
 namespace oracle {
 namespace {
@@ -8,7 +10,7 @@ constexpr Nanos kClientLatency = microseconds(300);
 
 class ModelProcess final : public sim::Process, raft::Daemon {
  public:
-  ModelProcess(std::shared_ptr<FlawedStore> store, sim::Machine& machine)
+  ModelProcess(std::shared_ptr<ModelCluster> store, sim::Machine& machine)
       : store_(std::move(store)), node_(machine.index()) {
     store_->boot(machine);
   }
@@ -18,19 +20,20 @@ class ModelProcess final : public sim::Process, raft::Daemon {
 
  private:
   void handle(const HttpRequest&, Responder) override {}
-  void on_message(std::string_view bytes) override { store_->replication().receive(bytes); }
+  void on_message(std::string_view bytes) override { store_->receive(node_, bytes); }
   std::chrono::milliseconds tick_interval() const override {
     return std::chrono::milliseconds(to_ms(kTick));
   }
   void on_tick() override { store_->tick(node_); }
 
-  const std::shared_ptr<FlawedStore> store_;
+  const std::shared_ptr<ModelCluster> store_;
   const int node_;
 };
 
 class ModelClient final : public Client {
  public:
-  ModelClient(Loop& loop, FlawedStore& store, int node) : loop_(loop), store_(store), node_(node) {}
+  ModelClient(Loop& loop, ModelCluster& store, int node)
+      : loop_(loop), store_(store), node_(node) {}
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     const Reply reply = [=, this, &loop = loop_, alive = std::weak_ptr(alive_)](const Op& answer) {
@@ -39,7 +42,7 @@ class ModelClient final : public Client {
       });
     };
     loop_.at(loop_.now() + kClientLatency, [op, reply, &store = store_, node = node_] {
-      sim::Machine* machine = store.replication().ready_machine(node);
+      sim::Machine* machine = store.ready_machine(node);
       if (machine == nullptr) return reply(refusal(op, "refused"));
       machine->in_process(machine->process(), [=, &store] { store.request(node, op, reply); });
     });
@@ -47,7 +50,7 @@ class ModelClient final : public Client {
 
  private:
   Loop& loop_;
-  FlawedStore& store_;
+  ModelCluster& store_;
   const int node_;
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
 };
@@ -97,7 +100,7 @@ class ModelTarget final : public Target, public Daemons, public sim::Program {
       if (const auto first = std::exchange(*open, nullptr)) first(std::move(status));
     };
     loop.at(loop.now() + seconds(1), [=] { answer(environment_error("timeout")); });
-    loop.post([=, &store = store_on(loop)->replication(), index = node.index] {
+    loop.post([=, &store = *store_on(loop), index = node.index] {
       sim::Machine* machine = store.ready_machine(index);
       if (machine == nullptr) return answer(environment_error("refused"));
       machine->in_process(machine->process(), [=, &store] { answer(store.status(index)); });
@@ -111,6 +114,28 @@ class ModelTarget final : public Target, public Daemons, public sim::Program {
     return DaemonSpec{.argv = {kModelTarget}};
   }
   int nodes_max() const override { return design_.nodes(); }
+  std::vector<NodeGroup> groups() const override {
+    if (design_.routers == 0) return {};
+    std::vector<NodeGroup> groups;
+    for (int shard = 1; shard <= design_.shards; ++shard)
+      groups.push_back({.name = "data" + std::to_string(shard),
+                        .kind = "data",
+                        .first = (shard - 1) * design_.replicas(),
+                        .size = design_.replicas(),
+                        .clients = false,
+                        .leads = design_.status,
+                        .shard = design_.shards > 1 ? shard : 0});
+    groups.push_back({.name = "router",
+                      .kind = "router",
+                      .first = design_.nodes() - design_.routers,
+                      .size = design_.routers,
+                      .type = GroupType::kStateless,
+                      .votes = false,
+                      .tolerates = design_.routers - 1,
+                      .leads = false,
+                      .stage = 1});
+    return groups;
+  }
   std::string simulated_program() const override { return kModelTarget; }
   std::unique_ptr<sim::Process> boot(const std::vector<std::string>&,
                                      sim::Machine& machine) const override {
@@ -119,15 +144,15 @@ class ModelTarget final : public Target, public Daemons, public sim::Program {
 
  private:
   // Planning makes many targets that never run.
-  const std::shared_ptr<FlawedStore>& store_on(Loop& loop) const {
-    if (!store_) store_ = std::make_shared<FlawedStore>(design_, truth_, loop, Rng(seed_));
+  const std::shared_ptr<ModelCluster>& store_on(Loop& loop) const {
+    if (!store_) store_ = std::make_shared<ModelCluster>(design_, truth_, loop, Rng(seed_));
     return store_;
   }
 
   const Design design_;
   Truth& truth_;
   const uint64_t seed_;
-  mutable std::shared_ptr<FlawedStore> store_;
+  mutable std::shared_ptr<ModelCluster> store_;
 };
 
 std::vector<TargetInfo>& registry() {

@@ -12,14 +12,16 @@ Op refusal(const Op& request, const char* error_class) {
 }
 
 Replication::Replication(const Design& design, Loop& loop, Rng rng)
-    : design_(design), loop_(loop), rng_(rng), nodes_(design.nodes()) {
+    : design_(design), loop_(loop), rng_(rng), nodes_(design.replicas()) {
   for (Member& node : nodes_) node.heard.assign(nodes_.size(), seconds(-1));
   if (design.elects()) leader_ = static_cast<int>(rng_.below(nodes_.size()));
 }
 
 void Replication::boot(sim::Machine& machine) {
-  nodes_[machine.index()].machine = &machine;
-  nodes_[machine.index()].ready_at = loop_.now() + design_.quirks.start_up;
+  const int node = machine.index() % design_.replicas();
+  first_ = machine.index() - node;
+  nodes_[node].machine = &machine;
+  nodes_[node].ready_at = loop_.now() + design_.quirks.start_up;
 }
 
 sim::Machine* Replication::ready_machine(int node) const {
@@ -31,7 +33,7 @@ void Replication::send(int from, int to, std::function<void()> deliver) {
   if (from == to) return deliver();
   if (ready_machine(to) == nullptr) return;
   messages_.push_back(std::move(deliver));
-  nodes_[from].machine->send(to, std::to_string(messages_.size() - 1));
+  nodes_[from].machine->send(first_ + to, std::to_string(messages_.size() - 1));
 }
 
 void Replication::receive(std::string_view message) {
@@ -55,7 +57,7 @@ bool Replication::has_quorum(int node) const {
 
 void Replication::tick(int node) {
   if (ready_machine(node) == nullptr) return;
-  for (int peer = 0; peer < design_.nodes(); ++peer)
+  for (int peer = 0; peer < design_.replicas(); ++peer)
     send(node, peer, [this, node, peer] {
       if (node == leader_ && !hears(peer, node)) nodes_[peer].catching_up = true;
       nodes_[peer].heard[node] = loop_.now();
@@ -66,7 +68,7 @@ void Replication::tick(int node) {
 
 void Replication::elect() {
   int best = -1;
-  for (int node = 0; node < design_.nodes(); ++node)
+  for (int node = 0; node < design_.replicas(); ++node)
     if (has_quorum(node) && (best < 0 || lag(node) < lag(best))) best = node;
   if (best < 0 || has_quorum(leader_)) {
     election_due_ = kNever;
@@ -98,10 +100,11 @@ Value Replication::status(int node) const {
   if (!design_.status) return Value::object({});
   const bool leads = node == leader_ && (!design_.elects() || has_quorum(node));
   const bool follows = node != leader_ && hears(node, leader_);
-  return Value::object({{Symbol("role"), leads ? "leader" : "follower"},
-                        {Symbol("term"), term_},
-                        {Symbol("leader"), leads || follows ? fmt::format("n{}", leader_ + 1) : ""},
-                        {Symbol("applied"), nodes_[node].applied}});
+  return Value::object(
+      {{Symbol("role"), leads ? "leader" : "follower"},
+       {Symbol("term"), term_},
+       {Symbol("leader"), leads || follows ? fmt::format("n{}", first_ + leader_ + 1) : ""},
+       {Symbol("applied"), nodes_[node].applied}});
 }
 
 Op Replication::read_locally(int node, const Op& op) {

@@ -70,6 +70,7 @@ class Replication {
   std::deque<std::function<void()>> messages_;  // a message on the network is an index here
   MemoryStore state_{{}, 0};
   std::vector<Op> log_;
+  int first_ = 0;  // its first node's index in the cluster
   int leader_ = 0;
   int64_t term_ = 1;
   Nanos election_due_ = kNever;

@@ -65,6 +65,9 @@ Powers powers_of(const Plan& plan) {
     rule_out(
         FaultEffect::kUpgrade,
         "it needs a new value for an option of the target, such as --set upgrade.program=FILE");
+  if (!plan.layout.groups.empty())
+    for (const FaultEffect effect : {FaultEffect::kMembership, FaultEffect::kUpgrade})
+      rule_out(effect, "it needs a target without groups");
   if (claims.damage.empty() &&
       options_in(plan.spec.set, standard_nemesis(FaultEffect::kCorruption))["files"].empty())
     rule_out(FaultEffect::kCorruption,

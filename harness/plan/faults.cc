@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/settings.h"
+#include "nemesis/aim.h"
 #include "nemesis/messages.h"
 #include "nemesis/own.h"
 #include "nemesis/selection.h"
@@ -22,18 +23,37 @@ std::string known_fault_names(const Plan& plan) {
   return names_of(known, [](const Nemesis* n) { return std::string(n->kind()); });
 }
 
+Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::string& shape) {
+  const Topology topology = plan.layout.topology();
+  const auto wrong = [&](const std::string& why) {
+    return input_error(fmt::format("--nemesis {}: {}", nemesis.kind(), why));
+  };
+  if (const auto nodes = listed_nodes(shape, plan.layout.nodes); nodes && nemesis.takes_nodes()) {
+    for (const int node : *nodes)
+      if (const GroupType type = topology[topology.group_of(node)].type; type > nemesis.reach())
+        return wrong(fmt::format("expected nodes that this fault applies to, found {}, which is {}",
+                                 plan.layout.nodes[node].name, to_string(type)));
+    return {};
+  }
+  if (nemesis.reach() == GroupType::kExternal && shape.find('/') != std::string::npos) {
+    if (links_between_sides(shape, topology)) return {};
+    return wrong(
+        fmt::format("expected different nodes or groups on the two sides of /, found {:?}", shape));
+  }
+  const auto within = shape_within_group(shape, topology, nemesis.reach());
+  if (!within) return wrong(within.error().message);
+  const auto shapes = nemesis.shapes();
+  if (std::ranges::count(shapes, *within) > 0) return {};
+  return unknown_name(fmt::format("mode or node selector for {}", nemesis.kind()), *within,
+                      names_of(shapes, [](std::string_view s) { return std::string(s); }));
+}
+
 Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
   const Nemesis* nemesis = find_nemesis(fault.kind, plan.own_faults);
   if (nemesis == nullptr)
     return unknown_name("nemesis", fault.kind, "none, " + known_fault_names(plan));
-  const auto shapes = nemesis->shapes();
-  for (const std::string& shape : fault.shapes) {
-    if (nemesis->takes_nodes() && listed_nodes(shape, plan.layout.nodes)) continue;
-    if (std::find(shapes.begin(), shapes.end(), shape) == shapes.end()) {
-      return unknown_name("mode or node selector for " + fault.kind, shape,
-                          names_of(shapes, [](std::string_view s) { return std::string(s); }));
-    }
-  }
+  for (const std::string& shape : fault.shapes)
+    if (auto known = check_shape(plan, *nemesis, shape); !known) return known.error();
   auto settings = fault_settings_of(plan.spec, *nemesis);
   if (!settings) return settings.error();
   return PlannedFault{nemesis, fault.shapes, std::move(*settings)};

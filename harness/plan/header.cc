@@ -128,6 +128,7 @@ Value Plan::header() const {
   Value::Array nodes;
   for (const NodeInfo& node : layout.nodes) nodes.emplace_back(node.name);
   put("nodes", Value::array(std::move(nodes)));
+  if (!layout.groups.empty()) put("groups", groups_to_header(layout.groups));
   Value::Array kinds;
   for (const PlannedFault& fault : faults) kinds.emplace_back(fault.nemesis->kind());
   put("faults", Value::array(std::move(kinds)));

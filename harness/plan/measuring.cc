@@ -30,7 +30,7 @@ Result<void> plan_measuring(Plan& plan) {
       (spec.measure || !spec.require.empty()) && spec.rate > 0 && !rate_varies;
   if (wants_probes && !plan.faults.empty()) {
     // Each probe needs a connection, or even a process.
-    const int nodes = static_cast<int>(plan.layout.nodes.size());
+    const int nodes = plan.client_node_count();
     plan.measuring.write_probes =
         nodes * std::min(plan.target->has_client_programs() ? 8 : 40, 256 / nodes);
   }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
+
 namespace assay {
 namespace {
 
@@ -39,6 +41,15 @@ Result<void> plan_nodes(Plan& plan) {
   plan.starts_nodes = daemons != nullptr;
   plan.in_process = !plan.starts_nodes && plan.layout.nodes.empty();
   plan.layout.bin_dir = plan.spec.bin_dir;
+  if (daemons != nullptr) plan.layout.groups = daemons->groups();
+  if (daemons != nullptr && !plan.layout.groups.empty()) {
+    const int all = daemons->nodes_max(), asked = plan.spec.nodes.value_or(all);
+    if (asked != all)
+      return input_error(
+          fmt::format("--nodes: expected {}, the nodes in the groups of {}, found {}", all,
+                      plan.target->name(), asked));
+    plan.spec.nodes = all;
+  }
   if (!plan.spec.hosts.empty()) return plan_hosts(plan);
   if (const int running = static_cast<int>(plan.layout.nodes.size()); running > 0) {
     if (plan.spec.nodes.value_or(running) != running) {

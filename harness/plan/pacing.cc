@@ -13,14 +13,17 @@ namespace {
 bool needs_fixed_timing(const Plan& plan) {
   // "elected" waits for an election that a concurrent fault has to cause.
   const auto overlaps = [](const PlannedFault& fault) {
-    return std::ranges::count(fault.shapes, "elected") > 0;
+    return std::ranges::any_of(fault.shapes, [](const std::string& shape) {
+      return shape.substr(shape.find('.') + 1) == "elected";
+    });
   };
   return plan.spec.fault_duration || plan.spec.nemesis_interval || plan.spec.workload == "script" ||
          std::ranges::any_of(plan.faults, overlaps);
 }
 
 SequenceMeans sequence_means(const Plan& plan) {
-  SequenceMeans means{.nodes = static_cast<int>(plan.layout.nodes.size()),
+  const Topology topology = plan.layout.topology();
+  SequenceMeans means{.nodes = topology[topology.main_group()].size,
                       .has_leader = plan.target->claims().election_timeout_min > Nanos{},
                       .has_probes = std::ranges::count(plan.load->ops(), f::read) > 0,
                       .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0,
@@ -78,7 +81,7 @@ Result<void> plan_pacing(Plan& plan) {
     }
   }
   if (pacing.means.has_probes && !(pacing.sequences.empty() && pacing.partitions.empty()))
-    pacing.probes = pacing.means.nodes;
+    pacing.probes = plan.client_node_count();
   if (paced && !pacing.means.has_leader)
     plan.not_tested.emplace_back(
         "fault sequences aimed at a leader: the target does not claim an election_timeout_min");

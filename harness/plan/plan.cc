@@ -105,7 +105,7 @@ Result<void> check_vocabulary(const Plan& plan) {
 Result<void> plan_workload(Plan& plan) {
   const TestSpec& spec = plan.spec;
   WorkloadOptions options(Rng(plan.seed).stream("workload"));
-  for (const NodeInfo& node : plan.layout.nodes) options.nodes.push_back(node.name);
+  for (const int node : plan.client_nodes) options.nodes.push_back(plan.layout.nodes[node].name);
   options.concurrency = plan.concurrency;
   options.group_size = plan.group_size;
   options.keys = spec.keys;
@@ -115,6 +115,8 @@ Result<void> plan_workload(Plan& plan) {
     return input_error("the spec has a script, but the workload \"" + spec.workload +
                        "\" does not run scripts: use --workload script");
   }
+  if (!spec.script.is_null() && !plan.layout.groups.empty())
+    return input_error("script: expected a target without groups, found " + std::string(plan.target->name()));
   options.script = spec.script;
   options.queue = plan.target->claims().queue();
   options.audit_timeout = recovery_times(plan).audit.timeout;
@@ -134,7 +136,7 @@ Result<void> plan_workload(Plan& plan) {
 
 void plan_workers(Plan& plan) {
   TestSpec& spec = plan.spec;
-  const int nodes = static_cast<int>(plan.layout.nodes.size());
+  const int nodes = plan.client_node_count();
   plan.group_size = std::max(kGroupSize, nodes);
   int wanted = std::max(20, nodes);
   if (spec.concurrency_per_node > 0) wanted = spec.concurrency_per_node * nodes;
@@ -155,7 +157,7 @@ Result<void> widen_groups(Plan& plan, const TestSpec& asked) {
   plan.contends = plan.workload->contends(*settings);
   int wanted = plan.workload->group_min(*settings);
   // Half of a group writes, and conflicts need two writers on whichever node leads.
-  const int contending = 4 * static_cast<int>(plan.layout.nodes.size());
+  const int contending = 4 * plan.client_node_count();
   if (plan.target->claims().leader_only && plan.workload->guarded() && contending > std::max(wanted, plan.group_size) &&
       asked.concurrency.value_or(contending) >= contending) {
     wanted = contending;
@@ -228,6 +230,7 @@ Result<Plan> plan_target(const TestSpec& spec) {
   plan_recovery(plan);
   if (auto planned = plan_backend(plan); !planned) return planned.error();
   if (auto planned = plan_nodes(plan); !planned) return planned.error();
+  plan.client_nodes = plan.layout.topology().client_nodes();
   const NodePlacement placement = plan.hosts.empty() ? NodePlacement::kThisMachine : NodePlacement::kHosts;
   if (auto placed = plan.target->installation().place(placement); !placed) return placed.error();
   if (auto planned = plan_upgrade(plan, *info); !planned) return planned.error();

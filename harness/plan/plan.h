@@ -40,6 +40,7 @@ struct Plan {
   bool in_process = false;   // nor nodes anywhere
   std::vector<Host> hosts;   // where the nodes are; empty: on this machine
   Layout layout;             // addresses and ports are those of the chosen network
+  std::vector<int> client_nodes;  // the indexes of those that serve clients
   int concurrency = 20;
   int group_size = 10;
   bool contends = true;  // two writers meet on a key
@@ -56,9 +57,10 @@ struct Plan {
   int clients() const { return first_write_probe() + measuring.write_probes; }
   Worker first_write_probe() const { return concurrency + (pacing ? pacing->probes : 0); }
   int node_of(Worker client) const {
-    const int nodes = static_cast<int>(layout.nodes.size());
-    return client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes;
+    const int nodes = client_node_count();
+    return client_nodes[client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes];
   }
+  int client_node_count() const { return static_cast<int>(client_nodes.size()); }
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
   // Its nodes have addresses of their own, and links that carry packets.

@@ -23,6 +23,7 @@ FaultLanes::FaultLanes(Loop& loop, const Plan& plan, Cluster* cluster, Observer&
     options.interval = plan.interval;
     options.duration = plan.duration;
     options.end = origin + plan.spec.time_limit;
+    options.reach = planned.nemesis->reach();
     options.site = fault_site(plan);
     faults_.push_back(planned.nemesis->start(*cluster, options));
   }
@@ -57,8 +58,8 @@ void FaultLanes::wait_for(const Op& op, std::function<void(Op)> done) {
   const auto span = parse_duration(std::string(op.value.text_or("for", "5s")));
   const Nanos limit = loop_.now() + (span ? *span : seconds(5));
   observer_.watch([this, what, limit, op, done = std::move(done)] {
-    const bool is_so = what == "converged" ? observer_.converged()
-                                           : (observer_.leader() >= 0) == (what == "leader");
+    const bool is_so =
+        what == "converged" ? observer_.converged() : observer_.has_leaders() == (what == "leader");
     if (!is_so && loop_.now() < limit && !load_is_over_()) return false;
     Op answer = complete(op, OpType::kInfo);
     answer.value = Value::object({{Symbol("wait"), Value(what)}, {Symbol("seen"), Value(is_so)}});

@@ -124,12 +124,12 @@ class LiveRun::Impl {
     });
   }
 
-  void observe(const std::vector<NodeInfo>& nodes) {
-    observer_ = std::make_unique<Observer>(loop_, recorder_, *plan_.target, nodes);
+  void observe(const Layout& layout) {
+    observer_ = std::make_unique<Observer>(loop_, recorder_, *plan_.target, layout);
   }
 
   void bring_up() {
-    observe(plan_.layout.nodes);
+    observe(plan_.layout);
     if (is_aborted()) return;
     observer_->start(kStatusInterval);
     await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); },
@@ -190,9 +190,9 @@ class LiveRun::Impl {
     move_to(RunState::kSettling);
     if (plan_.in_process) return compare_chains(0);
     const bool has_leaders = plan_.target->claims().election_timeout_min > Nanos{};
-    if (!has_leaders && observer_->leader() < 0) return compare_chains(kChainLength);
+    if (!has_leaders && observer_->leader(main_group_) < 0) return compare_chains(kChainLength);
     // Without terms or indexes, the checkers require no agreement that could be waited for.
-    if (const int leader = observer_->leader(); leader >= 0 && observer_->term() < 0 &&
+    if (const int leader = observer_->leader(main_group_); leader >= 0 && observer_->term(main_group_) < 0 &&
                                                 observer_->status(leader)["applied"].is_null())
       return compare_chains(kChainLength);
     // Traffic has stopped: the members come to one state, or the checkers will say that they did
@@ -324,9 +324,11 @@ class LiveRun::Impl {
             [this](int node, const std::string& text) {
               NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
             },
-        .leader = [this, elects = plan_.target->claims().failover] { return elects ? observer_->leader() : 0; },
-        .candidate = [this] { return observer_->candidate(); },
-        .term = [this] { return observer_->term(); },
+        .leader = [this, elects = plan_.target->claims().failover](int group) {
+          return elects ? observer_->leader(group) : observer_->topology()[group].first;
+        },
+        .candidate = [this](int group) { return observer_->candidate(group); },
+        .term = [this](int group) { return observer_->term(group); },
         .clocked = [this](int node, Nanos offset) { observer_->note_clock(node, offset); },
         .lost = [this](Error error) { fail(std::move(error)); },
     };
@@ -337,7 +339,7 @@ class LiveRun::Impl {
     std::string line = format_point(loop_.now()) + "  " + std::string(activity_of(state_));
     if (runner_) {
       const RunnerCounts& counts = runner_->counts();
-      const int leader = observer_->leader();
+      const int leader = observer_->leader(main_group_);
       line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
               std::to_string(counts.info) + (leader < 0 ? "" : "  leader " + plan_.layout.nodes[leader].name);
     }
@@ -348,6 +350,7 @@ class LiveRun::Impl {
   Plan& plan_;
   const RunFolder& folder_;
   Console& console_;
+  const int main_group_ = plan_.layout.topology().main_group();
   const std::shared_ptr<ValueSizes> value_sizes_ = plan_value_sizes(plan_);
   const std::unique_ptr<Backend> backend_ =
       plan_.is_simulated() ? sim_backend(plan_, folder_) : process_backend(plan_, folder_, console_);

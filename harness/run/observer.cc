@@ -37,10 +37,13 @@ Value with_node(const std::string& node, const Value& status) {
 
 }  // namespace
 
-Observer::Observer(Loop& loop, Recorder& recorder, Target& target,
-                   const std::vector<NodeInfo>& nodes)
-    : loop_(loop), recorder_(recorder), target_(target), findings_left_(kFindingsMax) {
-  for (const NodeInfo& node : nodes) nodes_.push_back({node, false, Value()});
+Observer::Observer(Loop& loop, Recorder& recorder, Target& target, const Layout& layout)
+    : loop_(loop),
+      recorder_(recorder),
+      target_(target),
+      topology_(layout.topology()),
+      findings_left_(kFindingsMax) {
+  for (const NodeInfo& node : layout.nodes) nodes_.push_back({node, false, Value()});
 }
 
 Observer::~Observer() { *alive_ = false; }
@@ -93,21 +96,24 @@ void Observer::sampled(int index, Result<Value> status) {
 
 void Observer::watch(std::function<bool()> fn) { watchers_.push_back(std::move(fn)); }
 
-int Observer::leader() const {
-  for (const Watched& node : nodes_)
-    if (node.info.name == view_.leader_at(kNever).text()) return node.info.index;
-  return -1;
+int Observer::leader(int group) const { return topology_.index_of(view_.leader_at(kNever, group)); }
+
+bool Observer::has_leaders() const {
+  for (int group = 0; group < topology_.group_count(); ++group)
+    if (topology_[group].leads && leader(group) < 0) return false;
+  return true;
 }
 
-int64_t Observer::term() const {
-  const int leader = this->leader();
+int64_t Observer::term(int group) const {
+  const int leader = this->leader(group);
   return leader < 0 ? -1 : nodes_[leader].status.int_or("term", -1);
 }
 
-int Observer::candidate() const {
+int Observer::candidate(int group) const {
   int candidate = -1;
-  int64_t highest = term();
-  for (const Watched& node : nodes_) {
+  int64_t highest = term(group);
+  for (const int index : topology_[group].nodes()) {
+    const Watched& node = nodes_[index];
     if (node.status["role"] != Value("candidate") || node.status.int_or("term", -1) <= highest)
       continue;
     candidate = node.info.index;
@@ -119,14 +125,14 @@ int Observer::candidate() const {
 const Value& Observer::status(int node) const { return nodes_[node].status; }
 
 bool Observer::converged() const {
-  const int leader = this->leader();
-  if (leader < 0) return false;
-  const Value& head = nodes_[leader].status;
-  return std::all_of(nodes_.begin(), nodes_.end(), [&](const Watched& node) {
-    return node.status.is_object() && node.status["term"] == head["term"] &&
-           node.status["leader"] == Value(nodes_[leader].info.name) &&
-           node.status["applied"] == head["applied"] && node.status["at"] == head["at"];
-  });
+  return has_leaders() && std::all_of(nodes_.begin(), nodes_.end(), [&](const Watched& node) {
+           const int leader = this->leader(topology_.group_of(node.info.index));
+           if (leader < 0) return true;
+           const Value& head = nodes_[leader].status;
+           return node.status.is_object() && node.status["term"] == head["term"] &&
+                  node.status["leader"] == Value(nodes_[leader].info.name) &&
+                  node.status["applied"] == head["applied"] && node.status["at"] == head["at"];
+         });
 }
 
 void Observer::note_start(int node) {

@@ -21,7 +21,7 @@ struct EpisodeResult;
 
 class Observer {
  public:
-  Observer(Loop& loop, Recorder& recorder, Target& target, const std::vector<NodeInfo>& nodes);
+  Observer(Loop& loop, Recorder& recorder, Target& target, const Layout& layout);
   ~Observer();
 
   void start(Nanos interval);
@@ -29,16 +29,18 @@ class Observer {
   // One more round of samples, for those who wait for an election.
   void sample_now();
 
-  // Of the nodes that report themselves leader the one of the highest term; where they say no term,
-  // the one that began to last. -1: none does.
-  int leader() const;
+  // Of a group's nodes that report themselves leader the one of the highest term; where they say no
+  // term, the one that began to last. -1: none does.
+  int leader(int group) const;
+  bool has_leaders() const;  // in every group that can report one
+  const Topology& topology() const { return topology_; }
   const ClusterView& view() const { return view_; }
-  int64_t term() const;  // that leader's; -1: none, or it says none
+  int64_t term(int group) const;  // that leader's; -1: none, or it says none
   // The candidate of the highest term beyond that; -1: none, or nodes report no terms.
-  int candidate() const;
+  int candidate(int group) const;
   // The last status of a node as its target gave it; null when it did not answer.
   const Value& status(int node) const;
-  // All nodes answer, agree on one leader, and (for members that say it) on one applied index.
+  // In each such group all nodes answer, and agree on the leader and on any applied index.
   bool converged() const;
   // Calls fn after every sample until it returns true.
   void watch(std::function<bool()> fn);
@@ -65,7 +67,8 @@ class Observer {
   Recorder& recorder_;
   Target& target_;
   std::vector<Watched> nodes_;
-  ClusterView view_;
+  const Topology topology_;
+  ClusterView view_{topology_};
   std::vector<std::function<bool()>> watchers_;
   Nanos interval_{};
   int findings_left_;

@@ -50,7 +50,7 @@ class ObserverTest : public testing::Test {
       target_.said[node] = Value::object(std::move(status));
     }
     loop_.run(loop_.now() + kInterval);
-    return observer_.leader();
+    return observer_.leader(0);
   }
 
   static constexpr Nanos kInterval = milliseconds(100);
@@ -59,7 +59,7 @@ class ObserverTest : public testing::Test {
   Recorder recorder_{loop_, writer_, [](const Error&) {}};
   TalkingTarget target_;
   const std::vector<NodeInfo> nodes_{{.index = 0, .name = "n1"}, {.index = 1, .name = "n2"}};
-  Observer observer_{loop_, recorder_, target_, nodes_};
+  Observer observer_{loop_, recorder_, target_, {.nodes = nodes_}};
   std::string path_;
 };
 
@@ -68,12 +68,13 @@ TEST_F(ObserverTest, ACandidateCountsOnlyInATermWithoutALeader) {
   for (const auto& [term, candidate] : {std::pair(3, -1), std::pair(4, 1)}) {
     target_.said["n2"] = Value::object({{Symbol("role"), "candidate"}, {Symbol("term"), term}});
     loop_.run(loop_.now() + kInterval);
-    EXPECT_EQ(observer_.candidate(), candidate);
+    EXPECT_EQ(observer_.candidate(0), candidate);
   }
 }
 
 TEST_F(ObserverTest, AWordInTheNameOfANodesFolderIsNoFinding) {
-  Observer observer(loop_, recorder_, target_, {{.name = "n1", .folder = "/corruption-tests/n1"}});
+  Observer observer(loop_, recorder_, target_,
+                    {.nodes = {{.name = "n1", .folder = "/corruption-tests/n1"}}});
   const int64_t before = recorder_.lines();
   observer.note_log(0, "opened /corruption-tests/n1/wal");
   EXPECT_EQ(recorder_.lines(), before);

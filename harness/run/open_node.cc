@@ -46,10 +46,10 @@ std::vector<std::string> programs_of(const Plan& plan) {
   return programs;
 }
 
-std::vector<ImageArchive> images_of(const Plan& plan) {
+std::vector<ImageArchive> images_of(const Plan& plan, int node) {
   std::vector<ImageArchive> images;
   for (const Target* version : {plan.target.get(), plan.upgraded.get()})
-    if (auto image = version ? version->installation().image_archive() : std::nullopt)
+    if (auto image = version ? version->installation().image_archive(node) : std::nullopt)
       images.push_back(std::move(*image));
   return images;
 }
@@ -59,7 +59,7 @@ void open_there(RealLoop& loop, const Plan& plan, const RunFolder& folder, const
   const RemoteNodeOptions options{.host = plan.hosts[node.index],
                                   .run_id = run_id_of(folder),
                                   .programs = programs_of(plan),
-                                  .images = images_of(plan),
+                                  .images = images_of(plan, node.index),
                                   .agent_log = folder.node_path(node.name) + "/agent.log"};
   start_remote_node(loop.context(), loop, options, [done](Result<RemoteNode> opened) {
     if (!opened) return done(std::move(opened));

@@ -37,7 +37,7 @@ void check_clients(const SharedReadiness& ready) {
 // Empty once the load can begin.
 std::string what_is_awaited(const Readiness& ready) {
   if (ready.cluster != nullptr) {
-    if (ready.observer.leader() >= 0 || ready.plan.target->claims().election_timeout_min == Nanos{})
+    if (ready.observer.has_leaders() || ready.plan.target->claims().election_timeout_min == Nanos{})
       return "";
     return "no node became leader within 10 s of the start: see the logs in " +
            ready.folder.file("nodes");

@@ -63,7 +63,7 @@ class Story {
     std::vector<Gen> phases;
     const WriteProbes probes({.first = plan_.first_write_probe(),
                               .workers = plan_.measuring.write_probes,
-                              .nodes = static_cast<int>(plan_.layout.nodes.size()),
+                              .nodes = plan_.client_node_count(),
                               .op_timeout = plan_.spec.op_timeout});
     const bool probing = plan_.measuring.write_probes > 0;
     phases.push_back(announced("load", probing ? probes.beside(load_and_faults()) : load_and_faults()));
@@ -121,7 +121,8 @@ class Story {
     const bool outage_blocks = fails_over && plan_.target->claims().guaranteed_failover;
     const bool open_loop = plan_.measuring.open_loop;  // then the load paces itself
     PacedOptions options{
-        .traffic = {.rate = open_loop ? 0 : spec.rate, .workers = plan_.concurrency, .nodes = pacing.means.nodes},
+        .traffic = {.rate = open_loop ? 0 : spec.rate, .workers = plan_.concurrency,
+                    .nodes = static_cast<int>(plan_.layout.nodes.size()), .topology = plan_.layout.topology()},
         .means = pacing.means,
         .sequences = pacing.sequences,
         .partitions = pacing.partitions,
@@ -150,7 +151,7 @@ class Story {
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
            plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent,
-           must_hit_leader(*plan_.faults[i].nemesis)});
+           must_hit_leader(*plan_.faults[i].nemesis), plan_.faults[i].nemesis->reach()});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
                           open_loop ? paced("load") : workload());
   }
@@ -199,7 +200,7 @@ class Story {
         if (!cluster->runs(node)) return false;
       return !is_over();
     };
-    RecoveryWait wait{{}, nodes, usual, recovery_.audit, recovery_.outage_limit, &parts_.observer->view(),
+    RecoveryWait wait{{}, plan_.client_node_count(), usual, recovery_.audit, recovery_.outage_limit, &parts_.observer->view(),
                       can_recover, plan_.target->claims().leader_only};
     for (const int node : nodes_of_workers(plan_.concurrency))
       wait.node_of_worker.emplace_back(plan_.layout.nodes[node].name);

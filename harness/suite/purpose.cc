@@ -26,7 +26,7 @@ RunPurpose purpose_of(const Plan& plan) {
   drop_unless(plan.load->guarded(), {"update-chain", "conflicts", "reconcile"});
   drop_unless(claims.orderable, {"one-history", "version-order"});
   drop_unless(std::ranges::count(plan.load->ops(), f::watch) > 0, {"watch"});
-  drop_unless(plan.layout.nodes.size() > 1, {"convergence"});
+  drop_unless(plan.client_nodes.size() > 1, {"convergence"});
   if (checks.contains("revisions")) checks.insert("revisions/tokens");
   return purpose;
 }

@@ -80,7 +80,7 @@ void identify_store(const TestSpec& spec, Certificate& certificate) {
   const CommandSpec command = installation.version_command();
   const auto uploads = installation.uploads();
   const bool uploaded =
-      installation.image_archive() || std::ranges::find_first_of(command.argv, uploads) != command.argv.end();
+      installation.image_archive(0) || std::ranges::find_first_of(command.argv, uploads) != command.argv.end();
   if (command.argv.empty() || plan->is_simulated() || (!plan->hosts.empty() && !uploaded)) return;
   const auto printed = printed_version(command);
   certificate.store_version = printed ? *printed : "unknown: " + printed.error().message;

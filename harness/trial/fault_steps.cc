@@ -5,6 +5,7 @@ namespace assay::trial {
 namespace {
 
 const Symbol kRefused{"refused"}, kUnavailable{"unavailable"};
+constexpr const char* kRoutedAround = "ok: the client routes, so another node may have served it";
 constexpr int kRoundTripsMax = 16;  // of one operation
 constexpr Nanos kMemberTimeout = seconds(25);
 
@@ -77,6 +78,7 @@ void Steps::judge_lost(const std::string& step, const LostResponse& lost) {
         step, Grade::kWrong, words(done) + (lie ? "; but a read finds the value, so the write took effect" : ""),
         "if the connection breaks after the request was sent, the outcome is indeterminate: return info");
   }
+  if (done.type == OpType::kOk && plan_.target->claims().routing) return add(step, Grade::kNotTried, kRoutedAround);
   if (done.type == OpType::kOk)
     return add(step, Grade::kWrong, "ok, although the server's response never arrived",
                "return ok only after the server has acknowledged the operation");
@@ -103,6 +105,7 @@ void Steps::stands_still() {
                                   : "; but the write may still take effect"),
                "a timeout is not a definite failure: return info");
   }
+  if (done.type == OpType::kOk && plan_.target->claims().routing) return add(name, Grade::kNotTried, kRoutedAround);
   if (done.type == OpType::kOk)
     return add(name, Grade::kWrong, "ok, although the server was paused",
                "return ok only after the server has acknowledged the operation");
@@ -126,6 +129,7 @@ void Steps::killed_in_the_middle() {
   if (done.type == OpType::kFail && !reads_before_writing_)
     return add(name, Grade::kWrong, words(done),
                "the request was sent and may have taken effect before the crash: return info");
+  if (done.type == OpType::kOk && plan_.target->claims().routing) return add(name, Grade::kNotTried, kRoutedAround);
   if (done.type == OpType::kOk)
     return add(name, Grade::kWrong, "ok, from a server that was killed before it could answer",
                "return ok only after the server has acknowledged the operation");
@@ -154,9 +158,11 @@ void Steps::connection_refused() {
     }
     note_error(step, done, waiting.ours);
     if (lied(step, asked(done, argument))) continue;
-    if (done.type == OpType::kOk) {
+    if (done.type == OpType::kOk && plan_.target->claims().routing) {
+      add(step, Grade::kNotTried, kRoutedAround);
+    } else if (done.type == OpType::kOk) {
       add(step, Grade::kWrong, "ok, although the server is down",
-          "send each request only to the node that it names");
+          "send each request only to the node that it names, or claim routing");
     } else if (done.type == OpType::kInfo) {
       add(step, Grade::kWeak, words(done) + ": nothing was sent",
           "return fail with the class refused, because nothing was sent. Each info result retires a process, "
@@ -192,15 +198,17 @@ void Steps::started_again() {
 }
 
 void Steps::own_faults() {
+  const Topology topology = plan_.layout.topology();
+  const NodeInfo& victim = topology.has_groups() ? plan_.layout.nodes[topology[topology.main_group()].first] : node();
   for (const OwnFault& fault : plan_.target->custom_faults().faults()) {
     const std::string name = "custom fault " + fault.kind;
     const std::string by_hand = ": run its commands by hand in " +
-                                folder_.node_path(node().name);
+                                folder_.node_path(victim.name);
     const auto begun = effect_of(
-        [&](auto done) { cluster_->begin_own(fault.kind, node().index, std::move(done)); });
+        [&](auto done) { cluster_->begin_own(fault.kind, victim.index, std::move(done)); });
     if (!begun) return;
     const auto ended = effect_of(
-        [&](auto done) { cluster_->end_own(fault.kind, node().index, std::move(done)); });
+        [&](auto done) { cluster_->end_own(fault.kind, victim.index, std::move(done)); });
     if (!ended) return;
     if (!begun->installed) {
       add(name, Grade::kWrong, begun->evidence, "\"begin\" must exit 0" + by_hand);

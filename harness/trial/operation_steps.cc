@@ -171,7 +171,9 @@ void Steps::node_status() {
 void Steps::node_hash() {
   if (!plan_.target->is_described()) return;
   std::map<int64_t, Value> hashes;
-  for (const NodeInfo& member : plan_.layout.nodes) {
+  const Topology topology = plan_.layout.topology();
+  for (const int index : topology[topology.main_group()].nodes()) {
+    const NodeInfo& member = plan_.layout.nodes[index];
     const auto line =
         query([&](auto done) { plan_.target->chain(loop_, member, 1, std::move(done)); });
     if (!line)

@@ -109,7 +109,7 @@ NodeClusterOptions::Hooks Rig::hooks() {
               [this](int node, const std::string& text) {
                 NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
               },
-          .leader = [] { return -1; },
+          .leader = [](int) { return -1; },
           .lost = [this](Error error) { fail(std::move(error)); }};
 }
 
@@ -124,7 +124,7 @@ std::optional<Effect> Rig::effect_of(const std::function<void(Callback<Effect>)>
 
 bool Rig::use(void (NodeCluster::*power)(int, Callback<Effect>)) {
   const auto effect =
-      effect_of([&](auto done) { (cluster_.get()->*power)(asked_node_, std::move(done)); });
+      effect_of([&](auto done) { (cluster_.get()->*power)(node().index, std::move(done)); });
   if (effect && !effect->bit && !down_) fail(environment_error(effect->evidence));
   return !stopped();
 }
@@ -136,7 +136,7 @@ Result<Value> Rig::query(const std::function<void(Callback<Value>)>& send) {
   return answer->value_or(environment_error("timeout"));
 }
 
-const NodeInfo& Rig::node() const { return plan_.layout.nodes[asked_node_]; }
+const NodeInfo& Rig::node() const { return plan_.layout.nodes[plan_.client_nodes[asked_node_]]; }
 
 NodeInfo Rig::behind_relay() const {
   NodeInfo behind = node();
@@ -180,7 +180,7 @@ Op Rig::finish(Asked& asked, std::unique_ptr<Client>& client, Nanos span) {
 }
 
 Op Rig::ask(std::unique_ptr<Client>& client, const Op& op) {
-  const int nodes = static_cast<int>(plan_.layout.nodes.size());
+  const int nodes = plan_.client_node_count();
   for (int tried = 1;; ++tried) {
     if (!client) client = client_to(node());
     if (!client) return complete(op, OpType::kInfo);

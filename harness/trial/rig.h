@@ -130,7 +130,7 @@ class Rig {
   void suspect(std::optional<Op> request);
   NodeClusterOptions::Hooks hooks();
 
-  int asked_node_ = 0;
+  int asked_node_ = 0;  // among those that serve clients
 };
 
 }  // namespace assay::trial

@@ -1,6 +1,7 @@
 // How a trial is told: a completion, a step, the whole of it.
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
 #include "harness/trial/steps.h"
 
 namespace assay {
@@ -71,7 +72,7 @@ std::string trial_text(const TrialResult& result) {
   for (const TrialStep& step : result.steps) {
     text += padded(std::string(to_string(step.grade)), 11) + step.name + "\n";
     text += std::string(11, ' ') + step.seen + "\n";
-    for (const std::string& line : step.log) text += std::string(11, ' ') + "log: " + line + "\n";
+    for (const std::string& line : step.log) text += fmt::format("{:11}log: {}\n", "", line);
     if (!step.mend.empty()) text += std::string(11, ' ') + "fix: " + step.mend + "\n";
   }
   if (!result.errors.empty()) {

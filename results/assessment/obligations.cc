@@ -8,6 +8,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/time.h"
+#include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
@@ -23,6 +24,11 @@ Claims assessed_claims(const Value& header) {
   if (!claimed::ops.stated(header)) claims.ops = {f::read, f::cas};
   std::erase(claims.ops, f::enqueue);
   if (queue_claims_in(header)) claims.ops.push_back(f::enqueue);
+  const auto has_clients_of_its_own = [](const NodeGroup& group) {
+    return group.type == GroupType::kData && group.clients && group.shard == 0;
+  };
+  claims.routing |=
+      std::ranges::none_of(Topology(HistoryHeader{.raw = header}).groups(), has_clients_of_its_own);
   claims.recovery_time = {header["timing"].int_or("recovery_time", 0)};
   return claims;
 }
@@ -164,6 +170,8 @@ std::string why_not_claimed(Guarantee guarantee, const Claims& claims, size_t to
     return has_own_transactions(claims)
                ? "the store has only transactions"
                : "the store has no keys that replicas could be compared by";
+  if (guarantee == kConvergence && claims.routing)
+    return "requests are routed, so clients cannot compare replicas";
   if (guarantee == kConvergence && !claims.replica_reads)
     return "only the leader serves reads, so clients cannot compare replicas";
   if (guarantee == kLinearizableReads && !claims.linearizable_reads())

@@ -26,6 +26,8 @@ class Daemons {
   // An input error if its settings do not fit so many nodes.
   virtual Result<void> fits(int /*nodes*/) const { return {}; }
   virtual int nodes_max() const { return 64; }  // also bounds the default cluster size
+  // If there are any, the cluster has exactly nodes_max() nodes.
+  virtual std::vector<NodeGroup> groups() const { return {}; }
   // How many consecutive ports a node needs, from its client port on.
   virtual int ports() const { return 2; }
   // Why its nodes cannot each be told another address of a peer (Layout::routes); empty: they can.
@@ -42,6 +44,10 @@ class NodeCommands {
   virtual std::vector<CommandSpec> preparations(const Layout&, const NodeInfo&) const { return {}; }
   // On the first node once all daemons have been started, until it exits 0.
   virtual std::optional<CommandSpec> bootstrap(const Layout&) const { return {}; }
+  // Likewise on the first node of a group, before the next stage starts.
+  virtual std::optional<CommandSpec> group_bootstrap(const Layout&, const NodeInfo&) const {
+    return {};
+  }
   // Describes the daemon's state for people, at the end of the run while it still runs.
   virtual std::optional<CommandSpec> diagnosis(const Layout&, const NodeInfo&) const { return {}; }
   // Ask the daemon to exit at the end of the run; SIGTERM follows.
@@ -58,15 +64,15 @@ class Installation {
   virtual Result<void> place(NodePlacement) { return {}; }
   // Files of this machine that are copied into NodeInfo::bin_dir of SSH hosts.
   virtual std::vector<std::string> uploads() const { return {}; }
-  // The image that those hosts need, once it is placed on them.
-  virtual std::optional<ImageArchive> image_archive() const { return {}; }
+  // The image that a node's host needs, once the store is placed on hosts.
+  virtual std::optional<ImageArchive> image_archive(int /*node*/) const { return {}; }
   // Glob patterns, absolute or relative to the node's folder, of the files outside its data folder
   // that a daemon may write. Any other one is reported. Empty: this is not checked.
   virtual std::vector<std::string> scratch_files(const Layout&, const NodeInfo&) const {
     return {};
   }
   // Whether that list is known to be complete, so that any other file voids a power loss.
-  virtual bool declares_scratch() const { return false; }
+  virtual bool declares_scratch(int /*node*/) const { return false; }
   // Prints the store's version on its first line, on this machine; no argv: there is none.
   virtual CommandSpec version_command() const { return {}; }
 };

@@ -96,12 +96,13 @@ class Cluster {
  public:
   virtual ~Cluster() = default;
   virtual const std::vector<NodeInfo>& nodes() const = 0;
+  virtual const Topology& topology() const = 0;
   virtual Powers powers() const = 0;
-  // The node that most recently reported itself leader of the highest term, by the observer's
-  // samples; -1 when none does.
-  virtual int leader() const = 0;
+  // The node of a group that most recently reported itself leader of the highest term, by the
+  // observer's samples; -1 when none does.
+  virtual int leader(int group) const = 0;
   // Likewise the candidate of the highest term, unless that term already has a leader.
-  virtual int candidate() const { return -1; }
+  virtual int candidate(int /*group*/) const { return -1; }
   // Its process was started and neither killed nor stopped since, and has not ended by itself.
   virtual bool runs(int node) const = 0;
 
@@ -124,7 +125,7 @@ class Cluster {
     done(Effect{});
   }
   // The next node that becomes leader, by the observer's samples; -1: none did within `patience`.
-  virtual void await_election(Nanos patience, Callback<int> done) = 0;
+  virtual void await_election(int group, Nanos patience, Callback<int> done) = 0;
   // Another fault of links: replaces the earlier one of its kind. bit: it struck on every link (of
   // "disconnect": on one of them).
   virtual void break_links(const LinkFault& fault, const std::vector<Cut>& links,

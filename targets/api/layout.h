@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/topology.h"
 
 namespace assay {
 
@@ -41,8 +42,16 @@ struct Route {
 // Where a run's nodes are, and what they can do; what targets configure themselves from.
 struct Layout {
   std::vector<NodeInfo> nodes;
-  std::string bin_dir;        // programs of ours, on this machine
-  std::vector<Route> routes;  // links that are not here are direct
+  std::string bin_dir;                 // programs of ours, on this machine
+  std::vector<Route> routes;           // links that are not here are direct
+  std::vector<NodeGroup> groups = {};  // may be empty
+
+  Topology topology() const {
+    std::vector<std::string> names;
+    names.reserve(nodes.size());
+    for (const NodeInfo& node : nodes) names.push_back(node.name);
+    return Topology(names, groups);
+  }
 };
 
 // Where a node is told that another one's peer port is.

@@ -5,6 +5,7 @@
 
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/topology.h"
 
 namespace assay {
 namespace {
@@ -66,6 +67,9 @@ std::vector<std::string> audit_claims(const Value& header) {
     if (is_misplaced_claim(name.text(), value))
       warnings.push_back(fmt::format(R"(the header's {:.60} is ignored: claims belong in "claims")",
                                      Value(name).to_json()));
+  if (!has_valid_groups(header))
+    warnings.emplace_back(
+        R"(the header's "groups" is ignored: expected groups that cover "nodes", hold data and serve clients)");
   if (warnings.size() > kWarningsMax) {
     const size_t more = warnings.size() - kWarningsMax;
     warnings.resize(kWarningsMax);

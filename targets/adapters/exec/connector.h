@@ -10,6 +10,7 @@ class Connector {
  public:
   virtual ~Connector() = default;
   virtual std::string protocol() const = 0;
+  virtual bool routes() const { return false; }  // as the claim "routing"
   virtual ClientKind client_kind() const { return ClientKind::kInDriver; }
   virtual Nanos client_thread_cpu(Loop&) const { return {}; }
   // Files that its behavior depends on, besides those that the description names.

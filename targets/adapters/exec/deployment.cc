@@ -146,11 +146,15 @@ Result<void> Deployment::place(NodePlacement placement) {
   if (placement == NodePlacement::kThisMachine) return {};
   if (image_)
     if (auto packed = image_->pack_for_hosts(); !packed) return packed;
+  return check_upload_names(d_->file, uploads());
+}
+
+Result<void> check_upload_names(std::string_view owner, const std::vector<std::string>& uploads) {
   std::set<std::string> names{"assay-agent"};
-  for (const std::string& path : uploads()) {
+  for (const std::string& path : uploads) {
     if (!names.insert(fs::path(path).filename()).second)
       return input_error(fmt::format(
-          "{}: requires: expected uploads with distinct file names, found {}", d_->file, path));
+          "{}: requires: expected uploads with distinct file names, found {}", owner, path));
   }
   return {};
 }
@@ -207,6 +211,12 @@ std::optional<CommandSpec> Deployment::bootstrap(const Layout& layout) const {
   return commands({&d_->bootstrap}, layout, layout.nodes.at(0), d_->ready.within).at(0);
 }
 
+std::optional<CommandSpec> Deployment::group_bootstrap(const Layout& layout,
+                                                       const NodeInfo& first) const {
+  if (d_->group_bootstrap.empty()) return std::nullopt;
+  return command_about(nullptr, d_->group_bootstrap, layout, first, d_->ready.within);
+}
+
 std::vector<std::string> Deployment::scratch_files(const Layout& layout,
                                                    const NodeInfo& node) const {
   std::vector<std::string> patterns = filled(d_->scratch, layout, node);
@@ -220,7 +230,7 @@ std::vector<std::string> Deployment::scratch_files(const Layout& layout,
 }
 
 // Older descriptions could not exempt their harmless files.
-bool Deployment::declares_scratch() const { return d_->declares_scratch || image_; }
+bool Deployment::declares_scratch(int /*node*/) const { return d_->declares_scratch || image_; }
 
 std::vector<std::string> Deployment::uploads() const {
   std::vector<std::string> paths;
@@ -229,7 +239,7 @@ std::vector<std::string> Deployment::uploads() const {
   return paths;
 }
 
-std::optional<ImageArchive> Deployment::image_archive() const {
+std::optional<ImageArchive> Deployment::image_archive(int /*node*/) const {
   return image_ ? image_->archive() : std::nullopt;
 }
 
@@ -248,8 +258,8 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   };
   for (const Command* command : {&d_->client, &d_->status, &d_->ready.command})
     add(*command, files);
-  for (const Command* command :
-       {&d_->start, &d_->wipe, &d_->install, &d_->bootstrap, &d_->stop, &d_->diagnose})
+  for (const Command* command : {&d_->start, &d_->wipe, &d_->install, &d_->bootstrap,
+                                 &d_->group_bootstrap, &d_->stop, &d_->diagnose})
     add(*command, of_nodes);
   for (const GroupMember& other : d_->daemons) add(other.argv, of_nodes);
   if (const auto& changes = d_->membership)
@@ -295,7 +305,7 @@ std::string Deployment::filled_here(const std::string& text) const {
 
 std::string Deployment::filled(const std::string& text, const Layout& layout, const NodeInfo& node,
                                const NodeInfo* member) const {
-  Surroundings here{layout, node, d_->folder, settings_, d_->ports, {}, member};
+  Surroundings here{layout, node, d_->folder, settings_, d_->ports, {}, member, d_->groups};
   if (text.find("{path:") != std::string::npos)
     for (const RequiredFile& file : required_)
       here.paths.emplace_back(file.name, is_in_image(file) ? file.path : path_on(node, file));

@@ -12,6 +12,9 @@
 
 namespace assay::exec {
 
+// Uploads share one folder on a host.
+Result<void> check_upload_names(std::string_view owner, const std::vector<std::string>& uploads);
+
 // Implements the half of Target that needs no Loop.
 class Deployment : public Target, public Daemons, public NodeCommands, public Installation {
  public:
@@ -23,10 +26,12 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   Result<DaemonSpec> daemon(const Layout& layout, const NodeInfo& node) const override;
   std::vector<CommandSpec> preparations(const Layout& layout, const NodeInfo& node) const override;
   std::optional<CommandSpec> bootstrap(const Layout& layout) const override;
+  std::optional<CommandSpec> group_bootstrap(const Layout& layout,
+                                             const NodeInfo& first) const override;
   std::vector<std::string> scratch_files(const Layout& layout, const NodeInfo& node) const override;
-  bool declares_scratch() const override;
+  bool declares_scratch(int /*node*/) const override;
   std::vector<std::string> uploads() const override;
-  std::optional<ImageArchive> image_archive() const override;
+  std::optional<ImageArchive> image_archive(int /*node*/) const override;
   CommandSpec version_command() const override;
   std::vector<std::string> binaries(const Layout& layout) const override;
 

@@ -17,6 +17,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_claims.h"
+#include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/placeholders.h"
 #include "targets/adapters/store_version.h"
 #include "targets/api/api_features.h"
@@ -49,8 +50,26 @@ class Reader {
  public:
   Reader(std::string_view text, const std::string& file) : text_(text), file_(file) {}
 
+  Result<Description> read_with_groups(const Value& json) {
+    groups_ = described_groups(json, [this](const Path& path, const std::string& message) { wrong(path, message); });
+    if (groups_.empty()) return read(json);
+    std::vector<Description> parts;
+    for (const auto& [kind, group] : json["groups"].as_object()) {
+      Reader reader = *this;
+      reader.group_kind_ = kind.text();
+      reader.group_ = group;
+      auto part = reader.read(description_for_group(json, reader.group_kind_));
+      if (!part) return part;
+      parts.push_back(std::move(*part));
+    }
+    Description whole = parts.front();
+    whole.parts = std::move(parts);
+    return whole;
+  }
+
+ private:
   Result<Description> read(const Value& json) {
-    Description d;
+    Description d{.groups = groups_, .group_kind = group_kind_};
     d.file = file_;
     d.folder = fs::absolute(file_).lexically_normal().parent_path();
     d.name = json["name"].as_text();
@@ -94,7 +113,6 @@ class Reader {
     return d;
   }
 
- private:
   static const Value::Object& members(const Value& value) {
     static const Value::Object none;
     return value.is_object() ? value.as_object() : none;
@@ -104,8 +122,9 @@ class Reader {
     return value.is_array() ? value.as_array() : none;
   }
 
-  void wrong(const Path& path, const std::string& message, bool of_name = false) {
+  void wrong(Path path, const std::string& message, bool of_name = false) {
     if (error_) return;
+    if (!group_[path[0]].is_null() && path[0] != "bootstrap") path.insert(path.begin(), {"groups", group_kind_});
     std::string dotted;
     for (const std::string& step : path) dotted += (dotted.empty() ? "" : ".") + step;
     error_ = input_error(file_ + ":" + locate_json(text_, path, of_name) + ": " + dotted + ": " +
@@ -124,7 +143,7 @@ class Reader {
     const bool changes_member =
         path.size() > 1 && path[0] == "membership" && (path[1] == "add" || path[1] == "remove");
     auto done = fill(text.as_text(), {layout, layout.nodes[0], file_, settings_, ports_, paths_,
-                                      changes_member ? &layout.nodes[1] : nullptr});
+                                      changes_member ? &layout.nodes[1] : nullptr, groups_});
     if (!done) wrong(path, done.error().message);
   }
 
@@ -244,6 +263,7 @@ class Reader {
     d.scratch = command(json, {"scratch"});
     d.declares_scratch = json["scratch"].is_array();
     d.bootstrap = command(json, {"bootstrap"});
+    d.group_bootstrap = command(json, {"groups", group_kind_, "bootstrap"});
     d.store_version = command(json, {"store_version"});
     d.version_min = json.text_or("version_min", "");
     if (json["version_min"].is_null()) return;
@@ -332,7 +352,6 @@ class Reader {
     }
   }
 
-  // What is not said is not claimed.
   void check_damage(const DamageClaim& claim) {
     if (claim.files.empty() || !is_data_pattern(claim.files))
       wrong({"claims", "damage"}, "expected \"files\" to be a glob pattern of up to 255 bytes, relative to {folder}/data, found " +
@@ -382,7 +401,7 @@ class Reader {
     if (d.claims.recovery_time > seconds(86'400))
       wrong({"claims", "recovery_time"}, "expected at most 24h, found " + claims["recovery_time"].to_json());
     for (const DamageClaim& claim : d.claims.damage) check_damage(claim);
-    const bool has_status = d.client_status || !d.status.empty();
+    const bool has_status = d.client_status || !d.status.empty() || std::ranges::any_of(groups_, &NodeGroup::leads);
     if (d.claims.election_timeout_min > Nanos{} && !has_status) {
       wrong({"claims", "election_timeout_min"},
             "expected a \"status\" that reports the leader, found none");
@@ -431,6 +450,9 @@ class Reader {
   const std::string& file_;
   TargetInfo::Settings settings_, paths_;
   std::vector<std::string> ports_;
+  std::vector<NodeGroup> groups_;
+  std::string group_kind_;  // whose part is being read
+  Value group_;
   std::optional<Error> error_;
 };
 
@@ -440,7 +462,7 @@ Result<Description> parse_description(std::string_view text, const std::string& 
   const auto json = parse_config(text, file);
   if (!json) return json.error();
   if (auto valid = validate(*json, description_schema(), text, file); !valid) return valid.error();
-  return Reader(text, file).read(*json);
+  return Reader(text, file).read_with_groups(*json);
 }
 
 Result<Description> read_description(const std::string& file) {

@@ -116,6 +116,12 @@ struct Description {
   std::vector<SettingInfo> options;
   std::vector<DescribedFault> faults;
   std::optional<MembershipCommands> membership;
+
+  // With groups, each part is the description as the nodes of one kind of group see it.
+  std::vector<NodeGroup> groups;
+  std::vector<Description> parts;
+  std::string group_kind;  // of a part
+  Command group_bootstrap;
 };
 
 // Input errors name the place: "mystore.json:3:14: claims.read: expected …, found …".

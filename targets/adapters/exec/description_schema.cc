@@ -3,26 +3,14 @@
 
 namespace assay::exec {
 
-std::string_view description_schema() {
-  static const std::string schema = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "target description: how to run a store on nodes, and the guarantees it claims",
-  "type": "object",
-  "properties": {
-    "$schema": {"type": "string"},
-    "format": {"const": "assay-target"},
-    "version": {"const": 1},
-    "name": {"type": "string"},
-    "summary": {"type": "string"},
+// What a group may set for its own nodes.
+constexpr const char* kNodeMembers = R"json(
     "image": {"description": "an OCI layout, a docker save archive, a registry reference or a root directory, in which the nodes' commands run", "type": "string"},
     "args": {"description": "arguments for the image's entry point", "type": "array", "items": {"type": "string"}},
     "data": {"description": "directories of the image that hold data", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "start": {"$ref": "#/$defs/command"},
     "daemons": {"description": "further servers of each node, which start and stop with it", "type": "object", "additionalProperties": {"$ref": "#/$defs/command"}},
-    "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
     "user": {"type": "string"},
-    "nodes_max": {"description": "the largest cluster that it can form", "type": "integer", "minimum": 1},
-    "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "files": {
       "description": "files to write into the node's folder: their lines, or a template file",
       "type": "object",
@@ -67,6 +55,24 @@ std::string_view description_schema() {
     },
     "logs": {"type": "array", "items": {"type": "string"}},
     "binaries": {"type": "array", "items": {"type": "string"}},
+    "status": {"anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
+    "diagnose": {"$ref": "#/$defs/command"})json";
+
+std::string_view description_schema() {
+  static const std::string schema = R"json({
+  "$schema": "https://json-schema.org/draft/2020-12/schema",
+  "title": "target description: how to run a store on nodes, and the guarantees it claims",
+  "type": "object",
+  "properties": {
+    "$schema": {"type": "string"},
+    "format": {"const": "assay-target"},
+    "version": {"const": 1},
+    "name": {"type": "string"},
+    "summary": {"type": "string"},)json" +
+                                    std::string(kNodeMembers) + R"json(,
+    "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
+    "nodes_max": {"description": "the largest cluster that it can form", "type": "integer", "minimum": 1},
+    "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "findings": {"type": "object", "additionalProperties": {"type": "string"}},
     "client": {
       "description": "the command of a client program; or an object with that command, or with a protocol and its options",
@@ -80,8 +86,25 @@ std::string_view description_schema() {
       },
       "additionalProperties": {"type": ["string", "integer", "boolean"]}
     },
-    "status": {"anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
-    "diagnose": {"$ref": "#/$defs/command"},
+    "groups": {
+      "description": "kinds of node, such as shards and routers; a group's members replace those at the top",
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "required": ["nodes"],
+        "properties": {
+          "nodes": {"description": "in the group, or in each shard", "type": "integer", "minimum": 1, "maximum": 64},
+          "shards": {"description": "repeats the group so often; each holds other keys", "type": "integer", "minimum": 1, "maximum": 64},
+          "type": {"description": "stateless: no disk faults; external: only network faults", "enum": ["data", "stateless", "external"]},
+          "quorum": {"description": "the healthy nodes that it needs", "enum": ["majority", "any", "all"]},
+          "tolerates": {"description": "instead of a quorum, the failed nodes that the store can do without", "type": "integer", "minimum": 0, "maximum": 64},
+          "clients": {"description": "clients connect to its nodes", "type": "boolean"},
+          "after": {"description": "earlier groups that must be up before it first starts", "type": "array", "items": {"type": "string"}},)json" +
+                                    kNodeMembers + R"json(
+        },
+        "additionalProperties": false
+      }
+    },
     "ops": {
       "type": "array", "minItems": 1,
       "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
@@ -170,7 +193,7 @@ std::string_view description_schema() {
     }
   },
   "additionalProperties": false,
-  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}, {"required": ["image"]}],
+  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}, {"required": ["image"]}, {"required": ["groups"]}],
   "required": ["name", "client", "claims"],
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},

@@ -14,6 +14,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
+#include "targets/adapters/exec/grouped_target.h"
 #include "targets/adapters/log_findings.h"
 #include "targets/asio/asio_loop.h"
 #include "targets/adapters/exec/deployment.h"
@@ -114,6 +115,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   Claims claims() const override {
     Claims claims = claims_with_settings(d_->claims, d_->options_json, settings_);
     claims.compacts |= daemons() == nullptr;  // whatever an option says
+    claims.routing |= connector_ && connector_->routes();
     return claims;
   }
   std::vector<Symbol> ops() const override { return d_->ops; }
@@ -364,6 +366,15 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
   std::vector<Member> nodes_;
 };
 
+Result<std::unique_ptr<Target>> make_exec_target(std::shared_ptr<const Description> description,
+                                                 const TargetSettings& settings) {
+  auto target = std::make_unique<ExecTarget>(std::move(description), settings);
+  if (auto valid = target->check_settings(); !valid) return valid.error();
+  if (auto attached = target->attach(); !attached) return attached.error();
+  if (auto chosen = target->choose_connector(); !chosen) return chosen.error();
+  return std::unique_ptr<Target>(std::move(target));
+}
+
 }  // namespace
 
 TargetInfo exec_target(Description description) {
@@ -378,11 +389,14 @@ TargetInfo exec_target(Description description) {
                             "let workloads compact a running cluster, which affects ALL its keys"});
   info.make = [shared](const TargetInfo::Settings& settings,
                        uint64_t) -> Result<std::unique_ptr<Target>> {
-    auto target = std::make_unique<ExecTarget>(shared, settings);
-    if (auto valid = target->check_settings(); !valid) return valid.error();
-    if (auto attached = target->attach(); !attached) return attached.error();
-    if (auto chosen = target->choose_connector(); !chosen) return chosen.error();
-    return std::unique_ptr<Target>(std::move(target));
+    if (shared->parts.empty()) return make_exec_target(shared, settings);
+    TargetsByKind parts;
+    for (const Description& part : shared->parts) {
+      auto target = make_exec_target({shared, &part}, settings);
+      if (!target) return target;
+      parts[part.group_kind] = std::move(*target);
+    }
+    return grouped_target(shared->groups, std::move(parts));
   };
   return info;
 }

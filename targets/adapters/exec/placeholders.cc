@@ -61,7 +61,7 @@ class Filler {
     const size_t start = at_;
     at_ = std::min(text_.find_first_of(":{}", at_), text_.size());
     const std::string_view name = text_.substr(start, at_ - start);
-    const std::string_view kind = name.substr(0, name.find('|'));
+    const std::string_view kind = name.substr(0, name.find_first_of("|@"));
     if (at_ == text_.size() || text_[at_] == '{') return expected("a placeholder in braces", line());
     if (text_[at_] == ':') {
       ++at_;
@@ -85,8 +85,33 @@ class Filler {
       return std::to_string(route_between(here_.layout, here_.node, node).peer_port);
     if (name == "folder") return node.folder;
     if (name == "bin") return here_.bin;
-    if (name == "nodes") return std::to_string(here_.layout.nodes.size());
+    const NodeGroup group = group_of(node);
+    if (name == "nodes") return std::to_string(group.size);
+    if (here_.groups.empty()) return unknown(name, nested);
+    if (name == "group") return group.name;
+    if (name == "shard") return std::to_string(group.shard);
+    if (name == "rank") return std::to_string(node.index - group.first + 1);
     return unknown(name, nested);
+  }
+
+  NodeGroup group_of(const NodeInfo& node) const {
+    for (const NodeGroup& group : here_.groups)
+      if (group.contains(node.index)) return group;
+    return {.size = static_cast<int>(here_.layout.nodes.size())};
+  }
+
+  // The group of a list such as "peers@config".
+  Result<std::string> listed_group(std::string_view list) const {
+    const size_t at = list.find('@');
+    if (at == list.npos) return group_of(here_.node).name;
+    const std::string wanted(list.substr(at + 1));
+    if (wanted == "all") return wanted;
+    std::string known = "all";
+    for (const NodeGroup& group : here_.groups) {
+      if (group.is_called(wanted)) return wanted;
+      known += (group.shard == 1 ? ", " + group.kind : "") + ", " + group.name;
+    }
+    return expected("a group after @ (" + known + ")", wanted);
   }
 
   TargetSettings ports_of(const NodeInfo& node) const {
@@ -115,7 +140,9 @@ class Filler {
   Result<std::string> list(std::string_view name) {
     const size_t bar = name.find('|');
     const std::string_view separator = bar == name.npos ? "," : name.substr(bar + 1);
-    const bool all = name.substr(0, bar) == "peers";
+    const bool all = name.starts_with("peers");
+    const auto group = listed_group(name.substr(0, bar));
+    if (!group) return group;
     const size_t format = at_;
     std::string out;
     bool first = true;
@@ -125,6 +152,7 @@ class Filler {
     if (end == text_.size()) return expected("a } after the format of {peers:…}", line());
     for (const NodeInfo& node : here_.layout.nodes) {
       if (!all && node.index == here_.node.index) continue;
+      if (*group != "all" && !group_of(node).is_called(*group)) continue;
       at_ = format;
       if (!first) out += separator;
       first = false;
@@ -146,6 +174,7 @@ class Filler {
     return expected(
         std::string("one of {node}, {index}, {address}, {client_port}, {peer_port}, {folder}, "
                     "{bin}, {nodes}, {option:NAME}, {port:NAME}, {path:NAME}") +
+            (here_.groups.empty() ? "" : ", {group}, {shard}, {rank}") +
             (nested ? "" : ", {peers:FORMAT}, {others:FORMAT}") +
             (!nested && here_.member != nullptr ? ", {member:FORMAT}" : "") + " or {{ for a brace",
         "{" + std::string(name) + "}");

@@ -13,6 +13,9 @@
 //                               lines and {folder} are the peer's; its address and peer port are
 //                               those at which this very node reaches it.
 //   {peers|SEPARATOR:FORMAT}    joined by another text, which holds no colon and no brace
+//   {peers@GROUP:FORMAT}        for the nodes of that group, or of "all". With groups, the other
+//                               lists and {nodes} cover the node's own group
+//   {group} {shard} {rank}      its group's name, that shard's number, and its own number there
 //   {member:FORMAT}             FORMAT for the node that a membership command removes or adds
 //   {{ }}                       a brace (within a FORMAT only the opening one)
 //   ${VAR}                      stays as it is, unless VAR starts with a lower-case letter
@@ -35,6 +38,7 @@ struct Surroundings {
   std::vector<std::string> ports = {};  // names of those that follow the peer port
   TargetSettings paths = {};
   const NodeInfo* member = nullptr;
+  std::vector<NodeGroup> groups = {};  // the description's; the layout may have fewer nodes
 };
 
 // The text with its placeholders replaced. The error says what was expected and found, without a

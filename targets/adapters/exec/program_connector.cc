@@ -37,6 +37,7 @@ class ProgramConnector : public Connector {
   void begin(const Layout& layout, Nanos op_timeout, int clients) override {
     op_timeout_ = op_timeout;
     clients_ = clients;
+    client_nodes_ = layout.topology().client_nodes();
     members_.clear();
     for (const NodeInfo& node : layout.nodes) members_.push_back({.node = node});
   }
@@ -52,9 +53,10 @@ class ProgramConnector : public Connector {
       size_t left;
       Callback<void> done;
     };
-    const auto trial = std::make_shared<Trial>(Trial{members_.size(), std::move(done)});
-    const int nodes = static_cast<int>(members_.size());
-    for (const Member& member : members_) {
+    const auto trial = std::make_shared<Trial>(Trial{client_nodes_.size(), std::move(done)});
+    const int nodes = static_cast<int>(client_nodes_.size());
+    for (const int node : client_nodes_) {
+      const Member& member = members_[node];
       const auto filled = [trial, name = member.node.name](const Result<void>& result) {
         if (result && --trial->left > 0) return;
         const auto first = std::exchange(trial->done, nullptr);
@@ -155,6 +157,7 @@ class ProgramConnector : public Connector {
   const ProgramConnectorOptions options_;
   Nanos op_timeout_ = seconds(1);
   int clients_ = 0;
+  std::vector<int> client_nodes_;
   std::vector<Member> members_;
 };
 

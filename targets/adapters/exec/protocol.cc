@@ -7,6 +7,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/history/watch_value.h"
@@ -107,6 +108,8 @@ class AnswerReader {
     if (const Json* type = find(json_, "type")) answer.type = type_of(*type);
     answer.revision = token(json_, "revision");
     answer.at = token(json_, "at");
+    answer.served_by = name("served_by");
+    answer.shard = name("shard");
     if (const Json* error = find(json_, "error")) answer.error = error_of(*error);
     if (wrong_.empty()) return answer;
     return lie("wrote a response in which " + wrong_);
@@ -123,6 +126,12 @@ class AnswerReader {
     auto value = value_of(*json);
     if (!value) expected(name, "value of at most 64 bits and 128 levels", *json);
     return value;
+  }
+
+  // Any other value is ignored, as it was before the protocol had these members.
+  Symbol name(const char* member) {
+    const Json* json = find(json_, member);
+    return json != nullptr && json->is_string() ? Symbol(text(json_, member)) : Symbol();
   }
 
   std::optional<OpType> type_of(const Json& json) {
@@ -310,7 +319,9 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
     if (answer.value && !is_change(op.f)) done.value = *answer.value;
     done.revision = answer.revision;
     done.at = answer.at;
-    return with_results(std::move(done), answer);
+    Result<Op> whole = with_results(std::move(done), answer);
+    if (whole) note_served_by({answer.served_by, answer.shard}, *whole);
+    return whole;
   }
   OpType type = answer.type.value_or(OpType::kFail);
   OpError error{unknown, "", {}, {}};
@@ -329,6 +340,7 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
   }
   Op done = complete(op, type, std::move(error));
   done.at = answer.at;
+  note_served_by({answer.served_by, answer.shard}, done);
   return done;
 }
 

@@ -57,6 +57,7 @@ struct Answer {
   std::optional<Value> revisions;  // of a txn
   std::optional<Value> deleted;
   std::optional<AnswerError> error;
+  Symbol served_by, shard;
 };
 
 // Errors say what the program did, as "wrote a line that is not JSON: …".

@@ -7,12 +7,15 @@ namespace {
 
 class RespConnector : public exec::Connector {
  public:
-  RespConnector(exec::ProtocolContext context, Credentials credentials, RedisClientOptions options)
+  RespConnector(exec::ProtocolContext context, Credentials credentials, RedisClientOptions options,
+                bool routes)
       : context_(std::move(context)),
         credentials_(std::move(credentials)),
-        options_(std::move(options)) {}
+        options_(std::move(options)),
+        routes_(routes) {}
 
   std::string protocol() const override { return kRespProtocol; }
+  bool routes() const override { return routes_; }
 
   void begin(const Layout& layout, Nanos op_timeout, int) override {
     layout_ = layout;
@@ -24,6 +27,9 @@ class RespConnector : public exec::Connector {
                    Callback<std::unique_ptr<Client>> done) override {
     RedisClientOptions options = options_;
     options.access = access_.at(node.index);
+    if (routes_)
+      for (const NodeInfo& other : layout_.nodes)
+        options.cluster.push_back({other, access_[other.index]});
     open_redis_client(loop, node, options, std::move(done));
   }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
@@ -46,6 +52,7 @@ class RespConnector : public exec::Connector {
   const exec::ProtocolContext context_;
   const Credentials credentials_;
   RedisClientOptions options_;
+  const bool routes_;
   Layout layout_;
   std::vector<RedisAccess> access_;  // by node
 };
@@ -57,8 +64,9 @@ Result<std::unique_ptr<exec::Connector>> resp_connector(const exec::ProtocolCont
   const RedisClientOptions options{
       .any_node_reads = reader.one_of("reads", {"primary", "any"}) == "any",
       .wait = static_cast<int>(reader.number("wait", 0, 63))};
+  const bool routes = reader.flag("cluster");
   return reader.unless_mistaken<std::unique_ptr<exec::Connector>>(
-      std::make_unique<RespConnector>(context, std::move(*credentials), options));
+      std::make_unique<RespConnector>(context, std::move(*credentials), options, routes));
 }
 
 }  // namespace
@@ -66,7 +74,8 @@ Result<std::unique_ptr<exec::Connector>> resp_connector(const exec::ProtocolCont
 exec::ClientProtocol resp_client_protocol() {
   exec::ClientProtocol made{
       "resp", {f::read, f::write, f::cas, f::delete_}, credential_options(""), resp_connector};
-  made.options.insert(made.options.end(), {{"reads", "primary"}, {"wait", "0"}});
+  made.options.insert(made.options.end(),
+                      {{"reads", "primary"}, {"wait", "0"}, {"cluster", "false"}});
   return made;
 }
 

@@ -1,6 +1,7 @@
 #include "targets/adapters/redis/redis_client.h"
 
 #include "checkers/history/history_io.h"
+#include "checkers/history/routing.h"
 #include "targets/asio/asio_loop.h"
 
 namespace assay {
@@ -32,6 +33,7 @@ std::string stored(const Value& value) { return value.is_null() ? "" : value.to_
 constexpr RedisErrorMeaning kMeanings[] = {
     {"READONLY ", "not-leader", true},
     {"MOVED ", "not-leader", true},
+    {"ASK ", "not-leader", true},
     {"MASTERDOWN ", "unavailable", true},
     {"LOADING ", "unavailable", true},
     {"CLUSTERDOWN ", "unavailable", true},
@@ -90,33 +92,60 @@ class RedisClient : public Client {
  public:
   RedisClient(Loop& loop, boost::asio::io_context& context, const NodeInfo& node,
               const RedisClientOptions& options)
-      : loop_(loop), connection_(context, node.address, node.client_port, options.access), options_(options) {}
+      : loop_(loop), context_(context), home_(node.index), options_(options) {
+    connections_.try_emplace(home_, context, node.address, node.client_port, options.access);
+  }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     if (auto refusal = redis_refusal_of(op)) {
       loop_.post([done = std::move(done), refusal = std::move(*refusal)] { done(refusal); });
       return;
     }
-    connection_.send(redis_command_of(op, options_),
-                     [this, op, done = std::move(done)](const RedisReply& reply) {
-                       Op completion = redis_completion_of(op, reply);
-                       const bool changed = completion.type == OpType::kOk && op.f != f::read;
-                       if (changed && options_.wait > 0) return wait(op, done);
-                       done(std::move(completion));
-                     });
+    send(op, home_, 0, std::move(done));
   }
 
  private:
+  using Done = std::function<void(Op)>;
+  static constexpr int kRedirectsMax = 5;
+
+  void send(const Op& op, int node, int redirects, Done done) {
+    connections_.at(node).send(redis_command_of(op, options_), [=, this, done = std::move(done)](const RedisReply& reply) {
+      const auto redirect = redis_redirect_of(reply, options_.cluster);
+      if (redirect && redirects < kRedirectsMax) return follow(op, *redirect, redirects + 1, done);
+      Op completion = redis_completion_of(op, reply);
+      const bool changed = completion.type == OpType::kOk && op.f != f::read;
+      if (changed && options_.wait > 0) return wait(op, node, done);
+      // An error of the client's own node does not show that the key belongs there.
+      const bool owns_key = redirects > 0 || (reply.fate == Fate::kAnswered && reply.kind != Kind::kError);
+      done(owns_key ? served_by(node, std::move(completion)) : std::move(completion));
+    });
+  }
+
+  void follow(const Op& op, RedisRedirect to, int redirects, const Done& done) {
+    const auto& [node, access] = options_.cluster[to.node];
+    auto& connection = connections_.try_emplace(to.node, context_, node.address, node.client_port, access).first->second;
+    if (!to.asks) return send(op, to.node, redirects, done);
+    // If this fails, the command is redirected again.
+    connection.send({"ASKING"}, [=, this](const RedisReply&) { send(op, to.node, redirects, done); });
+  }
+
   // On the connection of the change: Redis waits for what was written on this one.
-  void wait(const Op& op, std::function<void(Op)> done) {
-    connection_.send({"WAIT", std::to_string(options_.wait), std::to_string(options_.wait_ms)},
-                     [this, op, done = std::move(done)](const RedisReply& reply) {
-                       done(redis_wait_completion_of(op, options_, reply));
-                     });
+  void wait(const Op& op, int node, const Done& done) {
+    connections_.at(node).send({"WAIT", std::to_string(options_.wait), std::to_string(options_.wait_ms)},
+                               [=, this](const RedisReply& reply) {
+                                 done(served_by(node, redis_wait_completion_of(op, options_, reply)));
+                               });
+  }
+
+  Op served_by(int node, Op completion) const {
+    if (!options_.cluster.empty()) note_served_by({.node = Symbol(options_.cluster[node].node.name)}, completion);
+    return completion;
   }
 
   Loop& loop_;
-  RedisConnection connection_;
+  boost::asio::io_context& context_;
+  const int home_;
+  std::map<int, RedisConnection> connections_;  // by node
   const RedisClientOptions options_;
 };
 
@@ -141,6 +170,15 @@ RedisCommand redis_command_of(const Op& op, const RedisClientOptions& options) {
   ASSAY_CHECK(op.f == f::write, "operation %s", std::string(op.f.text()).c_str());
   if (op.value.is_null()) return {"DEL", key};
   return {"SET", key, stored(op.value)};
+}
+
+std::optional<RedisRedirect> redis_redirect_of(const RedisReply& reply, const std::vector<RedisServer>& cluster) {
+  const bool asks = reply.text.starts_with("ASK ");
+  if (reply.kind != Kind::kError || (!asks && !reply.text.starts_with("MOVED "))) return std::nullopt;
+  for (const auto& [node, access] : cluster)
+    if (reply.text.ends_with(" " + node.address + ":" + std::to_string(node.client_port)))
+      return RedisRedirect{node.index, asks};
+  return std::nullopt;
 }
 
 const RedisErrorMeaning& redis_meaning_of(std::string_view error) {

@@ -15,11 +15,19 @@
 
 namespace assay {
 
+struct RedisServer {
+  NodeInfo node;
+  RedisAccess access;
+};
+
 struct RedisClientOptions {
   bool any_node_reads = false;  // else only a node that takes itself for the primary answers reads
   int wait = 0;                 // replicas that must have a change before it is ok
   int wait_ms = 800;            // that Redis has for it
   RedisAccess access = {};
+  // By index, the nodes to which it follows MOVED and ASK. Every request goes to the client's own
+  // node first, so that stale routing tables are tested.
+  std::vector<RedisServer> cluster = {};
 };
 
 inline constexpr const char* kRespProtocol = "RESP, with Lua scripts for read and cas";
@@ -50,6 +58,13 @@ Op redis_completion_of(const Op& op, const RedisReply& reply);
 // unknown. Never a failure: the node has it, and may pass it on later.
 Op redis_wait_completion_of(const Op& op, const RedisClientOptions& options,
                             const RedisReply& reply);
+
+struct RedisRedirect {
+  int node = 0;
+  bool asks = false;  // the slot is migrating, so ASKING must precede the command
+};
+// None for any other reply, and for an address outside the cluster.
+std::optional<RedisRedirect> redis_redirect_of(const RedisReply& reply, const std::vector<RedisServer>& cluster);
 
 // The table of docs/stores/redis.md.
 struct RedisErrorMeaning {

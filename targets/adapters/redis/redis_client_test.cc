@@ -54,6 +54,18 @@ RedisReply broken(Fate fate) { return {.fate = fate, .error = "connection closed
 
 // --- What is sent --------------------------------------------------------------------------------
 
+TEST(RedisRedirect, LeadsOnlyToNodesOfTheCluster) {
+  const std::vector<RedisServer> cluster{{{.index = 4, .address = "10.0.0.1", .client_port = 7}}};
+  const auto redirect = [&](const char* text, Kind kind = Kind::kError) {
+    const auto to = redis_redirect_of({.fate = Fate::kAnswered, .kind = kind, .text = text}, cluster);
+    return to ? std::pair(to->node, to->asks) : std::pair(-1, false);
+  };
+  EXPECT_EQ(redirect("MOVED 12 10.0.0.1:7"), std::pair(4, false));
+  EXPECT_EQ(redirect("ASK 12 10.0.0.1:7"), std::pair(4, true));
+  EXPECT_EQ(redirect("MOVED 12 110.0.0.1:7").first, -1);
+  EXPECT_EQ(redirect("MOVED 12 10.0.0.1:7", Kind::kString).first, -1);
+}
+
 TEST(RedisCommand, IsOnePerOperation) {
   EXPECT_THAT(redis_command_of(write(7), {}), ElementsAre("SET", "k1", "7"));
   EXPECT_THAT(redis_command_of(write("a b"), {}), ElementsAre("SET", "k1", "\"a b\""));

@@ -125,6 +125,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   Loop& loop;
   Target& target;
   const Layout layout;
+  const Topology topology = layout.topology();
   NodeClusterOptions options;
   std::vector<Member> members;
   std::unique_ptr<MemberChanges> changes;  // null if the target's members cannot change
@@ -293,7 +294,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     fault.settings["folder"] = layout.nodes[node].folder + "/data";
     for (const std::string& pattern : target.installation().scratch_files(layout, layout.nodes[node]))
       fault.settings["scratch"] += pattern + "\n";
-    if (target.installation().declares_scratch()) fault.settings["declares_scratch"] = "true";
+    if (target.installation().declares_scratch(node)) fault.settings["declares_scratch"] = "true";
     members[node].hand->prepare_fault(
         fault, [self = shared_from_this(), node, first, done = std::move(done)](const auto& env) {
           if (!env) return done(env.error());
@@ -331,19 +332,56 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
         });
   }
 
+  // The groups of this stage, and then those of the later ones.
+  void set_up(int stage, const Callback<void>& done) {
+    struct Progress {
+      size_t left;
+      std::optional<Error> failure, silence;  // a failure is the likely cause of a silent node
+    };
+    if (closing) return answer<void>(done, environment_error("the run ended before all nodes had started"));
+    const bool is_last = stage == std::ranges::max(topology.groups(), {}, &NodeGroup::stage).stage;
+    std::vector<int> nodes;
+    std::vector<std::pair<int, CommandSpec>> bootstraps;
+    for (const NodeGroup& group : topology.groups()) {
+      if (group.stage != stage) continue;
+      std::ranges::copy(group.nodes(), std::back_inserter(nodes));
+      if (auto command = target.node_commands().group_bootstrap(layout, layout.nodes[group.first]))
+        bootstraps.emplace_back(group.first, std::move(*command));
+    }
+    if (auto command = target.node_commands().bootstrap(layout); command && is_last)
+      bootstraps.emplace_back(0, std::move(*command));
+    const auto progress = std::make_shared<Progress>(Progress{nodes.size() + bootstraps.size()});
+    const auto finish = [self = shared_from_this(), progress, stage, is_last, done](const Result<void>& step) {
+      if (!step && !progress->failure) progress->failure = step.error();
+      self->set_up_failed |= !step;
+      if (--progress->left > 0) return;
+      if (const auto& problem = progress->failure ? progress->failure : progress->silence) return done(*problem);
+      is_last ? done({}) : self->set_up(stage + 1, done);
+    };
+    for (const int node : nodes) {
+      start(node, [progress, finish](Result<Effect> effect) {
+        if (!effect) return finish(effect.error());
+        if (!effect->bit && !progress->silence) progress->silence = environment_error(effect->evidence);
+        finish({});
+      });
+    }
+    // Alongside the wait for answers: some stores answer only after it.
+    for (const auto& [node, command] : bootstraps) bootstrap(node, command, loop.now() + options.ready_within, finish);
+  }
+
   // Repeated until it succeeds, because a daemon that runs may not be listening yet.
-  void bootstrap(const CommandSpec& command, Nanos limit, const Callback<void>& done) {
-    const auto again = [self = shared_from_this(), command, done](Nanos until) {
+  void bootstrap(int node, const CommandSpec& command, Nanos limit, const Callback<void>& done) {
+    const auto again = [self = shared_from_this(), node, command, done](Nanos until) {
       self->loop.at(self->loop.now() + kBootstrapPause,
-                    [self, command, until, done] { self->bootstrap(command, until, done); });
+                    [self, node, command, until, done] { self->bootstrap(node, command, until, done); });
     };
     if (closing) return done(environment_error("bootstrap: the run has ended"));
     for (const Member& member : members) {
-      if (member.running) continue;
+      if (member.running || !member.prepared) continue;  // or of a later stage
       if (member.starting) return again(loop.now() + options.ready_within);
       return done(environment_error("bootstrap: " + member.hand->name() + " is not running"));
     }
-    run(0, {command}, [self = shared_from_this(), limit, again, done](const Result<void>& ran) {
+    run(node, {command}, [self = shared_from_this(), limit, again, done](const Result<void>& ran) {
       if (ran) return done(ran);
       if (self->loop.now() < limit) return again(limit);
       done(environment_error("bootstrap: " + ran.error().message));
@@ -501,16 +539,17 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   }
 
   // Polled: the observer samples about as often.
-  void await_election(Nanos patience, Callback<int> done) {
+  void await_election(int group, Nanos patience, Callback<int> done) {
     struct Waiting : std::enable_shared_from_this<Waiting> {
       std::shared_ptr<State> state;
+      int group;
       int leader;
       int64_t term;
       Nanos limit;
       Callback<int> done;
       void look() {
-        const int now = state->options.hooks.leader();
-        const bool elected = now >= 0 && (now != leader || state->options.hooks.term() > term);
+        const int now = state->options.hooks.leader(group);
+        const bool elected = now >= 0 && (now != leader || state->options.hooks.term(group) > term);
         if (elected || state->loop.now() >= limit || state->closing)
           return done(elected ? now : -1);
         state->loop.at(state->loop.now() + kPoll, [self = shared_from_this()] { self->look(); });
@@ -518,8 +557,9 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     };
     const auto waiting = std::make_shared<Waiting>();
     waiting->state = shared_from_this();
-    waiting->leader = options.hooks.leader();
-    waiting->term = options.hooks.term();
+    waiting->group = group;
+    waiting->leader = options.hooks.leader(group);
+    waiting->term = options.hooks.term(group);
     waiting->limit = loop.now() + patience;
     waiting->done = std::move(done);
     loop.post([waiting] { waiting->look(); });
@@ -639,32 +679,7 @@ NodeCluster::NodeCluster(Loop& loop, Target& target, const Layout& layout,
 
 NodeCluster::~NodeCluster() { state_->closing = true; }
 
-void NodeCluster::set_up(Callback<void> done) {
-  struct Progress {
-    size_t left;
-    std::optional<Error> failure, silence;  // a failure is the likely cause of a silent node
-  };
-  const auto bootstrap = state_->target.node_commands().bootstrap(state_->layout);
-  const auto progress =
-      std::make_shared<Progress>(Progress{state_->members.size() + (bootstrap ? 1 : 0)});
-  const auto finish = [state = state_, progress, done](const Result<void>& step) {
-    if (!step && !progress->failure) progress->failure = step.error();
-    state->set_up_failed |= !step;
-    if (--progress->left > 0) return;
-    const auto& problem = progress->failure ? progress->failure : progress->silence;
-    problem ? done(*problem) : done({});
-  };
-  for (const NodeInfo& node : state_->layout.nodes) {
-    start(node.index, [progress, finish](Result<Effect> effect) {
-      if (!effect) return finish(effect.error());
-      if (!effect->bit && !progress->silence) progress->silence = environment_error(effect->evidence);
-      finish({});
-    });
-  }
-  // Alongside the wait for answers: some stores answer only after it.
-  if (bootstrap)
-    state_->bootstrap(*bootstrap, state_->loop.now() + state_->options.ready_within, finish);
-}
+void NodeCluster::set_up(Callback<void> done) { state_->set_up(0, done); }
 
 void NodeCluster::check_member_list(Callback<void> done) {
   state_->changes->check_list(state_, std::move(done));
@@ -692,8 +707,9 @@ Powers NodeCluster::powers() const {
   powers.kill = powers.pause = powers.run = powers.faults = true;
   return powers;
 }
-int NodeCluster::leader() const { return state_->options.hooks.leader(); }
-int NodeCluster::candidate() const { return state_->options.hooks.candidate(); }
+const Topology& NodeCluster::topology() const { return state_->topology; }
+int NodeCluster::leader(int group) const { return state_->options.hooks.leader(group); }
+int NodeCluster::candidate(int group) const { return state_->options.hooks.candidate(group); }
 Node& NodeCluster::node(int index) const { return state_->agent(index); }
 MemberControl* NodeCluster::members() { return state_->changes ? this : nullptr; }
 UpgradeControl* NodeCluster::upgrades() { return state_->options.upgraded ? this : nullptr; }
@@ -740,8 +756,8 @@ void NodeCluster::look_at_fault(const std::string& kind, int node, Callback<Effe
         done(std::move(seen));
       });
 }
-void NodeCluster::await_election(Nanos patience, Callback<int> done) {
-  state_->await_election(patience, std::move(done));
+void NodeCluster::await_election(int group, Nanos patience, Callback<int> done) {
+  state_->await_election(group, patience, std::move(done));
 }
 void NodeCluster::begin_own(const std::string& kind, int node, Callback<Effect> done) {
   state_->begin_own(kind, node, std::move(done));

@@ -23,9 +23,9 @@ struct NodeClusterOptions {
     std::function<void(int node, int code, int signal, bool expected)> exited;
     std::function<void(int node, std::string_view line)> logged;
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
-    std::function<int()> leader;                                       // Cluster::leader
-    std::function<int()> candidate = [] { return -1; };                // Cluster::candidate
-    std::function<int64_t()> term = [] { return -1; };                 // that leader's; -1: unknown
+    std::function<int(int group)> leader;                              // Cluster::leader
+    std::function<int(int group)> candidate = [](int) { return -1; };  // Cluster::candidate
+    std::function<int64_t(int group)> term = [](int) { return -1; };   // that leader's; -1: unknown
     std::function<void(int node, Nanos offset)> clocked = [](int, Nanos) {};  // ahead by so much
     std::function<void(Error)> lost;  // an agent died, healed by itself; a delay did not hold, …
     // Its daemon has ended, the agent not yet: what is to be kept of the node is fetched now.
@@ -49,7 +49,7 @@ class NodeCluster : public Cluster,
               std::vector<std::unique_ptr<DaemonHost>> nodes, NodeClusterOptions options);
   ~NodeCluster() override;
 
-  // Starts the daemon on every node, and is done when every one answers its status.
+  // Starts the daemon on every node, stage by stage, and is done when every one answers its status.
   void set_up(Callback<void> done);
   // Before a membership fault: an error says why the first node does not list every node.
   void check_member_list(Callback<void> done);
@@ -60,8 +60,9 @@ class NodeCluster : public Cluster,
 
   const std::vector<NodeInfo>& nodes() const override;
   Powers powers() const override;
-  int leader() const override;
-  int candidate() const override;
+  const Topology& topology() const override;
+  int leader(int group) const override;
+  int candidate(int group) const override;
   bool runs(int node) const override;
   void kill(int node, Callback<Effect> done) override;
   void start(int node, Callback<Effect> done) override;
@@ -74,7 +75,7 @@ class NodeCluster : public Cluster,
   void begin_fault(const NodeFault& fault, int node, Callback<Effect> done) override;
   void look_at_fault(const std::string& kind, int node, Callback<Effect> done) override;
   void end_fault(const std::string& kind, int node, Callback<Effect> done) override;
-  void await_election(Nanos patience, Callback<int> done) override;
+  void await_election(int group, Nanos patience, Callback<int> done) override;
   void break_links(const LinkFault& fault, const std::vector<Cut>& links,
                    Callback<Effect> done) override;
   void mend_links(const std::string& kind, Callback<Effect> done) override;

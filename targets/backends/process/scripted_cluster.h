@@ -66,8 +66,8 @@ struct ScriptedCluster {
             },
         .logged = [](int, std::string_view) {},
         .diagnosed = [](int, const std::string&) {},
-        .leader = [this] { return leader; },
-        .term = [this] { return term; },
+        .leader = [this](int) { return leader; },
+        .term = [this](int) { return term; },
         .lost = [this](const Error& error) { lost.push_back(error.message); }};
     cluster =
         std::make_unique<NodeCluster>(loop, store, layout, std::move(nodes), std::move(options));

@@ -1,0 +1,90 @@
+#include "harness/oracle/model_cluster.h"
+
+#include "checkers/history/formatting.h"
+
+namespace assay::oracle {
+
+ModelCluster::ModelCluster(const Design& design, Truth& truth, Loop& loop, Rng rng)
+    : design_(design), loop_(loop), rng_(rng.stream("routers")), machines_(design.nodes()) {
+  ++truth.runs;
+  for (int shard = 0; shard < design.shards; ++shard)
+    shards_.emplace_back(design, truth, loop, shard == 0 ? rng : Rng(rng_.next()));
+}
+
+void ModelCluster::boot(sim::Machine& machine) {
+  machines_[machine.index()] = &machine;
+  if (!is_router(machine.index())) store_of(machine.index()).boot(machine);
+}
+
+void ModelCluster::crash(int node) {
+  if (!is_router(node)) store_of(node).crash(replica(node));
+}
+
+void ModelCluster::tick(int node) {
+  if (is_router(node)) return;
+  store_of(node).tick(replica(node));
+  const Replication& shard = store_of(node).replication();
+  for (int router = design_.nodes() - design_.routers; router < design_.nodes(); ++router)
+    if (shard.has_quorum(replica(node)))
+      send(node, router, [=, this] { offered_[{router, node}] = loop_.now(); });
+  // A correct store might be unavailable too.
+  const bool is_routed = std::ranges::any_of(
+      offered_, [&](const auto& offer) { return loop_.now() - offer.second < kTick * 3; });
+  if (design_.routers > 0 && !is_routed) store_of(node).excuse_stall();
+}
+
+void ModelCluster::send(int from, int to, std::function<void()> deliver) {
+  if (ready_machine(to) == nullptr) return;
+  messages_.push_back(std::move(deliver));
+  machines_[from]->send(to, fmt::format("r{}", messages_.size() - 1));
+}
+
+void ModelCluster::receive(int node, std::string_view message) {
+  if (!message.starts_with('r')) return store_of(node).replication().receive(message);
+  if (const auto deliver =
+          std::exchange(messages_[std::stoul(std::string(message.substr(1)))], nullptr))
+    deliver();
+}
+
+int ModelCluster::shard_of(const Op& op) const {
+  return op.key.empty() ? 0 : op.key.text().back() % design_.shards;
+}
+
+void ModelCluster::request(int node, const Op& op, const Reply& reply) {
+  is_router(node) ? route(node, op, reply) : store_of(node).request(replica(node), op, reply);
+}
+
+void ModelCluster::route(int router, const Op& op, const Reply& reply) {
+  std::vector<int> nodes;
+  for (const auto& [link, heard] : offered_)
+    if (link.first == router && link.second / design_.replicas() == shard_of(op) &&
+        loop_.now() - heard < kTick * 3)
+      nodes.push_back(link.second);
+  if (nodes.empty()) return reply(refusal(op, "unavailable"));
+  const int node = nodes[rng_.below(nodes.size())];
+  send(router, node, [=, this] {
+    store_of(node).request(replica(node), op,
+                           [=, this](const Op& done) { send(node, router, [=] { reply(done); }); });
+  });
+}
+
+Op ModelCluster::deliver(int node, const Op& request, Op answer) {
+  if (design_.shards > 1)
+    answer.extra = Value::object({{Symbol("shard"), fmt::format("data{}", shard_of(request) + 1)}});
+  return shards_[shard_of(request)].deliver(replica(node), request, std::move(answer));
+}
+
+void ModelCluster::end_run() {
+  for (FlawedStore& shard : shards_) shard.end_run();
+}
+
+sim::Machine* ModelCluster::ready_machine(int node) {
+  if (!is_router(node)) return store_of(node).replication().ready_machine(replica(node));
+  return machines_[node] != nullptr && machines_[node]->listens() ? machines_[node] : nullptr;
+}
+
+Value ModelCluster::status(int node) {
+  return is_router(node) ? Value::object({}) : store_of(node).replication().status(replica(node));
+}
+
+}  // namespace assay::oracle

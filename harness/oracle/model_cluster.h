@@ -1,0 +1,43 @@
+// The nodes of a model store: one FlawedStore, or one for each shard behind correct routers.
+#pragma once
+
+#include <deque>
+#include <map>
+
+#include "harness/oracle/flawed_store.h"
+
+namespace assay::oracle {
+
+class ModelCluster {
+ public:
+  ModelCluster(const Design& design, Truth& truth, Loop& loop, Rng rng);
+
+  // As in FlawedStore and Replication, but by a node's index in the whole cluster.
+  void boot(sim::Machine& machine);
+  void crash(int node);
+  void tick(int node);
+  void receive(int node, std::string_view message);
+  void request(int node, const Op& op, const Reply& reply);
+  Op deliver(int node, const Op& request, Op answer);
+  void end_run();
+  sim::Machine* ready_machine(int node);
+  Value status(int node);
+
+ private:
+  bool is_router(int node) const { return node >= design_.shards * design_.replicas(); }
+  FlawedStore& store_of(int node) { return shards_[node / design_.replicas()]; }
+  int replica(int node) const { return node % design_.replicas(); }
+  int shard_of(const Op& op) const;
+  void send(int from, int to, std::function<void()> deliver);
+  void route(int router, const Op& op, const Reply& reply);
+
+  const Design design_;
+  Loop& loop_;
+  Rng rng_;
+  std::deque<FlawedStore> shards_;
+  std::vector<sim::Machine*> machines_;
+  std::map<std::pair<int, int>, Nanos> offered_;  // when a router last heard that a node can serve
+  std::deque<std::function<void()>> messages_;    // of routers, as in Replication
+};
+
+}  // namespace assay::oracle

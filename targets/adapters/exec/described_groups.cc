@@ -1,0 +1,144 @@
+#include "targets/adapters/exec/described_groups.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "checkers/history/formatting.h"
+
+namespace assay::exec {
+namespace {
+
+constexpr int kNodesInGroupsMax = 64;
+
+// Shards and nodes are numbered, so a name without a final digit is like none of theirs.
+bool is_group_name(std::string_view name) {
+  const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '_'; };
+  return !name.empty() && name.size() <= 32 && std::ranges::all_of(name, allowed) &&
+         std::isdigit(static_cast<unsigned char>(name.back())) == 0 && name != "all" && name != "n";
+}
+
+bool reports_status(const Value& description) {
+  const Value& status = description["status"];
+  return status.is_null() ? description["client"]["protocol"].is_string() : status != Value("none");
+}
+
+class GroupsReader {
+ public:
+  GroupsReader(const Value& description, const ReportMistake& report)
+      : description_(description), report_(report) {}
+
+  std::vector<NodeGroup> read() {
+    for (const auto& [kind, json] : description_["groups"].as_object())
+      if (ok_) add(std::string(kind.text()), json.normalized());
+    expect(std::ranges::any_of(groups_, &NodeGroup::clients), {"groups"},
+           R"(expected a group with "clients": true, found none)");
+    expect(std::ranges::count(groups_, GroupType::kData, &NodeGroup::type) > 0, {"groups"},
+           R"(expected a group of the type "data", found none)");
+    for (const char* member : {"endpoints", "membership", "nodes_max"})
+      expect(description_[member].is_null(), {member}, R"(expected it or "groups", found both)");
+    return ok_ ? groups_ : std::vector<NodeGroup>();
+  }
+
+ private:
+  void expect(bool holds, const std::vector<std::string>& path, const std::string& message) {
+    if (!holds && std::exchange(ok_, false)) report_(path, message);
+  }
+
+  void add(const std::string& kind, const Value& json) {
+    const Value whole = description_for_group(description_, kind);
+    expect(
+        is_group_name(kind), {"groups", kind},
+        R"(expected a name of up to 32 letters, digits, - and _ that does not end in a digit and is not "all" or "n", found )" +
+            Value(kind.substr(0, 40)).to_json());
+    expect(!whole["start"].is_null() || !whole["image"].is_null(), {"groups", kind},
+           R"(expected "start" or "image", found neither)");
+    NodeGroup group{.name = kind,
+                    .kind = kind,
+                    .size = static_cast<int>(json.int_or("nodes", 1)),
+                    .type = group_type_in(json),
+                    .clients = json.bool_or("clients", false),
+                    .leads = reports_status(whole),
+                    .stage = stage_after(json["after"], kind)};
+    read_quorum(json, group);
+    for (const char* member : {"shards", "status"})
+      expect(
+          group.type == GroupType::kData || json[member].is_null() || json[member] == Value("none"),
+          {"groups", kind, member},
+          fmt::format(R"(expected it in a group of the type "data", found {:?})",
+                      to_string(group.type)));
+    expect(group.type != GroupType::kExternal || !group.clients, {"groups", kind, "clients"},
+           "expected false for an external service, found true");
+    if (json["shards"].is_null()) return place(group);
+    expect(description_["claims"]["leader_only"] != Value(true), {"claims", "leader_only"},
+           R"(expected "routing" for a store with shards, found "leader_only")");
+    while (group.shard < json.int_or("shards", 1)) {
+      group.name = kind + std::to_string(++group.shard);
+      place(group);
+    }
+  }
+
+  void place(NodeGroup group) {
+    group.first = std::exchange(nodes_, nodes_ + group.size);
+    expect(nodes_ <= kNodesInGroupsMax, {"groups", group.kind},
+           fmt::format("expected at most {} nodes in all groups, found more", kNodesInGroupsMax));
+    groups_.push_back(std::move(group));
+  }
+
+  void read_quorum(const Value& json, NodeGroup& group) {
+    const std::string_view rule =
+        json.text_or("quorum", group.type == GroupType::kStateless ? "any" : "majority");
+    group.votes = rule == "majority" && json["tolerates"].is_null();
+    group.tolerates =
+        static_cast<int>(json.int_or("tolerates", rule == "any" ? group.size - 1 : 0));
+    expect(json["quorum"].is_null() || json["tolerates"].is_null(),
+           {"groups", group.kind, "tolerates"}, R"(expected it or "quorum", found both)");
+    expect(group.tolerates <= group.size, {"groups", group.kind, "tolerates"},
+           fmt::format("expected at most the group's {} nodes, found {}", group.size,
+                       group.tolerates));
+  }
+
+  // Naming only earlier groups rules out cycles.
+  int stage_after(const Value& after, const std::string& kind) {
+    int stage = 0;
+    if (!after.is_array()) return stage;
+    for (const Value& name : after.as_array()) {
+      const auto earlier = std::ranges::find(groups_, name.as_text(), &NodeGroup::kind);
+      expect(earlier != groups_.end(), {"groups", kind, "after"},
+             fmt::format("expected a group that is listed before this one, found {:.60}",
+                         name.to_json()));
+      if (earlier != groups_.end()) stage = std::max(stage, earlier->stage + 1);
+    }
+    return stage;
+  }
+
+  const Value& description_;
+  const ReportMistake& report_;
+  std::vector<NodeGroup> groups_;
+  int nodes_ = 0;
+  bool ok_ = true;
+};
+
+}  // namespace
+
+std::vector<NodeGroup> described_groups(const Value& description, const ReportMistake& wrong) {
+  if (description["groups"].is_null()) return {};
+  return GroupsReader(description, wrong).read();
+}
+
+Value description_for_group(const Value& description, const std::string& kind) {
+  const Value& group = description["groups"][kind];
+  Value::Object members = description.as_object();
+  const auto replace = [&](std::string_view name, const Value& value) {
+    std::erase_if(members, [&](const auto& member) { return member.first.text() == name; });
+    members.emplace_back(Symbol(name), value);
+  };
+  if (!group["start"].is_null()) replace("args", {});
+  if (!group["args"].is_null()) replace("start", {});
+  // A router would pass on the status of whichever node it asks.
+  if (group_type_in(group) != GroupType::kData) replace("status", "none");
+  for (const auto& [name, value] : group.as_object())
+    if (name.text() != "bootstrap") replace(name.text(), value);
+  return Value::object(std::move(members));
+}
+
+}  // namespace assay::exec

@@ -1,0 +1,60 @@
+#include <gmock/gmock.h>
+
+#include "targets/adapters/exec/exec_target.h"
+
+namespace assay::exec {
+namespace {
+
+Result<Description> with_groups(const std::string& groups) {
+  return parse_description(
+      R"({"name": "s", "client": ["true"], "claims": {"read": "stale"}, "start": ["s", "{group} {rank}/{nodes} {others:{node}}"],
+"groups": {)" +
+          groups + "}}",
+      "s.json");
+}
+
+TEST(DescribedGroups, EachNodeGetsItsGroupsCommand) {
+  auto description = with_groups(R"("data": {"nodes": 2, "shards": 2},
+    "router": {"nodes": 1, "type": "stateless", "clients": true, "after": ["data"],
+               "start": ["r", "{peers@data|;:{shard}} {peers@data2:{node}} {others@all|:{index}}"]})");
+  ASSERT_TRUE(description.ok()) << description.error().message;
+  const auto target = exec_target(*description).make({}, 0);
+  ASSERT_TRUE(target.ok()) << target.error().message;
+  const Daemons& daemons = *(*target)->daemons();
+  Layout layout{.groups = daemons.groups()};
+  for (int i = 0; i < daemons.nodes_max(); ++i)
+    layout.nodes.push_back({.index = i, .name = "n" + std::to_string(i + 1)});
+  EXPECT_THAT(daemons.daemon(layout, layout.nodes.at(3))->argv,
+              testing::ElementsAre("s", "data2 2/2 n3"));
+  EXPECT_THAT(daemons.daemon(layout, layout.nodes.at(4))->argv,
+              testing::ElementsAre("r", "1;1;2;2 n3,n4 1234"));
+  EXPECT_EQ(layout.topology().client_nodes(), std::vector{4});
+  EXPECT_EQ(layout.groups.back().stage, 1);
+}
+
+TEST(DescribedGroups, AnImpossibleTopologyNamesItsPlace) {
+  const std::pair<const char*, const char*> rows[] = {
+      {"", R"(groups: expected a group with "clients")"},
+      {R"("a": {"nodes": 1, "clients": true, "type": "stateless"})",
+       R"(groups: expected a group of the type "data")"},
+      {R"("a1": {"nodes": 1})", "groups.a1: expected a name"},
+      {R"("a": {"nodes": 9, "shards": 8})", "groups.a: expected at most 64 nodes"},
+      {R"("a": {"nodes": 1, "after": ["a"]})",
+       "groups.a.after: expected a group that is listed before"},
+      {R"("a": {"nodes": 1, "tolerates": 2})", "groups.a.tolerates: expected at most"},
+      {R"("a": {"nodes": 1, "tolerates": 0, "quorum": "all"})", "found both"},
+      {R"("a": {"nodes": 1, "type": "external", "clients": true})",
+       "groups.a.clients: expected false"},
+      {R"("a": {"nodes": 1, "type": "stateless", "shards": 2})", "groups.a.shards: expected it in"},
+      {R"("a": {"nodes": 1, "clients": true, "start": ["{peers@b:x}"]})",
+       "groups.a.start.0: expected a group after @ (all, a)"}};
+  for (const auto& [groups, message] : rows) {
+    const auto description = with_groups(groups);
+    ASSERT_FALSE(description.ok()) << groups;
+    EXPECT_THAT(description.error().message,
+                testing::AllOf(testing::StartsWith("s.json:2:"), testing::HasSubstr(message)));
+  }
+}
+
+}  // namespace
+}  // namespace assay::exec
