@@ -27,6 +27,12 @@ std::set<int> nodes_of_side(std::string_view side, const Topology& topology) {
   return nodes;
 }
 
+// Whether a shape can mean in this group what it says.
+bool suits_group(std::string_view shape, const NodeGroup& group) {
+  if (is_about_leader(shape) && group.type != GroupType::kData) return false;
+  return group.size > 1 || (shape != "follower" && shape != "followers" && shape != "minority");
+}
+
 }  // namespace
 
 std::string Aim::text(const Topology& topology) const {
@@ -41,11 +47,13 @@ Aim take_aim(std::string_view shape, const Cluster& cluster, GroupType reach, Rn
     return {topology.main_group(), std::string(shape), true};
   const size_t dot = shape.find('.');
   const bool needs_leader = is_about_leader(shape) && topology[topology.main_group()].leads;
+  const bool suits_any = suits_group(shape, topology[topology.main_group()]);
   std::vector<int> lots;  // one for each node
   for (int i = 0; i < topology.group_count(); ++i) {
     const NodeGroup& group = topology[i];
     if (dot != std::string_view::npos ? group.is_called(shape.substr(0, dot))
-                                      : group.type <= reach && (group.leads || !needs_leader))
+                                      : group.type <= reach && (group.leads || !needs_leader) &&
+                                            (suits_group(shape, group) || !suits_any))
       lots.insert(lots.end(), group.size, i);
   }
   ASSAY_CHECK(!lots.empty(), "no group for %s", std::string(shape).c_str());
@@ -58,10 +66,12 @@ Result<std::string> shape_within_group(std::string_view shape, const Topology& t
   if (dot == std::string_view::npos || !topology.has_groups()) return std::string(shape);
   std::set<std::string_view> names;
   for (const NodeGroup& group : topology.groups())
-    if (group.type <= reach) names.insert({group.kind, group.name});
+    if (group.type <= reach && suits_group(shape.substr(dot + 1), group))
+      names.insert({group.kind, group.name});
   if (names.contains(shape.substr(0, dot))) return std::string(shape.substr(dot + 1));
-  return input_error(fmt::format("expected a group that this fault applies to ({}), found {:?}",
-                                 fmt::join(names, ", "), shape.substr(0, dot)));
+  return input_error(
+      fmt::format("expected a group that this fault and selector apply to ({}), found {:?}",
+                  fmt::join(names, ", "), shape.substr(0, dot)));
 }
 
 std::optional<std::vector<Cut>> links_between_sides(std::string_view shape,

@@ -49,7 +49,9 @@ TEST_F(Aiming, DrawsAmongTheGroupsWithinReach) {
   EXPECT_THAT(aims("leader", GroupType::kExternal), ElementsAre("s1.leader", "s2.leader"));
   EXPECT_THAT(aims("s.all", GroupType::kExternal), ElementsAre("s1.all", "s2.all"));
   EXPECT_THAT(aims("s2.follower", GroupType::kData), ElementsAre("s2.follower"));
-  EXPECT_FALSE(shape_within_group("blobs.one", cluster_.topology(), GroupType::kStateless).ok());
+  for (const char* shape : {"blobs.one", "router.leader", "router.minority"})
+    EXPECT_FALSE(shape_within_group(shape, cluster_.topology(), GroupType::kStateless).ok())
+        << shape;
 }
 
 TEST_F(Aiming, AnIsolatedLeaderKeepsOnlyItsRouters) {

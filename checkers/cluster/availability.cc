@@ -123,11 +123,11 @@ class ProgressCheck {
       const Nanos inside = gap.begin + Nanos{1};
       const bool starting =
           healthy_quorum(header_, service.topology(), timeline_.faults, inside, inside).empty();
-      const std::string text =
-          fmt::format("{} although a majority {}: {} {} (allowed: {})", gap_text(what, gap),
-                      starting ? "had been restarted" : "was healthy",
-                      ended ? "the outage lasted" : "still unavailable after",
-                      format_duration(gap.length()), format_duration(gap_max_));
+      const std::string text = fmt::format(
+          "{} although a majority {}: {} {}{} (allowed: {})", gap_text(what, gap),
+          starting ? "had been restarted" : "was healthy",
+          ended ? "the outage lasted" : "still unavailable after", format_duration(gap.length()),
+          gap.idle > Nanos{} ? " with requests" : "", format_duration(gap_max_));
       report_shortfall(history_, {text, gap.begin, gap.end}, verdict_);
     }
   }

@@ -9,6 +9,7 @@
 #include "checkers/facts.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/topology.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
@@ -52,13 +53,15 @@ struct Elections {
 // does not.
 Elections elections_of(const History& history) {
   Elections elections;
-  std::optional<StatusSample> leader;
+  const Topology topology(history.header());
+  std::map<int, std::optional<StatusSample>> leaders;  // by group
   std::map<Symbol, bool> leads;
   std::map<Symbol, Nanos> sampled;
   for (const StatusSample& sample : status_samples(history)) {
     const bool led = std::exchange(leads[sample.node], sample.role == "leader");
     const Nanos previous = std::exchange(sampled[sample.node], sample.time);
     if (sample.role != "leader") continue;
+    std::optional<StatusSample>& leader = leaders[topology.group_of(sample.node)];
     const bool goes_on = sample.term < 0 && (led || (leader && leader->node == sample.node));
     if (leader && (goes_on || (sample.term >= 0 && sample.term <= leader->term))) continue;
     if (leader) {

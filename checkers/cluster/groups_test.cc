@@ -40,13 +40,15 @@ Script partitioned(const std::vector<int>& near, const std::vector<int>& far) {
 }
 
 TEST(Groups, OnlyVotersFormAMajority) {
-  const Checker& silence = minority_silence_checker();
-  Script script = partitioned({1, 2}, {3, 4, 5})
-                      .op(200, 210, "write", "n1")
-                      .op(200, 210, "write", "n3", "info");
-  EXPECT_EQ(checked(silence, script, "").word(), kInvalid);
-  EXPECT_EQ(checked(silence, script, kGateways).word(), kValid);
-  EXPECT_EQ(checked(silence, script.op(300, 310, "write", "n4"), kGateways).word(), kInvalid);
+  const auto write_on = [](const char* node, const std::string& groups) {
+    const Script script = partitioned({1, 2}, {3, 4, 5})
+                              .op(150, 160, "write", "n3", "fail")
+                              .op(200, 210, "write", node);
+    return checked(minority_silence_checker(), script, groups).word();
+  };
+  EXPECT_EQ(write_on("n1", ""), kInvalid);
+  EXPECT_EQ(write_on("n1", kGateways), kValid);
+  EXPECT_EQ(write_on("n4", kGateways), kInvalid);
 }
 
 TEST(Groups, AGatewayReachesBothSidesAndJoinsNeither) {
@@ -114,12 +116,17 @@ TEST(Groups, AShardServesWithoutTheOthersUnlessTheStoreSaysOtherwise) {
 
 TEST(Groups, EachGroupHasTermsOfItsOwn) {
   Script script;
-  const auto leads = [&](const char* node) {
-    script.observe(10, "status", fmt::format(R"({{"node":"{}","role":"leader","term":1}})", node));
+  const auto leads = [&](const char* node, int term = 1) {
+    script.observe(10, "status",
+                   fmt::format(R"({{"node":"{}","role":"leader","term":{}}})", node, term));
     return checked(member_agreement_checker(), script, kShards).word();
   };
   EXPECT_EQ(leads("n4"), kValid);
   EXPECT_EQ(leads("n1"), kValid);
+  EXPECT_EQ(leads("n4", 2), kValid);
+  EXPECT_EQ(leads("n1", 2), kValid);
+  EXPECT_THAT(checked(exposure_checker(), script, kShards).counts,
+              testing::Contains(testing::Pair("leader changes", 2)));
   EXPECT_EQ(leads("n2"), kInvalid);
 }
 

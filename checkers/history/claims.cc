@@ -84,9 +84,11 @@ Claims claims_in_header(const Value& header) {
   return claims;
 }
 
+// Initialized early, since a user of the library may check a history before main().
 namespace claimed {
-#define ASSAY_CLAIM(name, type, fallback, source, record, text) \
-  const ClaimReader<claim_type::type, ClaimRecord::record> name{header_claim_name(#name), fallback};
+#define ASSAY_CLAIM(name, type, fallback, source, record, text)                              \
+  [[gnu::init_priority(200)]] const ClaimReader<claim_type::type, ClaimRecord::record> name{ \
+      header_claim_name(#name), fallback};
 #include "checkers/history/claims.def"
 #undef ASSAY_CLAIM
 

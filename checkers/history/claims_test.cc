@@ -13,6 +13,10 @@ Value header_claiming(const Claims& claims) {
   return Value::object({{Symbol("claims"), claims_to_header(claims)}});
 }
 
+const ReadLevel kReadBeforeMain = claimed::read(header_claiming({.read = ReadLevel::kStale}));
+
+TEST(ClaimTable, WorksBeforeMain) { EXPECT_EQ(kReadBeforeMain, ReadLevel::kStale); }
+
 TEST(ClaimTable, WritesTheReleasedSpelling) {
   EXPECT_EQ(claims_to_header({.ops = {f::read}}), *parse_json(R"({"read": "linearizable",
     "quorum-reads": false, "guarded-write": true, "durable": "sync", "ops": ["read"]})",

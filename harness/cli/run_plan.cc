@@ -11,6 +11,7 @@
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"
 #include "harness/suite/purpose.h"
+#include "results/report/groups_text.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -29,13 +30,8 @@ void print_run_plan(const Plan& plan, Console& console) {
        plan.is_simulated()  ? "simulated"
        : plan.hosts.empty() ? "on this machine"
                             : "on SSH hosts"});
-  std::vector<std::string> groups, settings, faults, sequences;
-  for (const NodeGroup& group : plan.layout.groups) {
-    std::vector<std::string> names;
-    for (const int node : group.nodes()) names.push_back(plan.layout.nodes[node].name);
-    groups.push_back(fmt::format("{} ({})", group.name, fmt::join(names, " ")));
-  }
-  put("groups", groups);
+  if (!plan.layout.groups.empty()) put("groups", {groups_text(plan.layout.topology())});
+  std::vector<std::string> settings, faults, sequences;
   for (const auto& [name, value] : plan.settings)
     if (!value.empty()) settings.push_back(fmt::format("{}={}", name, value));
   put("settings", settings);

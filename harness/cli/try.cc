@@ -7,6 +7,7 @@
 #include "harness/plan/describe.h"
 #include "harness/run_id.h"
 #include "harness/trial/trial.h"
+#include "results/report/groups_text.h"
 #include "targets/backends/process/local/private_net.h"
 
 namespace assay {
@@ -30,6 +31,7 @@ int try_verb(TryArgs args) {
   if (!folder) return fail(folder.error());
   console.log_to(folder->log_path());
   console.note("trying " + std::string(plan->target->name()) + ", logs in " + folder->path());
+  if (!plan->layout.groups.empty()) console.note("groups: " + groups_text(plan->layout.topology()));
   if (plan->starts_nodes && plan->in_private_net()) {
     if (auto entered = enter_private_world(run_id_of(*folder)); !entered) return fail(entered.error());
   }

@@ -37,7 +37,7 @@ TEST_F(GroupedStores, AShardThatDoesNotFailOverIsBlocked) {
                         "--workload", "churn", "--recovery-time", "3s", "--time-limit", "3s",
                         "--max-faults", "1", "--expect", "blocked:availability"});
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-  EXPECT_THAT(ended.out, testing::HasSubstr("shard2"));
+  EXPECT_THAT(ended.out, testing::HasSubstr("on shard2"));
 }
 
 }  // namespace

@@ -38,14 +38,19 @@ Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::st
   if (nemesis.reach() == GroupType::kExternal && shape.find('/') != std::string::npos) {
     if (links_between_sides(shape, topology)) return {};
     return wrong(
-        fmt::format("expected different nodes or groups on the two sides of /, found {:?}", shape));
+        fmt::format("expected SIDE/SIDE, each of other nodes or groups joined by + (assay run "
+                    "--plan lists the groups), found {:?}",
+                    shape));
   }
   const auto within = shape_within_group(shape, topology, nemesis.reach());
   if (!within) return wrong(within.error().message);
-  const auto shapes = nemesis.shapes();
+  auto shapes = nemesis.shapes();
+  if (*within != shape && std::ranges::count(shapes, "all") == 0)
+    shapes.emplace_back("all");  // its links
   if (std::ranges::count(shapes, *within) > 0) return {};
   return unknown_name(fmt::format("mode or node selector for {}", nemesis.kind()), *within,
-                      names_of(shapes, [](std::string_view s) { return std::string(s); }));
+                      names_of(shapes, [](std::string_view s) { return std::string(s); }) +
+                          (topology.has_groups() ? "; or GROUP.SELECTOR" : ""));
 }
 
 Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {

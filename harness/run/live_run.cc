@@ -339,9 +339,11 @@ class LiveRun::Impl {
     std::string line = format_point(loop_.now()) + "  " + std::string(activity_of(state_));
     if (runner_) {
       const RunnerCounts& counts = runner_->counts();
-      const int leader = observer_->leader(main_group_);
       line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
-              std::to_string(counts.info) + (leader < 0 ? "" : "  leader " + plan_.layout.nodes[leader].name);
+              std::to_string(counts.info);
+      const char* before = "  leader ";
+      for (const Symbol leader : observer_->view().leaders_at(kNever))
+        if (!leader.empty()) line.append(std::exchange(before, " ")).append(leader.text());
     }
     console_.progress(line);
     loop_.at(loop_.now() + seconds(plan_.is_simulated() ? 30 : 1), [this] { show_progress(); });

@@ -8,6 +8,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/topology.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -83,12 +84,15 @@ std::vector<FaultCount> count_faults(const History& history, const Digest& diges
   return counts;
 }
 
-int64_t count_elections(const std::vector<StatusSample>& samples) {
+int64_t count_elections(const std::vector<StatusSample>& samples, const Topology& topology) {
   std::set<std::pair<int64_t, Symbol>> leaders;
+  std::set<int> groups;
   for (const StatusSample& sample : samples) {
-    if (sample.role == "leader") leaders.emplace(sample.term, sample.node);
+    if (sample.role != "leader") continue;
+    leaders.emplace(sample.term, sample.node);
+    groups.insert(topology.group_of(sample.node));
   }
-  return leaders.empty() ? 0 : static_cast<int64_t>(leaders.size()) - 1;
+  return std::ssize(leaders) - std::ssize(groups);
 }
 
 }  // namespace
@@ -103,7 +107,7 @@ Digest digest_of(const History& history) {
   digest.samples = status_samples(history);
   digest.clocks = clock_offsets(history);
   digest.faults = count_faults(history, digest);
-  digest.elections = count_elections(digest.samples);
+  digest.elections = count_elections(digest.samples, Topology(history.header()));
   return digest;
 }
 

@@ -64,8 +64,7 @@ class GroupsReader {
       expect(
           group.type == GroupType::kData || json[member].is_null() || json[member] == Value("none"),
           {"groups", kind, member},
-          fmt::format(R"(expected it in a group of the type "data", found {:?})",
-                      to_string(group.type)));
+          fmt::format(R"(expected the type "data" beside it, found {:?})", to_string(group.type)));
     expect(group.type != GroupType::kExternal || !group.clients, {"groups", kind, "clients"},
            "expected false for an external service, found true");
     if (json["shards"].is_null()) return place(group);
@@ -104,8 +103,7 @@ class GroupsReader {
     for (const Value& name : after.as_array()) {
       const auto earlier = std::ranges::find(groups_, name.as_text(), &NodeGroup::kind);
       expect(earlier != groups_.end(), {"groups", kind, "after"},
-             fmt::format("expected a group that is listed before this one, found {:.60}",
-                         name.to_json()));
+             fmt::format("expected an earlier member of \"groups\", found {:.60}", name.to_json()));
       if (earlier != groups_.end()) stage = std::max(stage, earlier->stage + 1);
     }
     return stage;

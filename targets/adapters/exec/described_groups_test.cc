@@ -39,13 +39,13 @@ TEST(DescribedGroups, AnImpossibleTopologyNamesItsPlace) {
        R"(groups: expected a group of the type "data")"},
       {R"("a1": {"nodes": 1})", "groups.a1: expected a name"},
       {R"("a": {"nodes": 9, "shards": 8})", "groups.a: expected at most 64 nodes"},
-      {R"("a": {"nodes": 1, "after": ["a"]})",
-       "groups.a.after: expected a group that is listed before"},
+      {R"("a": {"nodes": 1, "after": ["a"]})", "groups.a.after: expected an earlier"},
       {R"("a": {"nodes": 1, "tolerates": 2})", "groups.a.tolerates: expected at most"},
       {R"("a": {"nodes": 1, "tolerates": 0, "quorum": "all"})", "found both"},
       {R"("a": {"nodes": 1, "type": "external", "clients": true})",
        "groups.a.clients: expected false"},
-      {R"("a": {"nodes": 1, "type": "stateless", "shards": 2})", "groups.a.shards: expected it in"},
+      {R"("a": {"nodes": 1, "type": "stateless", "shards": 2})",
+       "groups.a.shards: expected the type"},
       {R"("a": {"nodes": 1, "clients": true, "start": ["{peers@b:x}"]})",
        "groups.a.start.0: expected a group after @ (all, a)"}};
   for (const auto& [groups, message] : rows) {

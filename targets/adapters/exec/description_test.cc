@@ -157,6 +157,7 @@ TEST(ExecDescription, TheTestDescriptionNamesEveryMemberOfTheSchema) {
   const auto whole = parse_json(kWhole, "whole");
   ASSERT_TRUE(whole.ok());
   for (const auto& [name, unused] : (*schema)["properties"].as_object()) {
+    if (name.text() == "groups") continue;  // it excludes others: see described_groups_test.cc
     EXPECT_FALSE((*whole)[name.text()].is_null() && (*parse_json(kFromImage, ""))[name.text()].is_null())
         << name.text();
   }

@@ -174,7 +174,7 @@ class Filler {
     return expected(
         std::string("one of {node}, {index}, {address}, {client_port}, {peer_port}, {folder}, "
                     "{bin}, {nodes}, {option:NAME}, {port:NAME}, {path:NAME}") +
-            (here_.groups.empty() ? "" : ", {group}, {shard}, {rank}") +
+            (here_.groups.empty() ? "" : ", {group}, {shard}, {rank}, {peers@GROUP:FORMAT}") +
             (nested ? "" : ", {peers:FORMAT}, {others:FORMAT}") +
             (!nested && here_.member != nullptr ? ", {member:FORMAT}" : "") + " or {{ for a brace",
         "{" + std::string(name) + "}");
