@@ -36,9 +36,10 @@ class ProgressCheck {
   }
 
   Verdict run() {
-    check_outages(topology_, kWholeStore);
+    // Only the first outage is reported, and that of a shard says more.
     for (int group = 0; group < topology_.group_count(); ++group)
       if (topology_[group].shard > 0) check_shard(group);
+    check_outages(topology_, kWholeStore);
     note_longest_gaps();
     audit_operations();
     audit_final_reads();

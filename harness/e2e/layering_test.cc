@@ -93,7 +93,7 @@ const std::vector<Rule>& libraries() {
       {"grpc/", {"targets/adapters/kv/grpc_call.cc"}},
       {"google/protobuf/", {"targets/adapters/kv/etcd_messages.cc"}},
       {"boost/beast", {"targets/stores/kv/http/", "targets/stores/raft/server/", "targets/asio/"}},
-      {"fmt/", {"checkers/history/formatting.h"}},
+      {"fmt/", {"checkers/history/formatting."}},
       {"CLI/", {"harness/cli/", "targets/stores/raft/server/command_line.cc"}},
   };
   return libraries;
@@ -305,7 +305,8 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"checkers/history/op.h", {"clock"}},                             // an observer's line
       {"harness/doctor.cc", {"clock"}},                                 // a prerequisite
       {"harness/plan/notes.cc", {"membership"}},                        // a topic in a sentence
-      {"targets/adapters/exec/description.cc", {"clock", "membership"}},  // members of a description
+      {"targets/adapters/exec/described_groups.cc", {"membership"}},
+      {"targets/adapters/exec/description.cc", {"membership"}},  // members of a description
       {"workloads/lock.cc", {"pause"}},                                 // an option of the workload
       {"workloads/script_steps.cc", {"delay"}},                         // an action on a message
       {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash
