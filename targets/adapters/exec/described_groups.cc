@@ -30,6 +30,9 @@ class GroupsReader {
   std::vector<NodeGroup> read() {
     for (const auto& [kind, json] : description_["groups"].as_object())
       if (ok_) add(std::string(kind.text()), json.normalized());
+    // Without a cycle, the stages have settled after one pass for each group.
+    for (size_t pass = 0; pass < groups_.size(); ++pass)
+      for (NodeGroup& group : groups_) raise_stage(group);
     expect(std::ranges::any_of(groups_, &NodeGroup::clients), {"groups"},
            R"(expected a group with "clients": true, found none)");
     expect(std::ranges::count(groups_, GroupType::kData, &NodeGroup::type) > 0, {"groups"},
@@ -57,8 +60,7 @@ class GroupsReader {
                     .size = static_cast<int>(json.int_or("nodes", 1)),
                     .type = group_type_in(json),
                     .clients = json.bool_or("clients", false),
-                    .leads = reports_status(whole),
-                    .stage = stage_after(json["after"], kind)};
+                    .leads = reports_status(whole)};
     read_quorum(json, group);
     for (const char* member : {"shards", "status"})
       expect(
@@ -96,17 +98,19 @@ class GroupsReader {
                        group.tolerates));
   }
 
-  // Naming only earlier groups rules out cycles.
-  int stage_after(const Value& after, const std::string& kind) {
-    int stage = 0;
-    if (!after.is_array()) return stage;
+  void raise_stage(NodeGroup& group) {
+    const Value& after = description_["groups"][group.kind]["after"];
+    if (!ok_ || !after.is_array()) return;
     for (const Value& name : after.as_array()) {
-      const auto earlier = std::ranges::find(groups_, name.as_text(), &NodeGroup::kind);
-      expect(earlier != groups_.end(), {"groups", kind, "after"},
-             fmt::format("expected an earlier member of \"groups\", found {:.60}", name.to_json()));
-      if (earlier != groups_.end()) stage = std::max(stage, earlier->stage + 1);
+      const auto other = std::ranges::find(groups_, name.as_text(), &NodeGroup::kind);
+      if (other == groups_.end())
+        return expect(
+            false, {"groups", group.kind, "after"},
+            fmt::format(R"(expected a member of "groups", found {:.60})", name.to_json()));
+      group.stage = std::max(group.stage, other->stage + 1);
     }
-    return stage;
+    expect(group.stage < std::ssize(groups_), {"groups", group.kind, "after"},
+           "expected an order in which the groups can start, found a cycle");
   }
 
   const Value& description_;

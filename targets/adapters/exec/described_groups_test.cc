@@ -32,6 +32,13 @@ TEST(DescribedGroups, EachNodeGetsItsGroupsCommand) {
   EXPECT_EQ(layout.groups.back().stage, 1);
 }
 
+TEST(DescribedGroups, AGroupMayStartAfterALaterOne) {
+  const auto description = with_groups(R"("a": {"nodes": 1, "after": ["b"], "clients": true},
+    "b": {"nodes": 1, "after": ["c"]}, "c": {"nodes": 1})");
+  ASSERT_TRUE(description.ok()) << description.error().message;
+  EXPECT_EQ(description->groups.front().stage, 2);
+}
+
 TEST(DescribedGroups, AnImpossibleTopologyNamesItsPlace) {
   const std::pair<const char*, const char*> rows[] = {
       {"", R"(groups: expected a group with "clients")"},
@@ -39,7 +46,9 @@ TEST(DescribedGroups, AnImpossibleTopologyNamesItsPlace) {
        R"(groups: expected a group of the type "data")"},
       {R"("a1": {"nodes": 1})", "groups.a1: expected a name"},
       {R"("a": {"nodes": 9, "shards": 8})", "groups.a: expected at most 64 nodes"},
-      {R"("a": {"nodes": 1, "after": ["a"]})", "groups.a.after: expected an earlier"},
+      {R"("a": {"nodes": 1, "after": ["a"]})", "groups.a.after: expected an order"},
+      {R"("a": {"nodes": 1, "after": ["b"]}, "b": {"nodes": 1, "after": ["a"]})", "found a cycle"},
+      {R"("a": {"nodes": 1, "after": ["b"]})", "groups.a.after: expected a member"},
       {R"("a": {"nodes": 1, "tolerates": 2})", "groups.a.tolerates: expected at most"},
       {R"("a": {"nodes": 1, "tolerates": 0, "quorum": "all"})", "found both"},
       {R"("a": {"nodes": 1, "type": "external", "clients": true})",

@@ -99,7 +99,7 @@ std::string_view description_schema() {
           "quorum": {"description": "the healthy nodes that it needs", "enum": ["majority", "any", "all"]},
           "tolerates": {"description": "instead of a quorum, the failed nodes that the store can do without", "type": "integer", "minimum": 0, "maximum": 64},
           "clients": {"description": "clients connect to its nodes", "type": "boolean"},
-          "after": {"description": "earlier groups that must be up before it first starts", "type": "array", "items": {"type": "string"}},)json" +
+          "after": {"description": "groups that must be up before it first starts", "type": "array", "maxItems": 64, "items": {"type": "string"}},)json" +
                                     kNodeMembers + R"json(
         },
         "additionalProperties": false
