@@ -1,6 +1,8 @@
 // Damage to the syntax of one line of an invalid history must never make it valid.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "checkers/checker.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"

@@ -86,11 +86,13 @@ Claims claims_in_header(const Value& header) {
 
 // Initialized early, since a user of the library may check a history before main().
 namespace claimed {
+// NOLINTBEGIN(bugprone-macro-parentheses): `name` is being declared
 #define ASSAY_CLAIM(name, type, fallback, source, record, text)                              \
   [[gnu::init_priority(200)]] const ClaimReader<claim_type::type, ClaimRecord::record> name{ \
       header_claim_name(#name), fallback};
 #include "checkers/history/claims.def"
 #undef ASSAY_CLAIM
+// NOLINTEND(bugprone-macro-parentheses)
 
 bool linearizable_reads(const HistoryHeader& header) {
   return read(header.raw) == ReadLevel::kLinearizable;
