@@ -16,7 +16,8 @@ constexpr double kCycleBox = 30, kCyclePitch = 62, kCycleNameWidth = 150;
 void draw_transaction(Svg& svg, const Operation& txn, const Box& box) {
   const std::string steps = operation_text(txn, 40);
   const auto room = static_cast<size_t>((box.width - kCycleNameWidth - 8) / text_width("x", 12));
-  svg.box(box, fmt::format("o-{}", to_string(txn.type())), steps + ", " + outcome_text(txn), 4);
+  svg.box(box, fmt::format("o-{}", to_string(txn.type())),
+          steps + ", " + outcome_text(txn) + via_text(txn), 4);
   const std::string node = txn.node().empty() ? "" : " on " + shortened(txn.node().text(), 6);
   svg.text({box.x + 8, box.y + 19},
            shortened(fmt::format("T{}  p{}{}", txn.invoke_index(), txn.process().id, node), 21),

@@ -34,7 +34,7 @@ std::string operation_row(const Operation& o, bool hit, bool timed) {
     out += number_cell(fixed(to_seconds(o.invoke_time()), 6));
     out += number_cell(returned ? escape(format_duration(o.return_time() - o.invoke_time())) : "");
   }
-  out += number_cell("p" + std::to_string(o.process().id)) + cell(text_html(o.node().text(), 40)) +
+  out += number_cell("p" + std::to_string(o.process().id)) + cell(text_html(o.node().text(), 40) + text_html(via_text(o))) +
          cell(text_html(o.key().text(), 60)) + cell(text_html(operation_text(o, 60))) +
          cell(text_html(outcome_text(o), 80)) + cell(text_html(o.error_text(), 120));
   return element("tr", hit ? "hit" : "", out) + "\n";

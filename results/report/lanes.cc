@@ -157,6 +157,17 @@ bool certain_within(const FaultInterval& fault, const Axis& axis, double& from, 
   return from < to;
 }
 
+void draw_lane_label(Svg& svg, const Topology& topology, Symbol node, const Box& lane, std::string_view cls) {
+  const double baseline = lane.y + lane.height / 2 + 4;
+  const NodeGroup& group = topology[topology.group_of(node)];
+  const bool begins_group = topology.has_groups() && topology.index_of(node) == group.first;
+  const std::string name = shortened(node.text(), begins_group ? 4 : 10);
+  svg.text({lane.x - 8, baseline}, name, cls, begins_group ? node.text() : "");
+  if (!begins_group) return;
+  svg.line({0, lane.y}, {lane.x + lane.width, lane.y}, "base");
+  svg.text({0, baseline}, shortened(group.name, name.size() > 2 ? 6 : 7), "tick", group.name);
+}
+
 void draw_roles(Svg& svg, const std::vector<StatusSample>& samples, Symbol node, const Axis& axis,
                 const Box& lane, Nanos end, size_t lanes) {
   // Roles that flap on every node must not fill the page.

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/topology.h"
 #include "results/report/axis.h"
 #include "results/report/report.h"
 #include "results/report/svg.h"
@@ -16,6 +17,10 @@ std::string_view fault_class(FaultEffect effect);
 
 // "partition (halves) of n1, n2, from 13.900 s to 17.120 s; 12 packets dropped"
 std::string fault_title(const FaultInterval& fault);
+
+// Ends 8 pixels left of the lane. The first lane of a group also gets the group's name and a rule.
+void draw_lane_label(Svg& svg, const Topology& topology, Symbol node, const Box& lane,
+                     std::string_view cls);
 
 // The roles of one node over time, a bar each; at most one per pixel, and fewer where there are
 // many lanes. The axis is in seconds.

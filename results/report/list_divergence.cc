@@ -47,9 +47,9 @@ std::optional<size_t> appender_of(const History& history, const Value& key, cons
 }
 
 std::string transaction_cell(const Operation& txn) {
-  return cell(text_html(fmt::format("T{} (p{}{}{}, {})", txn.invoke_index(), txn.process().id,
+  return cell(text_html(fmt::format("T{} (p{}{}{}{}, {})", txn.invoke_index(), txn.process().id,
                                     txn.node().empty() ? "" : " on ", txn.node().text(),
-                                    outcome_text(txn))));
+                                    via_text(txn), outcome_text(txn))));
 }
 
 }  // namespace

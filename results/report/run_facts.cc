@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "results/report/groups_text.h"
 #include "results/report/headline.h"
 #include "results/report/markup.h"
 #include "results/text_map.h"
@@ -55,6 +56,8 @@ std::vector<std::pair<std::string, std::string>> run_facts(const History& histor
     rows.emplace(at == rows.end() ? at : at + 1, name, std::move(text));
   };
   insert_after("target", "settings", changed_settings_text(info));
+  if (const Topology topology(history.header()); topology.has_groups())
+    insert_after("target", "groups", groups_text(topology));
   insert_after("operations", "errors", frequent_errors_text(digest));
   return rows;
 }

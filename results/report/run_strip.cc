@@ -84,6 +84,7 @@ void draw_marks(Svg& svg, const Report& report, Symbol node, const Axis& axis, c
 
 void draw_lanes(Svg& svg, const Report& report, const Axis& axis, double y, double height) {
   const size_t lanes = report.digest.nodes.size();
+  const Topology topology(report.history.header());
   size_t marks_left = kMarksMax;
   for (Symbol node : report.digest.nodes) {
     const Box lane{kStripLeft, y, axis.x_to() - kStripLeft, height};
@@ -92,7 +93,7 @@ void draw_lanes(Svg& svg, const Report& report, const Axis& axis, double y, doub
     draw_node_faults(svg, report.digest.intervals, node, axis, inner, lanes);
     draw_roles(svg, report.digest.samples, node, axis, inner, report.digest.end, lanes);
     draw_marks(svg, report, node, axis, inner, marks_left);
-    svg.text({kStripLeft - 8, y + height / 2 + 4}, shortened(node.text(), 10), "label strong end");
+    draw_lane_label(svg, topology, node, lane, "label strong end");
     y += height;
   }
 }

@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "checkers/history/formatting.h"
-#include "results/report/groups_text.h"
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
 #include "results/report/outage_timeline.h"
@@ -155,9 +154,7 @@ void put_witness(const Report& report, TextPage& page, size_t max) {
     std::string line = (report::is_transaction(operation) ? "T" : "#") + std::to_string(operation.invoke_index());
     line += "  p" + std::to_string(operation.process().id);
     if (!operation.node().empty()) line += " on " + std::string(operation.node().text());
-    for (const char* member : {"shard", "served_by"})
-      if (const Value name = operation.return_extra()[member]; name.is_string())
-        line += " via " + printable(report::shortened(name.as_text(), 40));
+    line += printable(report::via_text(operation));
     if (!operation.key().empty()) line += "  " + std::string(operation.key().text());
     line += "  " + report::operation_text(operation, 40, report.divergence);
     line += "  " + report::outcome_text(operation);
@@ -204,9 +201,8 @@ void put_short_scope(const Report& report, TextPage& page) {
   if (!header.workload.empty()) run.push_back("workload " + header.workload);
   if (report.info.seed) run.push_back(fmt::format("seed {}", *report.info.seed));
   if (!run.empty()) page.row("run", fmt::to_string(fmt::join(run, ", ")));
-  if (const Topology topology(header); topology.has_groups()) page.row("groups", printable(groups_text(topology)));
   for (const auto& [name, text] : report.scope)
-    if (name == "settings" || name == "faults" || name == "operations" || name == "errors")
+    if (name == "groups" || name == "settings" || name == "faults" || name == "operations" || name == "errors")
       page.row(name, report::shortened(text, kSummaryTextMax));
   for (const auto& [name, text] : report.scope)
     if (name == report::kCrashedAtRow || name == report::kRepeatPointRow || name == report::kOutsideFilesRow ||

@@ -2,6 +2,7 @@
 #include <cmath>
 #include <map>
 
+#include "checkers/history/routing.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"
 #include "results/report/markup.h"
@@ -313,6 +314,7 @@ class Drawing {
   std::string title_of(const Operation& o) const {
     std::string out = "p" + std::to_string(o.process().id);
     if (!o.node().empty()) out += " on " + std::string(o.node().text());
+    out += via_text(o);
     if (!o.key().empty()) out += ", " + shortened(o.key().text(), 60);
     out += ": " + operation_text(o, 80) + ", " + outcome_text(o) + ", index " +
            std::to_string(o.invoke_index());
@@ -375,22 +377,27 @@ class Drawing {
   std::vector<Symbol> nodes_shown() const {
     const std::vector<Symbol>& all = report_.digest.nodes;
     if (all.size() <= kLanesMax) return all;
+    const Topology topology(report_.history.header());
     std::vector<Symbol> shown;
     for (Symbol node : all) {
-      const bool served = std::any_of(operations_.begin(), operations_.end(),
-                                      [&](const Operation& o) { return o.node() == node; });
+      // A shard's own nodes say more than those that passed the request on.
+      const bool served = std::any_of(operations_.begin(), operations_.end(), [&](const Operation& o) {
+        const int shard = named_shard(topology, o.return_extra());
+        return shard >= 0 ? shard == topology.group_of(node) : o.node() == node;
+      });
       if (served && shown.size() < kLanesMax) shown.push_back(node);
     }
     return shown;
   }
 
   void draw_lanes(const std::vector<Symbol>& nodes, double y) {
+    const Topology topology(report_.history.header());
     for (Symbol node : nodes) {
       const Box lane{kLeft, y + 1, width_ - kRight - kLeft, kLane - 2};
       svg_.box(lane, "lane");
       draw_node_faults(svg_, report_.digest.intervals, node, axis_, lane, nodes.size());
       draw_roles(svg_, report_.digest.samples, node, axis_, lane, report_.digest.end, nodes.size());
-      svg_.text({kLeft - 8, y + kLane / 2 + 4}, shortened(node.text(), 10), "label end");
+      draw_lane_label(svg_, topology, node, lane, "label end");
       y += kLane;
     }
   }

@@ -38,6 +38,14 @@ static std::string steps_text(const Operation& operation, size_t value_max,
   return out;
 }
 
+std::string via_text(const Operation& operation) {
+  std::string text;
+  for (const char* member : {"shard", "served_by"})
+    if (const Value name = operation.return_extra()[member]; name.is_string())
+      text += " via " + shortened(name.as_text(), 40);
+  return text;
+}
+
 bool is_transaction(const Operation& operation) {
   return (is_multi_step(operation.f()) || (operation.f() == f::txn && operation.invoke_extra()["guards"].is_null())) &&
          is_list_of_steps(operation.argument());

@@ -19,6 +19,9 @@ std::string value_text(const Value& value, size_t max);
 std::string operation_text(const Operation& operation, size_t value_max,
                            const std::optional<ListDivergence>& divergence = std::nullopt);
 
+// " via shard2 via n5", as far as the response names what served it.
+std::string via_text(const Operation& operation);
+
 // Whether it has a list of steps. Witnesses call it "T" and the index of its invocation.
 bool is_transaction(const Operation& operation);
 
