@@ -39,20 +39,23 @@ std::string Aim::text(const Topology& topology) const {
   return is_global || !topology.has_groups() ? shape : topology[group].name + "." + shape;
 }
 
-Aim take_aim(std::string_view shape, const Cluster& cluster, GroupType reach, Rng& rng) {
+Aim take_aim(std::string_view shape, const Cluster& cluster, const Reach& reach, Rng& rng) {
   const Topology& topology = cluster.topology();
   if (!topology.has_groups()) return {0, std::string(shape)};
   if (shape == "all" || listed_nodes(shape, cluster.nodes()) ||
       links_between_sides(shape, topology))
     return {topology.main_group(), std::string(shape), true};
   const size_t dot = shape.find('.');
-  const bool needs_leader = is_about_leader(shape) && topology[topology.main_group()].leads;
-  const bool suits_any = suits_group(shape, topology[topology.main_group()]);
+  const NodeGroup& usual =
+      reach.kind.empty() ? topology[topology.main_group()]
+                         : *std::ranges::find(topology.groups(), reach.kind, &NodeGroup::kind);
+  const bool needs_leader = is_about_leader(shape) && usual.leads;
+  const bool suits_any = suits_group(shape, usual);
   std::vector<int> lots;  // one for each node
   for (int i = 0; i < topology.group_count(); ++i) {
     const NodeGroup& group = topology[i];
     if (dot != std::string_view::npos ? group.is_called(shape.substr(0, dot))
-                                      : group.type <= reach && (group.leads || !needs_leader) &&
+                                      : reach.covers(group) && (group.leads || !needs_leader) &&
                                             (suits_group(shape, group) || !suits_any))
       lots.insert(lots.end(), group.size, i);
   }
@@ -61,12 +64,12 @@ Aim take_aim(std::string_view shape, const Cluster& cluster, GroupType reach, Rn
 }
 
 Result<std::string> shape_within_group(std::string_view shape, const Topology& topology,
-                                       GroupType reach) {
+                                       const Reach& reach) {
   const size_t dot = shape.find('.');
   if (dot == std::string_view::npos || !topology.has_groups()) return std::string(shape);
   std::set<std::string_view> names;
   for (const NodeGroup& group : topology.groups())
-    if (group.type <= reach && suits_group(shape.substr(dot + 1), group))
+    if (reach.covers(group) && suits_group(shape.substr(dot + 1), group))
       names.insert({group.kind, group.name});
   if (names.contains(shape.substr(0, dot))) return std::string(shape.substr(dot + 1));
   return input_error(

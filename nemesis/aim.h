@@ -20,13 +20,13 @@ struct Aim {
   std::string text(const Topology& topology) const;
 };
 
-// Draws among the groups that the shape allows, up to the type `reach`. Draws nothing in a cluster
+// Draws among the groups that the shape allows, within reach. Draws nothing in a cluster
 // without groups.
-Aim take_aim(std::string_view shape, const Cluster& cluster, GroupType reach, Rng& rng);
+Aim take_aim(std::string_view shape, const Cluster& cluster, const Reach& reach, Rng& rng);
 
 // The shape without its group. An input error if there is no such group within reach.
 Result<std::string> shape_within_group(std::string_view shape, const Topology& topology,
-                                       GroupType reach);
+                                       const Reach& reach);
 
 // Both directions of the links in a shape such as "router/config" or "n1+n2/shard2"; nothing for
 // any other shape.

@@ -13,13 +13,13 @@ class Aiming : public testing::Test {
   std::set<std::string> aims(std::string_view shape, GroupType reach) {
     std::set<std::string> all;
     for (int i = 0; i < 100; ++i)
-      all.insert(take_aim(shape, cluster_, reach, rng_).text(cluster_.topology()));
+      all.insert(take_aim(shape, cluster_, {reach}, rng_).text(cluster_.topology()));
     return all;
   }
   std::set<std::pair<int, int>> cut_pairs(std::string_view shape) {
     std::set<std::pair<int, int>> pairs;
-    for (const Cut& cut :
-         links_of_fault({}, take_aim(shape, cluster_, GroupType::kExternal, rng_), cluster_, rng_))
+    for (const Cut& cut : links_of_fault(
+             {}, take_aim(shape, cluster_, {GroupType::kExternal}, rng_), cluster_, rng_))
       pairs.insert(std::minmax(cut.from, cut.to));
     return pairs;
   }
@@ -50,7 +50,7 @@ TEST_F(Aiming, DrawsAmongTheGroupsWithinReach) {
   EXPECT_THAT(aims("s.all", GroupType::kExternal), ElementsAre("s1.all", "s2.all"));
   EXPECT_THAT(aims("s2.follower", GroupType::kData), ElementsAre("s2.follower"));
   for (const char* shape : {"blobs.one", "router.leader", "router.minority"})
-    EXPECT_FALSE(shape_within_group(shape, cluster_.topology(), GroupType::kStateless).ok())
+    EXPECT_FALSE(shape_within_group(shape, cluster_.topology(), {GroupType::kStateless}).ok())
         << shape;
 }
 

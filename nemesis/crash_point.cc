@@ -175,7 +175,7 @@ NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
 class CrashPointNemesis : public NodeFaultNemesis {
  public:
   using NodeFaultNemesis::NodeFaultNemesis;
-  GroupType reach() const override { return GroupType::kData; }
+  Reach reach() const override { return {GroupType::kData}; }
 
   std::vector<NodeFault> prepared(const FaultSettings&, const Claims&) const override {
     return {{.kind = std::string(kind()), .settings = {{"filesystem", "fuse"}}}};

@@ -28,6 +28,10 @@ FaultInterval in_force_by(const HistoryHeader& header, const Op& started) {
   fault.acks_pass = started.value.bool_or("acks_pass", false);
   for (const Value& node : started.value["victims"].as_array())
     fault.victims.push_back(node.as_symbol());
+  if (const Value& members = started.value["members"]; members.is_array()) {
+    fault.begin = {};
+    for (const Value& node : members.as_array()) fault.members.push_back(node.as_symbol());
+  }
   const auto read = [&](const char* name, auto& links) {
     if (!started.value[name].is_array()) return;
     for (const Value& link : started.value[name].as_array())

@@ -34,7 +34,7 @@ struct NemesisOptions {
   Nanos end;  // of the load: a fault that would end in the last interval
               // before it is not started
   FaultSite site;
-  GroupType reach = GroupType::kData;  // as in Nemesis
+  Reach reach = {};  // as in Nemesis
 };
 
 // What a schedule needs to know of one fault kind.
@@ -67,8 +67,7 @@ class Nemesis {
   virtual std::vector<std::string_view> deck() const { return shapes(); }
   // Whether a list of nodes may stand for a shape: "n1+n3".
   virtual bool takes_nodes() const { return false; }
-  // The last type of group that it strikes.
-  virtual GroupType reach() const { return reach_of(traits().effect); }
+  virtual Reach reach() const { return {reach_of(traits().effect)}; }
   virtual std::vector<SettingInfo> options() const { return {}; }
   SettingsReader read_settings(const FaultSettings& given) const { return {kind(), given, options()}; }
   // Whether the values of its options are right: else an input error.

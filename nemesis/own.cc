@@ -16,9 +16,9 @@ class Own : public Nemesis {
   std::string_view summary() const override { return fault_.summary; }
   std::vector<std::string_view> shapes() const override { return process_victims(); }
   std::vector<std::string_view> deck() const override {
-    return {"one", "minority", "majority", "leader", "all"};
+    return {fault_.victims.begin(), fault_.victims.end()};
   }
-  GroupType reach() const override { return GroupType::kData; }
+  Reach reach() const override { return fault_.reach; }
   bool takes_nodes() const override { return true; }
   bool available(const Powers& powers) const override { return powers.run; }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,

@@ -197,8 +197,9 @@ class PacedSchedule final : public Generator {
     const PacedFault& fault = *kind.fault;
     const bool first = kind.tries_owed-- == kOwedTriesMax;
     if (fault.pattern.shapes.size() == 1 || fault.pattern.duration != kNever) kind.tries_owed = 0;
-    if (!first && fault.takes_nodes && options_.means.can(fault.kind)) {
-      const int main = topology().main_group();
+    const int main = topology().main_group();
+    if (!first && fault.takes_nodes && options_.means.can(fault.kind) &&
+        fault.reach.covers(topology()[main])) {
       const NodeGroup& group = topology()[main];
       const int follower =
           std::max(shared_.cluster.leader(main) - group.first, 0) + 1 + kind.tries_owed;

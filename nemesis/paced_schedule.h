@@ -17,10 +17,10 @@ struct PacedFault {
   std::string kind;
   FaultPattern pattern;
   Worker lane = 0;
-  bool takes_nodes = false;            // as in Nemesis
-  bool silent = false;                 // as in FaultTraits
-  bool must_hit_leader = false;        // or, if none is known, each node
-  GroupType reach = GroupType::kData;  // as in Nemesis
+  bool takes_nodes = false;      // as in Nemesis
+  bool silent = false;           // as in FaultTraits
+  bool must_hit_leader = false;  // or, if none is known, each node
+  Reach reach = {};              // as in Nemesis
 };
 
 struct PacedOptions {

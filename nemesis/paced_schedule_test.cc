@@ -120,7 +120,8 @@ class PacedRun {
       if (crashed(node)) up_at_[node] = op.time + restart;
     Op completion;
     runs_[lane]->invoke(op, [&](Op done) { completion = std::move(done); });
-    for (const auto& start : std::exchange(FakeCluster::due(), {})) start();
+    while (!FakeCluster::due().empty())
+      for (const auto& start : std::exchange(FakeCluster::due(), {})) start();
     return completion;
   }
 

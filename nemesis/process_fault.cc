@@ -50,7 +50,7 @@ class ProcessFaultRun : public NemesisRun {
     if (!aim.is_global || aim.shape != "all") return choose_victims(aim.shape, cluster_, victims_rng_, aim.group);
     std::vector<int> all;
     for (const NodeGroup& group : cluster_.topology().groups())
-      if (group.type <= options_.reach) std::ranges::copy(group.nodes(), std::back_inserter(all));
+      if (options_.reach.covers(group)) std::ranges::copy(group.nodes(), std::back_inserter(all));
     return all;
   }
 
@@ -76,7 +76,7 @@ class ProcessFaultRun : public NemesisRun {
   std::vector<int> those_that_run(std::vector<int> nodes, int group) const {
     std::erase_if(nodes, [&](int node) { return !cluster_.runs(node); });
     for (const int node : cluster_.topology()[group].nodes())
-      if (nodes.empty() && cluster_.runs(node)) nodes = {node};
+      if (nodes.empty() && cluster_.runs(node) && options_.reach.covers(cluster_.topology()[group])) nodes = {node};
     return nodes;
   }
 

@@ -46,8 +46,8 @@ void ScriptNemesis::invoke(const Op& op, std::function<void(Op)> done) {
     });
     return;
   }
-  if (started == kMessagesFault) return add_rule(op, std::move(done));
-  if (op.f == stop_of(kMessagesFault)) {
+  if (started == kMessagesFault && cluster_.messages()) return add_rule(op, std::move(done));
+  if (op.f == stop_of(kMessagesFault) && cluster_.messages()) {
     cluster_.messages()->clear_rules(
         [op, done = std::move(done)](const Result<Effect>& seen) { done(fault_stopped(op, seen, true)); });
     return;
@@ -114,8 +114,12 @@ void ScriptNemesis::add_rule(const Op& op, std::function<void(Op)> done) {
 }
 
 void ScriptNemesis::on_process(const Op& op, bool begin, std::function<void(Op)> done) {
-  const bool kill = op.f == start_of("kill") || op.f == stop_of("kill");
-  const Power power = [this, kill, begin](int node, Callback<Effect> seen) {
+  const std::string kind(begin ? started_fault(op.f) : stopped_fault(op.f));
+  const bool kill = kind == "kill";
+  const Power power = [this, kind, kill, begin](int node, Callback<Effect> seen) {
+    if (!kill && kind != "pause")
+      return begin ? cluster_.custom_faults()->begin_own(kind, node, std::move(seen))
+                   : cluster_.custom_faults()->end_own(kind, node, std::move(seen));
     if (kill)
       return begin ? cluster_.kill(node, std::move(seen)) : cluster_.start(node, std::move(seen));
     begin ? cluster_.pause(node, std::move(seen)) : cluster_.resume(node, std::move(seen));

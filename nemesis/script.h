@@ -8,6 +8,7 @@
 //   start-messages {"from","to", and the options of the nemesis messages} adds a rule for single
 //   messages; stop-messages {} removes all rules
 //   start-kill, stop-kill, start-pause, stop-pause {"node"}; a stop without node is for all nodes
+//   likewise the start and the stop of a custom fault
 #pragma once
 
 #include <vector>

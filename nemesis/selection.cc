@@ -62,14 +62,24 @@ std::vector<const Nemesis*> script_nemeses(const Powers& powers) {
   return all;
 }
 
-std::vector<const Nemesis*> nemeses_in_script(const Value& script) {
+const Nemesis* nemesis_of_step(const Value& step,
+                               const std::vector<std::unique_ptr<Nemesis>>& custom) {
+  const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
+  if (word == nullptr) return nullptr;
+  if (word->arguments != FaultStepArguments::kCustomFault) return find_nemesis(word->kind);
+  const auto found = std::ranges::find(custom, step.text_or("fault", ""), &Nemesis::kind);
+  return found == custom.end() ? nullptr : found->get();
+}
+
+std::vector<const Nemesis*> nemeses_in_script(const Value& script,
+                                              const std::vector<std::unique_ptr<Nemesis>>& custom) {
   std::vector<const Nemesis*> started;
   if (!script.is_array()) return started;
   for (const Value& step : script.as_array()) {
     const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
     if (word == nullptr || !word->starts) continue;
-    const Nemesis* nemesis = find_nemesis(word->kind);
-    if (std::ranges::count(started, nemesis) == 0) started.push_back(nemesis);
+    const Nemesis* nemesis = nemesis_of_step(step, custom);
+    if (nemesis != nullptr && std::ranges::count(started, nemesis) == 0) started.push_back(nemesis);
   }
   return started;
 }

@@ -22,7 +22,11 @@ std::vector<const Nemesis*> default_nemeses();
 // The faults that scripts can inject on a cluster with these powers, in the order of their heal.
 std::vector<const Nemesis*> script_nemeses(const Powers& powers);
 // The faults that the steps of a script start, each once.
-std::vector<const Nemesis*> nemeses_in_script(const Value& script);
+std::vector<const Nemesis*> nemeses_in_script(const Value& script,
+                                              const std::vector<std::unique_ptr<Nemesis>>& custom);
+// The fault that a step starts or stops; nullptr if there is none.
+const Nemesis* nemesis_of_step(const Value& step,
+                               const std::vector<std::unique_ptr<Nemesis>>& custom);
 
 // A fault's options among a run's settings, without the "KIND." prefix.
 FaultSettings options_in(const FaultSettings& run_settings, const Nemesis& nemesis);

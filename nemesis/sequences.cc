@@ -402,8 +402,7 @@ void crash_during_compaction(Steps& s) {
 }
 
 void partition_during_reconfiguration(Steps& s) {
-  const char* shape = s.rng().chance(2, 3) ? "remove" : "replace";
-  s.add(step::Start{"membership", Value::object({{Symbol("shape"), Value(shape)}})});
+  s.change_members(s.rng().chance(2, 3) ? "remove" : "replace");
   s.await_writes(10);
   for (const bool rejoining : {false, true}) {
     if (rejoining) s.add(step::Stop{"membership", false});
@@ -412,6 +411,41 @@ void partition_during_reconfiguration(Steps& s) {
     s.hold(s.tick() * 3);
     s.heal();
   }
+}
+
+// With five nodes, the last majority need have no node in common with the first.
+void spares_take_over(Steps& s) {
+  s.change_members("shrink");
+  for (const char* removal : {"remove-leader", "remove"}) {
+    s.await_writes(10);
+    s.change_members("add");
+    s.change_members(removal);
+  }
+  s.await_writes(10);
+  s.then([](Steps& next) {
+    if (next.leader() < 0) return;
+    next.isolate({next.leader()});
+    next.add(step::Await{step::Condition::kExercised});
+  });
+}
+
+// A leader that applied these removals without a quorum would make its side a majority. One node of
+// the other side stays, to tell afterwards whether they were committed.
+void removals_on_isolated_leader(Steps& s) {
+  const int leader = s.leader();
+  const NodeSet side = plus({leader}, s.pick(s.means().nodes / 2 - 1, {leader}));
+  s.isolate(side);
+  s.propose_removal(s.pick(std::min(2, s.minority()), side), leader);
+  s.hold(s.tick() * 5);
+}
+
+void failover_during_custom_fault(Steps& s) {
+  const int leader = s.leader();
+  s.start_custom(s.means().custom[s.rng().below(s.means().custom.size())]);
+  s.hold_up_to(s.tick() / 2);
+  s.isolate({leader});
+  s.hold(s.tick() * 4);
+  s.heal();
 }
 
 // The leader resends entries whose acknowledgements still wait for the followers' disks.
@@ -478,6 +512,8 @@ Need look_up(SequenceNeeds need, const SequenceMeans& means) {
       return {means.can("corruption"), "corruption"};
     case SequenceNeeds::kMembership:
       return {means.can("membership"), "membership"};
+    case SequenceNeeds::kCustomFault:
+      return {!means.custom.empty(), "a custom fault"};
     case SequenceNeeds::kCompaction:
       return {means.compacts, "a workload that compacts"};
     case SequenceNeeds::kProbes:
@@ -591,6 +627,18 @@ const std::vector<FaultSequence>& all_sequences() {
        "partitions while a member is out, and while it rejoins",
        {kLeader, kPartition, kMembership},
        partition_during_reconfiguration},
+      {"spares-take-over",
+       "the cluster shrinks, two spares replace old members, and the leader is cut off",
+       {kLeader, kPartition, kMembership},
+       spares_take_over},
+      {"removals-on-isolated-leader",
+       "a leader in a minority is asked to remove members of the other side",
+       {kLeader, kPartition, kMembership},
+       removals_on_isolated_leader},
+      {"failover-during-custom-fault",
+       "the leader is cut off while a custom fault, such as a migration, is under way",
+       {kLeader, kPartition, kCustomFault},
+       failover_during_custom_fault},
       {"outage-during-sync",
        "the leader is muted briefly while the followers' syncs are slow",
        {kLeader, kPartition, kDiskDelay},

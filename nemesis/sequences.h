@@ -20,6 +20,7 @@ enum class SequenceNeeds : uint8_t {
   kDiskDelay,
   kCorruption,
   kMembership,
+  kCustomFault,
   kCompaction,
   kProbes,
 };

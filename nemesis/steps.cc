@@ -21,6 +21,7 @@ SequenceMeans SequenceMeans::in(const NodeGroup& group) const {
   SequenceMeans own = *this;
   own.nodes = group.size;
   own.has_leader &= group.leads;
+  std::erase_if(own.custom, [&](const auto& fault) { return !fault.reach.covers(group); });
   return own;
 }
 
@@ -95,6 +96,27 @@ void Steps::strike(const std::string& kind, const NodeSet& victims) {
   std::string names;
   for (const int node : victims) names += (names.empty() ? "" : "+") + cluster_.nodes()[node].name;
   add(step::Start{kind, Value::object({{Symbol("shape"), Value(names)}})});
+}
+
+void Steps::start_custom(const CustomFaultMeans& fault) {
+  const Aim aim{group_, fault.victims[rng_.below(fault.victims.size())]};
+  add(step::Start{fault.kind,
+                  Value::object({{Symbol("shape"), Value(aim.text(cluster_.topology()))}}),
+                  fault.lasts});
+}
+
+void Steps::change_members(std::string_view shape) {
+  add(step::Start{"membership", Value::object({{Symbol("shape"), Value(shape)},
+                                               {Symbol("replaces"), Value(true)}})});
+}
+
+void Steps::propose_removal(const NodeSet& nodes, int via) {
+  Value::Array names;
+  for (const int node : nodes) names.emplace_back(cluster_.nodes()[node].name);
+  add(step::Start{"membership",
+                  Value::object({{Symbol("shape"), Value("propose-removal")},
+                                 {Symbol("nodes"), Value::array(std::move(names))},
+                                 {Symbol("via"), Value(cluster_.nodes()[via].name)}})});
 }
 
 std::string Steps::crash(const NodeSet& victims) {

@@ -63,6 +63,13 @@ struct Then {
 using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::Hold, step::SetLoad,
                                step::AimReads, step::Spare, step::Then>;
 
+struct CustomFaultMeans {
+  std::string kind;
+  Reach reach;
+  std::vector<std::string> victims;  // selectors
+  bool lasts = true;
+};
+
 // What sequences have to work with in one run.
 struct SequenceMeans {
   int nodes = 0;  // of the main group
@@ -71,6 +78,7 @@ struct SequenceMeans {
   std::set<std::string, std::less<>> faults;  // kinds whose victims the user left open
   bool compacts = false;                      // the workload does
   bool tolerates_send_only = false;           // as in Claims
+  std::vector<CustomFaultMeans> custom = {};  // those among `faults`
 
   bool can(std::string_view kind) const { return faults.contains(kind); }
   bool can_crash() const { return can("kill") || can("power-loss"); }
@@ -113,6 +121,11 @@ class Steps {
   void strike(const std::string& kind, const NodeSet& victims);
   // Power loss or SIGKILL, whichever the run has. Returns the kind, for stop().
   std::string crash(const NodeSet& victims);
+  // Goes on to the next step at once unless the fault lasts.
+  void start_custom(const CustomFaultMeans& fault);
+  // A shape of the membership fault, or "add" for the node that has been out the longest.
+  void change_members(std::string_view shape);
+  void propose_removal(const NodeSet& nodes, int via);
   void stop(const std::string& kind) { add(step::Stop{kind}); }
 
   void await_writes(int count) { add(step::Await{step::Condition::kWrites, {}, count}); }

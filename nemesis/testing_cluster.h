@@ -102,7 +102,12 @@ class FakeCluster : public Cluster,
     own.erase({kind, node});
     answer(done);
   }
+  int out_max() const override { return members_out_max; }
+  int members_out_max = 64;
   void remove_member(int node, Nanos, Callback<Effect> done) override {
+    kill(node, std::move(done));
+  }
+  void propose_removal(int node, int, Callback<Effect> done) override {
     kill(node, std::move(done));
   }
   void lose_data(int node, Callback<Effect> done) override { kill(node, std::move(done)); }

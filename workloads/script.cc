@@ -207,7 +207,7 @@ class ScriptWorkload final : public Workload {
     return Value::object(std::move(members));
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    auto script = Script::parse(options.script, options.nodes);
+    auto script = Script::parse(options.script, options.nodes, options.other_nodes);
     if (!script) return script.error();
     const int nodes = static_cast<int>(options.nodes.size());
     for (size_t i = 0; i < script->steps().size(); ++i) {

@@ -76,7 +76,10 @@ const FieldWord* find_field(std::string_view word) {
 
 class ScriptParser {
  public:
-  explicit ScriptParser(const std::vector<std::string>& nodes) : nodes_(nodes) {}
+  ScriptParser(const std::vector<std::string>& nodes, const std::vector<std::string>& without_clients)
+      : client_nodes_(nodes), nodes_(nodes) {
+    nodes_.insert(nodes_.end(), without_clients.begin(), without_clients.end());
+  }
 
   Result<Script> parse(const Value& steps) {
     if (!steps.is_array() || steps.as_array().empty()) {
@@ -126,6 +129,8 @@ class ScriptParser {
     }
     if (auto on = read_node("on"); !on) return on.error();
     step_.node = index_of((*item_)["on"].as_text());
+    if (step_.node >= std::ssize(client_nodes_))
+      return wrong("on", "a node that serves clients (" + listed(client_nodes_, std::identity()) + ")");
     if (auto key = read_key(*word); !key) return key;
     if (auto value = read_value(*word); !value) return value;
     if (auto expected = read_expected(*word); !expected) return expected;
@@ -222,7 +227,9 @@ class ScriptParser {
       return unknown_word("nemesis", kNemesisWords, [](const NemesisWord& w) { return w.word; });
     }
     step_.op.process = kNemesis;
-    step_.op.f = word->starts ? start_of(word->kind) : stop_of(word->kind);
+    const bool is_custom = word->arguments == FaultStepArguments::kCustomFault;
+    const std::string_view kind = is_custom ? item_->text_or("fault", "") : word->kind;  // the plan checks it
+    step_.op.f = word->starts ? start_of(kind) : stop_of(kind);
     if (word->arguments == FaultStepArguments::kMessageRule) return read_message_rule();
     std::vector<std::string_view> members = {"nemesis"};
     for (std::string_view member : word->nodes) {
@@ -231,6 +238,7 @@ class ScriptParser {
     const std::vector<std::string_view> nodes(members.begin() + 1, members.end());
     const bool splits = word->arguments == FaultStepArguments::kSides;
     if (splits) members.push_back("sides");
+    if (is_custom) members.push_back("fault");
     members.push_back("async");
     const bool delays = word->arguments == FaultStepArguments::kDelay;
     if (delays) members.insert(members.end(), {"by", "jitter", "reorder", "duplicate"});
@@ -427,14 +435,16 @@ class ScriptParser {
                        (*item_)[member].to_json());
   }
 
-  const std::vector<std::string>& nodes_;
+  const std::vector<std::string>& client_nodes_;
+  std::vector<std::string> nodes_;  // those first
   Script script_;
   ScriptStep step_;
   const Value* item_ = nullptr;  // the step being read
 };
 
-Result<Script> Script::parse(const Value& steps, const std::vector<std::string>& nodes) {
-  return ScriptParser(nodes).parse(steps);
+Result<Script> Script::parse(const Value& steps, const std::vector<std::string>& nodes,
+                             const std::vector<std::string>& without_clients) {
+  return ScriptParser(nodes, without_clients).parse(steps);
 }
 
 std::optional<AnswerRef> Script::find_ref(std::string_view text) const {

@@ -6,6 +6,7 @@
 //   {"nemesis": "split", "sides": [[node …], [node …] …]},
 //   {"nemesis": "delay", "from": node, "to": node, "by": "300ms", "jitter": "100ms",
 //    "reorder": true, "duplicate": percent}, {"nemesis": "undelay"},
+//   {"nemesis": "begin"|"end", "fault": a custom one, "node": node},
 //   {"nemesis": "kill"|"start"|"pause"|"resume", "node": node}                  a fault
 //   {"wait": "converged"|"leader"|"blocked", "for": "5s"}, {"wait": "answers"}  a wait
 // The nemesis gets them as start-partition {from, to} (one more directed cut) or {sides} (every link
@@ -58,7 +59,8 @@ struct ScriptStep {
 class Script {
  public:
   // Errors are the user's input and name the step from 1: "script step 3: unknown f "reed"…".
-  static Result<Script> parse(const Value& steps, const std::vector<std::string>& nodes);
+  static Result<Script> parse(const Value& steps, const std::vector<std::string>& nodes,
+                              const std::vector<std::string>& without_clients = {});
 
   const std::vector<ScriptStep>& steps() const { return steps_; }
 

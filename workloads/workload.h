@@ -29,10 +29,11 @@ struct WorkloadOptions {
   explicit WorkloadOptions(Rng rng) : rng(rng) {}
   Rng rng;  // this run's stream for the workload
   std::vector<std::string> nodes;
-  int concurrency = 20;           // client workers
-  int group_size = 10;            // workers on one key at a time; divides concurrency
-  int64_t keys = 0;               // 0: a new key whenever one is used up
-  int64_t ops_per_key_min = 100;  // drawn per key in [min, max]
+  std::vector<std::string> other_nodes;  // those that serve no clients
+  int concurrency = 20;                  // client workers
+  int group_size = 10;                   // workers on one key at a time; divides concurrency
+  int64_t keys = 0;                      // 0: a new key whenever one is used up
+  int64_t ops_per_key_min = 100;         // drawn per key in [min, max]
   int64_t ops_per_key_max = 300;
   int processes_per_key = 20;  // distinct processes, at least group_size; then the key is
                                // retired

@@ -101,7 +101,7 @@ class Audit {
     if (is_audited_run(header_)) note_spared_nodes();
     for (const FaultTally& tally : verdict_.faults)
       if (kinds.contains(tally.kind)) audit_faults(tally);
-    audit_message_rules(kinds);
+    audit_script_faults(kinds);
     note_power_losses(history_, verdict_);
     audit_end();
     for (const auto& [name, number] : thresholds_) {
@@ -194,10 +194,13 @@ class Audit {
   }
 
   // Those of a script, which the header does not list.
-  void audit_message_rules(const std::set<std::string>& listed_kinds) {
+  void audit_script_faults(const std::set<std::string>& listed_kinds) {
     for (const FaultInterval& fault : faults_) {
-      if (fault.effect != FaultEffect::kMessages || fault.bit || listed_kinds.contains(fault.kind))
-        continue;
+      if (fault.bit || listed_kinds.contains(fault.kind)) continue;
+      if (is_own_fault(header_, fault.kind))
+        return miss("the script's " + fault.kind + " did not take effect: " + fault.evidence,
+                    "check the fault's commands: `assay try` runs them one by one");
+      if (fault.effect != FaultEffect::kMessages) continue;
       return miss("a message rule of the script matched no message",
                   "check the rule's type, from and to against a run with `--set sim.trace=true`");
     }

@@ -116,7 +116,7 @@ void stopped(FaultInterval& fault, const NemesisOp& op, const std::vector<Symbol
   }
 }
 
-// A start with "replaces": true moves a fault of links, with no moment of a whole network between.
+// A start with "replaces": true moves a fault, with no moment of a healthy cluster between.
 void replaced(FaultInterval& fault, const NemesisOp& start) {
   fault.end = std::min(fault.end, start.invocation.time);
   if (start.return_position == kOpen || !start.completion.value.bool_or("installed", false)) return;

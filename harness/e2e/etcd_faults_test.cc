@@ -47,6 +47,13 @@ TEST_F(EtcdFaults, ADescriptionChangesMembersUnderPartitions) {
               "partition-during-reconfiguration", "--min-faults", "3", "--time-limit", "5s"}));
 }
 
+TEST_F(EtcdFaults, ADescriptionChangesMembersDownToOne) {
+  expect_valid_with_a_new_member(run_on(
+      source_dir() + "/targets/adapters/examples/etcd/etcd.json",
+      {"--nemesis", "membership:shrink", "--set", "membership.remaining=1", "--time-limit", "2s"}));
+  EXPECT_THAT(of_run("history.jsonl"), testing::ContainsRegex(R"("members":\["n."\])"));
+}
+
 TEST_F(EtcdFaults, AnUpgradeRestartsEveryNodeWithTheNewSetting) {
   const Ended ended = run_on("etcd", {"--nemesis", "upgrade", "--set",
                                       "upgrade.snapshot-count=4321", "--time-limit", "2s"});

@@ -23,6 +23,14 @@ std::string known_fault_names(const Plan& plan) {
   return names_of(known, [](const Nemesis* n) { return std::string(n->kind()); });
 }
 
+Result<void> check_reach(const Topology& topology, const Nemesis& nemesis, int node) {
+  const NodeGroup& group = topology[topology.group_of(node)];
+  if (nemesis.reach().covers(group)) return {};
+  return input_error(
+      fmt::format("expected nodes that this fault applies to, found {} of the {} group {}",
+                  topology.nodes()[node].text(), to_string(group.type), group.name));
+}
+
 Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::string& shape) {
   const Topology topology = plan.layout.topology();
   const auto wrong = [&](const std::string& why) {
@@ -30,12 +38,11 @@ Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::st
   };
   if (const auto nodes = listed_nodes(shape, plan.layout.nodes); nodes && nemesis.takes_nodes()) {
     for (const int node : *nodes)
-      if (const GroupType type = topology[topology.group_of(node)].type; type > nemesis.reach())
-        return wrong(fmt::format("expected nodes that this fault applies to, found {}, which is {}",
-                                 plan.layout.nodes[node].name, to_string(type)));
+      if (auto reached = check_reach(topology, nemesis, node); !reached)
+        return wrong(reached.error().message);
     return {};
   }
-  if (nemesis.reach() == GroupType::kExternal && shape.find('/') != std::string::npos) {
+  if (nemesis.reach().last_type == GroupType::kExternal && shape.find('/') != std::string::npos) {
     if (links_between_sides(shape, topology)) return {};
     return wrong(
         fmt::format("expected SIDE/SIDE, each of other nodes or groups joined by + (assay run "
@@ -71,6 +78,9 @@ std::string why_not_possible(const Plan& plan, const Powers& powers, const Nemes
   if (plan.in_process) return "the target " + plan.spec.target + " has no nodes";
   if (!plan.starts_nodes) return plan.spec.target + " starts no nodes";
   if (plan.layout.nodes.size() == 1) return "a single node has no links to other nodes";
+  if (plan.shares_hosts())
+    return fmt::format("network faults need a host for each of the {} nodes, and {} lists {}",
+                       plan.layout.nodes.size(), plan.spec.hosts, plan.hosts.size());
   return "there is no network between the nodes with --net host";
 }
 
@@ -87,10 +97,22 @@ Result<void> check_one_file_system(const Plan& plan, const Claims& claims) {
                   users.begin()->second, users.rbegin()->second));
 }
 
-Result<void> check_message_step(const Plan& plan, const Value& step) {
+Result<void> check_fault_step(const Plan& plan, const Value& step) {
   const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
   if (word == nullptr) return {};
-  const Nemesis& nemesis = *find_nemesis(word->kind);
+  const Nemesis* named = nemesis_of_step(step, plan.own_faults);
+  if (named == nullptr)
+    return input_error(fmt::format(
+        R"("fault": expected a custom fault of the target ({}), found {:.60})",
+        plan.own_faults.empty()
+            ? "it has none"
+            : names_of(plan.own_faults, [](const auto& own) { return std::string(own->kind()); }),
+        step["fault"].to_json()));
+  const Nemesis& nemesis = *named;
+  if (const Topology topology = plan.layout.topology(); step["node"].is_string())
+    return check_reach(topology, nemesis, topology.index_of(step["node"].as_symbol()));
+  if (plan.shares_hosts() && !nemesis.available(powers_of(plan)))
+    return input_error(why_not_possible(plan, powers_of(plan), nemesis));
   if (nemesis.traits().effect != FaultEffect::kMessages) return {};
   if (const Powers powers = powers_of(plan); !nemesis.available(powers))
     return input_error("message faults are not possible: " +
@@ -144,18 +166,19 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
   }
   for (const auto& own : plan.own_faults) {
     const std::string kind(own->kind());
-    if (std::none_of(used.begin(), used.end(), [&](const auto& f) { return f.kind == kind; }))
+    if (std::ranges::count(used, kind, &FaultSpec::kind) == 0 &&
+        std::ranges::count(nemeses_in_script(plan.spec.script, plan.own_faults), own.get()) == 0)
       plan.not_tested.push_back(kind + " (custom fault): not selected with --nemesis");
   }
   return {};
 }
 
-Result<void> check_message_steps(const Plan& plan) {
+Result<void> check_fault_steps(const Plan& plan) {
   if (!plan.spec.script.is_array()) return {};
   int number = 0;
   for (const Value& step : plan.spec.script.as_array()) {
     ++number;
-    if (auto checked = check_message_step(plan, step); !checked)
+    if (auto checked = check_fault_step(plan, step); !checked)
       return input_error(fmt::format("script step {}: {}", number, checked.error().message));
   }
   return {};

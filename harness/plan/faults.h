@@ -8,7 +8,7 @@ namespace assay {
 // chosen: by the user, for whom an impossible fault is an input error; otherwise it is left out.
 Result<void> plan_faults(Plan& plan, bool chosen);
 
-// The message faults of a script, whose reader knows neither the backend nor the store.
-Result<void> check_message_steps(const Plan& plan);
+// The faults of a script, whose reader knows neither the backend nor the store.
+Result<void> check_fault_steps(const Plan& plan);
 
 }  // namespace assay

@@ -66,7 +66,7 @@ Value::Object recorded_traits(const Plan& plan) {
   std::map<std::string_view, FaultTraits> traits;
   for (const PlannedFault& fault : plan.faults)
     traits.emplace(fault.nemesis->kind(), fault.nemesis->traits());
-  for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
+  for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script, plan.own_faults))
     traits.emplace(nemesis->kind(), nemesis->traits());
   Value::Object recorded;
   for (const auto& [kind, of_kind] : traits)

@@ -19,15 +19,17 @@ Result<void> plan_hosts(Plan& plan) {
   if (!hosts) return hosts.error();
   const int known = static_cast<int>(hosts->size());
   const int wanted = plan.spec.nodes.value_or(known);
-  if (wanted > known)
+  if (wanted > known && plan.layout.groups.empty())
     return input_error("--nodes: " + plan.spec.hosts + " lists only " + std::to_string(known) +
                        " hosts, found " + std::to_string(wanted));
-  hosts->resize(wanted);
+  hosts->resize(std::min(wanted, known));
   plan.hosts = std::move(*hosts);
   plan.spec.nodes = wanted;
   for (int i = 0; i < wanted; ++i) {
-    const Host& host = plan.hosts[i];
-    plan.layout.nodes.push_back({.index = i, .name = host.name, .address = host.address});
+    const Host& host = plan.hosts[i % known];
+    plan.layout.nodes.push_back({.index = i,
+                                 .name = wanted > known ? fmt::format("n{}", i + 1) : host.name,
+                                 .address = host.address});
   }
   return plan.target->daemons()->fits(wanted);
 }

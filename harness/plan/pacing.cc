@@ -36,6 +36,9 @@ SequenceMeans sequence_means(const Plan& plan) {
     const bool shadows = built_in != nullptr && built_in != fault.nemesis;
     if (!fixed && !shadows) means.faults.emplace(fault.nemesis->kind());
   }
+  for (const OwnFault& fault : plan.target->custom_faults().faults())
+    if (means.can(fault.kind) && fault.reach.covers(topology[topology.main_group()]))
+      means.custom.push_back({fault.kind, fault.reach, fault.victims, fault.lasts});
   return means;
 }
 

@@ -115,8 +115,8 @@ Result<void> plan_workload(Plan& plan) {
     return input_error("the spec has a script, but the workload \"" + spec.workload +
                        "\" does not run scripts: use --workload script");
   }
-  if (!spec.script.is_null() && !plan.layout.groups.empty())
-    return input_error("script: expected a target without groups, found " + std::string(plan.target->name()));
+  for (const NodeInfo& node : plan.layout.nodes)
+    if (std::ranges::count(plan.client_nodes, node.index) == 0) options.other_nodes.push_back(node.name);
   options.script = spec.script;
   options.queue = plan.target->claims().queue();
   options.audit_timeout = recovery_times(plan).audit.timeout;
@@ -261,7 +261,7 @@ Result<Plan> make_plan(const TestSpec& spec) {
   if (auto widened = widen_groups(plan, spec); !widened) return widened.error();
   if (auto faults = plan_faults(plan, spec.nemesis.has_value()); !faults) return faults.error();
   if (auto planned = plan_workload(plan); !planned) return planned.error();
-  if (auto checked = check_message_steps(plan); !checked) return checked.error();
+  if (auto checked = check_fault_steps(plan); !checked) return checked.error();
   if (auto paced = plan_pacing(plan); !paced) return paced.error();
   plan_times(plan);
   if (auto measured = plan_measuring(plan); !measured) return measured.error();

@@ -63,8 +63,10 @@ struct Plan {
   int client_node_count() const { return static_cast<int>(client_nodes.size()); }
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
+  // A store with groups may have more nodes than there are hosts, which then take them in turn.
+  bool shares_hosts() const { return !hosts.empty() && hosts.size() < layout.nodes.size(); }
   // Its nodes have addresses of their own, and links that carry packets.
-  bool has_packets() const { return !hosts.empty() || in_private_net(); }
+  bool has_packets() const { return (!hosts.empty() && !shares_hosts()) || in_private_net(); }
   // The links between its nodes are proxies of ours.
   bool has_proxies() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kLoopback; }
   // Those of the workload, as far as the contract asks for them.

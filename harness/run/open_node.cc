@@ -56,11 +56,14 @@ std::vector<ImageArchive> images_of(const Plan& plan, int node) {
 
 void open_there(RealLoop& loop, const Plan& plan, const RunFolder& folder, const NodeInfo& node,
                 Node::Done<RemoteNode> done) {
-  const RemoteNodeOptions options{.host = plan.hosts[node.index],
+  Host host = plan.hosts[node.index % plan.hosts.size()];
+  host.name = node.name;
+  const RemoteNodeOptions options{.host = host,
                                   .run_id = run_id_of(folder),
                                   .programs = programs_of(plan),
                                   .images = images_of(plan, node.index),
-                                  .agent_log = folder.node_path(node.name) + "/agent.log"};
+                                  .agent_log = folder.node_path(node.name) + "/agent.log",
+                                  .is_guest = node.index >= std::ssize(plan.hosts)};
   start_remote_node(loop.context(), loop, options, [done](Result<RemoteNode> opened) {
     if (!opened) return done(std::move(opened));
     const auto remote = std::make_shared<RemoteNode>(std::move(*opened));

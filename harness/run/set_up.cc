@@ -87,7 +87,8 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
   }
   for (NodeInfo& node : plan.layout.nodes) {
     if (!remote) node.address = host ? "127.0.0.1" : node_address(node.index);
-    node.client_port = host ? base + plan.target->daemons()->ports() * node.index : base;
+    const int earlier_at_address = host ? node.index : remote ? node.index / static_cast<int>(plan.hosts.size()) : 0;
+    node.client_port = base + plan.target->daemons()->ports() * earlier_at_address;
     node.peer_port = node.client_port + 1;
     auto made = folder.make_node_folder(node.name);
     if (!made) return made.error();
@@ -105,7 +106,7 @@ std::string fault_of_links(const Plan& plan) {
   const Powers others{.kill = true, .pause = true, .run = true, .faults = true};
   for (const PlannedFault& fault : plan.faults)
     if (!fault.nemesis->available(others)) return std::string(fault.nemesis->kind());
-  for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
+  for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script, plan.own_faults))
     if (!nemesis->available(others)) return std::string(nemesis->kind());
   return "";
 }
@@ -161,7 +162,7 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
                (slow ? have.no_cut : have.no_delay) + " (to run without it, use --nemesis pause,kill)";
       powers.cut = true;
     }
-    for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script))
+    for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script, plan.own_faults))
       if (plan.has_packets() && !have.delay && nemesis->traits().effect == FaultEffect::kDelay)
         return "the script's \"" + std::string(nemesis->kind()) + "\"" + where + have.no_delay;
   }
@@ -195,6 +196,31 @@ struct Opening {
   std::optional<Error> error;
 };
 
+// One node per host at a time: a host's first agent removes the folders of all others.
+void open_nodes(RealLoop& loop, Plan& plan, const RunFolder& folder, const std::shared_ptr<Opening>& opening,
+                const std::function<void()>& done) {
+  const size_t first = opening->nodes.size(), all = plan.layout.nodes.size();
+  if (first == all || opening->error) return done();
+  const size_t end = plan.hosts.empty() ? all : std::min(all, first + plan.hosts.size());
+  opening->nodes.resize(end);
+  opening->left = end - first;
+  for (size_t index = first; index < end; ++index) {
+    open_node(loop, plan, folder, static_cast<int>(index),
+              [&loop, &plan, &folder, opening, index, done](Result<RemoteNode> opened) {
+                NodeInfo& info = plan.layout.nodes[index];
+                if (opened) {
+                  info.bin_dir = opened->bin_dir;
+                  info.folder = opened->folder;
+                  opening->driver.insert(opened->driver);
+                  opening->nodes[index] = std::move(opened->node);
+                } else if (!opening->error) {
+                  opening->error = environment_error("node " + info.name + ": " + opened.error().message);
+                }
+                if (--opening->left == 0) open_nodes(loop, plan, folder, opening, done);
+              });
+  }
+}
+
 }  // namespace
 
 Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder) {
@@ -223,32 +249,14 @@ void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
     opening->proxies = std::move(*proxies);
     plan.layout.routes = opening->proxies->routes();
   }
-  opening->nodes.resize(plan.layout.nodes.size());
-  opening->left = plan.layout.nodes.size();
-  for (const NodeInfo& node : plan.layout.nodes) {
-    open_node(
-        loop, plan, folder, node.index,
-        [&loop, &plan, &folder, opening, index = node.index, hooks,
-         done](Result<RemoteNode> opened) {
-          NodeInfo& info = plan.layout.nodes[index];
-          if (opened) {
-            info.bin_dir = opened->bin_dir;
-            info.folder = opened->folder;
-            opening->driver.insert(opened->driver);
-            opening->nodes[index] = std::move(opened->node);
-          } else if (!opening->error) {
-            opening->error = environment_error("node " + info.name + ": " + opened.error().message);
-          }
-          if (--opening->left > 0) return;
-          if (opening->error) return done(*opening->error);
-          if (const std::string why = driver_among(plan, opening->driver); !why.empty())
-            return done(environment_error(why));
-          if (const std::string missing = missing_power(plan, opening->nodes); !missing.empty())
-            return done(environment_error(missing));
-          done(make_cluster(loop, plan, folder, std::move(opening->nodes),
-                            std::move(opening->proxies), hooks));
-        });
-  }
+  open_nodes(loop, plan, folder, opening, [&loop, &plan, &folder, opening, hooks, done] {
+    if (opening->error) return done(*opening->error);
+    if (const std::string why = driver_among(plan, opening->driver); !why.empty())
+      return done(environment_error(why));
+    if (const std::string missing = missing_power(plan, opening->nodes); !missing.empty())
+      return done(environment_error(missing));
+    done(make_cluster(loop, plan, folder, std::move(opening->nodes), std::move(opening->proxies), hooks));
+  });
 }
 
 }  // namespace assay

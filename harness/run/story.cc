@@ -178,7 +178,10 @@ class Story {
     }
     if (scripted_faults()) {
       const Worker own = plan_.concurrency;
-      for (const Nemesis* nemesis : script_nemeses(parts_.cluster->powers()))
+      std::vector<const Nemesis*> scripted = script_nemeses(parts_.cluster->powers());
+      for (const Nemesis* nemesis : nemeses_in_script(plan_.spec.script, plan_.own_faults))
+        if (std::ranges::count(scripted, nemesis) == 0) scripted.push_back(nemesis);
+      for (const Nemesis* nemesis : scripted)
         all.push_back(gen::on_workers(own, own + 1, gen::once(gen::always(stop_op(nemesis->kind())))));
     }
     return gen::any(std::move(all));

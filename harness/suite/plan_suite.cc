@@ -231,6 +231,7 @@ class SuitePlanner {
       auto faults = faults_in(entry.spec);
       faults.insert(faults.begin(), FaultSpec{fault});
       cases.push_back(entry);
+      cases.back().needs_first_fault = true;
       cases.back().name += "." + fault;
       cases.back().spec.nemesis = std::move(faults);
     }
@@ -262,7 +263,7 @@ class SuitePlanner {
         return input_error(why);
       if (why.empty()) faults.push_back(fault);
       if (!why.empty() && !entry.control_for) exclude(fault.kind, why);
-      if (!why.empty() && entry.each_remaining_fault && &fault == &wanted.front()) return {};
+      if (!why.empty() && entry.needs_first_fault && &fault == &wanted.front()) return {};
     }
 
     const Claims claims = served->target->claims();

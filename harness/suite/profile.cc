@@ -48,6 +48,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
         "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
+        "needs_first_fault": {"type": "boolean", "title": "skip the case where its first fault is not possible"},
         "each_remaining_fault": {"type": "boolean", "title": "repeat for each fault that no case names"}
       }
     }},
@@ -102,7 +103,7 @@ class ProfileReader {
     if (done)
       done = read_cases(*json, "cases",
                         {"name", "description", "fallback", "with_transactions", "each_token_kind",
-                         "each_remaining_fault"},
+                         "each_remaining_fault", "needs_first_fault"},
                         profile_.cases);
     if (done)
       done = read_cases(*json, "negative_controls", {"name", "description", "target", "clause"},
@@ -218,6 +219,7 @@ class ProfileReader {
                         .with_transactions = std::string(item.text_or("with_transactions", "")),
                         .each_token_kind = item.bool_or("each_token_kind", false),
                         .each_remaining_fault = item.bool_or("each_remaining_fault", false),
+                        .needs_first_fault = item.bool_or("needs_first_fault", false),
                         .control_for = parse_guarantee(item.text_or("clause", ""))};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");

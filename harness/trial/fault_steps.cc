@@ -1,5 +1,6 @@
 #include "checkers/history/txn_steps.h"
 #include "harness/trial/steps.h"
+#include "nemesis/victims.h"
 
 namespace assay::trial {
 namespace {
@@ -197,10 +198,24 @@ void Steps::started_again() {
       "keep the data directory across restarts, or claim durable: none");
 }
 
-void Steps::own_faults() {
+// A node that the fault's first selector could choose.
+const NodeInfo& Steps::victim_of(const OwnFault& fault) {
   const Topology topology = plan_.layout.topology();
-  const NodeInfo& victim = topology.has_groups() ? plan_.layout.nodes[topology[topology.main_group()].first] : node();
+  const NodeGroup& group = fault.reach.kind.empty()
+                               ? topology[topology.main_group()]
+                               : *std::ranges::find(topology.groups(), fault.reach.kind, &NodeGroup::kind);
+  const std::string& selector = fault.victims.front();
+  for (const int index : is_about_leader(selector) ? group.nodes() : std::vector<int>()) {
+    const NodeInfo& candidate = plan_.layout.nodes[index];
+    const auto status = query([&](const Callback<Value>& done) { plan_.target->status(loop_, candidate, done); });
+    if (status && (status->text_or("role", "") == "leader") == (selector == "leader")) return candidate;
+  }
+  return group.contains(node().index) ? node() : plan_.layout.nodes[group.first];
+}
+
+void Steps::own_faults() {
   for (const OwnFault& fault : plan_.target->custom_faults().faults()) {
+    const NodeInfo& victim = victim_of(fault);
     const std::string name = "custom fault " + fault.kind;
     const std::string by_hand = ": run its commands by hand in " +
                                 folder_.node_path(victim.name);

@@ -55,6 +55,7 @@ class Steps : public Rig {
   void killed_in_the_middle();
   void connection_refused();
   void started_again();
+  const NodeInfo& victim_of(const OwnFault& fault);
   void own_faults();
   void membership();
   void leadership();

@@ -137,6 +137,7 @@ Result<void> Agent::set_up() {
     if (!options_.data_folder.empty())
       tidy_up_behind_others(options_.data_folder, options_.run, options_.node);
   }
+  if (options_.guest && !options_.data_folder.empty()) note_use(options_.data_folder, options_.run, options_.node);
   hello_ = {{"hello", kHello},
             {"protocol", kProtocol},
             {"version", ASSAY_VERSION},

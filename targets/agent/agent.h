@@ -37,6 +37,7 @@ struct AgentOptions {
   bool own_network = false;    // --own-net
   bool links = true;           // --no-links: no rules, this network is not ours
   bool alone = false;          // --alone: does not begin where another one that is alone runs
+  bool guest = false;          // --guest
   bool beat = true;            // --no-beat: do not end for lack of input; for debuggers
   std::set<std::string> skip;  // self-test switches, see kSkipVariable
 };

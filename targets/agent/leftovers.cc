@@ -70,8 +70,12 @@ void tidy_up_behind_others(const std::string& folder, const std::string& run,
     });
     usleep(10'000);
   }
+  note_use(folder, run, node);
+}
+
+void note_use(const std::string& folder, const std::string& run, const std::string& node) {
   const int note = open((folder + kNote).c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  const std::string text = host + "\n" + run + "\n" + node + "\n";
+  const std::string text = this_host() + "\n" + run + "\n" + node + "\n";
   if (note >= 0 && write(note, text.data(), text.size()) < 0) unlink((folder + kNote).c_str());
   if (note >= 0) close(note);
 }

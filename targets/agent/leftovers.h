@@ -17,6 +17,8 @@ struct UsedFolder {
 };
 std::vector<UsedFolder> used_folders_in(const std::string& folder);
 
+void note_use(const std::string& folder, const std::string& run, const std::string& node);
+
 // For the one agent that uses this host (see held_name.h). `folder`: that of this node of this run.
 // Notes whose it is; then every other folder beside it that was used on this host is tidied up by
 // an agent of its label, and removed. Blocks, some seconds at most.

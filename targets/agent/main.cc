@@ -19,6 +19,7 @@ constexpr char kUsage[] =
     "  --own-net    run in a new network namespace\n"
     "  --no-links   disable network faults and leave the host's firewall rules alone\n"
     "  --alone      exit if another agent with --alone runs in this network namespace\n"
+    "  --guest      run beside such an agent; the next one removes what this one leaves\n"
     "  --no-beat    do not exit after 5 s without a heartbeat (for debuggers)\n"
     "  --version, --help\n";
 
@@ -53,6 +54,8 @@ int main(int argc, char** argv) {
       options.links = false;
     else if (flag == "--alone")
       options.alone = true;
+    else if (flag == "--guest")
+      options.guest = true;
     else if (flag == "--no-beat")
       options.beat = false;
     else if (flag == "--data" && i + 1 < argc)

@@ -77,12 +77,25 @@ class Installation {
   virtual CommandSpec version_command() const { return {}; }
 };
 
+// The groups that a fault can strike.
+struct Reach {
+  GroupType last_type = GroupType::kData;
+  std::string kind = {};  // if not empty, only the groups of this kind
+
+  bool covers(const NodeGroup& group) const {
+    return group.type <= last_type && (kind.empty() || group.kind == kind);
+  }
+};
+
 // A custom fault, by the name that --nemesis takes.
 struct OwnFault {
   std::string kind;
   std::string summary;
   bool lasts = true;  // until it is ended; false: it is over once it has begun
   FaultTraits traits = custom_traits(FaultEffect::kOther);
+  Reach reach = {};
+  // The selectors to draw from where --nemesis names none.
+  std::vector<std::string> victims = {"one", "minority", "majority", "leader", "all"};
 };
 
 // `verify` exits 0 if the fault is in effect (or was, if it does not last), 1 if it is not, and
@@ -92,6 +105,7 @@ struct FaultCommands {
   CommandSpec begin;
   std::optional<CommandSpec> end;
   CommandSpec verify;
+  bool restarts = false;  // `end` starts a server, so the fault lasts until the node answers
 };
 
 class CustomFaults {

@@ -62,12 +62,15 @@ class CustomFaultControl {
   virtual void end_own(const std::string& kind, int node, Callback<Effect> done) = 0;
 };
 
-// Membership changes, of one node at a time. After the first two, only rejoin() starts the node.
+// Membership changes, one at a time. After the first three, only rejoin() starts the node.
 class MemberControl {
  public:
   virtual ~MemberControl() = default;
+  virtual int out_max() const = 0;  // as in Membership
   // Installed: no other member lists it any more. Its process is left alone.
   virtual void remove_member(int node, Nanos timeout, Callback<Effect> done) = 0;
+  // Sends the removal once, to the member `via`. Installed: it was sent, whatever the answer.
+  virtual void propose_removal(int node, int via, Callback<Effect> done) = 0;
   // Kills it and deletes its data; it stays a member.
   virtual void lose_data(int node, Callback<Effect> done) = 0;
   // Removes and wipes it where that is still due, and adds it. Installed: every member lists it.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,7 @@ struct Layout {
   std::string bin_dir;                 // programs of ours, on this machine
   std::vector<Route> routes;           // links that are not here are direct
   std::vector<NodeGroup> groups = {};  // may be empty
+  std::set<int> removed = {};  // nodes that are no members now; set only for a node that joins
 
   Topology topology() const {
     std::vector<std::string> names;

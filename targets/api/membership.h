@@ -30,6 +30,8 @@ class Membership {
   virtual void add(const Contact& contact, const NodeInfo& member, Callback<void> done) = 0;
   // Replaces Target::daemon for a node that has lost its data, also in later restarts.
   virtual Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const = 0;
+  // How many nodes may be out at once. Above 1, joining_daemon() heeds Layout::removed.
+  virtual int out_max() const { return 64; }
   virtual JoinOrder join_order() const { return JoinOrder::kAddFirst; }
 };
 

@@ -8,7 +8,7 @@
 namespace assay {
 
 // What a step says besides the nodes that it names.
-enum class FaultStepArguments : uint8_t { kNone, kSides, kDelay, kMessageRule };
+enum class FaultStepArguments : uint8_t { kNone, kSides, kDelay, kMessageRule, kCustomFault };
 
 // In a history the steps are the starts and stops of vocabulary.h, so that checkers see the faults.
 struct NemesisWord {
@@ -31,6 +31,8 @@ inline constexpr NemesisWord kNemesisWords[] = {
     {"undelay", "delay", false},
     {"messages", "messages", true, {}, FaultStepArguments::kMessageRule},
     {"restore-messages", "messages", false},
+    {"begin", "", true, {"node"}, FaultStepArguments::kCustomFault},
+    {"end", "", false, {"node"}, FaultStepArguments::kCustomFault},
 };
 
 // nullptr if there is none.

@@ -170,7 +170,8 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
   static std::string members(const Layout& layout) {
     std::string list;
     for (const NodeInfo& node : layout.nodes)
-      list += (list.empty() ? "" : ",") + node.name + "=" + url(node, node.peer_port);
+      if (!layout.removed.contains(node.index))
+        list += (list.empty() ? "" : ",") + node.name + "=" + url(node, node.peer_port);
     return list;
   }
   // etcd refuses to start where a variable and an option say the same thing.

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "targets/adapters/exec/daemon_faults.h"
 #include "targets/adapters/exec/placeholders.h"
 #include "targets/adapters/exec/required_files.h"
 #include "targets/adapters/store_version.h"
@@ -107,6 +108,8 @@ Result<void> Deployment::check_start_in_image() const {
   const Layout layout{.nodes = {{.name = "n1", .folder = kNoFolder}}};
   Command programs{filled_here(start_[0])};
   if (!d_->daemons.empty()) programs.insert(programs.end(), {"sh", "mkfifo", "rm"});
+  for (const DescribedFault& fault : d_->faults)
+    if (!fault.daemon.empty()) programs.insert(programs.end(), {"sh", "sleep", "rm"});
   for (const GroupMember& other : d_->daemons) programs.push_back(filled_here(other.argv[0]));
   for (const std::string& program : programs) {
     if (!program.starts_with(kNoFolder) && std::ranges::count(uploads(), program) == 0 &&
@@ -166,8 +169,13 @@ Result<DaemonSpec> Deployment::daemon(const Layout& layout, const NodeInfo& node
 DaemonSpec Deployment::daemon_started_by(const Command& start, const Layout& layout,
                                          const NodeInfo& node) const {
   std::vector<GroupMember> others = d_->daemons;
-  for (GroupMember& other : others) other.argv = filled(other.argv, layout, node);
-  const CommandSpec server = command_about(nullptr, start, layout, node, {});
+  const auto wrapped = [this](std::string_view daemon, const Command& command) {
+    const bool is_victim = std::ranges::count(d_->faults, daemon, &DescribedFault::daemon) > 0;
+    return is_victim ? supervised(daemon, command) : command;
+  };
+  for (GroupMember& other : others)
+    other.argv = filled(wrapped(other.name, other.argv), layout, node);
+  const CommandSpec server = command_about(nullptr, wrapped(kStartDaemon, start), layout, node, {});
   return DaemonSpec{
       .name = d_->name,
       .argv = group_command({d_->name, server.argv}, others, node.folder + "/lifeline"),

@@ -22,6 +22,21 @@ bool reports_status(const Value& description) {
   return status.is_null() ? description["client"]["protocol"].is_string() : status != Value("none");
 }
 
+void set_member(Value& object, std::string_view name, const Value& value) {
+  Value::Object members = object.is_object() ? object.as_object() : Value::Object();
+  std::erase_if(members, [&](const auto& member) { return member.first.text() == name; });
+  members.emplace_back(Symbol(name), value);
+  object = Value::object(std::move(members));
+}
+
+Value overridden(Value object, const Value& changes) {
+  if (!changes.is_object()) return object;
+  if (!changes["start"].is_null()) set_member(object, "args", {});
+  if (!changes["args"].is_null()) set_member(object, "start", {});
+  for (const auto& [name, value] : changes.as_object()) set_member(object, name.text(), value);
+  return object;
+}
+
 class GroupsReader {
  public:
   GroupsReader(const Value& description, const ReportMistake& report)
@@ -129,18 +144,26 @@ std::vector<NodeGroup> described_groups(const Value& description, const ReportMi
 
 Value description_for_group(const Value& description, const std::string& kind) {
   const Value& group = description["groups"][kind];
-  Value::Object members = description.as_object();
-  const auto replace = [&](std::string_view name, const Value& value) {
-    std::erase_if(members, [&](const auto& member) { return member.first.text() == name; });
-    members.emplace_back(Symbol(name), value);
-  };
-  if (!group["start"].is_null()) replace("args", {});
-  if (!group["args"].is_null()) replace("start", {});
+  Value part = overridden(description, group);
+  set_member(part, "bootstrap", description["bootstrap"]);
   // A router would pass on the status of whichever node it asks.
-  if (group_type_in(group) != GroupType::kData) replace("status", "none");
-  for (const auto& [name, value] : group.as_object())
-    if (name.text() != "bootstrap") replace(name.text(), value);
-  return Value::object(std::move(members));
+  if (group_type_in(group) != GroupType::kData) set_member(part, "status", "none");
+  return part;
+}
+
+Value description_for_layout(const Value& description, const std::string& name) {
+  const Value& layout = description["layouts"][name];
+  Value::Array names;
+  for (const auto& other : description["layouts"].as_object()) names.emplace_back(other.first);
+  Value whole = overridden(description, layout), options = description["options"];
+  set_member(options, kLayoutOption,
+             Value::object({{Symbol("default"), names.front()},
+                            {Symbol("values"), Value::array(names)},
+                            {Symbol("summary"), Value("the cluster's layout, one of " +
+                                                      Value::array(names).to_json())}}));
+  set_member(whole, "options", options);
+  set_member(whole, "claims", overridden(description["claims"], layout["claims"]));
+  return whole;
 }
 
 }  // namespace assay::exec

@@ -1,4 +1,5 @@
-// The member "groups" of a description. JSON arguments have passed the description's schema.
+// The members "groups" and "layouts" of a description. JSON arguments have passed the description's
+// schema.
 #pragma once
 
 #include <functional>
@@ -18,5 +19,11 @@ std::vector<NodeGroup> described_groups(const Value& description, const ReportMi
 // The description as the nodes of one kind of group see it: with that group's members in place of
 // those at the top, except for "bootstrap".
 Value description_for_group(const Value& description, const std::string& kind);
+
+inline constexpr const char* kLayoutOption = "layout";
+
+// The description with one layout's members in place of those at the top, that layout's claims
+// added, and the option that chooses among the layouts.
+Value description_for_layout(const Value& description, const std::string& name);
 
 }  // namespace assay::exec

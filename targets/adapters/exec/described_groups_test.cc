@@ -65,5 +65,48 @@ TEST(DescribedGroups, AnImpossibleTopologyNamesItsPlace) {
   }
 }
 
+Result<Description> with_layouts(const std::string& layouts) {
+  return parse_description(
+      R"({"name": "s", "client": ["true"], "claims": {"read": "stale", "durable": "sync"},
+"layouts": {)" +
+          layouts + "}}",
+      "s.json");
+}
+
+TEST(DescribedLayouts, TheOptionChoosesMembersAndAddsClaims) {
+  const auto description = with_layouts(R"("plain": {"start": ["s"], "nodes_max": 3},
+    "split": {"claims": {"routing": true}, "groups": {"a": {"nodes": 2, "clients": true, "start": ["a"]}}})");
+  ASSERT_TRUE(description.ok()) << description.error().message;
+  const TargetInfo info = exec_target(*description);
+  EXPECT_EQ(info.options.at(0).fallback, "plain");
+  const auto plain = info.make({{"layout", "plain"}}, 0),
+             split = info.make({{"layout", "split"}}, 0);
+  ASSERT_TRUE(plain.ok() && split.ok());
+  EXPECT_EQ((*plain)->daemons()->nodes_max(), 3);
+  EXPECT_EQ((*split)->daemons()->nodes_max(), 2);
+  EXPECT_FALSE((*plain)->claims().routing);
+  EXPECT_TRUE((*split)->claims().routing);
+  EXPECT_EQ((*split)->claims().durable, Durability::kSync);
+  EXPECT_FALSE(info.make({{"layout", "other"}}, 0).ok());
+}
+
+TEST(DescribedLayouts, AMistakeNamesItsLayout) {
+  const std::pair<const char*, const char*> rows[] = {
+      {"", "layouts: expected 1 to 16"},
+      {R"("a": {})", R"(layouts.a: expected "start")"},
+      {R"("a": {"start": ["s"]}, "b": {"groups": {"g": {"nodes": 1, "clients": true, "start": ["{x}"]}}})",
+       "layouts.b.groups.g.start.0: "},
+      {R"("a": {"start": ["s"], "faults": {"f": {"daemon": "d", "signal": "KILL"}}})",
+       "layouts.a.faults.f.daemon: "},
+      {R"("a": {"start": ["s"], "faults": {"f": {"daemon": "start", "signal": "KILL", "group": "g"}}})",
+       "layouts.a.faults.f.group: "}};
+  for (const auto& [layouts, message] : rows) {
+    const auto description = with_layouts(layouts);
+    ASSERT_FALSE(description.ok()) << layouts;
+    EXPECT_THAT(description.error().message,
+                testing::AllOf(testing::StartsWith("s.json:2:"), testing::HasSubstr(message)));
+  }
+}
+
 }  // namespace
 }  // namespace assay::exec

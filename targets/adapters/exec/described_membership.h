@@ -18,6 +18,7 @@ class DescribedMembership final : public Membership {
   void remove(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
   void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
   Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const override;
+  int out_max() const override { return commands_.out_max; }
   JoinOrder join_order() const override { return commands_.order; }
 
  private:

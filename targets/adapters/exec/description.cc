@@ -16,6 +16,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
+#include "targets/adapters/exec/daemon_faults.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/placeholders.h"
@@ -27,6 +28,7 @@ namespace {
 
 namespace fs = std::filesystem;
 constexpr Nanos kFaultMax = seconds(300);  // for a command of a fault
+constexpr size_t kLayoutsMax = 16;
 using Path = std::vector<std::string>;
 
 bool is_word(std::string_view text) {
@@ -50,6 +52,33 @@ class Reader {
  public:
   Reader(std::string_view text, const std::string& file) : text_(text), file_(file) {}
 
+  Result<Description> read_with_layouts(const Value& json) {
+    if (json["layouts"].is_null()) return read_with_groups(json);
+    if (const size_t count = members(json["layouts"]).size(); count == 0 || count > kLayoutsMax)
+      wrong({"layouts"}, fmt::format("expected 1 to {} layouts, found {}", kLayoutsMax, count));
+    if (!json["options"][kLayoutOption].is_null())
+      wrong({"options", kLayoutOption}, R"(expected it or "layouts", found both)", true);
+    if (error_) return *error_;
+    std::vector<Description> layouts;
+    for (const auto& [name, layout] : members(json["layouts"])) {
+      Reader reader = *this;
+      reader.layout_name_ = name.text();
+      reader.layout_ = layout;
+      const Path place{"layouts", reader.layout_name_};
+      const Value whole = description_for_layout(json, reader.layout_name_);
+      reader.word(name.text(), place, true);
+      if (whole["start"].is_null() && whole["image"].is_null() && whole["groups"].is_null())
+        reader.wrong(place, R"(expected "start", "image" or "groups", found none)");
+      auto read = reader.read_with_groups(whole);
+      if (!read) return read;
+      layouts.push_back(std::move(*read));
+    }
+    Description usual = layouts.front();
+    usual.layouts = std::move(layouts);
+    return usual;
+  }
+
+ private:
   Result<Description> read_with_groups(const Value& json) {
     groups_ = described_groups(json, [this](const Path& path, const std::string& message) { wrong(path, message); });
     if (groups_.empty()) return read(json);
@@ -67,7 +96,6 @@ class Reader {
     return whole;
   }
 
- private:
   Result<Description> read(const Value& json) {
     Description d{.groups = groups_, .group_kind = group_kind_};
     d.file = file_;
@@ -125,6 +153,8 @@ class Reader {
   void wrong(Path path, const std::string& message, bool of_name = false) {
     if (error_) return;
     if (!group_[path[0]].is_null() && path[0] != "bootstrap") path.insert(path.begin(), {"groups", group_kind_});
+    const Value& of_layout = path[0] == "claims" && path.size() > 1 ? layout_["claims"][path[1]] : layout_[path[0]];
+    if (!of_layout.is_null()) path.insert(path.begin(), {"layouts", layout_name_});
     std::string dotted;
     for (const std::string& step : path) dotted += (dotted.empty() ? "" : ".") + step;
     error_ = input_error(file_ + ":" + locate_json(text_, path, of_name) + ": " + dotted + ": " +
@@ -418,14 +448,44 @@ class Reader {
       own.kind = kind;
       own.summary = fault.text_or("summary", "a custom fault");
       own.traits = traits_from_value(fault);
-      own.begin = command(json, {"faults", kind, "begin"});
-      own.end = command(json, {"faults", kind, "end"});
-      own.verify = command(json, {"faults", kind, "verify"});
+      own.lasts = !fault["end"].is_null() || !fault["daemon"].is_null();
+      fault_victims(fault, own);
+      // Another group may lack the files and daemons that it names.
+      if (groups_.empty() || own.reach.covers(*std::ranges::find(groups_, group_kind_, &NodeGroup::kind)))
+        fault_commands(json, own);
       own.within = duration(json, {"faults", kind, "within"}, own.within);
       if (own.within > kFaultMax)
         wrong({"faults", kind, "within"}, "expected at most " + format_duration(kFaultMax) +
                                               ", found " + format_duration(own.within));
     }
+  }
+
+  void fault_victims(const Value& fault, DescribedFault& own) {
+    if (fault["victims"].is_array()) own.victims.clear();
+    for (const Value& selector : items(fault["victims"])) own.victims.emplace_back(selector.as_text());
+    if (fault["group"].is_null()) return;
+    own.reach = {GroupType::kStateless, std::string(fault["group"].as_text())};
+    if (own.reach.kind.empty() || std::ranges::none_of(groups_, [&](const auto& group) { return own.reach.covers(group); }))
+      wrong({"faults", own.kind, "group"},
+            fmt::format(R"(expected a member of "groups" that is not external, found {:.60})", fault["group"].to_json()));
+  }
+
+  void fault_commands(const Value& json, DescribedFault& own) {
+    const Value& fault = json["faults"][own.kind];
+    own.begin = command(json, {"faults", own.kind, "begin"});
+    own.end = command(json, {"faults", own.kind, "end"});
+    own.verify = command(json, {"faults", own.kind, "verify"});
+    if (fault["daemon"].is_null() && fault["signal"].is_null()) return;
+    if (!own.begin.empty() || !own.end.empty() || !own.verify.empty())
+      wrong({"faults", own.kind}, R"(expected commands, or "daemon" and "signal", found both)");
+    own.daemon = fault.text_or("daemon", "");
+    if ((own.daemon == kStartDaemon) != json["daemons"][own.daemon].is_null())
+      wrong({"faults", own.kind, "daemon"},
+            fmt::format(R"(expected either "start" or a member of "daemons"{}, found {:.60})",
+                        groups_.empty() ? "" : " of the group " + group_kind_, fault["daemon"].to_json()));
+    const auto made =
+        daemon_fault_commands(own.daemon, fault["signal"] == Value("STOP") ? DaemonSignal::kStop : DaemonSignal::kKill);
+    std::tie(own.begin, own.end, own.verify) = std::tie(made.begin, made.end, made.verify);
   }
 
   MembershipCommands membership(const Value& json) {
@@ -439,6 +499,7 @@ class Reader {
     if (std::ranges::none_of(made.remove, [](const auto& word) { return word.find("{member:") != word.npos; }))
       wrong({"membership", "remove"}, "expected {member:FORMAT} to name the node to remove, found none");
     if (json["membership"]["order"] == Value("start-first")) made.order = JoinOrder::kStartFirst;
+    made.out_max = static_cast<int>(json["membership"].normalized().int_or("out_max", made.out_max));
     made.within = duration(json, {"membership", "within"}, made.within);
     if (made.within > kFaultMax)
       wrong({"membership", "within"},
@@ -453,6 +514,8 @@ class Reader {
   std::vector<NodeGroup> groups_;
   std::string group_kind_;  // whose part is being read
   Value group_;
+  std::string layout_name_;  // likewise
+  Value layout_;
   std::optional<Error> error_;
 };
 
@@ -462,7 +525,7 @@ Result<Description> parse_description(std::string_view text, const std::string& 
   const auto json = parse_config(text, file);
   if (!json) return json.error();
   if (auto valid = validate(*json, description_schema(), text, file); !valid) return valid.error();
-  return Reader(text, file).read_with_groups(*json);
+  return Reader(text, file).read_with_layouts(*json);
 }
 
 Result<Description> read_description(const std::string& file) {

@@ -31,18 +31,17 @@ namespace assay::exec {
 using Command = std::vector<std::string>;  // a program and its arguments; empty: there is none
 
 // A fault of the store's own (FaultCommands), each command in the node's folder.
-struct DescribedFault {
-  std::string kind;
-  std::string summary;
+struct DescribedFault : OwnFault {
   Command begin, end, verify;  // end is empty where the fault does not last
   Nanos within = seconds(10);  // that each of them may take
-  FaultTraits traits;
+  std::string daemon;          // the server that it signals (daemon_faults.h); empty: none
 };
 
 // `list`, `remove` and `add` run on a member that stays; {member:FORMAT} names the other.
 struct MembershipCommands {
   Command list, remove, add;
   Command start;  // of a node that joins; empty: the usual one
+  int out_max = 1;
   JoinOrder order = JoinOrder::kAddFirst;
   Nanos within = seconds(10);
 };
@@ -122,6 +121,9 @@ struct Description {
   std::vector<Description> parts;
   std::string group_kind;  // of a part
   Command group_bootstrap;
+
+  // With layouts, the description under each value of the option kLayoutOption, in their order.
+  std::vector<Description> layouts;
 };
 
 // Input errors name the place: "mystore.json:3:14: claims.read: expected …, found …".

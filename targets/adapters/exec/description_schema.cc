@@ -58,34 +58,11 @@ constexpr const char* kNodeMembers = R"json(
     "status": {"anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
     "diagnose": {"$ref": "#/$defs/command"})json";
 
-std::string_view description_schema() {
-  static const std::string schema = R"json({
-  "$schema": "https://json-schema.org/draft/2020-12/schema",
-  "title": "target description: how to run a store on nodes, and the guarantees it claims",
-  "type": "object",
-  "properties": {
-    "$schema": {"type": "string"},
-    "format": {"const": "assay-target"},
-    "version": {"const": 1},
-    "name": {"type": "string"},
-    "summary": {"type": "string"},)json" +
-                                    std::string(kNodeMembers) + R"json(,
-    "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
+// What a layout may set.
+static std::string cluster_members() {
+  return std::string(kNodeMembers) + R"json(,
     "nodes_max": {"description": "the largest cluster that it can form", "type": "integer", "minimum": 1},
     "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
-    "findings": {"type": "object", "additionalProperties": {"type": "string"}},
-    "client": {
-      "description": "the command of a client program; or an object with that command, or with a protocol and its options",
-      "type": ["array", "object"],
-      "minItems": 1,
-      "items": {"type": "string"},
-      "properties": {
-        "command": {"$ref": "#/$defs/command"},
-        "concurrent": {"description": "one program serves all sessions of a node", "type": "boolean"},
-        "protocol": {"description": "etcd-grpc, etcd-json, resp, postgres, mysql or zookeeper", "type": "string"}
-      },
-      "additionalProperties": {"type": ["string", "integer", "boolean"]}
-    },
     "groups": {
       "description": "kinds of node, such as shards and routers; a group's members replace those at the top",
       "type": "object",
@@ -100,10 +77,81 @@ std::string_view description_schema() {
           "tolerates": {"description": "instead of a quorum, the failed nodes that the store can do without", "type": "integer", "minimum": 0, "maximum": 64},
           "clients": {"description": "clients connect to its nodes", "type": "boolean"},
           "after": {"description": "groups that must be up before it first starts", "type": "array", "maxItems": 64, "items": {"type": "string"}},)json" +
-                                    kNodeMembers + R"json(
+         kNodeMembers + R"json(
         },
         "additionalProperties": false
       }
+    },
+    "membership": {
+      "description": "commands for the membership fault",
+      "type": "object",
+      "required": ["list", "remove", "add"],
+      "properties": {
+        "list": {"$ref": "#/$defs/command"},
+        "remove": {"$ref": "#/$defs/command"},
+        "add": {"$ref": "#/$defs/command"},
+        "start": {"$ref": "#/$defs/command"},
+        "out_max": {"description": "how many nodes may be out at once", "type": "integer", "minimum": 1, "maximum": 64},
+        "order": {"enum": ["add-first", "start-first"]},
+        "within": {"$ref": "#/$defs/duration"}
+      },
+      "additionalProperties": false
+    },
+    "faults": {
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "anyOf": [{"required": ["begin", "verify"]}, {"required": ["daemon", "signal"]}],
+        "properties": {
+          "summary": {"type": "string"},
+          "begin": {"$ref": "#/$defs/command"},
+          "end": {"$ref": "#/$defs/command"},
+          "verify": {"$ref": "#/$defs/command"},
+          "daemon": {"description": "instead of commands, the one server of a node to signal: start, or a member of daemons", "type": "string"},
+          "signal": {"enum": ["KILL", "STOP"]},
+          "group": {"description": "the only kind of group that it strikes", "type": "string"},
+          "victims": {"description": "the selectors to draw from where --nemesis names none", "type": "array", "minItems": 1,
+                      "items": {"enum": ["one", "minority", "majority", "all", "leader", "follower", "followers"]}},
+          "effect": {"description": "what it does to the store; it then counts as that kind of fault, and the traits below follow from it",
+                     "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
+                              "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade"]},
+          "needs_durable": {"description": "a suite skips it unless claims.durable is at least this", "enum": ["none", "process", "sync"]},
+          "may_stop": {"description": "what a victim may log as it stops; corruption includes panic", "enum": ["never", "panic", "corruption"]},
+          "degrades": {"description": "it can leave a leader alive but unable to work", "type": "boolean"},
+          "silent": {"description": "clients need not notice it", "type": "boolean"},
+          "flaps": {"description": "its victims keep restarting while it lasts", "type": "boolean"},
+          "within": {"$ref": "#/$defs/duration"}
+        },
+        "additionalProperties": false
+      }
+    })json";
+}
+
+std::string_view description_schema() {
+  static const std::string schema = R"json({
+  "$schema": "https://json-schema.org/draft/2020-12/schema",
+  "title": "target description: how to run a store on nodes, and the guarantees it claims",
+  "type": "object",
+  "properties": {
+    "$schema": {"type": "string"},
+    "format": {"const": "assay-target"},
+    "version": {"const": 1},
+    "name": {"type": "string"},
+    "summary": {"type": "string"},)json" +
+                                    cluster_members() + R"json(,
+    "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
+    "findings": {"type": "object", "additionalProperties": {"type": "string"}},
+    "client": {
+      "description": "the command of a client program; or an object with that command, or with a protocol and its options",
+      "type": ["array", "object"],
+      "minItems": 1,
+      "items": {"type": "string"},
+      "properties": {
+        "command": {"$ref": "#/$defs/command"},
+        "concurrent": {"description": "one program serves all sessions of a node", "type": "boolean"},
+        "protocol": {"description": "etcd-grpc, etcd-json, resp, postgres, mysql or zookeeper", "type": "string"}
+      },
+      "additionalProperties": {"type": ["string", "integer", "boolean"]}
     },
     "ops": {
       "type": "array", "minItems": 1,
@@ -154,46 +202,23 @@ std::string_view description_schema() {
         "additionalProperties": false
       }
     },
-    "membership": {
-      "description": "commands for the membership fault",
-      "type": "object",
-      "required": ["list", "remove", "add"],
-      "properties": {
-        "list": {"$ref": "#/$defs/command"},
-        "remove": {"$ref": "#/$defs/command"},
-        "add": {"$ref": "#/$defs/command"},
-        "start": {"$ref": "#/$defs/command"},
-        "order": {"enum": ["add-first", "start-first"]},
-        "within": {"$ref": "#/$defs/duration"}
-      },
-      "additionalProperties": false
-    },
-    "faults": {
+    "layouts": {
+      "description": "ways to deploy the store, which the option layout chooses among; their members replace those at the top",
       "type": "object",
       "additionalProperties": {
         "type": "object",
-        "required": ["begin", "verify"],
-        "properties": {
-          "summary": {"type": "string"},
-          "begin": {"$ref": "#/$defs/command"},
-          "end": {"$ref": "#/$defs/command"},
-          "verify": {"$ref": "#/$defs/command"},
-          "effect": {"description": "what it does to the store; it then counts as that kind of fault, and the traits below follow from it",
-                     "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
-                              "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade"]},
-          "needs_durable": {"description": "a suite skips it unless claims.durable is at least this", "enum": ["none", "process", "sync"]},
-          "may_stop": {"description": "what a victim may log as it stops; corruption includes panic", "enum": ["never", "panic", "corruption"]},
-          "degrades": {"description": "it can leave a leader alive but unable to work", "type": "boolean"},
-          "silent": {"description": "clients need not notice it", "type": "boolean"},
-          "flaps": {"description": "its victims keep restarting while it lasts", "type": "boolean"},
-          "within": {"$ref": "#/$defs/duration"}
+        "properties": {)json" + cluster_members() +
+                                    R"json(,
+          "claims": {"description": "those that differ", "type": "object", "additionalProperties": false,
+                     "properties": )json" +
+                                    claim_schemas(ClaimSource::kDescription) + R"json(}
         },
         "additionalProperties": false
       }
     }
   },
   "additionalProperties": false,
-  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}, {"required": ["image"]}, {"required": ["groups"]}],
+  "anyOf": [{"required": ["start"]}, {"required": ["endpoints"]}, {"required": ["image"]}, {"required": ["groups"]}, {"required": ["layouts"]}],
   "required": ["name", "client", "claims"],
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},

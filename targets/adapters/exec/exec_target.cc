@@ -14,6 +14,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
+#include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/grouped_target.h"
 #include "targets/adapters/log_findings.h"
 #include "targets/asio/asio_loop.h"
@@ -135,21 +136,17 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     if (made.empty()) return std::nullopt;
     return std::move(made[0]);
   }
-  std::vector<OwnFault> faults() const override {
-    std::vector<OwnFault> faults;
-    for (const DescribedFault& fault : d_->faults)
-      faults.push_back({fault.kind, fault.summary, !fault.end.empty(), fault.traits});
-    return faults;
-  }
+  std::vector<OwnFault> faults() const override { return {d_->faults.begin(), d_->faults.end()}; }
   FaultCommands fault_commands(const std::string& kind, const Layout& layout,
                                const NodeInfo& node) const override {
     const auto fault = std::find_if(d_->faults.begin(), d_->faults.end(),
                                     [&](const DescribedFault& f) { return f.kind == kind; });
     ASSAY_CHECK(fault != d_->faults.end(), "no fault %s", kind.c_str());
     const auto make = [&](const Command& command) {
+      if (!fault->daemon.empty()) return command_about(nullptr, command, layout, node, fault->within);
       return command_on_machine(command, layout, node, fault->within);  // it may need privileges
     };
-    FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify)};
+    FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify), .restarts = !fault->daemon.empty()};
     if (!fault->end.empty()) made.end = make(fault->end);
     return made;
   }
@@ -375,6 +372,27 @@ Result<std::unique_ptr<Target>> make_exec_target(std::shared_ptr<const Descripti
   return std::unique_ptr<Target>(std::move(target));
 }
 
+Result<std::unique_ptr<Target>> make_described_target(const std::shared_ptr<const Description>& description,
+                                                      const TargetSettings& settings) {
+  if (description->parts.empty()) return make_exec_target(description, settings);
+  TargetsByKind parts;
+  for (const Description& part : description->parts) {
+    auto target = make_exec_target({description, &part}, settings);
+    if (!target) return target;
+    parts[part.group_kind] = std::move(*target);
+  }
+  return grouped_target(description->groups, std::move(parts));
+}
+
+// An unknown name is reported like any other value that an option does not allow.
+const Description& chosen_layout(const Description& description, const TargetSettings& settings) {
+  for (size_t i = 0; i < description.layouts.size(); ++i) {
+    const TargetSettings::value_type choice{kLayoutOption, description.option_values.at(kLayoutOption)[i]};
+    if (std::ranges::count(settings, choice) > 0) return description.layouts[i];
+  }
+  return description;
+}
+
 }  // namespace
 
 TargetInfo exec_target(Description description) {
@@ -387,16 +405,8 @@ TargetInfo exec_target(Description description) {
   if (!shared->endpoints.empty() && std::count(shared->ops.begin(), shared->ops.end(), f::compact) > 0)
     info.options.push_back({kAllowCompaction, "false",
                             "let workloads compact a running cluster, which affects ALL its keys"});
-  info.make = [shared](const TargetInfo::Settings& settings,
-                       uint64_t) -> Result<std::unique_ptr<Target>> {
-    if (shared->parts.empty()) return make_exec_target(shared, settings);
-    TargetsByKind parts;
-    for (const Description& part : shared->parts) {
-      auto target = make_exec_target({shared, &part}, settings);
-      if (!target) return target;
-      parts[part.group_kind] = std::move(*target);
-    }
-    return grouped_target(shared->groups, std::move(parts));
+  info.make = [shared](const TargetInfo::Settings& settings, uint64_t) {
+    return make_described_target({shared, &chosen_layout(*shared, settings)}, settings);
   };
   return info;
 }

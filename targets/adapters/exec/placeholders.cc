@@ -68,7 +68,7 @@ class Filler {
       if (name == "option") return named("option", here_.options);
       if (name == "path") return named("path", here_.paths);
       if (name == "port") return named("port", ports_of(node));
-      if (!nested && (kind == "peers" || kind == "others")) return list(name);
+      if (!nested && (kind == "peers" || kind == "others" || kind == "members")) return list(name);
       if (!nested && name == "member") return member();
       return unknown(name, nested);
     }
@@ -140,7 +140,7 @@ class Filler {
   Result<std::string> list(std::string_view name) {
     const size_t bar = name.find('|');
     const std::string_view separator = bar == name.npos ? "," : name.substr(bar + 1);
-    const bool all = name.starts_with("peers");
+    const bool all = !name.starts_with("others");
     const auto group = listed_group(name.substr(0, bar));
     if (!group) return group;
     const size_t format = at_;
@@ -152,6 +152,7 @@ class Filler {
     if (end == text_.size()) return expected("a } after the format of {peers:…}", line());
     for (const NodeInfo& node : here_.layout.nodes) {
       if (!all && node.index == here_.node.index) continue;
+      if (name.starts_with("members") && here_.layout.removed.contains(node.index)) continue;
       if (*group != "all" && !group_of(node).is_called(*group)) continue;
       at_ = format;
       if (!first) out += separator;

@@ -1,5 +1,6 @@
 #include "targets/backends/cluster/member_changes.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "checkers/history/formatting.h"
@@ -46,7 +47,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   }
 
   void leave() {
-    if (progress_.confirmed.size() + 1 == size()) return enter(Stage::kRemoved);
+    if (progress_.confirmed.size() == staying()) return enter(Stage::kRemoved);
     ask_next([this](const Contact& contact, bool listed) {
       if (!listed) return confirm(contact);
       if (!progress_.confirmed.empty()) return retry(contact.info.name + " still lists it");
@@ -77,7 +78,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
 
   void join() {
     if (!is_up()) return start();
-    if (progress_.confirmed.size() == size()) {
+    if (progress_.confirmed.size() == staying() + 1) {
       progress_.stage = Stage::kJoined;
       return succeed();  // at once, while the node is known to run
     }
@@ -96,9 +97,10 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   // Asks the next member that has not confirmed the change whether it lists the node.
   void ask_next(std::function<void(const Contact&, bool listed)> then) {
     do {
-      asked_ = (asked_ + 1) % static_cast<int>(size());
-    } while (progress_.confirmed.contains(asked_) ||
-             (asked_ == member_.index && progress_.stage != Stage::kAdded));
+      asked_ = (asked_ + 1) % static_cast<int>(changes_.layout_.nodes.size());
+    } while (
+        progress_.confirmed.contains(asked_) ||
+        (changes_.is_out(asked_) && (asked_ != member_.index || progress_.stage != Stage::kAdded)));
     const Contact contact{changes_.loop_, changes_.layout_, changes_.layout_.nodes[asked_],
                           hosts_->agent(asked_)};
     if (!hosts_->has_process(asked_)) return retry(contact.info.name + " is not running");
@@ -107,16 +109,16 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
       if (!members || self->hosts_->is_closing())
         return self->retry(contact.info.name + ": " + (members ? "" : members.error().message));
       // A list that lacks other members too would confirm any removal.
-      std::set<int> others = *members;
-      others.erase(self->member_.index);
-      if (others.size() + 1 != self->size())
+      const size_t others =
+          std::ranges::count_if(*members, [&](int node) { return !self->changes_.is_out(node); });
+      if (others != self->staying())
         return self->retry(fmt::format("{} lists only {} of the {} other members",
-                                       contact.info.name, others.size(), self->size() - 1));
+                                       contact.info.name, others, self->staying()));
       then(contact, members->contains(self->member_.index));
     });
   }
 
-  size_t size() const { return changes_.layout_.nodes.size(); }
+  size_t staying() const { return changes_.layout_.nodes.size() - changes_.progress_.size(); }
   bool is_up() const { return hosts_->has_process(member_.index); }
 
   void confirm(const Contact& contact) {
@@ -178,6 +180,27 @@ void MemberChanges::remove(std::shared_ptr<MemberHosts> hosts, int node, Nanos t
                            Callback<Effect> done) {
   std::make_shared<Change>(*this, std::move(hosts), node, Stage::kRemoved, timeout, std::move(done))
       ->step_after(Nanos{});
+}
+
+void MemberChanges::propose_removal(const std::shared_ptr<MemberHosts>& hosts, int node, int via,
+                                    Callback<Effect> done) {
+  progress_.try_emplace(node);
+  const Contact contact{loop_, layout_, layout_.nodes[via], hosts->agent(via)};
+  const std::string asked =
+      fmt::format("{} was asked to remove {}: ", contact.info.name, layout_.nodes[node].name);
+  membership_.remove(contact, layout_.nodes[node],
+                     [hosts, via, asked, done = std::move(done)](const Result<void>& sent) {
+                       done(Effect{true, hosts->has_process(via),
+                                   asked + (sent ? "accepted" : sent.error().message)});
+                     });
+}
+
+Layout MemberChanges::members_with(int node) const {
+  Layout members = layout_;
+  for (const auto& [other, progress] : progress_)
+    if (other != node && (progress.stage == Stage::kRemoved || progress.stage == Stage::kWiped))
+      members.removed.insert(other);
+  return members;
 }
 
 void MemberChanges::lose_data(const std::shared_ptr<MemberHosts>& hosts, int node,

@@ -1,4 +1,4 @@
-// Takes one node at a time out of a cluster and brings it back as a new, empty member.
+// Takes nodes out of a cluster and brings them back as new, empty members, one change at a time.
 //
 // On the Loop's thread. Every step is repeated until the other members confirm it, because other
 // faults may be active. A change that runs out of time is resumed by the next rejoin().
@@ -38,11 +38,16 @@ class MemberChanges {
   // While this holds, the node may exit, and nobody else may start it.
   bool is_out(int node) const { return progress_.contains(node); }
 
+  // The layout for a node that joins, which says what other nodes have been removed.
+  Layout members_with(int node) const;
+
   // As NodeCluster::check_member_list. A cluster that has just formed gets several tries.
   void check_list(const std::shared_ptr<MemberHosts>& hosts, Callback<void> done, int tries = 5);
 
   // As in Cluster.
   void remove(std::shared_ptr<MemberHosts> hosts, int node, Nanos timeout, Callback<Effect> done);
+  void propose_removal(const std::shared_ptr<MemberHosts>& hosts, int node, int via,
+                       Callback<Effect> done);
   void lose_data(const std::shared_ptr<MemberHosts>& hosts, int node, Callback<Effect> done);
   void rejoin(std::shared_ptr<MemberHosts> hosts, int node, Nanos timeout, Callback<Effect> done);
 

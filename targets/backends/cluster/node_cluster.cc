@@ -155,7 +155,8 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       // The data folder itself may be a mount point.
       std::vector<CommandSpec> commands{
           {.argv = {"sh", "-c", "find data/ -mindepth 1 -delete && sync data"}, .cwd = info.folder}};
-      for (CommandSpec& command : self->version_of(node).node_commands().preparations(self->layout, info))
+      const Layout members = self->changes->members_with(node);
+      for (CommandSpec& command : self->version_of(node).node_commands().preparations(members, info))
         commands.push_back(std::move(command));
       self->run(node, std::move(commands), done);
     });
@@ -261,7 +262,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     Member& member = members[node];
     if (!member.prepared) return prepare(node, std::move(done));
     Target& version = version_of(node);
-    auto spec = member.wiped ? version.membership()->joining_daemon(layout, layout.nodes[node])
+    auto spec = member.wiped ? version.membership()->joining_daemon(changes->members_with(node), layout.nodes[node])
                              : version.daemons()->daemon(layout, layout.nodes[node]);
     if (!spec) return answer(std::move(done), spec.error());
     member.daemon = spec->name;
@@ -581,12 +582,14 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   void end_own(const std::string& kind, int node, Callback<Effect> done) {
     Member& member = members[node];
     if (!member.own_faults.contains(kind)) return answer(std::move(done), Effect{true, false, ""});
-    end_own_fault(loop, agent(node), kind, target.custom_faults().fault_commands(kind, layout, layout.nodes[node]),
-                  options.ready_within + kOwnEnds,
-                  [self = shared_from_this(), kind, node, done = std::move(done)](auto seen) {
+    const FaultCommands commands = target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
+    end_own_fault(loop, agent(node), kind, commands, options.ready_within + kOwnEnds,
+                  [self = shared_from_this(), kind, node, restarts = commands.restarts, done = std::move(done)](auto seen) {
                     if (!seen || !seen->installed) return done(seen);
                     self->members[node].own_faults.erase(kind);
-                    self->pick_up(node, *seen, done);
+                    if (!restarts || !self->members[node].running) return self->pick_up(node, *seen, done);
+                    self->await_answer(node, self->loop.now() + self->options.ready_within,
+                                       [seen, done](const Result<Effect>& up) { done(up ? seen : up); });
                   });
   }
 
@@ -765,8 +768,12 @@ void NodeCluster::begin_own(const std::string& kind, int node, Callback<Effect> 
 void NodeCluster::end_own(const std::string& kind, int node, Callback<Effect> done) {
   state_->end_own(kind, node, std::move(done));
 }
+int NodeCluster::out_max() const { return state_->target.membership()->out_max(); }
 void NodeCluster::remove_member(int node, Nanos timeout, Callback<Effect> done) {
   state_->changes->remove(state_, node, timeout, std::move(done));
+}
+void NodeCluster::propose_removal(int node, int via, Callback<Effect> done) {
+  state_->changes->propose_removal(state_, node, via, std::move(done));
 }
 void NodeCluster::lose_data(int node, Callback<Effect> done) {
   state_->changes->lose_data(state_, node, std::move(done));

@@ -86,7 +86,9 @@ class NodeCluster : public Cluster,
   MessageControl* messages() override;
   void begin_own(const std::string& kind, int node, Callback<Effect> done) override;
   void end_own(const std::string& kind, int node, Callback<Effect> done) override;
+  int out_max() const override;
   void remove_member(int node, Nanos timeout, Callback<Effect> done) override;
+  void propose_removal(int node, int via, Callback<Effect> done) override;
   void lose_data(int node, Callback<Effect> done) override;
   void rejoin(int node, Nanos timeout, Callback<Effect> done) override;
   void upgrade(int node, Callback<Effect> done) override;

@@ -24,12 +24,14 @@ class ScriptedMembership : public Membership {
     members.insert(member.index);
     answer(contact, "add " + member.name, done);
   }
-  Result<DaemonSpec> joining_daemon(const Layout&, const NodeInfo&) const override {
+  Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo&) const override {
+    removed_at_joins.push_back(layout.removed);
     return DaemonSpec{.name = "d", .argv = {"join"}};
   }
 
   std::set<int> members{0, 1, 2};
   std::map<int, std::set<int>> lagging;
+  mutable std::vector<std::set<int>> removed_at_joins;
   bool loses_answers = false;
   std::vector<std::string> requests;
 
@@ -100,6 +102,26 @@ TEST_F(MemberChangesTest, ARemovalCountsOnlyOnceEveryMemberHasSeenItAndResumesLa
   EXPECT_FALSE(outcome(&NodeCluster::rejoin).installed);
   store_.lagging.clear();
   EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
+}
+
+TEST_F(MemberChangesTest, ANodeThatJoinsIsToldWhichOthersAreStillOut) {
+  store_.lagging[2] = store_.members;  // a removed member learns nothing more
+  for (const auto change : {&NodeCluster::remove_member, &NodeCluster::rejoin}) {
+    for (const int node : {2, 1})
+      EXPECT_TRUE(await([&](const auto& done) {
+                    ((*it_.cluster).*change)(node, seconds(60), done);
+                  }).installed);
+    store_.lagging.clear();
+  }
+  EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "remove n2", "add n3", "add n2"));
+  EXPECT_EQ(store_.removed_at_joins, (std::vector<std::set<int>>{{1}, {}}));
+}
+
+TEST_F(MemberChangesTest, AProposedRemovalThatOnlyItsReceiverShowsDeletesNoData) {
+  store_.lagging[1] = store_.members;
+  EXPECT_TRUE(await([&](const auto& done) { it_.cluster->propose_removal(2, 0, done); }).bit);
+  EXPECT_FALSE(outcome(&NodeCluster::rejoin).installed);
+  EXPECT_THAT(it_.agents()[2]->times_of("kill"), testing::IsEmpty());
 }
 
 TEST_F(MemberChangesTest, AnEmptyListConfirmsNothing) {

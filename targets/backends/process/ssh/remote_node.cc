@@ -251,11 +251,12 @@ $s tar -xzpf - --numeric-owner -C "$t" && { $s mv -T "$t" "$i" || [ -d "$i" ]; }
     words.push_back(std::string(agent::kRunVariable) + "=" + options_.run_id);
     words.push_back(std::string(agent::kNodeVariable) + "=" + host().name);
     words.insert(words.end(), {node_.bin_dir + "/" + agent, "--data", node_.folder});
+    if (options_.is_guest) words.insert(words.end(), {"--guest", "--no-links"});
     if (!options_.beat) words.push_back("--no-beat");
     const std::string folder = shell_word(node_.folder);
     const std::string script = "mkdir -p " + folder + " && cd " + folder + " || exit 1\n"
         "trap : HUP PIPE\n"  // it outlives its connection: a shell says who was killed, and dies of that
-        "echo " + kMark + "agent\n" + shell_line(words) + " --alone\n"
+        "echo " + kMark + "agent\n" + shell_line(words) + (options_.is_guest ? "\n" : " --alone\n") +
         // One that is killed cannot heal: the next of this run and node does, at its start.
         "c=$?; case $c in 0|1|3) ;; *) " + shell_line(words) + " </dev/null >/dev/null 2>&1;; esac; exit $c\n";
     auto carrier = shell_->carry(script, options_.agent_log);

@@ -26,6 +26,7 @@ struct RemoteNodeOptions {
   std::vector<ImageArchive> images;   // to be unpacked there, see images_beside()
   std::string agent_log;              // what the agent says on standard error; a file here
   bool beat = true;                   // false: the agent waits for ever (debuggers)
+  bool is_guest = false;              // another node of this run already holds the host
 };
 
 // A node, and where on its machine things are.
