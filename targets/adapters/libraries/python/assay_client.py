@@ -108,6 +108,10 @@ class Session:
         """Maps one of `errors` that an operation raised. The connection is closed in any case."""
         return Info("timeout" if isinstance(error, TimeoutError) else "reset", repr(error))
 
+    def shard_of(self, request: Json) -> str | None:
+        """Names the shard that a request was for, whatever its outcome (docs/groups.md)."""
+        return None
+
     def perform(self, request: Json) -> Json | None:
         name = "list_keys" if request["f"] == "list" else request["f"].replace("-", "_")
         response: Json | None = getattr(self, name)(request)
@@ -145,12 +149,16 @@ class Session:
             self.connected = False
             raise self.outcome_of(error)
 
+    def _complete(self, request: Json, response: Json) -> None:
+        shard = self.shard_of(request)
+        _respond(request, {"shard": shard, **response} if shard else response)
+
     def _handle(self, request: Json, deadline: float) -> None:
         self._request, self._deadline = request, deadline
         try:
-            _respond(request, self._attempt(request))
+            self._complete(request, self._attempt(request))
         except Unsuccessful as outcome:
-            _respond(request, outcome.response)
+            self._complete(request, outcome.response)
             if isinstance(outcome, Info) or not self.connected:
                 self.disconnect()
 

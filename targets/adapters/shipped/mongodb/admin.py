@@ -1,0 +1,76 @@
+#!/usr/bin/python3
+"""admin.py ADDRESSES COMMAND ARGUMENT...: sets up a MongoDB cluster, and moves its chunks."""
+import random
+import sys
+from pathlib import Path
+from typing import Any, Callable
+
+import pymongo
+
+COLLECTION = "assay.kv"
+BUCKETS = 4  # each is a chunk; an _id starts with the number of its bucket
+LAST_MIGRATION = Path("migrated")
+
+
+def initiate(client: Any, name: str, members: str) -> None:
+    if "setName" not in client.admin.command("hello"):
+        client.admin.command("replSetInitiate", {
+            "_id": name,
+            "members": [{"_id": i, "host": host} for i, host in enumerate(members.split(","))],
+            "settings": {"electionTimeoutMillis": 2000, "heartbeatIntervalMillis": 500}})
+    whole = pymongo.MongoClient(members, replicaSet=name, heartbeatFrequencyMS=500,
+                                w=members.count(",") + 1)
+    whole.admin.assay.insert_one({})  # returns once every member has finished its initial sync
+
+
+def add_shards(client: Any, members: str) -> None:
+    run = client.admin.command
+    seeds = {member.split("/")[0]: member for member in members.split(",")}
+    for shard, seed in seeds.items():
+        run("addShard", seed)
+        run("addShardToZone", shard, zone=shard)
+    # Zones place the first chunks without a migration. Only the balancer would heed them later.
+    client.config.settings.update_one({"_id": "balancer"}, {"$set": {"mode": "off"}}, upsert=True)
+    for bucket in range(BUCKETS):
+        run("updateZoneKeyRange", COLLECTION, min={"_id": str(bucket)},
+            max={"_id": str(bucket + 1)}, zone=list(seeds)[bucket % len(seeds)])
+    run("shardCollection", COLLECTION, key={"_id": 1})
+
+
+def owners(client: Any) -> dict[str, str]:
+    """The shard of each bucket."""
+    chunks = client.config.chunks.find({"min._id": {"$gte": "0", "$lt": str(BUCKETS)}})
+    return {chunk["min"]["_id"]: chunk["shard"] for chunk in chunks}
+
+
+def migrate(client: Any, shard: str) -> None:
+    """The shard gives a chunk away, or receives one if it is down to its last."""
+    LAST_MIGRATION.unlink(missing_ok=True)
+    before = owners(client)
+    other = random.choice([name for name in before.values() if name != shard])
+    donor, recipient = (shard, other) if list(before.values()).count(shard) > 1 else (other, shard)
+    bucket = random.choice([bucket for bucket, owner in before.items() if owner == donor])
+    client.admin.command("moveChunk", COLLECTION, find={"_id": bucket}, to=recipient)
+    LAST_MIGRATION.write_text(f"{bucket} {recipient}")
+    print(f"moved chunk {bucket} from {donor} to {recipient}")
+
+
+def verify_migration(client: Any) -> None:
+    bucket, recipient = LAST_MIGRATION.read_text().split()
+    sys.exit(0 if owners(client)[bucket] == recipient else 1)
+
+
+def main() -> None:
+    commands: dict[str, Callable[..., None]] = {
+        "initiate": initiate, "add-shards": add_shards, "migrate": migrate,
+        "verify-migration": verify_migration}
+    addresses, command, *arguments = sys.argv[1:]
+    client = pymongo.MongoClient(addresses, directConnection="," not in addresses)
+    try:
+        commands[command](client, *arguments)
+    except (OSError, pymongo.errors.PyMongoError) as error:
+        sys.exit(str(error).partition(", full error")[0])
+
+
+if __name__ == "__main__":
+    main()
