@@ -101,6 +101,8 @@ struct Verdict {
 // The search for a verdict, as opposed to the validation before it and the explanation after it.
 enum class CheckPhase : uint8_t { kDeciding, kDecided, kRefuted };
 
+class WorkloadProgram;  // checkers/program/workload_program.h
+
 struct Budget {
   // True when the time is up or the user has interrupted; polled often, from any of the checker's
   // threads at once. The clock is the caller's.
@@ -110,6 +112,8 @@ struct Budget {
   bool explains = true;  // false: only the verdict is wanted, and witnesses may be left out
   // Called by the checker of the history's model, on the caller's thread.
   std::function<void(CheckPhase)> on_phase = [](CheckPhase) {};
+  // For the checker `workload`. The caller chooses it; a history never does.
+  WorkloadProgram* program = nullptr;
 };
 
 struct Proof;  // checkers/linearizable/proof.h

@@ -7,6 +7,7 @@
 #define ASSAY_CHECKERS(X) \
   X(linearizable)         \
   X(isolation)            \
+  X(workload)             \
   X(api)                  \
   X(lease)                \
   X(counter)              \

@@ -61,6 +61,7 @@ bool checks_results_of(const CheckerSelection& selection, const HistoryHeader& h
     const Checker* checker = find_checker(name);
     return has_checker(selection.required, checker) || has_checker(selection.extra, checker);
   };
+  if (runs("workload")) return true;
   if (operation == f::compact) return true;  // it has no result
   if (is_api_call(operation) || is_lease_call(operation)) return runs("api") || runs("lease");
   if (is_message_call(operation)) return runs(is_log_call(operation) ? "log" : "queue");

@@ -11,7 +11,9 @@
 
 #include "checkers/check_model.h"
 #include "checkers/history/history_io.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/program/workload_program.h"
 #include "checkers/txn/isolation.h"
 #include "harness/rechecks.h"
 #include "harness/type_mismatch.h"
@@ -36,6 +38,11 @@ void apply(const Conventions& conventions, History& history) {
     if (!names.empty()) set_header_member(header, member, Value::array({names.begin(), names.end()}));
   };
   if (conventions.model) header.model = *conventions.model;
+  if (conventions.program != nullptr && !needs_workload_program(header.raw)) {
+    header.checkers = {"workload"};
+    set_header_member(header, "extra_checkers", Value::array({}));
+    set_header_member(header, kOwnWorkload, Value::object({}));
+  }
   if (conventions.initial) header.initial = *conventions.initial;
   if (conventions.failed_cas_observes)
     header.failed_cas_observes = *conventions.failed_cas_observes;
@@ -168,6 +175,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   Checked checked;
   const auto start = Clock::now();
   Budget budget = memory_and_jobs(limits);
+  budget.program = conventions.program;
   auto history = read_as_asked(path, conventions, budget.memory_bytes);
   if (!history) return history.error();
   apply(conventions, *history);
@@ -197,6 +205,12 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   auto verdict = check_history(checked.history, conventions.checkers, budget, proof);
   if (!verdict) return about_file(checked.history, verdict.error());
   checked.verdict = std::move(*verdict);
+  if (conventions.program != nullptr) {  // the conventions below are those of built-in models
+    if (order_in_doubt) confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
+    if (const auto& failure = conventions.program->failure()) return *failure;
+    checked.check_time = since(read);
+    return checked;
+  }
   if (checked.verdict.safety == Safety::kValid && !conventions.initial_is_unknown) {
     const Result<bool> replaced =
         confirm_absent_keys(checked.history, conventions.checkers, budget, checked.verdict);

@@ -34,6 +34,7 @@ struct Conventions {
   std::optional<int64_t> total_amount;  // of a bank
   bool negative_balances = false;       // a bank allows them
   bool prove = false;                 // keep the orders behind what is valid
+  WorkloadProgram* program = nullptr;  // in place of a model; its failure is an error
 };
 
 struct CheckLimits {

@@ -17,12 +17,12 @@ namespace {
 
 // History -> Verdict. A run that ended early is judged as far as it went; a harness that failed
 // makes no statement about the store.
-Judged judge(const RunFolder& folder, const Recorded& recorded,
+Judged judge(const Plan& plan, const RunFolder& folder, const Recorded& recorded,
              const std::atomic<bool>* interrupted) {
   CheckLimits limits;
   limits.interrupted = interrupted;
   if (recorded.interrupted) limits.time = seconds(2);
-  auto checked = check_file(folder.history_path(), {}, limits);
+  auto checked = check_file(folder.history_path(), {.program = plan.workload_program()}, limits);
   Judged judged;
   if (recorded.failure) judged.failure = recorded.failure->message;
   if (!checked) {  // our own file: whatever is wrong with it is our fault
@@ -71,6 +71,10 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
       return failed(entered.error(), console);
   }
 
+  // A workload program that cannot draw should cost no cluster.
+  if (Rng rng(plan.seed); plan.own_workload)
+    if (auto drawn = plan.own_workload->design().draw({}, 1, rng); !drawn) return failed(drawn.error(), console);
+
   SpaceReserve for_verdict(folder->path(), 512 << 10);  // in case the disk fills during the run
   LiveRun live(plan, *folder, console);
   Recorded recorded = live.record();
@@ -82,7 +86,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
       if (auto compressed = folder->compress_history(); !compressed)
         console.note("warning: the history stays uncompressed: " + compressed.error().message);
     }
-    Judged judged = judge(*folder, recorded, interrupted);
+    Judged judged = judge(plan, *folder, recorded, interrupted);
     if (interrupted && *interrupted) recorded.interrupted = true;
     code = conclude(plan, *folder, recorded, std::move(judged), info, console);
   };

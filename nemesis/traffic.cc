@@ -114,9 +114,8 @@ Next Traffic::next_probe(const Context& context) const {
                                : kRefusedGap;
     soonest = std::min(soonest, slot.invoked + gap);
     if (slot.invoked + gap > context.now) continue;
-    Op read;
-    read.f = f::read;
-    read.key = written_[key_choice_ % written_.size()];
+    const Symbol key = written_[key_choice_ % written_.size()];
+    Op read = options_.probe ? options_.probe(key) : Op{.f = f::read, .key = key};
     read.process = context.workers->process(worker);
     read.time = context.now;
     return Next::ready(std::move(read), worker);
@@ -152,7 +151,8 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   const bool working = shows_a_working_node(completion);
   errors_ +=
       !working || (slots_[worker].open && context.now - slots_[worker].invoked > kSlowAnswer);
-  if (ok && writes_one_key(completion.f)) remember_key(completion.key);
+  if (ok && (options_.probe ? slots_[worker].writes : writes_one_key(completion.f)))
+    remember_key(completion.key);
   if (slots_[worker].open)
     note_answer(slots_[worker], working, nodes_[options_.node_of_worker[worker]]);
   slots_[worker].open = false;
@@ -166,9 +166,9 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   if (const int shard = shard_ ? named_shard(options_.topology, completion.extra) : -1;
       shard >= 0 && shard != shard_)
     return;
-  tally.write_answered |= working && op_class::writes(completion);
+  tally.write_answered |= working && slots_[worker].writes;
   tally.ok += ok;
-  tally.writes_ok += ok && op_class::writes(completion);
+  tally.writes_ok += ok && slots_[worker].writes;
   tally.compactions += ok && completion.f == f::compact;
 }
 

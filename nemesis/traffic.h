@@ -25,6 +25,7 @@ struct TrafficOptions {
   std::vector<int> node_of_worker;  // for every client worker
   int64_t idle_rate = 0;            // replaces `rate` while nothing happens; 0: it never does
   Topology topology = Topology();
+  std::function<Op(Symbol key)> probe = {};  // of a store's own operations; empty: a read
 };
 
 // What became of the operations that were sent to one node since Traffic::restart_tally.

@@ -44,10 +44,11 @@ Status status_in(const Value& word) {
 
 Value clause_value(const Certificate& certificate, const GuaranteeResult& row) {
   const GuaranteeInfo& info = info_of(row.guarantee);
+  const std::string id = row_id(row.guarantee, row.level);
   const auto expected = certificate.expected.find(row.guarantee);
   Members members;
   for (const auto& [name, text] :
-       {std::pair<const char*, std::string_view>{"id", info.id}, {"title", info.title}, {"passage", info.passage},
+       {std::pair<const char*, std::string_view>{"id", id}, {"title", info.title}, {"passage", info.passage},
         {"level", row.level}, {"word", to_string(row.status)},
         {"expected", expected == certificate.expected.end() ? "" : to_string(expected->second)},
         {"check", row.check}, {"reason", row.reason}, {"cell", row.test_case}, {"run_folder", row.run_folder}})

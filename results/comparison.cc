@@ -190,20 +190,23 @@ std::vector<GuaranteeResult> guarantees_of(const ComparedTarget& target) {
   std::vector<GuaranteeResult> rows =
       assess(obligations_of(header, token_kinds), runs).actual.guarantees;
   for (GuaranteeResult& row : rows) {
-    const auto certified =
-        std::ranges::find(target.certified, row.guarantee, &GuaranteeResult::guarantee);
+    const auto certified = std::ranges::find(
+        target.certified, row_id(row.guarantee, row.level),
+        [](const GuaranteeResult& one) { return row_id(one.guarantee, one.level); });
     if (certified != target.certified.end()) row.status = certified->status;
   }
   return rows;
 }
 
 std::vector<ComparedGuarantee> compare_guarantees(const ComparedTargets& targets) {
-  std::map<Guarantee, ComparedGuarantee> rows;
+  std::map<std::pair<Guarantee, std::string>, ComparedGuarantee> rows;
   for (size_t i = 0; i < targets.size(); ++i) {
     for (const GuaranteeResult& result : guarantees_of(targets[i])) {
-      ComparedGuarantee& row = rows[result.guarantee];
-      row.clause = info_of(result.guarantee).id;
-      row.label = guarantee_label(result.guarantee);
+      const std::string id = row_id(result.guarantee, result.level);
+      ComparedGuarantee& row = rows[{result.guarantee, id}];
+      row.clause = id;
+      row.label = guarantee_label(result.guarantee,
+                                  result.guarantee == Guarantee::kWorkload ? result.level : "");
       row.cells.resize(targets.size(), {std::string(to_string(Status::kNotClaimed))});
       row.cells[i] = {std::string(to_string(result.status)),
                       result.status >= Status::kUnknown ? result.run_folder : ""};

@@ -192,6 +192,13 @@ Gen KeyedRun::load() {
 }
 
 Gen KeyedRun::final_reads() {
+  if (shape_.reads_every_key)
+    return final_operations(options_, [this] {
+      remember_keys();
+      std::vector<Op> reads;
+      for (const Symbol key : used_) reads.push_back(shape_.last_look(key));
+      return reads;
+    });
   return std::make_unique<FinalBatches>(
       options_, [this] { return final_keys(); }, shape_.last_look);
 }

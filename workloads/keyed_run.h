@@ -26,6 +26,7 @@ struct KeyedShape {
   std::function<void(const Op& completion, Nanos now)> on_completion;
   std::function<std::vector<Symbol>()> other_keys;
   std::vector<Symbol> unused_ops;  // those of the workload that this run does without
+  bool reads_every_key = false;    // in the end, however long that takes
 };
 // So many operations for this key, of a `whole` shape.
 int64_t operations_of_key(const WorkloadOptions& options, const Rng& key_stream);

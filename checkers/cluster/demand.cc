@@ -11,6 +11,7 @@ using op_class::always_writes, op_class::decides, op_class::error_of, op_class::
 bool is_write(const Op& op) { return op_class::writes(op); }
 
 bool is_write(const Operation& operation) {
+  if (const auto declared = declares_change(operation.invoke_extra())) return *declared;
   return is_multi_step(operation.f()) ? has_write_step(operation.argument())
                                       : always_writes(operation.f());
 }

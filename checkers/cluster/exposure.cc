@@ -9,6 +9,7 @@
 #include "checkers/facts.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/topology.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
@@ -93,6 +94,7 @@ class Exposure : public Checker {
     for (size_t id = 0; id < history.size(); ++id) {
       const Operation operation = history[id];
       const bool only_reads = operation.f() == f::read || operation.f() == f::log_poll ||
+                              declares_change(operation.invoke_extra()) == false ||
                               (is_multi_step(operation.f()) && !has_write_step(operation.argument()));
       if (!only_reads) {
         unknown += operation.type() == OpType::kInfo;

@@ -6,6 +6,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
@@ -22,6 +23,7 @@ bool only_observes(const Operation& operation) {
         if (call.effect == CallEffect::kObserves) names.emplace(call.f);
     return names;
   }();
+  if (const auto declared = declares_change(operation.invoke_extra())) return !*declared;
   if (observers.contains(operation.f())) return true;
   const Value argument = operation.argument();
   return is_list_of_steps(argument) && !has_write_step(argument);

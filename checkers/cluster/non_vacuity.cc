@@ -30,6 +30,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/owed.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
@@ -382,6 +383,7 @@ class Audit {
 
   static bool changes_state(const Operation& operation) {
     const Symbol what = operation.f();
+    if (const auto declared = declares_change(operation.invoke_extra())) return *declared;
     if (is_multi_step(what)) return has_write_step(operation.argument());
     if (is_message_call(what)) return stores_message(what);
     return what != f::read && what != f::watch && what != f::list && what != f::compact &&

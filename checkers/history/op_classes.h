@@ -6,6 +6,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
 
@@ -19,6 +20,7 @@ inline bool always_writes(Symbol what) {
 }
 
 inline bool writes(const Op& op) {
+  if (const auto declared = declares_change(op.extra)) return *declared;
   return is_multi_step(op.f) ? has_write_step(op.value) : always_writes(op.f);
 }
 

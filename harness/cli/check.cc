@@ -14,6 +14,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/cli/watchdog.h"
 #include "harness/console.h"
+#include "harness/plan/piped_program.h"
 #include "harness/print_report.h"
 #include "harness/render.h"
 #include "harness/signal_exit.h"
@@ -57,6 +58,20 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
     conventions.initial = std::move(*value);
   }
   return conventions;
+}
+
+// Null unless --model is a path.
+Result<std::shared_ptr<WorkloadProgram>> model_program(const CheckArgs& args) {
+  const std::string path = args.model.value_or("");
+  const bool is_python = path.ends_with(".py");
+  if (path.find('/') == std::string::npos && !is_python) return std::shared_ptr<WorkloadProgram>();
+  if (args.initial || args.failed_cas || args.null_read || args.proof)
+    return input_error("--model: expected a built-in model with --initial, --failed-cas, --null-read or --proof, found a program");
+  const std::string file = std::filesystem::absolute(path);
+  const bool is_executable = ::access(file.c_str(), X_OK) == 0;
+  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored) || !(is_executable || is_python))
+    return input_error(fmt::format("--model: expected an executable or a .py file, found none at {:?}", path));
+  return is_executable ? piped_program({file}) : piped_program({"python3", file});
 }
 
 Result<CheckLimits> limits_of(const CheckArgs& args, const SignalFlag& signalled) {
@@ -225,6 +240,10 @@ Result<void> keep_verdict(const RunFolder& folder, const CheckArgs& args, const 
 int check_verb(const CheckArgs& args) {
   auto conventions = conventions_of(args);
   if (!conventions) return fail(conventions.error());
+  const auto program = model_program(args);
+  if (!program) return fail(program.error());
+  conventions->program = program->get();
+  if (*program) conventions->model.reset();
   const SignalFlag signalled;
   auto limits = limits_of(args, signalled);
   if (!limits) return fail(limits.error());

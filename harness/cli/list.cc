@@ -17,6 +17,7 @@
 #include "results/assessment/obligations.h"
 #include "targets/api/target.h"
 #include "targets/stores/raft/planted/catalog.h"
+#include "workloads/own_workload.h"
 #include "workloads/workload.h"
 
 namespace assay {
@@ -80,6 +81,8 @@ Table workloads() {
       table.push_back({"  " + std::string(w->name()) + "." + option.name, option.summary,
                        "default " + option.fallback});
   }
+  for (const OwnWorkloadDesign& stock : stock_workloads())
+    table.push_back({stock.name, "with the store's own calls: " + stock.summary, joined_symbols(stock.ops)});
   return table;
 }
 

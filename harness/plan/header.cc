@@ -26,7 +26,7 @@ Value list_of(const auto& items) {
 // name itself (checkers/selection.h). Those of an application's invariant (bank, lock, ...) hold
 // only for their own workloads.
 std::vector<std::string> extra_checkers(const Plan& plan) {
-  if (std::ranges::any_of(plan.load->ops(), is_multi_step) ||
+  if (plan.own_workload || std::ranges::any_of(plan.load->ops(), is_multi_step) ||
       std::ranges::any_of(plan.load->ops(), is_api_call) ||
       std::ranges::any_of(plan.load->ops(), is_message_call))
     return {};  // they know single keys only
@@ -125,6 +125,9 @@ Value Plan::header() const {
   put("token", claims.orderable ? "orderable" : "opaque");
   if (!claims.token_kind.empty()) put("token_kind", claims.token_kind);
   put("claims", claims_to_header(claims));
+  Value::Array listed;
+  for (const ListedWorkload& one : target->workloads()) listed.emplace_back(one.name);
+  if (!listed.empty()) put(kListedWorkloads, Value::array(std::move(listed)));
   Value::Array nodes;
   for (const NodeInfo& node : layout.nodes) nodes.emplace_back(node.name);
   put("nodes", Value::array(std::move(nodes)));

@@ -19,7 +19,8 @@ bool asks(const WorkloadRun& load, Symbol op) {
 // The reads are not among it: the checker that leaves them out says so, with their number.
 void note_what_is_not_claimed(Plan& plan) {
   const Claims claims = plan.target->claims();
-  if (!claims.guarded_write && std::ranges::none_of(plan.load->ops(), is_message_call))
+  if (!claims.guarded_write && !plan.own_workload &&
+      std::ranges::none_of(plan.load->ops(), is_message_call))
     plan.not_claimed.emplace_back(
         "conditional writes are not claimed: workloads that require them are skipped");
   if (!claims.orderable && !claims.token_kind.empty())
@@ -79,7 +80,8 @@ void note_what_is_not_tested(Plan& plan) {
 
 void note_unordered_reads(Plan& plan) {
   const std::vector<std::string> named = plan.workload->checkers();
-  if (plan.target->claims().orderable || std::ranges::count(named, "isolation") > 0 ||
+  if (plan.own_workload || plan.target->claims().orderable ||
+      std::ranges::count(named, "isolation") > 0 ||
       std::ranges::any_of(plan.load->ops(), is_message_call) ||
       std::find(named.begin(), named.end(), "linearizable") != named.end())
     return;
@@ -96,7 +98,12 @@ void note_what_nobody_asks_for(Plan& plan) {
       const auto ops = workload->ops();
       return std::find(ops.begin(), ops.end(), op) != ops.end();
     };
-    if (op == f::delete_ || std::any_of(all_workloads().begin(), all_workloads().end(), asks))
+    const auto in_stock = [&](const OwnWorkloadDesign& stock) {
+      return std::ranges::count(stock.ops, op) > 0 &&
+             way_to_serve(*plan.target, stock.ops) == StockCalls::kServed;
+    };
+    if (op == f::delete_ || std::ranges::any_of(stock_workloads(), in_stock) ||
+        std::any_of(all_workloads().begin(), all_workloads().end(), asks))
       continue;
     plan.not_tested.push_back(std::string(op.text()) + ": no workload uses this operation");
   }
@@ -106,6 +113,9 @@ void note_limits(Plan& plan) {
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
   note_unordered_reads(plan);
+  if (plan.stock_calls == StockCalls::kOnCompareAndSet)
+    plan.not_tested.emplace_back(
+        "the store's own calls for this workload: it is built on read and cas");
   for (const OptionRole role : plan.unmapped_roles)
     plan.not_tested.push_back(
         fmt::format("the role {}: the target maps no option to it", info_of(role).name));

@@ -23,11 +23,12 @@ bool needs_fixed_timing(const Plan& plan) {
 
 SequenceMeans sequence_means(const Plan& plan) {
   const Topology topology = plan.layout.topology();
-  SequenceMeans means{.nodes = topology[topology.main_group()].size,
-                      .has_leader = plan.target->claims().election_timeout_min > Nanos{},
-                      .has_probes = std::ranges::count(plan.load->ops(), f::read) > 0,
-                      .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0,
-                      .tolerates_send_only = plan.target->claims().tolerates_send_only};
+  SequenceMeans means{
+      .nodes = topology[topology.main_group()].size,
+      .has_leader = plan.target->claims().election_timeout_min > Nanos{},
+      .has_probes = plan.own_workload || std::ranges::count(plan.load->ops(), f::read) > 0,
+      .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0,
+      .tolerates_send_only = plan.target->claims().tolerates_send_only};
   for (const PlannedFault& fault : plan.faults) {
     // A sequence would override these choices of the user.
     const bool fixed = !fault.shapes.empty() || fault.settings.contains("restart_after") ||

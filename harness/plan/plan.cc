@@ -17,6 +17,7 @@
 #include "harness/plan/settings.h"
 #include "harness/plan/swarm.h"
 #include "harness/plan/upgrade.h"
+#include "harness/plan/workload_choice.h"
 #include "targets/api/api_features.h"
 #include "targets/api/guarded_transactions.h"
 
@@ -34,14 +35,6 @@ Result<void> choose_workload(Plan& plan, const TargetInfo& info) {
   if (only.empty() || workload == only) return {};
   return input_error("the target \"" + info.name + "\" supports only the workload \"" + only +
                      "\", found \"" + workload + "\"");
-}
-
-Result<const Workload*> look_up_workload(const TestSpec& spec) {
-  const Workload* workload = find_workload(spec.workload);
-  if (workload) return workload;
-  return unknown_name("workload", spec.workload, names_of(all_workloads(), [](const Workload* w) {
-                   return std::string(w->name());
-                 }));
 }
 
 std::string why_no_compaction(const Plan& plan) {
@@ -68,6 +61,7 @@ Result<void> check_vocabulary(const Plan& plan) {
   const auto served = plan.target->ops();
   for (Symbol op : plan.load->ops()) {
     if (std::find(served.begin(), served.end(), op) != served.end()) continue;
+    if (plan.stock_calls || plan.workload_program() != nullptr) continue;
     if (is_multi_step(op) && needs_guarded_transactions(*plan.target)) continue;
     if (op == f::compact && plan.target->claims().shared) {
       return input_error(fmt::format(
@@ -79,7 +73,7 @@ Result<void> check_vocabulary(const Plan& plan) {
                        "\" does not support");
   }
   const bool calls_api = std::ranges::any_of(plan.load->ops(), is_api_call);
-  if (plan.spec.weak_contract && (calls_api || std::ranges::any_of(plan.load->ops(), is_multi_step) ||
+  if (plan.spec.weak_contract && (calls_api || plan.own_workload || std::ranges::any_of(plan.load->ops(), is_multi_step) ||
                                   std::ranges::any_of(plan.load->ops(), is_message_call)))
     return input_error(fmt::format("workload {}: expected the strong contract, found the weak one", plan.spec.workload));
   // Only revisions say which state a stale read has seen, and leases end without one.
@@ -221,7 +215,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
   if (!target) return target.error();
   plan.target = std::move(*target);
   if (spec.workload.empty() && info->workload.empty())
-    plan.spec.workload = basic_workload(plan.target->ops()).name();
+    plan.spec.workload = basic_workload_of(*plan.target);
+  if (auto listed = check_listed_workloads(*plan.target); !listed) return listed.error();
   for (const auto& [option, value] : plan.target->drawn())
     plan.spec.set[spec.target + "." + option] = value;
 
@@ -255,9 +250,7 @@ Result<Plan> make_plan(const TestSpec& spec) {
   auto planned = plan_target(spec);
   if (!planned) return planned.error();
   Plan plan = std::move(*planned);
-  auto workload = look_up_workload(plan.spec);
-  if (!workload) return workload.error();
-  plan.workload = *workload;
+  if (auto found = resolve_workload(plan, plan.spec.workload); !found) return found.error();
   if (auto widened = widen_groups(plan, spec); !widened) return widened.error();
   if (auto faults = plan_faults(plan, spec.nemesis.has_value()); !faults) return faults.error();
   if (auto planned = plan_workload(plan); !planned) return planned.error();

@@ -11,9 +11,11 @@
 #include "harness/plan/pacing.h"
 #include "harness/plan/spec.h"
 #include "nemesis/nemesis.h"
+#include "targets/api/stock_calls.h"
 #include "targets/backends/process/ssh/hosts.h"
 #include "targets/api/target.h"
 #include "targets/backends/sim/settings.h"
+#include "workloads/own_workload.h"
 #include "workloads/workload.h"
 
 namespace assay {
@@ -28,6 +30,8 @@ struct Plan {
   TestSpec spec;  // as used: what was left open is filled in
   uint64_t seed = 0;
   const Workload* workload = nullptr;
+  std::unique_ptr<OwnWorkload> own_workload;  // the same, if it is of the store's own operations
+  std::optional<StockCalls> stock_calls;      // if that is a stock workload
   std::unique_ptr<WorkloadRun> load;  // of this run
   TargetInfo::Settings settings;      // every option of the target
   std::vector<std::string> canaries;  // switches in `settings` that make the target wrong
@@ -61,6 +65,7 @@ struct Plan {
     return client_nodes[client < concurrency ? node_of_worker(client, group_size, nodes) : (client - concurrency) % nodes];
   }
   int client_node_count() const { return static_cast<int>(client_nodes.size()); }
+  WorkloadProgram* workload_program() const { return own_workload ? own_workload->design().program.get() : nullptr; }
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
   // A store with groups may have more nodes than there are hosts, which then take them in turn.

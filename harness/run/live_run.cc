@@ -6,6 +6,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"
+#include "harness/plan/workload_choice.h"
 #include "harness/run/backend.h"
 #include "harness/run/fault_lanes.h"
 #include "harness/run/node_logs.h"
@@ -14,7 +15,6 @@
 #include "harness/run/set_up.h"
 #include "harness/run/story.h"
 #include "harness/run/value_sizes.h"
-#include "targets/api/guarded_transactions.h"
 
 namespace assay {
 namespace {
@@ -287,10 +287,7 @@ class LiveRun::Impl {
     return {
         .open_client =
             [this](Worker w, auto done) {
-              Callback<std::unique_ptr<Client>> opened = std::move(done);
-              if (needs_guarded_transactions(*plan_.target) && std::ranges::any_of(plan_.load->ops(), is_multi_step))
-                opened = with_guarded_transactions(std::move(opened));
-              plan_.target->open_client(loop_, node_of(w), with_value_sizes(value_sizes_, std::move(opened)));
+              plan_.target->open_client(loop_, node_of(w), with_value_sizes(value_sizes_, for_workload(plan_, std::move(done))));
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
         .nemesis = [this](Worker w, const Op& op,

@@ -145,6 +145,8 @@ class Story {
     if (spec.overtime) options.cutoff = spec.time_limit + *spec.overtime;
     if (!spec.measure) options.traffic.idle_rate = spec.idle_rate;
     options.view = &parts_.observer->view();
+    if (const OwnWorkload* own = plan_.own_workload.get())
+      options.traffic.probe = [own](Symbol key) { return own->look_at(key); };
     options.traffic.unprobed_key = Symbol(kLargeValueKey);
     options.traffic.node_of_worker = nodes_of_workers(plan_.first_write_probe());
     for (size_t i = 0; i < parts_.faults.size(); ++i)
@@ -157,7 +159,9 @@ class Story {
   }
 
   Gen load_and_faults() const {
-    const auto is_over = [is_so = parts_.load_is_over](Nanos) { return is_so(); };
+    const auto is_over = [is_so = parts_.load_is_over, program = plan_.workload_program()](Nanos) {
+      return is_so() || (program != nullptr && program->failure());
+    };
     if (plan_.pacing) return gen::until(is_over, paced_by_observation(*plan_.pacing));
     const Worker own = plan_.concurrency + parts_.workload.lanes();
     std::vector<Gen> all;

@@ -6,6 +6,7 @@
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
+#include "harness/plan/workload_choice.h"
 #include "harness/suite/purpose.h"
 #include "harness/suite/redundant_cases.h"
 #include "harness/suite/released/planning.h"
@@ -121,7 +122,9 @@ class SuitePlanner {
     const auto plan = make_trial_plan(spec);
     if (!plan) return plan.error();
     has_own_transactions_ = std::ranges::any_of(plan->target->ops(), is_multi_step);
-    basic_workload_ = &basic_workload(plan->target->ops());
+    basic_workload_ = basic_workload_of(*plan->target);
+    for (const ListedWorkload& listed : plan->target->workloads())
+      listed_workloads_.push_back(listed.name);
     for (const Nemesis* nemesis : all_nemeses())
       if (rules_->knows(*nemesis)) known_faults_.emplace_back(nemesis->kind());
     for (const OwnFault& fault : plan->target->custom_faults().faults()) {
@@ -140,8 +143,10 @@ class SuitePlanner {
     spec.weak_contract = request_.contract == "weak";
     if (const auto given = request_.timing.find("recovery-time"); given != request_.timing.end())
       if (auto set = set_option(spec, given->first, given->second); !set) return set.error();
-    for (const Workload* workload : all_workloads()) {
-      spec.workload = workload->name();
+    std::vector<std::string> workloads = listed_workloads_;
+    for (const Workload* workload : all_workloads()) workloads.emplace_back(workload->name());
+    for (const std::string& workload : workloads) {
+      spec.workload = workload;
       const auto served = make_plan(spec);
       if (!served) continue;
       suite_.obligations = obligations_of(served->header(), token_kinds());
@@ -208,6 +213,12 @@ class SuitePlanner {
     for (const ProfileCase& entry : profile_.cases) {
       if (entry.each_remaining_fault) {
         expand_faults(entry, cases);
+      } else if (entry.each_listed_workload) {
+        for (const std::string& workload : listed_workloads_) {
+          cases.push_back(entry);
+          cases.back().name += "." + workload;
+          cases.back().spec.workload = workload;
+        }
       } else {
         cases.push_back(entry);
       }
@@ -369,10 +380,13 @@ class SuitePlanner {
          {transactional ? entry.with_transactions : "", entry.spec.workload, entry.fallback}) {
       if (workload.empty()) continue;
       if (!entry.control_for && find_workload(workload) == &basic_workload({}))
-        workload = basic_workload_->name();
+        workload = basic_workload_;
       minimal.workload = workload;
       minimal.script = workload == "script" ? entry.spec.script : Value();
       auto plan = make_plan(minimal);
+      // A store's claims need not imply that it passes a stock workload.
+      if (plan && plan->own_workload && !lists_workload(*plan->target, workload))
+        plan = input_error(R"(the target has it neither on version tokens nor in its "workloads")");
       if (plan) return std::move(*plan);
       exclude("workload " + workload, plan.error().message);
     }
@@ -453,7 +467,8 @@ class SuitePlanner {
   std::vector<std::string> known_faults_;
   std::vector<std::unique_ptr<Nemesis>> custom_faults_;
   bool has_own_transactions_ = false;
-  const Workload* basic_workload_ = nullptr;
+  std::string basic_workload_;
+  std::vector<std::string> listed_workloads_;
   std::vector<FittedCase> fitted_;  // the target's cases
   std::set<std::string> excluded_;
   Suite suite_;

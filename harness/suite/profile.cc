@@ -48,6 +48,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
         "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
+        "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
         "needs_first_fault": {"type": "boolean", "title": "skip the case where its first fault is not possible"},
         "each_remaining_fault": {"type": "boolean", "title": "repeat for each fault that no case names"}
       }
@@ -103,7 +104,7 @@ class ProfileReader {
     if (done)
       done = read_cases(*json, "cases",
                         {"name", "description", "fallback", "with_transactions", "each_token_kind",
-                         "each_remaining_fault", "needs_first_fault"},
+                         "each_remaining_fault", "needs_first_fault", "each_listed_workload"},
                         profile_.cases);
     if (done)
       done = read_cases(*json, "negative_controls", {"name", "description", "target", "clause"},
@@ -220,6 +221,7 @@ class ProfileReader {
                         .each_token_kind = item.bool_or("each_token_kind", false),
                         .each_remaining_fault = item.bool_or("each_remaining_fault", false),
                         .needs_first_fault = item.bool_or("needs_first_fault", false),
+                        .each_listed_workload = item.bool_or("each_listed_workload", false),
                         .control_for = parse_guarantee(item.text_or("clause", ""))};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");

@@ -20,6 +20,7 @@ struct ProfileCase {
   bool each_token_kind = false;          // also runs with the target's other kinds of token
   bool each_remaining_fault = false;     // one test case per fault that no other case names
   bool needs_first_fault = false;        // else it runs with the faults that are possible
+  bool each_listed_workload = false;     // one test case per Target::workloads
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
 };
 

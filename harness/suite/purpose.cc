@@ -28,6 +28,7 @@ RunPurpose purpose_of(const Plan& plan) {
   drop_unless(std::ranges::count(plan.load->ops(), f::watch) > 0, {"watch"});
   drop_unless(plan.client_nodes.size() > 1, {"convergence"});
   if (checks.contains("revisions")) checks.insert("revisions/tokens");
+  if (plan.own_workload) checks.insert(workload_check(plan.spec.workload));
   return purpose;
 }
 

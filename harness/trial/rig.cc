@@ -4,6 +4,7 @@
 
 #include "checkers/cluster/demand.h"
 #include "checkers/history/watch_value.h"
+#include "harness/plan/workload_choice.h"
 #include "harness/run/set_up.h"
 
 namespace assay::trial {
@@ -147,11 +148,11 @@ NodeInfo Rig::behind_relay() const {
 
 std::unique_ptr<Client> Rig::client_to(const NodeInfo& where) {
   const auto client = late<std::unique_ptr<Client>>();
-  plan_.target->open_client(loop_, where, [client](Result<std::unique_ptr<Client>> opened) {
+  plan_.target->open_client(loop_, where, for_workload(plan_, [client](Result<std::unique_ptr<Client>> opened) {
     *client = std::move(opened);
-  });
+  }));
   if (!has_come(client, kBringUp, "starting a client")) return nullptr;
-  return messages_as_keys_ ? messages_as_keys_->around(std::move(***client)) : std::move(***client);
+  return messages_as_keys_ && plan_.workload == nullptr ? messages_as_keys_->around(std::move(***client)) : std::move(***client);
 }
 
 Rig::Asked Rig::begin(Client& client, const Op& op) {

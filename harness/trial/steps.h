@@ -57,6 +57,9 @@ class Steps : public Rig {
   void started_again();
   const NodeInfo& victim_of(const OwnFault& fault);
   void own_faults();
+  void listed_workloads();
+  void try_workload(const std::string& step);
+  std::optional<History> record_alone(const std::string& step);  // none: a step has failed
   void membership();
   void leadership();
 

@@ -1,6 +1,7 @@
 #include "harness/trial/trial.h"
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/workload_choice.h"
 #include "harness/trial/steps.h"
 #include "results/report/markup.h"
 
@@ -23,7 +24,7 @@ TrialResult Steps::take_result() {
 }
 
 void Steps::try_all() {
-  const std::pair<const char*, void (Steps::*)()> steps[] = {
+  std::vector<std::pair<const char*, void (Steps::*)()>> steps = {
       {"read of a missing key", &Steps::absent_key},
       {"a write, then a read", &Steps::write_then_read},
       {"unusual values", &Steps::odd_values},
@@ -39,6 +40,7 @@ void Steps::try_all() {
       {"log", &Steps::log_calls},
       {"queue", &Steps::queue_calls},
       {"watch", &Steps::watching},
+      {"workloads", &Steps::listed_workloads},
       {"status", &Steps::node_status},
       {"hash", &Steps::node_hash},
       {"concurrent sessions", &Steps::concurrent_sessions},
@@ -51,6 +53,10 @@ void Steps::try_all() {
       {"custom faults", &Steps::own_faults},
       {"membership commands", &Steps::membership},
       {"following the leader", &Steps::leadership}};
+  if (lists_workload(*plan_.target, basic_workload_of(*plan_.target))) {
+    steps = {{"workloads", &Steps::listed_workloads}, {"status", &Steps::node_status}, {"custom faults", &Steps::own_faults}};
+    add("outcomes under faults", Grade::kNotTried, R"(these steps need read and write in "ops")");
+  }
   for (const auto& [name, step] : steps) {
     if (stopped() || hopeless_) return;
     step_ = name;

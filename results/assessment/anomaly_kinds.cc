@@ -92,6 +92,7 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"queue", message_variant::kReordered, "queue/reordered", "", {kQueue}, {}, kWrongState},
       {"queue", message_variant::kAborted, "queue/aborted", "", {kQueue}, {}, kWrongState},
       {"queue", message_variant::kUnwritten, "queue/unwritten", "", {kQueue}, {}, kWrongState},
+      {"workload/", "", "", "", {kWorkload}, {}, kWrongState},
       {"isolation/", "", "", "isolation", {kIsolation}, lost},
       {"watch/resumable", "", "", "", {kWatch}, {}, kNoDamage, kExtraEvents},
       {"watch/unique", "", "", "", {kWatch}, {}, kWrongState, kExtraEvents},

@@ -59,7 +59,7 @@ class Concluder {
     for (const GuaranteeResult& result : conclusion_.guarantees) {
       if (result.status != status || result.accepted) continue;
       const GuaranteeInfo& info = info_of(result.guarantee);
-      names.push_back(info.id == info.name ? std::string(info.id)
+      names.push_back(info.id == info.name ? row_id(result.guarantee, result.level)
                                            : fmt::format("{} ({})", info.id, info.name));
     }
     return names;

@@ -129,9 +129,9 @@ RunStatus status_in_run(const RunEvidence& run, const Obligations& obligations,
   const auto take = [&](Status status, const std::string& check, const std::string& reason) {
     if (!worst || status > worst->status) worst = RunStatus{status, check, reason};
   };
-  if (const Obligation* obligation = obligations.find(guarantee))
+  for (const Obligation& obligation : obligations.guarantees)
     for (const auto& [check, undecided] : run.checks)
-      if (obligation->checks.contains(check))
+      if (obligation.guarantee == guarantee && obligation.checks.contains(check))
         take(undecided.empty() ? Status::kValid : Status::kUnknown, check, undecided);
   for (const auto& [check, undecided] : run.checks)
     if (!undecided.empty() && is_precondition(check, guarantee))

@@ -28,6 +28,10 @@ const std::vector<GuaranteeInfo>& all_guarantees() {
     all.push_back({Guarantee::kQueue, "queue", "queue", "Queues deliver as claimed",
                    "A queue delivers only what was enqueued: each message at least once or at most "
                    "once, and in order if it claims that."});
+    all.push_back(
+        {Guarantee::kWorkload, "workload", "workload",
+         "The store's own operations behave as specified",
+         "Histories of a workload that the description lists pass its model or invariant."});
     return all;
   }();
   return guarantees;
@@ -37,7 +41,15 @@ const GuaranteeInfo& info_of(Guarantee guarantee) {
   return all_guarantees()[static_cast<size_t>(guarantee)];
 }
 
+std::string workload_check(std::string_view name) { return fmt::format("workload/{}", name); }
+
+std::string row_id(Guarantee guarantee, std::string_view level) {
+  return guarantee == Guarantee::kWorkload ? workload_check(level)
+                                           : std::string(info_of(guarantee).id);
+}
+
 std::optional<Guarantee> parse_guarantee(std::string_view id) {
+  if (id.starts_with(workload_check(""))) return Guarantee::kWorkload;
   for (const GuaranteeInfo& info : all_guarantees())
     if (info.id == id) return info.guarantee;
   return std::nullopt;

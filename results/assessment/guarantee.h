@@ -30,6 +30,7 @@ enum class Guarantee : uint8_t {
   kNoCrashes,
   kLog,
   kQueue,
+  kWorkload,  // a row for each that the target lists, with its name as the level
 };
 using GuaranteeSet = std::set<Guarantee>;
 
@@ -44,6 +45,11 @@ struct GuaranteeInfo {
 const std::vector<GuaranteeInfo>& all_guarantees();
 const GuaranteeInfo& info_of(Guarantee guarantee);
 std::optional<Guarantee> parse_guarantee(std::string_view id);
+
+// The path of such a workload's check in a verdict, and the id of its row.
+std::string workload_check(std::string_view name);
+// Unique within a certificate: "H4", "workload/getset".
+std::string row_id(Guarantee guarantee, std::string_view level);
 
 // "Linearizable reads (H4)", "Isolation: serializable". `level` may be empty.
 std::string guarantee_label(Guarantee guarantee, std::string_view level = {});

@@ -72,7 +72,7 @@ class GuaranteeAssessor {
   }
 
   bool is_meant_for(const RunEvidence& run, Guarantee guarantee) const {
-    const Obligation* obligation = obligations_.find(guarantee);
+    const Obligation* obligation = obligations_.find(guarantee, obligation_.level);
     return obligation != nullptr &&
            std::ranges::find_first_of(run.purpose.checks, obligation->checks) !=
                run.purpose.checks.end();
@@ -92,6 +92,9 @@ class GuaranteeAssessor {
     }
     const RunStatus said = status_in_run(run, obligations_, obligation_.guarantee);
     if (said.status == Status::kVacuous || (!is_evidence && !is_violation(said.status))) return;
+    // Each run has one workload, and says nothing of the others.
+    if (obligation_.guarantee == Guarantee::kWorkload && !obligation_.checks.contains(said.check))
+      return;
     take_status(run, said);
     count(run);
     exercised_ = true;

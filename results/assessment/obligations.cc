@@ -7,9 +7,11 @@
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/time.h"
 #include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
+#include "results/json_lists.h"
 
 namespace assay {
 namespace {
@@ -128,6 +130,8 @@ Obligation demands_of(Guarantee guarantee, const Claims& claims) {
       return needs({"node-exits"}, {kPartition, kPause, kCrash});
     case Guarantee::kLog:
       return needs({"log"}, {kPartition, kPause, kCrash, kPowerLoss});
+    case Guarantee::kWorkload:
+      return needs({"workload"}, {kPartition, kPause, kCrash, kPowerLoss});
     case Guarantee::kQueue:
       return needs({"queue"}, {kPartition, kPause, kCrash, kPowerLoss},
                    fmt::format("{}{}", to_string(claims.delivery), claims.fifo ? ", FIFO" : ""));
@@ -138,6 +142,8 @@ Obligation demands_of(Guarantee guarantee, const Claims& claims) {
 // For the guarantees on one history of writes, in a store without single keys.
 std::string why_no_write_history(Guarantee guarantee, const Claims& claims) {
   if (has_log(claims) || has_real_time_transactions(claims)) return "";
+  if (!has_queue(claims) && !has_own_transactions(claims))
+    return "the store has only its own operations";
   if (!has_queue(claims))
     return "the store has only transactions, and their order need not respect real time";
   if (guarantee == Guarantee::kSingleHistory || guarantee == Guarantee::kLinearizableReads)
@@ -192,7 +198,9 @@ bool must_survive(FaultEffect fault, const Claims& claims) {
 
 }  // namespace
 
-const Obligation* Obligations::find(Guarantee guarantee) const {
+const Obligation* Obligations::find(Guarantee guarantee, std::string_view level) const {
+  for (const Obligation& one : guarantees)
+    if (one.guarantee == guarantee && one.level == level) return &one;
   const auto found = std::ranges::find(guarantees, guarantee, &Obligation::guarantee);
   return found == guarantees.end() ? nullptr : &*found;
 }
@@ -213,7 +221,15 @@ Obligations obligations_of(const Value& header, std::vector<std::string> token_k
         why.empty() ? demands_of(info.guarantee, claims) : Obligation{info.guarantee, why};
     std::erase_if(obligation.faults,
                   [&](FaultEffect fault) { return !must_survive(fault, claims); });
-    obligations.guarantees.push_back(std::move(obligation));
+    if (info.guarantee != Guarantee::kWorkload) {
+      obligations.guarantees.push_back(std::move(obligation));
+      continue;
+    }
+    for (const std::string& name : texts_in(header[kListedWorkloads])) {
+      obligation.level = name;
+      obligation.checks = {workload_check(name)};
+      obligations.guarantees.push_back(obligation);
+    }
   }
   return obligations;
 }

@@ -28,7 +28,8 @@ struct Obligations {
   std::vector<std::string> token_kinds;  // that are compared, the store's usual one first
   bool ordered_revisions = true;         // they tell a lost write from a stale read
 
-  const Obligation* find(Guarantee guarantee) const;  // nullptr: it has no row
+  // nullptr: it has no row. The level chooses among several.
+  const Obligation* find(Guarantee guarantee, std::string_view level = {}) const;
   bool claims(Guarantee guarantee) const;
 };
 

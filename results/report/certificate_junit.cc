@@ -10,7 +10,7 @@ namespace assay {
 namespace {
 
 // CI systems track a case by its name, so these stay as released when a title changes.
-std::string junit_guarantee_name(Guarantee guarantee) {
+std::string junit_guarantee_name(const GuaranteeResult& row) {
   static const std::map<std::string_view, std::string_view> released = {
       {"H1", "History must become singular"},
       {"H2", "Every participant eventually builds on the same history"},
@@ -25,9 +25,10 @@ std::string junit_guarantee_name(Guarantee guarantee) {
       {"V6", "Separate architecture from implementation"},
       {"watch", "A position marker to resume a broken stream"},
   };
-  const GuaranteeInfo& info = info_of(guarantee);
+  const GuaranteeInfo& info = info_of(row.guarantee);
   const auto title = released.find(info.id);
-  return fmt::format("{} {}", info.id, title == released.end() ? info.title : title->second);
+  return fmt::format("{} {}", row_id(row.guarantee, row.level),
+                     title == released.end() ? info.title : title->second);
 }
 
 class CertificateJunit {
@@ -69,7 +70,7 @@ class CertificateJunit {
  private:
   void add_guarantee(const GuaranteeResult& actual, const GuaranteeResult& rest) {
     if (rest.status == Status::kNotClaimed) return;
-    add(junit_guarantee_name(rest.guarantee),
+    add(junit_guarantee_name(rest),
         rest.accepted ? skipped(rest.reason) : outcome(rest.status, actual.status, rest.reason, ""),
         "");
   }

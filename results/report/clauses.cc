@@ -26,7 +26,7 @@ std::string clauses_line(const Report& report) {
   std::map<Status, std::vector<std::string>, std::greater<>> by_status;
   for (const GuaranteeResult& row : spoken_of(report)) {
     const GuaranteeInfo& info = info_of(row.guarantee);
-    std::string& entry = by_status[row.status].emplace_back(info.id);
+    std::string& entry = by_status[row.status].emplace_back(row_id(row.guarantee, row.level));
     if (row.status <= Status::kNotTested) continue;
     if (info.name != info.id) entry += fmt::format(" {}", info.name);
     entry += fmt::format(" ({})", row.check);

@@ -8,6 +8,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/topology.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
@@ -45,7 +46,8 @@ void count_operations(const History& history, Digest& digest) {
     if (!operation.key().empty()) keys.insert(operation.key());
     if (!operation.error_class().empty()) ++errors[operation.error_class()];
     if (type == OpType::kInfo && operation.f() != f::read && operation.f() != f::api_read &&
-        operation.f() != f::watch && operation.f() != f::log_poll)
+        operation.f() != f::watch && operation.f() != f::log_poll &&
+        declares_change(operation.invoke_extra()) != false)
       ++digest.unknown_updates;
   }
   digest.by_f = by_f.take();

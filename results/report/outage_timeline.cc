@@ -7,6 +7,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "results/report/fault_reach.h"
 #include "results/report/words.h"
 
@@ -42,6 +43,7 @@ OutageWindow outage_window(const Report& report) {
   for (size_t id = 0; id < report.history.size(); ++id) {
     const Operation op = report.history[id];
     if (op.f() == f::read || op.f() == f::api_read || op.f() == f::watch) continue;
+    if (declares_change(op.invoke_extra()) == false) continue;
     if (is_message_call(op.f()) && !stores_message(op.f())) continue;
     op.type() == OpType::kOk ? acknowledged.push_back(op.return_time())
                              : unsuccessful.push_back(op.invoke_time());

@@ -18,6 +18,7 @@
 #include "checkers/history/error.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/op.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/settings_reader.h"
 #include "targets/api/abilities.h"
 #include "targets/api/loop.h"
@@ -60,6 +61,13 @@ enum class ClientKind : uint8_t { kInDriver, kProgramPerWorker, kProgramPerNode 
 // Option and value, as `--set target.option=value` says them.
 using TargetSettings = std::vector<std::pair<std::string, std::string>>;
 
+// A workload of the store's own operations that it claims to pass.
+struct ListedWorkload {
+  std::string name;
+  std::vector<std::string> command;  // of its program, on this machine; empty: a stock workload
+  std::vector<OwnCall> calls;        // of that program
+};
+
 class Membership;
 
 class Target {
@@ -88,6 +96,7 @@ class Target {
   virtual bool is_described() const { return false; }  // made from a description
   virtual Claims claims() const = 0;
   virtual std::vector<Symbol> ops() const = 0;  // each f that its clients serve
+  virtual std::vector<ListedWorkload> workloads() const { return {}; }
   // What it drew for settings that were left to the seed.
   virtual TargetSettings drawn() const { return {}; }
   // Files whose hashes name the version under test.

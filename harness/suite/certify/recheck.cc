@@ -4,6 +4,7 @@
 
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/own_calls.h"
 #include "harness/checking.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/executor.h"
@@ -33,6 +34,14 @@ Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCel
   if (record.rechecked) limits.time = kRecheckBudget;
   auto checked = check_file(path, {}, limits);
   if (!checked) return checked.error();
+  if (needs_workload_program(checked->history.header().raw)) {
+    const auto run = RunFolder::open(run_folder, "");
+    auto stored = run ? run->read_verdict() : run.error();
+    if (!stored) return stored.error();
+    // What the other checkers prove needs no program.
+    if (checked->verdict.word() <= std::max(stored->word(), Word::kUnknown))
+      checked->verdict = std::move(*stored);
+  }
   // Of a run whose harness failed, only the proven violations were recorded.
   if (harness_suspect_from(checked->history) != kNever)
     std::erase_if(checked->verdict.children,

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/words.h"
 #include "harness/plan/describe.h"
@@ -57,6 +58,7 @@ class Verification {
     console_.say(counted(same_, "history", "histories") + " checked again with the same verdict" +
                  (different_ > 0 ? fmt::format(", {} with a mismatch", different_) : "") +
                  (pruned_ > 0 ? fmt::format(", {} pruned and not checked again", pruned_) : "") +
+                 (by_program_ > 0 ? fmt::format(", {} of a workload program, which verify does not run", by_program_) : "") +
                  (without_ > 0 ? fmt::format(", {} without a history", without_) : ""));
     if (wrong_) {
       console_.say("NOT VERIFIED: the certificate differs from its stored runs or was edited");
@@ -94,7 +96,9 @@ class Verification {
     const auto run = recheck_run(folder_, cell);
     if (!run) say(cell.id + ": " + run.error().message);
     const bool same = run && (!has_verdict || (belongs_to(*run, cell) && derive(*run, recorded, cell, today)));
-    if (!cell.history_hash.empty()) ++(!same ? different_ : has_verdict && !run->history ? pruned_ : same_);
+    const bool by_program = same && run->history && needs_workload_program(run->history->header().raw);
+    if (!cell.history_hash.empty())
+      ++(!same ? different_ : by_program ? by_program_ : has_verdict && !run->history ? pruned_ : same_);
   }
 
   // As a plan has it: a description by its whole path.
@@ -209,7 +213,7 @@ class Verification {
     const auto agrees = [&](const Value& header) {
       const Obligations claimed = obligations_of(header, certificate_.obligations.token_kinds);
       return std::ranges::all_of(claimed.guarantees, [&](const Obligation& obligation) {
-        const Obligation* recorded = certificate_.obligations.find(obligation.guarantee);
+        const Obligation* recorded = certificate_.obligations.find(obligation.guarantee, obligation.level);
         // A merge of older runs may demand more than their headers state.
         if (!obligation.is_claimed()) return true;
         if (!released_)
@@ -252,7 +256,7 @@ class Verification {
   Certificate again_, today_;   // as the stored runs say, under its own rules and under today's
   std::vector<Value> headers_;  // of the target's histories
   std::map<std::string, Value> settings_;  // in the history of each test case
-  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, unaudited_ = 0;
+  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, by_program_ = 0, unaudited_ = 0;
   bool wrong_ = false;
 };
 

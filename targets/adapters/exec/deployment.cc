@@ -266,6 +266,7 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   };
   for (const Command* command : {&d_->client, &d_->status, &d_->ready.command})
     add(*command, files);
+  for (const ListedWorkload& workload : d_->workloads) add(workload.command, files);
   for (const Command* command : {&d_->start, &d_->wipe, &d_->install, &d_->bootstrap,
                                  &d_->group_bootstrap, &d_->stop, &d_->diagnose})
     add(*command, of_nodes);

@@ -129,6 +129,8 @@ class Reader {
     d.status = command(json, {"status"});
     d.diagnose = command(json, {"diagnose"});
     operations(json, d);
+    for (const auto& workload : members(json["workloads"])) d.workloads.push_back(listed_workload(json, workload.first, d));
+    if (d.ops.empty() && d.workloads.empty()) wrong({"ops"}, R"(expected an operation or "workloads", found neither)");
     d.hashes = std::erase(d.ops, kHashOp) > 0;
     for (const auto& [code, meaning] : members(json["errors"])) {
       d.errors[std::string(code.text())] = {meaning["definite"].as_bool(),
@@ -267,6 +269,25 @@ class Reader {
               fmt::format("expected an operation of the protocol {}, found {}", d.protocol->name, op.to_json()));
       d.ops.push_back(op.as_symbol());
     }
+  }
+
+  ListedWorkload listed_workload(const Value& json, Symbol key, const Description& d) {
+    const std::string name(key.text());
+    word(name, {"workloads", name}, true);
+    if (name.size() > 40) wrong({"workloads", name}, "expected a name of up to 40 characters, found a longer one", true);
+    ListedWorkload listed{name, command(json, {"workloads", name, "command"})};
+    for (const auto& [call, effect] : members(json["workloads"][name]["ops"])) {
+      const Path place{"workloads", name, "ops", std::string(call.text())};
+      word(call.text(), place, true);
+      if (has_special_meaning(call)) wrong(place, "expected a new name, found that of a built-in operation", true);
+      if (d.protocol != nullptr && (std::ranges::count(d.protocol->ops, call) == 0 || call == f::add))
+        wrong(place, "expected a client program that serves it, found the protocol " + d.protocol->name, true);
+      listed.calls.push_back({call, effect == Value("changes")});
+    }
+    if (listed.command.empty() && !listed.calls.empty()) wrong({"workloads", name}, R"(expected a "command" beside "ops", found none)");
+    if (!listed.command.empty() && std::ranges::all_of(listed.calls, &OwnCall::changes))
+      wrong({"workloads", name}, R"(expected "ops" with one that "observes", found none)");
+    return listed;
   }
 
   void deployment(const Value& json, Description& d) {

@@ -107,6 +107,7 @@ struct Description {
   bool client_status = false;
   Command diagnose;  // at the end of the run; what it prints goes to diagnose.log of the node
   std::vector<Symbol> ops{f::read, f::write, f::cas};
+  std::vector<ListedWorkload> workloads;  // with placeholders
   bool hashes = false;  // the client supports kHashOp
   ErrorTable errors;
   Claims claims;

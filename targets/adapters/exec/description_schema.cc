@@ -153,11 +153,24 @@ std::string_view description_schema() {
       },
       "additionalProperties": {"type": ["string", "integer", "boolean"]}
     },
+    "workloads": {
+      "description": "workloads of the store's own operations: a stock one by its name, or a program",
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "properties": {
+          "command": {"$ref": "#/$defs/command"},
+          "ops": {"type": "object", "additionalProperties": {"enum": ["changes", "observes"]}}
+        },
+        "additionalProperties": false
+      }
+    },
     "ops": {
-      "type": "array", "minItems": 1,
+      "type": "array",
       "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
                          "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke",
-                         "log-append", "log-poll", "enqueue", "dequeue", "ack"]}
+                         "log-append", "log-poll", "enqueue", "dequeue", "ack",
+                         "read-set", "increment", "read-counter", "transfer", "read-balances", "generate"]}
     },
     "errors": {
       "type": "object",

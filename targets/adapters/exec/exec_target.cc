@@ -61,6 +61,20 @@ Result<void> check_executable(const std::string& file, const std::string& what) 
   return environment_error("cannot run " + what + " " + file + ": " + strerror(errno));
 }
 
+// What a session begins with: a look at a key that no workload uses.
+Op first_request(const Description& description) {
+  const Symbol key("assay-trial");
+  const auto serves = [&](Symbol op) { return std::ranges::count(description.ops, op) > 0; };
+  const Op usual = first_look(description.ops, key);
+  if (serves(usual.f)) return usual;
+  for (const ListedWorkload& workload : description.workloads)
+    for (const OwnCall& call : workload.calls)
+      if (!call.changes) return {.f = call.f, .key = key};
+  for (const Symbol stock : {f::read_set, f::read_counter, f::read_balances, f::generate})
+    if (serves(stock)) return {.f = stock, .key = key};
+  return usual;
+}
+
 class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
  public:
   ExecTarget(std::shared_ptr<const Description> description, TargetInfo::Settings settings)
@@ -120,6 +134,12 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return claims;
   }
   std::vector<Symbol> ops() const override { return d_->ops; }
+  std::vector<ListedWorkload> workloads() const override {
+    std::vector<ListedWorkload> listed = d_->workloads;
+    for (ListedWorkload& workload : listed)
+      for (std::string& word : workload.command) word = filled_here(word);
+    return listed;
+  }
   std::vector<NodeInfo> running_nodes() const override { return running_; }
   int nodes_max() const override { return d_->nodes_max; }
   Result<void> fits(int nodes) const override {
@@ -241,7 +261,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
 
   ProgramConnectorOptions program_options() const {
     return {.errors = std::shared_ptr<const ErrorTable>(d_, &d_->errors),
-            .ops = d_->ops,
+            .first_request = first_request(*d_),
             .concurrent = d_->concurrent,
             .sequential_reads = claims().read == ReadLevel::kSequential};
   }

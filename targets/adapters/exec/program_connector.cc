@@ -15,13 +15,6 @@ namespace {
 
 constexpr Nanos kSilentProgramTimeout = seconds(5);  // for a status or a hash
 
-// Last in the search path, so that a copy beside the client comes first.
-void add_python_library(std::map<std::string, std::string>& env) {
-  const char* inherited = std::getenv("PYTHONPATH");
-  std::string& path = env.try_emplace("PYTHONPATH", inherited ? inherited : "").first->second;
-  path += (path.empty() ? "" : ":") + share_folder() + "/libraries/python";
-}
-
 class ProgramConnector : public Connector {
  public:
   explicit ProgramConnector(ProgramConnectorOptions options) : options_(std::move(options)) {}
@@ -140,7 +133,7 @@ class ProgramConnector : public Connector {
     if (pool) return *pool;
     ClientPool::Options options;
     options.start = [this, &loop, node] { return new_session(loop, node); };
-    options.first_request = first_look(options_.ops, Symbol("assay-trial"));  // no workload uses it
+    options.first_request = options_.first_request;
     pool = std::make_shared<ClientPool>(loop, std::move(options));
     return *pool;
   }
@@ -165,6 +158,12 @@ class ProgramConnector : public Connector {
 
 std::unique_ptr<Connector> make_program_connector(ProgramConnectorOptions options) {
   return std::make_unique<ProgramConnector>(std::move(options));
+}
+
+void add_python_library(std::map<std::string, std::string>& env) {
+  const char* inherited = std::getenv("PYTHONPATH");
+  std::string& path = env.try_emplace("PYTHONPATH", inherited ? inherited : "").first->second;
+  path += (path.empty() ? "" : ":") + share_folder() + "/libraries/python";
 }
 
 std::string share_folder() {

@@ -13,13 +13,16 @@ namespace assay::exec {
 struct ProgramConnectorOptions {
   std::function<ProgramSpec(const NodeInfo&)> program;  // called only between begin() and end()
   std::shared_ptr<const ErrorTable> errors;
-  std::vector<Symbol> ops;  // that it serves
+  Op first_request = {.f = f::read, .key = Symbol("assay-trial")};  // of each session
   bool concurrent = false;
   bool sequential_reads = false;
   std::vector<std::string> files;  // Connector::files
 };
 
 std::unique_ptr<Connector> make_program_connector(ProgramConnectorOptions options);
+
+// Last in the search path, so that a copy beside the program comes first.
+void add_python_library(std::map<std::string, std::string>& env);
 
 // PREFIX/share/assay; the build tree has the same layout (cmake/package.cmake).
 std::string share_folder();

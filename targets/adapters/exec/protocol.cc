@@ -7,6 +7,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/routing.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/vocabulary.h"
@@ -221,6 +222,11 @@ std::string request_line(int64_t id, const Op& op, const RequestTo& to) {
   return out += "}\n";
 }
 
+bool has_special_meaning(Symbol op) {
+  const Symbol others[] = {f::list, f::txn, f::watch, f::compact, f::status, kHashOp, kCloseOp};
+  return is_multi_step(op) || is_api_call(op) || is_lease_call(op) || is_message_call(op) || std::ranges::count(others, op) > 0;
+}
+
 std::string close_line(int64_t id, int64_t session) {
   return fmt::format("{{\"id\":{},\"f\":\"{}\",\"session\":{}}}\n", id, kCloseOp.text(), session);
 }
@@ -293,6 +299,9 @@ static Result<Op> with_results(Op done, const Answer& answer) {
 static bool forgets(const Op& op, const Value& answered) {
   return op.f == f::cas ? answered.is_null() : op.f == f::write && answered != op.value;
 }
+static bool returns_value(Symbol f) {
+  return f == f::read || f == f::dequeue || f == f::generate || f == f::read_set || f == f::read_counter || f == f::read_balances;
+}
 static bool is_change(Symbol f) {
   return f == f::write || f == f::cas || f == f::delete_ || f == f::enqueue || f == f::ack;
 }
@@ -309,14 +318,14 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
   }
   if (answer.type == OpType::kOk) {
     if (answer.error) return lie("wrote an ok response with an error");
-    if ((op.f == f::read || op.f == f::dequeue) && !answer.value)
+    if (returns_value(op.f) && !answer.value)
       return lie(fmt::format("returned an ok {} without a value", op.f.text()));
     if (is_multi_step(op.f) && !answers_steps(op, answer.value.value_or(Value())))
       return lie(fmt::format("answered a {}: expected the request's steps with the {} in each read, found {}",
                              op.f.text(), op.f == f::list_txn ? "list" : "value",
                              answer.value ? shown(std::string_view(answer.value->to_json())) : "no value"));
     Op done = complete(op, OpType::kOk);
-    if (answer.value && !is_change(op.f)) done.value = *answer.value;
+    if ((answer.value || declares_change(op.extra).has_value()) && !is_change(op.f)) done.value = answer.value.value_or(Value());
     done.revision = answer.revision;
     done.at = answer.at;
     Result<Op> whole = with_results(std::move(done), answer);

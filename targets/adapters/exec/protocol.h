@@ -66,4 +66,7 @@ Result<Answer> parse_answer(std::string_view line);
 // The completion of an operation by an answer that is no event. Errors as above.
 Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& errors);
 
+// Whether Assay reads more into such an operation than its key and its value.
+bool has_special_meaning(Symbol op);
+
 }  // namespace assay::exec

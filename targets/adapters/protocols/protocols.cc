@@ -76,7 +76,8 @@ exec::ClientProtocol script_protocol(const ScriptProtocol& script) {
 
 ScriptProtocol postgres_script() {
   return {.name = "postgres",
-          .ops = {f::read, f::write, f::cas, f::delete_, f::list_txn, f::register_txn},
+          .ops = with_stock_calls(
+              {f::read, f::write, f::cas, f::delete_, f::list_txn, f::register_txn}),
           .command = {"sql_client.py", "postgres"},
           .choices = {{"isolation",
                        {"serializable", "repeatable-read", "read-committed", "read-uncommitted"}},

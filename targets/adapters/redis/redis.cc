@@ -62,7 +62,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
         .value_bytes_max = 512 << 20,
         .leader_only = !settings_.any_node_reads};
   }
-  std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
+  std::vector<Symbol> ops() const override { return with_stock_calls({f::read, f::write, f::cas, f::delete_}); }
   TargetSettings drawn() const override { return drawn_; }
   Result<void> fits(int nodes) const override {
     if (settings_.wait < nodes) return {};

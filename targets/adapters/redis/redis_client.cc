@@ -23,6 +23,22 @@ if (redis.call('GET', KEYS[1]) or '') ~= ARGV[1] then return 0 end
 if ARGV[2] == '' then redis.call('DEL', KEYS[1]) else redis.call('SET', KEYS[1], ARGV[2]) end
 return 1)";
 
+constexpr const char* kTransferScript = R"(#!lua
+redis.call('HINCRBY', KEYS[1], ARGV[1], -ARGV[3])
+return redis.call('HINCRBY', KEYS[1], ARGV[2], ARGV[3]))";
+
+// The body of a script that returns the result as JSON; null for any other operation.
+const char* stock_read_script(Symbol call) {
+  if (call == f::read_counter) return "return redis.call('GET', KEYS[1]) or '0'";
+  if (call == f::read_set) return "return '[' .. table.concat(redis.call('SMEMBERS', KEYS[1]), ',') .. ']'";
+  if (call != f::read_balances) return nullptr;
+  return R"(local all, balances = redis.call('HGETALL', KEYS[1]), {}
+for i = 1, #all, 2 do balances[all[i]] = tonumber(all[i + 1]) end
+return cjson.encode(balances))";
+}
+
+bool only_reads(Symbol call) { return call == f::read || stock_read_script(call) != nullptr; }
+
 std::string stored(const Value& value) { return value.is_null() ? "" : value.to_json(); }
 
 // --- What comes back -----------------------------------------------------------------------------
@@ -113,8 +129,8 @@ class RedisClient : public Client {
       const auto redirect = redis_redirect_of(reply, options_.cluster);
       if (redirect && redirects < kRedirectsMax) return follow(op, *redirect, redirects + 1, done);
       Op completion = redis_completion_of(op, reply);
-      const bool changed = completion.type == OpType::kOk && op.f != f::read;
-      if (changed && options_.wait > 0) return wait(op, node, done);
+      const bool changed = completion.type == OpType::kOk && !only_reads(op.f);
+      if (changed && options_.wait > 0) return wait(completion, node, done);
       // An error of the client's own node does not show that the key belongs there.
       const bool owns_key = redirects > 0 || (reply.fate == Fate::kAnswered && reply.kind != Kind::kError);
       done(owns_key ? served_by(node, std::move(completion)) : std::move(completion));
@@ -166,6 +182,14 @@ RedisCommand redis_command_of(const Op& op, const RedisClientOptions& options) {
     const auto& values = op.value.as_array();
     return {"EVAL", kCasScript, "1", key, stored(values[0]), stored(values[1])};
   }
+  if (const char* script = stock_read_script(op.f))
+    return {"EVAL", std::string(options.any_node_reads ? "#!lua flags=no-writes\n" : "#!lua\n") + script, "1", key};
+  if (op.f == f::add) return {"SADD", key, stored(op.value)};
+  if (op.f == f::increment) return {"INCRBY", key, stored(op.value)};
+  if (op.f == f::generate) return {"INCR", key};
+  if (op.f == f::transfer)
+    return {"EVAL", kTransferScript, "1", key, std::string(op.value.text_or("from", "")),
+            std::string(op.value.text_or("to", "")), stored(op.value["amount"])};
   if (op.f == f::delete_) return {"DEL", key};
   ASSAY_CHECK(op.f == f::write, "operation %s", std::string(op.f.text()).c_str());
   if (op.value.is_null()) return {"DEL", key};
@@ -196,9 +220,11 @@ Op redis_completion_of(const Op& op, const RedisReply& reply) {
     return meaning.definite ? failed(op, meaning.cls, reply.text)
                             : unknown(op, meaning.cls, reply.text);
   }
-  if (op.f == f::read) return read_completion(op, reply);
+  if (only_reads(op.f)) return read_completion(op, reply);
   if (op.f == f::cas) return cas_completion(op, reply);
-  return change_completion(op, reply);
+  Op done = change_completion(op, reply);
+  if (op.f == f::generate && done.type == OpType::kOk) done.value = Value(int64_t{reply.integer});
+  return done;
 }
 
 Op redis_wait_completion_of(const Op& op, const RedisClientOptions& options,

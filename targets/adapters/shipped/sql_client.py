@@ -6,6 +6,7 @@ Every change runs in an explicit transaction, so only an error at COMMIT leaves 
 """
 import argparse
 import importlib
+import os
 import sys
 from abc import ABC, abstractmethod
 from contextlib import suppress
@@ -13,6 +14,10 @@ from typing import Any
 
 from assay_client import (Fail, Info, Json, Session, Unsuccessful, add_credentials, decode, encode,
                           serve)
+
+STOCK_CALLS = {"add", "read-set", "increment", "read-counter", "generate", "transfer",
+               "read-balances"}
+TRANSACTIONS = {"list-txn", "register-txn", "transfer", "read-balances"}
 
 
 def decode_list(text: str | None) -> list[Any]:
@@ -185,12 +190,38 @@ class Sql(Session):
         """
         self.upsert(key, None, f"CONCAT({self.database.old}, ' ')")
 
+    def rows_of(self, key: str) -> Json:
+        """The elements of a set and the accounts of a bank have a row each."""
+        self.cursor.execute(f"SELECT k, v FROM {self.table} WHERE k LIKE %s", (key + "/%",))
+        return {os.fsdecode(k)[len(key) + 1:]: decode(v) for k, v in self.cursor.fetchall()}
+
+    def run_stock_call(self, f: str, key: str, value: Any) -> Any:
+        old, new = self.database.old, self.database.new
+        if f == "read-set":
+            return list(self.rows_of(key).values())
+        if f == "read-balances":
+            return self.rows_of(key)
+        if f == "add":
+            self.upsert(f"{key}/{value}", value, new)
+        if f in ("increment", "generate"):
+            self.upsert(key, 1 if value is None else value,
+                        f"CAST({old} AS DECIMAL(20)) + CAST({new} AS DECIMAL(20))")
+        if f == "transfer":  # reads and then writes, so that isolation is what protects it
+            changes = {f"{key}/{value['from']}": -value["amount"],
+                       f"{key}/{value['to']}": value["amount"]}
+            balances = {account: self.read(account) or 0 for account in sorted(changes)}
+            for account, balance in balances.items():
+                self.upsert(account, balance + changes[account], new)
+        return self.read(key) or 0 if f in ("read-counter", "generate") else None
+
     def run(self, request: Json) -> Json | None:
         """Returns None for a CAS that found another value."""
         f, key = request["f"], request.get("key", "")
         value: Any = request.get("value")
         if f == "read":
             return {"value": self.read(key)}
+        if f in STOCK_CALLS:
+            return {"value": self.run_stock_call(f, key, value)}
         if f.endswith("-txn"):
             return {"value": [self.run_step(step, f == "list-txn") for step in value]}
         self.touch(key)
@@ -207,15 +238,17 @@ class Sql(Session):
         try:
             return self.execute(request)
         except self.errors as error:
-            raise self.failure(error, request["f"].endswith("-txn"))
+            raise self.failure(error, request["f"] in TRANSACTIONS)
 
     def execute(self, request: Json) -> Json:
         if request["f"] == "status":
             is_replica = self.database.is_replica(self.cursor)
             self.cursor.execute("SELECT 1")
             return {"value": {"role": "follower" if is_replica else "leader"}}
-        is_txn = request["f"].endswith("-txn")
-        writes = any(s[0] != "r" for s in request["value"]) if is_txn else request["f"] != "read"
+        is_txn = request["f"] in TRANSACTIONS
+        writes = not request["f"].startswith("read")
+        if request["f"].endswith("-txn"):
+            writes = any(step[0] != "r" for step in request["value"])
         options = self.database.options
         if self.on_replica and (writes or options.reads != "replica"):
             self.on_replica = self.database.is_replica(self.cursor)  # it may have been promoted

@@ -2,8 +2,10 @@
 
 Subclass Workload with `next`, and with `step`, `check` or both. Pass the class to serve().
 """
+import faulthandler
 import inspect
 import json
+import signal
 import sys
 from dataclasses import dataclass
 from random import Random
@@ -94,6 +96,7 @@ def _describe(workload: Workload, request: Json) -> Json:
 def serve(new_workload: type[Workload]) -> None:
     """Answers requests until the input ends. From here on, print() goes to standard error."""
     output, sys.stdout = sys.stdout, sys.stderr
+    faulthandler.register(signal.SIGQUIT)  # Assay sends it to a program that hangs
     workload = new_workload()
     answers = {"describe": _describe, "draw": _draw, "step": _step, "check": _check}
     for line in sys.stdin.buffer:

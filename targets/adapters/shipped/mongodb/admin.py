@@ -1,11 +1,12 @@
 #!/usr/bin/python3
 """admin.py ADDRESSES COMMAND ARGUMENT...: sets up a MongoDB cluster, and moves its chunks."""
+import importlib
 import random
 import sys
 from pathlib import Path
 from typing import Any, Callable
 
-import pymongo
+pymongo = importlib.import_module("pymongo")  # it has no type stubs
 
 COLLECTION = "assay.kv"
 BUCKETS = 4  # each is a chunk; an _id starts with the number of its bucket

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """client.py W ADDRESS=NODE,...: Assay client for MongoDB (docs/stores/mongodb.md)."""
+import importlib
 import itertools
 import sys
 import threading
@@ -8,10 +9,10 @@ import zlib
 from contextlib import suppress
 from typing import Any
 
-import bson
-import pymongo
 from admin import BUCKETS, owners
 from assay_client import Fail, Info, Json, Session, Unsuccessful, decode, encode, serve
+
+bson, pymongo = map(importlib.import_module, ("bson", "pymongo"))  # they have no type stubs
 
 WRITE_CONCERN = {"w": int(sys.argv[1]) if sys.argv[1].isdigit() else sys.argv[1]}
 NODES = dict(pair.split("=") for pair in sys.argv[2].split(","))

@@ -1,0 +1,55 @@
+// Operations of a store's own API (docs/own-workloads.md). Their names tell Assay nothing, so each
+// invocation says in its extra field "call_effect" whether it "changes" or only "observes".
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "checkers/history/op.h"
+
+namespace assay {
+
+namespace f {
+inline const Symbol read_set{"read-set"}, increment{"increment"}, read_counter{"read-counter"};
+inline const Symbol transfer{"transfer"}, read_balances{"read-balances"}, generate{"generate"};
+}  // namespace f
+
+// These operations and those of the stock workloads.
+inline std::vector<Symbol> with_stock_calls(std::vector<Symbol> ops) {
+  ops.insert(ops.end(), {f::add, f::read_set, f::increment, f::read_counter, f::transfer,
+                         f::read_balances, f::generate});
+  return ops;
+}
+
+struct OwnCall {
+  Symbol f;
+  bool changes = true;
+  // The name in histories, where a checker of Jepsen's workloads expects another. The extra field
+  // "call" then holds the one that clients get.
+  Symbol recorded_as = {};
+
+  Op with(Value value = {}) const {
+    Value::Object extra{{Symbol("call_effect"), changes ? "changes" : "observes"}};
+    if (!recorded_as.empty()) extra.emplace_back(Symbol("call"), f);
+    return {.f = recorded_as.empty() ? f : recorded_as,
+            .value = std::move(value),
+            .extra = Value::object(std::move(extra))};
+  }
+};
+
+// Nothing for a built-in operation.
+inline std::optional<bool> declares_change(const Value& invoke_extra) {
+  const Value& effect = invoke_extra["call_effect"];
+  return effect.is_string() ? std::optional(effect.as_text() != "observes") : std::nullopt;
+}
+
+// Members of a history's header: the names of the workloads that the target lists, and the run's
+// own as {"name", "checker"}. Without "checker", a program checks it.
+inline constexpr const char* kListedWorkloads = "listed_workloads";
+inline constexpr const char* kOwnWorkload = "own_workload";
+
+inline bool needs_workload_program(const Value& header) {
+  return header[kOwnWorkload].is_object() && header[kOwnWorkload]["checker"].is_null();
+}
+
+}  // namespace assay

@@ -1,0 +1,185 @@
+// workload: a history of a store's own operations passes its workload's check, which is a program
+// or the checker of one of Jepsen's workloads. The verdict has one child, named after the workload.
+#include <algorithm>
+
+#include "checkers/check_model.h"
+#include "checkers/findings.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/own_calls.h"
+#include "checkers/history/vocabulary.h"
+#include "checkers/linearizable/register/key_history.h"
+#include "checkers/program/alterations.h"
+#include "checkers/program/program_model.h"
+#include "checkers/registry.h"
+#include "checkers/words.h"
+
+namespace assay::own_workload {
+namespace {
+
+Value as_program_sees(const Operation& op) {
+  Value::Object members{{Symbol("id"), static_cast<int64_t>(op.id())},
+                        {Symbol("process"), op.process().id},
+                        {Symbol("f"), op.f()},
+                        {Symbol("value"), op.argument()},
+                        {Symbol("type"), to_string(op.type())},
+                        {Symbol("result"), op.type() == OpType::kOk ? op.result() : Value()},
+                        {Symbol("final"), phase_of(op) == "final"},
+                        {Symbol("start"), static_cast<int64_t>(op.invoke_position())}};
+  if (op.type() != OpType::kInfo)
+    members.emplace_back(Symbol("end"), static_cast<int64_t>(op.return_position()));
+  return Value::object(std::move(members));
+}
+
+class ProgramCheck {
+ public:
+  ProgramCheck(WorkloadProgram& program, Value description, const History& history,
+               const Budget& budget)
+      : program_(program),
+        description_(std::move(description)),
+        history_(history),
+        budget_(budget),
+        model_(program, description_, history) {}
+
+  Verdict run() {
+    if (!has("step") && !has("check")) program_.fail("has neither a step nor a check");
+    Verdict verdict = decide(history_, budget_);
+    model_.confirm_answers(verdict.safety == Safety::kInvalid ? 100'000 : 2'000);
+    if (verdict.safety == Safety::kValid && !program_.failure()) require_a_rejection(verdict);
+    return verdict;
+  }
+
+ private:
+  bool has(const char* method) const { return description_.bool_or(method, false); }
+
+  Verdict decide(const History& history, const Budget& budget) {
+    Verdict checked = has("check") ? check_keys(history) : Verdict();
+    return has("step") && checked.safety == Safety::kValid ? model_.check(history, budget)
+                                                           : checked;
+  }
+
+  Verdict check_keys(const History& history) {
+    Verdict verdict;
+    Findings findings(history, verdict, "history");
+    const auto keys = linearizable::group_by_key(history);
+    for (const linearizable::KeyGroup& key : keys) {
+      if (program_.failure() || is_out_of_time(budget_, verdict)) break;
+      if (auto finding = check_key(history, key)) findings.add(key.key, std::move(*finding));
+    }
+    findings.conclude();
+    if (verdict.reason.empty())
+      verdict.reason = "the workload's check holds on " + counted(keys.size(), "key", "keys");
+    return verdict;
+  }
+
+  std::optional<Finding> check_key(const History& history, const linearizable::KeyGroup& key) {
+    Value::Array ops;
+    for (const uint32_t id : key.ids) ops.push_back(as_program_sees(history[id]));
+    const Value::Object request{{Symbol("history"), Value::array(std::move(ops))}};
+    const auto answer = program_.ask("check", request), again = program_.ask("check", request);
+    if (!answer || !again) return std::nullopt;
+    const Value &text = (*answer)["violation"], &witness = (*answer)["witness"];
+    if (text.is_null() != (*again)["violation"].is_null())
+      program_.fail(
+          fmt::format("is not deterministic: its check both passed and failed on the key {:?}",
+                      key.key.text()));
+    if (*answer == Value::object({{Symbol("violation"), Value()}})) return std::nullopt;
+    const auto is_of_key = [&](const Value& id) {
+      return id.is_int() && std::ranges::count(key.ids, id.as_int()) > 0;
+    };
+    if (!text.is_string() || !witness.is_array() ||
+        !std::ranges::all_of(witness.as_array(), is_of_key)) {
+      program_.fail_with_answer(
+          R"({"violation": null} or {"violation": text, "witness": [id, ...]})", *answer);
+      return std::nullopt;
+    }
+    std::set<uint32_t> ids;
+    for (const Value& id : witness.as_array()) ids.insert(static_cast<uint32_t>(id.as_int()));
+    return Finding{.anomaly = "broken invariant",
+                   .headline = fmt::format("{:.500}", text.as_text()),
+                   .operations = {ids.begin(), ids.end()},
+                   .assumes_failures = true};
+  }
+
+  void require_a_rejection(Verdict& verdict) {
+    Budget silent = budget_;
+    silent.explains = false;
+    bool rejected = false;
+    rejects_an_alteration(history_, [&](const History& altered) {
+      // A program may throw at a result that no store returns, which is no acceptance either.
+      rejected = decide(altered, silent).safety == Safety::kInvalid || program_.failure();
+      program_.forget_failure();
+      return rejected || budget_.exhausted();
+    });
+    if (!rejected && !is_out_of_time(budget_, verdict))
+      nothing_judged("the workload program also accepts this history with altered results",
+                     "a result that the program could reject",
+                     "compare results in its step or check", verdict);
+  }
+
+  WorkloadProgram& program_;
+  const Value description_;
+  const History& history_;
+  const Budget& budget_;
+  ProgramModel model_;
+};
+
+Verdict check_with_program(const History& history, const Budget& budget) {
+  if (budget.program == nullptr)
+    return {.safety = Safety::kUnknown,
+            .reason =
+                "only the workload's program can check this history, and Assay runs none that a "
+                "history names",
+            .facts = {
+                {std::string(fact::kRemedy), "name the program: `assay check --model ./PROGRAM`"}}};
+  const auto description = budget.program->ask("describe");
+  Verdict verdict =
+      description ? ProgramCheck(*budget.program, *description, history, budget).run() : Verdict();
+  if (const auto& failure = budget.program->failure())
+    return {.safety = Safety::kUnknown, .reason = failure->message};
+  return verdict;
+}
+
+class WorkloadChecker : public Checker {
+ public:
+  std::string_view name() const override { return "workload"; }
+  std::string_view summary() const override {
+    return "a store's own operations pass the check of their workload";
+  }
+  bool applies(const History& history) const override {
+    return history.header().raw[kOwnWorkload].is_object();
+  }
+  Result<void> accepts(const History& history) const override {
+    if (needs_workload_program(history.header().raw)) return keys_fit(history, nullptr);
+    const Checker* stock = stock_checker(history);
+    if (stock != nullptr && stock != this && stock->applies(history))
+      return stock->accepts(history);
+    return input_error(fmt::format("{}: expected the checker of the history's model, found {:.80}",
+                                   kOwnWorkload, history.header().raw[kOwnWorkload].to_json()));
+  }
+  Verdict check(const History& history, const Budget& budget) const override {
+    const Checker* stock = stock_checker(history);
+    Verdict part =
+        stock != nullptr ? stock->check(history, budget) : check_with_program(history, budget);
+    part.name = history.header().raw[kOwnWorkload].text_or("name", "program");
+    Verdict verdict{.name = "workload", .reason = part.reason};
+    verdict.add(std::move(part));
+    return verdict;
+  }
+
+ private:
+  static const Checker* stock_checker(const History& history) {
+    return find_checker(history.header().raw[kOwnWorkload].text_or("checker", ""));
+  }
+};
+
+}  // namespace
+}  // namespace assay::own_workload
+
+namespace assay {
+
+const Checker& workload_checker() {
+  static const own_workload::WorkloadChecker checker;
+  return checker;
+}
+
+}  // namespace assay

@@ -1,0 +1,101 @@
+// Stock workloads and workload programs in runs and certificates.
+#include <gmock/gmock.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay::e2e {
+namespace {
+
+class OwnWorkloads : public testing::Test {
+ protected:
+  void SetUp() override { ASSAY_SKIP_IF(prerequisites::missing_program("redis-server")); }
+
+  void write(const std::string& name, const std::string& text) const {
+    std::ofstream(scratch_.path() + "/" + name) << text;
+  }
+  void describe(const std::string& members) const {
+    write(
+        "one.json",
+        R"({"name": "one", "nodes_max": 1, "client": {"protocol": "resp"}, "claims": {"read": "linearizable"},
+      "start": ["redis-server", "--port", "{client_port}", "--protected-mode", "no"], )" +
+            members + "}");
+  }
+  std::string expect_exit(int code, std::vector<std::string> arguments) const {
+    Launch launch = assay(std::move(arguments));
+    launch.folder = scratch_.path();
+    const Ended ended = run(launch);
+    EXPECT_EQ(ended.code, code) << ended.out << ended.err;
+    return ended.out + ended.err;
+  }
+
+  ScratchFolder scratch_;
+};
+
+TEST_F(OwnWorkloads, StockOnesPassWithTheirOwnCallsAndOnCompareAndSet) {
+  for (const std::string ops : {"", R"("ops": ["read", "write", "cas"], )"}) {
+    describe(ops + R"("workloads": {"set": {}, "counter": {}, "bank": {}, "unique-ids": {}})");
+    EXPECT_THAT(expect_exit(0, {"try", "./one.json"}), testing::HasSubstr("workload unique-ids"));
+    expect_exit(0, {"run", "--target", "./one.json", "--workload", "bank", "--nemesis", "none",
+                    "--time-limit", "1s"});
+  }
+  expect_exit(0, {"run", "--target", "memory", "--workload", "long-fork", "--time-limit", "1s"});
+}
+
+TEST_F(OwnWorkloads, StockOnesNoticeAStoreThatForgets) {
+  describe(R"("scratch": [])");
+  for (const std::string workload : {"set", "counter", "unique-ids"})
+    EXPECT_THAT(expect_exit(1, {"run", "--target", "./one.json", "--workload", workload,
+                                "--nemesis", "kill", "--time-limit", "1s", "--max-faults", "1"}),
+                testing::HasSubstr("(workload/" + workload + ")"));
+}
+
+TEST_F(OwnWorkloads, EachProgramHasItsRowAndOnlyANamedOneRunsLater) {
+  write("model.py", R"(import sys
+from assay_workload import *
+open("ran", "w")
+class W(Workload):
+    def next(self, random, index): return random.choice([("read", None), ("write", index % 5)])
+    def step(self, s, f, v): return (s, s) if f == "read" else (v + len(sys.argv) - 1, v)
+serve(W))");
+  describe(R"("ops": [], "workloads": {
+    "right": {"command": ["python3", "{bin}/model.py"], "ops": {"write": "changes", "read": "observes"}},
+    "wrong": {"command": ["python3", "{bin}/model.py", "x"], "ops": {"write": "changes", "read": "observes"}}})");
+  write(
+      "p.json",
+      R"({"cases": [{"name": "w", "each_listed_workload": true, "nemesis": "pause", "time_limit": "2s", "rate": 200}]})");
+  EXPECT_THAT(expect_exit(1, {"try", "./one.json"}),
+              testing::HasSubstr("the model's read returns"));
+  const std::string said =
+      expect_exit(1, {"certify", "--target", "./one.json", "--profile", "p.json", "--out", "c"});
+  EXPECT_THAT(said, testing::ContainsRegex("\nVALID +Workload: right"));
+  EXPECT_THAT(said, testing::HasSubstr("the store violates workload/wrong"));
+  EXPECT_THAT(text_of_file(scratch_.path() + "/c/latest/certificate.json"),
+              testing::HasSubstr("/model.py"));
+  expect_exit(0, {"run", "--target", "./one.json", "--nemesis", "none", "--time-limit", "1s"});
+
+  EXPECT_TRUE(std::filesystem::remove(scratch_.path() + "/ran"));
+  EXPECT_THAT(expect_exit(0, {"verify", "c/latest"}),
+              testing::HasSubstr("2 of a workload program"));
+  expect_exit(2, {"check", "latest"});
+  expect_exit(0, {"report", "latest"});
+  EXPECT_FALSE(std::filesystem::exists(scratch_.path() + "/ran"));
+  expect_exit(0, {"check", "latest", "--model", "./model.py"});
+}
+
+TEST_F(OwnWorkloads, AMistakeInTheDescriptionIsAnInputError) {
+  for (const std::string workloads :
+       {R"("x": {})", R"("long-fork": {})",
+        R"("x": {"command": ["p"], "ops": {"write": "changes"}})",
+        R"("register": {"command": ["p"], "ops": {"read": "observes"}})",
+        R"("x": {"command": ["p"], "ops": {"zrange": "observes"}})"}) {
+    describe(R"("workloads": {)" + workloads + "}");
+    EXPECT_THAT(expect_exit(254, {"try", "./one.json"}), testing::HasSubstr(": workloads."));
+  }
+}
+
+}  // namespace
+}  // namespace assay::e2e

@@ -1,0 +1,49 @@
+// Workloads of a store's own operations (docs/own-workloads.md): Jepsen's stock ones, and programs.
+#pragma once
+
+#include <functional>
+
+#include "checkers/history/own_calls.h"
+#include "checkers/program/workload_program.h"
+#include "workloads/workload.h"
+
+namespace assay {
+
+struct OwnWorkloadDesign {
+  std::string name, summary;
+  std::vector<Symbol> ops;  // that clients get
+  // Some of a key's operations, from the one with this index on; the first has 1.
+  std::function<Result<std::vector<Op>>(Symbol key, int64_t index, Rng& rng)> draw;
+  std::function<Op(Symbol key)> look;  // for final reads and probes
+  bool keeps_keys = false;             // instead of retiring them
+  std::string checker = {};            // empty: the program checks
+  Value::Object header = {};           // what that checker needs
+  std::shared_ptr<WorkloadProgram> program = {};
+};
+
+class OwnWorkload final : public Workload {
+ public:
+  explicit OwnWorkload(OwnWorkloadDesign design) : design_(std::move(design)) {}
+
+  const OwnWorkloadDesign& design() const { return design_; }
+  Op look_at(Symbol key) const;
+
+  std::string_view name() const override { return design_.name; }
+  std::string_view summary() const override { return design_.summary; }
+  std::vector<Symbol> ops() const override { return design_.ops; }
+  std::vector<std::string> checkers() const override;
+  Value header() const override;
+  bool contends(const std::map<std::string, std::string>&) const override { return false; }
+  Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override;
+
+ private:
+  OwnWorkloadDesign design_;
+};
+
+std::vector<OwnWorkloadDesign> stock_workloads(Replicas replicas = Replicas::kCurrent);
+
+// One of the calls observes. The program is not asked before the first operation is drawn.
+OwnWorkloadDesign program_workload(const std::string& name, const std::vector<OwnCall>& calls,
+                                   const std::shared_ptr<WorkloadProgram>& program);
+
+}  // namespace assay
