@@ -420,11 +420,14 @@ class Cli {
 
   void define_init() {
     CLI::App* sub = define("init", "write a working store description and client to start from", [this] {
-      return init_verb(topic_, language_ == "go" ? ClientLanguage::kGo : ClientLanguage::kPython, image_);
+      if (language_ == "go") init_.language = ClientLanguage::kGo;
+      if (language_ == "java") init_.language = ClientLanguage::kJava;
+      return init_verb(topic_, init_);
     });
     sub->add_option("NAME", topic_, "name of the store, and the directory to create")->required();
-    sub->add_option("--image", image_, "start from this container image or root directory")->type_name("REF");
-    sub->add_option("--language", language_, "of the client: python (default) or go")->check(CLI::IsMember({"python", "go"}));
+    sub->add_option("--image", init_.image, "start from this container image or root directory")->type_name("REF");
+    sub->add_option("--language", language_, "of the client: python (default), go or java")->check(CLI::IsMember({"python", "go", "java"}));
+    sub->add_flag("--workload", init_.workload, "also write a workload program for a custom operation");
   }
 
   void define_try() {
@@ -888,7 +891,7 @@ class Cli {
   bool quiet_ = false, verbose_ = false, no_color_ = false;
   std::string spec_path_, seed_, seeds_, topic_;
   std::string language_;
-  std::optional<std::string> image_;
+  InitOptions init_;
   std::vector<std::string> topic_words_;
   GivenFlags flags_;
   RunArgs run_;

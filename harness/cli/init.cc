@@ -34,7 +34,7 @@ std::string json_list(const std::vector<std::string>& texts) {
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
-// What replaces "start" in the starter's description.
+// What replaces "options" and "start" in the starter's description.
 std::string image_members(const Image& image) {
   const ImageConfig& config = image.config;
   const auto source = image_source(image.reference);
@@ -51,48 +51,102 @@ std::string image_members(const Image& image) {
 }
 
 void print_image_steps(const Image& image, const std::string& description,
-                       const std::string& client) {
+                       const std::string& client, const std::string& build) {
   const ImageConfig& config = image.config;
   fmt::print(
       "\nThe image's entry point is {}, its user {:?}, and its ports {}.\n"
       "In {},\n"
       "  make the server listen on {{address}}:{{client_port}} and find its {{peers:...}},\n"
-      "  list every directory that holds data in \"data\", and correct \"claims\".\n"
+      "  list every directory that holds data in \"data\", and correct \"claims\" and \"status\".\n"
       "Then adapt {}, or name a built-in protocol as \"client\", and run:\n"
-      "  assay try {}\n",
+      "{}  assay try {}\n",
       config.entry_point, config.user.empty() ? "root" : config.user, config.ports, description,
-      client, description);
+      client, build, description);
+}
+
+// A client or a workload program.
+struct StarterProgram {
+  std::vector<std::string> files;  // the first is the one to adapt
+  std::string command;             // as JSON
+  std::string build;               // a shell command, or empty
+};
+
+StarterProgram client_program(ClientLanguage language) {
+  if (language == ClientLanguage::kGo)
+    return {{"client.go", "assay/assay.go"}, R"(["{bin}/client"])", "go build"};
+  if (language == ClientLanguage::kJava) {
+    // JVMs in different PID namespaces clash over /tmp/hsperfdata, and warn on standard output.
+    return {{"Client.java", "assay/Assay.java"},
+            R"(["java", "-XX:-UsePerfData", "-cp", "{bin}/client.jar", "Client"])",
+            "javac -d classes Client.java assay/Assay.java && jar cf client.jar -C classes ."};
+  }
+  return {{"client.py", "assay_client.py"}, R"(["python3", "{bin}/client.py"])", ""};
+}
+
+StarterProgram workload_program(ClientLanguage language) {
+  if (language == ClientLanguage::kGo) {
+    return {{"workload/getset.go", "assay/workload.go"},
+            R"(["{bin}/getset"])",
+            "go build -o getset ./workload"};
+  }
+  return {{"getset.py", "assay_workload.py"}, R"(["python3", "{bin}/getset.py"])", ""};
+}
+
+std::vector<StarterProgram> starter_programs(const InitOptions& options) {
+  std::vector<StarterProgram> programs{client_program(options.language)};
+  if (options.workload) programs.push_back(workload_program(options.language));
+  return programs;
+}
+
+std::string starter_description(const std::string& name, const InitOptions& options,
+                                const std::optional<Image>& image) {
+  std::string text = starter_text("starter.json");
+  replace_first(text, client_program(ClientLanguage::kPython).command,
+                client_program(options.language).command);
+  replace_first(text, "starter", name);
+  if (options.workload) {
+    constexpr std::string_view kWorkloads = R"("workloads": {{
+    "getset": {{"command": {}, "ops": {{"getset": "changes", "read": "observes"}}}}
+  }},
+  )";
+    text.insert(text.find(R"("claims": )"),
+                fmt::format(kWorkloads, workload_program(options.language).command));
+  }
+  if (image) {
+    const size_t begin = text.find(R"("options": )");
+    const size_t end = text.find('\n', text.find(R"("start": )"));
+    text.replace(begin, end - begin, image_members(*image));
+  }
+  return text;
 }
 
 // Paths and texts; the description comes first, then the client.
 std::vector<std::pair<std::string, std::string>> files_to_write(const std::string& name,
-                                                                ClientLanguage language,
+                                                                const InitOptions& options,
                                                                 const std::optional<Image>& image) {
-  std::string description = starter_text("starter.json");
-  std::vector<std::pair<std::string, std::string>> files{
-      {"client.py", starter_text("client.py")},
-      {"assay_client.py", starter_text("assay_client.py")}};
-  if (language == ClientLanguage::kGo) {
-    replace_first(description, R"("python3", "{bin}/client.py")", R"("{bin}/client")");
-    files = {{"client.go", starter_text("client.go")},
-             {"assay/assay.go", starter_text("assay.go")},
-             {"go.mod", "module client\n\ngo 1.19\n"}};
+  std::vector<std::pair<std::string, std::string>> files;
+  files.emplace_back(name + ".json", starter_description(name, options, image));
+  for (const StarterProgram& program : starter_programs(options)) {
+    for (const std::string& file : program.files)
+      files.emplace_back(file, starter_text(std::filesystem::path(file).filename().string()));
   }
-  replace_first(description, "starter", name);
-  if (image) {
-    const size_t start = description.find(R"("start": )");
-    description.replace(start, description.find('\n', start) - start, image_members(*image));
-  } else {
-    files.emplace_back("store.py", starter_text("store.py"));
-  }
-  files.emplace(files.begin(), name + ".json", description);
+  if (options.language == ClientLanguage::kGo)
+    files.emplace_back("go.mod", "module client\n\ngo 1.19\n");
+  if (!image) files.emplace_back("store.py", starter_text("store.py"));
   return files;
+}
+
+std::string build_steps(const std::string& folder, const InitOptions& options) {
+  std::string steps;
+  for (const StarterProgram& program : starter_programs(options)) {
+    if (!program.build.empty()) steps += fmt::format("  (cd {} && {})\n", folder, program.build);
+  }
+  return steps;
 }
 
 }  // namespace
 
-int init_verb(const std::string& folder, ClientLanguage language,
-              const std::optional<std::string>& reference) {
+int init_verb(const std::string& folder, const InitOptions& options) {
   const std::filesystem::path path = folder.substr(0, folder.find_last_not_of('/') + 1);
   const std::string name = path.filename();
   const auto reject = [&](std::string_view expected) {
@@ -106,8 +160,8 @@ int init_verb(const std::string& folder, ClientLanguage language,
   if (find_workload(name) || find_nemesis(name))
     return reject("a name that no workload or nemesis has");
   std::optional<Image> image;
-  if (reference) {
-    auto opened = open_image(*reference);
+  if (options.image) {
+    auto opened = open_image(*options.image);
     if (!opened) return fail(opened.error());
     image = std::move(*opened);
   }
@@ -116,7 +170,7 @@ int init_verb(const std::string& folder, ClientLanguage language,
     return reject(error ? "a directory that can be created (" + error.message() + ")"
                         : "a directory that does not exist yet");
 
-  const auto files = files_to_write(name, language, image);
+  const auto files = files_to_write(name, options, image);
   for (const auto& [file, text] : files) {
     const std::filesystem::path to = path / file;
     std::filesystem::create_directories(to.parent_path(), error);
@@ -125,17 +179,17 @@ int init_verb(const std::string& folder, ClientLanguage language,
     fmt::print("wrote {}\n", to.string());
   }
   if (image) {
-    print_image_steps(*image, path / files[0].first, files[1].first);
+    print_image_steps(*image, path / files[0].first, files[1].first, build_steps(path, options));
     return kExitValid;
   }
   fmt::print(
       "\nThese work as they are (they need python3):\n{1}"
       "  assay try {0}\n"
-      "  assay run --target {0} --nodes 3 --nemesis none --time-limit 10s\n"
-      "Then make \"start\" run your store instead of store.py, and adapt {2}.\n",
-      (path / files[0].first).string(),
-      language == ClientLanguage::kGo ? fmt::format("  (cd {} && go build)\n", path.string()) : "",
-      files[1].first);
+      "  assay run --target {0}{3} --nodes 3 --nemesis none --time-limit 10s\n"
+      "Then make \"start\" run your store instead of store.py, and adapt {2}{4}.\n",
+      (path / files[0].first).string(), build_steps(path, options), files[1].first,
+      options.workload ? " --workload getset" : "",
+      options.workload ? " and " + workload_program(options.language).files[0] : "");
   return kExitValid;
 }
 

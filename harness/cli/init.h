@@ -10,12 +10,16 @@
 
 namespace assay {
 
-enum class ClientLanguage : uint8_t { kPython, kGo };
+enum class ClientLanguage : uint8_t { kPython, kGo, kJava };
 
-// Creates `folder`, whose last component names the store. With an image, the description runs that
-// instead of the stand-in store. Returns the exit code.
-int init_verb(const std::string& folder, ClientLanguage language,
-              const std::optional<std::string>& image);
+struct InitOptions {
+  ClientLanguage language = ClientLanguage::kPython;
+  std::optional<std::string> image;  // the description runs it instead of the stand-in store
+  bool workload = false;             // also write a workload program
+};
+
+// Creates `folder`, whose last component names the store. Returns the exit code.
+int init_verb(const std::string& folder, const InitOptions& options);
 
 // Names and texts of targets/adapters/examples/starter and of the client libraries, embedded by the
 // build.

@@ -26,7 +26,7 @@ class DiskRun : public testing::Test {
     std::ofstream(description) << fmt::format(
         R"({{"name": "store", "nodes_max": 1, "ops": ["read", "write", "cas", "delete"],
             "claims": {{"read": "linearizable", "durable": "sync"}},
-            "client": {{"command": ["python3", "{0}/targets/adapters/examples/starter/client.py"],
+            "client": {{"command": ["python3", "{0}/harness/e2e/testdata/flawed/client.py"],
                         "concurrent": true}},
             "start": ["python3", "{0}/harness/e2e/testing_disk_store.py",
                       "{{address}}:{{client_port}}", "{{folder}}/data", "{1}"]}})",

@@ -1,4 +1,4 @@
-"""A one-node store for the starter's client: testing_disk_store.py ADDRESS DATA_DIRECTORY MODE
+"""A one-node store for testdata/flawed/client.py: testing_disk_store.py ADDRESS DATA_DIRECTORY MODE
 
 fsync, syncfs  append to a log and sync it with that call; both are correct
 no-sync        never syncs

@@ -108,11 +108,12 @@ TEST_F(Try, TheStarterConformsAlsoWithTwoRequestsAndWithout64BitIntegers) {
   for (const char* step : {"concurrent sessions |", "one session is stuck |", "cost per operation |"})
     EXPECT_NE(step_of(plain.json(), "fine", step), "") << step << plain.out;
 
-  // The client of b1c5eba, which has one program per worker.
-  std::string description = text_of_file(folder() + "/example.json");
-  const size_t object = description.find(R"({"command")");
-  description.replace(object, description.find("true}") + 5 - object, R"(["python3", "{bin}/client.py"])");
-  std::ofstream(folder() + "/example.json") << description;
+  // The client of b1c5eba, which has one program per worker, with a store that speaks its protocol.
+  fs::copy(source_dir() + "/harness/e2e/testdata/flawed/store.py", folder() + "/lines.py");
+  std::ofstream(folder() + "/example.json") << R"({"name": "example",
+    "start": ["python3", "{bin}/lines.py", "{address}:{client_port}", "{peers:{address}:{client_port}}", "{folder}", "none"],
+    "client": ["python3", "{bin}/client.py"], "ops": ["read", "write", "cas", "delete"],
+    "claims": {"read": "linearizable", "durable": "process", "failover": false, "quorum_writes": false}})";
   std::string client = text_of_file(source_dir() + "/harness/e2e/testdata/released_client.txt");
   client.insert(client.rfind("main()"), R"(
 def perform(connection, request, send=perform):
@@ -144,12 +145,25 @@ TEST_F(Try, TheGoStarterConforms) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
+TEST_F(Try, TheJavaStarterConforms) {
+  for (const char* program : {"python3", "javac"}) {
+    ASSAY_SKIP_IF(prerequisites::missing_program(program));
+  }
+  const Ended made = e2e::run(assay({"init", folder(), "--language", "java"}));
+  ASSERT_EQ(made.code, 0) << made.err;
+  const size_t step = made.out.find("(cd ");
+  const Ended built = e2e::run({.argv = {"/bin/sh", "-c", made.out.substr(step, made.out.find('\n', step) - step)}});
+  ASSERT_EQ(built.code, 0) << built.err;
+  const Ended ended = try_target(folder() + "/example.json");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+}
+
 TEST_F(Try, SessionsThatWaitForEachOtherAreNamed) {
   ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
   ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);
   const std::string client = text_of_file(folder() + "/client.py");
   // What follows the TCP connect, the method under one lock, and where a session then blocks others.
-  const char* handshake = "self.call({'key': 'handshake'})";
+  const char* handshake = "self.call('/kv', {'key': 'handshake'})";
   const std::tuple<std::string, std::string, std::string> rows[] = {
       {"time.sleep(0.02)", "perform", "connecting"},
       {handshake, "connect", "connecting"},
@@ -175,7 +189,7 @@ TEST_F(Try, ASlowConnectIsNotTakenForWaiting) {
   ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
   ASSERT_EQ(e2e::run(assay({"init", folder()})).code, 0);
   std::string client = text_of_file(folder() + "/client.py");
-  client.insert(client.find("        self.socket = "), "        __import__('time').sleep(0.45)\n");
+  client.insert(client.find("        self.http = "), "        __import__('time').sleep(0.45)\n");
   std::ofstream(folder() + "/client.py") << client;
   const Ended ended = try_target(folder() + "/example.json");
   EXPECT_NE(step_of(ended.json(), "not tried", "one session is stuck |"), "") << ended.out << ended.err;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The store of `assay init` with one flaw: store.py ADDRESS ALL_ADDRESSES FOLDER FLAW[+FLAW]
+"""A store with a fixed primary and one flaw: store.py ADDRESS ALL_ADDRESSES FOLDER FLAW[+FLAW]
 
 none         correct, and syncs each write
 deaf         followers read their own copy; one that misses an update never gets another
