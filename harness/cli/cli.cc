@@ -704,7 +704,7 @@ class Cli {
         ->required();
     add_read(*sub, check_.read);
     sub->add_option("-m,--model", check_.model,
-                    "model of the data (see `assay list models`; default: from the history header, otherwise inferred)");
+                    "model of the data, or the path of a workload program (see `assay list models`; default: from the history header, otherwise inferred)");
     sub->add_option("--initial", check_.initial,
                     "initial value of every key, or an object mapping keys to values (default null)")
         ->type_name("JSON");

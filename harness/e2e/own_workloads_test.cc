@@ -86,6 +86,20 @@ serve(W))");
   expect_exit(0, {"check", "latest", "--model", "./model.py"});
 }
 
+TEST_F(OwnWorkloads, TheStartersProgramPasses) {
+  expect_exit(0, {"init", "s", "--workload"});
+  expect_exit(0, {"run", "--target", "s/s.json", "--workload", "getset", "--nodes", "2",
+                  "--nemesis", "none", "--time-limit", "1s"});
+}
+
+TEST_F(OwnWorkloads, BankOnPostgresNeedsMoreThanReadCommitted) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("pg_config") + prerequisites::missing_root());
+  for (const auto& [level, code] : {std::pair{"serializable", 0}, {"read-committed", 1}})
+    expect_exit(code, {"run", "--target", "postgres", "--nodes", "1", "--workload", "bank",
+                       "--nemesis", "none", "--rate", "max", "--time-limit", "2s", "--set",
+                       std::string("postgres.isolation=") + level});
+}
+
 TEST_F(OwnWorkloads, AMistakeInTheDescriptionIsAnInputError) {
   for (const std::string workloads :
        {R"("x": {})", R"("long-fork": {})",

@@ -51,13 +51,26 @@ TEST_P(ShippedStores, ASingleNodeRestartsAfterAKill) {
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }
 
+TEST(ShippedLayouts, ConformAndTheirCustomFaultsTakeEffect) {
+  ASSAY_SKIP_IF(prerequisites::missing_root() + prerequisites::missing_program("mongos") +
+                prerequisites::missing_program("patroni"));
+  const ScratchFolder scratch;
+  for (const auto& [name, layout] : {std::pair{"mongodb", "mongodb.layout=sharded"},
+                                     {"patroni", "patroni.layout=separate-etcd"}}) {
+    const Ended tried = e2e::run(assay({"try", name, "--set", layout, "--out", scratch.path()}),
+                                 std::chrono::seconds(250));
+    EXPECT_EQ(tried.code, 0) << tried.out << tried.err;
+    EXPECT_THAT(tried.out, testing::HasSubstr("custom fault"));
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(
     All, ShippedStores,
     testing::Values(
         ShippedStore{"nats",
                      "nats-server",
                      {{"nats-power-loss", "log/lost"}, {"nats-damaged-block", "log/lost"}}},
-        ShippedStore{"rabbitmq", "rabbitmq-server", {}},
+        ShippedStore{"mongodb", "mongod", {}}, ShippedStore{"rabbitmq", "rabbitmq-server", {}},
         ShippedStore{"patroni",
                      "patroni",
                      {{"patroni-asynchronous-failover", "isolation/incompatible-order"}}},
