@@ -50,12 +50,11 @@ void ClientPool::fill(int count, Callback<void> done) {
 
 void ClientPool::fill_next(const std::shared_ptr<Filling>& filling) {
   --filling->unstarted;
-  start();
-  starting_.back()->done = [this, filling](Result<void> result) {
+  start([this, filling](Result<void> result) {
     if (result && filling->done && filling->unstarted > 0) fill_next(filling);
     if (result && --filling->unanswered > 0) return;
     if (auto first = std::exchange(filling->done, nullptr)) first(std::move(result));
-  };
+  });
 }
 
 void ClientPool::take(Callback<std::unique_ptr<Client>> done) {
@@ -82,8 +81,9 @@ void ClientPool::close() {
 }
 
 // Its end, whatever it is, comes later than this call.
-void ClientPool::start() {
+void ClientPool::start(Callback<void> filled) {
   unlaunched_.push_back(starting_.emplace_back(std::make_shared<Starting>()));
+  starting_.back()->done = std::move(filled);
   launch_next();
 }
 
@@ -120,6 +120,7 @@ void ClientPool::launch(const std::shared_ptr<Starting>& starting) {
   auto client = options_.start();
   if (!client) return end(client.error());
   starting->client = std::move(*client);
+  if (!starting->done && !options_.tries_replacements) return end({});
   loop_.at(loop_.now() + options_.patience, [end, patience = options_.patience] {
     end(environment_error("the client program did not answer its first request within " +
                           format_duration(patience)));

@@ -23,6 +23,9 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
     Op first_request;              // any answer will do; an operation that changes nothing
     Nanos patience = seconds(30);  // for that answer
     int fills_at_once = 2;         // programs that fill() lets start at the same time
+    // False: only those of fill() get the first request. In a store with shards it could wait for
+    // one that is down, and keep the worker from the others.
+    bool tries_replacements = true;
   };
   ClientPool(Loop& loop, Options options) : loop_(loop), options_(std::move(options)) {}
 
@@ -38,7 +41,7 @@ class ClientPool : public std::enable_shared_from_this<ClientPool> {
   struct Starting;
   struct Filling;
   void fill_next(const std::shared_ptr<Filling>& filling);
-  void start();
+  void start(Callback<void> filled = nullptr);
   void launch_next();
   void launch(const std::shared_ptr<Starting>& starting);
   void started(const std::shared_ptr<Starting>& starting, Result<void> result);

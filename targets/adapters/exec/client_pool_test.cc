@@ -40,8 +40,9 @@ class PoolClient : public Client {
 
 class ClientPoolTest : public testing::Test {
  protected:
-  ClientPoolTest() {
-    ClientPool::Options options;
+  ClientPoolTest() { make_pool({}); }
+
+  void make_pool(ClientPool::Options options) {
     options.start = [this] {
       return Result<std::unique_ptr<Client>>(std::make_unique<PoolClient>(loop_, count_));
     };
@@ -74,6 +75,13 @@ class ClientPoolTest : public testing::Test {
   Count count_;
   std::shared_ptr<ClientPool> pool_;
 };
+
+TEST_F(ClientPoolTest, AReplacementNeedNotWaitForASilentShard) {
+  make_pool({.tries_replacements = false});
+  count_.silent = true;
+  EXPECT_FALSE(filled(1).ok());
+  EXPECT_TRUE(taken());
+}
 
 TEST_F(ClientPoolTest, WhatWaitsIsGivenOutBeforeAnotherIsStarted) {
   EXPECT_TRUE(filled(2).ok());

@@ -30,6 +30,7 @@ class ProgramConnector : public Connector {
   void begin(const Layout& layout, Nanos op_timeout, int clients) override {
     op_timeout_ = op_timeout;
     clients_ = clients;
+    has_shards_ = std::ranges::any_of(layout.groups, &NodeGroup::shard);
     client_nodes_ = layout.topology().client_nodes();
     members_.clear();
     for (const NodeInfo& node : layout.nodes) members_.push_back({.node = node});
@@ -134,6 +135,7 @@ class ProgramConnector : public Connector {
     ClientPool::Options options;
     options.start = [this, &loop, node] { return new_session(loop, node); };
     options.first_request = options_.first_request;
+    options.tries_replacements = !has_shards_;
     pool = std::make_shared<ClientPool>(loop, std::move(options));
     return *pool;
   }
@@ -150,6 +152,7 @@ class ProgramConnector : public Connector {
   const ProgramConnectorOptions options_;
   Nanos op_timeout_ = seconds(1);
   int clients_ = 0;
+  bool has_shards_ = false;
   std::vector<int> client_nodes_;
   std::vector<Member> members_;
 };
