@@ -235,12 +235,12 @@ int merge_verb(const MergeArgs& args) {
   return merge_certificates(args.folders, args.out, *failures, console);
 }
 
-int verify_verb(const std::string& path) {
+int verify_verb(const std::string& path, const ReleaseGate& gate) {
   Console console({});
   const auto folder = suite_folder_of(path);
   if (!folder) return fail(folder.error());
   if (*folder != path) console.note("verifying " + *folder);
-  return verify_certificate(*folder, console);
+  return verify_certificate(*folder, gate, console);
 }
 
 }  // namespace assay

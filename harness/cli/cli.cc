@@ -553,7 +553,16 @@ class Cli {
         ->check(not_empty());
     add_known_failures(*merge, merge_.known_failures);
     CLI::App* verify = define("verify", "verify a certificate by rechecking its stored histories",
-                              [this] { return verify_verb(topic_); });
+                              [this] { return verify_verb(topic_, gate_); });
+    verify->add_option_function<std::string>("--expect", [this](const std::string& word) { gate_.verdict = parse_status(word); },
+                                             "exit 5 unless the certificate has this verdict")
+        ->check(CLI::IsMember({"valid", "invalid", "blocked", "unknown", "vacuous"}));
+    verify->add_option("--profile", gate_.profile, "exit 5 unless it is of this profile, and of all its shards")
+        ->type_name("NAME")->check(not_empty());
+    verify->add_option("--program", gate_.programs, "exit 5 unless this file is a certified program; repeatable")
+        ->type_name("FILE")->allow_extra_args(false)->check(not_empty());
+    verify->add_option("--image", gate_.images, "the same for a container image")
+        ->type_name("REF")->allow_extra_args(false)->check(not_empty());
     verify->add_option("CERT", topic_, "the certificate's folder, its certificate.json, or latest")
         ->required()
         ->check(not_empty());
@@ -892,6 +901,7 @@ class Cli {
   std::string spec_path_, seed_, seeds_, topic_;
   std::string language_;
   InitOptions init_;
+  ReleaseGate gate_;
   std::vector<std::string> topic_words_;
   GivenFlags flags_;
   RunArgs run_;

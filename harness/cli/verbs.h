@@ -11,6 +11,7 @@
 #include "harness/exit_code.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
+#include "harness/suite/certify/gate.h"
 #include "harness/suite/compare/plan_comparison.h"
 
 namespace assay {
@@ -118,7 +119,7 @@ struct MergeArgs {
   std::string out;
 };
 int merge_verb(const MergeArgs& args);
-int verify_verb(const std::string& path);
+int verify_verb(const std::string& path, const ReleaseGate& gate);
 
 struct CheckArgs {
   std::vector<std::string> arguments;  // as typed, from "check" on

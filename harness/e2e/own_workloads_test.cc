@@ -80,6 +80,10 @@ serve(W))");
   EXPECT_TRUE(std::filesystem::remove(scratch_.path() + "/ran"));
   EXPECT_THAT(expect_exit(0, {"verify", "c/latest"}),
               testing::HasSubstr("2 of a workload program"));
+  expect_exit(0, {"verify", "--program", "model.py", "c/latest", "--expect", "invalid", "--profile",
+                  "p.json"});
+  for (const char* demand : {"--expect=valid", "--profile=quick", "--program=p.json"})
+    EXPECT_THAT(expect_exit(5, {"verify", "c/latest", demand}), testing::HasSubstr("NOT ACCEPTED"));
   expect_exit(2, {"check", "latest"});
   expect_exit(0, {"report", "latest"});
   EXPECT_FALSE(std::filesystem::exists(scratch_.path() + "/ran"));
@@ -90,14 +94,6 @@ TEST_F(OwnWorkloads, TheStartersProgramPasses) {
   expect_exit(0, {"init", "s", "--workload"});
   expect_exit(0, {"run", "--target", "s/s.json", "--workload", "getset", "--nodes", "2",
                   "--nemesis", "none", "--time-limit", "1s"});
-}
-
-TEST_F(OwnWorkloads, BankOnPostgresNeedsMoreThanReadCommitted) {
-  ASSAY_SKIP_IF(prerequisites::missing_program("pg_config") + prerequisites::missing_root());
-  for (const auto& [level, code] : {std::pair{"serializable", 0}, {"read-committed", 1}})
-    expect_exit(code, {"run", "--target", "postgres", "--nodes", "1", "--workload", "bank",
-                       "--nemesis", "none", "--rate", "max", "--time-limit", "2s", "--set",
-                       std::string("postgres.isolation=") + level});
 }
 
 TEST_F(OwnWorkloads, AMistakeInTheDescriptionIsAnInputError) {

@@ -262,18 +262,21 @@ class Verification {
 
 }  // namespace
 
-ExitCode verify_certificate(const std::string& path, Console& console) {
+ExitCode verify_certificate(const std::string& path, const ReleaseGate& gate, Console& console) {
   std::error_code ignored;
   const bool is_folder = fs::is_directory(path, ignored);
   const std::string file = is_folder ? path + "/certificate.json" : path;
   const std::string folder = is_folder ? path : fs::absolute(path).parent_path().string();
   const auto document = read_document(file, "certificate");
   const auto certificate = document ? certificate_from_value(*document, file) : document.error();
-  if (!certificate) {
-    console.error(certificate.error().message);
-    return exit_code(certificate.error());
+  const auto unmet = certificate ? unmet_demands(gate, *certificate) : certificate.error();
+  if (!unmet) {
+    console.error(unmet.error().message);
+    return exit_code(unmet.error());
   }
-  return Verification(*document, *certificate, folder, console).run();
+  const ExitCode code = Verification(*document, *certificate, folder, console).run();
+  for (const std::string& line : *unmet) console.say("NOT ACCEPTED: " + report::printable(line));
+  return unmet->empty() ? code : kExitUnexpected;
 }
 
 }  // namespace assay
