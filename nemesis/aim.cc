@@ -68,8 +68,11 @@ Result<std::string> shape_within_group(std::string_view shape, const Topology& t
   const size_t dot = shape.find('.');
   if (dot == std::string_view::npos || !topology.has_groups()) return std::string(shape);
   std::set<std::string_view> names;
+  const bool needs_leader =
+      is_about_leader(shape.substr(dot + 1)) && topology[topology.main_group()].leads;
   for (const NodeGroup& group : topology.groups())
-    if (reach.covers(group) && suits_group(shape.substr(dot + 1), group))
+    if (reach.covers(group) && suits_group(shape.substr(dot + 1), group) &&
+        (group.leads || !needs_leader))
       names.insert({group.kind, group.name});
   if (names.contains(shape.substr(0, dot))) return std::string(shape.substr(dot + 1));
   return input_error(

@@ -157,11 +157,18 @@ class Validator {
 
   Found check_any(const Value& rules, const Value& document) {
     Found first;
+    std::pair<size_t, size_t> best;
     for (const Value& rule : rules.as_array()) {
       Found found = check(rule, document);
       if (!found) return std::nullopt;
-      // Of several forms that do not fit, tell of the one that fits best: deepest inside.
-      if (!first || found->path.size() > first->path.size()) first = std::move(found);
+      // Of several forms that do not fit, tell of the one that fits best: deepest inside, then
+      // with the most of its required members.
+      std::pair<size_t, size_t> fit(found->path.size(), 0);
+      if (const Value* required = member(rule, "required"); required != nullptr && document.is_object())
+        for (const Value& name : required->as_array()) fit.second += member(document, name.as_text()) != nullptr;
+      if (first && fit <= best) continue;
+      first = std::move(found);
+      best = fit;
     }
     return first;
   }

@@ -81,6 +81,17 @@ TEST_F(SqlRun, PostgresRepeatableReadIsSnapshotIsolationWithWriteSkew) {
   EXPECT_EQ(ended.json()["isolation"]["fails"].to_json(), R"(["serializable"])");
 }
 
+TEST_F(SqlRun, BankOnPostgresNeedsMoreThanReadCommitted) {
+  ASSAY_SKIP_IF(no_postgres());
+  for (const auto& [level, code] : {std::pair{"serializable", 0}, {"read-committed", 1}}) {
+    const Ended ended =
+        run_of("postgres", "bank",
+               {"--nodes", "1", "--nemesis", "none", "--rate", "max", "--time-limit", "2s", "--set",
+                std::string("postgres.isolation=") + level});
+    EXPECT_EQ(ended.code, code) << ended.out << ended.err;
+  }
+}
+
 TEST_F(SqlRun, MariaDbWithoutSnapshotIsolationIsOnlyReadCommitted) {
   ASSAY_SKIP_IF(no_mariadb());
   const Ended ended = contended_run("mariadb", {"--set", "mariadb.snapshot-isolation=OFF"});

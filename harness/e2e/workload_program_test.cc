@@ -142,7 +142,7 @@ TEST_F(WorkloadPrograms, EachOutcomeHasItsExitCodeAndSentence) {
 }
 
 TEST_F(WorkloadPrograms, OneThatHangsFails) {
-  const auto answer = piped_program({"sleep", "600"}, milliseconds(50))->ask("describe");
+  const auto answer = piped_program({"sleep", "600"}, assay::milliseconds(50))->ask("describe");
   ASSERT_FALSE(answer.ok());
   EXPECT_THAT(answer.error().message, testing::HasSubstr("no answer within"));
 }

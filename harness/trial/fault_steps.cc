@@ -226,7 +226,7 @@ void Steps::own_faults() {
         [&](auto done) { cluster_->end_own(fault.kind, victim.index, std::move(done)); });
     if (!ended) return;
     if (!begun->installed) {
-      add(name, Grade::kWrong, begun->evidence, "\"begin\" must exit 0" + by_hand);
+      add(name, Grade::kWrong, begun->evidence, R"("begin" must exit 0 in the time of "within")" + by_hand);
     } else if (!begun->bit) {
       add(name, Grade::kWrong, begun->evidence,
           "\"verify\" must exit 0 while the fault is active" + by_hand);

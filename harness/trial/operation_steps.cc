@@ -19,7 +19,9 @@ bool Steps::succeeded(const std::string& name, const Op& done) {
   if (done.type == OpType::kOk) return true;
   note_error(name, done);
   add(name, Grade::kWrong, fmt::format("{}: expected ok, got {}", done.f.text(), words(done)),
-      "implement it as docs/client-protocol.md describes, or remove it from \"ops\"");
+      done.error && done.error->cls == Symbol("timeout")
+          ? R"(a store that is still starting needs "ready", and a slow one a longer --op-timeout)"
+          : R"(implement it as docs/client-protocol.md describes, or remove it from "ops")");
   return false;
 }
 

@@ -26,8 +26,11 @@ std::string clauses_line(const Report& report) {
   std::map<Status, std::vector<std::string>, std::greater<>> by_status;
   for (const GuaranteeResult& row : spoken_of(report)) {
     const GuaranteeInfo& info = info_of(row.guarantee);
-    std::string& entry = by_status[row.status].emplace_back(row_id(row.guarantee, row.level));
-    if (row.status <= Status::kNotTested) continue;
+    // A valid run is vacuous for a clause only in that its faults missed a group or the leader.
+    const bool missed = row.status == Status::kVacuous && status_of(report.verdict.word()) == Status::kValid;
+    const Status status = missed ? Status::kNotTested : row.status;
+    std::string& entry = by_status[status].emplace_back(row_id(row.guarantee, row.level));
+    if (status <= Status::kNotTested) continue;
     if (info.name != info.id) entry += fmt::format(" {}", info.name);
     entry += fmt::format(" ({})", row.check);
   }

@@ -115,7 +115,8 @@ Result<void> Deployment::check_start_in_image() const {
     if (!program.starts_with(kNoFolder) && std::ranges::count(uploads(), program) == 0 &&
         !image_->has(program, environment(layout, layout.nodes[0])))
       return environment_error(
-          fmt::format("{}: {} not found in the image {}", d_->name, program, reference));
+          fmt::format("{}: {} not found in the image {}{}", d_->name, program, reference,
+                      d_->args && start_ == *d_->args ? ", which has no entry point" : ""));
   }
   return {};
 }
