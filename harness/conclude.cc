@@ -59,7 +59,7 @@ IndexLine index_line(const Plan& plan, const RunFolder& folder, const Recorded& 
   line.info = recorded.counts.info;
   line.duration_ms = to_ms(recorded.duration);
   for (const FailureGroup& group : run_failures(verdict, info))
-    if (!group.runs.empty()) line.failures[group.entry.fingerprint] = failure_status_name(group.status);
+    if (!group.runs.empty()) line.failures.emplace(group.entry.fingerprint, failure_status_name(group.status));
   return line;
 }
 
@@ -106,7 +106,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
                   Judged judged, RunInfo info, Console& console) {
   static const History kNothing;
   const History& history = judged.checked ? judged.checked->history : kNothing;
-  const Verdict& verdict = judged.verdict;
+  const Verdict verdict = with_new_failure_first(judged.verdict, info);
   info.failure = judged.failure;
   info.interrupted = recorded.interrupted;
   if (judged.checked) {

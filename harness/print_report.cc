@@ -2,6 +2,7 @@
 
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
+#include "results/report/run_failures.h"
 #include "results/report/text.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
@@ -23,6 +24,10 @@ std::string next_command(const Report& report, const ReportLinks& links) {
       return fmt::format("assay run {} --seeds 1..10", shell_word(links.run_folder + "/spec.json"));
     case Outcome::kInvalid:
     case Outcome::kBlocked:
+      if (const FailureSummary all = run_failures(report.verdict, report.info);
+          all.size() > 1 && all.front().status == FailureStatus::kNew)
+        return shell_line(
+            {"assay", "shrink", links.run_folder, "--fingerprint", all.front().entry.fingerprint});
       return "assay shrink " + folder;
     case Outcome::kInterrupted:
       return "assay rerun " + folder;

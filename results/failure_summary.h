@@ -6,8 +6,7 @@
 #include <vector>
 
 #include "checkers/history/value.h"
-#include "results/assessment/evidence.h"
-#include "results/known_failures.h"
+#include "results/assessment/triage.h"
 
 namespace assay {
 
@@ -24,12 +23,10 @@ struct FailureGroup {
   KnownFailure entry;  // of a new failure, only the fingerprint
   std::vector<FailedRun> runs;
   std::vector<std::string> covered;  // the finer fingerprints that a coarse entry matched
+  std::string proposal = {};         // in the last new group: an entry for all of them
 };
 
 using FailureSummary = std::vector<FailureGroup>;  // in the order of FailureStatus
-
-// The entry that lists a finding, preferring one that has not expired; nullptr if there is none.
-const KnownFailure* entry_for(const RunFinding& finding, const KnownFailures& known);
 
 // Leaves out negative controls.
 FailureSummary summarize_failures(std::span<const RunEvidence> runs, const KnownFailures& known);

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "results/files.h"
+#include "results/json_lists.h"
 #include "results/schema.h"
 
 namespace assay {
@@ -23,6 +25,22 @@ std::optional<std::time_t> end_of_utc_day(const std::string& date) {
 
 }  // namespace
 
+std::string entry_text(const KnownFailure& entry) {
+  std::vector<std::string> members;
+  const auto add = [&](const char* name, const Value& value) {
+    if (value != Value("") && value != Value::array({}))
+      members.push_back(fmt::format(R"("{}": {})", name, value.to_json()));
+  };
+  if (entry.symptoms.empty()) add("fingerprint", entry.fingerprint);
+  add("symptoms", list_to_value(entry.symptoms));
+  add("secondary", list_to_value(entry.secondary));
+  add("cases", list_to_value(entry.cases));
+  add("faults", list_to_value(entry.faults));
+  add("reason", entry.reason);
+  add("expires", entry.expires);
+  return fmt::format("{{{}}}", fmt::join(members, ", "));
+}
+
 const KnownFailure* KnownFailures::find(const std::string& fingerprint) const {
   const auto entry = std::ranges::find(entries, fingerprint, &KnownFailure::fingerprint);
   return entry == entries.end() ? nullptr : &*entry;
@@ -34,6 +52,7 @@ Result<KnownFailures> parse_known_failures(const std::string& text, const std::s
   if (!json) return json.error();
   if (auto valid = validate_form(*json, "known-failures", text, file); !valid) return valid.error();
   KnownFailures known;
+  std::set<std::string> single;
   for (const Value& item : json->as_array()) {
     const auto refuse = [&](const char* member, const char* wanted) {
       const std::string place =
@@ -44,8 +63,22 @@ Result<KnownFailures> parse_known_failures(const std::string& text, const std::s
     KnownFailure entry{.fingerprint = std::string(item.text_or("fingerprint", "")),
                        .reason = std::string(item.text_or("reason", "")),
                        .expires = std::string(item.text_or("expires", ""))};
-    if (entry.fingerprint.empty()) return refuse("fingerprint", "a non-empty string");
-    if (known.find(entry.fingerprint)) return refuse("fingerprint", "each fingerprint only once");
+    for (const auto& [name, list] : {std::pair{"symptoms", &entry.symptoms},
+                                     {"secondary", &entry.secondary},
+                                     {"cases", &entry.cases},
+                                     {"faults", &entry.faults}}) {
+      *list = texts_in(item[name]);
+      if (std::ranges::count(*list, "") > 0) return refuse(name, "non-empty strings");
+    }
+    if (entry.symptoms.empty()) {
+      if (entry.fingerprint.empty()) return refuse("fingerprint", "a non-empty string");
+      if (!single.insert(entry.fingerprint).second)
+        return refuse("fingerprint", "each fingerprint only once");
+    } else {
+      if (item["fingerprint"].is_string())
+        return refuse("fingerprint", R"(none beside "symptoms")");
+      entry.fingerprint = entry.symptoms.front();
+    }
     if (entry.reason.empty()) return refuse("reason", "a non-empty string");
     if (item["expires"].is_string()) {
       const auto end = end_of_utc_day(entry.expires);

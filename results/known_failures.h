@@ -10,11 +10,20 @@
 namespace assay {
 
 struct KnownFailure {
+  // Without `symptoms`, it matches itself and the finer fingerprints that have replaced it. With
+  // them, it only names the entry.
   std::string fingerprint;
   std::string reason;
   std::string expires;  // the last day on which it applies, "2027-01-31" in UTC; empty: never
   bool expired = false;
+  // Patterns of fingerprints. The secondary ones apply only in a run that shows one of the others.
+  std::vector<std::string> symptoms = {}, secondary = {};
+  // Limits, unless empty: test cases, and kinds of fault of which one must come before the finding.
+  std::vector<std::string> cases = {}, faults = {};
 };
+
+// As in the file, on one line.
+std::string entry_text(const KnownFailure& entry);
 
 struct KnownFailures {
   std::vector<KnownFailure> entries;

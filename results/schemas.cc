@@ -573,10 +573,15 @@ constexpr std::string_view kKnownFailures = R"json({
   "type": "array",
   "items": {
     "type": "object",
-    "required": ["fingerprint", "reason"],
-    "properties": {"fingerprint": {"type": "string"}, "reason": {"type": "string"}, "expires": {"type": "string"}},
+    "anyOf": [{"required": ["symptoms", "reason"]}, {"required": ["fingerprint", "reason"]}],
+    "properties": {
+      "symptoms": {"$ref": "#/$defs/texts"}, "secondary": {"$ref": "#/$defs/texts"},
+      "cases": {"$ref": "#/$defs/texts"}, "faults": {"$ref": "#/$defs/texts"},
+      "fingerprint": {"type": "string"}, "reason": {"type": "string"}, "expires": {"type": "string"}
+    },
     "additionalProperties": false
-  }
+  },
+  "$defs": {"texts": {"type": "array", "items": {"type": "string"}, "minItems": 1}}
 }
 )json";
 

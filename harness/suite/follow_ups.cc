@@ -75,8 +75,7 @@ bool FollowUps::is_new_for_ext4(const CertificateCell& record) {
     return false;
   const size_t before = repeated_.size();
   for (const RunFinding& finding : record.evidence.after_modelled_power_loss())
-    if (const KnownFailure* entry = entry_for(finding, known_); entry == nullptr || entry->expired)
-      repeated_.insert(finding.fingerprint);
+    if (!is_known(finding, record.full_evidence(), known_)) repeated_.insert(finding.fingerprint);
   return repeated_.size() > before;
 }
 

@@ -43,7 +43,7 @@ std::set<size_t> required_cases(const Suite& suite, const std::set<size_t>& wait
     const bool is_conclusive =
         record != nullptr && !cell.control_for &&
         (record->status() == Status::kValid || is_violation(record->status()));
-    runs.push_back(is_conclusive ? without_excused(record->full_evidence(), known)
+    runs.push_back(is_conclusive ? counted_in_suite(record->full_evidence(), known)
                                  : best_record(cell).full_evidence());
   }
   const std::vector<int> with_all = evidence_gaps(suite, runs);

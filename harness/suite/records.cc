@@ -171,7 +171,7 @@ void take_history(const History& history, CertificateCell& record) {
 }
 
 bool shows_violation(const CertificateCell& record, const KnownFailures& known) {
-  return !record.control_for && !without_excused(record.evidence, known).findings.empty();
+  return !record.control_for && !without_excused(record.full_evidence(), known).findings.empty();
 }
 
 void RecordSet::add(CertificateCell attempt) {

@@ -131,9 +131,13 @@ class RoundRunner {
       return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
     options.lacks_evidence = [&](const RunAttempt& attempt) {
-      const TestCase& test_case = cells[attempt.test_case].cell;
-      return test_case.negative_control ? !recorded(test_case.id)->full_evidence().is_detected()
-                                        : is_inconclusive(attempt);
+      const RunEvidence run = recorded(cells[attempt.test_case].cell.id)->full_evidence();
+      if (run.control_for) return !run.is_detected();
+      return is_inconclusive(attempt) || run.completion == Status::kVacuous;
+    };
+    options.is_known = [&](const RunAttempt& attempt) {
+      const CertificateCell& record = *recorded(cells[attempt.test_case].cell.id);
+      return shows_violation(record) && !shows_violation(record, options_.known_failures);
     };
     options.previous = [&](size_t index) { return last_attempt(cells[index].cell.id, index); };
     return options;

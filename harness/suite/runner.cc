@@ -76,8 +76,8 @@ class SuiteRunner {
   bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
     const RunOutcome outcome = attempt.outcome();
     if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted) return false;
-    if (!test_case.negative_control && (is_violation(outcome) || is_safety_undecided(attempt)))
-      return false;
+    const bool is_new = is_violation(outcome) && !(options_.is_known && options_.is_known(attempt));
+    if (!test_case.negative_control && (is_new || is_safety_undecided(attempt))) return false;
     return attempt.number < options_.attempts_max && options_.lacks_evidence(attempt);
   }
 

@@ -1,11 +1,10 @@
 // The suite runner behind certify, calibrate, experiment, `run --seeds` and `rerun --times`.
 //
 // The retry policy:
-//   invalid, blocked        final, except for a negative control that lacks its evidence
-//   harness failure         final, so that a retry cannot hide it
-//   full disk               ends the suite with an error
-//   safety undecided        the same history is rechecked with a larger budget, never replaced
-//   insufficient evidence   run again; attempt N runs N times as long
+//   invalid, blocked        final, except for a negative control or known failure that lacks
+//   evidence harness failure         final, so that a retry cannot hide it full disk ends the suite
+//   with an error safety undecided        the same history is rechecked with a larger budget, never
+//   replaced insufficient evidence   run again; attempt N runs N times as long
 #pragma once
 
 #include <functional>
@@ -47,6 +46,8 @@ struct SuiteOptions {
   std::function<SuiteControl(const RunAttempt&)> on_attempt;
   // Whether another attempt is wanted. The retry policy has the last word.
   std::function<bool(const RunAttempt&)> lacks_evidence = is_inconclusive;
+  // Whether all of its violations are known failures.
+  std::function<bool(const RunAttempt&)> is_known = {};
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
   std::function<std::optional<RunAttempt>(size_t index)> previous;
   std::string label = {};  // "round 2/4": begins each progress line

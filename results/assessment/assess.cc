@@ -156,7 +156,7 @@ class Concluder {
 
 std::vector<RunEvidence> all_without_excused(RunList runs, const KnownFailures& known) {
   std::vector<RunEvidence> rest;
-  for (const RunEvidence& run : runs) rest.push_back(without_excused(run, known));
+  for (const RunEvidence& run : runs) rest.push_back(counted_in_suite(run, known));
   return rest;
 }
 
@@ -210,11 +210,20 @@ RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
   const auto is_warning = [&](const RunFinding& finding) { return run.is_warning(finding); };
   // The run broke under a fault that the store need not survive, so it shows nothing else.
   if (std::erase_if(run.findings, is_warning) > 0) run.checks.clear();
-  std::erase_if(run.findings, [&](const RunFinding& finding) {
-    const KnownFailure* entry = entry_for(finding, known);
-    return entry != nullptr && !entry->expired;
-  });
+  std::vector<RunFinding> rest = run.findings;
+  std::erase_if(rest, [&](const RunFinding& finding) { return is_known(finding, run, known); });
+  run.findings = std::move(rest);
   return run;
+}
+
+RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known) {
+  RunEvidence rest = without_excused(run, known);
+  if ((rest.outcome() == Status::kVacuous || rest.outcome() == Status::kUnknown) &&
+      is_violation(without_excused(run, {}).outcome())) {
+    rest.completion = Status::kValid;
+    rest.checks.clear();
+  }
+  return rest;
 }
 
 Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,
@@ -225,6 +234,14 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
       .apart_from_known =
           Concluder(obligations, all_without_excused(runs, known), untestable).conclude(),
       .failures = summarize_failures(counted_runs, known)};
+  // A new failure's witness comes before that of a known one.
+  for (size_t i = 0; i < obligations.guarantees.size(); ++i) {
+    GuaranteeResult& row = assessment.actual.guarantees[i];
+    const GuaranteeResult& rest = assessment.apart_from_known.guarantees[i];
+    if (is_violation(row.status) && rest.status == row.status)
+      std::tie(row.reason, row.check, row.test_case, row.run_folder) =
+          std::tie(rest.reason, rest.check, rest.test_case, rest.run_folder);
+  }
   for (const RunEvidence& run : runs)
     if (!run.control_for) add_excuses(run, assessment.excuses);
   std::ranges::stable_sort(assessment.excuses, {},

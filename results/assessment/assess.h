@@ -69,4 +69,8 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
 // then the next worst, which may be vacuous.
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known);
 
+// The same for a run of a suite. One that a known failure left vacuous or undecided is skipped: it
+// fails nothing, and is evidence for nothing.
+RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known);
+
 }  // namespace assay

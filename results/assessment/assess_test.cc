@@ -197,7 +197,12 @@ TEST(KnownFailures, ExcuseFindingsAndNotRuns) {
     return assessment.apart_from_known.verdict;
   };
   RunEvidence run = failing(violation("minority-silence/reads"));
-  for (const Status completion : {kValid, kVacuous, kUnknown, kFailed}) {
+  for (const Status completion : {kVacuous, kUnknown}) {
+    run.completion = completion;
+    EXPECT_EQ(apart_from_known(run), kValid) << "another run gives the evidence";
+    EXPECT_EQ(assess(obligations_of({}), Runs{run}, known).apart_from_known.verdict, kVacuous);
+  }
+  for (const Status completion : {kValid, kFailed}) {
     run.completion = completion;
     EXPECT_EQ(apart_from_known(run), completion);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "results/assessment/anomaly_kinds.h"
+#include "results/assessment/triage.h"
 
 namespace assay {
 namespace {
@@ -47,13 +48,6 @@ void take_check(const Verdict& check, const std::string& path, RunEvidence& evid
 void take_excuses(const Verdict& check, RunEvidence& evidence) {
   evidence.excuses.insert(evidence.excuses.end(), check.excuses.begin(), check.excuses.end());
   for (const Verdict& child : check.children) take_excuses(child, evidence);
-}
-
-// Without a fault that can lose writes, an anomaly cannot be a lost write.
-bool may_follow_data_loss(const RunEvidence& run, const RunFinding& finding) {
-  return std::ranges::any_of(run.faults, [&](const FaultTally& fault) {
-    return fault.took_effect > 0 && (fault.first == kNever || fault.first <= finding.time);
-  });
 }
 
 // A finding whose own guarantees are not claimed counts against the next most likely one.
@@ -140,7 +134,7 @@ RunStatus status_in_run(const RunEvidence& run, const Obligations& obligations,
     if (counts_against(finding, obligations, guarantee)) {
       take(finding.status, finding.check, finding.witness);
     } else if (!obligations.ordered_revisions && finding.status == Status::kInvalid &&
-               finding.suspects.contains(guarantee) && may_follow_data_loss(run, finding)) {
+               finding.suspects.contains(guarantee) && !faults_before(finding, run).empty()) {
       take(Status::kUnknown, finding.check,
            "without ordered revisions, this anomaly cannot be told from a lost write: " +
                finding.witness);

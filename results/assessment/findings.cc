@@ -93,7 +93,23 @@ bool could_have_caused(const Sighting& cause, const Sighting& effect) {
          std::ranges::find_first_of(then.nodes, first.nodes) != then.nodes.end();
 }
 
+bool move_to_front(Verdict& node, const std::string& witness) {
+  if (!is_violation(status_of(node.word()))) return false;
+  for (auto child = node.children.begin(); child != node.children.end(); ++child) {
+    if (!move_to_front(*child, witness)) continue;
+    node.reason = child->reason;
+    std::rotate(node.children.begin(), child, child + 1);
+    return true;
+  }
+  return witness_sentence(node) == witness;
+}
+
 }  // namespace
+
+Verdict led_by(Verdict run, const RunFinding& finding) {
+  if (finding.status == status_of(run.word())) move_to_front(run, finding.witness);
+  return run;
+}
 
 std::vector<RunFinding> findings_of(const Verdict& run) {
   std::vector<Sighting> all;

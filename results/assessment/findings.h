@@ -31,6 +31,9 @@ struct RunFinding {
 // keys or, without keys, on the same nodes. Empty unless the run is invalid or blocked.
 std::vector<RunFinding> findings_of(const Verdict& run);
 
+// The verdict in an order, and with reasons, that make a report lead with this finding.
+Verdict led_by(Verdict run, const RunFinding& finding);
+
 // Sorted, and without those of consequences.
 std::vector<std::string> fingerprints(const std::vector<RunFinding>& findings);
 std::vector<std::string> fingerprints(const Verdict& run);

@@ -94,7 +94,7 @@ std::string failures_html(const Certificate& certificate) {
   if (certificate.assessment.failures.empty()) return "";
   std::string rows = "<tr><th>fingerprint</th><th>status</th><th>runs</th><th>witnesses</th></tr>\n";
   for (const FailureGroup& group : certificate.assessment.failures) {
-    const auto& [status, entry, runs, covered] = group;
+    const auto& [status, entry, runs, covered, proposal] = group;
     std::vector<std::string> links, notes;
     for (size_t i = 0; i < std::min(runs.size(), kLinksMax); ++i) links.push_back(run_link(runs[i].name, runs[i].run_folder));
     if (!runs.empty()) notes.push_back(fmt::format("{}: {}", fmt::join(links, ", "), text_html(runs.front().witness, 220)));
@@ -104,6 +104,8 @@ std::string failures_html(const Certificate& certificate) {
     rows += element("tr", "",
                     cell(text_html(entry.fingerprint)) + cell(failure_status_name(status)) +
                         number_cell(grouped(std::ssize(runs))) + element("td", "note", fmt::to_string(fmt::join(notes, "; "))));
+    if (!proposal.empty())
+      rows += R"(<tr><td colspan="4" class="note">For --known-failures, if this is one bug: )" + element("code", "", escape(proposal)) + "</td></tr>";
   }
   return element("table", "", rows);
 }

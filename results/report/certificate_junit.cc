@@ -84,7 +84,7 @@ class CertificateJunit {
     output += cell.rerun;
     const Status rest = report::is_missed_control(cell)
                             ? Status::kVacuous
-                            : without_excused(cell.full_evidence(), known_).outcome();
+                            : counted_in_suite(cell.full_evidence(), known_).outcome();
     std::string result;
     if (rest == Status::kNotRun) {
       result = skipped("not run");

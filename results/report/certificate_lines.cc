@@ -159,7 +159,8 @@ std::string known_failures_note(const Certificate& certificate) {
   if (std::ranges::count(assessment.failures, FailureStatus::kKnown, &FailureGroup::status) == 0)
     return "";
   const Conclusion& rest = assessment.apart_from_known;
-  if (rest.verdict == Status::kValid) return "All failures are known.";
+  if (rest.verdict == Status::kValid)
+    return "All failures are known. They do not fail the command.";
   return fmt::format("Apart from the known failures, {}: {}", status_word(rest.verdict),
                      rest.reason);
 }

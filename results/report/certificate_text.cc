@@ -48,8 +48,6 @@ std::string closing_lines(const Certificate& certificate, const std::string& fol
   for (const std::string& line : report::power_loss_lines(certificate))
     text += report::printable(line) + "\n";
   for (const std::string& line : requirement_lines(certificate.requirements)) text += line + "\n";
-  if (const std::string note = report::known_failures_note(certificate); !note.empty())
-    text += report::printable(note) + "\n";
   text += report::printable(fmt::format("report: {}/certificate.html", folder)) + "\n";
   text += report::printable(fmt::format("{}: {}", report::status_word(certificate.verdict()),
                                         certificate.assessment.actual.reason));
@@ -96,7 +94,7 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
         2 * kSummaryColumns);
   const FailureSummary& failures = certificate.assessment.failures;
   for (size_t i = 0; i < std::min(failures.size(), kFailuresMax); ++i) {
-    const auto& [status, entry, runs, covered] = failures[i];
+    const auto& [status, entry, runs, covered, proposal] = failures[i];
     add(fmt::format("{}: {}{}", failure_status_name(status), entry.fingerprint,
                     runs.empty() ? ""
                                  : fmt::format(" ({}, first: {})",

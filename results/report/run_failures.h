@@ -22,6 +22,12 @@ inline std::optional<Status> outcome_apart_from_known(const Verdict& verdict, co
   return rest.findings.empty() ? std::optional(rest.outcome()) : std::nullopt;
 }
 
+inline Verdict with_new_failure_first(const Verdict& verdict, const RunInfo& info) {
+  const RunEvidence run = run_evidence(verdict, info);
+  const auto rest = without_excused(run, info.known_failures).findings;
+  return rest.empty() || rest.size() == run.findings.size() ? verdict : led_by(verdict, rest[0]);
+}
+
 // Whether known failures are all that keeps the run from being valid.
 inline bool is_known_failure(const Verdict& verdict, const RunInfo& info) {
   return outcome_apart_from_known(verdict, info) == Status::kValid;

@@ -16,6 +16,7 @@
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
 #include "results/files.h"
+#include "results/report/certificate_lines.h"
 #include "results/report/headline.h"
 #include "results/report/markup.h"
 #include "results/store.h"
@@ -45,13 +46,19 @@ std::string first_finding(const Certificate& certificate, const std::string& fol
 }
 
 void print_certificate(const Certificate& certificate, const std::string& folder, Console& console) {
+  // The exit code follows this note, and not the verdict.
+  const std::string note = report::printable(report::known_failures_note(certificate));
+  if (console.brief())
+    return console.say(report::printable(fmt::format("{}: {} ({})", report::status_word(certificate.verdict()),
+                                                     certificate.assessment.actual.reason, folder)) +
+                       (note.empty() ? "" : ". " + note));
   std::string next = "assay verify " + shell_word(folder);
   if (std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0)
     next = "assay certify --resume " + shell_word(folder);
   if (const CertificateCell* problem = first_problem(certificate))
     next = fmt::format("assay {} {}", is_violation(problem->status()) && !problem->control_for ? "shrink" : "rerun",
                        shell_word(folder + "/" + problem->run_folder));
-  next = "next: " + report::printable(next);
+  next = "next: " + report::printable(next) + (note.empty() ? "" : "\n" + note);
   console.say(certificate_summary(certificate, folder) + next, certificate_text(certificate, folder) + next);
 }
 
@@ -96,7 +103,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
   if (result->end == SuiteEnd::kStopped || result->end == SuiteEnd::kInterrupted)
-    if (const std::string finding = first_finding(certificate, folder->path); !finding.empty()) console.say(finding);
+    if (const std::string finding = first_finding(certificate, folder->path); !finding.empty() && !console.brief()) console.say(finding);
   print_certificate(certificate, folder->path, console);
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;

@@ -1,0 +1,133 @@
+#include "results/assessment/triage.h"
+
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <map>
+
+namespace assay {
+namespace {
+
+// A symptom that came with another only once or twice may well come alone.
+constexpr size_t kRunsForSecondary = 5;
+
+bool matches_any(const std::vector<std::string>& patterns, const std::string& text) {
+  return std::ranges::any_of(patterns, [&](const auto& one) { return matches_pattern(one, text); });
+}
+
+bool is_within_limits(const KnownFailure& entry, const RunFinding& finding,
+                      const RunEvidence& run) {
+  const auto is_its_case = [&](const std::string& name) {
+    return matches_any({name, name + ".*"}, run.name);  // later rounds add a suffix
+  };
+  return (entry.cases.empty() || std::ranges::any_of(entry.cases, is_its_case)) &&
+         (entry.faults.empty() ||
+          std::ranges::find_first_of(entry.faults, faults_before(finding, run)) !=
+              entry.faults.end());
+}
+
+bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEvidence& run) {
+  const auto is_primary = [&](const RunFinding& one) {
+    return (entry.symptoms.empty() ? one.matches(entry.fingerprint)
+                                   : matches_any(entry.symptoms, one.fingerprint)) &&
+           is_within_limits(entry, one, run);
+  };
+  return is_primary(finding) ||
+         (matches_any(entry.secondary, finding.fingerprint) &&
+          is_within_limits(entry, finding, run) && std::ranges::any_of(run.findings, is_primary));
+}
+
+// Nothing unless they differ in one word of several, such as the name of a temporary file.
+std::optional<std::string> common_pattern(const std::string& a, const std::string& b) {
+  constexpr int kSharedWordsMin = 3;
+  if (std::ranges::count(a, ' ') < kSharedWordsMin) return std::nullopt;
+  const auto same = std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first - a.begin();
+  const size_t word = a.substr(0, same).rfind(' ') + 1;
+  const auto rest = [&](const std::string& text) {
+    return text.substr(std::min(text.find(' ', word), text.size()));
+  };
+  if (rest(a) != rest(b)) return std::nullopt;
+  return a.substr(0, word) + "*" + rest(a);
+}
+
+void add_pattern(std::string name, std::vector<std::string>& patterns) {
+  std::ranges::replace(name, '#', '*');  // a random name need not have a digit next time
+  if (matches_any(patterns, name)) return;
+  for (std::string& pattern : patterns) {
+    if (const auto both = common_pattern(pattern, name)) {
+      pattern = *both;
+      return;
+    }
+  }
+  patterns.push_back(std::move(name));
+}
+
+}  // namespace
+
+bool matches_pattern(const std::string& pattern, const std::string& text) {
+  std::string glob;
+  for (const char c : pattern) {
+    if (c == '?' || c == '[' || c == '\\') glob += '\\';
+    glob += c;
+  }
+  return ::fnmatch(glob.c_str(), text.c_str(), 0) == 0;
+}
+
+std::set<std::string> faults_before(const RunFinding& finding, const RunEvidence& run) {
+  std::set<std::string> kinds;
+  for (const FaultTally& fault : run.faults)
+    if (fault.took_effect > 0 && (fault.first == kNever || fault.first <= finding.time))
+      kinds.insert(fault.kind);
+  return kinds;
+}
+
+const KnownFailure* entry_for(const RunFinding& finding, const RunEvidence& run,
+                              const KnownFailures& known) {
+  const auto rank = [&](const KnownFailure& entry) {
+    return std::pair(entry.expired,
+                     entry.symptoms.empty() && entry.fingerprint != finding.fingerprint);
+  };
+  const KnownFailure* best = nullptr;
+  for (const KnownFailure& entry : known.entries)
+    if ((best == nullptr || rank(entry) < rank(*best)) && lists(entry, finding, run)) best = &entry;
+  return best;
+}
+
+bool is_known(const RunFinding& finding, const RunEvidence& run, const KnownFailures& known) {
+  const KnownFailure* entry = entry_for(finding, run, known);
+  return entry != nullptr && !entry->expired;
+}
+
+std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
+                                           const KnownFailures& known) {
+  using RunSet = std::set<const RunEvidence*>;
+  std::map<std::string, RunSet> seen_in;
+  std::set<std::string> faults;
+  bool needs_fault = true;
+  for (const RunEvidence& run : runs) {
+    for (const RunFinding& finding : run.findings) {
+      if (run.control_for || entry_for(finding, run, known) != nullptr) continue;
+      seen_in[finding.fingerprint].insert(&run);
+      std::set<std::string> before = faults_before(finding, run);
+      needs_fault &= !before.empty();
+      faults.merge(before);
+    }
+  }
+  if (seen_in.empty()) return std::nullopt;
+
+  std::vector<std::pair<std::string, RunSet>> symptoms(seen_in.begin(), seen_in.end());
+  std::ranges::stable_sort(symptoms, std::greater(),
+                           [](const auto& symptom) { return symptom.second.size(); });
+  KnownFailure entry{.fingerprint = symptoms.front().first, .reason = "not triaged"};
+  RunSet with_primary;
+  for (const auto& [name, its_runs] : symptoms) {
+    const bool is_secondary =
+        its_runs.size() >= kRunsForSecondary && std::ranges::includes(with_primary, its_runs);
+    add_pattern(name, is_secondary ? entry.secondary : entry.symptoms);
+    with_primary.insert(its_runs.begin(), its_runs.end());
+  }
+  if (needs_fault) entry.faults.assign(faults.begin(), faults.end());
+  return entry;
+}
+
+}  // namespace assay

@@ -1,0 +1,78 @@
+#include "results/assessment/triage.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "checkers/history/rng.h"
+
+namespace assay::triage_test {
+namespace {
+
+using testing::ElementsAre;
+
+// With a kill at second 2.
+RunEvidence run_showing(const std::vector<std::string>& names, int second = 3) {
+  RunEvidence run{.faults = {{.kind = "kill", .took_effect = 1, .first = seconds(2)}},
+                  .name = "crashes.round2"};
+  for (const std::string& name : names)
+    run.findings.push_back({.fingerprint = name, .released = "coarse", .time = seconds(second)});
+  return run;
+}
+
+bool excuses(const std::string& members, const RunEvidence& run) {
+  const auto known = parse_known_failures(R"([{"reason": "r", )" + members + "}]", "f", 0);
+  EXPECT_TRUE(known.ok()) << members;
+  return known && is_known(run.findings.back(), run, *known);
+}
+
+TEST(Triage, SymptomsMatchOnlyWhatTheyList) {
+  EXPECT_TRUE(excuses(R"("fingerprint": "coarse")", run_showing({"a"})));
+  EXPECT_FALSE(excuses(R"("symptoms": ["coarse"])", run_showing({"a"})));
+  EXPECT_TRUE(excuses(R"("symptoms": ["crash: [x] *"])", run_showing({"crash: [x] a/b"})));
+  EXPECT_FALSE(excuses(R"("symptoms": ["crash: [x] ?"])", run_showing({"crash: x a"})));
+  EXPECT_FALSE(excuses(R"("fingerprint": "*")", run_showing({"a"})));
+}
+
+TEST(Triage, AnEntryAppliesWithinItsLimits) {
+  EXPECT_TRUE(excuses(R"("symptoms": ["a"], "faults": ["pause", "kill"])", run_showing({"a"})));
+  EXPECT_FALSE(excuses(R"("symptoms": ["a"], "faults": ["kill"])", run_showing({"a"}, 1)));
+  EXPECT_FALSE(excuses(R"("symptoms": ["a"], "faults": ["pause"])", run_showing({"a"})));
+  EXPECT_TRUE(excuses(R"("symptoms": ["a"], "cases": ["crashes"])", run_showing({"a"})));
+  EXPECT_FALSE(excuses(R"("symptoms": ["a"], "cases": ["crash"])", run_showing({"a"})));
+  EXPECT_TRUE(excuses(R"("symptoms": ["a"], "secondary": ["b"])", run_showing({"a", "b"})));
+  EXPECT_FALSE(excuses(R"("symptoms": ["a"], "secondary": ["b"])", run_showing({"b"})));
+}
+
+TEST(Triage, TheProposalIsAsNarrowAsTheRunsSupport) {
+  std::vector<RunEvidence> runs(5, run_showing({"a", "b"}));
+  runs.push_back(run_showing({"b", "crash: cannot rename tmpAbC here"}));
+  runs.push_back(run_showing({"crash: cannot rename tmpXyZ here"}));
+  const KnownFailure entry = proposed_entry(runs, {}).value_or(KnownFailure{});
+  EXPECT_THAT(entry.symptoms, ElementsAre("b", "crash: cannot rename * here"));
+  EXPECT_THAT(entry.secondary, ElementsAre("a"));
+  EXPECT_THAT(entry.faults, ElementsAre("kill"));
+}
+
+TEST(Triage, TheProposalListsEveryFindingOfItsRuns) {
+  const std::vector<std::string> names = {"a",
+                                          "b",
+                                          "c/d",
+                                          "crash: x [y] #",
+                                          "crash: x [y] \\z?",
+                                          "crash: w [y] #",
+                                          "crash: x [y] # more"};
+  for (uint64_t seed = 1; seed <= 200; ++seed) {
+    Rng rng(seed);
+    std::vector<RunEvidence> runs(1 + rng.below(30));
+    for (RunEvidence& run : runs)
+      run = run_showing({names[rng.below(2)], names[rng.below(names.size())]},
+                        1 + static_cast<int>(rng.below(20)));
+    const std::string text = entry_text(proposed_entry(runs, {}).value_or(KnownFailure{}));
+    const auto known = parse_known_failures("[" + text + "]", "f", 0);
+    ASSERT_TRUE(known.ok()) << text;
+    EXPECT_FALSE(proposed_entry(runs, *known)) << text;
+  }
+}
+
+}  // namespace
+}  // namespace assay::triage_test
