@@ -5,6 +5,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/console.h"
 #include "harness/plan/describe.h"
+#include "harness/plan/workload_choice.h"
 #include "harness/run_id.h"
 #include "harness/trial/trial.h"
 #include "results/report/groups_text.h"
@@ -44,8 +45,10 @@ int try_verb(TryArgs args) {
   }
   if (args.voice.json) std::printf("%s\n", trial_json(result).to_json().c_str());
   if (result.interrupted) return kExitInterrupted;
+  const bool only_workloads = lists_workload(*plan->target, basic_workload_of(*plan->target));
   console.say(result.conforms() ? std::string(plan->target->name()) +
-                                      " conforms: its client reports outcomes correctly"
+                                      (only_workloads ? " conforms without faults; its use of fail and info was not tried"
+                                                      : " conforms: its client reports outcomes correctly")
                                 : std::string(plan->target->name()) +
                                       " does not conform: fix the problems above before relying on a verdict");
   return result.conforms() ? kExitValid : kExitInvalid;

@@ -66,7 +66,7 @@ void Steps::try_workload(const std::string& step) {
   if (verdict.safety == Safety::kValid)
     return add(step, Grade::kFine,
                fmt::format("{} operations of one client pass{}", history->size(),
-                           program != nullptr ? ", and not with altered results" : ""));
+                           program != nullptr ? ", and altered results are rejected" : ""));
   const std::optional<Witness>& witness = verdict.worst()->witness;
   if (!witness)
     return add(step, Grade::kWrong,

@@ -31,7 +31,7 @@ std::string clauses_line(const Report& report) {
     const Status status = missed ? Status::kNotTested : row.status;
     std::string& entry = by_status[status].emplace_back(row_id(row.guarantee, row.level));
     if (status <= Status::kNotTested) continue;
-    if (info.name != info.id) entry += fmt::format(" {}", info.name);
+    if (!info.name.ends_with(info.id)) entry += fmt::format(" {}", info.name);
     entry += fmt::format(" ({})", row.check);
   }
   std::vector<std::string> parts;

@@ -78,7 +78,7 @@ void say_what_happened(const Digest& digest, std::vector<std::string>& lines) {
 std::vector<std::string> usual_remedies(Word word) {
   switch (word) {
     case Word::kUnknown:
-      return {"more time or memory for the check: `--budget 10m`, `--memory 16G`",
+      return {"more time or memory for the check: `assay check` with `--budget 10m`, `--memory 16G`",
               "shorter histories per key: `--ops-per-key 100`"};
     case Word::kVacuous:
       return {"a longer run: `--time-limit 60s`", "more load: `--rate 2000`",

@@ -101,7 +101,9 @@ class Shrinker {
       // Well above one half, because the luckiest of many candidates gets through.
       if (4 * repeated.reproduced >= 3 * runs && repeated.faults <= faults_max)
         return accept(repeated);
-      if (repeated.is_confirmed() && !runner_up_) runner_up_ = repeated;
+      // The deadline may have cut its repetitions short.
+      if (2 * repeated.reproduced >= repeated.runs && !runner_up_)
+        runner_up_ = repeated.runs > 0 ? repeated : candidate;
     }
   }
 

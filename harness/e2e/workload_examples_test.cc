@@ -1,0 +1,61 @@
+// The examples of workload programs, on their real stores.
+#include <gmock/gmock.h>
+
+#include <filesystem>
+#include <sstream>
+
+#include "checkers/testing/testing_paths.h"
+#include "harness/e2e/program.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay::e2e {
+namespace {
+
+class WorkloadExamples : public testing::Test {
+ protected:
+  void SetUp() override { ASSAY_SKIP_IF(prerequisites::missing_mounts()); }
+
+  void expect_exit(int code, const std::string& name, const std::string& options) const {
+    std::vector<std::string> arguments = {"run",
+                                          "--target=" + examples_ + name + "/" + name + ".json",
+                                          "--nodes=3", "--seed=1", "--out=" + scratch_.path()};
+    std::istringstream words(options);
+    for (std::string word; words >> word;) arguments.push_back(word);
+    const Ended ended = run(assay(arguments));
+    EXPECT_EQ(ended.code, code) << ended.out << ended.err;
+  }
+
+  const std::string examples_ = source_path("targets/adapters/examples/workloads/");
+  ScratchFolder scratch_;
+};
+
+TEST_F(WorkloadExamples, ASortedSetDoesNotSurviveAFailover) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("redis-server"));
+  expect_exit(0, "sorted-set", "--rate 100 --nemesis none --time-limit 3s");
+  expect_exit(1, "sorted-set", "--rate 100 --nemesis partition:leader --time-limit 10s");
+}
+
+TEST_F(WorkloadExamples, ALockNeedsFencing) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
+  const std::string pauses =
+      "--rate 200 --concurrency 40 --op-timeout 8s --nemesis pause:one --fault-duration 4s "
+      "--nemesis-interval 6s";
+  expect_exit(1, "etcd-lock", pauses);
+  expect_exit(0, "etcd-lock", pauses + " --set etcd-lock.fence=yes");
+}
+
+TEST_F(WorkloadExamples, SequentialNodesAreAQueue) {
+  const std::string jar = "/usr/share/java/zookeeper.jar";
+  ASSAY_SKIP_IF(std::filesystem::exists(jar) ? prerequisites::missing_program("javac")
+                                             : "requires " + jar);
+  const Ended built =
+      run({{"/usr/bin/env", "javac", "-cp", jar, "-d", scratch_.path(),
+            examples_ + "znode-queue/Client.java", examples_ + "../../libraries/java/Assay.java"}});
+  ASSERT_EQ(built.code, 0) << built.err;
+  expect_exit(0, "znode-queue",
+              "--rate 100 --nemesis partition,kill --time-limit 15s --set znode-queue.classes=" +
+                  scratch_.path());
+}
+
+}  // namespace
+}  // namespace assay::e2e
