@@ -585,6 +585,20 @@ constexpr std::string_view kKnownFailures = R"json({
 }
 )json";
 
+constexpr std::string_view kFailureRate = R"json({
+  "$schema": "https://json-schema.org/draft/2020-12/schema",
+  "title": "How often a failure showed",
+  "type": "object",
+  "required": ["version", "fingerprint", "runs", "reproduced"],
+  "properties": {
+    "version": {"const": 1},
+    "fingerprint": {"type": "string"},
+    "runs": {"type": "integer", "minimum": 0, "maximum": 1000000000},
+    "reproduced": {"type": "integer", "minimum": 0, "maximum": 1000000000}
+  }
+}
+)json";
+
 constexpr std::string_view kRequest = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "certify.json: the options of a certification; `assay certify --resume` and `assay merge` read it",
@@ -635,6 +649,7 @@ const std::vector<Schema>& all_schemas() {
       {"comparison", "comparison.json: targets side by side", comparison_schema()},
       {"result", "what --json prints for one run or check", kResult},
       {"known-failures", "the file of --known-failures", kKnownFailures},
+      {"failure-rate", "what `assay shrink` and `assay rerun --reproduce` measured", kFailureRate},
   };
   return schemas;
 }

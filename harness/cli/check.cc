@@ -11,6 +11,7 @@
 #include "harness/checking.h"
 #include "harness/cli/check_store.h"
 #include "harness/cli/jepsen_folder.h"
+#include "harness/cli/stored_run.h"
 #include "harness/cli/verbs.h"
 #include "harness/cli/watchdog.h"
 #include "harness/console.h"
@@ -356,8 +357,9 @@ int check_verb(const CheckArgs& args) {
 }
 
 int report_verb(const ReportArgs& args) {
-  auto folder = RunFolder::open(args.run, std::string(kDefaultRuns));
-  if (!folder) return fail(folder.error());
+  const auto run = open_stored_run(args.run);
+  if (!run) return fail(run.error());
+  const RunFolder* folder = &run->folder;
   if (auto stored = folder->stored_history(); !stored) return fail(stored.error());
   std::unique_ptr<OutputFile> out;
   const std::string history_path = folder->history_path();

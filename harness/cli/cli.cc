@@ -10,6 +10,7 @@
 #include "harness/cli/help.h"
 #include "harness/cli/init.h"
 #include "harness/cli/repeated_options.h"
+#include "harness/cli/rerun.h"
 #include "harness/cli/shrink.h"
 #include "harness/cli/verbs.h"
 #include "results/report/markup.h"
@@ -202,6 +203,20 @@ CLI::Option* add_out(CLI::App& app, std::string& folder, const char* help) {
 
 void add_bin_dir(CLI::App& app, std::string& folder, std::string_view programs = "assay-agent and the bundled stores") {
   app.add_option("--bin-dir", folder, fmt::format("directory of {} (default: that of this program)", programs))->type_name("DIR");
+}
+
+void add_spec_changes(CLI::App& app, SpecChanges& changes) {
+  for (const auto& [option, type, help] : {std::tuple{"target", "TARGET", "where the store's description is now"},
+                                           {"set", "TARGET.OPTION=VALUE", "change a setting (repeatable)"},
+                                           {"hosts", "FILE", "where the hosts file is now"},
+                                           {"bin-dir", "DIR", "directory of assay-agent and the bundled stores"}})
+    app.add_option_function<std::vector<std::string>>(
+           std::string("--") + option,
+           [&changes, name = option](const std::vector<std::string>& values) {
+             for (const std::string& value : values) changes.emplace_back(name, value);
+           },
+           help)
+        ->type_name(type)->allow_extra_args(false)->check(not_empty());
 }
 
 // As it is typed, wherever the program lies.
@@ -679,10 +694,18 @@ class Cli {
     CLI::App* sub = define("rerun", "repeat a stored run with the same options and seed", [this] {
       rerun_.voice = voice_;
       rerun_.command_line = joined(argc_, argv_);
-      return rerun_verb(rerun_);
+      return rerun_.reproduce ? reproduce_verb(rerun_) : rerun_verb(rerun_);
     });
-    sub->add_option("RUN", rerun_.run, "a run folder, its name, or latest")->required();
-    sub->add_option("--times", rerun_.times, "number of repetitions (default 1)")->check(CLI::Range(1, 100'000));
+    sub->add_option("RUN", rerun_.run, "a run folder, its name, latest, or the folder of a certificate or a shrink")->required();
+    sub->add_option("--times", rerun_.times, "number of repetitions (default 1, or what --reproduce needs)")->check(CLI::Range(1, 100'000));
+    auto* reproduce = sub->add_flag("--reproduce", rerun_.reproduce,
+                                    "for `git bisect run`: exit 1 if the failure is still there, 0 if it is gone, 125 if undecided");
+    sub->add_option("--fingerprint", rerun_.fingerprint, "the failure to look for (default: the first)")->check(not_empty())->needs(reproduce);
+    sub->add_option("--known-failures", rerun_.known_failures, "other failures with which a run still counts")
+        ->type_name("FILE")->check(not_empty())->needs(reproduce);
+    sub->add_option("--jobs", rerun_.jobs, "number of parallel runs (default: by the machine's load)")->check(CLI::Range(1, 64))->needs(reproduce);
+    add_spec_changes(*sub, rerun_.changes);
+    add_out(*sub, rerun_.out, "directory for results (default: beside a single run, results/runs, or results/reruns with --reproduce)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
 
@@ -691,12 +714,13 @@ class Cli {
       shrink_.voice = voice_;
       return shrink_verb(shrink_);
     });
-    sub->add_option("RUN", shrink_.run, "a run folder, its name, or latest")->required()->check(not_empty());
+    sub->add_option("RUN", shrink_.run, "a run folder, its name, latest, or the folder of a certificate")->required()->check(not_empty());
     sub->add_option("--fingerprint", shrink_.fingerprint, "the failure to keep (default: the run's first)")
         ->check(not_empty());
     add_backend(*sub, shrink_.backend, "process, or sim for an exact result with a diagram (default: that of the run)");
     sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
     sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: by the machine's load)")->check(CLI::Range(1, 64));
+    add_spec_changes(*sub, shrink_.changes);
     add_out(*sub, shrink_.out, "directory for results (default results/shrinks)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }

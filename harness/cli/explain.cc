@@ -8,6 +8,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/models/registry.h"
 #include "harness/cli/glossary.h"
+#include "harness/cli/stored_run.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
@@ -135,8 +136,8 @@ int explain_verb(const std::string& topic, const std::string& as_option) {
   std::vector<std::string> meanings{explain_term(topic), as_option};
   std::erase(meanings, "");
   // A run folder may have the same name as a term.
-  if (const auto folder = RunFolder::open(topic, std::string(kDefaultRuns))) {
-    const auto verdict = folder->read_verdict();
+  if (const auto run = open_stored_run(topic)) {
+    const auto verdict = run->folder.read_verdict();
     if (verdict) meanings.insert(meanings.begin(), explain_run(*verdict));
     if (meanings.empty()) return fail(verdict.error());
   }

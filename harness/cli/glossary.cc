@@ -62,6 +62,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "3    blocked: no safety violation, but no progress\n"
        "4    vacuous: the run tested too little\n"
        "5    the verdict did not match --expect, or a --require was missed\n"
+       "125  only of `rerun --reproduce`: this build cannot be tested\n"
        "130  interrupted: a partial report was written\n"
        "254  bad arguments, spec or history\n"
        "255  the harness or its environment failed; this says nothing about the store\n"

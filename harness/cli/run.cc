@@ -1,5 +1,6 @@
 #include <filesystem>
 
+#include "harness/cli/rerun.h"
 #include "harness/cli/run_plan.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
@@ -89,12 +90,14 @@ static void warn_of_changes(const RunInfo& then, const Plan& plan, const RunFold
 
 int rerun_verb(const RerunArgs& args) {
   Console console(options_of(args.voice));
-  auto folder = RunFolder::open(args.run, std::string(kDefaultRuns));
-  if (!folder) return fail(folder.error());
-  TestSpec spec;
-  if (auto read = read_spec(folder->spec_path(), spec); !read) return fail(read.error());
-  if (!std::filesystem::exists(spec.bin_dir)) spec.bin_dir = own_folder();
-  spec.out = std::filesystem::path(folder->path()).parent_path();
+  const auto run = open_stored_run(args.run);
+  if (!run) return fail(run.error());
+  const RunFolder* folder = &run->folder;
+  auto stored = spec_to_repeat(*folder, args.changes);
+  if (!stored) return fail(stored.error());
+  TestSpec& spec = *stored;
+  spec.out = run->suite_folder() ? kDefaultRuns : std::filesystem::path(folder->path()).parent_path();
+  if (!args.out.empty()) spec.out = args.out;
   auto plan = make_plan(spec);
   if (!plan) return fail(plan.error());
   auto spec_json = folder->read_spec();
@@ -102,16 +105,16 @@ int rerun_verb(const RerunArgs& args) {
   RunInfo then;
   take_spec(*spec_json, then);
   warn_of_changes(then, *plan, *folder, console);
-  if (args.times == 1) return run_pipeline(*plan, args.command_line, console);
+  if (args.times.value_or(1) == 1) return run_pipeline(*plan, args.command_line, console);
 
   auto verdict = folder->read_verdict();
   if (!verdict) return fail(verdict.error());
-  SeriesOptions series{.size = static_cast<size_t>(args.times)};
-  series.test_case = [&](size_t index) {
-    return TestCase{"run " + std::to_string(index + 1), spec,
-                    {std::filesystem::absolute(folder->spec_path()), "--out=" + spec.out,
-                     "--bin-dir=" + spec.bin_dir}};
-  };
+  SeriesOptions series{.size = static_cast<size_t>(*args.times)};
+  std::vector<std::string> arguments = {std::filesystem::absolute(folder->spec_path()), "--out=" + spec.out,
+                                        "--bin-dir=" + spec.bin_dir};
+  for (const auto& [option, value] : args.changes)
+    if (option != "bin-dir") arguments.push_back("--" + option + "=" + value);
+  series.test_case = [&](size_t index) { return TestCase{"run " + std::to_string(index + 1), spec, arguments}; };
   const SeriesResult result = run_series(series, console);
   const std::string_view word = to_string(verdict->word());
   int same = 0;

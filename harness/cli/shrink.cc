@@ -8,47 +8,26 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/conclude.h"
-#include "harness/plan/describe.h"
 #include "harness/suite/shrink/search.h"
 #include "results/assessment/findings.h"
 #include "results/files.h"
 #include "results/store.h"
+#include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
 namespace {
 
-Result<std::string> fingerprint_to_shrink(const ShrinkArgs& args, const Verdict& verdict) {
-  const std::vector<std::string> found = fingerprints(verdict);
-  if (found.empty())
-    return input_error(fmt::format("{}: expected an invalid or blocked run, found {}", args.run,
-                                   to_string(verdict.word())));
-  if (args.fingerprint.empty()) return found.front();
-  if (has_fingerprint(verdict, args.fingerprint)) return args.fingerprint;
-  return input_error(fmt::format("--fingerprint: expected one of the run's ({}), found {:?}",
-                                 fingerprint(verdict), args.fingerprint));
-}
-
-Result<Jobs> shrink_jobs(const ShrinkArgs& args, const TestSpec& spec) {
-  const auto plan = make_plan(spec);
-  if (!plan) return plan.error();
-  const bool shared =
-      !spec.hosts.empty() || spec.base_port || (!plan->starts_nodes && !plan->in_process);
-  if (!shared) return args.jobs > 0 ? Jobs(args.jobs) : Jobs::automatic(spec.backend, 3);
-  if (args.jobs <= 1) return Jobs(1);
-  return input_error(
-      fmt::format("--jobs: expected 1 because the runs share hosts or ports, found {}", args.jobs));
-}
-
-Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const RunFolder& folder) {
+Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const StoredRun& run) {
+  const RunFolder& folder = run.folder;
   TestSpec budget;
   if (auto set = set_option(budget, "time-limit", args.time_limit); !set) return set.error();
   const auto verdict = folder.read_verdict();
   if (!verdict) return verdict.error();
-  const auto wanted = fingerprint_to_shrink(args, *verdict);
+  const auto wanted = run.finding(args.fingerprint);
   if (!wanted) return wanted.error();
-  TestSpec spec;
-  if (auto read = read_spec(folder.spec_path(), spec); !read) return read.error();
-  if (!std::filesystem::exists(spec.bin_dir)) spec.bin_dir = own_folder();
+  auto stored = spec_to_repeat(folder, args.changes);
+  if (!stored) return stored.error();
+  TestSpec& spec = *stored;
   spec.expect.clear();
   spec.set.erase("sim.trace");
   const bool changes_backend = args.backend && *args.backend != spec.backend;
@@ -60,7 +39,7 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const RunFolde
       return setting.first.starts_with(sim::kSettingPrefix) && setting.first != "sim.bug";
     });
   }
-  const auto jobs = shrink_jobs(args, spec);
+  const auto jobs = jobs_to_repeat(spec, args.jobs);
   if (!jobs) return jobs.error();
   const auto history = read_history(folder.history_path());
   if (!history) return history.error();
@@ -68,7 +47,7 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const RunFolde
                                     .faults = std::ssize(fault_intervals(*history)),
                                     .example = folder.path()},
                        .changes_backend = changes_backend,
-                       .fingerprint = *wanted,
+                       .fingerprint = wanted->fingerprint,
                        .suspects = suspect_episodes(*history, *verdict),
                        .time_limit = budget.time_limit,
                        .jobs = *jobs};
@@ -111,12 +90,12 @@ std::string shrink_json(const ShrinkOptions& options, const ShrinkResult& result
 int shrink_verb(const ShrinkArgs& args) {
   Console console(
       {.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
-  const auto run = RunFolder::open(args.run, std::string(kDefaultRuns));
+  const auto run = open_stored_run(args.run);
   if (!run) return fail(run.error());
   const auto options = read_shrink_options(args, *run);
   if (!options) return fail(options.error());
-  const auto folder =
-      make_new_folder((std::filesystem::absolute(args.out) / run->name()).lexically_normal());
+  const auto folder = make_new_folder(
+      (std::filesystem::absolute(args.out) / run->folder.name()).lexically_normal());
   if (!folder) return fail(folder.error());
   const auto executor = make_process_executor(*folder);
   const auto result = shrink_failure(*options, *executor, console);
@@ -135,6 +114,8 @@ int shrink_verb(const ShrinkArgs& args) {
                   reproduction_size(best), reproduction_rate(best), spec_file));
   if (const std::string diagram = diagram_of(best); !diagram.empty())
     console.say("diagram      " + diagram);
+  if (best.reproduced > 0)
+    console.say("after a fix  " + shell_line({"assay", "rerun", "--reproduce", *folder}));
   if (console.json()) std::fputs(json.c_str(), stdout);
   if (executor->interrupted()) return kExitInterrupted;
   if (best.is_confirmed()) return kExitValid;

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "harness/cli/stored_run.h"
 #include "harness/cli/verbs.h"
 
 namespace assay {
@@ -10,6 +11,7 @@ namespace assay {
 struct ShrinkArgs {
   std::string run;
   std::string fingerprint;  // empty: the run's first
+  SpecChanges changes;
   std::string time_limit = "2m";
   std::string out = "results/shrinks";
   std::optional<BackendKind> backend;  // unset: that of the run

@@ -48,14 +48,6 @@ struct TryArgs {
 };
 int try_verb(TryArgs args);
 
-struct RerunArgs {
-  std::string run;
-  int times = 1;
-  Voice voice;
-  std::string command_line;
-};
-int rerun_verb(const RerunArgs& args);
-
 // How a history is read.
 struct ReadArgs {
   std::string from;                   // a format's name; empty: guessed

@@ -1,0 +1,99 @@
+// `assay rerun --reproduce`.
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "harness/cli/rerun.h"
+#include "harness/plan/describe.h"
+#include "results/assessment/triage.h"
+#include "results/files.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+constexpr int kExitSkip = 125;  // `git bisect run` tries another commit; above 127 it stops
+
+Result<RecurrenceOptions> recurrence_options(const RerunArgs& args, const StoredRun& run) {
+  const auto failure = run.finding(args.fingerprint);
+  if (!failure) return failure.error();
+  const auto known = read_known_failures(args.known_failures, std::time(nullptr));
+  if (!known) return known.error();
+  auto spec = spec_to_repeat(run.folder, args.changes);
+  if (!spec) return spec.error();
+  spec->expect.clear();
+  spec->set.erase("sim.trace");
+  spec->fail_fast = false;  // the first anomaly may be another one
+  const auto jobs = jobs_to_repeat(*spec, args.jobs);
+  if (!jobs) return jobs.error();
+  const auto verdict = run.folder.read_verdict();
+  if (!verdict) return verdict.error();
+  return RecurrenceOptions{
+      .spec = *spec,
+      .fingerprint = failure->fingerprint,
+      .known = *known,
+      .faults = faults_before(*failure, evidence_of(*verdict)),
+      .measured = failure->fingerprint == run.fingerprint ? run.rate : FailureRate{},
+      .times = args.times,
+      .jobs = *jobs};
+}
+
+Value rate_document(const std::string& fingerprint, FailureRate rate, Value::Object more = {}) {
+  more.insert(more.begin(), {{Symbol("version"), 1},
+                             {Symbol("fingerprint"), fingerprint},
+                             {Symbol("runs"), rate.runs},
+                             {Symbol("reproduced"), rate.reproduced}});
+  return Value::object(std::move(more));
+}
+
+Result<int> reproduce(const RerunArgs& args, Console& console) {
+  const auto run = open_stored_run(args.run);
+  if (!run) return run.error();
+  auto options = recurrence_options(args, *run);
+  if (!options) return options.error();
+  const std::string& name = options->fingerprint;
+  const std::string folder =
+      std::filesystem::absolute(args.out.empty() ? "results/reruns" : args.out) /
+      fmt::format("{}-{}", run->folder.name(),
+                  hash_text(name).substr(std::string_view("sha256:").size(), 8));
+  const std::string rate_file = folder + "/rate.json";
+  if (std::error_code ignored; std::filesystem::exists(rate_file, ignored)) {
+    const auto stored = read_document(rate_file, "failure-rate");
+    if (!stored) return stored.error();
+    options->measured = rate_from_value(*stored);
+  }
+  const auto executor = make_process_executor(folder);
+  const auto result = look_for_failure(*options, *executor, console);
+  if (!result) return result.error();
+
+  const FailureRate before = options->measured;
+  const std::string text = recurrence_text(*result, before);
+  console.say(report::printable(name + ": " + text));
+  int code = result->presence == Presence::kGone ? kExitValid : kExitSkip;
+  if (executor->interrupted()) code = kExitInterrupted;
+  if (result->presence == Presence::kThere) {
+    code = kExitInvalid;
+    const FailureRate sum{before.runs + result->sample.runs,
+                          before.reproduced + result->sample.reproduced};
+    if (const auto written = write_file(rate_file, pretty_json(rate_document(name, sum))); !written)
+      console.error(written.error().message);
+  }
+  if (console.json())
+    fmt::print("{}", pretty_json(rate_document(name, result->counted,
+                                               {{Symbol("uncounted"), result->uncounted},
+                                                {Symbol("example"), result->example},
+                                                {Symbol("reason"), text},
+                                                {Symbol("exit_code"), code}})));
+  return code;
+}
+
+}  // namespace
+
+int reproduce_verb(const RerunArgs& args) {
+  Console console({.json = args.voice.json, .verbosity = args.voice.verbosity});
+  const auto code = reproduce(args, console);
+  if (code) return *code;
+  return fail(code.error()) == kExitHarness ? kExitSkip : kExitBadInput;
+}
+
+}  // namespace assay
