@@ -171,6 +171,22 @@ ComparedFigure compare_figure(const FigureId& id, const ComparedTargets& targets
   return figure;
 }
 
+RequirementResult check_relative(const Requirement& requirement, const ComparedTargets& targets,
+                                 size_t target) {
+  RequirementResult result{.requirement = requirement, .is_baseline = target == 0};
+  const auto cells = compare_figure(requirement.figure, targets).cells;
+  if (cells[0].samples.empty() || cells[target].samples.empty()) return result;
+  const Measurement baseline = spread_of(cells[0].samples).median;
+  const Measurement own = spread_of(cells[target].samples).median;
+  const double least = metric_info(requirement.figure.metric).resolution;
+  const bool may_be_higher =
+      own.bound == ValueBound::kAtLeast || baseline.bound == ValueBound::kAtMost;
+  result.worst = {baseline.value > 0 ? own.value / baseline.value : 1 + own.value / least,
+                  may_be_higher ? ValueBound::kAtLeast : ValueBound::kExact};
+  result.as_baseline = cells[target].difference == Difference::kWithinNoise;
+  return result;
+}
+
 const Value& first_header(const ComparedTarget& target) {
   static const Value none;
   for (const ComparedRun& run : target.runs)
@@ -295,12 +311,22 @@ std::string ComparedTarget::date() const {
                           : fmt::format("{} to {}", *days.begin(), *days.rbegin());
 }
 
+bool TargetComparison::is_untested(size_t target) const {
+  const std::string_view valid = to_string(Status::kValid);
+  return targets[target].verdict == valid && std::ranges::none_of(guarantees, [&](const auto& row) {
+           return row.cells[target].verdict == valid;
+         });
+}
+
 TargetComparison make_comparison(std::vector<ComparedTarget> targets,
                                  const std::vector<std::string>& requirements) {
   TargetComparison comparison;
   find_spec_differences(targets, comparison);
   for (ComparedTarget& target : targets) {
     target.requirements = check_requirements(requirements, target.repetitions());
+    for (RequirementResult& result : target.requirements)
+      if (result.requirement.relative)
+        result = check_relative(result.requirement, targets, &target - targets.data());
     add_target_notes(target, comparison.notes);
   }
   comparison.guarantees = compare_guarantees(targets);

@@ -68,6 +68,9 @@ struct TargetComparison {
   std::vector<std::string> notes;               // on bottlenecks and what was skipped
   std::vector<ComparedGuarantee> guarantees;
   std::vector<ComparedFigure> figures;
+
+  // Its runs are valid, but tested no guarantee under its required faults.
+  bool is_untested(size_t target) const;
 };
 
 TargetComparison make_comparison(std::vector<ComparedTarget> targets,

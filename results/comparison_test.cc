@@ -15,6 +15,21 @@ namespace {
 
 using testing::HasSubstr;
 
+TEST(RelativeRequirements, HeedTheNoise) {
+  const auto met = [](const std::string& text, double ratio, bool within_noise) {
+    return RequirementResult{*parse_requirement(text), Measurement{ratio}, within_noise}.met();
+  };
+  EXPECT_TRUE(met("p99<1.2x", 1.3, true));
+  EXPECT_FALSE(met("p99<1.2x", 1.3, false));
+  EXPECT_FALSE(met("throughput>1.2x", 1.3, true));
+  const auto targets =
+      make_comparison(sample::comparison().targets, {"throughput>0.01x", "throughput>100x"})
+          .targets;
+  EXPECT_TRUE(all_met(targets[0].requirements));
+  EXPECT_TRUE(targets[1].requirements[0].met());
+  EXPECT_FALSE(targets[1].requirements[1].met());
+}
+
 TEST(ComparisonForms, JsonTellsDifferencesFromNoiseAndFromMissingFigures) {
   const Value json = comparison_to_value(sample::comparison());
   const auto valid = validate(json, comparison_schema(), json.to_json(), "comparison.json");

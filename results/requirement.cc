@@ -91,7 +91,10 @@ Result<Requirement> parse_requirement(const std::string& text) {
     const std::string form = fmt::format("a limit such as {}{}", info.name, example);
     if (rest[sign] != example[0]) return expected(form);
     requirement.inclusive = rest[sign + 1] == '=';
-    const auto limit = parse_limit(rest.substr(sign + 1 + requirement.inclusive), info.unit);
+    requirement.relative = rest.ends_with('x');
+    if (requirement.relative) rest.pop_back();
+    const auto limit = parse_limit(rest.substr(sign + 1 + requirement.inclusive),
+                                   requirement.relative ? MetricUnit::kCount : info.unit);
     if (!limit) return expected(form);
     if (!requirement.figure.scope.empty() && !info.of_requests() &&
         info.metric != Metric::kWriteGap)
@@ -104,16 +107,27 @@ Result<Requirement> parse_requirement(const std::string& text) {
 }
 
 bool RequirementResult::met() const {
+  const auto allows = [&](double value) {
+    if (value == requirement.limit) return requirement.inclusive;
+    return (value > requirement.limit) == (requirement.figure.metric == Metric::kThroughput);
+  };
+  if (is_baseline) return true;
   if (!worst || worst->bound == ValueBound::kAtLeast) return false;
-  if (worst->value == requirement.limit) return requirement.inclusive;
-  return (worst->value > requirement.limit) == (requirement.figure.metric == Metric::kThroughput);
+  return allows(as_baseline ? 1 : worst->value);
+}
+
+std::string RequirementResult::value_text() const {
+  if (is_baseline) return "the baseline";
+  if (!worst) return "not measured";
+  if (!requirement.relative)
+    return measurement_text(*worst, metric_info(requirement.figure.metric).unit);
+  return fmt::format("{}{:.2f}x{}", worst->bound == ValueBound::kAtLeast ? ">=" : "", worst->value,
+                     as_baseline ? ", within noise" : "");
 }
 
 std::string RequirementResult::line() const {
   return fmt::format("requirement {}: {} ({})", report::printable(requirement.text),
-                     met() ? "met" : "MISSED",
-                     worst ? measurement_text(*worst, metric_info(requirement.figure.metric).unit)
-                           : "not measured");
+                     met() ? "met" : "MISSED", value_text());
 }
 
 RequirementResults check_requirements(const std::vector<std::string>& texts,

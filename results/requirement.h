@@ -10,15 +10,19 @@ struct Requirement {
   FigureId figure;
   double limit = 0;  // a minimum for throughput, else a maximum
   bool inclusive = false;
+  bool relative = false;  // "p99<1.2x": the limit is a factor on a baseline's median
 };
 // Does not check that a fault of the scope's name exists.
 Result<Requirement> parse_requirement(const std::string& text);
 
 struct RequirementResult {
   Requirement requirement;
-  std::optional<Measurement> worst;  // empty: not measured
+  std::optional<Measurement> worst;  // empty: not measured; of a relative one, the ratio
+  bool as_baseline = false;          // of a relative one: no difference beyond the noise
+  bool is_baseline = false;
 
-  bool met() const;          // false unless the measurement proves it
+  bool met() const;  // false unless the measurement proves it
+  std::string value_text() const;
   std::string line() const;  // "requirement p99<50ms: MISSED (72.0 ms)"
 };
 using RequirementResults = std::vector<RequirementResult>;

@@ -319,7 +319,9 @@ const Option kOptions[] = {
     {"measure", [](TestSpec& s, const std::string& v) { return put(truth("measure", v), s.measure); }},
     {"require",
      [](TestSpec& s, const std::string& v) -> Result<void> {
-       if (auto parsed = parse_requirement(v); !parsed) return parsed.error();
+       const auto parsed = parse_requirement(v);
+       if (!parsed) return parsed.error();
+       if (parsed->relative) return input_error("--require: expected an absolute limit outside `assay compare`, found " + Value(v).to_json());
        if (std::ranges::count(s.require, v) == 0) s.require.push_back(v);
        return {};
      }},

@@ -90,11 +90,8 @@ ComparisonCell compared_verdict_cell(const std::string& verdict, const std::stri
 }
 
 ComparisonCell compared_requirement_cell(const RequirementResult& result) {
-  const MetricUnit unit = metric_info(result.requirement.figure.metric).unit;
-  return {
-      .text = fmt::format("{} ({})", result.met() ? "met" : "MISSED",
-                          result.worst ? measurement_text(*result.worst, unit) : "not measured"),
-      .tone = result.met() ? "better" : "worse"};
+  return {.text = fmt::format("{} ({})", result.met() ? "met" : "MISSED", result.value_text()),
+          .tone = result.met() ? "better" : "worse"};
 }
 
 // It explains most of a write gap, and some targets choose it at random for each seed.
@@ -117,7 +114,10 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
     for (size_t i = 0; i < targets.size(); ++i) rows.back().cells.push_back(cell_of(i));
     return rows.back();
   };
-  add("verdict", [&](size_t i) { return compared_verdict_cell(targets[i].verdict, ""); });
+  add("verdict", [&](size_t i) {
+    return comparison.is_untested(i) ? ComparisonCell{"no violation"}
+                                     : compared_verdict_cell(targets[i].verdict, "");
+  });
   if (std::ranges::any_of(targets,
                           [](const auto& target) { return target.deciding_run() != nullptr; }))
     add("reason", [&](size_t i) -> ComparisonCell {

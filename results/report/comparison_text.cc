@@ -93,6 +93,7 @@ std::string comparison_verdicts(const TargetComparison& comparison) {
   for (const ComparedTarget& target : comparison.targets) {
     std::string verdict = target.verdict;
     for (char& c : verdict) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    if (comparison.is_untested(parts.size())) verdict = "no violation";
     parts.push_back(fmt::format("{} {}{}", target.name, verdict,
                                 all_met(target.requirements) ? "" : " (missed a requirement)"));
   }

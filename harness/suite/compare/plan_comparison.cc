@@ -6,6 +6,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/plan.h"
 #include "results/report/markup.h"
+#include "results/requirement.h"
 
 namespace assay {
 namespace {
@@ -32,8 +33,10 @@ Result<CertifyRequest> shared_compare_request(const CompareOptions& options) {
   given.bin_dir = options.bin_dir;
   for (const auto& [option, value] : options.run_options)
     if (auto set = set_option(given, option, value); !set) return set.error();
-  for (const std::string& text : options.requirements)
-    if (auto set = set_option(given, "require", text); !set) return set.error();
+  for (const std::string& text : options.requirements) {
+    if (auto parsed = parse_requirement(text); !parsed) return parsed.error();
+    given.require.push_back(text);
+  }
   auto profile = load_profile(options.profile.value_or("compare"));
   if (!profile) return profile.error();
   if (profile->time_budget && !options.repetitions)
