@@ -1,6 +1,7 @@
 #include "harness/render.h"
 
 #include "results/report/html.h"
+#include "results/report/witness_context.h"
 
 namespace assay {
 
@@ -18,6 +19,7 @@ const std::vector<Form>& all_forms() {
 void collect_logs(const RunFolder& folder, const History& history, const Verdict& verdict,
                   RunInfo& info) {
   report::read_crash_logs(folder.path(), history, info);
+  report::read_witness_log(folder.path(), history, verdict, info);
   const auto [from, to] = report::log_window(history, verdict);
   for (const std::string& node : history.header().nodes) {
     auto log = read_node_log(folder.node_log_path(node), node, from, to, kLogLinesPerNode);

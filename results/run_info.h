@@ -48,6 +48,7 @@ struct RunInfo {
   std::vector<NodeLog> crash_logs;  // after a crash: one per log file, with lines if its node crashed
   std::string link_base;            // the run folder as links name it; empty: the report lies in it
   std::vector<NodeLog> logs;  // around the witness (node_log.h: logs_around)
+  NodeLog witness_log;        // see read_witness_log()
 
   std::string expected;  // of --expect: "invalid"; empty: none was given
   bool as_expected = true;

@@ -90,6 +90,12 @@ std::string describe(const Operation& op) {
 std::string abridged(const Value& value) {
   constexpr size_t kBytesMax = 360;
   std::string json = value.to_json();
+  // The workload's long keys repeat one letter.
+  constexpr size_t kRepeatsMax = 24;
+  for (size_t at = 0; at < std::min(json.size(), kBytesMax); ++at)
+    if (const size_t repeats = std::min(json.find_first_not_of(json[at], at), json.size()) - at;
+        repeats > kRepeatsMax)
+      json.replace(at + 1, repeats - 1, fmt::format("...({} times)", repeats));
   if (json.size() <= kBytesMax) return json;
   size_t cut = kBytesMax;
   while ((json[cut] & 0xc0) == 0x80) --cut;  // not inside a character

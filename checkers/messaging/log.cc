@@ -211,9 +211,12 @@ class LogCheck {
       for (const Placement& seen : log_.results_of(poll))
         for (; next != absent.end() && next->offset < seen.offset; ++next) {
           if (std::exchange(facts_[next->record].is_blamed, true)) continue;
-          found_.add(lost(next->record,
-                          "no final poll returned it: " + skip_text(poll, seen.offset),
-                          {facts_[next->record].reader, poll.id}));
+          found_.add(lost(
+              next->record,
+              fmt::format("no final poll returned it{}: {}",
+                          absent.size() > 1 ? fmt::format(" or {} more", absent.size() - 1) : "",
+                          skip_text(poll, seen.offset)),
+              {facts_[next->record].reader, poll.id}));
         }
     }
   }

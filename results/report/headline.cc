@@ -229,6 +229,11 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
   }
   // What failed says itself what would help.
   if (evidence.remedies.empty() && info.failure.empty()) evidence.remedies = usual_remedies(word);
+  constexpr int64_t kTriesThatTell = 20;
+  for (const auto& [f, outcomes] : digest.by_f)
+    if (word == Word::kVacuous && outcomes.ok == 0 && outcomes.total() >= kTriesThatTell && info.spec.is_object())
+      evidence.remedies = {"no " + std::string(f.text()) + " succeeded: see the errors, and test the client with `assay try`"};
+  if (info.interrupted) evidence.remedies.clear();
   return evidence;
 }
 

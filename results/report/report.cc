@@ -3,6 +3,7 @@
 #include "results/report/crash_point_rows.h"
 #include "results/report/power_loss_notes.h"
 #include "results/report/run_facts.h"
+#include "results/report/witness_context.h"
 
 namespace assay {
 namespace {
@@ -27,7 +28,9 @@ std::optional<Nanos> time_of_failure(const Report& report) {
 }
 
 std::vector<std::pair<std::string, std::string>> scope_rows(const Report& report) {
-  auto rows = report::run_facts(report.history, report.digest, report.info);
+  auto rows = report::witness_context_rows(report);
+  std::ranges::move(report::run_facts(report.history, report.digest, report.info),
+                    std::back_inserter(rows));
   if (const auto failure = time_of_failure(report))
     std::ranges::move(report::crash_point_rows(report.history, *failure), std::back_inserter(rows));
   std::ranges::move(report::power_loss_rows(report.verdict), std::back_inserter(rows));

@@ -11,6 +11,7 @@
 #include "results/report/outage_timeline.h"
 #include "results/report/power_loss_notes.h"
 #include "results/report/run_failures.h"
+#include "results/report/witness_context.h"
 #include "results/report/words.h"
 
 namespace assay {
@@ -150,13 +151,15 @@ void put_witness(const Report& report, TextPage& page, size_t max) {
   const size_t size = report.witness_operations.size();
   page.raw("  witness (" + printable(report.witness.path) + ")" +
            (size > max ? fmt::format(", the last {} of {} operations", max, size) : "") + "\n");
+  const auto wrong = report::wrong_operation(report.history, report.witness);
   for (const Operation& operation : std::span(report.witness_operations).last(std::min(size, max))) {
+    const bool is_wrong = wrong && wrong->id() == operation.id();
     std::string line = (report::is_transaction(operation) ? "T" : "#") + std::to_string(operation.invoke_index());
     line += "  p" + std::to_string(operation.process().id);
     if (!operation.node().empty()) line += " on " + std::string(operation.node().text());
     line += printable(report::via_text(operation));
     if (!operation.key().empty()) line += "  " + std::string(operation.key().text());
-    line += "  " + report::operation_text(operation, 40, report.divergence);
+    line += "  " + report::operation_text(operation, is_wrong ? 90 : 40, report.divergence);
     line += "  " + report::outcome_text(operation);
     if (report.digest.timed) {
       line += "  " + report::point_text(operation.invoke_time(), 4);
@@ -193,6 +196,8 @@ void put_first_crash(const Report& report, TextPage& page) {
 
 // Joins the short rows of the scope, and leaves out the machine and the date.
 void put_short_scope(const Report& report, TextPage& page) {
+  for (const auto& [name, text] : report.scope)
+    if (name == report::kMeanwhileRow || name == report::kExtentRow || name == report::kNodeLogRow) page.row(name, text);
   const HistoryHeader& header = report.history.header();
   std::vector<std::string> run;
   if (!header.target.empty())

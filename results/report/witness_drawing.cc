@@ -7,6 +7,7 @@
 #include "results/report/lanes.h"
 #include "results/report/markup.h"
 #include "results/report/order_drawing.h"
+#include "results/report/witness_context.h"
 #include "results/report/words.h"
 
 namespace assay::report {
@@ -99,7 +100,7 @@ class Drawing {
       numbers_[order_->steps[i].operation] = order_->before + i + 1;
     }
   }
-  bool breaks(const Operation& o) const { return order_ && order_->breaks == o.id(); }
+  bool breaks(const Operation& o) const { return wrong_ && wrong_->id() == o.id(); }
 
   // Each step happens as soon as it can after the one before.
   std::vector<StateSpan> state_spans() const {
@@ -352,6 +353,13 @@ class Drawing {
     return box_y(*row) + box_height(*row) / 2;
   }
 
+  bool meets_label(double left, double right, double y) const {
+    return std::ranges::any_of(operations_, [&](const Operation& o) {
+      const double above = middle_of(o) - y;
+      return above > kBoxHeight / 4 && above < kBoxHeight + kLabelRow && left < label_x(o) + label_width(o) && label_x(o) < right;
+    });
+  }
+
   void draw_arrow(const Operation& a, const Operation& b) {
     const Point from{std::max(axis_.x(begin_of(a)) + 3, axis_.x(end_of(a))), middle_of(a)};
     const Point to{axis_.x(begin_of(b)) - 1, middle_of(b)};
@@ -370,6 +378,7 @@ class Drawing {
     if (gap.empty() || to.x - from.x < text_width(gap) + 24) return;
     const double x = (from.x + to.x) / 2;
     const double y = (from.y + to.y) / 2;
+    if (meets_label(x - text_width(gap) / 2, x + text_width(gap) / 2, y)) return;
     svg_.box({x - text_width(gap) / 2 - 3, y - 8, text_width(gap) + 6, 15}, "plate", {}, 3);
     svg_.text({x, y + 3}, gap, "tick mid");
   }
@@ -416,7 +425,7 @@ class Drawing {
       items.push_back({"r-leader", "leader (term)"});
       items.push_back({"r-follower", "follower"});
     }
-    if (order_ && order_->breaks) items.push_back({"breaks", "not linearizable"});
+    if (wrong_) items.push_back({"breaks", order_ ? "not linearizable" : "shows the violation"});
     if (axis_.stretched()) items.push_back({"none", "time axis not to scale"});
     return items;
   }
@@ -439,6 +448,7 @@ class Drawing {
 
   const Report& report_;
   const double width_;
+  const std::optional<Operation> wrong_ = wrong_operation(report_.history, report_.witness);
   bool timed_ = false;
   bool several_keys_ = false;
   std::vector<Operation> operations_;

@@ -1,11 +1,19 @@
 #include "results/report/words.h"
 
+#include "checkers/api/calls.h"
 #include "checkers/history/txn_steps.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
 
 std::string value_text(const Value& value, size_t max) {
+  // Of a call such as {"op":"put","key":"a"}, the start of the JSON would say nothing.
+  if (value.is_object() && value["op"].is_string()) {
+    std::string call(value["op"].as_text());
+    for (const auto& [name, member] : value.as_object())
+      if (name.text() != "op") call += " " + std::string(name.text()) + "=" + api::abridged(member);
+    return shortened(call, max);
+  }
   const bool bare = value.is_string() && !value.as_text().empty();
   return shortened(bare ? std::string(value.as_text()) : value.to_json(), max);
 }

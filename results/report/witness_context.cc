@@ -1,0 +1,173 @@
+#include "results/report/witness_context.h"
+
+#include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
+#include <map>
+#include <set>
+
+#include "checkers/history/formatting.h"
+#include "results/report/fault_reach.h"
+#include "results/report/markup.h"
+#include "results/report/words.h"
+
+namespace assay::report {
+namespace {
+
+// A node may have gone wrong just before the write that exposes it.
+constexpr Nanos kLookBack = seconds(1);
+
+Nanos start_of_context(const History& history, const Found& witness, const Operation& wrong) {
+  Nanos first = wrong.invoke_time();
+  if (const auto& found = witness.verdict->witness)
+    for (const size_t id : found->operations)
+      if (id < history.size()) first = std::min(first, history[id].invoke_time());
+  return first - kLookBack;
+}
+
+std::string_view answering_node(const Operation& op) {
+  return Symbol(op.return_extra().text_or("served_by", op.node().text())).text();
+}
+
+using TimedEvents = std::multimap<Nanos, std::string>;
+
+void add_fault_events(const Report& report, Nanos from, Nanos to, TimedEvents& events) {
+  for (const FaultInterval& fault : report.digest.intervals) {
+    if (!fault.installed || fault.asked > to || fault.healed_at < from) continue;
+    std::vector<std::string_view> nodes;
+    for (const Symbol node : affected_nodes(fault)) nodes.push_back(node.text());
+    events.emplace(
+        fault.asked,
+        fmt::format("{} of {}{}", fault.kind, fmt::join(nodes, "+"),
+                    fault.healed_at > to ? "" : " until " + point_text(fault.healed_at, 2)));
+  }
+}
+
+void add_leader_events(const Report& report, Nanos from, Nanos to, TimedEvents& events) {
+  std::map<std::string_view, int64_t> leading;  // node -> term
+  for (const StatusSample& sample : report.digest.samples) {
+    if (sample.time > to) break;
+    if (sample.role != "leader") {
+      // A paused leader does not answer, and has not been elected again when it does.
+      if (sample.reachable()) leading.erase(sample.node.text());
+      continue;
+    }
+    const auto [known, is_new] = leading.try_emplace(sample.node.text(), sample.term);
+    if ((std::exchange(known->second, sample.term) != sample.term || is_new) && sample.time >= from)
+      events.emplace(sample.time, fmt::format("{} leads", sample.node.text()));
+  }
+}
+
+std::string events_text(const Report& report, Nanos from, Nanos to) {
+  constexpr size_t kEventsMax = 5;
+  TimedEvents events;
+  add_fault_events(report, from, to, events);
+  if (events.empty() && report.digest.intervals.empty()) return "";
+  add_leader_events(report, from, to, events);
+  std::vector<std::string> parts;
+  for (const auto& [time, what] : events) parts.push_back(point_text(time, 2) + " " + what);
+  if (parts.size() > kEventsMax) {
+    parts.erase(parts.begin(), parts.end() - kEventsMax);
+    parts.front() = fmt::format("{} earlier events", events.size() - kEventsMax + 1);
+  }
+  return parts.empty() ? "no fault or change of leader" : fmt::to_string(fmt::join(parts, "; "));
+}
+
+}  // namespace
+
+std::optional<Operation> wrong_operation(const History& history, const Found& witness) {
+  if (witness.verdict == nullptr || witness.verdict->safety != Safety::kInvalid)
+    return std::nullopt;
+  const auto& found = witness.verdict->witness;
+  if (!found || !found->cycle.empty()) return std::nullopt;
+  if (const size_t id = found->order.value_or(LastOrder{}).breaks.value_or(SIZE_MAX);
+      id < history.size())
+    return history[id];
+  for (const Anomaly& anomaly : witness.verdict->anomalies)
+    for (const size_t id : found->operations)
+      if (id < history.size() && has_times(history) && !is_open(history[id]) &&
+          history[id].return_time() == anomaly.end)
+        return history[id];
+  return std::nullopt;
+}
+
+void read_witness_log(const std::string& folder, const History& history, const Verdict& verdict,
+                      RunInfo& info) {
+  constexpr size_t kLinesRead = 5000, kLinesKept = 2;
+  constexpr std::string_view kOfState[] = {"restor",  "install",  "recover", "replay",
+                                           "truncat", "rollback", "corrupt", "resync"};
+  const Found witness = find_witness(verdict);
+  const auto wrong = wrong_operation(history, witness);
+  if (!wrong) return;
+  const std::string node(answering_node(*wrong));
+  if (std::ranges::count(history.header().nodes, node) == 0) return;
+  auto log = read_node_log(fmt::format("{}/nodes/{}/node.log", folder, node), node,
+                           start_of_context(history, witness, *wrong), wrong->return_time(),
+                           kLinesRead, LogPart::kEnd);
+  if (!log) return;
+  std::erase_if(log->lines, [&](const StampedLine& line) {
+    return std::ranges::none_of(kOfState,
+                                [&](auto word) { return boost::icontains(line.text, word); });
+  });
+  if (log->lines.size() > kLinesKept)
+    log->lines.erase(log->lines.begin(), log->lines.end() - kLinesKept);
+  info.witness_log = std::move(*log);
+}
+
+std::string extent_of_wrong_read(const History& history, const Operation& wrong) {
+  const std::string_view node = answering_node(wrong);
+  if (wrong.f() != f::read || wrong.type() != OpType::kOk || node.empty()) return "";
+  // Only reads that end before the next possible change can be compared with it.
+  Position next_change = kOpen;
+  std::vector<Operation> reads;
+  for (size_t id = 0; id < history.size() && next_change == kOpen; ++id) {
+    const Operation op = history[id];
+    // An operation without a key may be a transaction on this one.
+    if ((op.key() != wrong.key() && !op.key().empty()) || op.type() == OpType::kFail) continue;
+    if (op.f() == f::read) {
+      if (id >= wrong.id() && op.type() == OpType::kOk) reads.push_back(op);
+    } else if (op.return_position() > wrong.invoke_position()) {
+      next_change = op.invoke_position();
+    }
+  }
+  std::erase_if(reads, [&](const Operation& op) { return op.return_position() > next_change; });
+  if (reads.size() < 2)
+    return next_change == kOpen ? "nobody read the key afterwards"
+                                : "the key was written before anybody read it again";
+
+  std::set<std::string_view> same, other;
+  Nanos corrected = kNever;
+  for (const Operation& read : reads) {
+    const bool agrees = read.result() == wrong.result();
+    (agrees ? same : other).insert(answering_node(read));
+    if (!agrees && answering_node(read) == node)
+      corrected = std::min(corrected, read.return_time());
+  }
+  const std::string where = fmt::format("read through {}", fmt::join(same, ", "));
+  if (corrected != kNever)
+    return fmt::format("{}; gone from {} after {} without a new write, as with a stale read", where,
+                       node, format_duration(std::max(Nanos{}, corrected - wrong.return_time())));
+  const char* until = next_change == kOpen ? "to the end" : "until the next write";
+  if (!other.empty())
+    return fmt::format("{} {}, while {} returned another{}", where, until, fmt::join(other, ", "),
+                       next_change == kOpen ? ", as with a replica that has diverged" : "");
+  return fmt::format("{} {}, and no node returned another{}", where, until,
+                     same.size() > 1 && next_change == kOpen ? ", as with a lost write" : "");
+}
+
+std::vector<std::pair<std::string, std::string>> witness_context_rows(const Report& report) {
+  const auto wrong = wrong_operation(report.history, report.witness);
+  if (!wrong || !report.digest.timed || report.history.header().workload.empty()) return {};
+  std::vector<std::pair<std::string, std::string>> rows;
+  rows.emplace_back(kMeanwhileRow,
+                    events_text(report, start_of_context(report.history, report.witness, *wrong),
+                                wrong->return_time()));
+  rows.emplace_back(kExtentRow, extent_of_wrong_read(report.history, *wrong));
+  const NodeLog& log = report.info.witness_log;
+  for (const StampedLine& line : log.lines)
+    rows.emplace_back(kNodeLogRow, fmt::format("{} {}: {}", point_text(line.time, 2), log.node,
+                                               shortened(line.text, 140)));
+  std::erase_if(rows, [](const auto& row) { return row.second.empty(); });
+  return rows;
+}
+
+}  // namespace assay::report

@@ -1,0 +1,29 @@
+// What happened around a wrong answer. It tells a stale read from a lost write and from a bad
+// restore, and never changes a verdict.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "results/report/report.h"
+
+namespace assay::report {
+
+inline constexpr std::string_view kMeanwhileRow = "meanwhile", kExtentRow = "wrong value",
+                                  kNodeLogRow = "node's log";
+
+// The operation in which the violation shows. Nothing for a cycle, where none is to blame alone.
+std::optional<Operation> wrong_operation(const History& history, const Found& witness);
+
+// Fills info.witness_log from the run folder: what the answering node logged of its state.
+void read_witness_log(const std::string& folder, const History& history, const Verdict& verdict,
+                      RunInfo& info);
+
+// Which nodes returned the value of a wrong read, and for how long.
+std::string extent_of_wrong_read(const History& history, const Operation& wrong);
+
+std::vector<std::pair<std::string, std::string>> witness_context_rows(const Report& report);
+
+}  // namespace assay::report

@@ -1,0 +1,46 @@
+#include "results/report/witness_context.h"
+
+#include <gmock/gmock.h>
+
+namespace assay::report::witness_context_test {
+namespace {
+
+struct Call {
+  Symbol f;
+  const char* node;
+  int value;
+};
+
+// After n1 has acknowledged 2, and n2 has returned 1.
+std::string extent_with(std::vector<Call> calls) {
+  calls.insert(calls.begin(), {{f::write, "n1", 2}, {f::read, "n2", 1}});
+  HistoryBuilder builder;
+  Op op;
+  op.key = Symbol("k");
+  op.time = {};
+  for (const Call& call : calls) {
+    for (const OpType type : {OpType::kInvoke, OpType::kOk}) {
+      op.type = type;
+      op.f = call.f;
+      op.node = Symbol(call.node);
+      op.value = call.f == f::read && type == OpType::kInvoke ? Value() : Value(call.value);
+      op.time += milliseconds(1);
+      EXPECT_TRUE(builder.add(op).ok());
+    }
+  }
+  const History history = builder.build();
+  return extent_of_wrong_read(history, history[1]);
+}
+
+TEST(WitnessContext, LaterReadsTellTheKindOfDamage) {
+  using testing::EndsWith;
+  EXPECT_THAT(extent_with({{f::read, "n2", 2}}), EndsWith("a stale read"));
+  EXPECT_THAT(extent_with({{f::read, "n1", 1}}), EndsWith("a lost write"));
+  EXPECT_THAT(extent_with({{f::read, "n1", 2}, {f::read, "n2", 1}}), EndsWith("has diverged"));
+  EXPECT_THAT(extent_with({{f::write, "n1", 3}, {f::read, "n2", 3}}), EndsWith("read it again"));
+  EXPECT_THAT(extent_with({{f::read, "n1", 1}, {f::write, "n1", 3}, {f::read, "n2", 3}}),
+              EndsWith("until the next write, and no node returned another"));
+}
+
+}  // namespace
+}  // namespace assay::report::witness_context_test
