@@ -19,6 +19,9 @@ inputs:
   artifact:
     description: The name of the uploaded certificate.
     default: assay-certificate
+  state:
+    description: A name under which the cache keeps what earlier runs covered and found. By default nothing is kept.
+    default: ""
 outputs:
   exit-code:
     description: The exit code of `assay certify`.
@@ -29,6 +32,12 @@ outputs:
 runs:
   using: composite
   steps:
+    - if: inputs.state != ''
+      uses: actions/cache/restore@v4
+      with:
+        path: .assay-state.json
+        key: assay-${{ inputs.state }}-state-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: assay-${{ inputs.state }}-state-
     - id: certify
       shell: bash
       run: '"$GITHUB_ACTION_PATH/.ci/action.sh"'
@@ -41,6 +50,12 @@ runs:
         INPUT_PROFILE: ${{ inputs.profile }}
         INPUT_ARGUMENTS: ${{ inputs.arguments }}
         INPUT_PACKAGES: ${{ inputs.packages }}
+        INPUT_STATE: ${{ inputs.state }}
+    - if: always() && inputs.state != ''
+      uses: actions/cache/save@v4
+      with:
+        path: .assay-state.json
+        key: assay-${{ inputs.state }}-state-${{ github.run_id }}-${{ github.run_attempt }}
     - if: always() && steps.certify.outputs.folder != ''
       uses: actions/upload-artifact@v4
       with:

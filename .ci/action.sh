@@ -39,7 +39,7 @@ code=0
 # The job's PATH has the tools that earlier steps set up.
 # shellcheck disable=SC2086
 sudo env "PATH=$PATH" assay certify --target "$INPUT_TARGET" --profile "$INPUT_PROFILE" \
-  --out "$work/results" $INPUT_ARGUMENTS || code=$?
+  --out "$work/results" ${INPUT_STATE:+--state .assay-state.json} $INPUT_ARGUMENTS || code=$?
 echo "exit-code=$code" >>"$GITHUB_OUTPUT"
 if [ -d "$work/results" ]; then
   sudo chown -R "$(id -u):$(id -g)" "$work/results"

@@ -40,6 +40,7 @@ void add_certificate_caveats(const Certificate& certificate, Conclusion& conclus
 RunEvidence CertificateCell::full_evidence() const {
   RunEvidence full = evidence;
   full.name = id;
+  full.superseded = evidence.purpose.repeats_failure;
   full.run_folder = run_folder;
   full.operations = ok;
   full.control_for = control_for;
@@ -53,7 +54,7 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known) {
   for (const CertificateCell& cell : certificate.cells) {
     for (const CertificateCell* attempt : cell.attempts()) {
       runs.push_back(attempt->full_evidence());
-      runs.back().superseded = attempt != &cell;
+      runs.back().superseded |= attempt != &cell;
       if (certificate.rules == CertificateRules::kClausesOnly)
         count_through_clauses_only(runs.back());
     }

@@ -23,12 +23,6 @@ std::map<std::string, int64_t> numbers_in(const Value& object) {
   return map;
 }
 
-Value spaces_to_value(const CoveredSpaces& spaces) {
-  Value::Object members;
-  for (const auto& [name, items] : spaces) members.emplace_back(Symbol(name), numbers(items));
-  return Value::object(std::move(members));
-}
-
 std::string text_in(const Value& object, const char* name) {
   return std::string(object.text_or(name, ""));
 }
@@ -130,6 +124,19 @@ void recover_obligations(Certificate& certificate) {
 
 }  // namespace
 
+Value spaces_to_value(const CoveredSpaces& spaces) {
+  Value::Object members;
+  for (const auto& [name, items] : spaces) members.emplace_back(Symbol(name), numbers(items));
+  return Value::object(std::move(members));
+}
+
+CoveredSpaces spaces_from_value(const Value& value) {
+  CoveredSpaces spaces;
+  if (value.is_object())
+    for (const auto& [name, items] : value.as_object()) spaces[std::string(name.text())] = numbers_in(items);
+  return spaces;
+}
+
 Value cell_to_value(const CertificateCell& cell) {
   Members members;
   for (const auto& [name, text] : {std::pair{"id", &cell.id}, {"key", &cell.key},
@@ -191,9 +198,7 @@ CertificateCell cell_from_value(const Value& value) {
   cell.info = value["operations"].int_or("info", 0);
   cell.control_for = parse_guarantee(value.text_or("canary_of", ""));
   cell.coverage = numbers_in(value["coverage"]);
-  if (value["spaces"].is_object())
-    for (const auto& [name, items] : value["spaces"].as_object())
-      cell.spaces[std::string(name.text())] = numbers_in(items);
+  cell.spaces = spaces_from_value(value["spaces"]);
   cell.growth = texts_in(value["growth"]);
   cell.ext4_repeat_of = text_in(value, "ext4_repeat_of");
   cell.nodes = value.int_or("nodes", 0);
@@ -255,6 +260,12 @@ Value certificate_to_value(const Certificate& certificate) {
   if (certificate.simulated) put(members, "backend", Value("sim"));
   put(members, "word", Value(to_string(certificate.verdict())));
   put(members, "sentence", Value(certificate.assessment.actual.reason));
+  put(members, "apart_from_known", Value(to_string(certificate.assessment.apart_from_known.verdict)));
+  if (!certificate.label.empty()) put(members, "label", Value(certificate.label));
+  Members nights;
+  for (const auto& [space, so_far] : certificate.nights)
+    nights.emplace_back(Symbol(space), Value::object({{Symbol("covered"), so_far.covered}, {Symbol("new"), list_to_value(so_far.first_covered)}}));
+  if (!nights.empty()) put(members, "nights", Value::object(std::move(nights)));
   put(members, "honest", Value(confidence_bound(certificate)));
   for (const auto& [name, text] :
        {std::pair{"target", &certificate.target}, {"profile", &certificate.profile},
@@ -327,6 +338,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
   certificate.simulated = text_in(value, "backend") == "sim";
   certificate.seed = static_cast<uint64_t>(value.int_or("seed", 0));
   certificate.settings = text_map_from_value(value["settings"]);
+  certificate.label = text_in(value, "label");
   certificate.store_version = text_in(value, "store_version");
   certificate.default_settings = text_map_from_value(value["default_settings"]);
   if (value["binaries"].is_array())

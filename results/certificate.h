@@ -79,6 +79,12 @@ struct CertificateBudget {
   Nanos needed;                       // if the time ended before the other test cases; else zero
 };
 
+// Of one space, over the nights that share a state file. Never evidence.
+struct NightlyCoverage {
+  int64_t covered = 0;
+  std::vector<std::string> first_covered;  // by this night
+};
+
 struct Certificate {
   CertificateRules rules = CertificateRules::kAudit;
   std::string target;
@@ -104,6 +110,8 @@ struct Certificate {
   CertificateBudget budget;
   RequirementResults requirements;  // the worst of all runs
   Assessment assessment;            // only `actual` is read back from the file
+  std::string label = {};           // of the build
+  std::map<std::string, NightlyCoverage> nights = {};  // by space; not read back
 
   Status verdict() const { return assessment.actual.verdict; }
 };
@@ -120,6 +128,8 @@ std::string confidence_bound(const Certificate& certificate);
 const CertificateCell* first_problem(const Certificate& certificate);
 
 Value certificate_to_value(const Certificate& certificate);
+Value spaces_to_value(const CoveredSpaces& spaces);
+CoveredSpaces spaces_from_value(const Value& value);
 Value cell_to_value(const CertificateCell& cell);
 CertificateCell cell_from_value(const Value& value);
 // `name` stands for the file in the error.

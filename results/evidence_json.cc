@@ -136,16 +136,18 @@ std::vector<Excuse> excuses_from_value(const Value& value) {
 
 Value evidence_to_value(const RunEvidence& evidence) {
   const auto effect_name = [](FaultEffect effect) { return to_string(effect); };
-  return sparse_object({{"completion", to_string(evidence.completion)},
-                        {"reason", evidence.completion == Status::kValid ? "" : evidence.reason},
-                        {"checks", text_map_to_value(evidence.checks)},
-                        {"faults", tallies_to_value(evidence.faults)},
-                        {"power_losses", power_losses_value(evidence.power_losses)},
-                        {"findings", list_to_value(evidence.findings, finding_value)},
-                        {"excuses", list_to_value(evidence.excuses, excuse_to_value)},
-                        {"planned_checks", list_to_value(evidence.purpose.checks)},
-                        {"planned_faults", list_to_value(evidence.purpose.faults, effect_name)},
-                        {"beyond_claims", evidence.purpose.beyond_claims}});
+  return sparse_object(
+      {{"completion", to_string(evidence.completion)},
+       {"reason", evidence.completion == Status::kValid ? "" : evidence.reason},
+       {"checks", text_map_to_value(evidence.checks)},
+       {"faults", tallies_to_value(evidence.faults)},
+       {"power_losses", power_losses_value(evidence.power_losses)},
+       {"findings", list_to_value(evidence.findings, finding_value)},
+       {"excuses", list_to_value(evidence.excuses, excuse_to_value)},
+       {"planned_checks", list_to_value(evidence.purpose.checks)},
+       {"planned_faults", list_to_value(evidence.purpose.faults, effect_name)},
+       {"beyond_claims", evidence.purpose.beyond_claims},
+       {"repeats_failure", evidence.purpose.repeats_failure ? Value(true) : Value()}});
 }
 
 RunEvidence evidence_from_value(const Value& value) {
@@ -157,7 +159,7 @@ RunEvidence evidence_from_value(const Value& value) {
       .power_losses = power_losses_in(value["power_losses"]),
       .purpose = {text_set(value["planned_checks"]),
                   parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
-                  value.bool_or("beyond_claims", false)}};
+                  value.bool_or("beyond_claims", false), value.bool_or("repeats_failure", false)}};
   evidence.excuses = excuses_from_value(value["excuses"]);
   for (const Value& item : items_in(value["findings"]))
     evidence.findings.push_back(finding_in(item));

@@ -478,6 +478,11 @@ constexpr std::string_view kCertificate = R"json({
     "shard": {"type": "string"},
     "store_version": {"type": "string"},
     "default_settings": {"type": "object", "additionalProperties": {"type": "string"}},
+    "label": {"title": "of the build, as given with --label", "type": "string"},
+    "apart_from_known": {"title": "the verdict that decided the exit code", "type": "string"},
+    "nights": {"title": "with --state, by space: the items that all nights have covered, and those new in this one", "type": "object",
+               "additionalProperties": {"type": "object", "required": ["covered", "new"],
+                                        "properties": {"covered": {"type": "integer", "minimum": 0}, "new": {"$ref": "#/$defs/texts"}}}},
     "honest": {"title": "confidence bound", "type": "string"},
     "seed": {"type": "integer"},
     "settings": {"type": "object", "additionalProperties": {"type": "string"}},
@@ -599,6 +604,24 @@ constexpr std::string_view kFailureRate = R"json({
 }
 )json";
 
+constexpr std::string_view kNightState = R"json({
+  "$schema": "https://json-schema.org/draft/2020-12/schema",
+  "title": "What earlier nights covered and found",
+  "type": "object",
+  "required": ["format", "version", "coverage", "failures"],
+  "properties": {
+    "format": {"const": "assay-state"},
+    "version": {"const": 1},
+    "coverage": {"title": "by space, how often each item was covered", "type": "object",
+                 "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
+    "failures": {"title": "the most recently seen first", "type": "array", "maxItems": 100, "items": {
+      "type": "object", "required": ["fingerprint", "spec"],
+      "properties": {"fingerprint": {"type": "string"}, "spec": {"type": "object"}}
+    }}
+  }
+}
+)json";
+
 constexpr std::string_view kRequest = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "certify.json: the options of a certification; `assay certify --resume` and `assay merge` read it",
@@ -619,6 +642,8 @@ constexpr std::string_view kRequest = R"json({
     "shard": {"type": "integer", "minimum": 1},
     "shards": {"type": "integer", "minimum": 1},
     "time_limit": {"type": "integer", "minimum": 0, "title": "time budget in ns, if the profile has one"},
+    "label": {"type": "string"},
+    "cases": {"type": "array", "items": {"type": "string"}},
     "profile_hash": {"type": "string", "title": "hash of profile.json in the same folder"},
     "timing": {"type": "object", "additionalProperties": false, "properties": {
       "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"},
@@ -649,6 +674,7 @@ const std::vector<Schema>& all_schemas() {
       {"comparison", "comparison.json: targets side by side", comparison_schema()},
       {"result", "what --json prints for one run or check", kResult},
       {"known-failures", "the file of --known-failures", kKnownFailures},
+      {"state", "the file of --state", kNightState},
       {"failure-rate", "what `assay shrink` and `assay rerun --reproduce` measured", kFailureRate},
   };
   return schemas;

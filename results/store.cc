@@ -124,6 +124,12 @@ std::string utc_stamp(std::time_t now) {
   return text;
 }
 
+std::string time_in_name(std::string_view name) {
+  if (name.size() < 16 || name[8] != 'T' || name[15] != 'Z') return "";
+  return fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
+                     name.substr(11, 2), name.substr(13, 3));
+}
+
 std::string run_folder_name(const RunName& name, std::time_t now) {
   if (!name.test_case.empty())
     return fmt::format("{}-{}-{}", utc_stamp(now), sanitised(name.test_case, 100), name.seed);

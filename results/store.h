@@ -37,6 +37,8 @@ struct RunName {
 
 // "20260102T150405Z"
 std::string utc_stamp(std::time_t now);
+// The time in a name that starts with utc_stamp(); otherwise empty.
+std::string time_in_name(std::string_view name);
 // The folder's name: characters other than letters, digits, '.', '_', '+' become '-', each part is
 // capped at 40 characters, a test case at 100.
 std::string run_folder_name(const RunName& name, std::time_t now);

@@ -90,6 +90,8 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.profile = std::move(*profile);
   request.contract = args.contract;
   request.nodes = args.nodes;
+  request.label = args.label;
+  request.cases = args.cases;
   request.seed = args.seed ? *args.seed : std::random_device{}();
   if (auto taken = take_shard(args.shard, request); !taken) return taken.error();
   request.time_limit = request.profile.time_budget.value_or(Nanos{});
@@ -184,6 +186,9 @@ int certify_verb(const CertifyArgs& args) {
     options.storage.keep_valid_bytes = *size;
   }
   const auto targets = targets_of(args);
+  options.state = args.state;
+  if (!args.state.empty() && targets.size() > 1)
+    return fail(input_error(fmt::format("--state: expected one target, found {}", targets.size())));
   if (options.max_time != kNever) options.max_time = options.max_time / std::ssize(targets);
   ExitCode worst = kExitValid;
   std::vector<Certificate> made;
@@ -232,7 +237,7 @@ int merge_verb(const MergeArgs& args) {
   Console console({});
   const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
   if (!failures) return fail(failures.error());
-  return merge_certificates(args.folders, args.out, *failures, console);
+  return merge_certificates(args.folders, args.out, *failures, args.state, console);
 }
 
 int verify_verb(const std::string& path, const ReleaseGate& gate) {

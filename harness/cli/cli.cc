@@ -205,6 +205,10 @@ void add_bin_dir(CLI::App& app, std::string& folder, std::string_view programs =
   app.add_option("--bin-dir", folder, fmt::format("directory of {} (default: that of this program)", programs))->type_name("DIR");
 }
 
+void add_state(CLI::App& app, std::string& file, const char* help) {
+  app.add_option("--state", file, help)->type_name("FILE")->check(not_empty());
+}
+
 void add_spec_changes(CLI::App& app, SpecChanges& changes) {
   for (const auto& [option, type, help] : {std::tuple{"target", "TARGET", "where the store's description is now"},
                                            {"set", "TARGET.OPTION=VALUE", "change a setting (repeatable)"},
@@ -502,6 +506,9 @@ class Cli {
                        "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
                        "as for `assay run`; overrides the profile in every test case"))
           ->type_name("TIME");
+    suite_option(sub->add_option("--case", certify_.cases, "run only these test cases of the profile"))->delimiter(',')->type_name("NAME");
+    suite_option(sub->add_option("--label", certify_.label, "name of the build, such as its commit"));
+    add_state(*sub, certify_.state, "start from what earlier nights covered and found, and add this one");
     add_known_failures(*sub, certify_.known_failures);
     sub->add_flag("--compress", certify_.compress, "store each history as history.jsonl.zst");
     sub->add_option("--keep-valid", certify_.keep_valid,
@@ -566,6 +573,7 @@ class Cli {
         ->required()
         ->type_name("DIR")
         ->check(not_empty());
+    add_state(*merge, merge_.state, "add what the shards covered and found to this file");
     add_known_failures(*merge, merge_.known_failures);
     CLI::App* verify = define("verify", "verify a certificate by rechecking its stored histories",
                               [this] { return verify_verb(topic_, gate_); });
@@ -721,6 +729,7 @@ class Cli {
     sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
     sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: by the machine's load)")->check(CLI::Range(1, 64));
     add_spec_changes(*sub, shrink_.changes);
+    add_state(*sub, shrink_.state, "let the nights with this file repeat the shrunk spec");
     add_out(*sub, shrink_.out, "directory for results (default results/shrinks)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }

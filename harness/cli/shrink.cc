@@ -8,6 +8,8 @@
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/conclude.h"
+#include "harness/suite/night_state.h"
+#include "harness/suite/records.h"
 #include "harness/suite/shrink/search.h"
 #include "results/assessment/findings.h"
 #include "results/files.h"
@@ -85,6 +87,17 @@ std::string shrink_json(const ShrinkOptions& options, const ShrinkResult& result
                                     {Symbol("harness_failures"), Value(result.harness_failures)}}));
 }
 
+Result<void> add_to_state(const ShrinkArgs& args, const StoredRun& run,
+                          const std::string& fingerprint, const TestSpec& spec, Console& console) {
+  TestSpec given;
+  if (const auto suite = run.suite_folder())
+    if (const auto request = read_request(*suite)) given.set = request->settings;
+  for (const auto& [option, value] : args.changes) (void)set_option(given, option, value);
+  NightState state = read_night_state(args.state, console);
+  state.remember(fingerprint, spec, given.set);
+  return write_night_state(args.state, state);
+}
+
 }  // namespace
 
 int shrink_verb(const ShrinkArgs& args) {
@@ -106,6 +119,8 @@ int shrink_verb(const ShrinkArgs& args) {
   const std::string json = shrink_json(*options, *result, spec_file);
   auto written = write_file(spec_file, pretty_json(spec_to_value(best.spec)));
   if (written) written = write_file(*folder + "/result.json", json);
+  if (written && !args.state.empty() && best.is_confirmed())
+    written = add_to_state(args, *run, options->fingerprint, best.spec, console);
   if (!written) return fail(written.error());
   console.say(
       fmt::format("fingerprint  {}\nbefore       {}\nafter        {}\nreproduced   {}\n"

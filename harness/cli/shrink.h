@@ -12,6 +12,7 @@ struct ShrinkArgs {
   std::string run;
   std::string fingerprint;  // empty: the run's first
   SpecChanges changes;
+  std::string state;  // a file; empty: none
   std::string time_limit = "2m";
   std::string out = "results/shrinks";
   std::optional<BackendKind> backend;  // unset: that of the run

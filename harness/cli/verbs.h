@@ -73,7 +73,8 @@ int experiment_verb(const ExperimentArgs& args);
 
 struct CertifyArgs {
   std::string known_failures;  // a file; empty: none
-  std::vector<std::string> targets;
+  std::string state, label;
+  std::vector<std::string> targets, cases;
   std::vector<std::string> settings;  // "target.option=value"
   std::vector<std::string> requirements;
   std::vector<std::string> allow_untested;  // lists of required faults
@@ -107,6 +108,7 @@ int compare_verb(CompareOptions options, const Voice& voice);
 
 struct MergeArgs {
   std::string known_failures;  // a file; empty: none
+  std::string state;
   std::vector<std::string> folders;
   std::string out;
 };

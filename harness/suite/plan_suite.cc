@@ -41,8 +41,12 @@ bool has_transactions(const std::string& name) {
   return workload != nullptr && std::ranges::any_of(workload->ops(), is_multi_step);
 }
 
-bool is_fault_setting(const std::string& name) {
-  return find_nemesis(name.substr(0, name.find('.'))) != nullptr;
+// It belongs to a fault or a workload, and so to the test cases that have it.
+bool is_case_setting(const std::string& name, const CertifyRequest& request) {
+  const std::string owner = name.substr(0, name.find('.'));
+  if (find_workload(owner) == nullptr) return find_nemesis(owner) != nullptr;
+  const auto target = load_target(request.target);
+  return target && target->name != owner;
 }
 
 // Fixed timing ignores min_faults, so the time limit has to make room for the faults.
@@ -77,7 +81,8 @@ TestSpec minimal_spec(const CertifyRequest& request, const ProfileCase& entry) {
   TestSpec spec;
   spec.target = entry.spec.target;
   if (!entry.control_for && spec.target == request.target) spec.set = request.settings;
-  std::erase_if(spec.set, [](const auto& setting) { return is_fault_setting(setting.first); });
+  std::erase_if(spec.set,
+                [&](const auto& setting) { return is_case_setting(setting.first, request); });
   if (!request.net.empty()) (void)set_option(spec, "net", request.net);
   spec.backend = request.backend;
   spec.bin_dir = request.bin_dir;
@@ -101,6 +106,7 @@ class SuitePlanner {
     if (rules_->trims_cases()) drop_redundant_cases();
     if (round_ == 0 && needs_controls())
       if (auto added = add_all(profile_.negative_controls); !added) return added.error();
+    if (auto kept = keep_chosen_cases(); !kept) return kept.error();
     keep_shard();
     return std::move(suite_);
   }
@@ -413,7 +419,7 @@ class SuitePlanner {
         if (auto set = set_option(spec, "require", text); !set) return set.error();
     if (faults_in(spec).empty()) spec.min_faults = 0;
     for (const auto& [name, value] : request_.settings)
-      if (!entry.control_for && is_fault_setting(name)) spec.set[name] = value;
+      if (!entry.control_for && is_case_setting(name, request_)) spec.set[name] = value;
     std::erase_if(spec.set, [&](const auto& setting) { return !applies(setting.first, spec); });
     for (const auto& [name, value] : minimal.set) spec.set[name] = value;
     if (!entry.control_for)
@@ -449,6 +455,19 @@ class SuitePlanner {
 
   void exclude(const std::string& what, const std::string& why) {
     if (excluded_.insert(what).second) suite_.exclusions.push_back(what + ": " + why);
+  }
+
+  Result<void> keep_chosen_cases() {
+    const std::vector<std::string>& chosen = request_.cases;
+    if (chosen.empty()) return {};
+    std::erase_if(suite_.cells, [&](const SuiteCell& cell) {
+      return cell.control_for || std::ranges::count(chosen, cell.name) == 0;
+    });
+    for (const std::string& name : chosen)
+      if (std::ranges::count(suite_.cells, name, &SuiteCell::name) == 0)
+        return input_error(
+            fmt::format("--case: expected a test case that --plan lists, found {:?}", name));
+    return {};
   }
 
   void keep_shard() {

@@ -258,6 +258,8 @@ Value request_to_value(const CertifyRequest& request) {
                         {Symbol("shards"), Value(request.shards)},
                         {Symbol("time_limit"), Value(request.time_limit.count)}};
   if (request.backend != BackendKind::kProcess) members.emplace_back(Symbol("backend"), Value(name_of(request.backend)));
+  if (!request.label.empty()) members.emplace_back(Symbol("label"), Value(request.label));
+  if (!request.cases.empty()) members.emplace_back(Symbol("cases"), list_to_value(request.cases));
   if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
   if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
   if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
@@ -278,6 +280,8 @@ CertifyRequest request_from_value(const Value& value) {
   request.profile.name = value.text_or("profile", "quick");
   request.contract = value.text_or("contract", "strong");
   if (value["backend"] == Value("sim")) request.backend = BackendKind::kSim;
+  request.label = value.text_or("label", "");
+  request.cases = texts_in(value["cases"]);
   request.net = value.text_or("net", "");
   request.hosts = value.text_or("hosts", "");
   request.seed = static_cast<uint64_t>(value.int_or("seed", 0));

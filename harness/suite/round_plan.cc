@@ -23,7 +23,8 @@ ScheduleOptions schedule_options(const RoundPlan::Options& options) {
 }
 
 bool is_sized(const SuiteCell& cell) {
-  return !cell.control_for && cell.cell.spec.backend != BackendKind::kSim;
+  return !cell.control_for && !cell.purpose.repeats_failure &&
+         cell.cell.spec.backend != BackendKind::kSim;
 }
 
 }  // namespace
@@ -39,8 +40,14 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
   std::vector<size_t> order(suite_.cells.size());
   std::iota(order.begin(), order.end(), 0);
   if (options.time.budget != kNever) order = cases_by_value(suite_);
+  // What a budget left out of earlier nights goes first.
+  std::map<std::string, int64_t> nights = options.earlier_nights;
+  std::ranges::stable_sort(order, {},
+                           [&](size_t index) { return nights[suite_.cells[index].cell.id]; });
   for (const size_t index : order)
-    if (records.find(suite_.cells[index].cell.id) != nullptr) promised_.insert(index);
+    if (const SuiteCell& cell = suite_.cells[index];
+        cell.purpose.repeats_failure || records.find(cell.cell.id) != nullptr)
+      promised_.insert(index);
   std::stable_partition(order.begin(), order.end(),
                         [&](size_t index) { return promised_.contains(index); });
   for (const size_t index : order) enqueue(index);

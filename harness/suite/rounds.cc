@@ -41,10 +41,13 @@ class RoundRunner {
 
     for (int round = 0; round < request_.profile.rounds && result_.end == SuiteEnd::kCompleted;
          ++round) {
-      const auto suite = make_suite(request_, round);
+      auto suite = make_suite(request_, round);
       if (!suite) return suite.error();
       if (round == 0) begin(*suite);
       if (suite->cells.empty()) break;
+      if (round == 0)
+        std::ranges::move(options_.earlier.repeats(request_, console_),
+                          std::back_inserter(suite->cells));
       if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
       const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
       if (!end) error_ = end.error();
@@ -90,7 +93,8 @@ class RoundRunner {
                                    .parallel = static_cast<double>(jobs_.most),
                                    .slowdown = slowdown_,
                                    .cores = jobs_.by_load ? sizing_.usable_cores() : 0};
-    RoundPlan plan(suite, {time, round == 0, schedule}, records_, options_.known_failures, sizing_);
+    RoundPlan plan(suite, {time, round == 0, schedule, options_.earlier.test_cases()}, records_,
+                   options_.known_failures, sizing_);
     for (const std::string& id : std::as_const(failed_before_)) {
       const auto& cells = plan.suite().cells;
       const auto cell =
@@ -132,6 +136,7 @@ class RoundRunner {
     };
     options.lacks_evidence = [&](const RunAttempt& attempt) {
       const RunEvidence run = recorded(cells[attempt.test_case].cell.id)->full_evidence();
+      if (run.purpose.repeats_failure) return false;
       if (run.control_for) return !run.is_detected();
       return is_inconclusive(attempt) || run.completion == Status::kVacuous;
     };
@@ -297,7 +302,8 @@ class RoundRunner {
   RecordSet records_;
   FollowUps follow_ups_{request_, options_.known_failures, records_};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
-  std::map<std::string, int64_t> coverage_;  // situation -> times reached
+  std::map<std::string, int64_t> coverage_ =
+      options_.earlier.situations();  // situation -> times reached
   bool violated_ = false;
   bool has_new_failure_ = false;
   std::map<std::string, std::string> keys_;  // of the first and the current round, by test case

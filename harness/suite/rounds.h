@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/night_state.h"
 #include "harness/suite/retention.h"
 #include "harness/suite/runner.h"
 #include "harness/suite/suite.h"
@@ -20,6 +21,7 @@ struct RoundsOptions {
   Nanos max_time = kNever;  // of this command
   Nanos used = {};          // of it, before the executor's clock began
   bool queued = false;  // runs wait for other machines, so the profile's target time means nothing
+  NightState earlier = {};
 };
 
 struct RoundsResult {

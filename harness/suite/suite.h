@@ -32,6 +32,8 @@ struct CertifyRequest {
   std::map<std::string, std::string> unavailable_faults;  // nemesis -> why the machines lack it
   std::vector<std::string> requirements;                  // of --require
   std::set<FaultEffect> allow_untested;                   // of --allow-untested
+  std::string label;               // of the build, such as its commit
+  std::vector<std::string> cases;  // of --case; empty: the whole profile
   bool released_planning = false;  // of a stored request: keeps the test cases that its release had
 };
 

@@ -33,6 +33,7 @@ struct CertifyOptions {
   std::optional<SlurmSite> slurm;  // unset: run on this machine
   Nanos max_time = kNever;
   std::optional<Nanos> new_time_limit;  // for the suite that is resumed
+  std::string state;                    // the file of earlier nights; empty: none
 };
 
 struct SuiteFolder {

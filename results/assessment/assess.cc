@@ -174,7 +174,7 @@ void add_excuses(const RunEvidence& run, std::vector<RunExcuse>& all) {
                     "a power loss under strict POSIX directory rules, which the store does not "
                     "claim to survive"},
                    warning->fingerprint});
-  if (run.superseded && causes.empty())
+  if (run.superseded && !run.purpose.repeats_failure && causes.empty())
     all.push_back(
         {run.name,
          run.run_folder,

@@ -28,6 +28,7 @@ struct RequiredFaultResult {
   FaultEffect fault = FaultEffect::kOther;
   int64_t took_effect = 0;
   bool untestable = false;
+  int64_t runs = 0;  // in which it took effect; not stored
 };
 
 struct GuaranteeResult {

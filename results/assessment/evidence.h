@@ -22,6 +22,7 @@ struct RunPurpose {
   std::set<FaultEffect> faults;
   // Its power losses are harsher than the store claims to survive, so what they cause is a warning.
   bool beyond_claims = false;
+  bool repeats_failure = false;  // of an earlier night; only its findings count
 };
 
 struct RunEvidence {

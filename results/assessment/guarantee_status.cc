@@ -60,6 +60,8 @@ class GuaranteeAssessor {
 
   void count(const RunEvidence& run) {
     ++result_.runs;
+    for (RequiredFaultResult& required : result_.faults)
+      required.runs += run.took_effect(required.fault) > 0;
     result_.operations += run.operations;
     for (const FaultTally& fault : run.faults) {
       result_.faults_took_effect += fault.took_effect;

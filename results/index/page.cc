@@ -117,6 +117,18 @@ std::string listing_html(std::string_view title, const std::vector<std::string_v
   return html + "</tbody></table></section>\n";
 }
 
+// The version of the last whole certificate before the failure's first run. A rare failure may have
+// been there all the same.
+std::string last_good(const ResultIndex& index, const IndexEntry& first, const std::string& name) {
+  std::string version;
+  for (const IndexEntry& night : index.certificates)
+    if (night.store_label() == first.store_label() && night.started <= first.started &&
+        night.state <= EntryState::kBlocked && !night.is_shard && night.version != first.version &&
+        !night.statuses.contains(name))
+      version = night.version;
+  return version;
+}
+
 std::string failures_listing(const ResultIndex& index) {
   std::map<std::pair<std::string, std::string>, std::vector<const IndexEntry*>> groups;
   for (const IndexEntry& run : index.runs)
@@ -127,15 +139,20 @@ std::string failures_listing(const ResultIndex& index) {
     for (const std::string& name : run.fingerprints) {
       const auto& group = groups[{run.store_label(), name}];
       if (&run != group.back()) continue;
-      rows.push_back(text_td(name) + fmt::format("<td>{}</td>", status_html(run, name)) +
+      const IndexEntry &first = *group.front(), *triaged = &run;
+      for (const IndexEntry* one : group)
+        if (one->statuses.contains(name)) triaged = one;
+      const auto witness = run.witnesses.find(name);
+      rows.push_back(text_td(name) + fmt::format("<td>{}</td>", status_html(*triaged, name)) +
                      verdict_td(run) + text_td(run.store_label()) + number_td(std::ssize(group)) +
-                     link_td(*group.front()) + text_td(group.front()->version) + link_td(run) +
-                     reason_td(run));
+                     link_td(first) + text_td(last_good(index, first, name)) +
+                     text_td(first.version) + link_td(run) +
+                     reason_td({.reason = witness == run.witnesses.end() ? "" : witness->second}));
     }
   }
   return listing_html("Failures",
                       {"fingerprint", "last status", "verdict", "store", "runs", "first seen",
-                       "first version", "last seen", "last reason"},
+                       "last good", "first bad", "last seen", "last witness"},
                       rows);
 }
 
@@ -146,11 +163,16 @@ std::string certificates_listing(const ResultIndex& index) {
     std::vector<std::string> names;
     names.reserve(entry.statuses.size());
     for (const auto& [name, status] : entry.statuses) names.push_back(name);
-    rows.push_back(identity_tds(entry) + fingerprints_td(entry, names) + reason_td(entry));
+    rows.push_back(identity_tds(entry) +
+                   (entry.apart_from_known && !entry.is_shard
+                        ? verdict_td({.state = entry.apart_from_known.value_or(entry.state)})
+                        : text_td("")) +
+                   fingerprints_td(entry, names) + reason_td(entry));
   }
-  return listing_html(
-      "Certificates",
-      {"started", "verdict", "store", "version", "profile", "seed", "failures", "reason"}, rows);
+  return listing_html("Certificates",
+                      {"started", "verdict", "store", "version", "profile", "seed",
+                       "apart from known", "failures", "reason"},
+                      rows);
 }
 
 std::string runs_listing(const ResultIndex& index) {
@@ -195,8 +217,9 @@ std::string index_html(const ResultIndex& index) {
 {}{}{}{}<script>{}</script></body></html>
 )html",
                      report::html_style(), kIndexStyle, index_summary(index),
-                     failures_listing(index), trends_html(index), certificates_listing(index),
-                     runs_listing(index), index_scripts().front().second);
+                     failures_listing(index), trends_html(index) + coverage_html(index),
+                     certificates_listing(index), runs_listing(index),
+                     index_scripts().front().second);
 }
 
 }  // namespace assay

@@ -41,13 +41,6 @@ bool has(const std::string& folder, const char* name) {
   return fs::exists(folder + "/" + name, ignored);
 }
 
-// The time in a name that starts with utc_stamp(); otherwise empty.
-std::string time_in_name(std::string_view name) {
-  if (name.size() < 16 || name[8] != 'T' || name[15] != 'Z') return "";
-  return fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
-                     name.substr(11, 2), name.substr(13, 3));
-}
-
 // spec.json alone is not enough: users give that name to their own files.
 bool is_run_folder(const fs::path& path) {
   return has(path, "verdict.json") ||
@@ -92,7 +85,9 @@ std::optional<int64_t> count_in(const Verdict& verdict, std::string_view checker
 void take_run_verdict(const Verdict& verdict, IndexEntry& entry) {
   entry.state = state_named(to_string(verdict.word()));
   entry.reason = verdict.reason;
-  if (!entry.negative_control) entry.fingerprints = fingerprints(verdict);
+  const std::vector<RunFinding> findings = findings_of(verdict);
+  if (!entry.negative_control) entry.fingerprints = fingerprints(findings);
+  for (const RunFinding& one : findings) entry.witnesses.emplace(one.fingerprint, one.witness);
   const auto median = [&](Symbol op) {
     return count_in(verdict, "stats", count_name::median_us(op.text()));
   };
@@ -154,6 +149,13 @@ Result<void> read_suite(IndexEntry& entry, SuiteLinks& links) {
   if (auto valid = validate_form(*document, form, *text, path); !valid) return valid;
   take_identity(*document, (*document)["binaries"], entry);
   if (entry.started.empty()) entry.started = time_in_name(document->text_or("started", ""));
+  entry.is_labelled = (*document)["label"].is_string();
+  if (entry.is_labelled) entry.version = document->text_or("label", "");
+  if (const Value& rest = (*document)["apart_from_known"]; rest.is_string())
+    entry.apart_from_known = state_named(rest.as_text());
+  if (const Value& nights = (*document)["nights"]; nights.is_object())
+    for (const auto& [space, so_far] : nights.as_object())
+      entry.covered.emplace(space.text(), so_far.int_or("covered", 0));
   entry.test = document->text_or("profile", "");
   const std::string_view shard = document->text_or("shard", "");
   entry.is_shard = !shard.empty();

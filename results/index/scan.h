@@ -34,22 +34,27 @@ struct IndexEntry {
   std::string reason;
   std::string started;  // "2026-01-02T15:04:05Z"; empty: not known
   std::string store;
-  std::string version;  // the shortened hashes of the store's programs
-  std::string test;     // workload and faults, or profile and shard
+  std::string
+      version;  // its certificate's label, or else the shortened hashes of the store's programs
+  std::string test;  // workload and faults, or profile and shard
   std::optional<int64_t> seed;
   bool simulated = false;
   std::map<std::string, FailureStatus> statuses;  // by fingerprint, as far as they were recorded
 
   // Of certificates only.
   bool is_shard = false;
-  std::vector<std::string> shards;  // of a merge: their folders, which have no entries
+  bool is_labelled = false;
+  std::optional<EntryState> apart_from_known;
+  std::map<std::string, int64_t> covered;  // by space, in this night and those before it
+  std::vector<std::string> shards;         // of a merge: their folders, which have no entries
 
   // Of runs only.
   bool negative_control = false;
   bool pruned = false;
   std::vector<std::string> fingerprints;
-  std::optional<int64_t> read_us, write_us;  // median latencies
-  std::optional<int64_t> recovery_us;        // the longest gap in service while progress was due
+  std::map<std::string, std::string> witnesses;  // by fingerprint
+  std::optional<int64_t> read_us, write_us;      // median latencies
+  std::optional<int64_t> recovery_us;  // the longest gap in service while progress was due
 
   // Simulated and real results are never pooled.
   std::string store_label() const { return simulated ? store + " (simulated)" : store; }

@@ -85,6 +85,13 @@ void link_suites(const std::vector<SuiteLinks>& links, ResultIndex& index) {
   for (IndexEntry& run : index.runs)
     if (const auto found = by_run.find(run.folder); found != by_run.end())
       take_failure_statuses(*found->second, run);
+  std::map<std::string, std::string> labels;  // by the folder of a suite's runs
+  for (const IndexEntry& suite : index.certificates)
+    if (suite.is_labelled) labels[suite.folder + "/runs"] = suite.version;
+  for (IndexEntry& run : index.runs)
+    if (const auto label = labels.find(run.folder.substr(0, run.folder.rfind('/')));
+        label != labels.end() && !run.negative_control)
+      run.version = label->second;
   fold_shards(links, index.certificates);
 }
 

@@ -106,4 +106,33 @@ std::string trends_html(const ResultIndex& index) {
   return html;
 }
 
+std::string coverage_html(const ResultIndex& index) {
+  std::map<std::string, std::vector<const IndexEntry*>> stores;
+  for (const IndexEntry& night : index.certificates)
+    if (!night.covered.empty()) stores[night.store_label()].push_back(&night);
+  std::string html;
+  for (const auto& [store, nights] : stores) {
+    std::map<std::string, int64_t> most;
+    for (const IndexEntry* night : nights)
+      for (const auto& [space, count] : night->covered)
+        most[space] = std::max({most[space], count, int64_t{1}});
+    html += fmt::format(R"(<h2>Coverage of {} over the nights</h2><table class="trends">)"
+                        "<tr><th>version</th><th>started</th>",
+                        report::escape(store));
+    for (const auto& [space, count] : most) html += "<th>" + report::escape(space) + "</th>";
+    for (const IndexEntry* night :
+         std::span(nights).last(std::min(nights.size(), kVersionsShown))) {
+      html += fmt::format("</tr>\n<tr><td><code>{}</code></td><td>{}</td>",
+                          report::escape(night->version), report::escape(night->started));
+      for (const auto& [space, scale] : most) {
+        const int64_t count = night->covered.contains(space) ? night->covered.at(space) : 0;
+        html += fmt::format(R"({}<rect width="{:.1f}%" height="12"/></svg>{}</td>)", kBarStart,
+                            100.0 * count / scale, count);
+      }
+    }
+    html += "</tr></table>\n";
+  }
+  return html;
+}
+
 }  // namespace assay

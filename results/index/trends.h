@@ -22,5 +22,7 @@ std::map<std::string, std::vector<VersionTrend>> version_trends(const ResultInde
 
 // A table for each store, with SVG bars.
 std::string trends_html(const ResultIndex& index);
+// Likewise for what the nights with a state file have covered so far.
+std::string coverage_html(const ResultIndex& index);
 
 }  // namespace assay

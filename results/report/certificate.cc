@@ -149,9 +149,9 @@ std::string body_html(const Certificate& certificate) {
   std::string body = "<h1>" + badge(certificate.verdict()) + "<span class=\"sentence\">" +
                      text_html(certificate.assessment.actual.reason) + "</span></h1>\n";
   body += facts_html({{"target", certificate.target},
-                      {"version", certificate.store_version},
+                      {"build", build_text(certificate)},
                       {"settings", settings_text(certificate.settings)},
-                      {"profile", certificate.profile + (certificate.shard.empty() ? "" : ", shard " + certificate.shard)}});
+                      {"profile", suite_text(certificate)}});
   body += notices_html(certificate) + guarantees_html(certificate);
   body += section("Failures", failures_html(certificate));
   std::vector<std::string> excuses;
@@ -162,6 +162,7 @@ std::string body_html(const Certificate& certificate) {
   body += section("Skipped", lines_html(certificate.exclusions) + lines_html(omission_lines(certificate)));
   body += section("Evidence", definitions_html(certificate) + lines_html(evidence_lines(certificate)));
   body += section("Coverage", spaces_html(certificate) + lines_html(coverage_lines(certificate)));
+  body += section("Over the nights", lines_html(night_lines(certificate)));
   body += section("Resources that kept growing", lines_html(growth_lines(certificate)));
   body += section("Confidence bound", element("p", "", text_html(confidence_bound(certificate))));
   std::vector<std::string> programs;
@@ -170,8 +171,7 @@ std::string body_html(const Certificate& certificate) {
                         facts_html({{"programs", fmt::to_string(fmt::join(programs, ", "))},
                                     {"defaults", settings_text(certificate.default_settings)},
                                     {"contract", certificate.contract},
-                                    {"seed", std::to_string(certificate.seed)},
-                                    {"created", certificate.started + " by Assay " + certificate.assay_version},
+                                    {"created by", "Assay " + certificate.assay_version},
                                     {"host", certificate.host}}) +
                             "<p>To repeat a run, pass its folder to <code>assay rerun</code>. To recheck the stored "
                             "histories, pass this folder to <code>assay verify</code>.</p>");

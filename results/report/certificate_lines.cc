@@ -6,6 +6,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "results/report/markup.h"
+#include "results/store.h"
 
 namespace assay::report {
 
@@ -22,9 +23,11 @@ std::string row_label(const GuaranteeResult& row) {
 std::string row_note(const GuaranteeResult& row) {
   std::vector<std::string> faults;
   for (const RequiredFaultResult& required : row.faults)
-    if (required.took_effect > 0) faults.emplace_back(required_fault_name(required.fault));
+    if (required.took_effect > 0)
+      faults.push_back(
+          fmt::format("{} with {}", required.runs, required_fault_name(required.fault)));
   std::string held = fmt::format("held in {}{}", counted(row.runs, "run", "runs"),
-                                 faults.empty() ? "" : ", with " + listed(faults));
+                                 faults.empty() ? "" : ": " + listed(faults));
   if (row.status == Status::kValid) return held;
   return row.status == Status::kNotTested && row.runs > 0 ? row.reason + "; " + held : row.reason;
 }
@@ -32,7 +35,7 @@ std::string row_note(const GuaranteeResult& row) {
 std::string required_faults_text(const GuaranteeResult& row) {
   std::vector<std::string> parts;
   parts.reserve(row.faults.size());
-  for (const auto& [fault, took_effect, untestable] : row.faults)
+  for (const auto& [fault, took_effect, untestable, runs] : row.faults)
     parts.push_back(fmt::format("{} {}", required_fault_name(fault),
                                 untestable && took_effect == 0 ? "skipped" : grouped(took_effect)));
   return fmt::to_string(fmt::join(parts, ", "));
@@ -52,6 +55,7 @@ std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells) {
 }
 
 bool attempt_passed(const CertificateCell& cell) {
+  if (cell.evidence.purpose.repeats_failure && cell.status() == Status::kVacuous) return true;
   return cell.control_for ? cell.full_evidence().is_detected() : cell.status() == Status::kValid;
 }
 
@@ -63,6 +67,7 @@ bool is_missed_control(const CertificateCell& cell) {
 std::string attempt_verdict(const CertificateCell& cell) {
   if (is_missed_control(cell)) return fmt::format("NOT DETECTED ({})", to_string(cell.status()));
   if (cell.control_for && attempt_passed(cell)) return "detected, as expected";
+  if (cell.evidence.purpose.repeats_failure && attempt_passed(cell)) return "not seen again";
   if (is_violation(cell.status()) && without_excused(cell.full_evidence(), {}).findings.empty())
     return fmt::format("WARNING ({})", to_string(cell.status()));
   return status_word(cell.status());
@@ -117,6 +122,34 @@ std::vector<SpaceLines> space_lines(const Certificate& certificate) {
         fmt::format("{} of {} {}", items.size() - space.uncovered.size(), items.size(), name);
   }
   return spaces;
+}
+
+std::vector<std::string> night_lines(const Certificate& certificate) {
+  std::vector<std::string> lines;
+  lines.reserve(certificate.nights.size());
+  for (const auto& [space, so_far] : certificate.nights)
+    lines.push_back(fmt::format(
+        "{}: {} in all nights, {} new{}{}", space, so_far.covered, so_far.first_covered.size(),
+        so_far.first_covered.empty() ? "" : ": ", fmt::join(so_far.first_covered, "; ")));
+  return lines;
+}
+
+std::string build_text(const Certificate& certificate) {
+  std::vector<std::string> parts = {certificate.label, certificate.store_version};
+  std::erase(parts, "");
+  for (const auto& [name, hash] : certificate.binaries)
+    parts.push_back(fmt::format("{} {:.8}", name, hash.substr(hash.find(':') + 1)));
+  return fmt::to_string(fmt::join(parts, ", "));
+}
+
+std::string suite_text(const Certificate& certificate) {
+  int64_t took_ms = 0;
+  for (const CertificateCell& cell : certificate.cells)
+    took_ms = std::max(took_ms, cell.elapsed_ms);
+  return fmt::format("{}{}, seed {}, started {}, took {}", certificate.profile,
+                     certificate.shard.empty() ? "" : ", shard " + certificate.shard,
+                     certificate.seed, time_in_name(certificate.started),
+                     format_duration(milliseconds(took_ms)));
 }
 
 std::vector<std::string> omission_lines(const Certificate& certificate) {

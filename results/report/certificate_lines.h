@@ -41,5 +41,9 @@ std::string excuse_line(const RunExcuse& excused);
 std::string settings_text(const std::map<std::string, std::string>& settings);
 // Explains an exit code that differs from the verdict; empty if no failure is known.
 std::string known_failures_note(const Certificate& certificate);
+// What the nights with one state file have covered, and which of it is new.
+std::vector<std::string> night_lines(const Certificate& certificate);
+std::string build_text(const Certificate& certificate);  // label, version and hashes
+std::string suite_text(const Certificate& certificate);  // profile, seed, date and duration
 
 }  // namespace assay::report

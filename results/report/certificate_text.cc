@@ -86,6 +86,7 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
   };
   for (const report::SpaceLines& space : report::space_lines(certificate))
     add("covered " + space.summary, kSummaryColumns);
+  for (const std::string& line : report::night_lines(certificate)) add(line, kSummaryColumns);
   for (const std::string& line : report::omission_lines(certificate))
     add(line, 2 * kSummaryColumns);
   if (const auto growth = report::growth_lines(certificate); !growth.empty())
@@ -131,6 +132,7 @@ std::string certificate_text(const Certificate& certificate, const std::string& 
     for (const std::string& item : space.uncovered)
       text += "  not covered: " + report::printable(item) + "\n";
   }
+  list("over the nights", report::night_lines(certificate));
   list("kept growing", report::growth_lines(certificate));
   for (const report::AttemptRow& row : report::attempt_rows(certificate.cells)) {
     const CertificateCell& cell = row.cell;
@@ -150,6 +152,8 @@ std::string certificate_markdown(const Certificate& certificate) {
   std::string text = fmt::format(
       "## {}: {}{}\n\n{}\n\n", report::status_word(certificate.verdict()), safe(certificate.target),
       certificate.simulated ? " (simulated)" : "", safe(assessment.actual.reason));
+  text += fmt::format("- build: {}\n- profile: {}\n\n", safe(report::build_text(certificate)),
+                      safe(report::suite_text(certificate)));
   text += "| guarantee | verdict | required faults that took effect | note |\n|---|---|---|---|\n";
   for (const GuaranteeResult& row : assessment.actual.guarantees) {
     const auto expected = certificate.expected.find(row.guarantee);
@@ -179,6 +183,7 @@ std::string certificate_markdown(const Certificate& certificate) {
     if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
     for (const std::string& line : lines) text += "- " + safe(line) + "\n";
   };
+  list("Over the nights", report::night_lines(certificate));
   list("Evidence", report::evidence_lines(certificate));
   text +=
       "\n| test case | verdict | workload | nodes | faults | note |\n|---|---|---|---|---|---|\n";

@@ -56,10 +56,17 @@ void print_certificate(const Certificate& certificate, const std::string& folder
   if (std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0)
     next = "assay certify --resume " + shell_word(folder);
   if (const CertificateCell* problem = first_problem(certificate))
-    next = fmt::format("assay {} {}", is_violation(problem->status()) && !problem->control_for ? "shrink" : "rerun",
-                       shell_word(folder + "/" + problem->run_folder));
+    next = is_violation(problem->status()) && !problem->control_for ? "assay shrink " + shell_word(folder)
+                                                                    : "assay rerun " + shell_word(folder + "/" + problem->run_folder);
   next = "next: " + report::printable(next) + (note.empty() ? "" : "\n" + note);
   console.say(certificate_summary(certificate, folder) + next, certificate_text(certificate, folder) + next);
+}
+
+// The state only steers, so failing to store it changes no exit code.
+void update_state(const std::string& file, NightState state, const std::string& folder, Certificate& night, Console& console) {
+  if (file.empty()) return;
+  night.nights = state.add(night, folder);
+  if (const auto written = write_night_state(file, state); !written) console.error("warning: " + written.error().message);
 }
 
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
@@ -73,6 +80,7 @@ Value shared_by_shards(CertifyRequest request) {
 
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
   const auto began = std::chrono::steady_clock::now();
+  const std::time_t started = std::time(nullptr);
   const SignalFlag signals;  // from here on, a signal leaves a certificate
   const auto folder = open_suite_folder(options, console);
   if (!folder) return failed(folder.error(), console);
@@ -81,11 +89,12 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   auto executor = options.slurm ? make_slurm_executor(folder->path, *options.slurm, console)
                                 : make_process_executor(folder->path);
   if (!executor) return failed(executor.error(), console);
+  const NightState earlier = read_night_state(options.state, console);
   auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .known_failures = options.known_failures,
                                      .fail_fast = options.fail_fast,
                                      .storage = options.storage, .max_time = options.max_time,
                                      .used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()},
-                                     .queued = options.slurm.has_value()},
+                                     .queued = options.slurm.has_value(), .earlier = earlier},
                            **executor, console);
   executor->reset();
   if (!result) return failed(result.error(), console);
@@ -97,9 +106,10 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   Certificate certificate = make_certificate(request, result->first_round, std::move(result->records), options.known_failures,
                                              result->budget);
   certificate.assay_version = ASSAY_VERSION;
-  certificate.started = utc_stamp(std::time(nullptr));
+  certificate.started = utc_stamp(started);
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
+  if (request.shards == 1) update_state(options.state, earlier, folder->path, certificate, console);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
   if (result->end == SuiteEnd::kStopped || result->end == SuiteEnd::kInterrupted)
@@ -118,7 +128,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
 }
 
 ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
-                            const KnownFailures& known, Console& console) {
+                            const KnownFailures& known, const std::string& state_file, Console& console) {
   std::optional<CertifyRequest> request;
   std::vector<CertificateCell> records;
   const std::string to = fs::absolute(out).lexically_normal().string();
@@ -174,6 +184,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   certificate.default_settings = versions.default_settings;
   certificate.started = versions.started;
   certificate.host = versions.host;
+  update_state(state_file, read_night_state(state_file, console), to, certificate, console);
   if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
   for (const CertificateCell& cell : certificate.cells)
     if (auto kept = append_record(to, cell); !kept) return failed(kept.error(), console);

@@ -28,7 +28,7 @@ Result<void> print_suite(const CertifyOptions& options, Console& console);
 // run folders stay where they are. Refuses folders of different requests, versions or programs, and
 // those that have a run in common: it would count twice.
 ExitCode merge_certificates(const std::vector<std::string>& folders, const std::string& out,
-                            const KnownFailures& known, Console& console);
+                            const KnownFailures& known, const std::string& state_file, Console& console);
 
 // Checks every stored history of a certificate again, derives its results from them, and compares these
 // with its files. `path`: the folder, or its certificate.json. 0: all agree, whatever the verdict is;

@@ -38,7 +38,9 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                           .untestable = suite.untestable,
                           .cells = std::move(cells),
                           .planned = planned_cases(request, suite),
-                          .budget = std::move(budget)};
+                          .budget = std::move(budget),
+                          .label = request.label};
+  if (!request.cases.empty()) certificate.profile += fmt::format(" (only {})", fmt::join(request.cases, ", "));
   for (const OptionRole role : suite.unmapped_roles)
     certificate.unmapped_roles.emplace_back(info_of(role).name);
   RequirementResults of_runs;

@@ -175,7 +175,7 @@ class Verification {
     Certificate asked = make_certificate(*request, suite ? *suite : Suite{}, again_.cells);
     again_.requirements = asked.requirements;
     const Value expected = certificate_to_value(asked);
-    compare("the certificate", document_, expected, {"target", "settings", "profile", "contract", "seed", "shard", "requirements"});
+    compare("the certificate", document_, expected, {"target", "settings", "profile", "contract", "seed", "shard", "label", "requirements"});
     if (!suite) return console_.note("cannot determine which test cases the suite requires: " + suite.error().message);
     if (!released_) compare("the certificate", document_, expected, {"untestable_faults"});
     for (const PlannedCase& planned : certificate_.planned.value_or(planned_cases(*request, *suite))) check_planned_case(planned);
@@ -198,7 +198,7 @@ class Verification {
         say(asked.id + ": test case is missing from the certificate");
       return;
     }
-    if (cell->target != asked.target || cell->control_for != asked.control_for ||
+    if (cell->target != asked.target || cell->control_for != asked.control_for || cell->evidence.purpose.repeats_failure ||
         (cell->evidence.purpose.beyond_claims && !asked.beyond_claims))
       say(asked.id + ": test case differs from that of the profile");
     const auto ran = settings_.find(cell->id);

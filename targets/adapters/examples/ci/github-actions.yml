@@ -45,12 +45,18 @@ jobs:
         with:
           name: build
       - run: tar -xf build.tar
+      - uses: actions/cache/restore@v4
+        with:
+          path: assay-state.json
+          key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-state-
       - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
       # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
       - name: Certify
         run: >
           sudo assay certify --target "$STORE" --profile nightly --time-limit 1h
           --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+          --state assay-state.json --label "$GITHUB_SHA"
           --compress --keep-valid 100M --out nightly/shard-${{ matrix.shard }} || test $? -le 4
       - if: always()
         run: sudo tar -cf shard-${{ matrix.shard }}.tar nightly
@@ -72,7 +78,17 @@ jobs:
           merge-multiple: true
       - run: for archive in ./*.tar; do tar -xf "$archive"; done
       - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
-      - run: assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" -o nightly/merged
+      - uses: actions/cache/restore@v4
+        with:
+          path: assay-state.json
+          key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: assay-state-
+      - run: assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged
+      - if: always()
+        uses: actions/cache/save@v4
+        with:
+          path: assay-state.json
+          key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
       - if: always()
         run: assay index nightly
       - if: always()

@@ -33,11 +33,13 @@ assay-shard:
   needs: [assay-build]
   parallel: 4
   timeout: 90 minutes
+  cache: {key: assay-state, paths: [assay-state.json], policy: pull}
   script:
     # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
     - >
       assay certify --target "$STORE" --profile nightly --time-limit 1h
       --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
+      --state assay-state.json --label "$CI_COMMIT_SHORT_SHA"
       --compress --keep-valid 100M --out "nightly/shard-$CI_NODE_INDEX" || test $? -le 4
   artifacts:
     when: always
@@ -48,8 +50,9 @@ assay-merge:
   extends: .assay
   needs: [assay-build, assay-shard]
   when: always
+  cache: {key: assay-state, paths: [assay-state.json], when: always}
   script:
-    - assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" -o nightly/merged || code=$?
+    - assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged || code=$?
     - assay index nightly
     - exit "${code:-0}"
   # The merged certificate refers to the shards' folders, so they stay together.

@@ -1,0 +1,90 @@
+// From a red night to a confirmed fix, in the simulator.
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "harness/e2e/sim/testing_simulation.h"
+#include "results/json_lists.h"
+
+namespace assay::e2e::nights_test {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr const char* kBug = " --set raft.local-reads=true";
+
+class Nights : public SimulationTest {
+ protected:
+  void SetUp() override {
+    write("p.json", R"({
+      "defaults": {"nodes": 3, "rate": 100, "time_limit": "8s", "nemesis": "partition,pause,kill,power-loss"},
+      "cases": [{"name": "churn", "workload": "churn"}, {"name": "watch", "workload": "watch"},
+                {"name": "txn", "workload": "list-append"},
+                {"name": "counter", "workload": "counter", "each_token_kind": true}],
+      "negative_controls": [{"name": "hash", "target": "naive-content-hash", "clause": "V2",
+                             "workload": "aba", "nemesis": "none", "time_limit": "3s"}]})");
+  }
+  Ended expect_exit(int code, const std::string& line) const {
+    Ended ended = command(line);
+    EXPECT_EQ(ended.code, code) << line << "\n" << ended.out << ended.err;
+    return ended;
+  }
+  Ended night(int code, const std::string& name, const std::string& options) const {
+    return expect_exit(code, fmt::format("certify --backend sim --profile p.json --seed 1 --jobs 1 "
+                                         "--json --out nights/{} {}",
+                                         name, options));
+  }
+  std::string folder(const std::string& name) const {
+    return std::filesystem::directory_iterator(path("nights/" + name))->path();
+  }
+};
+
+TEST_F(Nights, TheProposedEntryMakesTheNightGreenAndHidesNoOtherBug) {
+  const Value red = night(1, "a", kBug).json();
+  write("known.json",
+        fmt::format("[{}]", items_in(red["failures"]).back().text_or("proposed_entry", "")));
+  const std::string known = std::string("--known-failures known.json") + kBug;
+  EXPECT_THAT(night(0, "b", known).err, testing::EndsWith("do not fail the command.\n"));
+  night(1, "c", known + " --set sim.bug=guard-checked-before-proposal");
+}
+
+TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
+  night(0, "a", "--label good");
+  EXPECT_THAT(night(1, "b", std::string("--label bad --state s.json") + kBug).err,
+              HasSubstr("starting afresh"));
+  expect_exit(0, "index nights");
+  EXPECT_THAT(text_of_file(path("nights/index.html")), HasSubstr("<td>good</td><td>bad</td>"));
+
+  expect_exit(0, "shrink --time-limit 2s --state s.json --out nights/s " + folder("b"));
+  for (const std::string& stored : {folder("b"), folder("s")}) {
+    expect_exit(1, "rerun --reproduce --times 5 " + stored);
+    expect_exit(0, "rerun --reproduce --times 5 --set raft.local-reads=false " + stored);
+  }
+  expect_exit(1, "rerun " + folder("b"));
+  EXPECT_TRUE(std::filesystem::exists(path("results/runs/latest")));
+
+  const Value again = night(1, "c", std::string("--fail-fast --state s.json") + kBug).json();
+  EXPECT_THAT(items_in(again["cells"]).at(0).text_or("id", ""), HasSubstr("earlier-failure"));
+  const Value fixed = night(0, "d", "--state s.json").json();
+  EXPECT_EQ(fixed["clauses"].as_array()[0]["operations"],
+            night(0, "e", "").json()["clauses"].as_array()[0]["operations"]);
+  expect_exit(0, "verify --expect valid nights/d");
+}
+
+TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
+  write("s.json", "{");
+  night(4, "a", "--shard 1/2 --state s.json");
+  night(4, "b", "--shard 2/2 --state s.json");
+  expect_exit(0, fmt::format("merge {} {} --state s.json -o m", folder("a"), folder("b")));
+  EXPECT_EQ(text_of_file(path("s.json.damaged")), "{");
+  EXPECT_THAT(night(0, "c", "--state s.json").err, HasSubstr("test cases: 5 in all nights, 0 new"));
+}
+
+TEST_F(Nights, OneCaseIsNoCertificateOfItsProfile) {
+  EXPECT_EQ(night(4, "a", "--case watch --set watch.hold=1s").json()["cells"].as_array().size(), 1);
+  expect_exit(0, "verify nights/a");
+  expect_exit(5, "verify --profile p.json nights/a");
+  night(254, "b", "--case other");
+}
+
+}  // namespace
+}  // namespace assay::e2e::nights_test

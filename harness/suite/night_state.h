@@ -1,0 +1,39 @@
+// What earlier nights covered and found. It steers a suite, and is never evidence.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "harness/console.h"
+#include "harness/suite/suite.h"
+#include "results/certificate.h"
+
+namespace assay {
+
+struct NightState {
+  struct Failure {
+    std::string fingerprint;
+    TestSpec spec;  // without the target, its location and the settings of its night
+  };
+  CoveredSpaces coverage;
+  std::vector<Failure> failures;  // the most recently seen first
+
+  std::map<std::string, int64_t> situations() const;  // -> times reached
+  std::map<std::string, int64_t> test_cases() const;  // id in the first round -> nights that ran it
+
+  // `given` are the settings of the command line, which each night brings itself.
+  void remember(const std::string& fingerprint, TestSpec spec,
+                const std::map<std::string, std::string>& given);
+  // Takes in the night whose certificate is in `folder`.
+  std::map<std::string, NightlyCoverage> add(const Certificate& night, const std::string& folder);
+  // The shard's test cases that repeat the failures. Those that cannot run get a note.
+  std::vector<SuiteCell> repeats(const CertifyRequest& request, Console& console) const;
+};
+
+// Empty for an empty path. A missing or damaged file gets a warning, and a damaged one is kept as
+// PATH.damaged.
+NightState read_night_state(const std::string& path, Console& console);
+Result<void> write_night_state(const std::string& path, const NightState& state);
+
+}  // namespace assay
