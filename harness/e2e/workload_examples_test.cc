@@ -25,7 +25,7 @@ class WorkloadExamples : public testing::Test {
     EXPECT_EQ(ended.code, code) << ended.out << ended.err;
   }
 
-  const std::string examples_ = source_path("targets/adapters/examples/workloads/");
+  const std::string examples_ = source_dir() + "/targets/adapters/examples/workloads/";
   ScratchFolder scratch_;
 };
 
