@@ -96,7 +96,7 @@ TEST(CheckHistory, NamesThatAreNotThereAndOperationsNotJudgedAreInputErrors) {
   ASSERT_FALSE(unknown);
   EXPECT_EQ(unknown.error().fault, Fault::kInput);
   EXPECT_THAT(unknown.error().message, HasSubstr("there is no checker linearisable"));
-  EXPECT_THAT(unknown.error().message, HasSubstr("linearizable, isolation, api, lease, counter, set-elements"));
+  EXPECT_THAT(unknown.error().message, HasSubstr("linearizable, isolation, workload, api, lease, counter, set-elements"));
   const auto txn = check_history(history, {}, Budget{});
   ASSERT_FALSE(txn);
   EXPECT_EQ(txn.error().fault, Fault::kInput);

@@ -82,7 +82,7 @@ class MembershipRun : public NemesisRun {
     std::erase_if(leaving, [this](int node) { return std::ranges::count(out_, node) > 0; });
     rng_.shuffle(leaving);
     // The oldest members go first, so that spares replace them all.
-    std::ranges::stable_partition(leaving, [&](int node) {
+    std::stable_partition(leaving.begin(), leaving.end(), [&](int node) {
       return shape.ends_with("leader") ? node == cluster_.leader(0) : !added_.contains(node);
     });
     const int remaining = settings_.remaining > 0 ? settings_.remaining : all / 2 + 1;

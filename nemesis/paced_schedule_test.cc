@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/api_call.h"
+#include "nemesis/own.h"
 #include "nemesis/testing_cluster.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/simulate.h"
@@ -39,9 +40,13 @@ class PacedRun {
       given.duration = kNever;
       given.site.claims.damage = {{"log", {Damage::kFlip}, true}};
       const Worker lane = 2 * nodes + static_cast<int>(runs_.size());
-      runs_[lane] = find_nemesis(kind)->start(cluster, given);
-      options.faults.push_back(
-          {kind, runs_[lane]->pattern(), lane, find_nemesis(kind)->takes_nodes()});
+      const Nemesis* nemesis = find_nemesis(kind);
+      if (nemesis == nullptr) {
+        nemesis = custom_.get();
+        options.means.custom.push_back({kind, {}, {"one"}});
+      }
+      runs_[lane] = nemesis->start(cluster, given);
+      options.faults.push_back({kind, runs_[lane]->pattern(), lane, nemesis->takes_nodes()});
     }
   }
 
@@ -96,7 +101,7 @@ class PacedRun {
     int votes = 0;
     for (int voter = 0; voter < size(); ++voter)
       votes += linked(node, voter, now) && logs_[voter] <= logs_[node];
-    return 2 * votes > size();
+    return 2 * votes > voters_;
   }
 
   Op serve(const Op& op, int node) {
@@ -122,9 +127,13 @@ class PacedRun {
     runs_[lane]->invoke(op, [&](Op done) { completion = std::move(done); });
     while (!FakeCluster::due().empty())
       for (const auto& start : std::exchange(FakeCluster::due(), {})) start();
+    if (const Value& members = completion.value["members"]; members.is_array())
+      voters_ = static_cast<int>(members.as_array().size());
     return completion;
   }
 
+  const std::unique_ptr<Nemesis> custom_ = own_nemesis({.kind = "migrate"});
+  int voters_ = static_cast<int>(cluster.nodes().size());
   std::map<Worker, std::unique_ptr<NemesisRun>> runs_;
   std::vector<int> logs_;
   std::vector<Nanos> up_at_;
@@ -379,7 +388,7 @@ TEST(PacedSchedule, EverySequenceReachesItsSituationAndHeals) {
     for (const int nodes : {3, 4, 5}) {
       SCOPED_TRACE(testing::Message() << sequence.name << " on " << nodes);
       PacedRun paced(nodes, {"partition", "pause", "kill", "power-loss", "delay", "disk-error",
-                             "disk-delay", "corruption", "membership"});
+                             "disk-delay", "corruption", "membership", "migrate"});
       if (std::ranges::count(sequence.needs, SequenceNeeds::kCompaction) > 0) {
         paced.load =
             gen::map([count = 0](Op& op) mutable { op.f = ++count % 3 ? f::write : f::compact; },

@@ -394,7 +394,7 @@ INSTANTIATE_TEST_SUITE_P(
                   R"(script step 1: "async": expected true or false, found "yes")"},
         BadScript{R"([{"nemesis":"partition"}])",
                   R"(script step 1: unknown nemesis "partition": expected one of cut, heal, )"
-                  "split, kill, start, pause, resume, delay, undelay, messages, restore-messages"},
+                  "split, kill, start, pause, resume, delay, undelay, messages, restore-messages, begin, end"},
         BadScript{R"([{"nemesis":"split","sides":[["n1","n2","n3"]]}])",
                   R"(script step 1: "sides": expected lists of nodes, found [["n1","n2","n3"]])"},
         BadScript{R"([{"nemesis":"split","sides":[["n1"],["n2","n1"]]}])",

@@ -149,6 +149,7 @@ class WorkloadChecker : public Checker {
     return history.header().raw[kOwnWorkload].is_object();
   }
   Result<void> accepts(const History& history) const override {
+    if (history.size() == 0) return {};
     if (needs_workload_program(history.header().raw)) return keys_fit(history, nullptr);
     const Checker* stock = stock_checker(history);
     if (stock != nullptr && stock != this && stock->applies(history))
@@ -158,8 +159,9 @@ class WorkloadChecker : public Checker {
   }
   Verdict check(const History& history, const Budget& budget) const override {
     const Checker* stock = stock_checker(history);
-    Verdict part =
-        stock != nullptr ? stock->check(history, budget) : check_with_program(history, budget);
+    Verdict part{.safety = Safety::kVacuous, .reason = "the history has no operations"};
+    if (history.size() > 0)
+      part = stock != nullptr ? stock->check(history, budget) : check_with_program(history, budget);
     part.name = history.header().raw[kOwnWorkload].text_or("name", "program");
     Verdict verdict{.name = "workload", .reason = part.reason};
     verdict.add(std::move(part));

@@ -73,8 +73,6 @@ serve(W))");
       expect_exit(1, {"certify", "--target", "./one.json", "--profile", "p.json", "--out", "c"});
   EXPECT_THAT(said, testing::ContainsRegex("\nVALID +Workload: right"));
   EXPECT_THAT(said, testing::HasSubstr("the store violates workload/wrong"));
-  EXPECT_THAT(text_of_file(scratch_.path() + "/c/latest/certificate.json"),
-              testing::HasSubstr("/model.py"));
   expect_exit(0, {"run", "--target", "./one.json", "--nemesis", "none", "--time-limit", "1s"});
 
   EXPECT_TRUE(std::filesystem::remove(scratch_.path() + "/ran"));

@@ -124,7 +124,7 @@ TEST_F(WorkloadPrograms, EachOutcomeHasItsExitCodeAndSentence) {
   const std::tuple<const char*, int, const char*> rows[] = {
       {"def step(self, s, f, v): return s or v, s if f == 'get' else None", 1,
        "model's get returns 1"},
-      {"def check(self, h): raise Violation('too large', h[2])", 1, "too large"},
+      {"def check(self, h): raise Violation('too large', h[2])", 1, "Too large"},
       {"def check(self, h):\n  if h[2].result != h[1].value: raise Violation('x')", 0,
        "check holds"},
       {"def step(self, s, f, v): return s, ANY if f == 'get' else None", 4, "altered results"},

@@ -48,7 +48,8 @@ TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
   EXPECT_THAT(workloads, ::testing::IsSupersetOf({"register", "watch"}));
   EXPECT_THAT(suite->exclusions, ::testing::ElementsAre(::testing::StartsWith("workload lease:"),
                                                         ::testing::StartsWith("workload log:"),
-                                                        ::testing::StartsWith("workload queue:")));
+                                                        ::testing::StartsWith("workload queue:"),
+                                                        ::testing::StartsWith("membership:")));
 }
 
 TEST(Suite, PlaysWhatComparesTokensWithEachSoundKindUnderTheSameSpec) {

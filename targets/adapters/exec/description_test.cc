@@ -157,7 +157,8 @@ TEST(ExecDescription, TheTestDescriptionNamesEveryMemberOfTheSchema) {
   const auto whole = parse_json(kWhole, "whole");
   ASSERT_TRUE(whole.ok());
   for (const auto& [name, unused] : (*schema)["properties"].as_object()) {
-    if (name.text() == "groups") continue;  // it excludes others: see described_groups_test.cc
+    // They change what others mean: see described_groups_test.cc and own_workloads_test.cc.
+    if (name.text() == "groups" || name.text() == "layouts" || name.text() == "workloads") continue;
     EXPECT_FALSE((*whole)[name.text()].is_null() && (*parse_json(kFromImage, ""))[name.text()].is_null())
         << name.text();
   }
