@@ -82,7 +82,7 @@ std::optional<Operation> wrong_operation(const History& history, const Found& wi
   if (const size_t id = found->order.value_or(LastOrder{}).breaks.value_or(SIZE_MAX);
       id < history.size())
     return history[id];
-  for (const Anomaly& anomaly : witness.verdict->anomalies)
+  for (const auto& anomaly : witness.verdict->anomalies)
     for (const size_t id : found->operations)
       if (id < history.size() && has_times(history) && !is_open(history[id]) &&
           history[id].return_time() == anomaly.end)
