@@ -218,8 +218,8 @@ RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
 
 RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known) {
   RunEvidence rest = without_excused(run, known);
-  if ((rest.outcome() == Status::kVacuous || rest.outcome() == Status::kUnknown) &&
-      is_violation(without_excused(run, {}).outcome())) {
+  if ((rest.completion == Status::kVacuous || rest.completion == Status::kUnknown) &&
+      rest.findings.size() < without_excused(run, {}).findings.size()) {
     rest.completion = Status::kValid;
     rest.checks.clear();
   }

@@ -1,7 +1,8 @@
 // From the evidence of runs to a status for each guarantee and one verdict. Every command and page
 // gets its verdicts here. No I/O, and no names of targets, workloads or faults.
 //
-// Adding a finding or removing evidence never improves a status.
+// Adding a finding or removing evidence never improves a status, except that a known failure
+// excuses its own run for being inconclusive.
 #pragma once
 
 #include <cstdint>

@@ -82,7 +82,7 @@ TEST_F(TerminalOutput, AComparisonIsShortAndEndsWithTheVerdicts) {
   const Ended ended = command("compare good bad");
   EXPECT_EQ(ended.code, 1) << ended.err;
   EXPECT_LE(std::ranges::count(ended.out, '\n'), 24) << ended.out;
-  EXPECT_THAT(ended.out, HasSubstr("\nVerdict: good VALID, bad INVALID"));
+  EXPECT_THAT(ended.out, HasSubstr("\nVerdict: good no violation, bad INVALID"));
   EXPECT_THAT(last_line(ended.out), testing::MatchesRegex("Next: assay shrink .*/bad/.*"));
   EXPECT_THAT(command("compare good bad -v").out, HasSubstr("p99.9@faults"));
 }
