@@ -8,8 +8,8 @@
 namespace assay {
 namespace {
 
-// A symptom that came with another only once or twice may well come alone.
-constexpr size_t kRunsForSecondary = 5;
+// What a few runs have in common is chance, and a limit drawn from it fails the next night.
+constexpr size_t kRunsForALimit = 10;
 
 bool matches_any(const std::vector<std::string>& patterns, const std::string& text) {
   return std::ranges::any_of(patterns, [&](const auto& one) { return matches_pattern(one, text); });
@@ -37,9 +37,12 @@ bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEviden
           is_within_limits(entry, finding, run) && std::ranges::any_of(run.findings, is_primary));
 }
 
-// Nothing unless they differ in one word of several, such as the name of a temporary file.
+// For two variants of one check, or lines that differ in one word, such as a temporary file.
 std::optional<std::string> common_pattern(const std::string& a, const std::string& b) {
   constexpr int kSharedWordsMin = 3;
+  if (const std::string check = a.substr(0, a.find_first_of("/ ") + 1);
+      check.ends_with('/') && b.starts_with(check))
+    return check + "*";
   if (std::ranges::count(a, ' ') < kSharedWordsMin) return std::nullopt;
   const auto same = std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first - a.begin();
   const size_t word = a.substr(0, same).rfind(' ') + 1;
@@ -122,11 +125,12 @@ std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
   RunSet with_primary;
   for (const auto& [name, its_runs] : symptoms) {
     const bool is_secondary =
-        its_runs.size() >= kRunsForSecondary && std::ranges::includes(with_primary, its_runs);
+        its_runs.size() >= kRunsForALimit && std::ranges::includes(with_primary, its_runs);
     add_pattern(name, is_secondary ? entry.secondary : entry.symptoms);
     with_primary.insert(its_runs.begin(), its_runs.end());
   }
-  if (needs_fault) entry.faults.assign(faults.begin(), faults.end());
+  if (needs_fault && with_primary.size() >= kRunsForALimit)
+    entry.faults.assign(faults.begin(), faults.end());
   return entry;
 }
 

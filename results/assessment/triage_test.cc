@@ -44,13 +44,15 @@ TEST(Triage, AnEntryAppliesWithinItsLimits) {
 }
 
 TEST(Triage, TheProposalIsAsNarrowAsTheRunsSupport) {
-  std::vector<RunEvidence> runs(5, run_showing({"a", "b"}));
+  std::vector<RunEvidence> runs(10, run_showing({"a", "b"}));
   runs.push_back(run_showing({"b", "crash: cannot rename tmpAbC here"}));
-  runs.push_back(run_showing({"crash: cannot rename tmpXyZ here"}));
+  runs.push_back(run_showing({"crash: cannot rename tmpXyZ here", "i/G0", "i/G1"}));
   const KnownFailure entry = proposed_entry(runs, {}).value_or(KnownFailure{});
-  EXPECT_THAT(entry.symptoms, ElementsAre("b", "crash: cannot rename * here"));
+  EXPECT_THAT(entry.symptoms, ElementsAre("b", "crash: cannot rename * here", "i/*"));
   EXPECT_THAT(entry.secondary, ElementsAre("a"));
   EXPECT_THAT(entry.faults, ElementsAre("kill"));
+  runs.resize(2);
+  EXPECT_THAT(proposed_entry(runs, {}).value_or(entry).faults, ElementsAre());
 }
 
 TEST(Triage, TheProposalListsEveryFindingOfItsRuns) {

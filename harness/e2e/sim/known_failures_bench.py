@@ -23,6 +23,9 @@ def night(bug: str, seed: int, entry: str = "") -> tuple[int, set[str], str]:
             [ASSAY, "certify", "--backend=sim", f"--profile={PROFILE}", f"--seed={seed}", "--json",
              "--jobs=1", f"--set=sim.bug={bug}", "--set=sim.invariants=false", f"--out={folder}",
              f"--known-failures={folder}/known.json"], capture_output=True, text=True)
+    if not done.stdout:  # such as a bug that cannot be simulated
+        print(bug, done.stderr, end="", file=sys.stderr)
+        return done.returncode, set(), ""
     new = [group for group in json.loads(done.stdout)["failures"] if group["status"] == "new"]
     proposal = "".join(group["proposed_entry"] for group in new)
     return done.returncode, {group["fingerprint"] for group in new}, proposal
