@@ -98,7 +98,8 @@ public final class Assay {
     public int millisLeft() throws SocketTimeoutException {
       long elapsed = (System.nanoTime() - receivedNanos) / 1_000_000;
       long left = integer("timeout_ms") + integer("for_ms") - elapsed;
-      if (left <= 0) throw new SocketTimeoutException("the request has timed out");
+      if (left <= 0)
+        throw new SocketTimeoutException("the request has timed out");
       return (int) Math.min(left, Integer.MAX_VALUE);
     }
 
@@ -230,7 +231,8 @@ public final class Assay {
       Request request = new Request((Map<?, ?>) parse(line));
       long number = request.integer("session");
       if (request.f().equals("close")) {
-        if (sessions.containsKey(number)) sessions.remove(number).inbox.add(Session.END);
+        if (sessions.containsKey(number))
+          sessions.remove(number).inbox.add(Session.END);
         request.respond(members("type", "ok"));
         continue;
       }
@@ -252,10 +254,8 @@ public final class Assay {
 
   // Many drivers throw unchecked exceptions, so only those typical of a mistake count.
   private static boolean isBug(Exception error) {
-    return error instanceof NullPointerException
-        || error instanceof ClassCastException
-        || error instanceof IllegalArgumentException
-        || error instanceof IndexOutOfBoundsException
+    return error instanceof NullPointerException || error instanceof ClassCastException
+        || error instanceof IllegalArgumentException || error instanceof IndexOutOfBoundsException
         || error instanceof UnsupportedOperationException;
   }
 
@@ -288,34 +288,42 @@ public final class Assay {
     private void handle(Request request) throws Exception {
       Map<String, Object> response = members("type", "ok");
       try {
-        if (connection == null) connection = connector.connect(request);
+        if (connection == null)
+          connection = connector.connect(request);
         Map<String, ?> result = connection.perform(request);
-        if (result != null) response.putAll(result);
+        if (result != null)
+          response.putAll(result);
       } catch (Exception error) {
-        if (isBug(error)) throw error;
+        if (isBug(error))
+          throw error;
         response.clear();
         response.putAll(outcomeOf(error).response);
       }
       request.respond(response);
-      if ("info".equals(response.get("type"))) disconnect();
+      if ("info".equals(response.get("type")))
+        disconnect();
     }
 
     private Outcome outcomeOf(Exception error) {
       boolean timedOut = false;
       for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-        if (cause instanceof Outcome) return (Outcome) cause;
+        if (cause instanceof Outcome)
+          return (Outcome) cause;
         // The timeouts of sockets, futures, JDBC and HTTP have no common type.
         timedOut |= cause.getClass().getName().endsWith("TimeoutException");
       }
-      if (connection == null) return new Fail("refused", error.toString());
+      if (connection == null)
+        return new Fail("refused", error.toString());
       return new Info(timedOut ? "timeout" : "reset", error.toString());
     }
 
     private void disconnect() throws Exception {
       try {
-        if (connection != null) connection.close();
+        if (connection != null)
+          connection.close();
       } catch (Exception error) {
-        if (isBug(error)) throw error;
+        if (isBug(error))
+          throw error;
       }
       connection = null;
     }
@@ -384,25 +392,34 @@ public final class Assay {
     Object document() throws IOException {
       Object value = value(0);
       skipSpace();
-      if (at < text.length()) throw expected("the end");
+      if (at < text.length())
+        throw expected("the end");
       return value;
     }
 
     private Object value(int depth) throws IOException {
-      if (depth > MAX_DEPTH) throw expected("less nesting");
-      if (accept("\"")) return string();
-      if (accept("{")) return object(depth);
-      if (accept("[")) return array(depth);
-      if (accept("null")) return null;
-      if (accept("true")) return true;
-      if (accept("false")) return false;
+      if (depth > MAX_DEPTH)
+        throw expected("less nesting");
+      if (accept("\""))
+        return string();
+      if (accept("{"))
+        return object(depth);
+      if (accept("["))
+        return array(depth);
+      if (accept("null"))
+        return null;
+      if (accept("true"))
+        return true;
+      if (accept("false"))
+        return false;
       return number();
     }
 
     private Map<String, Object> object(int depth) throws IOException {
       Map<String, Object> members = new LinkedHashMap<>();
       while (!accept("}")) {
-        if (!members.isEmpty()) require(",");
+        if (!members.isEmpty())
+          require(",");
         require("\"");
         String name = string();
         require(":");
@@ -414,7 +431,8 @@ public final class Assay {
     private List<Object> array(int depth) throws IOException {
       List<Object> items = new ArrayList<>();
       while (!accept("]")) {
-        if (!items.isEmpty()) require(",");
+        if (!items.isEmpty())
+          require(",");
         items.add(value(depth + 1));
       }
       return items;
@@ -427,7 +445,8 @@ public final class Assay {
         return integer.bitLength() < Long.SIZE ? Long.valueOf(integer.longValue()) : integer;
       }
       double real = Double.parseDouble(number.group());
-      if (Double.isInfinite(real)) throw expected("a finite number");
+      if (Double.isInfinite(real))
+        throw expected("a finite number");
       return real;
     }
 
@@ -435,7 +454,8 @@ public final class Assay {
       StringBuilder value = new StringBuilder();
       while (at < text.length() && text.charAt(at) >= ' ') {
         char next = text.charAt(at++);
-        if (next == '"') return value.toString();
+        if (next == '"')
+          return value.toString();
         value.append(next == '\\' ? escape() : next);
       }
       throw expected("a closing quote");
@@ -443,27 +463,31 @@ public final class Assay {
 
     private char escape() throws IOException {
       int index = at < text.length() ? ESCAPES.indexOf(text.charAt(at)) : -1;
-      if (index < 0) return (char) Integer.parseInt(match(CODE_UNIT, "an escape").group(1), 16);
+      if (index < 0)
+        return (char) Integer.parseInt(match(CODE_UNIT, "an escape").group(1), 16);
       at++;
       return ESCAPED.charAt(index);
     }
 
     private Matcher match(Pattern pattern, String what) throws IOException {
       Matcher matcher = pattern.matcher(text).region(at, text.length());
-      if (!matcher.lookingAt()) throw expected(what);
+      if (!matcher.lookingAt())
+        throw expected(what);
       at = matcher.end();
       return matcher;
     }
 
     private boolean accept(String token) {
       skipSpace();
-      if (!text.startsWith(token, at)) return false;
+      if (!text.startsWith(token, at))
+        return false;
       at += token.length();
       return true;
     }
 
     private void require(String token) throws IOException {
-      if (!accept(token)) throw expected(token);
+      if (!accept(token))
+        throw expected(token);
     }
 
     private void skipSpace() {

@@ -78,8 +78,9 @@ def _draw(workload: Workload, request: Json) -> Json:
 
 
 def _check(workload: Any, request: Json) -> Json:
+    defaults: Json = {"end": float("inf")}
     try:
-        returned = workload.check([Op(**{"end": float("inf"), **op}) for op in request["history"]])
+        returned = workload.check([Op(**{**defaults, **op}) for op in request["history"]])
     except Violation as violation:
         return {"violation": str(violation), "witness": [op.id for op in violation.witness]}
     if returned is not None:  # `return False` must not pass

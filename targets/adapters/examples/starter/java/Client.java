@@ -94,7 +94,8 @@ public final class Client implements Assay.Connection {
     int length = 0;
     for (String line = readLine(); !line.isEmpty(); line = readLine()) {
       String[] header = line.split(":", 2);
-      if (header[0].equalsIgnoreCase("Content-Length")) length = Integer.parseInt(header[1].trim());
+      if (header[0].equalsIgnoreCase("Content-Length"))
+        length = Integer.parseInt(header[1].trim());
     }
     return new String(input.readNBytes(length), UTF_8);
   }
@@ -102,7 +103,8 @@ public final class Client implements Assay.Connection {
   private String readLine() throws IOException {
     StringBuilder line = new StringBuilder();
     for (int next = input.read(); next != '\n'; next = input.read()) {
-      if (next < 0) throw new EOFException("the store closed the connection");
+      if (next < 0)
+        throw new EOFException("the store closed the connection");
       line.append((char) next);
     }
     return line.toString().trim();
