@@ -86,5 +86,15 @@ TEST_F(Nights, OneCaseIsNoCertificateOfItsProfile) {
   night(254, "b", "--case other");
 }
 
+TEST_F(Nights, TwoPlantedBugsShowSideBySide) {
+  const std::string failures = night(1, "a",
+                                     "--set sim.invariants=false --set "
+                                     "sim.bug=read-before-apply+guard-checked-before-proposal")
+                                   .json()["failures"]
+                                   .to_json();
+  EXPECT_THAT(failures, testing::AllOf(HasSubstr("stale-read"), HasSubstr("lost-update")));
+  night(254, "b", "--set sim.bug=read-before-apply+");
+}
+
 }  // namespace
 }  // namespace assay::e2e::nights_test

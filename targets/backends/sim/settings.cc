@@ -21,7 +21,6 @@ Result<void> read_range(std::string_view name, std::string_view text, TimeRange&
 }
 
 Result<void> read_bug(std::string_view text, const BugInfo*& bug) {
-  if (text == "none") return {};
   bug = find_bug(text);
   if (bug == nullptr) return bad_setting("bug", "none or a name from `assay list bugs`", text);
   if (!bug->simulated)
@@ -29,10 +28,18 @@ Result<void> read_bug(std::string_view text, const BugInfo*& bug) {
   return {};
 }
 
+Result<void> read_bugs(std::string_view text, Settings& settings) {
+  if (text == "none") return {};
+  const size_t plus = text.find('+');
+  auto first = read_bug(text.substr(0, plus), settings.bug);
+  if (!first || plus == std::string_view::npos) return first;
+  return read_bug(text.substr(plus + 1), settings.second_bug);
+}
+
 Result<void> read_setting(std::string_view name, std::string_view text, Settings& settings) {
   if (name == "latency") return read_range(name, text, settings.latency);
   if (name == "sync") return read_range(name, text, settings.sync);
-  if (name == "bug") return read_bug(text, settings.bug);
+  if (name == "bug") return read_bugs(text, settings);
   const std::pair<std::string_view, bool&> switches[] = {{"tight-limits", settings.tight_limits},
                                                          {"aim-crashes", settings.aim_crashes},
                                                          {"invariants", settings.invariants},
@@ -75,7 +82,10 @@ const std::vector<SettingInfo>& options() {
       {.name = "trace",
        .fallback = "false",
        .summary = "record every message, and draw a space-time diagram"},
-      {.name = "bug", .fallback = "none", .summary = "enable a planted bug", .canary = true}};
+      {.name = "bug",
+       .fallback = "none",
+       .summary = "enable a planted bug, or two as A+B",
+       .canary = true}};
   return all;
 }
 

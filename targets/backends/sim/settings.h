@@ -24,6 +24,7 @@ struct Settings {
   bool invariants = true;
   bool trace = false;
   const BugInfo* bug = nullptr;
+  const BugInfo* second_bug = nullptr;
 };
 
 const std::vector<SettingInfo>& options();

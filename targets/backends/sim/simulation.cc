@@ -21,16 +21,16 @@ void abort_process(const std::string& message) {
 }  // namespace
 
 struct Simulation::Globals {
-  explicit Globals(const BugInfo* enabled) : bug(enabled) {
+  explicit Globals(const Settings& settings) : bug(settings.bug), second_bug(settings.second_bug) {
     raft::set_check_handler(abort_process);
   }
   ~Globals() { raft::set_check_handler(nullptr); }
 
-  ScopedBug bug;
+  ScopedBug bug, second_bug;
 };
 
 Simulation::Simulation(const Settings& settings, uint64_t seed)
-    : globals_(std::make_unique<Globals>(settings.bug)),
+    : globals_(std::make_unique<Globals>(settings)),
       world_{.loop = *this, .settings = settings, .seed = Rng(seed).stream("simulation")},
       client_rng_(world_.seed.stream("clients")) {}
 

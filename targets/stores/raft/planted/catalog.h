@@ -35,19 +35,25 @@ inline const BugInfo* find_bug(std::string_view name) {
   return found == kBugCatalog.end() ? nullptr : &*found;
 }
 
-// Enables a bug, or none for null, in the whole process. Create it before any thread of the store.
+// Enables a bug, or none for null, in the whole process, besides those of enclosing scopes. Create
+// it before any thread of the store.
 class ScopedBug {
  public:
-  explicit ScopedBug(const BugInfo* bug) : previous_(active_) { active_ = bug; }
-  ~ScopedBug() { active_ = previous_; }
+  explicit ScopedBug(const BugInfo* bug) : bug_(bug), outer_(innermost_) { innermost_ = this; }
+  ~ScopedBug() { innermost_ = outer_; }
   ScopedBug(const ScopedBug&) = delete;
   ScopedBug& operator=(const ScopedBug&) = delete;
 
-  static const BugInfo* active() { return active_; }
+  static bool is_enabled(const BugInfo& bug) {
+    for (const ScopedBug* scope = innermost_; scope != nullptr; scope = scope->outer_)
+      if (scope->bug_ == &bug) return true;
+    return false;
+  }
 
  private:
-  static inline const BugInfo* active_ = nullptr;
-  const BugInfo* previous_;
+  static inline const ScopedBug* innermost_ = nullptr;
+  const BugInfo* bug_;
+  const ScopedBug* outer_;
 };
 
 }  // namespace assay

@@ -11,7 +11,7 @@
 
 namespace assay {
 
-inline bool planted(size_t index) { return ScopedBug::active() == &kBugCatalog[index]; }
+inline bool planted(size_t index) { return ScopedBug::is_enabled(kBugCatalog[index]); }
 
 // By store: the revisions before and after its last snapshot install.
 inline thread_local std::map<const void*, std::pair<kv::Revision, kv::Revision>> last_install;
