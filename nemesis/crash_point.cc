@@ -2,6 +2,7 @@
 // others while it recovers. The agent names the points, and the deck chooses among them.
 #include <numeric>
 
+#include "checkers/history/spaces.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/crash_point_deck.h"
 #include "nemesis/node_fault.h"
@@ -22,12 +23,13 @@ std::string plan_json(const CrashPointDeck::Plan& plan) {
 // The crashes of one run. Its callbacks keep it alive.
 class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
  public:
-  PointCrashes(Cluster& cluster, std::string_view kind, FaultSettings settings)
+  PointCrashes(Cluster& cluster, std::string_view kind, FaultSettings settings,
+               const std::vector<std::string>& covered)
       : cluster_(cluster),
         kind_(kind),
         settings_(std::move(settings)),
         only_(settings_.at("at")),
-        deck_(only_) {}
+        deck_(only_, {covered.begin(), covered.end()}) {}
 
   void look_at_all(const std::function<void()>& done) {
     std::vector<int> nodes(cluster_.nodes().size());
@@ -175,6 +177,7 @@ NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
 class CrashPointNemesis : public NodeFaultNemesis {
  public:
   using NodeFaultNemesis::NodeFaultNemesis;
+  std::string_view space() const override { return kCrashPointSpace; }
   Reach reach() const override { return {GroupType::kData}; }
 
   std::vector<NodeFault> prepared(const FaultSettings&, const Claims&) const override {
@@ -185,7 +188,8 @@ class CrashPointNemesis : public NodeFaultNemesis {
                                     const NemesisOptions& options) const override {
     FaultSettings settings = read_settings(options.settings).texts();
     settings["run_seed"] = run_seed(options);
-    const auto crashes = std::make_shared<PointCrashes>(cluster, kind(), std::move(settings));
+    const auto crashes =
+        std::make_shared<PointCrashes>(cluster, kind(), std::move(settings), options.covered);
     crashes->look_at_all([] {});
     const ProcessFault fault{
         .kind = std::string(kind()),

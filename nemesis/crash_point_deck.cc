@@ -9,7 +9,13 @@ void CrashPointDeck::learn(int node, const Counts& passed) {
   for (const auto& [point, count] : passed) latest_[node][point] = count;
 }
 
-void CrashPointDeck::crashed_at(const std::string& point) { ++crashes_[point]; }
+void CrashPointDeck::crashed_at(const std::string& point) {
+  constexpr int kCrashesWithoutNewsMax = 4;
+  const bool is_new = ++crashes_[point] == 1 && !postponed_.contains(point);
+  crashes_without_news_ = is_new ? 0 : crashes_without_news_ + 1;
+  // The other runs may have been of another build.
+  if (crashes_without_news_ == kCrashesWithoutNewsMax) postponed_.clear();
+}
 
 CrashPointDeck::Counts CrashPointDeck::totals() const {
   Counts totals;
@@ -51,6 +57,9 @@ CrashPointDeck::Plan CrashPointDeck::make_plan(bool with_covered) const {
       plan.delays[point] = kFrequentDelay * std::max<int64_t>(count - restarts, 0) / most;
     }
   }
+  for (const std::string& point : postponed_)
+    if (only_.empty() && !crashes_.contains(point))
+      plan.delays[point] = with_covered ? plan.delays[point] + kFrequentDelay : kNever;
   if (!only_.empty()) plan.delays[only_] = {};
   return plan;
 }

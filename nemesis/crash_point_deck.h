@@ -3,7 +3,7 @@
 //
 // Nobody knows which point comes next, so a plan arms all of them, each after a delay. A rare point
 // has none. A frequent one has a longer delay, because it will come again, and one that was already
-// covered has the longest.
+// covered has the longest. One that other runs covered waits until this run finds nothing new.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +28,8 @@ class CrashPointDeck {
   static constexpr Nanos kCoveredDelay = milliseconds(1500);
 
   // With `only`, all other points count as covered.
-  explicit CrashPointDeck(std::string only = "") : only_(std::move(only)) {}
+  explicit CrashPointDeck(std::string only = "", std::set<std::string> covered_elsewhere = {})
+      : only_(std::move(only)), postponed_(std::move(covered_elsewhere)) {}
 
   // What a node has passed since its first start. Its first report is the baseline, because the
   // calls that create a store do not come again.
@@ -45,6 +46,8 @@ class CrashPointDeck {
   Counts totals() const;
 
   const std::string only_;
+  std::set<std::string> postponed_;
+  int crashes_without_news_ = 0;
   std::map<int, Counts> baselines_, latest_;
   Counts crashes_;
   std::set<std::string> reported_;

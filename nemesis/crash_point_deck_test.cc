@@ -44,5 +44,15 @@ TEST(CrashPointDeck, ARequestedPointStaysFirst) {
   EXPECT_FALSE(deck.plan().unlisted);
 }
 
+TEST(CrashPointDeck, PointsOfOtherRunsWaitUntilNothingIsNew) {
+  CrashPointDeck deck("", {"old", "unseen"});
+  deck.learn(0, {});
+  deck.learn(0, {{"old", 1}, {"hot", 100}});
+  EXPECT_GT(deck.plan().delays.at("old"), deck.plan().delays.at("hot"));
+  EXPECT_EQ(deck.restart_plan().delays.at("unseen"), kNever);
+  for (int i = 0; i < 5; ++i) deck.crashed_at("hot");
+  EXPECT_EQ(deck.restart_plan().delays.at("old"), Nanos{});
+}
+
 }  // namespace
 }  // namespace assay

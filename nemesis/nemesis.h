@@ -35,6 +35,7 @@ struct NemesisOptions {
               // before it is not started
   FaultSite site;
   Reach reach = {};  // as in Nemesis
+  std::vector<std::string> covered;  // items of Nemesis::space() that other runs have covered
 };
 
 // What a schedule needs to know of one fault kind.
@@ -68,6 +69,8 @@ class Nemesis {
   // Whether a list of nodes may stand for a shape: "n1+n3".
   virtual bool takes_nodes() const { return false; }
   virtual Reach reach() const { return {reach_of(traits().effect)}; }
+  // The enumerated space in which it prefers what is not covered yet; empty: none.
+  virtual std::string_view space() const { return {}; }
   virtual std::vector<SettingInfo> options() const { return {}; }
   SettingsReader read_settings(const FaultSettings& given) const { return {kind(), given, options()}; }
   // Whether the values of its options are right: else an input error.

@@ -47,6 +47,7 @@ constexpr std::string_view kSpec = R"json({
     "value_bytes": {"type": "integer", "minimum": 0},
     "roles": {"type": "string"},
     "all_partitions": {"type": "boolean"},
+    "covered": {"title": "crash points that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
     "sequences": {"type": "string"},
     "max_faults": {"type": "integer", "minimum": 1},
     "idle_rate": {"type": "integer", "minimum": 10},

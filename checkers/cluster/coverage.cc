@@ -12,6 +12,7 @@
 #include "checkers/cluster/crash_points.h"
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/spaces.h"
 #include "checkers/registry.h"
 
 namespace assay {
@@ -76,7 +77,7 @@ class Coverage final : public Checker {
     for (const auto& [sequence, times] : verdict.counts)
       if (times == 0) missed.push_back(sequence);
     add_space("partitions", times_reached(history.header().raw["partitions"], episodes), verdict);
-    add_space("crash points", crash_point_counts(history), verdict);
+    add_space(kCrashPointSpace, crash_point_counts(history), verdict);
     if (const size_t all = verdict.counts.size(); all > 0)
       verdict.reason = fmt::format("{} of {} situations reached", all - missed.size(), all);
     if (!missed.empty())

@@ -382,7 +382,7 @@ class Reader {
  private:
   static bool is_member(const std::string& key) {
     static const std::set<std::string> others = {"format", "version", "run", "thresholds",
-                                                 "script"};
+                                                 "script", "covered"};
     return others.count(key) > 0 || is_option(dashed(key));
   }
 
@@ -407,6 +407,7 @@ class Reader {
       return {};
     }
     if (key == "script") return script(value);
+    if (key == "covered") return covered(value);
     if (key == "nemesis" && value.is_array()) return nemesis_list(value);
     if (!value.is_scalar() || value.is_null())
       return input_error("expected a string, a number or true/false, found " + value.to_json());
@@ -441,6 +442,12 @@ class Reader {
   Result<void> script(const Value& value) {
     if (!value.is_array()) return input_error("expected a list of steps, found " + value.to_json());
     spec_.script = value;
+    return {};
+  }
+  Result<void> covered(const Value& list) {
+    if (!list.is_array() || !std::ranges::all_of(list.as_array(), &Value::is_string))
+      return input_error("expected a list of crash points, found " + list.to_json());
+    for (const Value& item : list.as_array()) spec_.covered.emplace_back(item.as_text());
     return {};
   }
   Result<void> nemesis_list(const Value& list) {
@@ -550,6 +557,7 @@ Value spec_to_value(const TestSpec& spec) {
   if (spec.max_faults) put("max-faults", spec.max_faults);
   if (spec.idle_rate) put("idle-rate", spec.idle_rate);
   if (spec.overtime) time("overtime", *spec.overtime);
+  if (!spec.covered.empty()) put("covered", Value::array({spec.covered.begin(), spec.covered.end()}));
   if (spec.fail_fast) put("fail-fast", true);
   if (spec.measure) put("measure", true);
   if (!spec.require.empty()) put("require", Value::array(Value::Array(spec.require.begin(), spec.require.end())));

@@ -78,6 +78,7 @@ struct TestSpec {
   std::optional<std::vector<std::string>> sequences;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
   int max_faults = 0;  // of a paced run, counted like min_faults; 0: unlimited
+  std::vector<std::string> covered;  // as in NemesisOptions
   std::optional<Nanos> overtime;  // the most by which min_faults and all_partitions extend the load
   bool fail_fast = false;  // the load ends at the first anomaly that is proven
   bool measure = false;    // set the run up for measurements (measuring.h)

@@ -8,6 +8,7 @@
 #include "harness/suite/machine_load.h"
 #include "harness/suite/records.h"
 #include "harness/suite/round_plan.h"
+#include "harness/suite/steering.h"
 
 namespace assay {
 namespace {
@@ -121,9 +122,8 @@ class RoundRunner {
       // The first anomaly may be a known one.
       if (!options_.known_failures.entries.empty()) test_case.spec.fail_fast = false;
       test_case.spec.compress |= options_.storage.compress;
-      // Every other round stays broad: named sequences leave out the single faults.
-      if (round % 2 == 1 && !test_case.spec.sequences)
-        test_case.spec.sequences = least_reached(cells[index]);
+      if (!cells[index].purpose.repeats_failure)
+        steering_.aim(test_case.spec, round, recorded(cells[index].name));
       return test_case;
     };
     options.on_attempt = [&, round](const RunAttempt& attempt) {
@@ -206,25 +206,8 @@ class RoundRunner {
   void remember(CertificateCell record) {
     violated_ |= shows_violation(record);
     has_new_failure_ |= shows_violation(record, options_.known_failures);
-    for (const auto& [situation, count] : total_coverage({record})) coverage_[situation] += count;
+    steering_.learn(record);
     records_.add(std::move(record));
-  }
-
-  // The less often reached half of the situations that applied to the case in the first round.
-  // Aiming at unreached ones alone would waste every round on those that a store cannot reach.
-  std::optional<std::vector<std::string>> least_reached(const SuiteCell& cell) const {
-    const CertificateCell* first = recorded(cell.name);
-    if (first == nullptr || first->control_for || first->coverage.empty()) return std::nullopt;
-    std::vector<std::string> situations;
-    situations.reserve(first->coverage.size());
-    for (const auto& [name, count] : first->coverage) situations.push_back(name);
-    std::stable_sort(situations.begin(), situations.end(), [&](const auto& a, const auto& b) {
-      return coverage_.at(a) < coverage_.at(b);
-    });
-    size_t kept = (situations.size() + 1) / 2;
-    while (kept < situations.size() && coverage_.at(situations[kept]) == 0) ++kept;
-    situations.resize(kept);
-    return situations;
   }
 
   const CertificateCell* recorded(const std::string& id) const {
@@ -302,8 +285,7 @@ class RoundRunner {
   RecordSet records_;
   FollowUps follow_ups_{request_, options_.known_failures, records_};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
-  std::map<std::string, int64_t> coverage_ =
-      options_.earlier.situations();  // situation -> times reached
+  Steering steering_{options_.earlier};
   bool violated_ = false;
   bool has_new_failure_ = false;
   std::map<std::string, std::string> keys_;  // of the first and the current round, by test case
