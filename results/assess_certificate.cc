@@ -40,7 +40,7 @@ void add_certificate_caveats(const Certificate& certificate, Conclusion& conclus
 RunEvidence CertificateCell::full_evidence() const {
   RunEvidence full = evidence;
   full.name = id;
-  full.superseded = evidence.purpose.repeats_failure;
+  full.superseded = evidence.purpose.repeats_failure && evidence.completion != Status::kFailed;
   full.run_folder = run_folder;
   full.operations = ok;
   full.control_for = control_for;

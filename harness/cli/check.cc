@@ -396,7 +396,11 @@ int report_verb(const ReportArgs& args) {
     std::fputs(text.c_str(), stdout);
     return kExitValid;
   }
-  if (auto written = write_file(file, text); !written) return fail(written.error());
+  // A certificate's folder stays as it is.
+  std::error_code ignored;
+  const bool is_kept = std::filesystem::exists(args.run + "/certificate.json", ignored) &&
+                       std::filesystem::exists(file, ignored);
+  if (auto written = is_kept ? Result<void>() : write_file(file, text); !written) return fail(written.error());
   std::printf("%s\n", file.c_str());
   return kExitValid;
 }

@@ -94,6 +94,15 @@ Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& tr
   return make_certificate(request, rounds->first_round, std::move(rounds->records));
 }
 
+bool passes_knowing_all_but(const std::string& fingerprint, Certificate certificate) {
+  KnownFailures known;
+  for (const auto& failure : certificate.assessment.failures)
+    if (failure.entry.fingerprint != fingerprint)
+      known.entries.emplace_back().symptoms = {failure.entry.fingerprint};
+  assess_certificate(certificate, known);
+  return certificate.assessment.apart_from_known.verdict == Status::kValid;
+}
+
 struct Property {
   const char* name;
   int applied = 0;
@@ -112,7 +121,8 @@ TEST(VerdictOracle, CertificatesAgreeWithTheModel) {
     ASSERT_EQ(std::sscanf(seeds, "%lu..%lu", &first, &last), 2) << "expected FIRST..LAST";
   }
   Property correct{"a correct store is valid"}, shown{"a flaw that showed is not valid"},
-      unreached{"a flaw that no fault reached is not valid"};
+      unreached{"a flaw that no fault reached is not valid"},
+      unlisted{"known failures hide no symptom that they do not list"};
   for (uint64_t seed = first; seed <= last; ++seed) {
     const Design design = draw_design(seed);
     Truth truth;
@@ -127,6 +137,9 @@ TEST(VerdictOracle, CertificatesAgreeWithTheModel) {
       passes = true;
       context += fmt::format("; {} is broken but valid", info_of(row.guarantee).id);
     }
+    if (const auto& failures = certificate->assessment.failures; failures.size() > 1)
+      for (const auto& failure : failures)
+        unlisted.expect(!passes_knowing_all_but(failure.entry.fingerprint, *certificate), context);
     if (!design.flaw) {
       correct.expect(passes, context);
     } else if (!truth.broken.empty()) {
@@ -135,7 +148,7 @@ TEST(VerdictOracle, CertificatesAgreeWithTheModel) {
       unreached.expect(!passes, context);
     }
   }
-  for (const Property& property : {correct, shown, unreached}) {
+  for (const Property& property : {correct, shown, unreached, unlisted}) {
     fmt::print("{}: failed in {} of {}\n", property.name, property.failed, property.applied);
     EXPECT_TRUE(property.applied > 0 || last - first < 100) << property.name << ": never applied";
   }

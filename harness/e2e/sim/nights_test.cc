@@ -1,5 +1,6 @@
 // From a red night to a confirmed fix, in the simulator.
 #include <filesystem>
+#include <fstream>
 
 #include "checkers/history/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
@@ -59,6 +60,11 @@ TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
     expect_exit(1, "rerun --reproduce --times 5 " + stored);
     expect_exit(0, "rerun --reproduce --times 5 --set raft.local-reads=false " + stored);
   }
+  std::string page = expect_exit(0, "report " + folder("b")).out;
+  page.pop_back();
+  std::ofstream(page) << "as certified";
+  expect_exit(0, "report " + folder("b"));
+  EXPECT_EQ(text_of_file(page), "as certified");
   expect_exit(1, "rerun " + folder("b"));
   EXPECT_TRUE(std::filesystem::exists(path("results/runs/latest")));
 
