@@ -5,6 +5,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/facts.h"
 #include "checkers/history/claims.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/root_cause.h"
 #include "checkers/selection.h"
@@ -110,6 +111,10 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   Verdict run{.name = "run"};
   if (const std::string why = ended_early(history); !why.empty()) {
     run.add({.name = "end", .safety = Safety::kUnknown, .reason = why});
+    if (history.header().raw[kUnfinished].is_string()) {
+      run.children.back().facts.emplace_back(fact::kRemedy, "see the end of the test's log, and run it again");
+      if (history.size() == 0) return run;
+    }
   }
   std::vector<Verdict> verdicts;
   const auto take = [&](Verdict verdict, bool may_be_vacuous) {

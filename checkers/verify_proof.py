@@ -107,7 +107,8 @@ def apply(state, model, op, step):
 def must_be_there(op, rules):
     observes = all(f in ("read", "get") for f, _, _ in steps(op, rules))
     if op["type"] == "fail":  # a cas that compared, and found another value
-        compared = op["f"] == "cas" and op["error"].get("class") in (None, "", "conflict", "mismatch")
+        compared = op["f"] == "cas" and op["error"].get("class") in (
+            None, "", "conflict", "mismatch", "precondition-failed", "key-does-not-exist")
         return compared and not op["guarded"] and rules["failed_cas"] == "observe"
     return op["type"] == "ok" and steps(op, rules) and not (observes and rules["reads"] != "linearizable")
 

@@ -6,12 +6,13 @@
 #include <charconv>
 #include <chrono>
 #include <cmath>
-#include <filesystem>
 #include <thread>
 
 #include "checkers/check_model.h"
+#include "checkers/history/header_member.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/own_calls.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/program/workload_program.h"
 #include "checkers/txn/isolation.h"
@@ -38,6 +39,8 @@ void apply(const Conventions& conventions, History& history) {
     if (!names.empty()) set_header_member(header, member, Value::array({names.begin(), names.end()}));
   };
   if (conventions.model) header.model = *conventions.model;
+  if (!conventions.unfinished.empty()) set_header_member(header, kUnfinished, conventions.unfinished);
+  if (conventions.is_truncated) set_header_member(header, kTruncated, true);
   if (conventions.program != nullptr && !needs_workload_program(header.raw)) {
     header.checkers = {"workload"};
     set_header_member(header, "extra_checkers", Value::array({}));
@@ -120,8 +123,7 @@ Result<void> options_fit_transactions(const History& history, const Conventions&
 
 Result<History> read_as_asked(const std::string& path, const Conventions& conventions,
                               uint64_t memory_bytes) {
-  std::error_code ignored;
-  if (conventions.may_be_empty && std::filesystem::file_size(path, ignored) == 0) return History();
+  if (conventions.has_no_operations) return History();
   return read_history(path, {.memory_bytes_max = memory_bytes,
                              .format = conventions.format,
                              .independent = conventions.independent,
@@ -193,12 +195,12 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   const auto read = Clock::now();
   budget.exhausted = exhausted_from(limits.time_includes_reading ? start : read, limits);
   const bool order_in_doubt = checked.history.times_decrease() && !conventions.order;
+  const bool model_in_doubt = conventions.initial_is_unknown || !conventions.original.foreign_model.empty();
   Clock::time_point deciding;
   budget.on_phase = [&](CheckPhase phase) {
     if (phase == CheckPhase::kDeciding) return void(deciding = Clock::now());
     checked.decide_time = since(deciding);
-    if (phase == CheckPhase::kRefuted && !order_in_doubt && !conventions.initial_is_unknown &&
-        limits.refuted)
+    if (phase == CheckPhase::kRefuted && !order_in_doubt && !model_in_doubt && limits.refuted)
       limits.refuted();
   };
   Proof* proof = conventions.prove ? &checked.proof : nullptr;
@@ -211,7 +213,7 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
     checked.check_time = since(read);
     return checked;
   }
-  if (checked.verdict.safety == Safety::kValid && !conventions.initial_is_unknown) {
+  if (checked.verdict.safety != Safety::kInvalid && !budget.exhausted()) {
     const Result<bool> replaced =
         confirm_absent_keys(checked.history, conventions.checkers, budget, checked.verdict);
     if (!replaced) return about_file(checked.history, replaced.error());
@@ -220,12 +222,13 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   if (order_in_doubt)
     confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
   if (checked.verdict.safety == Safety::kInvalid && checked.history.header().workload.empty()) {
-    if (limits.refuted && !conventions.initial_is_unknown) limits.refuted();
+    if (limits.refuted && !model_in_doubt) limits.refuted();
     if (conventions.initial_is_unknown) {
       confirm_for_any_initial(checked.history, conventions.checkers, budget, checked.verdict);
       checked.proof = {};  // the initial value may have changed
     }
   }
+  confirm_guessed_model(conventions.original, checked.history, budget, checked.verdict);
   if (checked.verdict.safety == Safety::kInvalid && checked.history.header().workload.empty()) {
     // Advice must not take much longer than the check did.
     const Nanos advice_ends = since(read) * 2 + seconds(1);

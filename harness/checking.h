@@ -11,6 +11,7 @@
 #include "checkers/history/history.h"
 #include "checkers/history/history_io.h"
 #include "checkers/linearizable/proof.h"
+#include "harness/original_check.h"
 
 namespace assay {
 
@@ -30,7 +31,10 @@ struct Conventions {
   std::vector<std::string> default_consistency_models;  // the same, but no error for other histories
   std::vector<std::string> anomalies;           // prohibited beside those of the models
   bool initial_is_unknown = false;    // so a violation that depends on it is not proven
-  bool may_be_empty = false;          // a file of no bytes is a history without operations
+  bool has_no_operations = false;     // so the file is not read
+  std::string unfinished;             // both as in checkers/history/unfinished.h
+  bool is_truncated = false;
+  OriginalCheck original;             // where the user names no model
   std::optional<int64_t> total_amount;  // of a bank
   bool negative_balances = false;       // a bank allows them
   bool prove = false;                 // keep the orders behind what is valid

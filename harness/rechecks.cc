@@ -4,6 +4,7 @@
 
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/header_member.h"
 #include "checkers/history/time_order.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/register/key_history.h"
@@ -11,13 +12,6 @@
 
 namespace assay {
 namespace {
-
-Word word_only(const History& history, const std::vector<std::string>& checkers, Budget budget) {
-  budget.explains = false;
-  budget.on_phase = [](CheckPhase) {};
-  const Result<Verdict> verdict = check_history(history, checkers, budget);
-  return verdict ? verdict->word() : Word::kUnknown;
-}
 
 struct Alternative {
   std::string option;
@@ -90,8 +84,10 @@ Alternatives alternatives_for(const History& history) {
   if (first && is_plain(*first)) initials.push_back(*first);
   if (zero_read && first != Value(0)) initials.emplace_back(0);
   if (empty_read && first != Value(Symbol())) initials.emplace_back(Symbol());
-  if (std::ranges::count(history.operation_names(), Symbol("release")) > 0)
+  if (std::ranges::count(history.operation_names(), Symbol("release")) > 0) {
     initials.emplace_back("held");
+    all.may_begin_null = true;  // a lock's state is never read
+  }
   for (const Value& initial : initials)
     if (initial != header.initial) all.initials.push_back(initial_alternative(initial));
   return all;
@@ -151,6 +147,13 @@ Result<History> with_absent_keys_read(const History& history) {
 }
 
 }  // namespace
+
+Word word_only(const History& history, const std::vector<std::string>& checkers, Budget budget) {
+  budget.explains = false;
+  budget.on_phase = [](CheckPhase) {};
+  const Result<Verdict> verdict = check_history(history, checkers, budget);
+  return verdict ? verdict->word() : Word::kUnknown;
+}
 
 void confirm_in_time_order(const History& history, const std::vector<std::string>& checkers,
                            const Budget& budget, Verdict& verdict) {
@@ -218,7 +221,7 @@ Result<bool> confirm_absent_keys(History& history, const std::vector<std::string
   if (!whole) return whole.error();
   Result<Verdict> again = check_history(*whole, checkers, budget);
   if (!again) return again.error();
-  if (again->safety == Safety::kValid) return false;
+  if (again->safety <= verdict.safety) return false;
   history = std::move(*whole);
   verdict = std::move(*again);
   verdict.facts.emplace_back(fact::kConvention,
@@ -270,13 +273,6 @@ void name_clearing_options(History& history, const std::vector<std::string>& che
     verdict.facts.emplace_back(fact::kValidWith, fmt::format("{}", fmt::join(options, " ")));
     return;
   }
-}
-
-void set_header_member(HistoryHeader& header, std::string_view name, Value value) {
-  Value::Object members = header.raw.is_object() ? header.raw.as_object() : Value::Object();
-  std::erase_if(members, [&](const auto& member) { return member.first.text() == name; });
-  members.emplace_back(Symbol(name), std::move(value));
-  header.raw = Value::object(std::move(members));
 }
 
 }  // namespace assay

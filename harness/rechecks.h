@@ -9,6 +9,9 @@
 
 namespace assay {
 
+// Without witnesses; unknown if the checkers do not accept the history.
+Word word_only(const History& history, const std::vector<std::string>& checkers, Budget budget);
+
 // For a history whose times contradict its line order: makes the verdict unknown unless the order
 // of the times gives the same one.
 void confirm_in_time_order(const History& history, const std::vector<std::string>& checkers,
@@ -21,8 +24,8 @@ void confirm_for_any_initial(History& history, const std::vector<std::string>& c
                              Budget budget, Verdict& verdict);
 
 // Maelstrom records the answer "key does not exist" as a failed read, which checkers skip. For a
-// valid history of registers: checks it with those as reads of null. If that is not valid, replaces
-// the history and the verdict, and returns true.
+// history of registers: checks it with those as reads of null. If the verdict is then worse,
+// replaces the history and the verdict, and returns true.
 Result<bool> confirm_absent_keys(History& history, const std::vector<std::string>& checkers,
                                  const Budget& budget, Verdict& verdict);
 
@@ -33,8 +36,5 @@ void name_weaker_levels(History& history, Budget budget, Verdict& verdict);
 // changed meanwhile, and restored.
 void name_clearing_options(History& history, const std::vector<std::string>& checkers,
                            const Budget& budget, Verdict& verdict);
-
-// Sets a member of the header's line.
-void set_header_member(HistoryHeader& header, std::string_view name, Value value);
 
 }  // namespace assay

@@ -14,6 +14,8 @@ using ValueSet = std::unordered_set<Value, ValueHasher>;
 
 void add_scalars(const Value& value, ValueSet& scalars) {
   if (value.is_scalar()) scalars.insert(value);
+  if (value.is_object())
+    for (const auto& member : value.as_object()) add_scalars(member.second, scalars);
   if (!value.is_array()) return;
   for (const Value& element : value.as_array()) add_scalars(element, scalars);
 }

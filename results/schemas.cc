@@ -438,6 +438,7 @@ constexpr std::string_view kResult = R"json({
         "verdict": {"enum": ["valid", "invalid", "unknown"]},
         "workload_verdict": {"enum": ["valid", "invalid", "unknown"]},
         "other_failed_checkers": {"type": "array", "items": {"type": "string"}},
+        "unfinished": {"title": "why the test did not finish", "type": "string"},
         "agrees": {"type": "boolean"}
       }
     },

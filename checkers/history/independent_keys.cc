@@ -1,6 +1,7 @@
 #include "checkers/history/independent_keys.h"
 
 #include <utility>
+#include <algorithm>
 
 namespace assay {
 namespace {
@@ -21,8 +22,9 @@ std::optional<bool> tells(const Op& op) {
   if (op.key.empty() && is_flat_cas(op)) return true;
   if (!op.key.empty() || !is_tuple(op.value)) return false;
   const Value& second = op.value.as_array()[1];
-  const std::string_view f = op.f.text();
-  if ((f == "read" || f == "r" || f == "get") && second.is_null()) return true;
+  constexpr std::string_view kWithoutArgument[] = {"read", "r", "get", "dequeue", "drain", "acquire",
+                                                   "release", "lock", "unlock", "generate", "delete"};
+  if (second.is_null() && std::ranges::count(kWithoutArgument, op.f.text()) > 0) return true;
   if ((op.f == f::cas || op.f == f::txn) && second.is_array()) return true;
   return std::nullopt;
 }

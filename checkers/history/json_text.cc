@@ -125,6 +125,12 @@ std::string without_comments(std::string_view original) {
   return text;
 }
 
+bool starts_like_yaml(std::string_view text) {
+  const std::string_view word = text.substr(0, text.find_first_of(" \t\r\n"));
+  return word == "---" || word == "-" || word == "%YAML" ||
+         (word.ends_with(':') && word.find_first_of("{[\"") == word.npos);
+}
+
 constexpr size_t kLineMax = 90;
 
 void append_pretty(std::string& out, const Value& value, size_t indent) {
@@ -168,7 +174,12 @@ Result<Value> parse_json(std::string_view text, const std::string& name) {
 }
 
 Result<Value> parse_config(std::string_view text, const std::string& name) {
-  Result<Value> config = parse_json(without_comments(text), name);
+  const std::string plain = without_comments(text);
+  const size_t first = plain.find_first_not_of(" \t\r\n\xef\xbb\xbf");
+  if (first == plain.npos) return input_error(name + ":1:1: expected JSON, found an empty file");
+  Result<Value> config = parse_json(plain, name);
+  if (!config && starts_like_yaml(std::string_view(plain).substr(first)))
+    return input_error(name + ":" + position(text, first) + ": expected JSON, which may have comments, found YAML");
   if (!config || !(*config)["$schema"].is_string()) return config;
   Value::Object members = config->as_object();
   std::erase_if(members, [](const auto& member) { return member.first.text() == "$schema"; });

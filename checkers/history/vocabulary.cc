@@ -11,6 +11,7 @@
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/rules.h"
+#include "checkers/history/unfinished.h"
 
 namespace assay {
 namespace {
@@ -305,6 +306,7 @@ std::vector<PhaseChange> phase_changes(const History& history) {
 }
 
 std::string ended_early(const History& history) {
+  if (const Value& why = history.header().raw[kUnfinished]; why.is_string()) return std::string(why.as_text());
   bool has_phases = false;
   std::optional<std::string> why;
   each(history, f::phase, [&](const Observation& observation) {

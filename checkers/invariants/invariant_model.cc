@@ -4,6 +4,7 @@
 
 #include "checkers/check_model.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/messaging/log_events.h"
 #include "checkers/words.h"
 
@@ -97,8 +98,12 @@ std::optional<InvariantModel> inferred_model(const History& history) {
     return result.is_array() ? InvariantModel::kSetFull : InvariantModel::kBank;
   if (!has_add)
     return from_jepsen && result.is_object() ? std::optional(InvariantModel::kBank) : std::nullopt;
+  // A test that was stopped may not have got to the reads that would tell.
+  const bool was_stopped =
+      is_truncated(history.header()) && history.header().raw[kUnfinished].is_string();
   if (result.is_int())
-    return has_final_read(history) ? InvariantModel::kEventualCounter : InvariantModel::kCounter;
+    return was_stopped || has_final_read(history) ? InvariantModel::kEventualCounter
+                                                  : InvariantModel::kCounter;
   if (!from_jepsen) return std::nullopt;
   return reads > 1 ? InvariantModel::kSetFull : InvariantModel::kSetFinal;
 }

@@ -2,9 +2,8 @@
 //
 //   set-final  The last read has every acknowledged element, and only attempted ones.
 //   set-full   An element is known once its add or a read of it has returned. It is lost if the
-//   last
-//              read to begin did so after that and lacks it. No read has an element twice, or one
-//              that nobody attempted to add.
+//              last read to begin did so after that and lacks it. No read has an element twice, or
+//              one that nobody attempted to add.
 //
 // Maelstrom's g-set and broadcast are set-full, except that a read may repeat an element: Maelstrom
 // passes such runs.
@@ -13,6 +12,7 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/value_numbers.h"
 #include "checkers/registry.h"
@@ -26,6 +26,7 @@ using linearizable::ValueNumbers;
 struct Totals {
   int64_t present = 0, lost = 0, stale = 0, never_read = 0, failed_but_present = 0;
   int64_t after_last_read = 0;  // acknowledged, absent, and too late to count as lost
+  int64_t in_transit = 0;       // absent from the last read of a truncated history
 };
 
 class KeyElements {
@@ -57,10 +58,13 @@ class KeyElements {
     for (uint32_t rank = 0; rank < reads_.size(); ++rank) take_read(rank, violation);
     const Element* first_lost = nullptr;
     const Totals before = totals;
+    const bool is_cut_off = is_truncated(history_.header());
     for (const Element& element : elements_) {
       const bool missed = element.streak < reads_.size() &&
                           element.known <= reads_[element.streak].invoke_position();
-      if (missed && element.streak == 0) {
+      if (missed && element.streak == 0 && is_cut_off) {
+        ++totals.in_transit;
+      } else if (missed && element.streak == 0) {
         ++totals.lost;
         if (first_lost == nullptr) first_lost = &element;
       } else if (element.last_rank != kNoRank) {
@@ -166,6 +170,12 @@ void add_totals(const Totals& totals, InvariantModel model, Verdict& verdict) {
   if (totals.failed_but_present > 0)
     allowed(counted(totals.failed_but_present, "element was", "elements were") +
             " read although the add failed, which this model allows");
+  if (totals.in_transit > 0 && verdict.safety != Safety::kInvalid) {
+    verdict.safety = Safety::kUnknown;
+    verdict.reason = "the history ends before its final reads: " +
+                     counted(totals.in_transit, "element", "elements") +
+                     " may be lost or only late";
+  }
   if (totals.after_last_read == 0) return;
   const std::string late = counted(totals.after_last_read, "add was", "adds were") +
                            " acknowledged after the last read began, and never read";

@@ -16,6 +16,7 @@
 
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/messaging/log_events.h"
@@ -266,7 +267,7 @@ class LogCheck {
 
   // A kafka history does not say where a consumer began, but together they must not pass a record.
   void check_passed_records() {
-    if (logs_.form != LogForm::kKafka) return;
+    if (logs_.form != LogForm::kKafka || is_truncated(history_.header())) return;
     std::optional<uint32_t> unread;
     for (const Placement& placed : order_) {
       const uint32_t reader = facts_[placed.record].reader;
@@ -353,6 +354,10 @@ class LogCheck {
   int64_t final_reach_ = kNoOffset;  // the highest offset that they returned
 };
 
+bool is_unread_since_rewind(const LogEvents& log) {
+  return log.rewind != kNoOperation && !log.polls.empty() && log.polls.back().id < log.rewind;
+}
+
 void describe_logs(const History& history, const LogTotals& totals, Verdict& verdict) {
   verdict.counts.insert(verdict.counts.end(), {{"records acknowledged", totals.acknowledged},
                                                {"records read", totals.read},
@@ -363,7 +368,8 @@ void describe_logs(const History& history, const LogTotals& totals, Verdict& ver
         R"(polls are linearizable; a header with "claims":{"read":"stale"} lets them lag)");
 }
 
-void conclude_logs(const History& history, const LogTotals& totals, Verdict& verdict) {
+void conclude_logs(const History& history, const Logs& logs, const LogTotals& totals,
+                   Verdict& verdict) {
   if (log_form_of(history) == LogForm::kAssay && !totals.has_final_polls)
     verdict.facts.emplace_back(
         fact::kConvention,
@@ -379,6 +385,10 @@ void conclude_logs(const History& history, const LogTotals& totals, Verdict& ver
     verdict.facts.emplace_back(fact::kMissing, missing);
     verdict.facts.emplace_back(
         fact::kRemedy, "check the store's logs for whether its nodes lost them or still lag");
+  } else if (totals.read == 0 && logs.polled_after_append) {
+    nothing_judged(
+        records_were(totals.acknowledged) + " returned by no poll", "records that were read",
+        "check whether the store lost them, and which logs the polls asked for", verdict);
   } else if (totals.read == 0) {
     nothing_judged("no poll returned a record", "records that were read", "poll after the appends",
                    verdict);
@@ -390,6 +400,20 @@ void conclude_logs(const History& history, const LogTotals& totals, Verdict& ver
     verdict.facts.emplace_back(
         fact::kRemedy,
         "after the last append, poll each log from its start to its end on each node");
+  } else if (const auto log = std::ranges::find_if(logs.logs, is_unread_since_rewind);
+             log != logs.logs.end()) {
+    verdict.safety = Safety::kUnknown;
+    verdict.reason = fmt::format(
+        "after a consumer went back to the beginning of {}, no poll returned its records again",
+        log->key.text());
+    verdict.facts.emplace_back(fact::kRemedy,
+                               "check whether the store lost them, or poll for longer");
+  } else if (logs.transactions > 0) {
+    verdict.safety = Safety::kUnknown;
+    verdict.reason = fmt::format(
+        "each log is consistent, but Assay has no model for the atomicity and isolation of {}",
+        counted(logs.transactions, "transaction", "transactions"));
+    verdict.facts.emplace_back(fact::kRemedy, "check those with a program: `--model ./FILE`");
   } else {
     verdict.reason = fmt::format("all readers saw one sequence of {}, and none was lost",
                                  counted(totals.read, "record", "records"));
@@ -423,7 +447,7 @@ class LogChecker : public Checker {
     verdict.counts = {{"logs", std::ssize(logs.logs)}};
     describe_logs(history, totals, verdict);
     conclude_beside_violations(history, verdict,
-                               [&](Verdict& rest) { conclude_logs(history, totals, rest); });
+                               [&](Verdict& rest) { conclude_logs(history, logs, totals, rest); });
     return verdict;
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/independent_keys.h"
@@ -96,6 +97,7 @@ class LogReader {
     record.append = static_cast<uint32_t>(op.id());
     record.is_acknowledged = op.type() == OpType::kOk;
     record.acknowledged_at = offset;
+    if (record.is_acknowledged) first_appended_ = std::min(first_appended_, op.return_position());
     return {};
   }
 
@@ -113,6 +115,10 @@ class LogReader {
       log.polled.push_back({record.offset, number_of(log, record.value)});
   }
 
+  void note_poll(const Operation& op) {
+    all_.polled_after_append |= op.type() == OpType::kOk && op.invoke_position() > first_appended_;
+  }
+
   static bool is_offset(const Value& value) { return value.is_int() && value.as_int() >= 0; }
 
   Result<void> take_own(const Operation& op) {
@@ -128,6 +134,7 @@ class LogReader {
     if (!is_offset(op.argument())) return malformed(op, "the offset to poll from");
     const bool is_final = phase_of(op) == "final";
     all_.has_final_polls |= is_final;
+    note_poll(op);
     if (!ok) return {};
     if (!op.result_records(results_)) return malformed_answer(op, "[[offset, record], ...]");
     add_poll(op, op.key(), {op.argument().as_int()}, is_final);
@@ -140,15 +147,26 @@ class LogReader {
     if (op.f() == kAssign) return take_assignment(op);
     const Value steps = op.argument();
     if (!is_kafka_steps(steps)) return malformed(op, "[[:send key record]] or [[:poll]]");
-    if (steps.as_array().size() > 1)
-      return malformed(op, "one send or poll, because transactions on logs are not supported");
-    const Value::Array& asked = steps.as_array()[0].as_array();
     const Value answer = op.result();
     const bool ok = op.type() == OpType::kOk;
-    if (ok && (!is_kafka_steps(answer) || answer.as_array().size() != 1 ||
-               answer.as_array()[0].as_array()[0] != asked[0]))
-      return malformed_answer(op, "the step of the invocation");
-    const Value result = ok ? answer.as_array()[0].as_array().back() : Value();
+    const auto name = [](const Value& step) { return step.as_array()[0]; };
+    if (ok && !(is_kafka_steps(answer) &&
+                std::ranges::equal(answer.as_array(), steps.as_array(), {}, name, name)))
+      return malformed_answer(op, "the steps of the invocation");
+    const size_t count = steps.as_array().size();
+    all_.transactions += count > 1;
+    if (count > 1 && !ok) cursors_.erase(op.process().id);  // an abort may rewind its consumer
+    for (size_t i = 0; i < count; ++i) {
+      auto taken = take_kafka_step(op, steps.as_array()[i].as_array(),
+                                   ok ? answer.as_array()[i].as_array().back() : Value());
+      if (!taken) return taken;
+    }
+    return {};
+  }
+
+  Result<void> take_kafka_step(const Operation& op, const Value::Array& asked,
+                               const Value& result) {
+    const bool ok = op.type() == OpType::kOk;
     if (asked[0] == Value(kPoll)) return take_kafka_poll(op, result);
     // A producer that does not wait for the broker learns no offset.
     const bool is_pair =
@@ -161,6 +179,7 @@ class LogReader {
   }
 
   Result<void> take_kafka_poll(const Operation& op, const Value& by_key) {
+    note_poll(op);
     std::map<Symbol, Cursor>& cursors = cursors_[op.process().id];
     if (op.type() != OpType::kOk) cursors.clear();              // it may have moved
     if (by_key.is_null() || by_key == Value(kPoll)) return {};  // Maelstrom's empty poll is [:poll]
@@ -184,10 +203,17 @@ class LogReader {
     const Value keys = op.argument();
     if (!keys.is_array() && !keys.is_null()) return malformed(op, "an array of keys");
     const bool rewinds = op.invoke_extra().bool_or("seek-to-beginning?", false);
-    const bool keeps = op.type() == OpType::kOk && !rewinds && keys.is_array();
-    std::erase_if(cursors_[op.process().id], [&](const auto& cursor) {
-      return !keeps || std::ranges::count(keys.as_array(), cursor.first, key_named) == 0;
-    });
+    std::unordered_set<Symbol> assigned;
+    std::map<Symbol, Cursor>& cursors = cursors_[op.process().id];
+    const auto id = static_cast<uint32_t>(op.id());
+    if (op.type() == OpType::kOk && keys.is_array())
+      for (const Value& key : keys.as_array()) assigned.insert(key_named(key));
+    std::erase_if(cursors, [&](const auto& cursor) { return !assigned.contains(cursor.first); });
+    if (!rewinds) return {};
+    for (const Symbol key : assigned) {
+      cursors[key] = {0, id};
+      if (index_.contains(key)) log_named(key).rewind = std::min(log_named(key).rewind, id);
+    }
     return {};
   }
 
@@ -195,6 +221,7 @@ class LogReader {
   const Events events_;
   const bool has_positions_;  // with subscriptions, the store moves consumers at any time
   Logs all_;
+  Position first_appended_ = kOpen;
   std::vector<PolledRecord> results_;  // of the current poll; a member, to reuse its memory
   std::unordered_map<Symbol, size_t> index_;
   std::unordered_map<int64_t, std::map<Symbol, Cursor>> cursors_;  // by process

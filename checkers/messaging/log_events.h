@@ -1,5 +1,5 @@
 // The appends and polls of a history, log by log. It is in Assay's form (message_calls.h), or in
-// that of Jepsen's and Maelstrom's kafka workload without transactions.
+// that of Jepsen's and Maelstrom's kafka workload.
 #pragma once
 
 #include <cstdint>
@@ -45,6 +45,7 @@ struct PollResults {
 
 struct LogEvents {
   Symbol key;
+  uint32_t rewind = kNoOperation;  // the first assignment that seeks to its beginning
   // Deques, because a vector needs three times its size while it grows.
   std::deque<LogRecord> records;  // all that were appended or read
   std::deque<Poll> polls;         // successful ones
@@ -62,13 +63,15 @@ enum class LogForm : uint8_t { kAssay, kKafka };
 struct Logs {
   LogForm form = LogForm::kAssay;
   bool has_final_polls = false;  // failed ones count too
+  bool polled_after_append = false;
+  int64_t transactions = 0;  // operations with several steps
   std::vector<LogEvents> logs;
 };
 
 // The form that the operations show; nothing if they are not about logs.
 std::optional<LogForm> log_form_of(const History& history);
 
-// An input error for a malformed operation, a transaction, or a record that is appended twice.
+// An input error for a malformed operation, or a record that is appended twice.
 Result<Logs> read_logs(const History& history);
 // The same errors, without the cost of keeping records and polls.
 Result<void> validate_logs(const History& history);

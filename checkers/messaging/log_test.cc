@@ -171,6 +171,11 @@ TEST(KafkaHistories, FollowEachConsumerThroughItsAssignments) {
   EXPECT_EQ(word_after({"1 assign [1]", all}), Word::kInvalid);
   EXPECT_EQ(word_after({"1 assign [2]", "1 assign [1]", all}), Word::kValid);
   EXPECT_EQ(word_after({rewind, all}), Word::kValid);
+  EXPECT_EQ(word_after({rewind, rest}), Word::kInvalid);
+  EXPECT_EQ(word_after({rest, rewind, "1 poll [[:poll]] => [[:poll {}]]"}), Word::kUnknown);
+  const std::string two = "1 txn [[:poll] [:poll]] => [[:poll {1 [[1 8]]}] [:poll {1 ";
+  EXPECT_EQ(word_after({two + "[[4 9]]}]]"}), Word::kUnknown);
+  EXPECT_EQ(word_after({two + "[[3 9]]}]]"}), Word::kInvalid);
   EXPECT_EQ(word_after({"1 subscribe [1]", all}), Word::kValid);
   EXPECT_EQ(word_after({"2 poll [[:poll]] => [[:poll {1 [[4 9]]}]]"}), Word::kInvalid);
   EXPECT_EQ(word_after({}), Word::kUnknown);
@@ -194,11 +199,10 @@ TEST(KafkaHistories, ASendWithoutAnOffsetMustStillBeRead) {
   EXPECT_EQ(word_with("[[0 7] [1 8] [2 8]]"), Word::kInvalid);
 }
 
-TEST(KafkaHistories, WithTransactionsOrRepeatedRecordsAreRefused) {
+TEST(KafkaHistories, WithMalformedOrRepeatedRecordsAreRefused) {
   const std::string send = "0 send [[:send 1 7]] => [[:send 1 [0 7]]]";
   const std::pair<std::string, const char*> rows[] = {
-      {"0 txn [[:send 1 8] [:poll]]", "transactions on logs are not supported"},
-      {"0 send [[:send 1 8] [:send 1 9]]", "transactions on logs are not supported"},
+      {"0 txn [[:send 1 8] [:poll]] => [[:poll {}]]", "the steps of the invocation"},
       {send, "found a second 7"},
       {"0 send [[:send 1 8]]", "[offset record]"},
       {"0 poll [[:poll]] => [[:poll {1 [7]}]]", "[[offset record] ...]"}};

@@ -13,6 +13,7 @@
 #include "checkers/check_model.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/value_numbers.h"
@@ -60,6 +61,7 @@ bool found_empty(const Operation& dequeue) {
 struct QueueTotals {
   int64_t enqueued = 0, delivered = 0, duplicates = 0, undelivered = 0, failed_but_delivered = 0;
   int64_t undecided = 0;        // messages that may be lost, or may still be in the queue
+  bool asked_in_vain = false;   // a queue was empty after its last successful enqueue
   bool drain_in_doubt = false;  // a dequeue of the drain has an unknown outcome
 };
 
@@ -79,6 +81,7 @@ class QueueCheck {
       found.add(std::move(*overtaken));
     for (const Message& message : messages_) {
       totals.enqueued += message.accepted;
+      totals.asked_in_vain |= message.accepted > 0 && last_empty_ != kNoOperation;
       totals.undelivered += std::max(0, message.accepted - message.delivered);
     }
     return found;
@@ -116,6 +119,11 @@ class QueueCheck {
     message.first_begun = std::min(message.first_begun, id);
   }
 
+  void deliver_drained(const Operation& op) {
+    if (const Value drained = op.result(); op.f() == kDrain && drained.is_array())
+      for (const Value& value : drained.as_array()) deliver(op, value);
+  }
+
   void take(const Operation& op) {
     const auto id = static_cast<uint32_t>(op.id());
     const bool ok = op.type() == OpType::kOk;
@@ -130,10 +138,10 @@ class QueueCheck {
     } else if (op.type() == OpType::kInfo) {
       unknown_dequeues_.push_back(id);
       has_unknown_drain_ |= op.f() == kDrain;
+      if (op.result() != op.argument()) deliver_drained(op);
     } else if (op.f() == kDrain ? ok : found_empty(op)) {
       last_empty_ = id;
-      if (const Value drained = op.result(); op.f() == kDrain && drained.is_array())
-        for (const Value& value : drained.as_array()) deliver(op, value);
+      deliver_drained(op);
     } else if (ok) {
       last_empty_ = kNoOperation;
       deliver(op, op.result());
@@ -185,7 +193,7 @@ class QueueCheck {
     if (message.accepted > 0 &&
         empty.invoke_position() < history_[message.enqueue].return_position())
       return false;
-    if (!rules_.has_acks) return true;
+    if (!rules_.has_acks) return !is_truncated(history_.header());
     if (message.last_returned != kNoOperation) {
       const Operation delivery = history_[message.last_returned];
       if (empty.invoke_position() < delivery.return_position()) return false;
@@ -307,8 +315,13 @@ void describe_queues(const QueueRules& rules, const QueueTotals& totals, Verdict
 
 void conclude_queues(const QueueRules& rules, const QueueTotals& totals, Verdict& verdict) {
   if (totals.delivered == 0) {
-    nothing_judged("no dequeue returned a message", "messages that were delivered",
-                   "dequeue after the enqueues", verdict);
+    nothing_judged(
+        "no dequeue returned a message", "messages that were delivered",
+        totals.asked_in_vain
+            ? fmt::format("check whether the store lost the {} that no dequeue returned",
+                          counted(totals.enqueued, "acknowledged message", "acknowledged messages"))
+            : "dequeue after the enqueues",
+        verdict);
   } else if (totals.undecided > 0) {
     verdict.safety = Safety::kUnknown;
     verdict.reason = counted(totals.undecided, "message", "messages") +

@@ -1,5 +1,6 @@
 // register and cas-register, by the interface that every model has.
 #include "checkers/models/registry.h"
+#include "checkers/history/failed_cas.h"
 
 namespace assay {
 namespace {
@@ -67,7 +68,7 @@ class RegisterModel : public ModelOf<Value> {
   // where the error is of another kind.
   static bool compared(const Operation& operation) {
     const std::string_view cls = operation.error_class().text();
-    return operation.expected().none() && (cls.empty() || cls == "conflict" || cls == "mismatch");
+    return operation.expected().none() && is_mismatch_error(cls);
   }
   static std::optional<Value> fits(bool fit, const Value& next) {
     return fit ? std::optional(next) : std::nullopt;

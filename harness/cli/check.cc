@@ -7,6 +7,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/output_file.h"
+#include "checkers/history/unfinished.h"
 #include "checkers/txn/isolation.h"
 #include "harness/checking.h"
 #include "harness/cli/check_store.h"
@@ -187,6 +188,10 @@ Console console_for(const CheckArgs& args) {
 // Reports a check that a limit cut short. `refuted`: only the witness was still missing.
 ExitCode report_limit(const CheckArgs& args, const TestSpec& expectations, Limit limit, bool refuted,
                       const std::string& detail = "") {
+  if (limit == Limit::kSignal) {
+    console_for(args).error(refuted ? "interrupted; the history violates its model" : "interrupted");
+    return refuted ? kExitInvalid : kExitInterrupted;
+  }
   const std::string name = limit == Limit::kTime ? "time budget" : "memory limit";
   const std::string remedy = limit == Limit::kTime ? "--budget" : "--memory";
   Verdict verdict{.name = "run", .safety = refuted ? Safety::kInvalid : Safety::kUnknown};
@@ -207,14 +212,9 @@ ExitCode report_limit(const CheckArgs& args, const TestSpec& expectations, Limit
   return kExitUnknown;
 }
 
-// The hard limits leave the checkers a margin to stop by themselves and say how far they got.
 std::unique_ptr<Watchdog> enforce(const CheckLimits& limits, const Outputs& outputs,
                                   std::function<ExitCode(Limit)> report) {
-  std::optional<Nanos> time;
-  if (limits.time_includes_reading && limits.time < kNever / 2)
-    time = std::max(limits.time + limits.time / 12, milliseconds(20));
-  const uint64_t memory = limits.memory_bytes != 0 ? limits.memory_bytes : most_of_memory();
-  return std::make_unique<Watchdog>(time, memory + memory / 20, [&outputs, report](Limit limit) {
+  return std::make_unique<Watchdog>(limits, [&outputs, report](Limit limit) {
     for (const auto* output : {&outputs.page, &outputs.proof})
       if (*output && !(*output)->part().empty()) ::unlink((*output)->part().c_str());
     ::_exit(report(limit));
@@ -283,11 +283,19 @@ int check_verb(const CheckArgs& args) {
   for (const auto* output : {&outputs->page, &outputs->proof}) {
     if (*output && !(*output)->part().empty()) while_reading->removes((*output)->part());
   }
-  limits->has_read = [&] { while_reading.reset(); };
   std::atomic<bool> refuted = false;
   limits->refuted = [&] { refuted = true; };
-  auto watchdog = enforce(*limits, *outputs,
-                          [&](Limit limit) { return report_limit(args, expectations, limit, refuted); });
+  const auto at_limit = [&](Limit limit) { return report_limit(args, expectations, limit, refuted); };
+  auto watchdog = enforce(*limits, *outputs, at_limit);
+  limits->has_read = [&] {
+    while_reading.reset();
+    if (limits->time_includes_reading) return;
+    CheckLimits from_now = *limits;
+    from_now.time = limits->time * 2;  // the default leaves time for the reports of a long history
+    from_now.time_includes_reading = true;
+    watchdog.reset();
+    watchdog = enforce(from_now, *outputs, at_limit);
+  };
   auto checked = check_file(file, *conventions, *limits);
   if (!checked) {
     watchdog.reset();
@@ -331,6 +339,9 @@ int check_verb(const CheckArgs& args) {
   Console console = console_for(args);
   for (const std::string& warning : checked->history.warnings())
     console.note("warning: " + report::printable(warning));
+  if (const Value& why = checked->history.header().raw[kUnfinished];
+      why.is_string() && checked->verdict.word() == Word::kInvalid)
+    console.note("warning: " + report::printable(why.as_text()));
   if (jepsen) print_choices(*jepsen, file, checked->history, console);
   print_report(report, console);
   Value::Object more;

@@ -1,5 +1,7 @@
 #include "harness/cli/check_store.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -11,6 +13,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/linearizable/parallel.h"
 #include "harness/cli/jepsen_folder.h"
+#include "harness/cli/watchdog.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -116,6 +119,23 @@ ExitCode store_exit_code(const std::vector<StoreRow>& rows, bool interrupted) {
   return interrupted ? kExitInterrupted : code;
 }
 
+// `limit` is why some rows may have no result.
+ExitCode print_store(std::vector<StoreRow> rows, Limit limit, Console& console) {
+  constexpr const char* kUnchecked[] = {"not checked within the time budget",
+                                        "not checked within the memory limit", "interrupted"};
+  for (StoreRow& row : rows)
+    if (row.reason.empty()) row.reason = kUnchecked[static_cast<size_t>(limit)];
+  for (const StoreRow& row : rows) {
+    for (const std::string& warning : row.warnings)
+      console.note(report::printable(fmt::format("warning: {}: {}", row.run, warning)));
+  }
+  console.say((console.brief() ? "" : store_table(rows)) + store_summary(rows));
+  const ExitCode code = store_exit_code(rows, limit == Limit::kSignal);
+  if (console.json()) std::fputs(store_json(rows, code).c_str(), stdout);
+  std::fflush(stdout);
+  return code;
+}
+
 }  // namespace
 
 ExitCode check_store(const CheckArgs& args, const std::vector<std::string>& runs,
@@ -130,6 +150,12 @@ ExitCode check_store(const CheckArgs& args, const std::vector<std::string>& runs
   std::vector<StoreRow> rows(runs.size());
   std::mutex mutex;
   size_t done = 0;
+  for (size_t i = 0; i < runs.size(); ++i)
+    rows[i].run = std::filesystem::path(runs[i]).lexically_relative(args.path);
+  std::optional<Watchdog> watchdog(std::in_place, limits, [&](Limit limit) {
+    const std::lock_guard lock(mutex);
+    ::_exit(print_store(rows, limit, console));
+  });
   linearizable::in_parallel(runs.size(), at_once, [&](size_t i) {
     CheckLimits share = limits;
     share.jobs = jobs / at_once;
@@ -138,21 +164,14 @@ ExitCode check_store(const CheckArgs& args, const std::vector<std::string>& runs
     if (limits.time_includes_reading)
       share.time -=
           Nanos{std::chrono::nanoseconds(std::chrono::steady_clock::now() - start).count()};
-    rows[i].run = std::filesystem::path(runs[i]).lexically_relative(args.path);
-    rows[i].reason = interrupted() ? "interrupted" : "not checked within the time budget";
-    if (!interrupted() && share.time.count > 0)
-      check_stored_run(runs[i], conventions, share, rows[i]);
+    StoreRow row{.run = rows[i].run};
+    if (!interrupted() && share.time.count > 0) check_stored_run(runs[i], conventions, share, row);
     const std::lock_guard lock(mutex);
+    rows[i] = std::move(row);
     console.progress(fmt::format("checked {} of {} runs", ++done, runs.size()));
   });
-  for (const StoreRow& row : rows) {
-    for (const std::string& warning : row.warnings)
-      console.note(report::printable(fmt::format("warning: {}: {}", row.run, warning)));
-  }
-  console.say((console.brief() ? "" : store_table(rows)) + store_summary(rows));
-  const ExitCode code = store_exit_code(rows, interrupted());
-  if (args.voice.json) std::fputs(store_json(rows, code).c_str(), stdout);
-  return code;
+  watchdog.reset();
+  return print_store(std::move(rows), interrupted() ? Limit::kSignal : Limit::kTime, console);
 }
 
 }  // namespace assay

@@ -1,6 +1,7 @@
 #include "harness/cli/jepsen_folder.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "checkers/history/formatting.h"
 #include "checkers/models/registry.h"
@@ -27,7 +28,14 @@ JepsenFolder::JepsenFolder(const std::string& folder, std::string history, Conve
   const auto from_log = [&](const std::string& option) {
     settings_.push_back(option + ", from jepsen.log");
   };
-  conventions_.may_be_empty = true;
+  take_ending(folder);
+  if (!conventions_.model && conventions_.program == nullptr && conventions_.checkers.empty()) {
+    const bool asks_the_same = !conventions_.key && conventions_.consistency_models.empty();
+    conventions_.original = {.failed = asks_the_same && run_.verdict &&
+                                       run_.verdict->workload == JepsenValidity::kInvalid,
+                             .second_model = run_.second_model,
+                             .foreign_model = run_.foreign_model};
+  }
   conventions_.initial_is_unknown = run_.hides_initial && !conventions_.initial;
   if (conventions_.consistency_models.empty())
     conventions_.default_consistency_models = run_.consistency_models;
@@ -35,6 +43,8 @@ JepsenFolder::JepsenFolder(const std::string& folder, std::string history, Conve
     conventions_.model = run_.model;
     settings_.push_back(fmt::format("--model {}, from {}", run_.model, run_.model_source));
   }
+  if (!conventions_.original.second_model.empty())
+    settings_.push_back(fmt::format("--model {} too, from results.edn", run_.second_model));
   if (!conventions_.independent && run_.has_independent_keys) conventions_.independent = true;
   if (!conventions_.initial && run_.initial) {
     conventions_.initial = run_.initial;
@@ -48,6 +58,23 @@ JepsenFolder::JepsenFolder(const std::string& folder, std::string history, Conve
     conventions_.negative_balances = true;
     from_log("--allow-negative-balances");
   }
+}
+
+void JepsenFolder::take_ending(const std::string& folder) {
+  std::error_code ignored;
+  conventions_.has_no_operations = std::filesystem::file_size(history_, ignored) == 0;
+  if (run_.verdict) return;
+  const std::optional<JepsenLog> log = read_jepsen_log(folder);
+  if (!log) return;
+  std::string& why = conventions_.unfinished = log->ending.cause();
+  // Jepsen writes the other files once the last operation has completed.
+  const bool has_only_log =
+      std::filesystem::path(history_).filename().string().starts_with("jepsen.log");
+  if (!has_only_log || log->ending.ran_to_its_end() || !log->ending.has_begun()) return;
+  conventions_.is_truncated = true;
+  conventions_.has_no_operations = !log->has_operations;
+  if (why.empty()) why = "jepsen.log ends before the test did";
+  if (!log->has_operations) why = "no operation ran; " + why;
 }
 
 std::vector<std::string> JepsenFolder::settings(const History& history) const {
@@ -86,6 +113,8 @@ Value JepsenFolder::to_value(const History& history, Word word) const {
   const std::vector<std::string> chosen = settings(history);
   Value::Object members = {{Symbol("history"), history_},
                            {Symbol("settings"), Value::array({chosen.begin(), chosen.end()})}};
+  if (!conventions_.unfinished.empty())
+    members.emplace_back(Symbol("unfinished"), conventions_.unfinished);
   if (run_.verdict) {
     const std::vector<std::string>& others = run_.verdict->side_failures;
     members.insert(members.end(),

@@ -26,6 +26,8 @@ class JepsenFolder {
   Value to_value(const History& history, Word word) const;
 
  private:
+  void take_ending(const std::string& folder);
+
   JepsenRun run_;
   std::string history_;
   Conventions conventions_;

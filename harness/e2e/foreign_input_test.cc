@@ -126,6 +126,32 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
       {"csv-spreadsheet-forms.csv", 0, "All 2 operations"},
       {"cr-line-ends.csv", 0, "All 3 operations"},
       {"whole-number-forms.csv", 0, "All 2 operations"},
+      {"queue-both-checkers", 1, "never delivered"},
+      {"queue-duplicate-folder", 2, "invalid with --model queue", {"-q"}},
+      {"queue-duplicate-folder", 0, "does not agree", {"--model", "total-queue"}},
+      {"set-stale-forbidden", 2, "invalid with --model linearizable-set", {"-q"}},
+      {"node-crashed", 2, "Node n0 crashed with exit status 2"},
+      {"lock-stricter-model", 2, "example.lock.FencedMutex"},
+      {"lock-looser-model", 2, "example.lock.ReentrantMutex"},
+      {"lock-looser-model", 1, "INVALID", {"--model", "mutex"}},
+      {"lock-guessed-held", 1, "p2 acquired"},
+      {"cas-precondition-failed.edn", 1, "INVALID", {"--failed-cas", "observe"}},
+      {"absent-key-copied-folder", 1, "INVALID"},
+      {"absent-key-only.edn", 1, "INVALID"},
+      {"log-rewind-skips.edn", 1, "skipped it"},
+      {"info-drain-values.edn", 1, "no client had enqueued"},
+      {"broadcast-interrupted", 2, "was stopped"},
+      {"broadcast-interrupted/jepsen.log", 2, "was stopped"},
+      {"independent-without-read.edn", 0, "2 messages"},
+      {"crashed-in-setup", 2, "did not answer its init message", {"-q"}},
+      {"crashed-in-setup/jepsen.log", 2, "did not answer its init message", {"-q"}},
+      {"log-exception-text", 1, "was stopped"},
+      {"log-several-steps.edn", 1, "its append failed"},
+      {"client-info-pair.edn", 0, "start-capture"},
+      {"decimal-comma.csv", 0, "All 2 operations"},
+      {"grouped-thousands.csv", 254, ":3:12: expected an unambiguous number"},
+      {"log-number-vs-text.edn", 1, "only in type", {"-q"}},
+      {"vacuous-wrong-advice.edn", 4, "2 acknowledged records were returned by no poll"},
       {"bidi-in-output.jsonl", 1, R"(b\u202ec)"}};
   for (const InputCase& input : cases) {
     SCOPED_TRACE(fmt::format("{} {}", input.file, fmt::join(input.options, " ")));
@@ -145,6 +171,21 @@ TEST(ForeignInput, TheBudgetEndsAReadThatBlocksAndLeavesNoPartialPage) {
   EXPECT_EQ(ended.code, 2) << ended.err;
   EXPECT_EQ(ended.json()["verdict"], Value("unknown"));
   EXPECT_EQ(std::distance(std::filesystem::directory_iterator(scratch.path()), {}), 1);
+}
+
+TEST(ForeignInput, ASettingsFileThatIsEmptyOrYamlIsCalledSo) {
+  const ScratchFolder scratch;
+  const std::string file = scratch.path() + "/file.json";
+  for (const auto& [text, says] :
+       {std::pair("", "found an empty file"),
+        {"# mine\nname: a\n", ":2:1: expected JSON, which may have comments, found YAML"}}) {
+    std::ofstream(file) << text;
+    for (const char* option : {"--hosts", "--target", "--profile"}) {
+      const Ended ended = run(assay({"certify", "--plan", option, file}));
+      EXPECT_EQ(ended.code, 254) << option;
+      EXPECT_THAT(ended.err, HasSubstr(says));
+    }
+  }
 }
 
 TEST(ForeignInput, NoFieldReachesALogAsAControlCharacterOrCommand) {

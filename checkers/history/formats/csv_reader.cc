@@ -3,6 +3,7 @@
 // holds that value, an empty one null, and any other its text.
 #include <algorithm>
 
+#include "checkers/history/formats/decimal_marks.h"
 #include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
@@ -87,6 +88,13 @@ std::optional<char> header_separator(std::string_view line) {
   return std::nullopt;
 }
 
+enum class ColumnContent : uint8_t { kText, kValues, kTimes };
+
+ColumnContent content_of(const std::string& field) {
+  if (is_time_field(field)) return ColumnContent::kTimes;
+  return is_known_field(field) && field != "key" ? ColumnContent::kValues : ColumnContent::kText;
+}
+
 class CsvReader {
  public:
   CsvReader(LineFeed& feed, Intake& intake) : feed_(feed), intake_(intake) {}
@@ -102,7 +110,8 @@ class CsvReader {
   Result<void> finish() {
     if (!row_.empty()) return error(open_quote_, "expected a closing quote, found none");
     if (fields_.empty() && !titles_.empty()) return no_field_names();
-    return {};
+    if (auto clear = point_.finish(intake_.collector()); !clear) return clear;
+    return comma_.finish(intake_.collector());
   }
 
  private:
@@ -212,8 +221,17 @@ class CsvReader {
             place(cell.column),
             "expected unique field names, found a second " + Value(name).to_json());
       fields_.push_back(name);
+      contents_.push_back(content_of(cell.text));
     }
     return {};
+  }
+
+  // Locales with a decimal comma separate cells with semicolons.
+  void take_number(ColumnContent content, CsvCell& cell) {
+    if (content != ColumnContent::kText && separator_ == ';')
+      point_.note(cell.text, place(cell.column));
+    if (content == ColumnContent::kTimes && comma_.note(cell.text, place(cell.column)))
+      std::ranges::replace(cell.text, ',', '.');
   }
 
   Result<void> take_record() {
@@ -224,6 +242,7 @@ class CsvReader {
       if (fields_[i].empty() && cells_[i].text.empty()) continue;
       if (fields_[i].empty() && std::exchange(has_unnamed, true))
         return error(cells_[i].column, "expected a field name above this cell, found none");
+      take_number(contents_[i], cells_[i]);
       members.emplace_back(fields_[i], cell_value(fields_[i], cells_[i].text));
       columns.members.push_back({Symbol(), fields_[i], cells_[i].column});
     }
@@ -235,6 +254,8 @@ class CsvReader {
   Intake& intake_;
   char separator_ = ',';
   std::vector<Symbol> fields_;
+  std::vector<ColumnContent> contents_;
+  DecimalMark point_{'.'}, comma_{','};
   std::vector<CsvCell> cells_;
   std::vector<Title> titles_;
   size_t first_line_ = 0;  // of the current row

@@ -264,6 +264,14 @@ int64_t final_number(std::string_view name) {
 
 }  // namespace
 
+bool is_time_field(std::string_view name) {
+  return plain_word(name) == "time" || is_named(name, kCallNames) || is_named(name, kReturnNames);
+}
+
+bool is_known_operation(Symbol name) {
+  return std::ranges::count(kOperationNames, name.text()) > 0;
+}
+
 bool is_known_field(std::string_view name) {
   return is_op_field(Symbol(plain_word(name))) ||
          std::ranges::any_of(

@@ -69,5 +69,7 @@ class ForeignFields {
   bool has_nested_fields_ = false;
   bool omits_f_ = false, omits_process_ = false;
 };
+bool is_time_field(std::string_view name);
+bool is_known_operation(Symbol name);
 
 }  // namespace assay

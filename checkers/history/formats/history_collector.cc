@@ -39,6 +39,7 @@ Error HistoryCollector::over_limit(Place place, const std::string& what) const {
 }
 
 void HistoryCollector::warn_torn(size_t line, const std::string& what) {
+  is_torn_ = true;
   warn("torn_tail: the last line, " + std::to_string(line) + ", " + what);
 }
 

@@ -54,6 +54,8 @@ class HistoryCollector {
   // place: the end. what: that was expected where there is nothing.
   Result<History> finish(Place place, const char* what = "a header or an operation");
 
+  bool is_torn() const { return is_torn_; }
+
  private:
   Error over_limit(Place place, const std::string& what) const;
 
@@ -62,6 +64,7 @@ class HistoryCollector {
   uint64_t symbol_bytes_at_start_;
   uint64_t step_;
   HistoryBuilder builder_;
+  bool is_torn_ = false;
   bool has_content_ = false;
   uint64_t unchecked_bytes_ = 0;
 };

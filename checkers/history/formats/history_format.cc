@@ -37,6 +37,17 @@ std::string_view without_comment_lines(std::string_view text) {
 
 }  // namespace
 
+bool has_type_column(std::string_view text) {
+  for (const std::string_view type : {":invoke", ":ok", ":fail", ":info"}) {
+    for (size_t at = text.find(type); at != text.npos; at = text.find(type, at + 1)) {
+      const size_t end = at + type.size(), next = text.find_first_not_of(" \t", end);
+      const bool is_map_value = text.substr(0, at).ends_with(":type ");
+      if (!is_map_value && next != text.npos && next > end && text[next] == ':') return true;
+    }
+  }
+  return false;
+}
+
 bool starts_with_columns(std::string_view line) {
   const std::string_view process = line.substr(0, line.find_first_of(" \t"));
   if (process.find_first_not_of("0123456789") != process.npos && process != ":nemesis")

@@ -54,4 +54,7 @@ Result<void> for_each_text_line(LineFeed& feed, HistoryCollector& collector, con
 // The first line of what we write as EDN; after it the header as JSON, where there is one.
 inline constexpr std::string_view kEdnMark = ";; assay-history";
 
+// Whether the text has the type column of an operation, followed by its f.
+bool has_type_column(std::string_view text);
+
 }  // namespace assay

@@ -7,8 +7,10 @@
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/header_member.h"
 #include "checkers/history/time_order.h"
 #include "checkers/history/txn_steps.h"
+#include "checkers/history/unfinished.h"
 
 namespace assay {
 namespace {
@@ -22,6 +24,12 @@ int64_t unit_of_fractional_time(int64_t whole) {
   return unit;
 }
 
+void write_jepsen_conventions(HistoryHeader& header) {
+  header.present = true;
+  header.raw = *parse_value(R"({"format":"assay-history","version":1,"time_unit":"ns",)"
+                            R"("origin":"jepsen","failed_cas":"ignore"})");
+}
+
 // Jepsen's conventions go into the header's line only where they can change a verdict, so that
 // `assay convert` keeps them and otherwise adds nothing.
 void apply_jepsen_conventions(History& history) {
@@ -33,10 +41,7 @@ void apply_jepsen_conventions(History& history) {
     const Operation op = history[id];
     matters = op.f() == f::add || (op.f() == f::cas && op.type() == OpType::kFail);
   }
-  if (!matters) return;
-  header.present = true;
-  header.raw = *parse_value(R"({"format":"assay-history","version":1,"time_unit":"ns",)"
-                            R"("origin":"jepsen","failed_cas":"ignore"})");
+  if (matters) write_jepsen_conventions(header);
 }
 
 }  // namespace
@@ -102,6 +107,9 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
   if (!trusted_ && op.process.is_client()) {
     if (shape_ != Shape::kLines)
       if (auto same = expect_shape(Shape::kLines, place); !same) return same;
+    if (origin_ == HistoryOrigin::kJepsen && !elle_.lacks_invocations() &&
+        side_steps_.takes(op, place))
+      return {};
     if (const auto wrong = elle_.complete(op, spelling.has_process))
       return collector_.error(place, *wrong);
     if (op.f != f::txn) name_transaction(op);
@@ -168,6 +176,18 @@ void Intake::number(Op& op) {
   last_index_ = op.index;
 }
 
+void Intake::ended_early(std::string cause, bool is_truncated) {
+  unfinished_ = std::move(cause);
+  is_truncated_ = is_truncated;
+}
+
+void Intake::describe_ending(HistoryHeader& header) const {
+  if (!header.present && (is_truncated_ || !unfinished_.empty())) write_jepsen_conventions(header);
+  if (!unfinished_.empty()) set_header_member(header, kUnfinished, unfinished_);
+  if (is_truncated_ || (collector_.is_torn() && header.workload.empty()))
+    set_header_member(header, kTruncated, true);
+}
+
 Result<History> Intake::finish(const Result<void>& read, Place end, const char* expected) {
   // An error in a held line comes before the reader's.
   if (auto released = release_held(); !released) return released.error();
@@ -180,13 +200,16 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
                             R"(expected a field "return" or "end" in some record, found none)");
   if (std::string legend = fields_.process_legend(); !legend.empty())
     collector_.warn(std::move(legend));
-  Result<History> history = collector_.finish(end, expected);
+  if (auto skipped = side_steps_.finish(collector_); !skipped) return skipped.error();
+  Result<History> history =
+      has_content_ || unfinished_.empty() ? collector_.finish(end, expected) : History();
   if (!history) return history;
   const bool sorts = shape_ == Shape::kOperations || options_.order == EventOrder::kTime;
   if (origin_ == HistoryOrigin::kJepsen && !trusted_ && shape_ != Shape::kOperations)
     apply_jepsen_conventions(*history);
   if (fields_.has_nested_fields() && is_porcupine_kv(*history)) assume_empty_strings(*history);
   elle_.describe(history->mutable_header());
+  describe_ending(history->mutable_header());
   if (time_unit_ns_ > 1 || fields_.has_timestamps()) history = starting_at_zero(*history);
   if (sorts) return sorted_by_time(*history);
   return history;

@@ -10,6 +10,7 @@
 #include "checkers/history/formats/elle_forms.h"
 #include "checkers/history/formats/foreign_fields.h"
 #include "checkers/history/formats/history_collector.h"
+#include "checkers/history/formats/side_steps.h"
 #include "checkers/history/independent_keys.h"
 
 namespace assay {
@@ -35,6 +36,9 @@ class Intake {
   Result<void> add_record(const Value& record, const JsonColumns& columns,
                           const PlaceOfColumn& place);
 
+  // See unfinished.h. With a cause, the history may be empty.
+  void ended_early(std::string cause, bool is_truncated);
+
   // `read` is the reader's result. `expected` names what an empty file lacks.
   Result<History> finish(const Result<void>& read, Place end, const char* expected);
 
@@ -48,6 +52,7 @@ class Intake {
   void name_transaction(Op& op);
   Result<void> hold_or_pass(Op& op, const LineSpelling& spelling, Place place);
   void number(Op& op);
+  void describe_ending(HistoryHeader& header) const;
   Result<void> release_held();
   Result<void> pass(Op& op, double time_fraction, Place place);
 
@@ -58,6 +63,9 @@ class Intake {
   ForeignFields fields_;
   FieldAudit audit_;
   ElleForms elle_;
+  SideSteps side_steps_;
+  std::string unfinished_;
+  bool is_truncated_ = false;
   std::optional<int64_t> last_index_;  // -1: the lines have none
   Shape shape_ = Shape::kUndecided;
   bool trusted_ = false;

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 
 #include "checkers/history/formats/compressed.h"
 #include "checkers/history/formats/edn_parser.h"
+#include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/text_encoding.h"
 #include "checkers/history/history_io.h"
 
@@ -38,23 +40,28 @@ constexpr NamedModel kResultModels[] = {{"acceptable", "pn-counter"},
 constexpr std::string_view kSideCheckers[] = {"availability", "clock", "exceptions", "html",
                                               "net",          "perf",  "stats",      "timeline"};
 
-// The first bytes of a file, which may also be compressed; empty if it cannot be read.
-std::string start_of_file(const std::filesystem::path& path, size_t most) {
+// Gives `take` the blocks of a file, which may also be compressed, for as long as it returns true.
+// False if the file cannot be read.
+bool read_blocks(const std::filesystem::path& path,
+                 const std::function<bool(const std::string&)>& take) {
   for (const char* end : {"", ".gz", ".zst"}) {
     std::error_code ignored;
     if (!std::filesystem::is_regular_file(path.string() + end, ignored)) continue;
     auto source = open_source(path.string() + end);
     if (source) source = unpacked(std::move(*source));
     if (source) source = as_utf8(std::move(*source));
-    std::string text;
-    while (source && text.size() < most) {
+    while (source) {
       const Result<std::string> block = read_head(**source, 1 << 16);
-      if (!block || block->empty()) break;
-      text += *block;
+      if (!block || block->empty() || !take(*block)) return block.ok();
     }
-    return text;
   }
-  return "";
+  return false;
+}
+
+std::string start_of_file(const std::filesystem::path& path, size_t most) {
+  std::string text;
+  read_blocks(path, [&](const std::string& block) { return text.append(block).size() < most; });
+  return text;
 }
 
 // Null if the text does not start with one.
@@ -93,6 +100,34 @@ Value record_fields(const Value& record) {
   if (!record.is_object() || record.as_object().size() != 1) return record;
   const auto& [tag, fields] = record.as_object()[0];
   return tag.text().starts_with('#') ? fields : record;
+}
+
+// Empty if it is printed without one.
+std::string_view record_class(const Value& record) {
+  if (record_fields(record) == record) return "";
+  if (record.is_object()) return record.as_object()[0].first.text().substr(1);
+  return record.as_array()[0].is_string() ? record.as_array()[0].as_text() : "";
+}
+
+bool is_foreign_model(std::string_view name) {
+  constexpr std::string_view kKnown[] = {"Register", "CASRegister",  "MultiRegister",
+                                         "Mutex",    "Set",          "UnorderedQueue",
+                                         "NoOp",     "Inconsistent", "Wrapper"};
+  const size_t dot = name.rfind('.');
+  const bool is_stock = name.starts_with("knossos.") || name.starts_with("jepsen.model.");
+  return dot != name.npos && !(is_stock && std::ranges::count(kKnown, name.substr(dot + 1)) > 0);
+}
+
+void find_foreign_model(const Value& results, std::string& name) {
+  if (results.is_array())
+    for (const Value& item : results.as_array()) find_foreign_model(item, name);
+  if (!results.is_object()) return;
+  for (const auto& [key, value] : results.as_object()) {
+    if ((key.text() == "model" || key.text() == "final-queue") &&
+        is_foreign_model(record_class(value)))
+      name = record_class(value);
+    find_foreign_model(value, name);
+  }
 }
 
 // Also in the results of composed and independent checkers.
@@ -185,6 +220,10 @@ JepsenRun parse_jepsen_run(std::string_view log, std::string_view results_text,
   const TestMap test(log);
   const Value results = first_edn_form(results_text);
   choose_model(test, results, test_name, run);
+  if (has_result_key(results, "final-queue") && has_result_key(results, "recovered"))
+    run.second_model = run.model == "queue" ? "total-queue" : "queue";
+  find_foreign_model(results, run.foreign_model);
+  find_foreign_model(Value::object({{Symbol("model"), test["model"]}}), run.foreign_model);
   take_options(test, run);
   run.hides_initial = run.model.empty() && !run.initial && has_result_key(results, "configs");
   run.verdict = verdict_in(results);
@@ -200,6 +239,27 @@ JepsenRun read_jepsen_run(const std::string& folder) {
   return parse_jepsen_run(start_of_file(path / "jepsen.log", kLogBytes),
                           start_of_file(path / "results.edn", kResultBytes),
                           path.parent_path().filename().string());
+}
+
+std::optional<JepsenLog> read_jepsen_log(const std::string& folder) {
+  constexpr size_t kLineMax = 1000;
+  JepsenLog log;
+  std::string line;
+  const auto take = [&](const std::string& block) {
+    for (const char c : block) {
+      if (c != '\n' && c != '\r') {
+        if (line.size() < kLineMax) line += c;
+        continue;
+      }
+      log.ending.note(line);
+      log.has_operations = log.has_operations || has_type_column(line);
+      line.clear();
+    }
+    return true;
+  };
+  if (!read_blocks(std::filesystem::path(folder) / "jepsen.log", take)) return std::nullopt;
+  take("\n");
+  return log;
 }
 
 std::vector<std::string> jepsen_runs_below(const std::string& folder) {

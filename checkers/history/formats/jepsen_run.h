@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/formats/jepsen_ending.h"
 #include "checkers/history/value.h"
 
 namespace assay {
@@ -20,8 +21,10 @@ struct JepsenVerdict {
 };
 
 struct JepsenRun {
-  std::string model;         // Assay's name for it; empty: the folder does not say
-  std::string model_source;  // for people: "the workload in jepsen.log"
+  std::string model;          // Assay's name for it; empty: the folder does not say
+  std::string model_source;   // for people: "the workload in jepsen.log"
+  std::string second_model;   // of another checker that the test ran too
+  std::string foreign_model;  // the class of a Knossos model that Assay does not have
   bool has_independent_keys = false;
   std::optional<Value> initial;
   bool hides_initial = false;  // the test gave Knossos an initial value, and no file has it
@@ -37,6 +40,13 @@ JepsenRun read_jepsen_run(const std::string& folder);
 // The same from the content of the files, and the name of the folder's parent.
 JepsenRun parse_jepsen_run(std::string_view log, std::string_view results,
                            std::string_view test_name);
+
+struct JepsenLog {
+  JepsenEnding ending;
+  bool has_operations = false;
+};
+// Reads all of the folder's jepsen.log; nothing if it cannot.
+std::optional<JepsenLog> read_jepsen_log(const std::string& folder);
 
 // The run folders below a folder such as Jepsen's `store`, sorted. Links are not followed.
 std::vector<std::string> jepsen_runs_below(const std::string& folder);

@@ -15,6 +15,7 @@
 #include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
+#include "checkers/history/formats/jepsen_ending.h"
 #include "checkers/history/formats/line_feed.h"
 #include "checkers/history/formatting.h"
 
@@ -37,18 +38,6 @@ size_t after_logger(std::string_view line) {
   return line.npos;
 }
 
-// Whether the text has the type column of an operation, followed by its f.
-bool has_type_column(std::string_view text) {
-  for (const std::string_view type : {":invoke", ":ok", ":fail", ":info"}) {
-    for (size_t at = text.find(type); at != text.npos; at = text.find(type, at + 1)) {
-      const size_t end = at + type.size(), next = text.find_first_not_of(" \t", end);
-      const bool is_map_value = text.substr(0, at).ends_with(":type ");
-      if (!is_map_value && next != text.npos && next > end && text[next] == ':') return true;
-    }
-  }
-  return false;
-}
-
 bool starts_with_process(std::string_view line) {
   const std::string_view first = line.substr(0, line.find('\t'));
   return starts_with_columns(line) || first == ":nemesis" ||
@@ -61,6 +50,10 @@ bool is_other_message(std::string_view line, bool follows_skipped) {
   if (line[0] == ' ' || line[0] == '\t') return follows_skipped;
   return line.find("jepsen.util") == line.npos && line.find("jepsen.print") == line.npos &&
          (line.find(" - ") != line.npos || line.find(": ") != line.npos);
+}
+
+bool has_level(std::string_view line, std::string_view level) {
+  return line.starts_with(level) || line.find(fmt::format("\t{}\t", level)) != line.npos;
 }
 
 // The process in Jepsen's warning "Process 3 crashed", after which it logs no completion.
@@ -115,6 +108,8 @@ class LogReader {
   bool is_log_ = false;     // some operation followed a logger's name
   bool in_error_ = false;   // the last operation has an error column
   bool in_test_map_ = false;
+  bool in_warning_ = false;  // its exception may have any text, over several lines
+  JepsenEnding ending_;
   size_t foreign_ = 0;
   size_t first_foreign_ = 0;
   std::string foreign_text_;  // the start of that line, quoted
@@ -131,7 +126,8 @@ Result<History> LogReader::read() {
     intake_.collector().warn_torn(feed_.number(), "is truncated and was dropped");
     return Result<void>();
   });
-  if (read) read = account_for_skipped();
+  intake_.ended_early(ending_.cause(), ending_.has_begun() && !ending_.ran_to_its_end());
+  if (read && (intake_.has_content() || ending_.cause().empty())) read = account_for_skipped();
   return intake_.finish(read, {feed_.number() + 1, 1}, "a jepsen.util operation");
 }
 
@@ -177,7 +173,11 @@ Result<void> LogReader::skip(std::string_view text) {
   if (const auto crashed = crashed_process(text); crashed && open_.contains(*crashed))
     open_[*crashed].line = SIZE_MAX;  // its completion is not missing
   const bool follows_skipped = std::exchange(last_skipped_, feed_.number()) + 1 == feed_.number();
-  if (in_history_txt || !is_other_message(text, follows_skipped)) last_odd_ = feed_.number();
+  ending_.note(text);
+  const bool is_known = is_other_message(text, follows_skipped);
+  in_warning_ = after_logger(text) == text.npos && !has_level(text, "INFO") &&
+                (in_warning_ || (is_known && (has_level(text, "WARN") || has_level(text, "ERROR"))));
+  if (in_history_txt || !(is_known || in_warning_)) last_odd_ = feed_.number();
   if (in_history_txt || foreign_++ > 0) return {};
   first_foreign_ = feed_.number();
   foreign_text_ = edn_quoted(text);
@@ -237,6 +237,7 @@ Result<void> LogReader::operation(std::vector<Value> columns, const std::vector<
     if (i < places.size()) at.members.push_back({Symbol(), kNames[i], places[i].column});
   }
   is_parsed_ = true;
+  in_warning_ = false;
   odd_between_ = last_odd_;
   return intake_.add_record(Value::object(std::move(line)), at, [&](size_t column) {
     return column == 1 ? places[0] : place(column);

@@ -4,20 +4,17 @@
 #include <string>
 
 #include "checkers/history/claims.h"
+#include "checkers/history/failed_cas.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/interner.h"
 
 namespace assay::linearizable {
 namespace {
 
-const Symbol kConflict{"conflict"};
-const Symbol kMismatch{"mismatch"};
-
 // Of a failed cas: whether the cause is known to be that what it compared was not there. A file
 // that gives no error class leaves it to the convention failed_cas.
 bool failed_by_comparison(const Operation& operation) {
-  const Symbol cls = operation.error_class();
-  return cls.empty() || cls == kConflict || cls == kMismatch;
+  return is_mismatch_error(operation.error_class().text());
 }
 
 // Scalars are opaque: that of a Value is found among the operations, or made up where none of them

@@ -221,7 +221,7 @@ class Reader {
 Result<std::vector<Host>> read_hosts(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::ostringstream text;
-  if (!file || fs::is_directory(path) || !(text << file.rdbuf()))
+  if (!file || fs::is_directory(path) || (file.peek() != EOF && !(text << file.rdbuf())))
     return input_error(path + ": cannot be read");
   const std::string content = text.str();
   auto json = parse_config(content, path);

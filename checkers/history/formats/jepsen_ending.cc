@@ -1,0 +1,27 @@
+#include "checkers/history/formats/jepsen_ending.h"
+
+#include "checkers/history/formatting.h"
+
+namespace assay {
+
+void JepsenEnding::note(std::string_view line) {
+  const auto has = [&](std::string_view text) { return line.find(text) != line.npos; };
+  if (exception_ && exception_->empty()) {
+    constexpr std::string_view kWrapper = "clojure.lang.ExceptionInfo: ";
+    if (has(kWrapper)) line.remove_prefix(line.find(kWrapper) + kWrapper.size());
+    exception_ = fmt::format("{:.200}", line.substr(0, line.find_last_not_of(".: \r") + 1));
+    return;
+  }
+  if (!has("jepsen.core")) return;
+  has_begun_ = true;
+  ran_to_its_end_ |= has("Run complete");
+  was_signalled_ |= has("before JVM shutdown");
+  if (!exception_ && has("Test crashed!")) exception_.emplace();
+}
+
+std::string JepsenEnding::cause() const {
+  if (exception_) return "the test crashed" + (exception_->empty() ? "" : ": " + *exception_);
+  return was_signalled_ && !ran_to_its_end_ ? "the test was stopped before its end" : "";
+}
+
+}  // namespace assay
