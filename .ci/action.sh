@@ -36,9 +36,13 @@ sudo DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends 
 
 echo "folder=$work/results" >>"$GITHUB_OUTPUT"
 code=0
-# The job's PATH has the tools that earlier steps set up.
+# Earlier steps may have logged in to a registry, set variables or added tools. Root would look elsewhere.
+export DOCKER_CONFIG="${DOCKER_CONFIG:-$HOME/.docker}"
+for login in "${XDG_RUNTIME_DIR:-/nonexistent}/containers" "/run/containers/$(id -u)" "$HOME/.config/containers"; do
+  [ ! -f "$login/auth.json" ] || export REGISTRY_AUTH_FILE="${REGISTRY_AUTH_FILE:-$login/auth.json}"
+done
 # shellcheck disable=SC2086
-sudo env "PATH=$PATH" assay certify --target "$INPUT_TARGET" --profile "$INPUT_PROFILE" \
+sudo --preserve-env --set-home env "PATH=$PATH" assay certify --target "$INPUT_TARGET" --profile "$INPUT_PROFILE" \
   --out "$work/results" ${INPUT_STATE:+--state .assay-state.json} $INPUT_ARGUMENTS || code=$?
 echo "exit-code=$code" >>"$GITHUB_OUTPUT"
 if [ -d "$work/results" ]; then

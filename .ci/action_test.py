@@ -9,7 +9,8 @@ from pathlib import Path
 MOCKS = {
     "curl": 'cp "$4" "$3"',
     "dpkg": "echo amd64",
-    "sudo": 'for word in "$@"; do case $word in *.deb) cat "$word" ;; esac; done',
+    "sudo": 'for word in "$@"; do case $word in *.deb) cat "$word" ;; esac; done\n'
+            '[ "$1" != --preserve-env ] || env >"$HOME/kept"',
 }
 
 
@@ -33,7 +34,7 @@ class ActionTest(unittest.TestCase):
                "GITHUB_SERVER_URL": self.root, "GITHUB_OUTPUT": self.root / "output",
                "ACTION_REPOSITORY": "owner/assay", "ACTION_REF": ref, "INPUT_PACKAGE": package,
                "INPUT_TARGET": "raft", "INPUT_PROFILE": "quick", "INPUT_ARGUMENTS": "",
-               "INPUT_PACKAGES": ""}
+               "INPUT_PACKAGES": "", "HOME": self.root, "XDG_RUNTIME_DIR": self.root}
         ended = subprocess.run([Path(__file__).resolve().with_name("action.sh")], env=env,
                                text=True, capture_output=True)
         return ended.returncode, ended.stdout
@@ -45,6 +46,14 @@ class ActionTest(unittest.TestCase):
         (self.root / "mine").write_text("mine")
         for ref in ("v1.2.3", "main"):
             self.assertEqual(self.run_action(ref, self.root / "mine"), (0, "mine"))
+
+    def test_logins_reach_assay(self):
+        (self.root / "containers").mkdir()
+        (self.root / "containers/auth.json").write_text("{}")
+        self.run_action("v1.2.3")
+        kept = (self.root / "kept").read_text().splitlines()
+        self.assertIn(f"REGISTRY_AUTH_FILE={self.root}/containers/auth.json", kept)
+        self.assertIn(f"DOCKER_CONFIG={self.root}/.docker", kept)
 
     def test_a_branch_needs_a_package(self):
         self.assertEqual(self.run_action("main"), (254, ""))

@@ -61,8 +61,28 @@ class ImageRun : public testing::Test {
   std::string image_id() const {
     return hash_text(shell("skopeo inspect --config --raw docker-archive:etcd.tar"));
   }
+  // Its address; empty if it does not start.
+  std::string start_registry() {
+    std::ofstream(path("registry.yml")) << fmt::format(
+        "version: 0.1\nstorage: {{filesystem: {{rootdirectory: {}}}}}\nhttp: {{addr: "
+        "'127.0.0.1:0'}}\n",
+        path("registry"));
+    Program& registry = registry_.emplace(
+        Launch{.argv = {"/usr/bin/docker-registry", "serve", path("registry.yml")}});
+    std::string address;
+    EXPECT_TRUE(registry.wait_for(
+        [&](const Ended& so_far) {
+          std::smatch match;
+          if (std::regex_search(so_far.err, match, std::regex(R"(on (127\.0\.0\.1:\d+)\D)")))
+            address = match[1];
+          return !address.empty();
+        },
+        std::chrono::seconds(30)));
+    return address;
+  }
 
   ScratchFolder scratch_;
+  std::optional<Program> registry_;
 };
 
 TEST_F(ImageRun, AnOrdinaryUserCutsThePowerOfAnArchive) {
@@ -113,20 +133,8 @@ TEST_F(ImageRun, DataThatTheDescriptionOmitsVoidsAPowerLoss) {
 
 TEST_F(ImageRun, ARegistryAndAnArchiveConform) {
   ASSAY_SKIP_IF(prerequisites::missing_program("docker-registry"));
-  std::ofstream(path("registry.yml")) << fmt::format(
-      "version: 0.1\nstorage: {{filesystem: {{rootdirectory: {}}}}}\nhttp: {{addr: "
-      "'127.0.0.1:0'}}\n",
-      path("registry"));
-  Program registry({.argv = {"/usr/bin/docker-registry", "serve", path("registry.yml")}});
-  std::string address;
-  ASSERT_TRUE(registry.wait_for(
-      [&](const Ended& so_far) {
-        std::smatch match;
-        if (std::regex_search(so_far.err, match, std::regex(R"(on (127\.0\.0\.1:\d+)\D)")))
-          address = match[1];
-        return !address.empty();
-      },
-      std::chrono::seconds(30)));
+  const std::string address = start_registry();
+  ASSERT_NE(address, "");
   const std::string reference = address + "/etcd:test";
   ASSERT_EQ(shell("skopeo copy -q --dest-tls-verify=false oci:layout docker://" + reference), "");
   for (const std::string& image : {reference, path("etcd.tar")}) {
@@ -134,6 +142,50 @@ TEST_F(ImageRun, ARegistryAndAnArchiveConform) {
         run(here({"try", "./etcd-image.json", "--set", "etcd-image.image=" + image}));
     EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   }
+}
+
+TEST_F(ImageRun, APinnedImageWithTheHabitsOfOfficialOnesLosesPower) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("docker-registry"));
+  if (::geteuid() != 0) GTEST_SKIP() << "a change of user requires root";
+  const std::string address = start_registry(), reference = address + "/etcd:3";
+  ASSERT_NE(address, "");
+  ASSERT_THAT(shell(fmt::format(
+                  "\"$0\"/harness/e2e/official_image.sh && skopeo copy -q --dest-tls-verify=false "
+                  "--dest-compress-format zstd --digestfile digest oci:official docker://{0} && "
+                  "skopeo inspect --raw --tls-verify=false docker://{0}",
+                  reference)),
+              testing::HasSubstr("tar+zstd"));
+  std::ofstream(path("etcd-image.json")) << R"({"name": "official", "image": ")" << reference << "@"
+                                         << text_of_file(path("digest")) << R"(",
+    "args": ["{client_port}", "{peer_port}", "{peers:{node}=http://{node}:{peer_port}}", "{folder}"],
+    "data": ["/var/lib/etcd"], "client": {"protocol": "etcd-grpc"},
+    "claims": {"read": "linearizable", "durable": "sync", "election_timeout_min": "500ms"}})";
+  const Ended ended = run(power_loss({"--nodes", "3"}));
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(latest("history.jsonl"), testing::HasSubstr("power lost"));
+  EXPECT_THAT(latest("nodes/n2/official.log"), testing::ContainsRegex("starting n2.*starting n2"));
+  EXPECT_NE(latest("nodes/n2/own.log"), "");
+}
+
+TEST_F(ImageRun, ACompressedArchiveAndAnEngineGiveTheSameImage) {
+  std::ofstream(path("docker")) << "#!/bin/sh\n[ \"$*\" = 'save -- etcd:test' ] && cat etcd.tar\n";
+  ASSERT_EQ(shell("chmod +x docker && gzip -1k etcd.tar"), "");
+  for (const std::string image :
+       {"etcd.tar.gz", "docker-archive:etcd.tar.gz:etcd:test", "docker-daemon:etcd:test"}) {
+    Launch launch = power_loss({"--plan", "--set", "etcd-image.image=" + image});
+    launch.env[0] = "PATH=" + path("") + ":/usr/bin:/bin";
+    const Ended ended = run(launch);
+    EXPECT_EQ(ended.code, 0) << ended.err;
+    EXPECT_EQ("sha256:" + shell("ls .cache/assay/images && rm -r .cache"), image_id() + "\n");
+  }
+}
+
+TEST_F(ImageRun, AProgramForAnotherProcessorIsCalledSo) {
+  // No emulator claims this machine number.
+  ASSERT_EQ(shell("printf K | dd of=root$(command -v etcd) bs=1 seek=18 conv=notrunc"), "");
+  const Ended ended = run(power_loss({"--set", "etcd-image.image=./root"}));
+  EXPECT_EQ(ended.code, 255);
+  EXPECT_THAT(ended.err, testing::HasSubstr("found one for ELF machine 75"));
 }
 
 TEST_F(ImageRun, AnUpgradeGoesFromALayoutToARootDirectory) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,8 @@ struct FileView {
 
   std::string image;                 // an unpacked root directory; empty: the machine's own
   std::vector<std::string> volumes;  // directories of the image that live in the data folder
+  std::string host_name;             // in the image; empty: the machine's
+  std::map<std::string, std::string> addresses;  // by host name, for the image's /etc/hosts
 };
 
 inline std::string volume_source(const FileView& view, const std::string& volume) {

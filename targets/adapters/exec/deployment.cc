@@ -360,6 +360,8 @@ CommandSpec Deployment::command_about(const NodeInfo* member, const Command& com
   }
   if (image_) {
     image_->enclose(spec, node);
+    spec.view.host_name = node.name;
+    for (const NodeInfo& peer : layout.nodes) spec.view.addresses[peer.name] = peer.address;
   } else if (node.bin_dir.empty()) {
     spec.view.files.push_back(d_->folder);
   }

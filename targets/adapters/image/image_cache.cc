@@ -10,6 +10,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "targets/adapters/image/image_files.h"
+#include "targets/adapters/image/plain_archive.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/files.h"
 #include "targets/agent/process/account.h"
@@ -86,6 +87,9 @@ Result<void> unpack_image(const std::string& name, bool on_loopback,
   if (auto written = write_identity(entry, configuration); !written) return written;
   std::vector<std::string> copy{
       "skopeo", "copy", "--quiet", "--remove-signatures", name, "oci:" + entry + "/layout:image"};
+  // umoci reads zstd layers only from 0.5 on.
+  copy.insert(copy.end(),
+              {"--dest-compress", "--dest-compress-format=gzip", "--dest-compress-level=1"});
   if (on_loopback) copy.emplace_back("--src-tls-verify=false");
   if (auto copied = image_tool(copy, "", kImageToolTimeoutMs); !copied) return copied.error();
   const auto copied = configuration_of("oci:" + entry + "/layout:image", false);
@@ -144,16 +148,20 @@ Result<std::string> import_image(const std::string& reference, const ImageSource
     if (!files) return files.error();
     return add_entry(*files, [&](const std::string& to) { return write_identity(to, *files); });
   }
+  const auto cache = image_cache();
+  if (!cache) return cache.error();
   std::optional<Error> refusal;
   for (const std::string& name : source.names) {
-    const auto configuration = configuration_of(name, source.on_loopback);
+    const auto readable = readable_by_skopeo(name, *cache);
+    const auto configuration =
+        readable ? configuration_of(readable->name, source.on_loopback) : readable.error();
     if (!configuration) {
       refusal = refusal.value_or(configuration.error());
       continue;
     }
     return add_entry(*configuration, [&](const std::string& to) {
       fmt::print(stderr, "assay: unpacking the image {}\n", reference);
-      return unpack_image(name, source.on_loopback, *configuration, to);
+      return unpack_image(readable->name, source.on_loopback, *configuration, to);
     });
   }
   if (source.kind == ImageSource::Kind::kLocal && !agent::find_tool("skopeo").empty())

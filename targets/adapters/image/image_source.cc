@@ -31,6 +31,14 @@ bool is_loopback_registry(std::string_view name) {
          (host.starts_with("127.") && host.find_first_not_of("0123456789.") == host.npos);
 }
 
+// In NAME:TAG@DIGEST the digest decides, and skopeo refuses the tag.
+std::string without_pinned_tag(std::string name) {
+  const size_t digest = name.find('@');
+  if (!name.starts_with(kRegistry) || digest == name.npos) return name;
+  const size_t tag = name.find(':', name.rfind('/', digest));
+  return tag < digest ? name.erase(tag, digest - tag) : name;
+}
+
 Result<ImageSource> local_source(const fs::path& path) {
   std::error_code ignored;
   const bool is_directory = fs::is_directory(path, ignored);
@@ -69,7 +77,8 @@ Result<ImageSource> image_source(const std::string& reference) {
                       reference, kRegistry));
     name.insert(0, kRegistry);
   }
-  return ImageSource{.names = {name}, .on_loopback = is_loopback_registry(name)};
+  return ImageSource{.names = {without_pinned_tag(name)},
+                     .on_loopback = is_loopback_registry(name)};
 }
 
 }  // namespace assay

@@ -15,6 +15,13 @@ TEST(ImageSources, OnlyARegistryOnLoopbackMayDoWithoutTls) {
     EXPECT_FALSE(image_source(reference)->on_loopback) << reference;
 }
 
+TEST(ImageSources, ADigestReplacesTheTag) {
+  for (const std::string name : {"a", "localhost:5000/a/b"})
+    for (const char* pin : {":1.2@sha256:ab", "@sha256:ab"})
+      EXPECT_THAT(image_source(name + pin)->names,
+                  testing::ElementsAre("docker://" + name + "@sha256:ab"));
+}
+
 TEST(ImageSources, AMissingFileIsNotSoughtInARegistry) {
   for (const char* reference : {"none.tar", "dist/none.tgz", "./none", "/none", ""})
     EXPECT_FALSE(image_source(reference)) << reference;

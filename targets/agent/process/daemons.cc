@@ -1,9 +1,7 @@
 #include "targets/agent/process/daemons.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
-#include <string.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -112,13 +110,10 @@ void Daemons::launch(const std::string& name, const ChildSpec& spec, const std::
                      const Responder& responder) {
   ChildSpec child = spec;
   child.env[kDaemonVariable] = name;
-  if (!log_path.empty()) {
-    child.out = open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-    if (child.out < 0) return responder.fail("cannot open " + log_path + ": " + strerror(errno));
-    child.err = child.out;
-  }
+  const Result<Fd> output = log_path.empty() ? Fd() : output_.open(log_path);
+  if (!output) return responder.fail(output.error().message);
+  if (*output) child.out = child.err = output->get();
   const Result<pid_t> pid = spawn(child);
-  if (child.out >= 0) close(child.out);
   if (!pid) return responder.fail(pid.error().message);
   auto daemon = std::make_shared<Daemon>();
   daemon->name = name;
@@ -136,6 +131,7 @@ void Daemons::reaped(pid_t pid, const ExitStatus& exit) {
       daemon->leader_runs = false;
       daemon->paused = false;
       daemon->exit = exit;
+      output_.flush();
       options_.before_exit_event();
       json event = to_json(exit);
       event.update({{"event", "exit"}, {"daemon", name}, {"pid", pid}, {"asked", daemon->asked}});

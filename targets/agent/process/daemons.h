@@ -10,6 +10,7 @@
 
 #include "targets/agent/process/child.h"
 #include "targets/agent/poll_loop.h"
+#include "targets/agent/process/output_relay.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/responder.h"
 
@@ -74,6 +75,7 @@ class Daemons {
 
   PollLoop& loop_;
   Options options_;
+  OutputRelay output_{loop_};
   std::map<std::string, DaemonPtr> daemons_;
 };
 

@@ -7,6 +7,7 @@
 
 namespace assay {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FileView, folder, files, image, volumes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FileView, folder, files, image, volumes, host_name,
+                                                addresses)
 
 }  // namespace assay

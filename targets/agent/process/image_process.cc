@@ -9,10 +9,14 @@
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <csignal>
+#include <cstdio>
 #include <filesystem>
+#include <fstream>
 
 #include "targets/agent/files.h"
+#include "targets/agent/process/architecture.h"
 #include "targets/agent/process/mounts.h"
 #include "targets/agent/protocol.h"
 
@@ -121,6 +125,28 @@ Result<void> fill_volume(const fs::path& named, const fs::path& source) {
   return {};
 }
 
+// The account that an entry point is likely to change to: the owner of the data, or else the one
+// that was added last.
+uid_t service_user(const FileView& view) {
+  constexpr uid_t kNobody = 65534;
+  for (const std::string& volume : view.volumes)
+    if (struct stat file{}; ::stat(volume.c_str(), &file) == 0 && file.st_uid != 0)
+      return file.st_uid;
+  uid_t last = 0;
+  if (std::error_code ignored; !fs::is_regular_file("/etc/passwd", ignored)) return last;
+  std::ifstream accounts("/etc/passwd");
+  for (std::string line; std::getline(accounts, line);)
+    if (uid_t uid = 0; std::sscanf(line.c_str(), "%*[^:]:%*[^:]:%9u", &uid) == 1 && uid != kNobody)
+      last = uid;
+  return last;
+}
+
+bool take_host_name(const std::string& name) {
+  return name.empty() ||
+         (::unshare(CLONE_NEWUTS) == 0 &&
+          ::sethostname(name.data(), std::min<size_t>(name.size(), HOST_NAME_MAX)) == 0);
+}
+
 }  // namespace
 
 Result<void> prepare_volumes(const ImageProcess& process) {
@@ -131,8 +157,13 @@ Result<void> prepare_volumes(const ImageProcess& process) {
     if (auto usable = check_volume(volume, view); !usable) return usable;
     if (auto filled = fill_volume(volume, volume_source(view, volume)); !filled) return filled;
   }
-  if (process.account.uid == 0 || entered->only_user || hand_over(view.folder, process.account))
+  if (entered->only_user) return {};
+  if (process.account.uid == 0) {
+    // Only a guess, and root keeps its access whoever owns the folder.
+    std::ignore = ::chown(view.folder.c_str(), service_user(view), static_cast<gid_t>(-1));
     return {};
+  }
+  if (hand_over(view.folder, process.account)) return {};
   return errno_error("cannot give " + view.folder + " to the image's user");
 }
 
@@ -148,17 +179,23 @@ Result<void> execute_in_image(const ImageProcess& process) {
     if (!attach_tree(tree, volume)) return errno_error("cannot mount " + volume + " in the image");
   if (!make_directories(spec.cwd) || ::chdir(spec.cwd.c_str()) != 0) return errno_error(spec.cwd);
   if (!mount_kernel_files(entered->proc)) return errno_error("cannot mount /proc in the image");
-  // So that the account may open /dev/stdout and /dev/stderr.
+  // So that any account may open /dev/stdout and /dev/stderr.
   for (const int output : {STDOUT_FILENO, STDERR_FILENO})
-    if (struct stat file{}; ::fstat(output, &file) == 0 && !S_ISCHR(file.st_mode))
-      std::ignore = ::fchown(output, process.account.uid, static_cast<gid_t>(-1));
+    if (struct stat file{};
+        ::fstat(output, &file) == 0 && (S_ISFIFO(file.st_mode) || file.st_nlink == 0))
+      ::fchmod(output, 0666);
+  if (!take_host_name(spec.view.host_name)) return errno_error("cannot set the host name");
   drop_capabilities();
   if (!switch_to(process.account)) return errno_error("cannot change to the user " + spec.user);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) return environment_error("the agent has exited");
   replace_environment(spec.env);
+  if (!spec.view.host_name.empty()) ::setenv("HOSTNAME", spec.view.host_name.c_str(), 0);
   ::execvp(spec.argv.at(0).c_str(), c_strings(spec.argv).data());
-  return errno_error("cannot run " + spec.argv[0] + " in the image");
+  const std::string failure = "cannot run " + spec.argv[0] + " in the image";
+  const Error error = errno_error(failure);
+  const std::string mismatch = architecture_mismatch(spec.argv[0]);
+  return mismatch.empty() ? error : environment_error(failure + ": " + mismatch);
 }
 
 }  // namespace assay::agent

@@ -1,5 +1,6 @@
 #include "targets/agent/process/image_root.h"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -39,14 +40,29 @@ bool pivot_to_overlay() {
          ::umount2(".", MNT_DETACH) == 0 && ::chdir("/") == 0;
 }
 
-// Runtimes provide it, so images have an empty one or none.
-void write_hosts_file() {
+bool is_ip_address(const std::string& text) {
+  in6_addr parsed{};
+  return ::inet_pton(AF_INET, text.c_str(), &parsed) == 1 ||
+         ::inet_pton(AF_INET6, text.c_str(), &parsed) == 1;
+}
+
+// Runtimes provide them, so images have empty ones or none.
+void write_host_names(const FileView& view) {
   utsname machine{};
   ::uname(&machine);
+  const std::string own = view.host_name.empty() ? machine.nodename : view.host_name;
+  std::map<std::string, std::string> addresses = view.addresses;
+  std::erase_if(addresses, [](const auto& host) { return !is_ip_address(host.second); });
+  addresses.emplace(own, "127.0.0.1");
+  std::string hosts = "127.0.0.1 localhost\n::1 localhost";
+  for (const auto& [name, address] : addresses)
+    hosts.append("\n").append(address).append(" ").append(name);
   make_directories("/etc");
-  ::unlink("/etc/hosts");
-  std::ofstream("/etc/hosts") << "127.0.0.1 localhost " << machine.nodename << "\n::1 localhost\n";
-  ::chmod("/etc/hosts", 0644);
+  for (const auto& [path, text] : {std::pair("/etc/hosts", hosts), {"/etc/hostname", own}}) {
+    ::unlink(path);
+    std::ofstream(path) << text << "\n";
+    ::chmod(path, 0644);
+  }
 }
 
 }  // namespace
@@ -67,7 +83,7 @@ Result<void> build_image_root(const FileView& view) {
   ::mount("sysfs", "sys", "sysfs", MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr);
   const Fd devices = clone_tree("dev"), system = clone_tree("sys");
   if (!pivot_to_overlay()) return errno_error("cannot change the root directory");
-  write_hosts_file();
+  write_host_names(view);
   ::mkdir("/tmp", 01777);
   if (!attach_tree(devices, "/dev") || !attach_tree(system, "/sys"))
     return errno_error("cannot mount /dev and /sys");
