@@ -6,6 +6,7 @@ import sqlite3
 import sys
 import unittest
 from pathlib import Path
+from unittest import mock
 
 HERE = Path(__file__).resolve().parent
 sys.dont_write_bytecode = True
@@ -52,7 +53,8 @@ class Node(sql.Postgres):
 
 class SqlClient(unittest.TestCase):
     def setUp(self):
-        self.node = Node(argparse.Namespace(table="t", isolation="serializable", reads="primary"))
+        self.node = Node(argparse.Namespace(table="t", isolation="serializable", reads="primary",
+                                            definite_at_commit="default"))
         self.session = sql.Sql(self.node)
         self.session.time_left = lambda: 1
         self.session.connect()
@@ -85,6 +87,26 @@ class SqlClient(unittest.TestCase):
         self.node.isolated, self.node.code = True, "40001"
         self.assertEqual(self.ask("cas", [None, 1]), ("fail", "unavailable"))
         self.assertEqual(self.ask("register-txn", [["w", "k", 1]]), ("fail", "conflict"))
+
+    def test_only_listed_codes_are_definite_at_commit(self):
+        self.node.options.definite_at_commit = "9007,40P01"
+        self.node.isolated, self.node.code = True, 9007
+        self.assertEqual(self.ask("register-txn", [["w", "k", 1]]), ("fail", "conflict"))
+        self.node.code = "40001"
+        self.assertEqual(self.ask("register-txn", [["w", "k", 1]]), ("info", "reset"))
+
+    def test_refusals_that_are_no_outage(self):
+        self.node.begin = mock.Mock(side_effect=sqlite3.OperationalError("refused"))
+        self.session.disconnect = lambda: None
+        self.node.code = "25006"
+        self.assertEqual(self.ask("write", 1), ("fail", "not-leader"))
+        self.node.code = "0A000"
+        self.assertRaisesRegex(SystemExit, "isolation: refused", self.ask, "write", 1)
+
+    def test_a_read_only_mysql_server_is_a_replica(self):
+        for answer, is_replica in ((0, False), ("OFF", False), (1, True), ("NO_LOCK", True)):
+            cursor = mock.Mock(fetchone=lambda: [answer])
+            self.assertEqual(sql.MariaDb.is_replica(None, cursor), is_replica)
 
 
 if __name__ == "__main__":

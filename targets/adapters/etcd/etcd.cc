@@ -75,8 +75,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
             .election_timeout_min = milliseconds(ticks * settings_.heartbeat_ms),
             .why_no_clock = "Go programs bypass libfaketime",
             .value_bytes_max = kValueBytesMax,
-            // Its bbolt file has no checksums, and it can take damage in its log for a torn write.
-            .damage = {{"etcd/member/snap/*.snap", {Damage::kFlip, Damage::kZero, Damage::kTruncate}, false}},
+            .damage = detected_damage(),
             .api = etcd_api_features(settings_.tokens)};
   }
   std::vector<Symbol> ops() const override { return etcd_client_ops(settings_.tokens); }
@@ -158,11 +157,19 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
   }
 
  private:
+  bool is_at_least(const Version& version) const {
+    const auto printed = printed_version(version_command());
+    return printed && version_in(*printed) >= version;
+  }
+  // Its bbolt file has no checksums, it can take damage in its log for a torn write, and from 3.7
+  // on it does not read its snapshot files (etcd-io/etcd#21107).
+  decltype(Claims::damage) detected_damage() const {
+    if (is_at_least({3, 7})) return {};
+    return {{"etcd/member/snap/*.snap", {Damage::kFlip, Damage::kZero, Damage::kTruncate}, false}};
+  }
   // 3.6 has both names, and 3.7 only the new one.
   std::string compaction_batch_flag() const {
-    const auto printed = printed_version(version_command());
-    const bool renamed = printed && version_in(*printed) >= Version{3, 6};
-    return renamed ? "--compaction-batch-limit=" : "--experimental-compaction-batch-limit=";
+    return is_at_least({3, 6}) ? "--compaction-batch-limit=" : "--experimental-compaction-batch-limit=";
   }
   static std::string url(const NodeInfo& node, int port) {
     return "http://" + endpoint(node.address, port);

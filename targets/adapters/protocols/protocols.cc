@@ -24,6 +24,7 @@ struct ScriptProtocol {
   std::vector<std::string> command;   // the script, relative to the shipped targets, and its start
   std::vector<ScriptChoice> choices;  // follow in this order
   std::vector<SettingInfo> identifiers;  // of SQL; follow as --NAME=VALUE
+  std::vector<SettingInfo> code_lists;   // likewise
   std::string default_user;
   // What its driver can do to check a certificate. The rest is refused, not silently left out.
   bool trusts_system_cas = true;
@@ -40,13 +41,15 @@ Result<std::unique_ptr<exec::Connector>> script_connector(const ScriptProtocol& 
   argv.insert(argv.end(), script.command.begin() + 1, script.command.end());
   for (const ScriptChoice& choice : script.choices)
     argv.push_back(reader.one_of(choice.name, choice.values));
-  for (const SettingInfo& flag : script.identifiers) {
-    const std::string name = reader.text(flag.name);
-    const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-    if (name.empty() || !std::ranges::all_of(name, allowed))
-      reader.expected(flag.name, "letters, digits and _");
-    argv.push_back(fmt::format("--{}={}", flag.name, name));
-  }
+  const auto add_flag = [&](const SettingInfo& flag, char mark) {
+    const std::string text = reader.text(flag.name);
+    const auto allowed = [&](unsigned char c) { return std::isalnum(c) != 0 || c == mark; };
+    if (text.empty() || !std::ranges::all_of(text, allowed))
+      reader.expected(flag.name, fmt::format("letters, digits and {}", mark));
+    argv.push_back(fmt::format("--{}={}", flag.name, text));
+  };
+  for (const SettingInfo& flag : script.identifiers) add_flag(flag, '_');
+  for (const SettingInfo& flag : script.code_lists) add_flag(flag, ',');
   if (credentials->tls && !script.trusts_system_cas && reader.text("cacert").empty())
     reader.expected("cacert", "a PEM file, which this protocol needs for TLS");
   if (!script.checks_server_name && !credentials->server_name.empty())
@@ -67,8 +70,8 @@ exec::ClientProtocol script_protocol(const ScriptProtocol& script) {
   exec::ClientProtocol protocol{script.name, script.ops, credential_options(script.default_user)};
   for (const ScriptChoice& choice : script.choices)
     protocol.options.push_back({choice.name, choice.values.front()});
-  protocol.options.insert(protocol.options.end(), script.identifiers.begin(),
-                          script.identifiers.end());
+  for (const auto* flags : {&script.identifiers, &script.code_lists})
+    protocol.options.insert(protocol.options.end(), flags->begin(), flags->end());
   protocol.options.push_back({"python", "/usr/bin/python3"});
   protocol.make = [script](const auto& context) { return script_connector(script, context); };
   return protocol;
@@ -83,6 +86,7 @@ ScriptProtocol postgres_script() {
                        {"serializable", "repeatable-read", "read-committed", "read-uncommitted"}},
                       {"reads", {"primary", "replica"}}},
           .identifiers = {{"database", "postgres"}, {"table", "assay"}},
+          .code_lists = {{"definite-at-commit", "default"}},
           .default_user = "postgres",
           .trusts_system_cas = false};
 }

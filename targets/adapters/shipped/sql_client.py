@@ -31,7 +31,9 @@ class Database(ABC):
     upsert: str  # follows an INSERT, before the value for a row that exists
     old: str  # that row's value
     new: str  # the inserted value
-    aborts: set[Any]  # error codes that mean a rollback even at COMMIT
+    aborts: set[Any]  # error codes that mean a rollback, by default even at COMMIT
+    unsupported: set[Any]  # SQL that the server will never accept
+    read_only: Any
     lock_timeouts: set[Any]
     missing_table: Any
 
@@ -54,8 +56,14 @@ class Database(ABC):
     def code_of(self, error: Any) -> Any:
         """Returns the server's error code."""
 
+    @abstractmethod
     def is_replica(self, cursor: Any) -> bool:
-        return False
+        """Asks the server."""
+
+    def is_definite_at_commit(self, code: Any) -> bool:
+        listed = self.options.definite_at_commit
+        return code in self.aborts if listed == "default" else (
+            code is not None and str(code) in listed.split(","))
 
 
 class Postgres(Database):
@@ -65,6 +73,8 @@ class Postgres(Database):
     old, new = "{table}.v", "excluded.v"
     aborts = {"40001", "40P01"}
     lock_timeouts = {"55P03", "23505"}
+    unsupported = {"0A000", "42601"}
+    read_only = "25006"
     missing_table = "42P01"
 
     def connect(self, host: str, port: int) -> Any:
@@ -97,6 +107,8 @@ class MariaDb(Database):
     old, new = "v", "VALUES(v)"
     aborts = {1213, 1020}
     lock_timeouts = {1205}
+    unsupported = {1064, 1235, 8048}  # the last is TiDB's, for an isolation level
+    read_only = 1290
     missing_table = 1146
     missing_database = 1049
 
@@ -114,7 +126,7 @@ class MariaDb(Database):
         try:
             connection.select_db(database)
         except self.driver.Error as error:
-            if self.code_of(error) != self.missing_database:
+            if self.code_of(error) != self.missing_database or self.is_replica(cursor):
                 raise
             cursor.execute(f"CREATE DATABASE IF NOT EXISTS {database}")
             connection.select_db(database)
@@ -126,6 +138,10 @@ class MariaDb(Database):
 
     def code_of(self, error: Any) -> Any:
         return error.args[0] if error.args else None
+
+    def is_replica(self, cursor: Any) -> bool:
+        cursor.execute("SELECT @@read_only")
+        return cursor.fetchone()[0] not in (0, "0", "OFF")  # a word from MariaDB 12 on
 
 
 class Sql(Session):
@@ -270,10 +286,15 @@ class Sql(Session):
     def failure(self, error: Exception, is_txn: bool) -> Unsuccessful:
         code = None if isinstance(error, TimeoutError) else self.database.code_of(error)
         text = str(error).strip().partition("\n")[0]
-        if self.in_doubt and code not in self.database.aborts:
+        if self.in_doubt and not self.database.is_definite_at_commit(code):
             return Info("reset", text)
         self.roll_back()
-        conflict = code in self.database.aborts or code in self.database.lock_timeouts
+        if code in self.database.unsupported:
+            sys.exit(f"the server does not support this SQL; check the option isolation: {text}")
+        if code == self.database.read_only:
+            self.on_replica = True
+            return Fail("not-leader", text)
+        conflict = self.in_doubt or code in self.database.aborts | self.database.lock_timeouts
         # For a CAS, "conflict" would say that it found another value.
         return Fail("conflict" if conflict and is_txn else "unavailable", text)
 
@@ -286,6 +307,7 @@ def main() -> None:
     parser.add_argument("reads", nargs="?", choices=["primary", "replica"])
     parser.add_argument("--database")
     parser.add_argument("--table", default="t")
+    parser.add_argument("--definite-at-commit", default="default")
     add_credentials(parser, "assay")
     options = parser.parse_args()
     database = dialects[options.dialect](options)
