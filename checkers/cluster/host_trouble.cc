@@ -14,6 +14,9 @@ constexpr int64_t kOverloadPercent = 800;
 // The count alone says little: recent kernels include threads that have just gone to sleep.
 // A saturated host still idles for a few percent, while its threads wait for the disk.
 constexpr int64_t kIdlePercentMax = 5;
+// Of the periods of a CPU quota. Nodes that still got over half a core may have used it up
+// themselves.
+constexpr int64_t kThrottledPercent = 90, kStarvedCpuPercent = 50;
 
 }  // namespace
 
@@ -22,7 +25,7 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
     if (stall.end >= from && stall.begin <= to)
       return fmt::format("host stalled {} at {}", format_duration(stall.end - stall.begin),
                          format_point(stall.begin));
-  int64_t load = 0, idle = 0, lines = 0;
+  int64_t load = 0, idle = 0, throttled = 0, nodes_cpu = 0, lines = 0;
   Nanos fsync;
   for (const Observation& observation : history.observations()) {
     const Op& line = observation.op;
@@ -36,8 +39,13 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
     load += std::clamp<int64_t>(line.value.int_or("load_percent", 0), 0, INT32_MAX);
     load -= std::clamp<int64_t>(line.value.int_or("nodes_load_percent", 0), 0, INT32_MAX);
     idle += std::clamp<int64_t>(line.value.int_or("idle_percent", 0), 0, 100);
+    throttled += std::clamp<int64_t>(line.value.int_or("throttled_percent", 0), 0, 100);
+    nodes_cpu += std::clamp<int64_t>(line.value.int_or("nodes_cpu_percent", 0), 0, INT32_MAX);
     ++lines;
   }
+  if (lines > 0 && throttled >= kThrottledPercent * lines &&
+      nodes_cpu <= kStarvedCpuPercent * lines)
+    return fmt::format("a CPU quota left the nodes {}% of a core", nodes_cpu / lines);
   if (lines == 0 || load / lines < kOverloadPercent || idle > kIdlePercentMax * lines) return "";
   return fmt::format("the host was overloaded, with {} runnable threads per core",
                      load / lines / 100);

@@ -97,6 +97,7 @@ Design draw_design(uint64_t seed) {
                   (design.data == kKeys && !design.stale_reads && rng.chance(1, 3));
   design.status = rng.chance(1, 2);
   design.quirks = draw_quirks(rng, design);
+  design.quirks.cpu_quota = Rng(seed).stream("quota").chance(1, 4);
   if (rng.chance(2, 3)) design.flaw = draw_flaw(rng, design);
   if (auto& flaw = design.flaw;
       flaw && flaw->scope == FlawScope::kOneKind && flaw->effect != FlawEffect::kStall)

@@ -50,6 +50,7 @@ struct Quirks {
   bool cached_reads = false;  // stale reads are up to 3 s older still, on every node
   bool revision_gaps = false;
   bool host_hiccups = false;     // too short to explain an outage
+  bool cpu_quota = false;        // spinning exhausts it; a correct store is starved once, by others
   bool plain_elections = false;  // a node that reaches only a follower keeps deposing the leader
 };
 

@@ -39,6 +39,13 @@ bool FlawedStore::in_scope(int node, const Op& op) const {
   }
 }
 
+bool FlawedStore::is_starved() const {
+  if (!design_.quirks.cpu_quota || design_.flaw || truth_.runs > 1 || first_request_ == kNever)
+    return false;
+  const Nanos since = loop_.now() - first_request_ - seconds(1);
+  return since > Nanos{} && since < allowed_outage(design_) + seconds(4);
+}
+
 bool FlawedStore::is_stalled() const {
   return (has(kStall) || has(kSpin)) &&
          loop_.now() < active_since_ + allowed_outage(design_) + seconds(4);
@@ -76,17 +83,21 @@ void FlawedStore::tick(int node) {
 void FlawedStore::report_host(sim::Machine& machine) {
   next_host_line_ = loop_.now() + seconds(1);
   const int load = has(kSpin) && is_stalled() ? 2000 : 50;
+  const bool is_throttled = is_starved() || (design_.quirks.cpu_quota && load > 100);
   const bool hiccup =
       design_.quirks.host_hiccups && !is_stalled() && loop_.now() / seconds(1) % 30 == 12;
   machine.world().observe(f::host,
                           Value::object({{Symbol("stall"), milliseconds(hiccup ? 1100 : 0).count},
                                          {Symbol("idle_percent"), std::max(0, 100 - load)},
+                                         {Symbol("throttled_percent"), is_throttled ? 100 : 0},
+                                         {Symbol("nodes_cpu_percent"), load / 10},
                                          {Symbol("load_percent"), load},
                                          {Symbol("nodes_load_percent"), load}}));
 }
 
 void FlawedStore::request(int node, const Op& op, const Reply& reply) {
   first_request_ = std::min(first_request_, loop_.now());
+  if (is_starved()) return;
   if (active_since_ == kNever || !in_scope(node, op)) return store_.request(node, op, reply);
   if (has(kExit)) {
     truth_.broken.insert(Guarantee::kNoCrashes);

@@ -42,6 +42,7 @@ class FlawedStore {
   bool has(FlawEffect effect) const;
   bool in_scope(int node, const Op& op) const;
   bool is_stalled() const;
+  bool is_starved() const;
   void trigger(FlawTrigger event);
   void note_failure(const Op& op);
   void note_stall(const Op& op);

@@ -129,6 +129,20 @@ void HostMonitor::tick() {
   });
 }
 
+// A quota starves its group while the machine idles.
+void HostMonitor::add_throttling(Value::Object& line) {
+  const std::optional<CpuQuota> before = std::exchange(quota_, cpu_quota());
+  std::map<int, int64_t> earlier = std::exchange(nodes_cpu_ms_, {});
+  int64_t used_ms = 0;
+  for (const int group : agents_)
+    for (const int pid : agent::family_of_group(group))
+      used_ms += std::max<int64_t>(0, (nodes_cpu_ms_[pid] = agent::usage_of(pid).cpu_ms) - earlier[pid]);
+  if (!quota_ || quota_->periods <= before->periods) return;
+  line.emplace_back(Symbol("throttled_percent"),
+                    100 * (quota_->throttled_periods - before->throttled_periods) / (quota_->periods - before->periods));
+  line.emplace_back(Symbol("nodes_cpu_percent"), 100 * used_ms / std::max<int64_t>(1, to_ms(loop_.now() - last_report_)));
+}
+
 void HostMonitor::report() {
   const CpuTicks cpu = cpu_ticks();
   const int64_t tick_ns = 1'000'000'000 / ::sysconf(_SC_CLK_TCK);
@@ -141,6 +155,7 @@ void HostMonitor::report() {
     value.emplace_back(Symbol("load_percent"), Value(load));
     if (load >= kLoadWorthAScan) value.emplace_back(Symbol("nodes_load_percent"), load_of_nodes(load, agents_));
   }
+  if (quota_) add_throttling(value);
   runnable_ = ticks_ = 0;
   if (fsync_->last >= 0) value.emplace_back(Symbol("fsync"), Value(fsync_->last.load()));
   recorder_.observe(f::host, Value::object(std::move(value)));

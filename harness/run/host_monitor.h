@@ -6,10 +6,12 @@
 #pragma once
 
 #include <memory>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "harness/run/recorder.h"
+#include "harness/run/cpu_quota.h"
 
 namespace assay {
 
@@ -31,6 +33,7 @@ class HostMonitor {
   struct Fsync;
   void tick();
   void report();
+  void add_throttling(Value::Object& line);
 
   Loop& loop_;
   Recorder& recorder_;
@@ -40,6 +43,8 @@ class HostMonitor {
   Nanos last_report_{};
   Nanos stall_{};  // the longest gap since the last report
   CpuTicks cpu_;   // at the last report
+  std::optional<CpuQuota> quota_ = cpu_quota();  // likewise
+  std::map<int, int64_t> nodes_cpu_ms_;         // likewise, by process
   int64_t runnable_ = 0, ticks_ = 0;  // sums since the last report
   bool running_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -10,17 +10,10 @@
 #include <sstream>
 
 #include "checkers/history/settings_reader.h"
+#include "harness/run/cpu_quota.h"
 
 namespace assay {
 namespace {
-
-// The number after `name` in a file of such lines; with an empty name, the first word.
-std::optional<int64_t> kernel_number(const std::filesystem::path& file, std::string_view name) {
-  std::ifstream words(file);
-  std::string word;
-  while (!name.empty() && words >> word && word != name) continue;
-  return words >> word ? parse_integer(word) : std::nullopt;
-}
 
 Nanos cpu_used_on(const std::set<int>& cpus, const std::string& root) {
   std::ifstream stat(root + "/proc/stat");
@@ -36,12 +29,7 @@ Nanos cpu_used_on(const std::set<int>& cpus, const std::string& root) {
   return seconds(1) / ::sysconf(_SC_CLK_TCK) * ticks;
 }
 
-void apply_quotas(const std::filesystem::path& group, MachineSample& sample) {
-  double quota = 0, period = 0;
-  if (std::ifstream(group / "cpu.max") >> quota >> period && quota < period * sample.cores) {
-    sample.cores = quota / period;
-    sample.cpu_used = microseconds(kernel_number(group / "cpu.stat", "usage_usec").value_or(0));
-  }
+void apply_memory_limit(const std::filesystem::path& group, MachineSample& sample) {
   if (const auto limit = kernel_number(group / "memory.max", "")) {
     // Cached files make way when memory is needed.
     const int64_t used = kernel_number(group / "memory.current", "").value_or(0) -
@@ -65,14 +53,11 @@ std::set<int> usable_cpus() {
 MachineSample sample_machine(const std::set<int>& cpus, const std::string& root) {
   MachineSample sample{static_cast<double>(cpus.size()), cpu_used_on(cpus, root),
                        kernel_number(root + "/proc/meminfo", "MemAvailable:").value_or(0) * 1024};
-  std::ifstream groups(root + "/proc/self/cgroup");
-  for (std::string line; std::getline(groups, line);) {
-    if (!line.starts_with("0::/")) continue;
-    std::filesystem::path group = root + "/sys/fs/cgroup";
-    apply_quotas(group, sample);
-    for (const auto& name : std::filesystem::path(line.substr(4)))
-      apply_quotas(group /= name, sample);
+  if (const auto quota = cpu_quota(root); quota && quota->cores < sample.cores) {
+    sample.cores = quota->cores;
+    sample.cpu_used = quota->used.value_or(sample.cpu_used);
   }
+  for (const auto& group : own_control_groups("", root)) apply_memory_limit(group, sample);
   return sample;
 }
 

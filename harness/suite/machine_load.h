@@ -1,5 +1,5 @@
 // How busy this machine is, within the limits of this process: its CPU affinity, and the quotas of
-// its control group (version 2).
+// its control group (for memory, only of version 2).
 #pragma once
 
 #include <cstdint>

@@ -81,6 +81,10 @@ TEST_F(EtcdTarget, TheFlagsFollowItsVersion) {
   EXPECT_THAT(argv_of({{"compaction-batch", "1"}}, layout_of(1), 0), Contains("--experimental-compaction-batch-limit=1"));
   install("3.7.0-rc.1");
   EXPECT_THAT(argv_of({{"compaction-batch", "1"}}, layout_of(1), 0), Contains("--compaction-batch-limit=1"));
+  for (const auto& [version, files] : {std::pair("3.6.9", 1U), {"3.7.0", 0U}}) {
+    install(version);
+    EXPECT_EQ((*etcd_with({{"program", program_}}))->claims().damage.size(), files) << version;
+  }
   install("3.3.25");
   EXPECT_FALSE((*etcd_with({{"program", program_}}))->installation().place(NodePlacement::kThisMachine));
 }
