@@ -152,7 +152,13 @@ Word word_only(const History& history, const std::vector<std::string>& checkers,
   budget.explains = false;
   budget.on_phase = [](CheckPhase) {};
   const Result<Verdict> verdict = check_history(history, checkers, budget);
-  return verdict ? verdict->word() : Word::kUnknown;
+  if (!verdict) return Word::kUnknown;
+  const Verdict* end = verdict->find("end");
+  if (end == nullptr) return verdict->word();
+  Word word = Word::kValid;
+  for (const Verdict& part : verdict->children)
+    if (&part != end) word = std::max(word, part.word());
+  return word;
 }
 
 void confirm_in_time_order(const History& history, const std::vector<std::string>& checkers,

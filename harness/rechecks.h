@@ -9,7 +9,8 @@
 
 namespace assay {
 
-// Without witnesses; unknown if the checkers do not accept the history.
+// Without witnesses, and apart from an early end; unknown if the checkers do not accept the
+// history.
 Word word_only(const History& history, const std::vector<std::string>& checkers, Budget budget);
 
 // For a history whose times contradict its line order: makes the verdict unknown unless the order

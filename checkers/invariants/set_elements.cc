@@ -26,7 +26,7 @@ using linearizable::ValueNumbers;
 struct Totals {
   int64_t present = 0, lost = 0, stale = 0, never_read = 0, failed_but_present = 0;
   int64_t after_last_read = 0;  // acknowledged, absent, and too late to count as lost
-  int64_t in_transit = 0;       // absent from the last read of a truncated history
+  int64_t in_transit = 0;       // absent from the last read of a test that did not finish
 };
 
 class KeyElements {
@@ -35,10 +35,14 @@ class KeyElements {
       : history_(history), model_(model) {
     if (const Value initial = history.header().initial_of(key.key); initial.is_array())
       for (const Value& value : initial.as_array()) element_of(value).known = 0;
+    bool last_read_failed = false;
     for (const uint32_t id : key.ids) {
       const Operation op = history[id];
       if (is_observation(history, op)) reads_.push_back(op);
-      if (op.f() == f::read) continue;
+      if (op.f() == f::read) {
+        last_read_failed = op.type() != OpType::kOk;
+        continue;
+      }
       Element& element = element_of(op.argument());
       element.failed = element.failed && op.type() == OpType::kFail;
       if (op.type() == OpType::kOk) note_known(element, op);
@@ -49,6 +53,9 @@ class KeyElements {
     if (header.raw[kOwnWorkload].is_object() && !claimed::linearizable_reads(header) &&
         !reads_.empty() && !is_marked_final(reads_.front()))
       reads_.clear();
+    lacks_final_read_ =
+        is_truncated(header) || (header.raw[kUnfinished].is_string() && last_read_failed &&
+                                 !reads_.empty() && !is_marked_final(reads_.front()));
     if (model == InvariantModel::kSetFinal && !reads_.empty())
       reads_ = {*std::ranges::max_element(reads_, {}, &Operation::return_position)};
   }
@@ -58,11 +65,10 @@ class KeyElements {
     for (uint32_t rank = 0; rank < reads_.size(); ++rank) take_read(rank, violation);
     const Element* first_lost = nullptr;
     const Totals before = totals;
-    const bool is_cut_off = is_truncated(history_.header());
     for (const Element& element : elements_) {
       const bool missed = element.streak < reads_.size() &&
                           element.known <= reads_[element.streak].invoke_position();
-      if (missed && element.streak == 0 && is_cut_off) {
+      if (missed && element.streak == 0 && lacks_final_read_) {
         ++totals.in_transit;
       } else if (missed && element.streak == 0) {
         ++totals.lost;
@@ -145,6 +151,7 @@ class KeyElements {
 
   const History& history_;
   InvariantModel model_;
+  bool lacks_final_read_ = false;
   ValueNumbers numbers_;
   std::vector<Element> elements_;
   std::vector<Operation> reads_;  // the last to begin comes first
@@ -172,9 +179,9 @@ void add_totals(const Totals& totals, InvariantModel model, Verdict& verdict) {
             " read although the add failed, which this model allows");
   if (totals.in_transit > 0 && verdict.safety != Safety::kInvalid) {
     verdict.safety = Safety::kUnknown;
-    verdict.reason = "the history ends before its final reads: " +
-                     counted(totals.in_transit, "element", "elements") +
-                     " may be lost or only late";
+    verdict.reason =
+        "the history lacks its final reads: " + counted(totals.in_transit, "element", "elements") +
+        " may be lost or only late";
   }
   if (totals.after_last_read == 0) return;
   const std::string late = counted(totals.after_last_read, "add was", "adds were") +

@@ -36,7 +36,9 @@ JepsenFolder::JepsenFolder(const std::string& folder, std::string history, Conve
                              .second_model = run_.second_model,
                              .foreign_model = run_.foreign_model};
   }
-  conventions_.initial_is_unknown = run_.hides_initial && !conventions_.initial;
+  conventions_.initial_is_unknown =
+      !conventions_.initial && (run_.hides_initial || (!conventions_.unfinished.empty() &&
+                                                       run_.model.empty() && !run_.initial));
   if (conventions_.consistency_models.empty())
     conventions_.default_consistency_models = run_.consistency_models;
   if (!conventions_.model && is_model_name(run_.model)) {
@@ -70,10 +72,13 @@ void JepsenFolder::take_ending(const std::string& folder) {
   // Jepsen writes the other files once the last operation has completed.
   const bool has_only_log =
       std::filesystem::path(history_).filename().string().starts_with("jepsen.log");
-  if (!has_only_log || log->ending.ran_to_its_end() || !log->ending.has_begun()) return;
+  if (!has_only_log || log->ending.ran_to_its_end()) return;
+  if (log->has_operations && !log->ending.has_begun()) return;  // an excerpt
   conventions_.is_truncated = true;
   conventions_.has_no_operations = !log->has_operations;
-  if (why.empty()) why = "jepsen.log ends before the test did";
+  if (const std::string& error = log->ending.last_error(); why.empty())
+    why =
+        "jepsen.log ends before the test did" + (error.empty() ? "" : "; its last error: " + error);
   if (!log->has_operations) why = "no operation ran; " + why;
 }
 

@@ -150,6 +150,7 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
       {"client-info-pair.edn", 0, "start-capture"},
       {"decimal-comma.csv", 0, "All 2 operations"},
       {"grouped-thousands.csv", 254, ":3:12: expected an unambiguous number"},
+      {"both-marks.csv", 254, "expected an unambiguous number"},
       {"log-number-vs-text.edn", 1, "only in type", {"-q"}},
       {"vacuous-wrong-advice.edn", 4, "2 acknowledged records were returned by no poll"},
       {"bidi-in-output.jsonl", 1, R"(b\u202ec)"}};
@@ -287,6 +288,35 @@ TEST_F(JepsenStore, AKeyThatDoesNotExistAfterItsWriteIsAViolation) {
   EXPECT_EQ(code_of(write + read("temporarily-unavailable"), {}), 0);
   EXPECT_EQ(code_of(write + read("key-does-not-exist"), {}), 1);
   EXPECT_EQ(code_of(write + read("key-does-not-exist"), {"--null-read", "unknown"}), 0);
+}
+
+TEST_F(JepsenStore, ARunWithoutResultsIsBlamedOnlyForWhatItProves) {
+  const auto call = [](const char* f, const char* argument, const char* type, const char* result) {
+    return fmt::format("INFO jepsen.util: 0 :invoke :{0} {1}\nINFO jepsen.util: 0 :{2} :{0} {3}\n",
+                       f, argument, type, result);
+  };
+  const std::string end = "INFO jepsen.core: Run complete\n",
+                    crash = end + "WARN jepsen.core: Test crashed!\n";
+  const std::string missing = call("add", "1", "ok", "1") + call("read", "nil", "ok", "[]");
+  const std::string taken = call("dequeue", "nil", "ok", "1");
+  const std::string fault =
+      "INFO jepsen.util: :nemesis :invoke :read nil\nWARN jepsen.core: Process :nemesis crashed\n";
+  const std::pair<std::string, int> logs[] = {
+      {missing + crash, 1},
+      {missing + call("read", "nil", "fail", "nil") + crash, 2},
+      {call("read", "nil", "ok", "0"), 2},
+      {fault + fault + missing + end, 1},
+      {call("read", "nil", "ok", "nil") +
+           "INFO jepsen.util: 0 :invoke :read nil\nINFO jepsen.util: 0 :ok :read ni",
+       2},
+      {"{:model #knossos.model.UnorderedQueue{:pending #{}}}\n" + call("enqueue", "1", "ok", "1") +
+           taken + taken + end,
+       1}};
+  for (const auto& [log, code] : logs) {
+    std::ofstream(scratch_.path() + "/jepsen.log") << "INFO jepsen.core: Running test:\n" << log;
+    const Ended ended = check_with(scratch_.path());
+    EXPECT_EQ(ended.code, code) << log << ended.out << ended.err;
+  }
 }
 
 TEST_F(JepsenStore, AFolderWithoutRunsIsToldWhichFilesWereLookedFor) {

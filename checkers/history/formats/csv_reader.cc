@@ -110,7 +110,7 @@ class CsvReader {
   Result<void> finish() {
     if (!row_.empty()) return error(open_quote_, "expected a closing quote, found none");
     if (fields_.empty() && !titles_.empty()) return no_field_names();
-    if (auto clear = point_.finish(intake_.collector()); !clear) return clear;
+    if (auto clear = point_.finish(intake_.collector()); !clear && points_may_group_) return clear;
     return comma_.finish(intake_.collector());
   }
 
@@ -226,10 +226,15 @@ class CsvReader {
     return {};
   }
 
-  // Locales with a decimal comma separate cells with semicolons.
+  // Locales with a decimal comma separate cells with semicolons. A program that prints three
+  // decimals does so in every time.
   void take_number(ColumnContent content, CsvCell& cell) {
-    if (content != ColumnContent::kText && separator_ == ';')
+    if (separator_ == ';' ? content != ColumnContent::kText
+                          : content == ColumnContent::kTimes && separator_ != ',')
       point_.note(cell.text, place(cell.column));
+    points_may_group_ |=
+        separator_ == ';' || (content == ColumnContent::kTimes &&
+                              cell.text.find('.') == std::string::npos && cell.text.size() > 2);
     if (content == ColumnContent::kTimes && comma_.note(cell.text, place(cell.column)))
       std::ranges::replace(cell.text, ',', '.');
   }
@@ -255,6 +260,7 @@ class CsvReader {
   char separator_ = ',';
   std::vector<Symbol> fields_;
   std::vector<ColumnContent> contents_;
+  bool points_may_group_ = false;
   DecimalMark point_{'.'}, comma_{','};
   std::vector<CsvCell> cells_;
   std::vector<Title> titles_;

@@ -214,7 +214,8 @@ TEST(ForeignFields, ALoggedCrashAccountsForAMissingCompletion) {
   const auto log = [](int crashed) {
     return fmt::format(
         "INFO jepsen.util: 0\t:invoke\t:write\t1\nWARN jepsen.core: Process {} crashed\n"
-        "java.lang.NullPointerException\nINFO jepsen.util: 1\t:invoke\t:read\tnil\n",
+        "java.lang.NullPointerException\nINFO jepsen.db: up\nstray text\n"
+        "INFO jepsen.util: 1\t:invoke\t:read\tnil\n",
         crashed);
   };
   EXPECT_EQ(events_in(log(0)), "0 invoke write 1; 1 invoke read null");

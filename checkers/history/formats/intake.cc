@@ -215,12 +215,14 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   return history;
 }
 
-bool holds_second_record(std::string_view text) {
+bool Intake::holds_second_record(std::string_view text) const {
   const auto occurs_twice = [text](std::string_view word) {
     const size_t first = text.find(word);
     return first != std::string_view::npos && text.rfind(word) != first;
   };
-  return occurs_twice("\"process\"") || occurs_twice("\"f\"") || occurs_twice("\"value\"");
+  // Under Assay's header, every record has a process, and values nest.
+  return occurs_twice("\"process\"") ||
+         (!trusted_ && (occurs_twice("\"f\"") || occurs_twice("\"value\"")));
 }
 
 }  // namespace assay

@@ -15,10 +15,12 @@ class JepsenEnding {
   bool ran_to_its_end() const { return ran_to_its_end_; }  // the analysis may still have failed
   // The crash or the signal that ended it; empty if the log shows neither.
   std::string cause() const;
+  const std::string& last_error() const { return last_error_; }
 
  private:
   bool has_begun_ = false, ran_to_its_end_ = false, was_signalled_ = false;
   std::optional<std::string> exception_;
+  std::string last_error_;
 };
 
 }  // namespace assay

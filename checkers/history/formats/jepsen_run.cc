@@ -177,6 +177,11 @@ void choose_model(const TestMap& test, const Value& results, std::string_view te
     run.has_independent_keys = known->first == "lin-kv";
     return;
   }
+  if (record_class(test["model"]).ends_with(".UnorderedQueue") &&
+      !has_result_key(results, "recovered")) {
+    run.model = "queue";
+    run.model_source = "the model in jepsen.log";
+  }
   for (const auto& [key, model] : kResultModels) {
     if (!has_result_key(results, key)) continue;
     run.model = model;

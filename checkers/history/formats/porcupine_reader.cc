@@ -110,6 +110,7 @@ class LogReader {
   bool in_test_map_ = false;
   bool in_warning_ = false;  // its exception may have any text, over several lines
   JepsenEnding ending_;
+  std::optional<Value> open_fault_;  // its f
   size_t foreign_ = 0;
   size_t first_foreign_ = 0;
   std::string foreign_text_;  // the start of that line, quoted
@@ -172,6 +173,8 @@ Result<void> LogReader::skip(std::string_view text) {
     return error(place(1), "expected process, :type, :f and value, found " + edn_quoted(text));
   if (const auto crashed = crashed_process(text); crashed && open_.contains(*crashed))
     open_[*crashed].line = SIZE_MAX;  // its completion is not missing
+  if (open_fault_ && text.ends_with("Process :nemesis crashed"))  // it logs no completion
+    if (auto ended = operation({"nemesis", "info", *open_fault_, Value(), "crashed"}, {place(1)}); !ended) return ended;
   const bool follows_skipped = std::exchange(last_skipped_, feed_.number()) + 1 == feed_.number();
   ending_.note(text);
   const bool is_known = is_other_message(text, follows_skipped);
@@ -200,6 +203,8 @@ Result<void> LogReader::columns(std::string_view text, size_t start) {
   }
   const size_t end = start + input.offset(), rest = text.find_first_not_of(" \t", end);
   in_error_ = rest != text.npos;
+  if (!in_error_ && !feed_.is_whole() && std::string_view("ni").starts_with(text.substr(text.find_last_of(" \t") + 1)) && text.size() == end)
+    return error(places.back(), "expected a value, found the start of nil");
   if (!in_error_) return operation(std::move(columns), places);
 
   const bool has_error = columns[1] == Value("fail") || columns[1] == Value("info");
@@ -217,6 +222,7 @@ Result<void> LogReader::operation(std::vector<Value> columns, const std::vector<
   static const Symbol kNames[] = {Symbol("process"), Symbol("type"), Symbol("f"), Symbol("value"),
                                   Symbol("error")};
   const Value value = columns[3];
+  if (columns[0] == Value("nemesis")) open_fault_ = open_fault_ == columns[2] ? std::nullopt : std::optional(columns[2]);
   if (columns[0].is_int() && columns[1] == Value("invoke")) {
     open_[columns[0].as_int()] = {value, feed_.number()};
   } else if (columns[0].is_int()) {

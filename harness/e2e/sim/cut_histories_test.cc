@@ -6,6 +6,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/header_member.h"
 #include "checkers/history/rng.h"
+#include "checkers/history/test_history.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/models/registry.h"
 #include "harness/e2e/sim/testing_simulation.h"
@@ -129,7 +130,9 @@ class CutHistories : public SimulationTest {
       // Every other cut is near the final reads.
       const size_t end =
           text.size() - rng.below((text.size() - text.find('\n')) / (cut % 2 == 0 ? 1 : 20));
-      ASSERT_LT(word_of(*parse_history(text.substr(0, end))), Word::kBlocked) << "at byte " << end;
+      const auto history = parse_history(text.substr(0, end));
+      ASSERT_TRUE(history.ok()) << history.error().message;
+      ASSERT_LT(word_of(*history), Word::kBlocked) << "at byte " << end;
     }
   }
 
@@ -153,6 +156,20 @@ TEST_F(CutHistories, ShowNoViolationToAnyModelOrChecker) {
        {"register", "churn", "watch", "api", "bank", "set", "counter", "aba", "append",
         "list-append", "controller", "field-ownership", "unique-names", "lock-with-fencing"})
     cut_a_run("--backend sim --nodes 3 --time-limit 5s --workload " + workload, rng);
+  // No simulated store has these.
+  for (
+      const auto& [script, header] :
+      {std::pair("0 invoke write k 1\n0 ok write k 1\n1 invoke read k\n1 ok read k 1",
+                 R"({"checkers":["sequential"],"claims":{"read":"sequential"}})"),
+       {"0 invoke generate null\n0 ok generate 1\n1 invoke generate null\n1 ok generate 2",
+        R"({"checkers":["workload"],"model":"unique-ids","own_workload":{"name":"ids","checker":"unique-ids"}})"},
+       {"0 invoke lease-grant p {\"ttl_ms\":500}\n0 ok lease-grant p {\"id\":\"7\",\"ttl_ms\":500}",
+        R"({"checkers":["lease"]})"}}) {
+    const History history = history_of(script, header);
+    const auto verdict = check_history(history, {}, {});
+    ASSERT_TRUE(verdict.ok()) << verdict.error().message;
+    expect_clean_stops(history, *verdict);
+  }
   for (const Checker* checker : all_checkers())
     EXPECT_TRUE(stopped_.contains(std::string(checker->name()))) << checker->name();
 }
