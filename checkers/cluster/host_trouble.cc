@@ -25,7 +25,7 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
     if (stall.end >= from && stall.begin <= to)
       return fmt::format("host stalled {} at {}", format_duration(stall.end - stall.begin),
                          format_point(stall.begin));
-  int64_t load = 0, idle = 0, throttled = 0, nodes_cpu = 0, lines = 0;
+  int64_t load = 0, idle = 0, starved = 0, lines = 0;
   Nanos fsync;
   for (const Observation& observation : history.observations()) {
     const Op& line = observation.op;
@@ -39,13 +39,11 @@ std::string host_trouble(const History& history, Nanos from, Nanos to, Nanos pau
     load += std::clamp<int64_t>(line.value.int_or("load_percent", 0), 0, INT32_MAX);
     load -= std::clamp<int64_t>(line.value.int_or("nodes_load_percent", 0), 0, INT32_MAX);
     idle += std::clamp<int64_t>(line.value.int_or("idle_percent", 0), 0, 100);
-    throttled += std::clamp<int64_t>(line.value.int_or("throttled_percent", 0), 0, 100);
-    nodes_cpu += std::clamp<int64_t>(line.value.int_or("nodes_cpu_percent", 0), 0, INT32_MAX);
+    starved += line.value.int_or("throttled_percent", 0) >= kThrottledPercent &&
+               line.value.int_or("nodes_cpu_percent", 0) <= kStarvedCpuPercent;
     ++lines;
   }
-  if (lines > 0 && throttled >= kThrottledPercent * lines &&
-      nodes_cpu <= kStarvedCpuPercent * lines)
-    return fmt::format("a CPU quota left the nodes {}% of a core", nodes_cpu / lines);
+  if (starved * 2 > lines) return "a CPU quota left the nodes at most half a core";
   if (lines == 0 || load / lines < kOverloadPercent || idle > kIdlePercentMax * lines) return "";
   return fmt::format("the host was overloaded, with {} runnable threads per core",
                      load / lines / 100);
