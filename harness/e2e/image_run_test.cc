@@ -158,7 +158,7 @@ TEST_F(ImageRun, APinnedImageWithTheHabitsOfOfficialOnesLosesPower) {
   std::ofstream(path("etcd-image.json")) << R"({"name": "official", "image": ")" << reference << "@"
                                          << text_of_file(path("digest")) << R"(",
     "args": ["{client_port}", "{peer_port}", "{peers:{node}=http://{node}:{peer_port}}", "{folder}"],
-    "data": ["/var/lib/etcd"], "client": {"protocol": "etcd-grpc"},
+    "data": ["/var/lib/etcd"], "logs": ["own.log"], "client": {"protocol": "etcd-grpc"},
     "claims": {"read": "linearizable", "durable": "sync", "election_timeout_min": "500ms"}})";
   const Ended ended = run(power_loss({"--nodes", "3"}));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;

@@ -220,6 +220,9 @@ TEST(LocalNode, NoAgentAndNoDaemonInheritsThePipesOfAnAgent) {
     agents.emplace_back(node.agent_pid(), pipes_of(node.agent_pid()));
     EXPECT_EQ(agents.back().second.size(), 2u);
     daemons.push_back(stage.start_shell(node, "exec sleep 1000"));
+    const std::set<std::string> output = pipes_of(daemons.back());
+    ASSERT_EQ(output.size(), 1u);
+    EXPECT_TRUE(agents.back().second.insert(*output.begin()).second);
   }
   std::set<std::string> all;
   for (const auto& [pid, pipes] : agents) {
@@ -227,7 +230,6 @@ TEST(LocalNode, NoAgentAndNoDaemonInheritsThePipesOfAnAgent) {
     for (const std::string& pipe : pipes)
       EXPECT_TRUE(all.insert(pipe).second) << pipe << " is shared";
   }
-  for (pid_t daemon : daemons) EXPECT_TRUE(pipes_of(daemon).empty());
 }
 
 TEST(LocalNode, EndsEverythingWhenTheDriverLetsGo) {
