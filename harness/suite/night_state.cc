@@ -54,10 +54,6 @@ CoveredSpaces covered_in(const Certificate& night) {
 
 }  // namespace
 
-std::map<std::string, int64_t> NightState::situations() const {
-  return CoveredSpaces(coverage)[kSituations];
-}
-
 std::map<std::string, int64_t> NightState::test_cases() const {
   return CoveredSpaces(coverage)[kTestCases];
 }

@@ -19,7 +19,6 @@ struct NightState {
   CoveredSpaces coverage;
   std::vector<Failure> failures;  // the most recently seen first
 
-  std::map<std::string, int64_t> situations() const;  // -> times reached
   std::map<std::string, int64_t> test_cases() const;  // id in the first round -> nights that ran it
 
   // `given` are the settings of the command line, which each night brings itself.

@@ -7,8 +7,7 @@ namespace assay {
 
 class Steering {
  public:
-  explicit Steering(const NightState& earlier)
-      : situations_(earlier.situations()), spaces_(earlier.coverage) {}
+  explicit Steering(const NightState& earlier) : spaces_(earlier.coverage) {}
 
   void learn(const CertificateCell& record);
   // `first` is the test case's record from the first round, or null.
@@ -17,7 +16,7 @@ class Steering {
  private:
   std::vector<std::string> least_reached(const CertificateCell& first) const;
 
-  std::map<std::string, int64_t> situations_;  // -> times reached
+  std::map<std::string, int64_t> situations_;  // -> times reached in this suite
   CoveredSpaces spaces_;
 };
 

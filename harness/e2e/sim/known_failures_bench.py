@@ -2,7 +2,7 @@
 """known_failures_bench.py ASSAY PROFILE BUG...: how well a proposed entry holds, in the simulator.
 
 For each planted bug that the first night finds, ten more nights run with the proposed entry and
-should exit 0. Then the next bug with another symptom takes its place, and should fail the night.
+should exit 0. Then the next bug with another symptom joins it, and should fail the night.
 """
 import json
 import os
@@ -40,8 +40,8 @@ def main() -> None:
             later = list(pool.map(lambda seed: night(bug, seed, entry), range(2, 12)))
             others = [one for one in found[index:] + found if not first[one][1] & symptoms]
             print(bug, "".join(str(code) for code, _, _ in later),
-                  *(f"{one}: {night(one, 1, entry)[0]}" for one in others[:1]), entry,
-                  "new:", sorted(name for _, names, _ in later for name in names), flush=True)
+                  *(f"+{one}: {night(f'{bug}+{one}', 1, entry)[0]}" for one in others[:1]),
+                  entry, "new:", sorted(name for _, names, _ in later for name in names), flush=True)
 
 
 main()
