@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
+#include <regex>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
@@ -10,6 +11,8 @@
 
 namespace assay {
 namespace {
+
+constexpr const char* kDefiniteAtCommit = "definite-at-commit";
 
 // An argument of a client script. The first value is the default.
 struct ScriptChoice {
@@ -24,7 +27,7 @@ struct ScriptProtocol {
   std::vector<std::string> command;   // the script, relative to the shipped targets, and its start
   std::vector<ScriptChoice> choices;  // follow in this order
   std::vector<SettingInfo> identifiers;  // of SQL; follow as --NAME=VALUE
-  std::vector<SettingInfo> code_lists;   // likewise
+  std::string error_code;  // of SQL: a regular expression for those that a server can send
   std::string default_user;
   // What its driver can do to check a certificate. The rest is refused, not silently left out.
   bool trusts_system_cas = true;
@@ -41,15 +44,21 @@ Result<std::unique_ptr<exec::Connector>> script_connector(const ScriptProtocol& 
   argv.insert(argv.end(), script.command.begin() + 1, script.command.end());
   for (const ScriptChoice& choice : script.choices)
     argv.push_back(reader.one_of(choice.name, choice.values));
-  const auto add_flag = [&](const SettingInfo& flag, char mark) {
-    const std::string text = reader.text(flag.name);
-    const auto allowed = [&](unsigned char c) { return std::isalnum(c) != 0 || c == mark; };
-    if (text.empty() || !std::ranges::all_of(text, allowed))
-      reader.expected(flag.name, fmt::format("letters, digits and {}", mark));
-    argv.push_back(fmt::format("--{}={}", flag.name, text));
-  };
-  for (const SettingInfo& flag : script.identifiers) add_flag(flag, '_');
-  for (const SettingInfo& flag : script.code_lists) add_flag(flag, ',');
+  for (const SettingInfo& flag : script.identifiers) {
+    const std::string name = reader.text(flag.name);
+    const auto allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+    if (name.empty() || !std::ranges::all_of(name, allowed))
+      reader.expected(flag.name, "letters, digits and _");
+    argv.push_back(fmt::format("--{}={}", flag.name, name));
+  }
+  if (!script.error_code.empty()) {
+    const std::string codes = reader.text(kDefiniteAtCommit);
+    if (!std::regex_match(
+            codes, std::regex(fmt::format("default|none|{0}(,{0}){{0,20}}", script.error_code))))
+      reader.expected(kDefiniteAtCommit,
+                      "default, none, or the server's error codes with commas and no spaces");
+    argv.push_back(fmt::format("--{}={}", kDefiniteAtCommit, codes));
+  }
   if (credentials->tls && !script.trusts_system_cas && reader.text("cacert").empty())
     reader.expected("cacert", "a PEM file, which this protocol needs for TLS");
   if (!script.checks_server_name && !credentials->server_name.empty())
@@ -70,8 +79,9 @@ exec::ClientProtocol script_protocol(const ScriptProtocol& script) {
   exec::ClientProtocol protocol{script.name, script.ops, credential_options(script.default_user)};
   for (const ScriptChoice& choice : script.choices)
     protocol.options.push_back({choice.name, choice.values.front()});
-  for (const auto* flags : {&script.identifiers, &script.code_lists})
-    protocol.options.insert(protocol.options.end(), flags->begin(), flags->end());
+  protocol.options.insert(protocol.options.end(), script.identifiers.begin(),
+                          script.identifiers.end());
+  if (!script.error_code.empty()) protocol.options.push_back({kDefiniteAtCommit, "default"});
   protocol.options.push_back({"python", "/usr/bin/python3"});
   protocol.make = [script](const auto& context) { return script_connector(script, context); };
   return protocol;
@@ -86,7 +96,7 @@ ScriptProtocol postgres_script() {
                        {"serializable", "repeatable-read", "read-committed", "read-uncommitted"}},
                       {"reads", {"primary", "replica"}}},
           .identifiers = {{"database", "postgres"}, {"table", "assay"}},
-          .code_lists = {{"definite-at-commit", "default"}},
+          .error_code = "[0-9A-Z]{5}",
           .default_user = "postgres",
           .trusts_system_cas = false};
 }
@@ -96,6 +106,7 @@ ScriptProtocol mysql_script() {
   script.name = "mysql";
   script.command.back() = "mariadb";
   script.identifiers.front().fallback = "assay";
+  script.error_code = "[13-9][0-9]{3}";  // 2000 to 2999 come from the client library
   script.default_user = "root";
   script.checks_server_name = false;
   return script;
