@@ -73,7 +73,9 @@ TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
   const Value fixed = night(0, "d", "--state s.json").json();
   EXPECT_EQ(fixed["clauses"].as_array()[0]["operations"],
             night(0, "e", "").json()["clauses"].as_array()[0]["operations"]);
-  expect_exit(0, "verify --expect valid nights/d");
+  expect_exit(0, "verify --expect valid --profile ./p.json nights/d");
+  write("p.json", R"({"extends": "release"})");
+  expect_exit(5, "verify --profile ./p.json nights/d");
 }
 
 TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
@@ -81,6 +83,7 @@ TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
   night(4, "a", "--shard 1/2 --state s.json");
   night(4, "b", "--shard 2/2 --state s.json");
   expect_exit(0, fmt::format("merge {} {} --state s.json -o m", folder("a"), folder("b")));
+  expect_exit(0, "verify --profile p.json m");
   EXPECT_EQ(text_of_file(path("s.json.damaged")), "{");
   EXPECT_THAT(night(0, "c", "--state s.json").err, HasSubstr("test cases: 5 in all nights, 0 new"));
 }

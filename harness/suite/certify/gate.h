@@ -15,8 +15,10 @@ struct ReleaseGate {
   std::vector<std::string> programs, images;  // each must be among the certified ones
 };
 
-// A line for each demand that is not met. An error if a program or an image cannot be read.
+// A line for each demand that is not met. An error if the profile, a program or an image cannot be
+// read.
 Result<std::vector<std::string>> unmet_demands(const ReleaseGate& gate,
-                                               const Certificate& certificate);
+                                               const Certificate& certificate,
+                                               const std::string& folder);
 
 }  // namespace assay

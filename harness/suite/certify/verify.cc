@@ -269,7 +269,7 @@ ExitCode verify_certificate(const std::string& path, const ReleaseGate& gate, Co
   const std::string folder = is_folder ? path : fs::absolute(path).parent_path().string();
   const auto document = read_document(file, "certificate");
   const auto certificate = document ? certificate_from_value(*document, file) : document.error();
-  const auto unmet = certificate ? unmet_demands(gate, *certificate) : certificate.error();
+  const auto unmet = certificate ? unmet_demands(gate, *certificate, folder) : certificate.error();
   if (!unmet) {
     console.error(unmet.error().message);
     return exit_code(unmet.error());
