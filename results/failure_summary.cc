@@ -68,7 +68,7 @@ std::string failures_text(const FailureSummary& summary) {
       add(fmt::format("  {}, first: {}", report::counted(std::ssize(runs), "run", "runs"),
                       runs.front().name));
     if (status != FailureStatus::kNew) add("  reason: " + entry.reason);
-    if (!proposal.empty()) add("for --known-failures, if this is one bug: " + proposal);
+    if (!proposal.empty()) add("for --known-failures, if this is one bug: [" + proposal + "]");
     if (!entry.expires.empty()) add("  last day: " + entry.expires);
     if (!covered.empty()) add("  " + coarse_entry_warning(group));
   }

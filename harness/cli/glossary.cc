@@ -17,7 +17,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "client that reports fail for an operation that took effect can also cause this, so\n"
        "check the failed operations in the witness first.\n"
        "Next: open report.html, or measure how often it recurs with\n"
-       "`assay rerun RUN --times 20`.\n"},
+       "`assay rerun --reproduce RUN --times 20`.\n"},
       {"fingerprint",
        {"known failure"},
        "A fingerprint names the symptom of a failure without keys, nodes or times, such as\n"

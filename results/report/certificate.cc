@@ -105,7 +105,7 @@ std::string failures_html(const Certificate& certificate) {
                     cell(text_html(entry.fingerprint)) + cell(failure_status_name(status)) +
                         number_cell(grouped(std::ssize(runs))) + element("td", "note", fmt::to_string(fmt::join(notes, "; "))));
     if (!proposal.empty())
-      rows += R"(<tr><td colspan="4" class="note">For --known-failures, if this is one bug: )" + element("code", "", escape(proposal)) + "</td></tr>";
+      rows += R"(<tr><td colspan="4" class="note">For --known-failures, if this is one bug: )" + element("code", "", escape("[" + proposal + "]")) + "</td></tr>";
   }
   return element("table", "", rows);
 }

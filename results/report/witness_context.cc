@@ -4,6 +4,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <map>
 #include <set>
+#include <sstream>
 
 #include "checkers/history/formatting.h"
 #include "results/report/fault_reach.h"
@@ -92,25 +93,41 @@ std::optional<Operation> wrong_operation(const History& history, const Found& wi
 
 void read_witness_log(const std::string& folder, const History& history, const Verdict& verdict,
                       RunInfo& info) {
-  constexpr size_t kLinesRead = 5000, kLinesKept = 2;
-  constexpr std::string_view kOfState[] = {"restor",  "install",  "recover", "replay",
-                                           "truncat", "rollback", "corrupt", "resync"};
+  constexpr size_t kLinesRead = 5000, kLinesKept = 3;
   const Found witness = find_witness(verdict);
   const auto wrong = wrong_operation(history, witness);
   if (!wrong) return;
-  const std::string node(answering_node(*wrong));
-  if (std::ranges::count(history.header().nodes, node) == 0) return;
-  auto log = read_node_log(fmt::format("{}/nodes/{}/node.log", folder, node), node,
-                           start_of_context(history, witness, *wrong), wrong->return_time(),
-                           kLinesRead, LogPart::kEnd);
-  if (!log) return;
-  std::erase_if(log->lines, [&](const StampedLine& line) {
-    return std::ranges::none_of(kOfState,
-                                [&](auto word) { return boost::icontains(line.text, word); });
-  });
-  if (log->lines.size() > kLinesKept)
-    log->lines.erase(log->lines.begin(), log->lines.end() - kLinesKept);
-  info.witness_log = std::move(*log);
+  // The answering node may only have forwarded the request.
+  std::vector<std::string> nodes = history.header().nodes;
+  std::ranges::stable_sort(nodes, {},
+                           [&](const auto& node) { return node != answering_node(*wrong); });
+  std::vector<StampedLine> kept;
+  for (const std::string& node : nodes) {
+    const auto log = read_node_log(fmt::format("{}/nodes/{}/node.log", folder, node), node,
+                                   start_of_context(history, witness, *wrong), wrong->return_time(),
+                                   kLinesRead, LogPart::kEnd);
+    if (!log) continue;
+    const auto last = std::find_if(log->lines.rbegin(), log->lines.rend(),
+                                   [](const auto& line) { return is_about_state(line.text); });
+    if (last != log->lines.rend()) kept.push_back({last->time, node + ": " + last->text});
+    if (kept.size() == kLinesKept) break;
+  }
+  std::ranges::stable_sort(kept, {}, &StampedLine::time);
+  info.witness_log.lines = std::move(kept);
+}
+
+bool is_about_state(const std::string& line) {
+  constexpr std::string_view kStems[] = {"restor",  "install",  "recover", "replay",
+                                         "truncat", "rollback", "corrupt", "resync"};
+  std::istringstream words(line);
+  for (std::string word; words >> word;) {
+    if (boost::iequals(word, "no") || boost::iequals(word, "nothing")) return false;
+    const bool is_path = std::ranges::count(word, '/') > 1;
+    if (!is_path &&
+        std::ranges::any_of(kStems, [&](auto stem) { return boost::icontains(word, stem); }))
+      return true;
+  }
+  return false;
 }
 
 std::string extent_of_wrong_read(const History& history, const Operation& wrong) {
@@ -164,8 +181,8 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
   rows.emplace_back(kExtentRow, extent_of_wrong_read(report.history, *wrong));
   const NodeLog& log = report.info.witness_log;
   for (const StampedLine& line : log.lines)
-    rows.emplace_back(kNodeLogRow, fmt::format("{} {}: {}", point_text(line.time, 2), log.node,
-                                               shortened(line.text, 140)));
+    rows.emplace_back(kNodeLogRow,
+                      fmt::format("{} {}", point_text(line.time, 2), shortened(line.text, 140)));
   std::erase_if(rows, [](const auto& row) { return row.second.empty(); });
   return rows;
 }

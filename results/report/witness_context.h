@@ -17,9 +17,11 @@ inline constexpr std::string_view kMeanwhileRow = "meanwhile", kExtentRow = "wro
 // The operation in which the violation shows. Nothing for a cycle, where none is to blame alone.
 std::optional<Operation> wrong_operation(const History& history, const Found& witness);
 
-// Fills info.witness_log from the run folder: what the answering node logged of its state.
+// Fills info.witness_log from the run folder: what nodes last logged of their state, each
+// line beginning with its node.
 void read_witness_log(const std::string& folder, const History& history, const Verdict& verdict,
                       RunInfo& info);
+bool is_about_state(const std::string& line);
 
 // Which nodes returned the value of a wrong read, and for how long.
 std::string extent_of_wrong_read(const History& history, const Operation& wrong);

@@ -42,5 +42,11 @@ TEST(WitnessContext, LaterReadsTellTheKindOfDamage) {
               EndsWith("until the next write, and no node returned another"));
 }
 
+TEST(WitnessContext, PathsAndDenialsAreNoEventsOfTheState) {
+  EXPECT_TRUE(is_about_state("raft: Installed remote snapshot"));
+  EXPECT_FALSE(is_about_state("creating snapshot: path=/runs/restore/1"));
+  EXPECT_FALSE(is_about_state("no logs to truncate"));
+}
+
 }  // namespace
 }  // namespace assay::report::witness_context_test
