@@ -41,7 +41,8 @@ def main() -> None:
             others = [one for one in found[index:] + found if not first[one][1] & symptoms]
             print(bug, "".join(str(code) for code, _, _ in later),
                   *(f"+{one}: {night(f'{bug}+{one}', 1, entry)[0]}" for one in others[:1]),
-                  entry, "new:", sorted(name for _, names, _ in later for name in names), flush=True)
+                  entry, "new:", sorted(name for _, names, _ in later for name in names),
+                  flush=True)
 
 
 main()
