@@ -45,12 +45,12 @@ struct PollResults {
 
 struct LogEvents {
   Symbol key;
-  uint32_t rewind = kNoOperation;  // the first assignment that seeks to its beginning
   // Deques, because a vector needs three times its size while it grows.
   std::deque<LogRecord> records;  // all that were appended or read
   std::deque<Poll> polls;         // successful ones
   std::deque<Placement> polled;
   linearizable::ValueNumbers numbers;  // of records
+  uint32_t rewind = kNoOperation;      // the first assignment that seeks to its beginning
 
   PollResults results_of(const Poll& poll) const {
     const auto first = polled.begin() + poll.first;
@@ -63,9 +63,9 @@ enum class LogForm : uint8_t { kAssay, kKafka };
 struct Logs {
   LogForm form = LogForm::kAssay;
   bool has_final_polls = false;  // failed ones count too
+  std::vector<LogEvents> logs;
   bool polled_after_append = false;
   int64_t transactions = 0;  // operations with several steps
-  std::vector<LogEvents> logs;
 };
 
 // The form that the operations show; nothing if they are not about logs.

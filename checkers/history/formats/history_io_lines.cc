@@ -56,7 +56,7 @@ Result<void> LineReader::parse(std::string_view text) {
   Value value;
   JsonColumns columns;
   if (const auto wrong = parse_json(text, value, &columns)) {
-    if (feed_.is_whole() || !wrong->at_end || !intake_.has_content() || intake_.holds_second_record(text))
+    if (feed_.is_whole() || !wrong->at_end || !intake_.has_content() || intake_.is_damaged(text))
       return error(wrong->column, wrong->message());
     intake_.collector().warn_torn(
         feed_.number(), "is truncated after " + std::to_string(text.size()) + " bytes and was dropped");

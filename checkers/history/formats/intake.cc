@@ -17,6 +17,10 @@ namespace {
 
 constexpr size_t kHeldLinesMax = 256;
 
+bool occurs_twice(std::string_view word, std::string_view text) {
+  return text.find(word) != text.rfind(word);
+}
+
 // Seconds, unless the number is too large for that: then it counts smaller units since 1970.
 int64_t unit_of_fractional_time(int64_t whole) {
   int64_t unit = seconds(1).count;
@@ -215,14 +219,15 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   return history;
 }
 
-bool Intake::holds_second_record(std::string_view text) const {
-  const auto occurs_twice = [text](std::string_view word) {
-    const size_t first = text.find(word);
-    return first != std::string_view::npos && text.rfind(word) != first;
-  };
-  // Under Assay's header, every record has a process, and values nest.
-  return occurs_twice("\"process\"") ||
-         (!trusted_ && (occurs_twice("\"f\"") || occurs_twice("\"value\"")));
+// Under Assay's header, every record has a process, and values nest.
+bool Intake::is_damaged(std::string_view unfinished_record) const {
+  return trusted_ ? occurs_twice("\"process\"", unfinished_record)
+                  : holds_second_record(unfinished_record);
+}
+
+bool holds_second_record(std::string_view text) {
+  return occurs_twice("\"process\"", text) || occurs_twice("\"f\"", text) ||
+         occurs_twice("\"value\"", text);
 }
 
 }  // namespace assay

@@ -36,9 +36,8 @@ class Intake {
   Result<void> add_record(const Value& record, const JsonColumns& columns,
                           const PlaceOfColumn& place);
 
-  // Whether the text of an unfinished record holds the start of another. It is then damage in the
-  // middle of a file, not a torn final record.
-  bool holds_second_record(std::string_view text) const;
+  // holds_second_record(), but for this file's spelling.
+  bool is_damaged(std::string_view unfinished_record) const;
 
   // See unfinished.h. With a cause, the history may be empty.
   void ended_early(std::string cause, bool is_truncated);
@@ -80,5 +79,9 @@ class Intake {
   std::vector<ForeignLine> lines_;
   std::unordered_map<int64_t, Symbol> renamed_;  // the f of open transactions, by process
 };
+
+// Whether the text of an unfinished record holds the start of another. It is then damage in the
+// middle of a file, not a torn final record.
+bool holds_second_record(std::string_view text);
 
 }  // namespace assay

@@ -21,10 +21,8 @@ struct JepsenVerdict {
 };
 
 struct JepsenRun {
-  std::string model;          // Assay's name for it; empty: the folder does not say
-  std::string model_source;   // for people: "the workload in jepsen.log"
-  std::string second_model;   // of another checker that the test ran too
-  std::string foreign_model;  // the class of a Knossos model that Assay does not have
+  std::string model;         // Assay's name for it; empty: the folder does not say
+  std::string model_source;  // for people: "the workload in jepsen.log"
   bool has_independent_keys = false;
   std::optional<Value> initial;
   bool hides_initial = false;  // the test gave Knossos an initial value, and no file has it
@@ -33,6 +31,8 @@ struct JepsenRun {
   bool negative_balances = false;
   std::optional<JepsenVerdict> verdict;
   std::vector<std::string> warnings;
+  std::string second_model;   // of another checker that the test ran too
+  std::string foreign_model;  // the class of a Knossos model that Assay does not have
 };
 
 // Whatever is missing or unreadable is left out.

@@ -108,7 +108,7 @@ class JsonReader {
     JsonColumns columns;
     const auto wrong = parse_json(text_, value, &columns);
     if (!wrong) return intake_.add_record(value, columns, place);
-    if (wrong->at_end && intake_.holds_second_record(text_))
+    if (wrong->at_end && intake_.is_damaged(text_))
       return collector.error(start, "expected the end of this object, found the next operation");
     if (!wrong->at_end || input_.peek() != TextInput::kEnd || !intake_.has_content())
       return collector.error(place(wrong->column), wrong->message());
