@@ -145,7 +145,7 @@ TEST(Spec, TheSchemaNamesExactlyWhatIsRead) {
   for (const auto& [name, unused] : (*schema)["properties"].as_object()) {
     in_schema.insert(std::string(name.text()));
   }
-  for (const char* no_option : {"$schema", "format", "version", "run", "thresholds", "script"}) {
+  for (const char* no_option : {"$schema", "format", "version", "run", "thresholds", "script", "covered"}) {
     EXPECT_EQ(in_schema.erase(no_option), 1u) << no_option;
   }
   std::set<std::string> read;

@@ -98,10 +98,10 @@ TEST_F(Nights, OneCaseIsNoCertificateOfItsProfile) {
 TEST_F(Nights, TwoPlantedBugsShowSideBySide) {
   const std::string failures = night(1, "a",
                                      "--set sim.invariants=false --set "
-                                     "sim.bug=read-before-apply+guard-checked-before-proposal")
+                                     "sim.bug=watch-progress-ahead+guard-checked-before-proposal")
                                    .json()["failures"]
                                    .to_json();
-  EXPECT_THAT(failures, testing::AllOf(HasSubstr("stale-read"), HasSubstr("lost-update")));
+  EXPECT_THAT(failures, testing::AllOf(HasSubstr("watch/bookmarkable"), HasSubstr("lost-update")));
   night(254, "b", "--set sim.bug=read-before-apply+");
 }
 

@@ -234,7 +234,7 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
               StartsWith("s.json:1:1: expected a member \"start\", found none"));
   EXPECT_THAT(error_of("[]").message, StartsWith("s.json:1:1: expected object"));
   EXPECT_THAT(error_of("{\n  \"name\": }").message, StartsWith("s.json:2:11: not JSON"));
-  EXPECT_THAT(error_of("").message, StartsWith("s.json:1:1: not JSON"));
+  EXPECT_THAT(error_of("").message, StartsWith("s.json:1:1: expected JSON, found an empty file"));
 }
 
 TEST(ExecDescription, AFileThatIsNotThereIsTheUsersMistake) {
