@@ -22,7 +22,8 @@ for prefix in deb/usr 'my tools'; do
   test -f "$prefix/share/assay/examples/ci/gitlab-ci.yml"
   diff -r "$root/docs" "$prefix/share/doc/assay/docs"
   test -f "$prefix/lib/cmake/assay/assay-config.cmake"
-  if grep -rF -e "$root" -e /usr/lib "$prefix/lib/cmake"; then exit 1; fi
+  # Only at the start of a path: the clone may be /assay.
+  if grep -rF -e "\"$root" -e ";$root" -e ":$root" -e /usr/lib "$prefix/lib/cmake"; then exit 1; fi
 done
 
 for program in 'my tools'/bin/*; do
