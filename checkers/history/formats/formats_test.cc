@@ -183,6 +183,16 @@ TEST(PorcupineEtcd, ATornTailIsDroppedWithAWarning) {
   EXPECT_THAT(warnings, ElementsAre("the last line has no newline: its value may be truncated"));
 }
 
+TEST(JepsenLogTail, NoPartOfAValueIsTakenForTheValue) {
+  const std::string start = "INFO  jepsen.core - Setting up DB\nINFO  jepsen.util - 2 :invoke :read nil\n";
+  for (const std::string value : {"123", "-1.25", ":name", "true", "nil"}) {
+    const std::string whole = start + "INFO  jepsen.util - 2 :ok :read " + value + "\n";
+    EXPECT_NE(lines_of_log(whole), lines_of_log(start));
+    for (size_t missing = 1; missing <= value.size(); ++missing)
+      EXPECT_EQ(lines_of_log(whole.substr(0, whole.size() - missing)), lines_of_log(start)) << value << missing;
+  }
+}
+
 TEST(PorcupineKv, HasKeysAndBeginsWithNothing) {
   const History history = read_text(
       "{:process 0, :type :invoke, :f :append, :key \"0\", :value \"x 0 0 y\"}\n"

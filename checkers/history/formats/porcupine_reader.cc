@@ -205,6 +205,10 @@ Result<void> LogReader::columns(std::string_view text, size_t start) {
   in_error_ = rest != text.npos;
   if (!in_error_ && !feed_.is_whole() && std::string_view("ni").starts_with(text.substr(text.find_last_of(" \t") + 1)) && text.size() == end)
     return error(places.back(), "expected a value, found the start of nil");
+  // A logger ends every line, unlike a person: without the end, 12 may be the start of 123.
+  if (!feed_.is_whole() && text.size() == end && is_log_ && ending_.has_begun() &&
+      std::string_view("]})\"").find(text.back()) == text.npos)
+    return error(places.back(), "expected the end of the line, found the end of the log");
   if (!in_error_) return operation(std::move(columns), places);
 
   const bool has_error = columns[1] == Value("fail") || columns[1] == Value("info");
