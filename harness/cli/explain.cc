@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
 #include "checkers/models/registry.h"
 #include "harness/cli/glossary.h"
 #include "harness/cli/stored_run.h"
@@ -15,6 +16,8 @@
 #include "nemesis/sequences.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
+#include "results/report/markup.h"
+#include "results/report/witness_context.h"
 #include "results/store.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"
@@ -78,10 +81,23 @@ std::string explain_experiment(const Experiment& experiment) {
   return text + fmt::format("Next: `assay experiment {}`.\n", experiment.name);
 }
 
-std::string explain_run(const Verdict& verdict) {
+// Empty without a readable history: the stored verdict can be explained all the same.
+std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
+  const auto history = read_history(folder.history_path());
+  if (!history) return "";
+  RunInfo info;
+  report::read_witness_log(folder.path(), *history, verdict, info);
+  std::string text;
+  for (const auto& [name, row] : report::witness_context_rows(Report(*history, verdict, info)))
+    text += fmt::format("  {}: {}\n", name, report::log_safe(report::printable(row)));
+  return text.empty() ? text : text + "\n";
+}
+
+std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
   const Verdict* worst = verdict.worst();
   std::string text = fmt::format("{}: {}\n\n", to_string(verdict.word()), worst->reason);
-  if (worst->witness) text += fmt::format("  {}\n\n", fmt::join(worst->witness->lines, "\n  "));
+  if (worst->witness)
+    text += fmt::format("  {}\n\n{}", fmt::join(worst->witness->lines, "\n  "), witness_context(folder, verdict));
   return text + explain_term(to_string(verdict.word()));
 }
 
@@ -138,7 +154,7 @@ int explain_verb(const std::string& topic, const std::string& as_option) {
   // A run folder may have the same name as a term.
   if (const auto run = open_stored_run(topic)) {
     const auto verdict = run->folder.read_verdict();
-    if (verdict) meanings.insert(meanings.begin(), explain_run(*verdict));
+    if (verdict) meanings.insert(meanings.begin(), explain_run(run->folder, *verdict));
     if (meanings.empty()) return fail(verdict.error());
   }
   if (meanings.empty())

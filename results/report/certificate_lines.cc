@@ -194,8 +194,9 @@ std::string known_failures_note(const Certificate& certificate) {
   const Conclusion& rest = assessment.apart_from_known;
   if (rest.verdict == Status::kValid)
     return "All failures are known. They do not fail the command.";
-  return fmt::format("Apart from the known failures, {}: {}", status_word(rest.verdict),
-                     rest.reason);
+  return fmt::format(
+      "Apart from the known failures, {}: {}{}", status_word(rest.verdict), rest.reason,
+      rest.verdict == Status::kVacuous ? ". A run that they cut short is no evidence." : "");
 }
 
 }  // namespace assay::report

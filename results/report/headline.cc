@@ -75,7 +75,9 @@ void say_what_happened(const Digest& digest, std::vector<std::string>& lines) {
   }
 }
 
-std::vector<std::string> usual_remedies(Word word) {
+std::vector<std::string> usual_remedies(Word word, const RunInfo& info) {
+  // The options of `assay run` are of no use for another tool's history.
+  if (word == Word::kVacuous && !info.spec.is_object()) return {"a longer test, in which more operations succeed"};
   switch (word) {
     case Word::kUnknown:
       return {"more time or memory for the check: `assay check` with `--budget 10m`, `--memory 16G`",
@@ -228,7 +230,7 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
     gather_reasons(verdict, word, evidence.missing);
   }
   // What failed says itself what would help.
-  if (evidence.remedies.empty() && info.failure.empty()) evidence.remedies = usual_remedies(word);
+  if (evidence.remedies.empty() && info.failure.empty()) evidence.remedies = usual_remedies(word, info);
   constexpr int64_t kTriesThatTell = 20;
   for (const auto& [f, outcomes] : digest.by_f)
     if (word == Word::kVacuous && outcomes.ok == 0 && outcomes.total() >= kTriesThatTell && info.spec.is_object())

@@ -48,6 +48,15 @@ TEST_F(Nights, TheProposedEntryMakesTheNightGreenAndHidesNoOtherBug) {
   night(1, "c", known + " --set sim.bug=guard-checked-before-proposal");
 }
 
+TEST_F(Nights, AKnownCrashInEveryRunLeavesNoEvidence) {
+  write("known.json", R"([{"symptoms": ["crash: *"], "reason": "listed"}])");
+  EXPECT_THAT(
+      night(4, "a",
+            "--known-failures known.json --set sim.bug=torn-tail-fatal --set sim.invariants=false")
+          .err,
+      testing::EndsWith("A run that they cut short is no evidence.\n"));
+}
+
 TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
   night(0, "a", "--label good");
   EXPECT_THAT(night(1, "b", std::string("--label bad --state s.json") + kBug).err,
@@ -76,6 +85,11 @@ TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
   expect_exit(0, "verify --expect valid --profile ./p.json nights/d");
   write("p.json", R"({"extends": "release"})");
   expect_exit(5, "verify --profile ./p.json nights/d");
+}
+
+TEST_F(Nights, ExplainSaysHowFarAWrongValueSpread) {
+  night(1, "a", std::string("--case churn") + kBug);
+  EXPECT_THAT(expect_exit(0, "explain " + folder("a")).out, HasSubstr("  wrong value: "));
 }
 
 TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
