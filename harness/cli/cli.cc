@@ -2,120 +2,22 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
-#include <sstream>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "harness/cli/command_info.h"
+#include "harness/cli/describe_command.h"
 #include "harness/cli/help.h"
 #include "harness/cli/init.h"
 #include "harness/cli/repeated_options.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/shrink.h"
+#include "harness/cli/spec_flags.h"
 #include "harness/cli/verbs.h"
 #include "results/report/markup.h"
 
 namespace assay {
 namespace {
-
-// One option of a spec as a flag: its text goes through set_option after parsing, in order, so that
-// it overrides the spec file.
-struct SpecFlag {
-  const char* name;
-  const char* value;  // what the help calls it; empty: a switch
-  const char* help;
-};
-
-constexpr SpecFlag kSpecFlags[] = {
-    {"target", "NAME", "store to test (default raft; see `assay list targets`)"},
-    {"workload", "NAME", "client workload (default register; see `assay list workloads`)"},
-    {"nemesis", "FAULTS",
-     "faults to inject, such as kill:leader,partition:halves,pause, or none (repeatable; default: "
-     "partition,pause,kill where supported)"},
-    {"nodes", "N", "size of the cluster (default 5)"},
-    {"time-limit,time", "TIME", "duration of the load (default 30s); pending faults may extend it"},
-    {"rate", "N", "total operations per second, or max (default 1000)"},
-    {"concurrency", "N",
-     "number of clients, in groups of 10; 4n means 4 per node (default 20, and at least one per node)"},
-    {"keys", "N", "total number of keys (default: a new key whenever one reaches --ops-per-key)"},
-    {"ops-per-key", "N", "operations per key (default: random, 100 to 300)"},
-    {"nemesis-interval", "TIME",
-     "fixed time between faults of one kind (default: the next begins when the store has recovered)"},
-    {"fault-duration", "TIME", "fixed length of a fault (default: until its effect is observed)"},
-    {"op-timeout", "TIME", "operation timeout, after which the outcome is indeterminate (default 1s)"},
-    {"recovery-time", "TIME",
-     "longest outage allowed while a majority is healthy (default: the target's claim, or ten election timeouts and at least 4s)"},
-    {"out", "DIR", "directory for run folders (default results/runs)"},
-    {"deadline", "TIME", "timeout for the whole run: heal faults, save the history and report unknown (default 10m)"},
-    {"set", "TARGET.OPTION=VALUE", "set a target, workload or nemesis option (repeatable)"},
-    {"expect", "VERDICT[:CHECKER]", "expected verdict (valid, invalid or blocked): exit 0 on a match, 5 on a mismatch"},
-    {"require", "LIMIT", "a limit such as 'p99<50ms' or 'write-gap<2s@kill'; exit 5 on a miss (repeatable)"},
-    {"measure", "", "measure as `assay compare` does: open-loop load, write probes and a longer lead-in"},
-    {"backend", "process|sim",
-     "process: real processes (default); sim: a deterministic simulation of a bundled store"},
-    {"net", "private|host|loopback",
-     "private: namespace sandbox (default); host: ports on 127.0.0.1, no partitions; loopback: 127.0.0.1 "
-     "with a proxy on each link, no privileges needed"},
-    {"hosts", "FILE", "run the nodes on the SSH hosts in this JSON file (see `assay explain hosts`)"},
-    {"base-port", "PORT", "first port to use; each node needs two (default: free ports with --net host or "
-                          "loopback, 2379 with --hosts)"},
-    {"leave-running", "", "keep the cluster running after the verdict, until Ctrl-C"},
-    {"compress", "", "store the history as history.jsonl.zst"},
-    {"keep-data", "", "keep the nodes' data directories regardless of the verdict"},
-    {"contract", "strong|weak",
-     "guarantees to check: strong (default), or weak for convergence and monotonic reads"},
-    {"swarm", "",
-     "choose faults, their timing and store settings at random for each seed (see --seeds)"},
-    {"roles", "NAMES", "configure the store for these roles (repeatable; see `assay list roles`)"},
-    {"stress", "", "use store settings that force rare paths: short for --roles stress"},
-    {"value-bytes", "N", "pad every value to about N bytes, and verify it on read"},
-    {"vary-values", "", "vary value sizes from empty to the target's limit, and verify them on read"},
-    {"sequences", "NAMES",
-     "fault sequences to run, all (default) or none (repeatable; see `assay list sequences`)"},
-    {"all-partitions", "", "first inject each shape of partition with the leader on each side"},
-    {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
-    {"max-faults", "N", "inject at most N faults or fault sequences"},
-    {"overtime", "TIME", "the most by which --min-faults and --all-partitions extend the load"},
-    {"idle-rate", "N", "operations per second while no fault begins or ends and no node returns (default: --rate)"},
-    {"fail-fast", "", "stop the workload at the first proven violation"},
-    {"bin-dir", "DIR", "directory of assay-agent and assay-raft (default: that of this program)"},
-};
-
-struct GivenFlags {
-  std::vector<std::string> values[std::size(kSpecFlags)];
-  bool on[std::size(kSpecFlags)] = {};
-};
-
-std::string long_name(const SpecFlag& flag) {
-  const std::string name = flag.name;
-  return name.substr(0, name.find(','));
-}
-
-void add_spec_flags(CLI::App& app, GivenFlags& given) {
-  for (size_t i = 0; i < std::size(kSpecFlags); ++i) {
-    const SpecFlag& flag = kSpecFlags[i];
-    std::string names = "--" + std::string(flag.name);
-    if (const size_t comma = names.find(','); comma != std::string::npos)
-      names.insert(comma + 1, "--");
-    if (*flag.value) {
-      app.add_option(names, given.values[i], flag.help)
-          ->type_name(flag.value)
-          ->expected(1)
-          // Otherwise it would take a spec file that follows it for a second value.
-          ->allow_extra_args(names == "--set" || names == "--expect" || names == "--require")
-          ->take_all();
-    } else {
-      app.add_flag(names, given.on[i], flag.help);
-    }
-  }
-}
-
-std::vector<std::string> merge_and_warn(std::string_view name, const std::vector<std::string>& values) {
-  MergedOption merged = merge_repeated(name, values);
-  for (const std::string& warning : merged.warnings)
-    std::fprintf(stderr, "assay: warning: %s\n", report::log_safe(report::printable(warning)).c_str());
-  return std::move(merged.values);
-}
 
 // CLI11 would refuse an equal value too, and name neither. refuse_second_values() decides instead.
 void defer_repeated_options(CLI::App& command) {
@@ -129,24 +31,6 @@ Result<void> refuse_second_values(const CLI::App& command) {
   for (const CLI::Option* option : command.get_options()) {
     if (option->get_expected_min() == 0 || option->get_multi_option_policy() != CLI::MultiOptionPolicy::TakeLast) continue;
     if (auto one = require_one_value(option->get_name(), option->results()); !one) return one;
-  }
-  return {};
-}
-
-// Into the spec, and as text for child processes.
-Result<void> take_spec_flags(const GivenFlags& given, TestSpec& spec,
-                             std::vector<std::string>& forwarded) {
-  for (size_t i = 0; i < std::size(kSpecFlags); ++i) {
-    const std::string name = long_name(kSpecFlags[i]);
-    std::vector<std::string> values = given.values[i];
-    if (given.on[i]) values = {"true"};
-    TestSpec unused;  // a value that is replaced must be right too
-    for (const std::string& value : values)
-      if (auto set = set_option(unused, name, value); !set) return set;
-    for (const std::string& value : merge_and_warn(name, values)) {
-      if (auto set = set_option(spec, name, value); !set) return set;
-      forwarded.push_back("--" + name + (given.on[i] ? "" : "=" + value));
-    }
   }
   return {};
 }
@@ -251,50 +135,6 @@ void add_read(CLI::App& app, ReadArgs& read) {
       ->type_name("OLD=NEW,...");
   app.add_option("--memory", read.memory, "memory limit, such as 8G (default 80% of RAM)")
       ->type_name("SIZE");
-}
-
-// CLI11 exposes an option's choices only in its type name: "TEXT:{a,b}", or our own "a|b".
-std::vector<std::string> choices_in(const std::string& type) {
-  const size_t open = type.find('{');
-  const bool is_set = open != std::string::npos;
-  if (!is_set && type.find('|') == std::string::npos) return {};
-  std::istringstream list(is_set ? type.substr(open + 1, type.find('}') - open - 1) : type);
-  std::vector<std::string> choices;
-  for (std::string choice; std::getline(list, choice, is_set ? ',' : '|');) choices.push_back(choice);
-  return choices;
-}
-
-OptionInfo describe_option(const CLI::Option& option) {
-  const std::string type = option.get_type_name();
-  OptionInfo info{.choices = choices_in(type), .help = option.get_description(), .required = option.get_required()};
-  for (const std::string& name : option.get_snames()) info.flags.push_back("-" + name);
-  for (const std::string& name : option.get_lnames()) info.flags.push_back("--" + name);
-  if (info.flags.empty()) {
-    info.value = option.get_name(true);
-    info.repeated = option.get_expected_max() > 1;
-  } else if (option.get_expected_min() > 0) {
-    // Validators follow a colon; the one in VERDICT[:CHECKER] belongs to the placeholder.
-    info.value = type.find("[:") == std::string::npos ? type.substr(0, type.find(':')) : type;
-    if (info.value == "INT") info.value = "N";
-    if (info.value == "TEXT") info.value = "VALUE";
-  }
-  return info;
-}
-
-CommandInfo describe_command(const CLI::App& app) {
-  CommandInfo info{.name = app.get_name(), .help = app.get_description(), .exit_status = app.get_footer()};
-  for (const CLI::Option* option : app.get_options())
-    if (!option->get_group().empty()) info.options.push_back(describe_option(*option));
-  for (const CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
-    if (!sub->get_name().empty()) {
-      info.commands.push_back(describe_command(*sub));
-      continue;
-    }
-    // An option group is a nameless subcommand with its own copy of --help.
-    for (const CLI::Option* option : sub->get_options())
-      if (option != sub->get_help_ptr()) info.options.push_back(describe_option(*option));
-  }
-  return info;
 }
 
 int print_document(const std::string& text) {
@@ -644,7 +484,7 @@ class Cli {
         ->take_all();
     for (const SpecFlag& flag : kRunFlags)
       sub->add_option_function<std::string>(
-             "--" + long_name(flag), [this, &flag](const std::string& value) { compare_.run_options[flag.name] = value; }, flag.help)
+             std::string("--") + flag.name, [this, &flag](const std::string& value) { compare_.run_options[flag.name] = value; }, flag.help)
           ->type_name(flag.value);
     add_out(*sub, compare_.out, "directory for results (default results/comparisons)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);

@@ -1,8 +1,10 @@
 #include "harness/cli/repeated_options.h"
 
 #include <algorithm>
+#include <cstdio>
 
 #include "checkers/history/formatting.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {
@@ -49,6 +51,15 @@ MergedOption merge_repeated(std::string_view name, const std::vector<std::string
           fmt::format("--{} is given more than once: using {:?}, not {:?}", name, used, value));
   }
   return merged;
+}
+
+std::vector<std::string> merge_and_warn(std::string_view name,
+                                        const std::vector<std::string>& values) {
+  MergedOption merged = merge_repeated(name, values);
+  for (const std::string& warning : merged.warnings)
+    std::fprintf(stderr, "assay: warning: %s\n",
+                 report::log_safe(report::printable(warning)).c_str());
+  return std::move(merged.values);
 }
 
 Result<void> require_one_value(std::string_view flag, const std::vector<std::string>& values) {

@@ -18,6 +18,10 @@ struct MergedOption {
 // last value wins, because scripts append overrides to a common command line.
 MergedOption merge_repeated(std::string_view name, const std::vector<std::string>& values);
 
+// The same, printing the warnings.
+std::vector<std::string> merge_and_warn(std::string_view name,
+                                        const std::vector<std::string>& values);
+
 // For all other options with one value: an input error unless the values are equal.
 Result<void> require_one_value(std::string_view flag, const std::vector<std::string>& values);
 

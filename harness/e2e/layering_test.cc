@@ -290,6 +290,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/api/guarded_transactions.cc", {"reset"}},
       // The option --rate.
       {"harness/cli/cli.cc", {"rate"}},
+      {"harness/cli/spec_flags.cc", {"rate"}},
       {"harness/plan/spec.cc", {"rate"}},
       {"harness/suite/compare/finished_runs.cc", {"rate"}},
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
