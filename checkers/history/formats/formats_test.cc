@@ -188,8 +188,12 @@ TEST(JepsenLogTail, NoPartOfAValueIsTakenForTheValue) {
   for (const std::string value : {"123", "-1.25", ":name", "true", "nil"}) {
     const std::string whole = start + "INFO  jepsen.util - 2 :ok :read " + value + "\n";
     EXPECT_NE(lines_of_log(whole), lines_of_log(start));
-    for (size_t missing = 1; missing <= value.size(); ++missing)
-      EXPECT_EQ(lines_of_log(whole.substr(0, whole.size() - missing)), lines_of_log(start)) << value << missing;
+    for (size_t missing = 1; missing <= value.size(); ++missing) {
+      const History cut = read_text(whole.substr(0, whole.size() - missing));
+      ASSERT_EQ(cut.size(), 1) << value << missing;
+      EXPECT_EQ(cut[0].type(), OpType::kInfo) << value << missing;
+      EXPECT_TRUE(cut.header().raw["unfinished"].is_string()) << value << missing;
+    }
   }
 }
 

@@ -127,7 +127,10 @@ Result<History> LogReader::read() {
     intake_.collector().warn_torn(feed_.number(), "is truncated and was dropped");
     return Result<void>();
   });
-  intake_.ended_early(ending_.cause(), ending_.has_begun() && !ending_.ran_to_its_end());
+  std::string cause = ending_.cause();
+  if (cause.empty() && ending_.has_begun() && intake_.collector().is_torn())
+    cause = "the log ends within an operation; if that line is whole, add its line break";
+  intake_.ended_early(cause, ending_.has_begun() && !ending_.ran_to_its_end());
   if (read && (intake_.has_content() || ending_.cause().empty())) read = account_for_skipped();
   return intake_.finish(read, {feed_.number() + 1, 1}, "a jepsen.util operation");
 }
