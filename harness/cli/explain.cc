@@ -81,10 +81,11 @@ std::string explain_experiment(const Experiment& experiment) {
   return text + fmt::format("Next: `assay experiment {}`.\n", experiment.name);
 }
 
-// Empty without a readable history: the stored verdict can be explained all the same.
+// An unreadable history is no error: the stored verdict can be explained all the same.
 std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
   const auto history = read_history(folder.history_path());
-  if (!history) return "";
+  if (!history)
+    return fmt::format("  no context: {}\n\n", report::log_safe(report::printable(history.error().message)));
   RunInfo info;
   report::read_witness_log(folder.path(), *history, verdict, info);
   std::string text;

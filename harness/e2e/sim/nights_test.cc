@@ -90,6 +90,9 @@ TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
 TEST_F(Nights, ExplainSaysHowFarAWrongValueSpread) {
   night(1, "a", std::string("--case churn") + kBug);
   EXPECT_THAT(expect_exit(0, "explain " + folder("a")).out, HasSubstr("  wrong value: "));
+  for (const auto& run : std::filesystem::directory_iterator(folder("a") + "/runs"))
+    if (run.is_directory()) std::filesystem::remove(run.path() / "history.jsonl");
+  EXPECT_THAT(expect_exit(0, "explain " + folder("a")).out, HasSubstr("  no context: "));
 }
 
 TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
