@@ -90,6 +90,8 @@ struct Verdict {
   std::vector<Anomaly> anomalies;  // those that no child holds
   std::vector<FaultTally> faults;  // of the checker that audits them
   std::vector<Excuse> excuses = {};
+  // What the run tested, as ids of a certificate's inventory; of the checker that has `faults`.
+  std::vector<std::string> exercised = {};
 
   Word word() const;  // invalid, else blocked, else unknown (of either), else vacuous, else valid
   // Adds a child and takes over its safety and progress where they are worse, with its reason.

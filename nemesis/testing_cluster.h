@@ -38,6 +38,7 @@ class FakeCluster : public Cluster,
     down.insert(node);
     answer(done);
   }
+  void shut_down(int node, Callback<Effect> done) override { kill(node, done); }
   void start(int node, Callback<Effect> done) override {
     due().push_back([this, node, done] {
       down.erase(node);

@@ -9,8 +9,8 @@ namespace {
 constexpr auto kFaultEffectNames = std::to_array<std::string_view>(
     {"other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss",
      "connection-reset", "messages", "cpu", "memory", "clock", "disk-error", "disk-full",
-     "disk-delay", "corruption", "membership", "upgrade"});
-static_assert(kFaultEffectNames.size() == static_cast<size_t>(FaultEffect::kUpgrade) + 1);
+     "disk-delay", "corruption", "membership", "upgrade", "restart"});
+static_assert(kFaultEffectNames.size() == static_cast<size_t>(FaultEffect::kRestart) + 1);
 
 }  // namespace
 

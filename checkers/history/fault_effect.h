@@ -26,6 +26,7 @@ enum class FaultEffect : uint8_t {
   kCorruption,
   kMembership,
   kUpgrade,
+  kRestart,  // an orderly one
 };
 
 // The names in files: "partition", "crash", "power-loss", ...

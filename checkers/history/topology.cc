@@ -65,6 +65,7 @@ GroupType reach_of(FaultEffect effect) {
       return GroupType::kExternal;
     case kPause:
     case kCrash:
+    case kRestart:
     case kCpu:
     case kMemory:
     case kClock:

@@ -110,6 +110,7 @@ LegendItem fault_legend(FaultEffect effect) {
     case kPartition: return {"x-partition", "partitioned"};
     case kPause: return {"x-pause", "paused"};
     case kCrash: case kMembership: case kUpgrade: return {"x-kill", "killed"};
+    case kRestart: return {"x-kill", "restarted"};
     case kPowerLoss: return {"x-power", "power loss"};
     case kDelay: return {"x-delay", "network delay"};
     case kPacketLoss: case kMessages: return {"x-loss", "packet loss"};

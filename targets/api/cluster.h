@@ -111,6 +111,8 @@ class Cluster {
 
   virtual void kill(int node, Callback<Effect> done) = 0;   // SIGKILL, whole process group
   virtual void start(int node, Callback<Effect> done) = 0;  // done when it answers
+  // SIGTERM, and SIGKILL if it takes too long to exit.
+  virtual void shut_down(int node, Callback<Effect> done) = 0;
   virtual void pause(int node, Callback<Effect> done) = 0;
   virtual void resume(int node, Callback<Effect> done) = 0;  // bit: it was paused, and until now
   virtual void cut(const std::vector<Cut>& cuts, Callback<Effect> done) = 0;  // replaces earlier

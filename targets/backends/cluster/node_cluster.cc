@@ -16,7 +16,7 @@ namespace {
 constexpr Nanos kPoll = milliseconds(50);    // between two questions whether a daemon answers
 constexpr Nanos kBootstrapPause = milliseconds(250);  // between two attempts
 constexpr Nanos kGrace = seconds(2);         // of a daemon that is asked to end
-constexpr Nanos kUpgradeGrace = seconds(10);  // of a daemon that is shut down for an upgrade
+constexpr Nanos kShutdownGrace = seconds(10);  // of a daemon that is shut down during a run
 constexpr Nanos kOwnBegins = seconds(5);     // until a fault of the store's own is in force
 constexpr Nanos kOwnEnds = seconds(10);      // until it is not any more, once its daemon is ready
 constexpr Nanos kClockLook = seconds(1);     // between two looks at a daemon's clock
@@ -723,6 +723,9 @@ bool NodeCluster::runs(int node) const {
 }
 void NodeCluster::kill(int node, Callback<Effect> done) { state_->kill(node, std::move(done)); }
 void NodeCluster::start(int node, Callback<Effect> done) { state_->start(node, std::move(done)); }
+void NodeCluster::shut_down(int node, Callback<Effect> done) {
+  state_->kill(node, std::move(done), kShutdownGrace);
+}
 void NodeCluster::pause(int node, Callback<Effect> done) { state_->pause(node, std::move(done)); }
 void NodeCluster::cut(const std::vector<Cut>& cuts, Callback<Effect> done) {
   state_->options.links->cut(cuts, std::move(done));
@@ -783,7 +786,7 @@ void NodeCluster::rejoin(int node, Nanos timeout, Callback<Effect> done) {
 }
 void NodeCluster::upgrade(int node, Callback<Effect> done) {
   state_->members[node].upgraded = true;
-  state_->kill(node, std::move(done), kUpgradeGrace);
+  shut_down(node, std::move(done));
 }
 
 }  // namespace assay

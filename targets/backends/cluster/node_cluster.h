@@ -66,6 +66,7 @@ class NodeCluster : public Cluster,
   bool runs(int node) const override;
   void kill(int node, Callback<Effect> done) override;
   void start(int node, Callback<Effect> done) override;
+  void shut_down(int node, Callback<Effect> done) override;
   void pause(int node, Callback<Effect> done) override;
   void resume(int node, Callback<Effect> done) override;
   void cut(const std::vector<Cut>& cuts, Callback<Effect> done) override;

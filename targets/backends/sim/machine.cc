@@ -163,7 +163,10 @@ void Machine::kill(const std::string& /*daemon*/, Done<KillReport> done) {
 }
 
 void Machine::stop(const std::string& /*daemon*/, Nanos /*grace*/, Done<KillReport> done) {
-  soon([this, done = std::move(done)] { done(KillReport{.was_running = exit({}, true)}); });
+  soon([this, done = std::move(done)] {
+    if (process_) process_->on_sigterm();
+    done(KillReport{.was_running = exit({}, true)});
+  });
 }
 
 void Machine::pause(const std::string& /*daemon*/, Done<PauseReport> done) {

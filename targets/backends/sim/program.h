@@ -34,6 +34,7 @@ class Process {
   virtual ~Process() = default;
   virtual raft::Daemon& daemon() = 0;
   virtual void after_step() {}
+  virtual void on_sigterm() {}
 };
 
 class Program {
