@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "harness/e2e/program.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -45,7 +46,7 @@ TEST_P(Endings, LeaveNothingBehind) {
                std::string::npos;
       },
       std::chrono::seconds(120));
-  ::kill(std::stoi(first_line.substr(4)), signal);
+  send_signal(std::stoi(first_line.substr(4)), signal);
   ASSERT_TRUE(was_faulted) << text_of_file(scratch.path() + "/log");
   const std::string run = std::filesystem::canonical(latest).filename();
   EXPECT_TRUE(eventually([&] { return processes_of_run(run).empty(); }, std::chrono::seconds(30)));

@@ -19,6 +19,7 @@
 #include "checkers/history/rng.h"
 #include "harness/e2e/program.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/backends/process/lab/lab.h"
 #include "targets/testing_prerequisites.h"
 
@@ -234,13 +235,13 @@ TEST_F(HostsRun, AKilledDriverLeavesNothingOnAnyNode) {
 }
 
 TEST_F(HostsRun, AConnectionThatIsCutDuringAFaultEndsTheRun) {
-  expect_broken([&] { ::kill(session_of(0), SIGKILL); }, "the agent of n1 was lost");
+  expect_broken([&] { send_signal(session_of(0), SIGKILL); }, "the agent of n1 was lost");
 }
 
 TEST_F(HostsRun, AStoppedSshdEndsTheRun) {
   pid_t session = -1;
-  expect_broken([&] { ::kill(session = session_of(1), SIGSTOP); }, "the agent of n2 was lost");
-  ::kill(session, SIGKILL);
+  expect_broken([&] { send_signal(session = session_of(1), SIGSTOP); }, "the agent of n2 was lost");
+  send_signal(session, SIGKILL);
 }
 
 TEST_F(HostsRun, AHostThatFallsSilentEndsTheRun) {
@@ -258,7 +259,7 @@ TEST_F(HostsRun, AHostThatFallsSilentEndsTheRun) {
 }
 
 TEST_F(HostsRun, AKilledAgentEndsTheRun) {
-  expect_broken([&] { ::kill(process_of(0, "assay-agent"), SIGKILL); }, "the agent of n1 was lost");
+  expect_broken([&] { send_signal(process_of(0, "assay-agent"), SIGKILL); }, "the agent of n1 was lost");
 }
 
 TEST_F(HostsRun, AKilledAgentAndDriverLeaveNothingFrozen) {
@@ -267,7 +268,7 @@ TEST_F(HostsRun, AKilledAgentAndDriverLeaveNothingFrozen) {
                           "--fault-duration", "20s"}));
   ASSERT_TRUE(await_fault()) << program.wait(seconds(1)).err;
   program.signal(SIGSTOP);  // so that it does not see the end of the agent before its own
-  ::kill(process_of(0, "assay-agent"), SIGKILL);
+  send_signal(process_of(0, "assay-agent"), SIGKILL);
   program.signal(SIGKILL);
   EXPECT_EQ(program.wait(seconds(10)).code, 1000 + SIGKILL);
   expect_clean("killed both");
@@ -283,7 +284,7 @@ TEST_F(HostsRun, ARebootedNodeEndsTheRunAndServesTheNext) {
 TEST_F(HostsRun, AKilledListenerDoesNotDisturbARunUnderWay) {
   Program program(on_lab({"--nemesis", "pause", "--time-limit", "12s"}));
   ASSERT_TRUE(await_fault());
-  ::kill(std::atoi(text_of_file(lab_.nodes[0].folder + "/sshd.pid").c_str()), SIGTERM);
+  send_signal(std::atoi(text_of_file(lab_.nodes[0].folder + "/sshd.pid").c_str()), SIGTERM);
   const Ended ended = program.wait(seconds(90));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
 }

@@ -16,6 +16,7 @@
 
 #include "checkers/history/rng.h"
 #include "harness/e2e/program.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay::e2e {
 namespace {
@@ -142,7 +143,7 @@ class KillMatrix : public testing::TestWithParam<std::tuple<const char*, bool>> 
                std::chrono::seconds(2));
     const auto networks = networks_below(program.pid());
     if (moment.when == When::kDuringTheRun) EXPECT_FALSE(networks.empty());
-    if (victim > 0) ::kill(victim, SIGKILL);  // in a teardown it may be gone already
+    if (victim > 0) send_signal(victim, SIGKILL);  // in a teardown it may be gone already
     const Ended ended = program.wait(std::chrono::seconds(30));
     if (victim > 0 && moment.when != When::kInTeardown) {
       EXPECT_EQ(ended.code, role == "launcher" ? 1000 + SIGKILL : 255) << ended.out << ended.err;

@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "harness/e2e/program.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/backends/process/lab/lab.h"
 #include "targets/testing_prerequisites.h"
 
@@ -59,7 +60,7 @@ TEST_F(LabCommand, UpStatusDown) {
   EXPECT_EQ(std::count(again.err.begin(), again.err.end(), '\n'), 1);
   const auto lab = find_lab(name_);
   ASSERT_TRUE(lab.ok());
-  ASSERT_EQ(::kill(lab_status(*lab)[1].sshd, SIGKILL), 0);
+  ASSERT_TRUE(send_signal(lab_status(*lab)[1].sshd, SIGKILL));
   ASSERT_TRUE(eventually([&] { return run(command("status")).code == 255; }, seconds(20)));
   const Ended down = run(command("down"));
   EXPECT_EQ(down.code, 0) << down.err;
@@ -136,7 +137,7 @@ TEST_F(LabCommand, DoctorTellsWhatHostsCanDoAndWhichCannotBeReached) {
     const std::string runs = node.folder + "/cache/assay-runs";
     EXPECT_TRUE(!fs::exists(runs) || fs::is_empty(runs)) << runs;
   }
-  ASSERT_EQ(::kill(lab_status(*lab)[0].sshd, SIGKILL), 0);
+  ASSERT_TRUE(send_signal(lab_status(*lab)[0].sshd, SIGKILL));
   ASSERT_TRUE(eventually([&] { return lab_status(*lab)[0].sshd == 0; }, seconds(20)));
   const Ended ill = doctor({"--json"});
   EXPECT_EQ(ill.code, 255);

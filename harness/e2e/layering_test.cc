@@ -64,7 +64,7 @@ const std::vector<Rule>& rules() {
       {"targets/adapters/",
        {"targets/encoding/", "targets/api/", "targets/asio/", "targets/stores/kv/", "targets/agent/process/child.h",
         "targets/agent/process/account.h", "targets/agent/process/image_roots.h", "targets/agent/fd.h",
-        "targets/agent/files.h", "targets/digest/", "checkers/history/"}},
+        "targets/agent/process/send_signal.h", "targets/agent/files.h", "targets/digest/", "checkers/history/"}},
       {"targets/registry.cc", {"targets/api/", "targets/adapters/", "checkers/history/"}},
       {"nemesis/", {"targets/api/", "workloads/gen/", "checkers/history/"}},
       {"results/", {"results/", "checkers/"}},
@@ -216,6 +216,28 @@ TEST(Layering, ThePureRoomsUseTheStandardLibraryAlone) {
     const bool cpu = include.target == "nmmintrin.h";  // CRC32C
     EXPECT_TRUE(standard || ours || cpu) << include.file << " includes " << include.target;
   }
+}
+
+// Methods named kill are declared void, and are called on an object or with a node. A pidfd and
+// raise() can reach only one process.
+bool sends_a_signal(const std::string& line) {
+  static const std::regex call(R"((^|[^\w.>:])(::)?(kill|killpg|sigqueue)\((?!node,)|SYS_kill)");
+  if (line.find("kill") == line.npos && line.find("sigqueue") == line.npos) return false;
+  static const std::regex no_call(R"("[^"]*"|//.*|void kill)");
+  return std::regex_search(std::regex_replace(line, no_call, ""), call);
+}
+
+TEST(Layering, OneFunctionSendsAllSignals) {
+  EXPECT_TRUE(sends_a_signal("if (late) kill(-pid, number);"));
+  EXPECT_TRUE(sends_a_signal("void kill() { ::kill(pid_, SIGKILL); }"));
+  EXPECT_FALSE(sends_a_signal("void Link::kill() { carrier_->kill(); }  // not kill(2)"));
+  std::set<std::string> senders;
+  for (const std::string& path : source_files()) {
+    std::ifstream file(fs::path(assay::source_dir()) / path);
+    for (std::string line; std::getline(file, line);)
+      if (sends_a_signal(line)) senders.insert(path);
+  }
+  EXPECT_EQ(senders, std::set<std::string>{"targets/agent/process/send_signal.h"});
 }
 
 // The faults that a line of code names: in a literal ("kill", "start-kill", "kill.tree",

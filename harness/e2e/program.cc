@@ -16,6 +16,7 @@
 #include <thread>
 
 #include "checkers/history/json_text.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay::e2e {
 namespace {
@@ -72,14 +73,14 @@ Program::Program(const Launch& launch) {
 
 Program::~Program() {
   if (!reaped_) {
-    ::kill(pid_, SIGKILL);
+    send_signal(pid_, SIGKILL);
     ::waitpid(pid_, nullptr, 0);
   }
   if (out_ >= 0) ::close(out_);
   if (err_ >= 0) ::close(err_);
 }
 
-void Program::signal(int number) { ::kill(pid_, number); }
+void Program::signal(int number) { send_signal(pid_, number); }
 
 bool Program::gather(Clock::time_point until) {
   pollfd waits[2] = {{out_, POLLIN, 0}, {err_, POLLIN, 0}};
@@ -121,7 +122,7 @@ Ended Program::wait(std::chrono::seconds limit) {
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
   if (ended == 0) {
-    ::kill(pid_, SIGKILL);
+    send_signal(pid_, SIGKILL);
     ::waitpid(pid_, &status, 0);
   }
   reaped_ = true;

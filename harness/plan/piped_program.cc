@@ -14,6 +14,7 @@
 #include "targets/adapters/exec/program_connector.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay {
 namespace {
@@ -64,7 +65,7 @@ class PipedProgram final : public WorkloadProgram {
       unsent.remove_prefix(std::max<ssize_t>(sent, 0));
       if (!await(unsent.empty() ? POLLIN : POLLIN | POLLOUT, deadline)) {
         // Python and Go then print where they are.
-        ::kill(pid_, SIGQUIT);
+        send_signal(pid_, SIGQUIT);
         await(POLLRDHUP, Clock::now() + std::chrono::seconds(1));
         return environment_error("no answer within " + format_duration(timeout));
       }
@@ -93,7 +94,7 @@ class PipedProgram final : public WorkloadProgram {
 
   void stop() {
     if (pid_ == 0) return;
-    ::kill(-pid_, SIGKILL);
+    send_signal(pid_, SIGKILL, SignalScope::kGroup);
     ::waitpid(std::exchange(pid_, 0), nullptr, 0);
   }
 

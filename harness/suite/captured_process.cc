@@ -13,6 +13,7 @@
 
 #include "checkers/history/formatting.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay {
 namespace {
@@ -61,7 +62,7 @@ bool CapturedProcess::read_some() {
   return size > 0 || (size < 0 && errno == EINTR);
 }
 
-void CapturedProcess::terminate() const { ::kill(pid_, SIGTERM); }
+void CapturedProcess::terminate() const { send_signal(pid_, SIGTERM); }
 
 CapturedProcess::Exit CapturedProcess::finish() {
   while (read_some()) {

@@ -20,6 +20,7 @@
 #include "targets/agent/leftovers.h"
 #include "targets/agent/net/own_net.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -370,7 +371,7 @@ json Agent::clean_up() {
                          [child](const auto& fault) { return fault->owns(child); });
     });
     if (left.empty() || loop_.now() > deadline) break;
-    for (pid_t child : left) ::kill(child, SIGKILL);
+    for (pid_t child : left) send_signal(child, SIGKILL);
     usleep(1'000);
   }
   on_faults(&NodeFault::remove);
@@ -398,7 +399,7 @@ json Agent::run_remedies(Nanos patience) {
     std::vector<std::string> again;
     std::erase_if(running, [&](const auto& one) {
       const auto& [name, pid] = one;
-      if (late) ::kill(-pid, SIGKILL);
+      if (late) send_signal(pid, SIGKILL, SignalScope::kGroup);
       int status = 0;
       if (waitpid(pid, &status, late ? 0 : WNOHANG) != pid) return false;
       const ExitStatus exit = exit_status(status);

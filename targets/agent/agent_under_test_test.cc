@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "checkers/testing/testing_paths.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -137,7 +138,7 @@ void AgentUnderTest::close_output() {
   out_ = -1;
 }
 
-void AgentUnderTest::kill_it() { kill(pid_, SIGKILL); }
+void AgentUnderTest::kill_it() { send_signal(pid_, SIGKILL); }
 
 int AgentUnderTest::wait() {
   while (read_more()) {

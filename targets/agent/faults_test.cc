@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "targets/agent/process/send_signal.h"
 #include "targets/api/link_fault.h"
 #include "targets/agent/agent_under_test.h"
 #include "targets/agent/process/child.h"
@@ -88,7 +89,7 @@ TEST(Extinction, IsNotReachedByOneLookThatMissesAProcess) {
   Extinction extinction(false);
   EXPECT_FALSE(extinction.reached({child}));
   for (int looks = 0; looks < 5; ++looks) EXPECT_FALSE(extinction.reached({}));
-  ::kill(child, SIGKILL);
+  send_signal(child, SIGKILL);
   ::waitpid(child, nullptr, 0);
   EXPECT_FALSE(extinction.reached({}));
   EXPECT_TRUE(extinction.reached({}));
@@ -173,7 +174,7 @@ TEST(Pause, ThatWasLiftedByOthersIsReported) {
   AgentUnderTest agent;
   const pid_t daemon = agent.start_shell("d", "while :; do :; done");
   agent.ask(on("pause"));
-  kill(-daemon, SIGCONT);
+  send_signal(daemon, SIGCONT, SignalScope::kGroup);
   EXPECT_EQ(agent.event("unpaused")["daemon"], "d");
   EXPECT_EQ(agent.ask(on("resume"))["held"], false);
 }
@@ -182,9 +183,9 @@ TEST(Pause, ThatWasLiftedForAMomentIsReportedAtTheResume) {
   AgentUnderTest agent;
   const pid_t daemon = agent.start_shell("d", "while :; do :; done");
   agent.ask(on("pause"));
-  kill(-daemon, SIGCONT);
+  send_signal(daemon, SIGCONT, SignalScope::kGroup);
   ASSERT_TRUE(eventually([&] { return !states_of(daemon).contains('T'); }));
-  kill(-daemon, SIGSTOP);
+  send_signal(daemon, SIGSTOP, SignalScope::kGroup);
   ASSERT_TRUE(eventually([&] { return states_of(daemon) == std::set<char>{'T'}; }));
   const json reply = agent.ask(on("resume"));
   EXPECT_EQ(reply["held"], false);
@@ -379,7 +380,7 @@ TEST_F(Delay, AKilledQueueProgramIsToldAndItsEndTakesNothingElseAlong) {
   agent.ask(delay("127.0.0.1", 5));
   const auto programs = children_of(agent.pid());
   ASSERT_EQ(programs.size(), 1u);
-  kill(programs[0], SIGKILL);
+  send_signal(programs[0], SIGKILL);
   EXPECT_EQ(agent.event("undelayed")["why"], "packet queue helper: killed by signal 9 (Killed)");
   EXPECT_EQ(agent.ask({{"do", "undelay"}})["held"], json::object());
   EXPECT_EQ(iptables(agent).find("assay"), std::string::npos);

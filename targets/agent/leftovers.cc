@@ -13,6 +13,7 @@
 
 #include "targets/agent/process/child.h"
 #include "targets/agent/files.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -63,7 +64,7 @@ void tidy_up_behind_others(const std::string& folder, const std::string& run,
   for (int looks = 0; !tidying.empty(); ++looks) {
     std::erase_if(tidying, [&](const auto& one) {
       int status = 0;
-      if (looks == kLooks) kill(one.first, SIGKILL);
+      if (looks == kLooks) send_signal(one.first, SIGKILL);
       if (waitpid(one.first, &status, WNOHANG) == 0) return false;
       if (WIFEXITED(status)) (void)remove_folder(one.second, one.second);  // else: the next run
       return true;

@@ -4,6 +4,7 @@
 #include "targets/agent/agent_under_test.h"
 #include "targets/agent/net/firewall.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -65,12 +66,12 @@ TEST(Lifeline, BeatsKeepItAliveAndNoBeatNeedsNone) {
 // After a suspension of the machine, what the driver sent meanwhile counts.
 TEST(Lifeline, AStoppedAgentReadsBeforeItJudges) {
   AgentUnderTest agent;
-  kill(agent.pid(), SIGSTOP);
+  send_signal(agent.pid(), SIGSTOP);
   for (int i = 0; i < 6; ++i) {
     agent.send({{"do", "beat"}});
     std::this_thread::sleep_for(std::chrono::seconds(1));
   }
-  kill(agent.pid(), SIGCONT);
+  send_signal(agent.pid(), SIGCONT);
   EXPECT_EQ(agent.ask({{"do", "beat"}})["ok"], true);
 }
 
@@ -78,7 +79,7 @@ TEST(Lifeline, ASignalEndsItOrderly) {
   for (int number : {SIGTERM, SIGINT, SIGHUP}) {
     AgentUnderTest agent;
     Family family(agent);
-    kill(agent.pid(), number);
+    send_signal(agent.pid(), number);
     EXPECT_EQ(agent.wait(), 3);
     EXPECT_TRUE(family.all_gone());
   }

@@ -16,6 +16,8 @@
 #include <optional>
 #include <utility>
 
+#include "targets/agent/process/send_signal.h"
+
 namespace assay::exec {
 namespace {
 
@@ -131,7 +133,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
     in.close(ignored);
     out.close(ignored);
     err.close(ignored);
-    if (pid > 0) ::kill(-pid, SIGKILL);  // its group: also after it has ended itself
+    if (pid > 0) send_signal(pid, SIGKILL, SignalScope::kGroup);  // its group: also after it has ended itself
     if (pid > 0 && !gone) reap(pid);
   }
 

@@ -8,6 +8,7 @@
 
 #include <csignal>
 
+#include "targets/agent/process/send_signal.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/adapters/driver_cost.h"
 #include "targets/stores/kv/http/http_front.h"
@@ -30,7 +31,7 @@ class NoOpServer {
     ::close(ends[1]);
   }
   ~NoOpServer() {
-    ::kill(pid_, SIGKILL);
+    send_signal(pid_, SIGKILL);
     ::waitpid(pid_, nullptr, 0);
   }
   int port() const { return port_; }

@@ -15,6 +15,8 @@
 #include <set>
 #include <sstream>
 
+#include "targets/agent/process/send_signal.h"
+
 namespace assay {
 namespace {
 
@@ -153,7 +155,7 @@ class RedisDaemon : public testing::Test {
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);  // what the daemon leaves is ours to wait for
   }
   ~RedisDaemon() override {
-    ::kill(-group_, SIGKILL);
+    send_signal(group_, SIGKILL, SignalScope::kGroup);
     group_is_gone();
     ::prctl(PR_SET_CHILD_SUBREAPER, 0);
     fs::remove_all(folder_);
@@ -181,7 +183,7 @@ class RedisDaemon : public testing::Test {
   bool group_is_gone() {
     return eventually([&] {
       while (::waitpid(-group_, nullptr, WNOHANG) > 0) continue;
-      return ::kill(-group_, 0) != 0;
+      return !send_signal(group_, 0, SignalScope::kGroup);
     });
   }
   bool exists(const std::string& file) {

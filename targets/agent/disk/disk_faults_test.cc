@@ -12,6 +12,7 @@
 #include "targets/agent/disk/disk_mount.h"
 #include "targets/agent/disk/disk_program.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::agent {
@@ -66,9 +67,9 @@ TEST_F(DiskFaults, AFolderThatTheyArePreparedForCanBeRemovedWhole) {
 TEST_F(DiskFaults, AnAnswerThatComesTooLateIsNotTakenForTheNextOne) {
   DiskMount disk("assay-disk-test", 50);
   ASSERT_TRUE(disk.mount(data()));
-  ::kill(disk.program(), SIGSTOP);
+  send_signal(disk.program(), SIGSTOP);
   EXPECT_FALSE(disk.ask("names posix"));
-  ::kill(disk.program(), SIGCONT);
+  send_signal(disk.program(), SIGCONT);
   Result<std::string> answer = environment_error("not asked");
   ASSERT_TRUE(eventually([&] { return (answer = disk.ask("look")).ok(); }));
   EXPECT_EQ(*answer, "failed=0 refused=0 delayed=0");
@@ -90,7 +91,7 @@ TEST_F(DiskFaults, TheAgentsEndLeavesTheFolderAsItWasSeenAndNothingElse) {
 TEST_F(DiskFaults, TheEndOfTheirProgramIsToldAsALossOfWhatWasPrepared) {
   for (const size_t which : {0, 1}) {
     AgentUnderTest agent;
-    ::kill(prepare(agent, "disk-full").at(which), SIGKILL);
+    send_signal(prepare(agent, "disk-full").at(which), SIGKILL);
     const json lost = agent.event("fault-lost");
     EXPECT_EQ(lost["kind"], "disk-full");
     EXPECT_EQ(lost["why"], "FUSE helper: killed by signal 9 (Killed)");

@@ -17,6 +17,7 @@
 #include "targets/agent/disk/disk_program.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/files.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay::agent {
 namespace {
@@ -106,7 +107,7 @@ void DiskMount::unmount() {
   const auto runs = [this] { return waitpid(pid_, nullptr, WNOHANG) == 0; };
   bool late = true;
   for (int i = 0; i < 400 && (late = runs()); ++i) usleep(5'000);
-  if (late) ::kill(pid_, SIGKILL);
+  if (late) send_signal(pid_, SIGKILL);
   ended();
 }
 

@@ -17,6 +17,7 @@
 #include "targets/agent/disk/file_system.h"
 #include "targets/agent/disk/unsynced_file.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay::agent {
 namespace {
@@ -119,7 +120,7 @@ Result<void> SyncRelay::start(const std::string& folder) {
 
 void SyncRelay::stop() {
   if (pid_ <= 0) return;
-  ::kill(pid_, SIGKILL);
+  send_signal(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
   pid_ = -1;
 }

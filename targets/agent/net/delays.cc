@@ -14,6 +14,8 @@
 #include <sstream>
 #include <utility>
 
+#include "targets/agent/process/send_signal.h"
+
 namespace assay::agent {
 namespace {
 
@@ -185,9 +187,9 @@ Result<Delays::Program> Delays::start_program(const std::map<std::string, LinkDe
 // Lets it say its last, unless that takes too long.
 void Delays::end_program(Program program) {
   if (program.pid < 0) return;
-  ::kill(program.pid, SIGTERM);
+  send_signal(program.pid, SIGTERM);
   pollfd end{program.report, 0, 0};
-  if (poll(&end, 1, kProgramEndsMs) == 0) ::kill(program.pid, SIGKILL);  // no POLLHUP
+  if (poll(&end, 1, kProgramEndsMs) == 0) send_signal(program.pid, SIGKILL);  // no POLLHUP
   int status = 0;
   while (waitpid(program.pid, &status, 0) < 0 && errno == EINTR) {
   }

@@ -19,6 +19,7 @@
 
 #include "targets/agent/fd.h"
 #include "targets/agent/process/account.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay::agent {
 namespace {
@@ -261,7 +262,7 @@ Result<ToolOutput> run_child(ChildSpec spec, const std::string& name, int patien
       if (n == 0 || (n < 0 && errno != EINTR)) fds[i].fd = -1;
     }
   }
-  if (late) kill(-*pid, SIGKILL);
+  if (late) send_signal(*pid, SIGKILL, SignalScope::kGroup);
   int status = 0;
   while (waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
   }

@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "targets/agent/process/send_signal.h"
+
 namespace assay::agent {
 
 Result<void> Commands::run(ChildSpec spec, const CommandLimits& limits,
@@ -49,7 +51,7 @@ Result<void> Commands::run(ChildSpec spec, const CommandLimits& limits,
     const auto c = late.lock();
     if (!c) return;
     c->result.timed_out = true;
-    ::kill(-pid, SIGKILL);
+    send_signal(pid, SIGKILL, SignalScope::kGroup);
   });
   return {};
 }
@@ -73,7 +75,7 @@ void Commands::read_some(int& fd, std::string& text, size_t limit, bool& cut) {
 }
 
 void Commands::ending(pid_t pid) {
-  if (running_.contains(pid)) ::kill(-pid, SIGKILL);
+  if (running_.contains(pid)) send_signal(pid, SIGKILL, SignalScope::kGroup);
 }
 
 void Commands::reaped(pid_t pid, const ExitStatus& exit) {
@@ -93,7 +95,7 @@ void Commands::reaped(pid_t pid, const ExitStatus& exit) {
 }
 
 void Commands::kill_all() {
-  for (const auto& [pid, command] : running_) ::kill(-pid, SIGKILL);
+  for (const auto& [pid, command] : running_) send_signal(pid, SIGKILL, SignalScope::kGroup);
 }
 
 }  // namespace assay::agent

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -74,20 +75,20 @@ Daemons::DaemonPtr Daemons::find(const std::string& name) const {
 void Daemons::send(Daemon& daemon, int signal) const {
   if (options_.skip_signals || daemon.group_gone) return;
   // Before a kill the group only stops, because the children of the dead cannot be found.
-  ::kill(-daemon.group, signal == SIGKILL ? SIGSTOP : signal);
+  send_signal(daemon.group, signal == SIGKILL ? SIGSTOP : signal, SignalScope::kGroup);
   if (signal == SIGTERM) return;  // the daemon ends its own children
   for (const pid_t process : family_of_group(daemon.group)) {
     if (::getpgid(process) == daemon.group) continue;
-    ::kill(process, signal);
+    send_signal(process, signal);
     if (signal == SIGKILL) daemon.dying.push_back(process);
   }
-  if (signal == SIGKILL) ::kill(-daemon.group, SIGKILL);
+  if (signal == SIGKILL) send_signal(daemon.group, SIGKILL, SignalScope::kGroup);
 }
 
 bool Daemons::gone(Daemon& daemon) const {
-  if (!daemon.group_gone && !daemon.leader_runs && ::kill(-daemon.group, 0) != 0 && errno == ESRCH)
+  if (!daemon.group_gone && !daemon.leader_runs && !send_signal(daemon.group, 0, SignalScope::kGroup) && errno == ESRCH)
     daemon.group_gone = true;
-  std::erase_if(daemon.dying, [](pid_t process) { return ::kill(process, 0) != 0; });
+  std::erase_if(daemon.dying, [](pid_t process) { return !send_signal(process, 0); });
   return daemon.group_gone && daemon.dying.empty();
 }
 
@@ -97,7 +98,7 @@ void Daemons::start(const std::string& name, const ChildSpec& spec, const std::s
   if (!old) return launch(name, spec, log_path, responder);
   if (old->leader_runs) return responder.fail(name + " is already running");
   // Its leader is dead, some of its children are not: they would hold its ports and files.
-  if (!old->group_gone) ::kill(-old->group, SIGKILL);
+  if (!old->group_gone) send_signal(old->group, SIGKILL, SignalScope::kGroup);
   loop_.until([this, old] { return gone(*old); }, kPatience,
               [=, this](bool is_gone) {
                 if (!is_gone)
@@ -301,7 +302,7 @@ int Daemons::kill_all() {
   for (auto& [name, daemon] : daemons_) {
     if (gone(*daemon)) continue;
     daemon->asked = true;
-    if (!daemon->group_gone) ::kill(-daemon->group, SIGKILL);
+    if (!daemon->group_gone) send_signal(daemon->group, SIGKILL, SignalScope::kGroup);
     ++count;
   }
   return count;

@@ -4,6 +4,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "targets/agent/process/send_signal.h"
+
 namespace assay::agent {
 namespace {
 
@@ -12,7 +14,7 @@ Result<void> try_to_enter(const ControlGroup& group) {
   const auto child = spawn({.body = pause});
   if (!child) return child.error();
   auto taken = group.take([&] { return std::vector{*child}; });
-  kill(*child, SIGKILL);
+  send_signal(*child, SIGKILL);
   waitpid(*child, nullptr, 0);
   return taken;
 }

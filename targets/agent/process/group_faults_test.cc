@@ -4,6 +4,7 @@
 #include "targets/agent/agent_under_test.h"
 #include "targets/agent/process/control_group.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 #include "targets/testing_prerequisites.h"
 
@@ -62,7 +63,7 @@ TEST_F(GroupFaults, FreezeStopsABusyTreeUntilItsEnd) {
   const int64_t before = cpu_ms(daemon) + cpu_ms(far());
   for (int steps = 0; steps < 5; ++steps) ASSERT_TRUE(runs_on(other));
   EXPECT_EQ(cpu_ms(daemon) + cpu_ms(far()), before);
-  ::kill(daemon, SIGCONT);  // does not wake what is frozen
+  send_signal(daemon, SIGCONT);  // does not wake what is frozen
   for (int steps = 0; steps < 5; ++steps) ASSERT_TRUE(runs_on(other));
   EXPECT_EQ(cpu_ms(daemon) + cpu_ms(far()), before);
   reply = begin(agent, "freeze");  // once more changes nothing

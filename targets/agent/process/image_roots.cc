@@ -10,6 +10,7 @@
 #include "targets/agent/process/account.h"
 #include "targets/agent/process/image_process.h"
 #include "targets/agent/process/image_root.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay::agent {
 
@@ -35,7 +36,7 @@ Result<ImageRoots::Namespaces> ImageRoots::make_namespaces(const FileView& view)
   };
   Namespaces made{::geteuid() == 0 ? Fd() : open_namespace("user"), open_namespace("mnt")};
   if (said == "\n" && !made.mounts) said = errno_error("cannot open its namespace").message;
-  ::kill(*helper, SIGKILL);
+  send_signal(*helper, SIGKILL);
   ::waitpid(*helper, nullptr, 0);
   if (said == "\n") return made;
   return environment_error("cannot run an image here: " +

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "targets/agent/files.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/protocol.h"
 
 namespace assay::agent {
@@ -168,7 +169,7 @@ std::vector<pid_t> processes_with(const std::vector<std::string>& wanted) {
 
 bool Extinction::reached(const std::vector<pid_t>& found) {
   for (pid_t process : found) {
-    if (!sends_ || kill(process, SIGKILL) == 0) killed_.insert(process);
+    if (!sends_ || send_signal(process, SIGKILL)) killed_.insert(process);
   }
   const bool quiet = found.empty() && std::none_of(killed_.begin(), killed_.end(), is_alive);
   quiet_looks_ = quiet ? quiet_looks_ + 1 : 0;

@@ -10,6 +10,7 @@
 #include <csignal>
 #include <thread>
 
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/test_support.h"
 
 namespace assay::agent {
@@ -33,7 +34,7 @@ TEST(ProcFs, AProcessLivesUntilItsLastThreadHasExited) {
   EXPECT_THAT(members_of_group(child), testing::ElementsAre(child));
   EXPECT_THAT(family_of_group(child), testing::ElementsAre(child));
 
-  kill(child, SIGKILL);
+  send_signal(child, SIGKILL);
   EXPECT_TRUE(eventually([&] { return !is_alive(child); }));
   EXPECT_EQ(waitpid(child, nullptr, 0), child);
 }

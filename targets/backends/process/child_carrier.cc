@@ -23,6 +23,7 @@
 
 #include "targets/agent/fd.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay {
 namespace {
@@ -127,7 +128,7 @@ class ChildProcess : public std::enable_shared_from_this<ChildProcess> {
   }
 
   void kill() {
-    if (!exit_) ::kill(pid_, SIGKILL);
+    if (!exit_) send_signal(pid_, SIGKILL);
   }
 
  private:

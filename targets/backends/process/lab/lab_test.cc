@@ -10,6 +10,7 @@
 
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/test_support.h"
 #include "targets/backends/process/ssh/hosts.h"
 #include "targets/backends/process/lab/net_namespace.h"
@@ -133,7 +134,7 @@ TEST_F(LabTest, DownRemovesWhatIsLeftOfADamagedLab) {
   const std::vector<std::pair<const char*, std::function<void(const Lab&)>>> damages = {
       {"its servers were killed",
        [](const Lab& lab) {
-         for (const LabNodeStatus& status : lab_status(lab)) kill(status.sshd, SIGKILL);
+         for (const LabNodeStatus& status : lab_status(lab)) send_signal(status.sshd, SIGKILL);
        }},
       {"its files are lost", [](const Lab& lab) { fs::remove_all(lab.folder); }},
       {"its state is cut off", [](const Lab& lab) { fs::resize_file(lab.folder + "/lab.json", 5); }},
@@ -145,7 +146,7 @@ TEST_F(LabTest, DownRemovesWhatIsLeftOfADamagedLab) {
       {"a name waits for its namespace",
        [](const Lab& lab) { std::ofstream(named_namespace_path("assay." + lab.name + ".n9")); }},
       {"a process is stopped",
-       [](const Lab& lab) { kill(start_daemon(lab, 0), SIGSTOP); }},
+       [](const Lab& lab) { send_signal(start_daemon(lab, 0), SIGSTOP); }},
   };
   for (const auto& [what, damage] : damages) {
     SCOPED_TRACE(what);
@@ -240,7 +241,7 @@ TEST_F(LabTest, ARebootedNodeComesBackAsItWas) {
 TEST_F(LabTest, StatusSaysWhichNodeIsDown) {
   const Lab lab = up(2);
   ASSERT_EQ(lab.nodes.size(), 2u);
-  ASSERT_EQ(kill(lab_status(lab)[1].sshd, SIGKILL), 0);
+  ASSERT_TRUE(send_signal(lab_status(lab)[1].sshd, SIGKILL));
   ASSERT_TRUE(agent::eventually([&] { return lab_status(lab)[1].sshd == 0; }));
   const auto statuses = lab_status(lab);
   EXPECT_TRUE(statuses[0].up());

@@ -9,6 +9,7 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/test_support.h"
 
 namespace assay {
@@ -51,7 +52,7 @@ class Rehearsed {
   }
   ~Rehearsed() {
     if (pid_ > 0) {
-      kill(pid_, SIGKILL);
+      send_signal(pid_, SIGKILL);
       wait();
     }
     close(out_);
@@ -132,7 +133,7 @@ class KillMatrix : public testing::TestWithParam<Victim> {
     pid_t victim = 0;
     const bool there =
         agent::eventually([&] { return (victim = rehearsed.find(GetParam().role)) != 0; });
-    return there && kill(victim, SIGKILL) == 0;
+    return there && send_signal(victim, SIGKILL);
   }
 
   static void expect_end(Rehearsed& rehearsed) {
@@ -174,9 +175,9 @@ TEST_P(KillMatrix, AtMomentsOfTheEndNothingIsLeft) {
     Rehearsed rehearsed(GetParam().net);
     ASSERT_TRUE(rehearsed.comes_to("ready"));
     const pid_t victim = rehearsed.find(GetParam().role), launcher = rehearsed.find("launcher");
-    kill(launcher, SIGTERM);
+    send_signal(launcher, SIGTERM);
     usleep(static_cast<useconds_t>(moment_us));
-    kill(victim, SIGKILL);
+    send_signal(victim, SIGKILL);
     rehearsed.wait();
     EXPECT_TRUE(rehearsed.all_gone()) << rehearsed.left().size() << " processes are left";
   }
@@ -201,7 +202,7 @@ TEST_P(WithoutKill, ATerminatedRunEndsInOrderAndLeavesNothing) {
   if (!agent::namespaces_work()) GTEST_SKIP() << "no namespaces for this user";
   Rehearsed rehearsed(GetParam());
   ASSERT_TRUE(rehearsed.comes_to("ready"));
-  kill(rehearsed.find("launcher"), SIGTERM);
+  send_signal(rehearsed.find("launcher"), SIGTERM);
   EXPECT_EQ(rehearsed.wait(), 130);
   EXPECT_EQ(rehearsed.complaints(), "");
   EXPECT_TRUE(rehearsed.left().empty());

@@ -14,6 +14,7 @@
 #include <set>
 
 #include "checkers/testing/testing_paths.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/agent/process/proc_fs.h"
 #include "targets/agent/protocol.h"
@@ -272,7 +273,7 @@ TEST(LocalNode, ALostAgentIsReportedWhenNothingOfItIsLeft) {
   const pid_t loner = std::stoi(stage.folder.read("child"));
   bool failed = false;
   node.pause("d", [&](const auto& result) { failed = !result.ok(); });
-  kill(node.agent_pid(), SIGKILL);
+  send_signal(node.agent_pid(), SIGKILL);
   ASSERT_TRUE(stage.loop.run_until([&] { return !stage.lost.empty(); }));
   EXPECT_EQ(stage.lost, std::vector<std::string>{"n1: killed by signal 9 (Killed)"});
   EXPECT_TRUE(agent::eventually([&] { return !process_runs(daemon); }));
@@ -589,7 +590,7 @@ TEST_F(PrivateNodes, AKilledQueueProgramLetsEverythingPassAndIsTold) {
     EXPECT_TRUE(make_slow(stage, {&first, &second}, (Slow{{{0, 1}, {.delay = kDelay}}})).bit);
     const auto programs = agent::children_of(second.agent_pid());
     ASSERT_EQ(programs.size(), 1u);
-    kill(programs[0], SIGKILL);
+    send_signal(programs[0], SIGKILL);
     ASSERT_TRUE(stage.loop.run_until([&] { return !told.empty(); }));
     EXPECT_NE(told.find("killed by signal 9"), std::string::npos) << told;
     EXPECT_TRUE(is_fast(one, two, kDelay));

@@ -18,6 +18,7 @@
 
 #include "targets/agent/process/child.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/test_support.h"
 
 namespace assay {
@@ -152,7 +153,7 @@ TEST_F(PrivateWorld, EveryProcessCarriesTheMarkThoughItWasSetLate) {
   char ready[5];
   EXPECT_EQ(read(launched.out, ready, 5), 5);
   EXPECT_EQ(agent::processes_with({"ASSAY_RUN=" + kMark}).size(), 3u);
-  kill(launched.pid, SIGTERM);
+  send_signal(launched.pid, SIGTERM);
   EXPECT_EQ(launched.wait(), 130);
 }
 
@@ -230,7 +231,7 @@ TEST_F(PrivateWorld, SignalsToTheLauncherReachTheDriverOnce) {
     const Launched launched = launch(count_interrupts);
     char ready[6];
     ASSERT_EQ(read(launched.out, ready, 6), 6);
-    kill(launched.pid, number);
+    send_signal(launched.pid, number);
     EXPECT_EQ(launched.rest(), "interrupts 1\n") << number;
     EXPECT_EQ(launched.wait(), 130);
   }
@@ -243,9 +244,9 @@ TEST_F(PrivateWorld, IgnoredSignalsStayIgnored) {
   });
   char ready[6];
   ASSERT_EQ(read(launched.out, ready, 6), 6);
-  kill(launched.pid, SIGINT);
-  kill(launched.pid, SIGHUP);
-  kill(launched.pid, SIGTERM);
+  send_signal(launched.pid, SIGINT);
+  send_signal(launched.pid, SIGHUP);
+  send_signal(launched.pid, SIGTERM);
   EXPECT_EQ(launched.rest(), "interrupts 1\n");
   EXPECT_EQ(launched.wait(), 130);
 }

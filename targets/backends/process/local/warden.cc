@@ -14,6 +14,7 @@
 #include <string>
 
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 
 namespace assay {
 namespace {
@@ -92,7 +93,7 @@ void be_launcher(pid_t init, int line, const std::function<void()>& after_init) 
   while (init_lives) {
     init_lives = wait.next();
     while (const int number = next_signal(wait.signals)) {
-      if (number != SIGCHLD) kill(init, number == SIGHUP ? SIGTERM : number);
+      if (number != SIGCHLD) send_signal(init, number == SIGHUP ? SIGTERM : number);
     }
   }
   int status = 0;
@@ -130,7 +131,7 @@ int be_init(int line, const sigset_t& mask) {
   const Wait wait{listen_to(warden_signals()), line};
   while (wait.next()) {
     while (const int number = next_signal(wait.signals)) {
-      if (number != SIGCHLD) kill(-driver, number);
+      if (number != SIGCHLD) send_signal(driver, number, SignalScope::kGroup);
     }
     int status = 0;
     for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
@@ -141,7 +142,7 @@ int be_init(int line, const sigset_t& mask) {
     }
   }
   // The launcher is gone. The kernel kills what is left in this namespace.
-  kill(driver, SIGKILL);
+  send_signal(driver, SIGKILL);
   await_agents();
   _exit(0);
 }

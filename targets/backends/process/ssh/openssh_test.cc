@@ -8,6 +8,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/process/child.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/backends/process/ssh/remote_node.h"
 #include "targets/backends/process/ssh/remote_shell.h"
@@ -156,7 +157,7 @@ class OpenSsh : public testing::Test {
   void TearDown() override {
     if (network_ < 0) return;
     for (const std::string& path : covered_) EXPECT_EQ(::umount2(path.c_str(), MNT_DETACH), 0);
-    if (key_agent_ > 0 && ::kill(key_agent_, SIGKILL) == 0) ::waitpid(key_agent_, nullptr, 0);
+    if (key_agent_ > 0 && send_signal(key_agent_, SIGKILL)) ::waitpid(key_agent_, nullptr, 0);
     ::unsetenv("SSH_AUTH_SOCK");
     EXPECT_EQ(::setns(network_, CLONE_NEWNET), 0);
     ::close(network_);

@@ -16,6 +16,7 @@
 #include <optional>
 
 #include "checkers/testing/testing_paths.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/agent/process/child.h"
 #include "targets/backends/process/ssh/remote_shell.h"
@@ -218,7 +219,7 @@ TEST_F(RemoteNodes, TheAgentEndsEverythingWhenItsConnectionIsKilled) {
   remote->node->set_events({.on_lost = [&](const Error& why) { lost = why.message; }});
   const pid_t pid = start_daemon(*remote);
   ASSERT_EQ(sshd_->sessions().size(), 1u);
-  ::kill(sshd_->sessions().front(), SIGKILL);
+  send_signal(sshd_->sessions().front(), SIGKILL);
   EXPECT_TRUE(loop_.run_until([&] { return !lost.empty(); }));
   EXPECT_THAT(lost, HasSubstr("SSH connection"));
   EXPECT_TRUE(eventually([&] { return !process_runs(pid); }));
@@ -232,10 +233,10 @@ TEST_F(RemoteNodes, BothSidesGiveUpWhenSshdStandsStill) {
   remote->node->set_events({.on_lost = [&](const Error& why) { lost = why.message; }});
   const pid_t pid = start_daemon(*remote);
   const pid_t session = sshd_->sessions().front();
-  ::kill(session, SIGSTOP);
+  send_signal(session, SIGSTOP);
   EXPECT_TRUE(loop_.run_until([&] { return !lost.empty(); }));
   EXPECT_TRUE(eventually([&] { return !process_runs(pid); })) << "no beat reached the agent";
-  ::kill(session, SIGKILL);
+  send_signal(session, SIGKILL);
 }
 
 TEST_F(RemoteNodes, TheDriverLetsGoAndTheAgentHeals) {
@@ -279,8 +280,8 @@ TEST_F(RemoteNodes, WhatABrokenRunHasLeftIsGoneBeforeTheNextBegins) {
   // before their parents, because the kernel continues an orphaned group.
   std::erase(watching, agent);
   watching.push_back(agent);
-  for (const pid_t pid : watching) ::kill(pid, SIGSTOP);
-  for (auto pid = watching.rbegin(); pid != watching.rend(); ++pid) ::kill(*pid, SIGKILL);
+  for (const pid_t pid : watching) send_signal(pid, SIGSTOP);
+  for (auto pid = watching.rbegin(); pid != watching.rend(); ++pid) send_signal(*pid, SIGKILL);
   ASSERT_TRUE(process_runs(left)) << "nobody has tidied up";
   const std::string folder = first->folder;
   first->node.reset();
@@ -383,7 +384,7 @@ TEST_F(RemoteNodes, AKeyOfTheSshAgentIsTaken) {
   run_or_fail("ssh-add " + key);
   const std::string with = error_of(host_);
   ::unsetenv("SSH_AUTH_SOCK");
-  ::kill(pid, SIGTERM);
+  send_signal(pid, SIGTERM);
   EXPECT_THAT(without, HasSubstr("denied access to root"));
   EXPECT_EQ(with, "");
 }

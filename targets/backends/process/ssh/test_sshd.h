@@ -17,6 +17,7 @@
 #include <thread>
 
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/process/send_signal.h"
 #include "targets/agent/test_support.h"
 
 namespace assay {
@@ -78,7 +79,7 @@ class TestSshd {
   pid_t pid() const { return pid_; }
   void stop() {
     if (pid_ <= 0) return;
-    ::kill(pid_, SIGKILL);
+    send_signal(pid_, SIGKILL);
     ::waitpid(pid_, nullptr, 0);
     pid_ = -1;
   }

@@ -23,6 +23,7 @@
 #include <thread>
 #include <vector>
 
+#include "targets/agent/process/send_signal.h"
 #include "targets/asio/testing_loop.h"
 #include "targets/adapters/kv/kv_client.h"
 
@@ -86,11 +87,11 @@ class ChildProcess {
 
   int pid() const { return pid_; }
   bool running() const { return pid_ > 0; }
-  void signal(int number) const { ::kill(pid_, number); }
+  void signal(int number) const { send_signal(pid_, number); }
   // Sends the signal and waits for the end; gives what waitpid says.
   int end(int number) {
     if (pid_ <= 0) return 0;
-    ::kill(pid_, number);
+    send_signal(pid_, number);
     return wait();
   }
   int wait() {
