@@ -62,18 +62,13 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
   return conventions;
 }
 
-// Null unless --model is a path.
-Result<std::shared_ptr<WorkloadProgram>> model_program(const CheckArgs& args) {
+// Its command; empty unless --model is a path.
+Result<std::vector<std::string>> model_program(const CheckArgs& args) {
   const std::string path = args.model.value_or("");
-  const bool is_python = path.ends_with(".py");
-  if (path.find('/') == std::string::npos && !is_python) return std::shared_ptr<WorkloadProgram>();
+  if (path.find('/') == std::string::npos && !path.ends_with(".py")) return std::vector<std::string>();
   if (args.initial || args.failed_cas || args.null_read || args.proof)
     return input_error("--model: expected a built-in model with --initial, --failed-cas, --null-read or --proof, found a program");
-  const std::string file = std::filesystem::absolute(path);
-  const bool is_executable = ::access(file.c_str(), X_OK) == 0;
-  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored) || !(is_executable || is_python))
-    return input_error(fmt::format("--model: expected an executable or a .py file, found none at {:?}", path));
-  return is_executable ? piped_program({file}) : piped_program({"python3", file});
+  return model_command(path);
 }
 
 Result<CheckLimits> limits_of(const CheckArgs& args, const SignalFlag& signalled) {
@@ -241,10 +236,9 @@ Result<void> keep_verdict(const RunFolder& folder, const CheckArgs& args, const 
 int check_verb(const CheckArgs& args) {
   auto conventions = conventions_of(args);
   if (!conventions) return fail(conventions.error());
-  const auto program = model_program(args);
-  if (!program) return fail(program.error());
-  conventions->program = program->get();
-  if (*program) conventions->model.reset();
+  const auto command = model_program(args);
+  if (!command) return fail(command.error());
+  if (!command->empty()) conventions->model.reset();
   const SignalFlag signalled;
   auto limits = limits_of(args, signalled);
   if (!limits) return fail(limits.error());
@@ -259,8 +253,10 @@ int check_verb(const CheckArgs& args) {
     if (args.out || args.proof || args.expect)
       return fail(input_error(fmt::format("{}: expected one run for --html, --proof or --expect, found a folder of {}",
                                           args.path, runs.size())));
-    return check_store(args, runs, *conventions, *limits);
+    return check_store(args, runs, *conventions, *command, *limits);
   }
+  const auto program = command->empty() ? nullptr : piped_program(*command);
+  conventions->program = program.get();
   std::string file;
   auto folder = folder_of(args.path, file);
   if (!folder) return fail(folder.error());

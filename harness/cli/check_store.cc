@@ -14,6 +14,7 @@
 #include "checkers/linearizable/parallel.h"
 #include "harness/cli/jepsen_folder.h"
 #include "harness/cli/watchdog.h"
+#include "harness/plan/piped_program.h"
 #include "results/report/markup.h"
 
 namespace assay {
@@ -28,8 +29,12 @@ struct StoreRow {
   Value jepsen;
 };
 
-void check_stored_run(const std::string& path, const Conventions& conventions,
-                      const CheckLimits& limits, StoreRow& row) {
+void check_stored_run(const std::string& path, Conventions conventions,
+                      const std::vector<std::string>& model_program, const CheckLimits& limits,
+                      StoreRow& row) {
+  // One for each run: threads cannot share it, and its failure must not void the other runs.
+  const auto program = model_program.empty() ? nullptr : piped_program(model_program);
+  conventions.program = program.get();
   const Result<std::string> file =
       jepsen_history_in(path).value_or(input_error("the history was removed"));
   const JepsenFolder folder(path, file ? *file : "", conventions);
@@ -139,7 +144,8 @@ ExitCode print_store(std::vector<StoreRow> rows, Limit limit, Console& console) 
 }  // namespace
 
 ExitCode check_store(const CheckArgs& args, const std::vector<std::string>& runs,
-                     const Conventions& conventions, const CheckLimits& limits) {
+                     const Conventions& conventions, const std::vector<std::string>& model_program,
+                     const CheckLimits& limits) {
   Console console(
       {.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
   const int cpus = std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
@@ -165,7 +171,8 @@ ExitCode check_store(const CheckArgs& args, const std::vector<std::string>& runs
       share.time -=
           Nanos{std::chrono::nanoseconds(std::chrono::steady_clock::now() - start).count()};
     StoreRow row{.run = rows[i].run};
-    if (!interrupted() && share.time.count > 0) check_stored_run(runs[i], conventions, share, row);
+    if (!interrupted() && share.time.count > 0)
+      check_stored_run(runs[i], conventions, model_program, share, row);
     const std::lock_guard lock(mutex);
     rows[i] = std::move(row);
     console.progress(fmt::format("checked {} of {} runs", ++done, runs.size()));

@@ -1,6 +1,8 @@
 // Workload programs as the models of recorded histories.
 #include <gmock/gmock.h>
+#include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
 
 #include "checkers/history/formatting.h"
@@ -139,6 +141,28 @@ TEST_F(WorkloadPrograms, EachOutcomeHasItsExitCodeAndSentence) {
     EXPECT_EQ(ended.code, code) << members;
     EXPECT_THAT(ended.out + ended.err, testing::HasSubstr(sentence));
   }
+}
+
+TEST_F(WorkloadPrograms, EachRunOfAFolderHasItsOwnProgram) {
+  ASSERT_EQ(
+      check("def step(self, s, f, v): return (s, s) if f == 'get' else (v * v // v, None)", {2})
+          .code,
+      0);
+  for (int value = 0; value < 8; ++value) {
+    const std::string folder = fmt::format("{}/store/{}", scratch_.path(), value);
+    std::filesystem::create_directories(folder);
+    std::ofstream(folder + "/history.edn") << fmt::format(R"(
+{{:process 0 :type :invoke :f :put :value {0}}}
+{{:process 0 :type :ok :f :put :value nil}}
+{{:process 0 :type :invoke :f :get :value nil}}
+{{:process 0 :type :ok :f :get :value {0}}}
+)",
+                                                          value);
+  }
+  Launch launch = assay({"check", "store", "--model", "./model.py", "--jobs", "4"});
+  launch.folder = scratch_.path();
+  launch.before_exec = [] { ::setsid(); };
+  EXPECT_THAT(run(launch).out, testing::HasSubstr("8 runs: 7 valid, 1 failed"));
 }
 
 TEST_F(WorkloadPrograms, OneThatHangsFails) {

@@ -3,11 +3,13 @@
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
@@ -108,6 +110,16 @@ class PipedProgram final : public WorkloadProgram {
 
 std::shared_ptr<WorkloadProgram> piped_program(std::vector<std::string> argv, Nanos timeout) {
   return std::make_shared<PipedProgram>(std::move(argv), timeout);
+}
+
+Result<std::vector<std::string>> model_command(const std::string& path) {
+  if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
+    const std::string file = std::filesystem::absolute(path);
+    if (::access(file.c_str(), X_OK) == 0) return std::vector<std::string>{file};
+    if (file.ends_with(".py")) return std::vector<std::string>{"python3", file};
+  }
+  return input_error(
+      fmt::format("--model: expected an executable or a .py file, found none at {:?}", path));
 }
 
 }  // namespace assay
