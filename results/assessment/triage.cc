@@ -3,6 +3,7 @@
 #include <fnmatch.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 
 namespace assay {
@@ -37,12 +38,16 @@ bool lists(const KnownFailure& entry, const RunFinding& finding, const RunEviden
           is_within_limits(entry, finding, run) && std::ranges::any_of(run.findings, is_primary));
 }
 
-// For two variants of one check, or lines that differ in one word, such as a temporary file.
+// Whether a pattern says more than its first word, which names the checker.
+bool is_specific(const std::string& pattern) {
+  const std::string rest = pattern.substr(pattern.find_first_of("/ ") + 1);
+  return std::ranges::any_of(rest, [](unsigned char c) { return std::isalpha(c) != 0; });
+}
+
+// For lines that differ in one word, such as a temporary file. Two anomalies of a checker have no
+// common pattern: it would also excuse the others, which may be far worse.
 std::optional<std::string> common_pattern(const std::string& a, const std::string& b) {
   constexpr int kSharedWordsMin = 3;
-  if (const std::string check = a.substr(0, a.find_first_of("/ ") + 1);
-      check.ends_with('/') && b.starts_with(check))
-    return check + "*";
   if (std::ranges::count(a, ' ') < kSharedWordsMin) return std::nullopt;
   const auto same = std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first - a.begin();
   const size_t word = a.substr(0, same).rfind(' ') + 1;
@@ -54,10 +59,11 @@ std::optional<std::string> common_pattern(const std::string& a, const std::strin
 }
 
 void add_pattern(std::string name, std::vector<std::string>& patterns) {
-  std::ranges::replace(name, '#', '*');  // a random name need not have a digit next time
+  // A random name need not have a digit next time.
+  if (is_specific(name)) std::ranges::replace(name, '#', '*');
   if (matches_any(patterns, name)) return;
   for (std::string& pattern : patterns) {
-    if (const auto both = common_pattern(pattern, name)) {
+    if (const auto both = common_pattern(pattern, name); both && is_specific(*both)) {
       pattern = *both;
       return;
     }

@@ -48,11 +48,22 @@ TEST(Triage, TheProposalIsAsNarrowAsTheRunsSupport) {
   runs.push_back(run_showing({"b", "crash: cannot rename tmpAbC here"}));
   runs.push_back(run_showing({"crash: cannot rename tmpXyZ here", "i/G0", "i/G1"}));
   const KnownFailure entry = proposed_entry(runs, {}).value_or(KnownFailure{});
-  EXPECT_THAT(entry.symptoms, ElementsAre("b", "crash: cannot rename * here", "i/*"));
+  EXPECT_THAT(entry.symptoms, ElementsAre("b", "crash: cannot rename * here", "i/G0", "i/G1"));
   EXPECT_THAT(entry.secondary, ElementsAre("a"));
   EXPECT_THAT(entry.faults, ElementsAre("kill"));
   runs.resize(2);
   EXPECT_THAT(proposed_entry(runs, {}).value_or(entry).faults, ElementsAre());
+}
+
+TEST(Triage, TheProposalNeverCoversAWholeChecker) {
+  const std::vector runs = {
+      run_showing({"isolation/G-single", "isolation/G2-item", "log/stale", "log/duplicate",
+                   "crash: #", "crash: # # x", "crash: # # y"})};
+  const KnownFailures known{{proposed_entry(runs, {}).value_or(KnownFailure{})}};
+  EXPECT_FALSE(proposed_entry(runs, known));
+  const RunEvidence worse = run_showing({"isolation/G1a", "log/lost", "crash: the log is corrupt"});
+  for (const RunFinding& finding : worse.findings)
+    EXPECT_FALSE(is_known(finding, worse, known)) << finding.fingerprint;
 }
 
 TEST(Triage, TheProposalListsEveryFindingOfItsRuns) {
