@@ -22,12 +22,15 @@ void count_through_clauses_only(RunEvidence& run) {
 void add_certificate_caveats(const Certificate& certificate, Conclusion& conclusion) {
   if (certificate.simulated) conclusion.reason.insert(0, "in simulation, ");
   const CertificateBudget& budget = certificate.budget;
+  const std::string stop = stop_text(budget.stop.value_or(SuiteStop{}));
+  if (!stop.empty()) conclusion.reason += "; " + stop;
+  if (const std::string share = share_that_ran(certificate); !share.empty())
+    conclusion.reason += "; " + share;
   if (budget.needed > Nanos{}) {
     conclusion.reason += fmt::format("; {} was too short, allow about {}",
                                      format_duration(budget.time), format_duration(budget.needed));
   } else if (!budget.left_out.empty()) {
-    conclusion.reason += fmt::format("; {} left out for time",
-                                     counted(budget.left_out.size(), "test case", "test cases"));
+    conclusion.reason += fmt::format(", {} left out for time", budget.left_out.size());
   }
   const size_t missed =
       std::ranges::count(certificate.requirements, false, &RequirementResult::met);
@@ -36,6 +39,25 @@ void add_certificate_caveats(const Certificate& certificate, Conclusion& conclus
 }
 
 }  // namespace
+
+std::string stop_text(const SuiteStop& stop) {
+  constexpr const char* kCauses[] = {"", "--max-time", "--fail-fast", "a signal", "a full disk"};
+  if (stop.cause == StopCause::kNone) return "";
+  return fmt::format("stopped by {} after {}{}", kCauses[static_cast<size_t>(stop.cause)],
+                     format_duration(seconds(std::llround(to_seconds(stop.after)))),
+                     stop.planned > stop.after ? " of " + format_duration(stop.planned) : "");
+}
+
+std::string share_that_ran(const Certificate& certificate) {
+  if (!certificate.planned) return "";
+  const size_t ran = std::ranges::count_if(*certificate.planned, [&](const PlannedCase& planned) {
+    const auto cell = std::ranges::find(certificate.cells, planned.id, &CertificateCell::id);
+    return cell != certificate.cells.end() && cell->status() != Status::kNotRun;
+  });
+  const size_t all = certificate.planned->size();
+  return ran == all ? ""
+                    : fmt::format("{} of {} ran", ran, counted(all, "test case", "test cases"));
+}
 
 RunEvidence CertificateCell::full_evidence() const {
   RunEvidence full = evidence;

@@ -101,6 +101,23 @@ Value budget_to_value(const CertificateBudget& budget) {
   return Value::object(std::move(members));
 }
 
+constexpr std::string_view kStopCauseNames[] = {"none", "max-time", "fail-fast", "signal", "full-disk"};
+
+Value stop_to_value(const SuiteStop& stop) {
+  Members members;
+  put(members, "cause", Value(kStopCauseNames[static_cast<size_t>(stop.cause)]));
+  if (stop.after > Nanos{}) put(members, "after_ms", Value(to_ms(stop.after)));
+  if (stop.planned > Nanos{}) put(members, "planned_ms", Value(to_ms(stop.planned)));
+  return Value::object(std::move(members));
+}
+
+std::optional<SuiteStop> stop_in(const Value& value) {
+  const auto* name = std::ranges::find(kStopCauseNames, value.text_or("cause", ""));
+  if (name == std::end(kStopCauseNames)) return std::nullopt;
+  return SuiteStop{static_cast<StopCause>(name - kStopCauseNames), milliseconds(value.int_or("after_ms", 0)),
+                   milliseconds(value.int_or("planned_ms", 0))};
+}
+
 // A certificate of an earlier release has its obligations only in its rows. It accepted every fault
 // that was not possible, and named a test case after any token kind but the usual one.
 void recover_obligations(Certificate& certificate) {
@@ -314,6 +331,7 @@ Value certificate_to_value(const Certificate& certificate) {
       }));
   if (certificate.planned) put(members, "planned", list_to_value(*certificate.planned, planned_to_value));
   if (certificate.budget.time > Nanos{}) put(members, "budget", budget_to_value(certificate.budget));
+  if (certificate.budget.stop) put(members, "stop", stop_to_value(*certificate.budget.stop));
   put(members, "obligations", obligations_to_value(certificate.obligations));
   put(members, "untestable_faults", untestable_to_value(certificate.untestable));
   put(members, "clauses", list_to_value(assessment.actual.guarantees,
@@ -351,7 +369,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
   if (value["planned"].is_array()) certificate.planned = planned_in(value["planned"]);
   const Value& budget = value["budget"];
   certificate.budget = {milliseconds(budget.int_or("time_ms", 0)), texts_in(budget["left_out"]),
-                        milliseconds(budget.int_or("needed_ms", 0))};
+                        milliseconds(budget.int_or("needed_ms", 0)), stop_in(value["stop"])};
   Conclusion& conclusion = certificate.assessment.actual;
   conclusion = {status_in(value["word"]), text_in(value, "sentence")};
   for (const Value& clause : items_in(value["clauses"])) {

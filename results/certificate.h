@@ -73,10 +73,21 @@ struct PlannedCase {
   std::map<std::string, std::string> settings;  // its values of the certificate's settings
 };
 
+// Why a suite ended before its profile did, in rising order of severity. The profile's own target
+// time and time budget are no such cause.
+enum class StopCause { kNone, kMaxTime, kFailFast, kSignal, kFullDisk };
+
+struct SuiteStop {
+  StopCause cause = StopCause::kNone;
+  Nanos after;    // including the sessions that the suite resumed
+  Nanos planned;  // the profile's time; zero if it has none
+};
+
 struct CertificateBudget {
   Nanos time;                         // zero: the suite had none
   std::vector<std::string> left_out;  // planned test cases that no guarantee needed
   Nanos needed;                       // if the time ended before the other test cases; else zero
+  std::optional<SuiteStop> stop = {};  // earlier releases did not store it
 };
 
 // Of one space, over the nights that share a state file. Never evidence.
@@ -118,6 +129,11 @@ struct Certificate {
 
 // Fills in `assessment` from the obligations, the cells and the requirements, under `rules`.
 void assess_certificate(Certificate& certificate, const KnownFailures& known);
+
+// "stopped by a signal after 6 s of 10 min"; empty without a cause.
+std::string stop_text(const SuiteStop& stop);
+// "2 of 37 test cases ran"; empty if all planned ones did.
+std::string share_that_ran(const Certificate& certificate);
 
 // What no run of the suite did, although the guarantee's definition covers it.
 std::vector<std::string> limits_of(const Certificate& certificate, Guarantee guarantee);

@@ -505,6 +505,11 @@ constexpr std::string_view kCertificate = R"json({
       "properties": {"id": {"type": "string"}, "target": {"type": "string"}, "canary_of": {"type": "string"},
                      "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}}}
     }},
+    "stop": {"title": "what ended the suite before its profile did", "type": "object", "required": ["cause"], "properties": {
+      "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk"]},
+      "after_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
+      "planned_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854}
+    }},
     "budget": {"type": "object", "required": ["time_ms", "left_out"], "properties": {
       "time_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
       "left_out": {"$ref": "#/$defs/texts"},

@@ -53,6 +53,7 @@ class RoundRunner {
       const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
       if (!end) error_ = end.error();
       result_.end = error_ ? SuiteEnd::kStopped : *end;
+      last_round_ = round;
       if (round > 0)
         for (const SuiteCell& cell : suite->cells) keys_.erase(cell.cell.id);
     }
@@ -61,6 +62,7 @@ class RoundRunner {
       console_.error(error_->message);
       result_.disk_filled = true;
     }
+    result_.budget.stop = stop();
     result_.records = records_.take_all();
     return std::move(result_);
   }
@@ -200,6 +202,28 @@ class RoundRunner {
           rounded_up(options_.used + now + std::max(missing * 2, kBlockedRunTime) + kWindUpTime);
   }
 
+  // When the profile itself would have ended the last round; kNever if it runs whole.
+  Nanos profile_deadline() const {
+    const Nanos target = options_.queued ? kNever : suite_budget(request_, kNever);
+    return request_.profile.time_budget && last_round_ > 0 ? std::min(target, request_.time_limit)
+                                                           : target;
+  }
+
+  StopCause stop_cause() const {
+    if (result_.disk_filled) return StopCause::kFullDisk;
+    if (result_.end == SuiteEnd::kInterrupted) return StopCause::kSignal;
+    if (result_.end == SuiteEnd::kStopped) return StopCause::kFailFast;
+    const bool is_cut =
+        options_.max_time < profile_deadline() - spent_before_ || result_.budget.needed > Nanos{};
+    return result_.end == SuiteEnd::kOutOfTime && is_cut ? StopCause::kMaxTime : StopCause::kNone;
+  }
+
+  SuiteStop stop() const {
+    if (stop_cause() == StopCause::kNone) return {};
+    return {stop_cause(), spent_before_ + options_.used + executor_.now(),
+            request_.profile.target_time.value_or(request_.time_limit)};
+  }
+
   bool must_stop() const { return options_.fail_fast && has_new_failure_; }
 
   // Keeps running totals, so that a test case costs the same however many came before it.
@@ -279,6 +303,7 @@ class RoundRunner {
       options_.queued ? options_.max_time : suite_budget(request_, options_.max_time);
   LoadSizing sizing_{LoadSizing::Options{}};
   double slowdown_ = 1;
+  int last_round_ = 0;
   bool warned_ = false;
   std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;

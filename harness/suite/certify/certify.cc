@@ -12,6 +12,7 @@
 #include "harness/suite/on_slurm.h"
 #include "harness/suite/certify/recheck.h"
 #include "harness/suite/records.h"
+#include "harness/suite/released/verification.h"
 #include "harness/suite/rounds.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
@@ -136,6 +137,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   std::map<std::string, size_t> positions;  // in `records`, by test case
   Certificate versions;
   CertificateBudget budget;
+  std::map<std::string, SuiteStop> stops;  // by shard, which may have been started twice
   for (const std::string& folder : folders) {
     auto one = read_request(folder);
     if (!one) return failed(one.error(), console);
@@ -152,6 +154,9 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     budget.time = std::max(budget.time, part->budget.time);
     budget.needed = std::max(budget.needed, part->budget.needed);
     budget.left_out.insert(budget.left_out.end(), part->budget.left_out.begin(), part->budget.left_out.end());
+    const SuiteStop stop = released::stop_of(*part, *one);
+    if (!stops.contains(part->shard) || stop.cause < stops[part->shard].cause) stops[part->shard] = stop;
+    if (request) one->time_limit = std::min(one->time_limit, request->time_limit);
     request = std::move(*one);
     const auto relocate = [&](CertificateCell& run) {
       if (!run.run_folder.empty()) run.run_folder = fs::relative(fs::absolute(folder) / run.run_folder, to).string();
@@ -170,6 +175,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     }
   }
   if (!request) return failed(input_error("merge: expected the folders of shards"), console);
+  budget.stop = std::ranges::max_element(stops, {}, [](const auto& shard) { return shard.second.cause; })->second;
   request->bin_dir = own_folder();
   auto suite = make_suite(*request, 0);
   if (!suite) return failed(suite.error(), console);

@@ -1,6 +1,7 @@
 #include "harness/suite/released/verification.h"
 
 #include <algorithm>
+#include <climits>
 #include <filesystem>
 #include <sstream>
 
@@ -45,6 +46,24 @@ Result<Suite> planned_suite(const CertifyRequest& request, const Certificate& ce
     if (cell != certificate.cells.end()) asked.cell.id = cell->id;
   }
   return suite;
+}
+
+SuiteStop stop_of(const Certificate& certificate, const CertifyRequest& request) {
+  const CertificateBudget& budget = certificate.budget;
+  if (budget.stop) return *budget.stop;
+  const Profile& profile = request.profile;
+  Nanos took;
+  for (const CertificateCell& cell : certificate.cells)
+    took = std::max(took, milliseconds(cell.elapsed_ms));
+  const Nanos planned = profile.target_time.value_or(request.time_limit);
+  const bool fills_its_time = profile.rounds == INT_MAX;
+  if ((!budget.left_out.empty() && budget.time < profile.target_time.value_or(kNever)) ||
+      (fills_its_time && budget.time > Nanos{} && budget.time < planned && took <= budget.time))
+    return {StopCause::kMaxTime, took, planned};
+  // Another round would have fitted.
+  if (fills_its_time && took > Nanos{} && took < planned / 2)
+    return {StopCause::kSignal, took, planned};
+  return {};
 }
 
 void restate(const Verdict& verdict, const Value& recorded, CertificateCell& cell) {

@@ -15,6 +15,10 @@ Result<CertifyRequest> request_of(const Certificate& certificate, const std::str
 // Up to d0f17604 the planned test cases were not stored, so the suite is planned again.
 Result<Suite> planned_suite(const CertifyRequest& request, const Certificate& certificate);
 
+// Up to 23ccaf09 a certificate did not say what stopped its suite, so its times must tell. They do
+// not reveal a signal in the second half of a time budget.
+SuiteStop stop_of(const Certificate& certificate, const CertifyRequest& request);
+
 // The rest is for rules below kObligations. `recorded` is a test case as the certificate has it.
 
 // Turns what a run says today into what it said then.
