@@ -9,6 +9,7 @@
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
+#include "harness/plan/piped_program.h"
 #include "harness/signal_flag.h"
 #include "targets/api/target.h"
 
@@ -153,6 +154,36 @@ std::vector<std::string> targets_of(const CertifyArgs& args) {
   return targets;
 }
 
+Result<std::optional<ReleaseGate>> gate_of(const VerifyArgs& args) {
+  if (!args.is_gate) return std::optional<ReleaseGate>();
+  ReleaseGate gate = args.gate;
+  const auto options = request_of(args.options);
+  if (!options) return options.error();
+  gate.options = *options;
+  const auto known = read_known_failures(args.options.known_failures, std::time(nullptr));
+  if (!known) return known.error();
+  gate.known = *known;
+  if (!args.time_limit.empty()) {
+    const auto limit = suite_duration("--time-limit", args.time_limit);
+    if (!limit) return limit.error();
+    gate.time_limit = *limit;
+  }
+  return std::optional(std::move(gate));
+}
+
+Result<ModelCommands> models_of(const VerifyArgs& args) {
+  ModelCommands models;
+  for (const std::string& given : args.models) {
+    const size_t equals = given.find('=');
+    const bool is_named = equals < given.find('/');
+    const auto command = model_command(is_named ? given.substr(equals + 1) : given);
+    if (!command) return command.error();
+    if (!models.emplace(is_named ? given.substr(0, equals) : "", *command).second)
+      return input_error(fmt::format("--model: expected one WORKLOAD=FILE for each workload, found a second in {:?}", given));
+  }
+  return models;
+}
+
 }  // namespace
 
 int certify_verb(const CertifyArgs& args) {
@@ -240,12 +271,17 @@ int merge_verb(const MergeArgs& args) {
   return merge_certificates(args.folders, args.out, *failures, args.state, console);
 }
 
-int verify_verb(const std::string& path, const ReleaseGate& gate) {
+int verify_verb(const VerifyArgs& args) {
+  const auto gate = gate_of(args);
+  if (!gate) return fail(gate.error());
+  const auto models = models_of(args);
+  if (!models) return fail(models.error());
   Console console({});
-  const auto folder = suite_folder_of(path);
+  const auto folder = suite_folder_of(args.path);
   if (!folder) return fail(folder.error());
-  if (*folder != path) console.note("verifying " + *folder);
-  return verify_certificate(*folder, gate, console);
+  if (*folder != args.path) console.note("verifying " + *folder);
+  const auto code = verify_certificate(*folder, *models, *gate, console);
+  return code ? *code : fail(code.error());
 }
 
 }  // namespace assay

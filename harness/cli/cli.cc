@@ -107,6 +107,37 @@ void add_spec_changes(CLI::App& app, SpecChanges& changes) {
         ->type_name(type)->allow_extra_args(false)->check(not_empty());
 }
 
+constexpr const char* kTimingOptions[] = {"fault-duration", "nemesis-interval", "op-timeout", "recovery-time"};
+
+void add_gate(CLI::App& app, VerifyArgs& args) {
+  ReleaseGate& gate = args.gate;
+  CertifyArgs& options = args.options;
+  app.add_option_function<std::string>("--expect", [&gate](const std::string& word) { gate.verdict = *parse_status(word); },
+                                       "act as a release gate: exit 5 unless the suite ran to its end, met its requirements "
+                                       "and has this verdict. Every other option but --model implies --expect valid")
+      ->check(CLI::IsMember({"valid", "invalid", "blocked", "unknown", "vacuous"}));
+  app.add_option("--profile", gate.profile, "exit 5 unless it is of this profile, and of all its shards")
+      ->type_name("NAME")->check(not_empty());
+  app.add_option("--program", gate.programs, "exit 5 unless this file is a certified program; repeatable")
+      ->type_name("FILE")->allow_extra_args(false)->check(not_empty());
+  app.add_option("--image", gate.images, "the same for a container image")
+      ->type_name("REF")->allow_extra_args(false)->check(not_empty());
+  add_known_failures(app, options.known_failures);
+  app.add_flag("--allow-partial", gate.allow_partial, "accept a suite that --max-time or --fail-fast stopped");
+  app.add_option("--allow-untested", options.allow_untested, "accept that these faults were not tested")
+      ->type_name("FAULT,...")->allow_extra_args(false);
+  app.add_option("--time-limit", args.time_limit, "the shortest time budget to accept (default: the profile's)")
+      ->type_name("TIME")->check(not_empty());
+  const char* same = "must be as it was for `assay certify`";
+  add_backend(app, options.backend, same);
+  app.add_option("--contract", options.contract, same)->check(CLI::IsMember({"strong", "weak"}));
+  app.add_option("--set", options.settings, same)->type_name("TARGET.OPTION=VALUE")->allow_extra_args(false);
+  app.add_option("--nodes", options.nodes, same)->check(CLI::Range(1, 64));
+  for (const std::string name : kTimingOptions)
+    app.add_option_function<std::string>("--" + name, [&options, name](const std::string& value) { options.timing[name] = value; }, same)
+        ->type_name("TIME");
+}
+
 // As it is typed, wherever the program lies.
 std::string joined(int argc, char** argv) {
   std::string line = "assay";
@@ -161,6 +192,7 @@ class Cli {
     define_init();
     define_try();
     define_certify();
+    define_verify();
     define_compare();
     define_calibrate();
     define_experiment();
@@ -176,6 +208,12 @@ class Cli {
   CommandInfo describe() const { return describe_command(app_); }
 
   int main() {
+    const std::optional<int> code = parse();
+    return code ? *code : act_();
+  }
+
+  // An exit code if there is no command to run.
+  std::optional<int> parse() {
     for (CLI::App* command : app_.get_subcommands([](CLI::App*) { return true; })) defer_repeated_options(*command);
     std::vector<const char*> words(argv_, argv_ + argc_);
     if (argc_ > 1 && std::string_view(argv_[1]) == "help") {
@@ -195,11 +233,11 @@ class Cli {
     }
     for (const CLI::App* command : app_.get_subcommands())
       if (auto single = refuse_second_values(*command); !single) return fail(single.error());
-    for (std::vector<std::string>* settings : {&try_settings_, &certify_.settings, &compare_.settings})
+    for (std::vector<std::string>* settings : {&try_settings_, &certify_.settings, &compare_.settings, &verify_.options.settings})
       *settings = merge_and_warn("set", *settings);
     voice_.verbosity = quiet_ ? -1 : verbose_ ? 1 : 0;
     voice_.color = !no_color_;
-    return act_();
+    return std::nullopt;
   }
 
  private:
@@ -341,7 +379,7 @@ class Cli {
         ->type_name("PROFILE")
         ->check(not_empty());
     suite_option(add_backend(*sub, certify_.backend, "process (default), or sim to simulate a bundled store"));
-    for (const std::string option : {"fault-duration", "nemesis-interval", "op-timeout", "recovery-time"})
+    for (const std::string option : kTimingOptions)
       suite_option(sub->add_option_function<std::string>(
                        "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
                        "as for `assay run`; overrides the profile in every test case"))
@@ -415,18 +453,16 @@ class Cli {
         ->check(not_empty());
     add_state(*merge, merge_.state, "add what the shards covered and found to this file");
     add_known_failures(*merge, merge_.known_failures);
-    CLI::App* verify = define("verify", "verify a certificate by rechecking its stored histories",
-                              [this] { return verify_verb(topic_, gate_); });
-    verify->add_option_function<std::string>("--expect", [this](const std::string& word) { gate_.verdict = parse_status(word); },
-                                             "exit 5 unless the certificate has this verdict")
-        ->check(CLI::IsMember({"valid", "invalid", "blocked", "unknown", "vacuous"}));
-    verify->add_option("--profile", gate_.profile, "exit 5 unless it is of this profile, and of all its shards")
-        ->type_name("NAME")->check(not_empty());
-    verify->add_option("--program", gate_.programs, "exit 5 unless this file is a certified program; repeatable")
-        ->type_name("FILE")->allow_extra_args(false)->check(not_empty());
-    verify->add_option("--image", gate_.images, "the same for a container image")
-        ->type_name("REF")->allow_extra_args(false)->check(not_empty());
-    verify->add_option("CERT", topic_, "the certificate's folder, its certificate.json, or latest")
+  }
+
+  void define_verify() {
+    CLI::App* sub = define("verify", "verify a certificate by rechecking its stored histories",
+                           [this] { return verify_verb(verify_); });
+    add_gate(*sub, verify_);
+    for (CLI::Option* option : sub->get_options()) option->each([this](const std::string&) { verify_.is_gate = true; });
+    sub->add_option("--model", verify_.models, "check the histories of a workload program with this file; repeatable")
+        ->type_name("[WORKLOAD=]FILE")->allow_extra_args(false)->check(not_empty());
+    sub->add_option("CERT", verify_.path, "the certificate's folder, its certificate.json, or latest")
         ->required()
         ->check(not_empty());
   }
@@ -774,7 +810,7 @@ class Cli {
   std::string spec_path_, seed_, seeds_, topic_;
   std::string language_;
   InitOptions init_;
-  ReleaseGate gate_;
+  VerifyArgs verify_;
   std::vector<std::string> topic_words_;
   GivenFlags flags_;
   RunArgs run_;
@@ -810,6 +846,8 @@ int fail(const Error& error) {
 }
 
 CommandInfo describe_command_line() { return Cli(0, nullptr).describe(); }
+
+bool command_line_parses(int argc, char** argv) { return Cli(argc, argv).parse().value_or(kExitValid) == kExitValid; }
 
 int command_line(int argc, char** argv) { return Cli(argc, argv).main(); }
 

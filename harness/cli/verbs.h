@@ -113,7 +113,16 @@ struct MergeArgs {
   std::string out;
 };
 int merge_verb(const MergeArgs& args);
-int verify_verb(const std::string& path, const ReleaseGate& gate);
+
+struct VerifyArgs {
+  std::string path;
+  std::vector<std::string> models;  // [WORKLOAD=]FILE
+  bool is_gate = false;             // one of the options below was given
+  ReleaseGate gate;                 // without what the next members hold as text
+  CertifyArgs options;
+  std::string time_limit;
+};
+int verify_verb(const VerifyArgs& args);
 
 struct CheckArgs {
   std::vector<std::string> arguments;  // as typed, from "check" on

@@ -76,16 +76,24 @@ serve(W))");
   expect_exit(0, {"run", "--target", "./one.json", "--nemesis", "none", "--time-limit", "1s"});
 
   EXPECT_TRUE(std::filesystem::remove(scratch_.path() + "/ran"));
-  EXPECT_THAT(expect_exit(0, {"verify", "c/latest"}),
-              testing::HasSubstr("2 of a workload program"));
+  EXPECT_THAT(
+      expect_exit(0, {"verify", "c/latest"}),
+      testing::ContainsRegex("2 of a workload program.*verified, but nothing was checked again"));
   expect_exit(0, {"verify", "--program", "model.py", "c/latest", "--expect", "invalid", "--profile",
                   "p.json"});
-  for (const char* demand : {"--expect=valid", "--profile=quick", "--program=p.json"})
-    EXPECT_THAT(expect_exit(5, {"verify", "c/latest", demand}), testing::HasSubstr("NOT ACCEPTED"));
+  for (const char* demand : {"--backend=sim", "--profile=quick", "--program=p.json"})
+    EXPECT_THAT(expect_exit(5, {"verify", "c/latest", "--expect=invalid", demand}),
+                testing::HasSubstr("NOT ACCEPTED"));
   expect_exit(2, {"check", "latest"});
   expect_exit(0, {"report", "latest"});
   EXPECT_FALSE(std::filesystem::exists(scratch_.path() + "/ran"));
   expect_exit(0, {"check", "latest", "--model", "./model.py"});
+
+  EXPECT_THAT(expect_exit(0, {"verify", "c/latest", "--model", "right=model.py"}),
+              testing::HasSubstr("verified, but 1 history was not checked again"));
+  EXPECT_THAT(expect_exit(5, {"verify", "c/latest", "--model", "model.py"}),
+              testing::HasSubstr("verdict: expected invalid, found valid"));
+  expect_exit(255, {"verify", "c/latest", "--model", "/bin/true"});
 }
 
 TEST_F(OwnWorkloads, TheStartersProgramPasses) {

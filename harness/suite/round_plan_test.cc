@@ -115,6 +115,26 @@ TEST_F(RoundPlanTest, RunsTheRequiredCasesFirstAndNamesWhatDidNotFit) {
   EXPECT_EQ(executor_.started.size(), made.budget.left_out.size());
 }
 
+TEST_F(RoundPlanTest, MaxTimeStopsAProfileOnlyBeforeItsOwnTime) {
+  const auto reason = [&](Nanos max_time) {
+    std::filesystem::remove(cells_path(folder_.path()));
+    executor_ = {};
+    return run(max_time).assessment.actual.reason;
+  };
+  const auto stopped = HasSubstr("stopped by --max-time");
+  EXPECT_THAT(reason(kNever), ::testing::Not(stopped));
+  EXPECT_THAT(reason(seconds(120)), ::testing::Not(stopped));
+  EXPECT_THAT(reason(seconds(90)), ::testing::AllOf(stopped, HasSubstr(" of 23 test cases ran")));
+  request_.profile.target_time.reset();
+  request_.profile.rounds = 9;
+  EXPECT_THAT(reason(seconds(400)), stopped);
+  request_.profile.time_budget = request_.time_limit = seconds(400);
+  EXPECT_THAT(reason(seconds(400)), ::testing::Not(stopped));
+  EXPECT_THAT(reason(seconds(350)), stopped);
+  request_.time_limit = seconds(60);
+  EXPECT_THAT(reason(seconds(120)), stopped) << "the first round runs whole";
+}
+
 TEST_F(RoundPlanTest, OnlyMissingEvidenceExtendsTheTargetTime) {
   executor_.slowdown = 10;
   executor_.misses_leader = "k1";

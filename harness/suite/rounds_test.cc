@@ -24,7 +24,7 @@ class RoundsTest : public ::testing::Test {
     const auto result =
         run_rounds(request, {.folder = folder_.path(), .jobs = 1}, executor, console);
     EXPECT_TRUE(result.ok()) << result.error().message;
-    return make_certificate(request, result->first_round, result->records);
+    return make_certificate(request, result->first_round, result->records, {}, result->budget);
   }
 
   static std::string details(const Certificate& certificate) {
@@ -58,8 +58,9 @@ TEST_F(RoundsTest, AFullDiskStopsTheSuiteButAViolationStands) {
     std::filesystem::create_symlink("/dev/full", cells_path(folder_.path()));
     return Verdict{.safety = Safety::kInvalid};
   });
-  EXPECT_EQ(run(R"({"cases": [{"name": "a"}, {"name": "b"}]})", executor).verdict(),
-            Status::kInvalid);
+  const Certificate made = run(R"({"cases": [{"name": "a"}, {"name": "b"}]})", executor);
+  EXPECT_EQ(made.verdict(), Status::kInvalid);
+  EXPECT_THAT(made.assessment.actual.reason, ::testing::HasSubstr("stopped by a full disk"));
   EXPECT_EQ(executor.started.size(), 1u);
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/suite/certify/gate.h"
+#include "harness/suite/certify/recheck.h"
 #include "harness/suite/suite.h"
 #include "harness/console.h"
 #include "harness/suite/suite_folder.h"
@@ -33,7 +34,8 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
 // Checks every stored history of a certificate again, derives its results from them, and compares these
 // with its files. `path`: the folder, or its certificate.json. 0: all agree, whatever the verdict is;
 // 5: something differs, or the gate's demands are not met.
-ExitCode verify_certificate(const std::string& path, const ReleaseGate& gate, Console& console);
+Result<ExitCode> verify_certificate(const std::string& path, const ModelCommands& models,
+                                    const std::optional<ReleaseGate>& gate, Console& console);
 
 // From the records: what they say, clause by clause.
 Certificate make_certificate(const CertifyRequest& request, const Suite& suite,

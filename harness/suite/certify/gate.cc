@@ -2,53 +2,161 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <set>
 
 #include "checkers/history/formatting.h"
+#include "harness/suite/records.h"
 #include "harness/suite/released/verification.h"
 #include "targets/adapters/image/image.h"
 #include "targets/digest/sha256.h"
 
 namespace assay {
+namespace {
+
+class GateCheck {
+ public:
+  GateCheck(const ReleaseGate& gate, const Certificate& certificate, const std::string& folder)
+      : gate_(gate), certificate_(certificate), folder_(folder) {}
+
+  Result<std::vector<std::string>> run() {
+    // Verification reports a request that cannot be read.
+    if (const auto request = released::request_of(certificate_, folder_)) {
+      if (auto read = check_profile(*request); !read) return read.error();
+      check_options(*request);
+      check_length(*request);
+    }
+    check_records();
+    for (const RequirementResult& result : certificate_.requirements)
+      if (!result.met()) unmet_.push_back(result.line());
+    if (auto read = check_programs(); !read) return read.error();
+    return std::move(unmet_);
+  }
+
+ private:
+  using Texts = std::map<std::string, std::string>;
+
+  void demand(std::string_view option, std::string_view expected, std::string_view found) {
+    if (expected != found)
+      unmet_.push_back(fmt::format("{}: expected {}, found {}", option, expected, found));
+  }
+
+  void demand_each(const std::string& prefix, const Texts& expected, const Texts& found,
+                   const Texts& defaults = {}) {
+    const auto value = [&](const Texts& given, const std::string& name) {
+      const Texts& source = given.contains(name) ? given : defaults;
+      return source.contains(name) ? fmt::format("{:?}", source.at(name)) : "the default";
+    };
+    Texts either = expected;
+    either.insert(found.begin(), found.end());
+    for (const auto& [name, ignored] : either)
+      demand(prefix + name, value(expected, name), value(found, name));
+  }
+
+  Result<void> check_profile(const CertifyRequest& request) {
+    if (!gate_.profile) return {};
+    const auto profile = load_profile(*gate_.profile);
+    if (!profile) return profile.error();
+    demand(
+        "--profile", profile->name,
+        certificate_.profile + (certificate_.shard.empty() ? "" : ", shard " + certificate_.shard));
+    if (profile->name == certificate_.profile && profile->text != request.profile.text)
+      demand("--profile", *gate_.profile, "a different profile of that name");
+    return {};
+  }
+
+  void check_options(const CertifyRequest& request) {
+    const CertifyRequest& told = gate_.options;
+    const auto nodes = [](const CertifyRequest& one) {
+      return one.nodes ? std::to_string(*one.nodes) : "the default";
+    };
+    demand("--backend", name_of(told.backend),
+           name_of(certificate_.simulated ? BackendKind::kSim : BackendKind::kProcess));
+    demand("--contract", told.contract, certificate_.contract);
+    demand_each("--set ", told.settings, certificate_.settings, certificate_.default_settings);
+    demand_each("--", told.timing, request.timing);
+    demand("--nodes", nodes(told), nodes(request));
+    for (const FaultEffect fault : request.allow_untested)
+      if (certificate_.untestable.reasons.contains(fault) && !told.allow_untested.contains(fault) &&
+          !request.profile.allow_untested.contains(fault))
+        demand("--allow-untested", fmt::format("a test under {}", required_fault_name(fault)),
+               "none");
+  }
+
+  void check_length(const CertifyRequest& request) {
+    const Nanos least = gate_.time_limit.value_or(request.profile.time_budget.value_or(Nanos{}));
+    if (request.time_limit < least)
+      demand("--time-limit", "at least " + format_duration(least),
+             format_duration(request.time_limit));
+    const SuiteStop stop = released::stop_of(certificate_, request);
+    const bool by_option = stop.cause == StopCause::kMaxTime || stop.cause == StopCause::kFailFast;
+    if (stop.cause == StopCause::kNone || (by_option && gate_.allow_partial) ||
+        (stop.cause == StopCause::kFailFast && is_violation(gate_.verdict)))
+      return;
+    const std::string share = share_that_ran(certificate_);
+    unmet_.push_back(fmt::format("the suite was {}{}; `assay certify --resume` completes it{}",
+                                 stop_text(stop), share.empty() ? "" : ", and " + share,
+                                 by_option ? ", or --allow-partial accepts it" : ""));
+  }
+
+  // A resumed suite that fails or is killed leaves the earlier certificate in place.
+  void check_records() {
+    const auto records = read_records(folder_);
+    if (!records) return unmet_.push_back(records.error().message);
+    std::set<std::string> covered = {""};
+    for (const CertificateCell& cell : certificate_.cells)
+      for (const CertificateCell* attempt : cell.attempts()) covered.insert(attempt->run_folder);
+    const auto later = std::ranges::find_if(records->cells, [&](const CertificateCell& record) {
+      return !covered.contains(record.run_folder);
+    });
+    if (later != records->cells.end())
+      unmet_.push_back(
+          later->id +
+          " ran after the certificate was written; `assay certify --resume` writes a new one");
+  }
+
+  Result<void> check_programs() {
+    std::vector<std::pair<std::string, std::string>> files;  // as named, and the file to hash
+    for (const std::string& program : gate_.programs) {
+      if (std::error_code ignored; !std::filesystem::is_regular_file(program, ignored))
+        return input_error(fmt::format("--program: expected a file, found none at {:?}", program));
+      files.emplace_back(program, program);
+    }
+    for (const std::string& reference : gate_.images) {
+      const auto image = open_image(reference);
+      if (!image) return image.error();
+      files.emplace_back(reference, image->identity);
+    }
+    for (const auto& [name, file] : files) {
+      const auto hash = hash_file(file);
+      if (!hash) return hash.error();
+      if (std::ranges::none_of(certificate_.binaries,
+                               [&](const auto& one) { return one.second == *hash; }))
+        unmet_.push_back(
+            fmt::format("{}: expected one of the certified hashes, found {}", name, *hash));
+    }
+    return {};
+  }
+
+  const ReleaseGate& gate_;
+  const Certificate& certificate_;
+  const std::string& folder_;
+  std::vector<std::string> unmet_;
+};
+
+}  // namespace
+
+std::optional<std::string> unmet_verdict(const ReleaseGate& gate, const Conclusion& conclusion) {
+  if (conclusion.verdict == gate.verdict) return std::nullopt;
+  return fmt::format(
+      "--expect: expected {}, found {}{}", to_string(gate.verdict), to_string(conclusion.verdict),
+      gate.known.entries.empty() ? "" : " apart from the known failures: " + conclusion.reason);
+}
 
 Result<std::vector<std::string>> unmet_demands(const ReleaseGate& gate,
                                                const Certificate& certificate,
                                                const std::string& folder) {
-  std::vector<std::string> unmet;
-  const auto demand = [&](const char* option, std::string_view expected, std::string_view found) {
-    if (expected != found)
-      unmet.push_back(fmt::format("{}: expected {}, found {}", option, expected, found));
-  };
-  if (gate.verdict) demand("--expect", to_string(*gate.verdict), to_string(certificate.verdict()));
-  if (gate.profile) {
-    const auto profile = load_profile(*gate.profile);
-    if (!profile) return profile.error();
-    demand("--profile", profile->name,
-           certificate.profile + (certificate.shard.empty() ? "" : ", shard " + certificate.shard));
-    // Verification reports a request that cannot be read.
-    if (const auto request = released::request_of(certificate, folder);
-        request && profile->name == certificate.profile && profile->text != request->profile.text)
-      demand("--profile", *gate.profile, "a different profile of that name");
-  }
-  std::vector<std::pair<std::string, std::string>> files;  // as named, and the file to hash
-  for (const std::string& program : gate.programs) {
-    if (std::error_code ignored; !std::filesystem::is_regular_file(program, ignored))
-      return input_error(fmt::format("--program: expected a file, found none at {:?}", program));
-    files.emplace_back(program, program);
-  }
-  for (const std::string& reference : gate.images) {
-    const auto image = open_image(reference);
-    if (!image) return image.error();
-    files.emplace_back(reference, image->identity);
-  }
-  for (const auto& [name, file] : files) {
-    const auto hash = hash_file(file);
-    if (!hash) return hash.error();
-    if (std::ranges::none_of(certificate.binaries,
-                             [&](const auto& one) { return one.second == *hash; }))
-      unmet.push_back(
-          fmt::format("{}: expected one of the certified hashes, found {}", name, *hash));
-  }
-  return unmet;
+  return GateCheck(gate, certificate, folder).run();
 }
 
 }  // namespace assay

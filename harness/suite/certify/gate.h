@@ -5,18 +5,28 @@
 #include <string>
 #include <vector>
 
+#include "harness/suite/suite.h"
 #include "results/certificate.h"
 
 namespace assay {
 
 struct ReleaseGate {
-  std::optional<Status> verdict;
+  Status verdict = Status::kValid;  // apart from the known failures
+  KnownFailures known;
   std::optional<std::string> profile;
   std::vector<std::string> programs, images;  // each must be among the certified ones
+  // The options of `certify` that change what a verdict means: backend, contract, settings, nodes,
+  // timing and allow_untested.
+  CertifyRequest options;
+  std::optional<Nanos> time_limit;  // the least time budget; none: the profile's
+  bool allow_partial = false;       // accepts a suite that --max-time or --fail-fast stopped
 };
 
-// A line for each demand that is not met. An error if the profile, a program or an image cannot be
-// read.
+// Why the conclusion is not accepted; nothing if it is.
+std::optional<std::string> unmet_verdict(const ReleaseGate& gate, const Conclusion& conclusion);
+
+// A line for each other demand that is not met. An error if the profile, a program or an image
+// cannot be read.
 Result<std::vector<std::string>> unmet_demands(const ReleaseGate& gate,
                                                const Certificate& certificate,
                                                const std::string& folder);

@@ -7,14 +7,55 @@
 #include "checkers/history/own_calls.h"
 #include "harness/checking.h"
 #include "harness/plan/describe.h"
+#include "harness/plan/piped_program.h"
 #include "harness/suite/executor.h"
 #include "harness/suite/records.h"
 #include "harness/suite/retention.h"
 #include "results/store.h"
 
 namespace assay {
+namespace {
 
-Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCell& record) {
+// Either may be absent: a verdict omits some checkers that found nothing to check. One that has
+// found a violation does not say whether it went on to the end.
+bool may_be_cut_short(const Verdict* then, const Verdict* now) {
+  const auto is = [](const Verdict* part, Safety safety) {
+    return part != nullptr && part->safety == safety;
+  };
+  return is(then, Safety::kUnknown) || is(now, Safety::kUnknown) ||
+         (is(then, Safety::kInvalid) && is(now, Safety::kInvalid));
+}
+
+// `only_violations`: both verdicts omit every other checker.
+Verdict with_stored_parts(const Verdict& fresh, const Verdict& stored, bool only_violations) {
+  const auto keeps_stored = [&](const std::string& name) {
+    return find_checker(name) != nullptr &&
+           (only_violations || may_be_cut_short(stored.find(name), fresh.find(name)));
+  };
+  Verdict mixed{.name = fresh.name, .reason = stored.reason, .facts = fresh.facts};
+  for (const Verdict& part : stored.children)
+    if (const Verdict* taken = keeps_stored(part.name) ? &part : fresh.find(part.name))
+      mixed.add(*taken);
+  for (const Verdict& part : fresh.children)
+    if (stored.find(part.name) == nullptr && !keeps_stored(part.name)) mixed.add(part);
+  return mixed;
+}
+
+// Checks a history that needs a workload program once more, with it. To any other history, a
+// program would be a replacement for its checkers.
+Result<Checked> check_with_model(const std::string& path, const std::vector<std::string>* command,
+                                 const CheckLimits& limits) {
+  auto checked = check_file(path, {}, limits);
+  if (!checked || command == nullptr || !needs_workload_program(checked->history.header().raw))
+    return checked;
+  const auto program = piped_program(*command);
+  return check_file(path, {.program = program.get()}, limits);
+}
+
+}  // namespace
+
+Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCell& record,
+                                 const ModelCommands& models) {
   if (record.history_hash.empty()) return input_error("a verdict without a history");
   const std::string run_folder = folder + "/" + record.run_folder;
   if (const auto run = RunFolder::open(run_folder, "");
@@ -31,22 +72,29 @@ Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCel
         fmt::format("history hash mismatch: expected {}, found {}", record.history_hash, *hash));
   if (record.status() == Status::kFailed) return RecheckedRun{};
   CheckLimits limits;
-  if (record.rechecked) limits.time = kRecheckBudget;
-  auto checked = check_file(path, {}, limits);
+  // What was decided then should be decided now, also on a slower machine.
+  if (record.evidence.completion != Status::kUnknown) limits.time = kRecheckBudget;
+  const auto model = models.find(models.contains(record.workload) ? record.workload : "");
+  auto checked = check_with_model(path, model == models.end() ? nullptr : &model->second, limits);
   if (!checked) return checked.error();
-  if (needs_workload_program(checked->history.header().raw)) {
-    const auto run = RunFolder::open(run_folder, "");
-    auto stored = run ? run->read_verdict() : run.error();
-    if (!stored) return stored.error();
-    // What the other checkers prove needs no program.
-    if (checked->verdict.word() <= std::max(stored->word(), Word::kUnknown))
-      checked->verdict = std::move(*stored);
-  }
+  RecheckedRun run{.verdict = std::move(checked->verdict),
+                   .lacks_program = model == models.end() &&
+                                    needs_workload_program(checked->history.header().raw)};
   // Of a run whose harness failed, only the proven violations were recorded.
-  if (harness_suspect_from(checked->history) != kNever)
-    std::erase_if(checked->verdict.children,
+  const bool harness_failed = harness_suspect_from(checked->history) != kNever;
+  if (harness_failed)
+    std::erase_if(run.verdict.children,
                   [](const Verdict& part) { return part.safety != Safety::kInvalid; });
-  return RecheckedRun{std::move(checked->verdict), std::move(checked->history)};
+  if (const auto stored = stored_verdict(run_folder))
+    run.within_limits = with_stored_parts(run.verdict, *stored,
+                                          harness_failed && stored->safety == Safety::kInvalid);
+  if (run.lacks_program) {
+    if (!run.within_limits)
+      return input_error("a run of a workload program without a readable verdict.json");
+    run.verdict = *run.within_limits;
+  }
+  run.history = std::move(checked->history);
+  return run;
 }
 
 void restore_evidence(const std::string& folder, const Suite& suite,

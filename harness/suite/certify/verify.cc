@@ -4,7 +4,6 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
-#include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/words.h"
 #include "harness/plan/describe.h"
@@ -34,11 +33,13 @@ std::string shown_value(const Value& value) {
 
 class Verification {
  public:
-  Verification(const Value& document, const Certificate& certificate, const std::string& folder, Console& console)
-      : document_(document), certificate_(certificate), folder_(folder), console_(console),
+  Verification(const Value& document, const Certificate& certificate, const std::string& folder,
+               const ModelCommands& models, Console& console)
+      : document_(document), certificate_(certificate), folder_(folder), models_(models), console_(console),
         released_(certificate.rules < CertificateRules::kObligations), again_(certificate), today_(certificate) {}
 
-  ExitCode run() {
+  // An error if a check could not be made, which says nothing about the certificate.
+  Result<ExitCode> run() {
     std::set<std::string> ids;
     for (size_t i = 0; i < again_.cells.size(); ++i) {
       CertificateCell &cell = again_.cells[i], &today = today_.cells[i];
@@ -47,6 +48,7 @@ class Verification {
       for (size_t n = 0; n < cell.earlier_attempts.size(); ++n)
         check_attempt(recorded["earlier_attempts"].as_array()[n], cell.earlier_attempts[n], today.earlier_attempts[n]);
       check_attempt(recorded, cell, today);
+      if (error_) return *error_;
     }
     check_request();
     check_obligations();
@@ -58,7 +60,8 @@ class Verification {
     console_.say(counted(same_, "history", "histories") + " checked again with the same verdict" +
                  (different_ > 0 ? fmt::format(", {} with a mismatch", different_) : "") +
                  (pruned_ > 0 ? fmt::format(", {} pruned and not checked again", pruned_) : "") +
-                 (by_program_ > 0 ? fmt::format(", {} of a workload program, which verify does not run", by_program_) : "") +
+                 (by_program_ > 0 ? fmt::format(", {} of a workload program, which verify runs only with --model", by_program_) : "") +
+                 (limited_ > 0 ? fmt::format(", {} with a check that a limit cut short", limited_) : "") +
                  (without_ > 0 ? fmt::format(", {} without a history", without_) : ""));
     if (wrong_) {
       console_.say("NOT VERIFIED: the certificate differs from its stored runs or was edited");
@@ -66,9 +69,26 @@ class Verification {
     }
     for (const RequirementResult& result : certificate_.requirements)
       if (!result.met()) console_.say(result.line());
-    console_.say(report::printable(fmt::format("verified: the verdict for {} is {}: {}", certificate_.target,
+    console_.say(report::printable(fmt::format("verified{}: the verdict for {} is {}: {}", unchecked_text(), certificate_.target,
                                                report::status_word(certificate_.verdict()), certificate_.assessment.actual.reason)));
     return kExitValid;
+  }
+
+  // After run(). Where a limit made the two checks of a history differ, the worse result counts.
+  Conclusion conclusion(const KnownFailures& known) {
+    assess_certificate(again_, known);
+    if (limited_ == 0) return again_.assessment.apart_from_known;
+    if (released_) return std::ranges::max(again_.assessment.apart_from_known, todays_conclusion(), {}, &Conclusion::verdict);
+    assess_certificate(today_, known);
+    return std::ranges::max(again_.assessment.apart_from_known, today_.assessment.apart_from_known, {}, &Conclusion::verdict);
+  }
+
+  // For the last line.
+  std::string unchecked_text() const {
+    const char* remedy = by_program_ > 0 ? " (--model names the workload program)" : "";
+    if (same_ + limited_ == 0) return fmt::format(", but nothing was checked again{}", remedy);
+    if (by_program_ == 0) return "";
+    return fmt::format(", but {} not checked again{}", counted(by_program_, "history was", "histories were"), remedy);
   }
 
  private:
@@ -78,27 +98,58 @@ class Verification {
   }
 
   // Sentences may change between releases, so only members that hold data are compared. A member that
-  // the recorded object lacks came in a later release. False if one differs.
-  bool compare(const std::string& where, const Value& recorded, const Value& derived, std::initializer_list<const char*> names) {
+  // the recorded object lacks came in a later release.
+  std::optional<std::string> difference(const std::string& where, const Value& recorded, const Value& derived,
+                                        std::initializer_list<const char*> names) const {
     for (const char* name : names) {
       if (recorded[name].is_null() && released_) continue;
       if (recorded[name].normalized() == derived[name].normalized()) continue;
-      say(differs(name == std::string_view("word") ? where : where + ": " + name, shown_value(recorded[name]), shown_value(derived[name])));
-      return false;
+      return differs(name == std::string_view("word") ? where : where + ": " + name, shown_value(recorded[name]), shown_value(derived[name]));
     }
-    return true;
+    return std::nullopt;
+  }
+
+  void compare(const std::string& where, const Value& recorded, const Value& derived, std::initializer_list<const char*> names) {
+    if (const auto line = difference(where, recorded, derived, names)) say(*line);
   }
 
   void check_attempt(const Value& recorded, CertificateCell& cell, CertificateCell& today) {
     const bool has_verdict = cell.status() != Status::kFailed && cell.status() != Status::kNotRun;
     if (cell.history_hash.empty()) ++without_;
     if (cell.history_hash.empty() && !has_verdict) return;
-    const auto run = recheck_run(folder_, cell);
+    const auto run = recheck_run(folder_, cell, models_);
+    if (!run && !models_.empty() && run.error().fault != Fault::kInput) {
+      error_ = environment_error(cell.id + ": " + run.error().message);
+      return;
+    }
     if (!run) say(cell.id + ": " + run.error().message);
-    const bool same = run && (!has_verdict || (belongs_to(*run, cell) && derive(*run, recorded, cell, today)));
-    const bool by_program = same && run->history && needs_workload_program(run->history->header().raw);
-    if (!cell.history_hash.empty())
-      ++(!same ? different_ : by_program ? by_program_ : has_verdict && !run->history ? pruned_ : same_);
+    if (!run || (has_verdict && !belongs_to(*run, cell))) {
+      different_ += !cell.history_hash.empty();
+    } else if (has_verdict) {
+      check_verdict(*run, recorded, cell, today);
+    } else {
+      ++same_;
+    }
+  }
+
+  void check_verdict(const RecheckedRun& run, const Value& recorded, CertificateCell& cell, CertificateCell& today) {
+    take_verdict(run.verdict, certificate_.obligations, today);
+    if (run.history) take_history(*run.history, cell);
+    CertificateCell limited = cell;
+    const auto mismatch = derive(run.verdict, recorded, cell);
+    if (run.within_limits && !derive(*run.within_limits, recorded, limited) &&
+        (mismatch || limited.evidence.completion != cell.evidence.completion)) {
+      cell = std::move(limited);
+      ++limited_;
+      const std::string found = fingerprint(run.verdict);
+      console_.say(report::printable(fmt::format("warning: {}: a limit cut a check short, then or now; this time the run is {}{}",
+                                                 cell.id, to_string(today.status()), found.empty() ? "" : " (" + found + ")")));
+    } else if (mismatch) {
+      say(*mismatch);
+      ++different_;
+    } else {
+      ++(run.lacks_program ? by_program_ : run.history ? same_ : pruned_);
+    }
   }
 
   // As a plan has it: a description by its whole path.
@@ -142,30 +193,26 @@ class Verification {
       say(differs(cell.id + ": programs", shown_value(document_["binaries"]), shown_value((*spec)["run"]["binaries"])));
   }
 
-  // Makes `cell` say what the stored run says under the certificate's rules, and `today` under today's.
-  bool derive(const RecheckedRun& run, const Value& recorded, CertificateCell& cell, CertificateCell& today) {
-    take_verdict(run.verdict, certificate_.obligations, cell);
-    if (run.history) take_history(*run.history, cell);
-    today.evidence = cell.evidence;
-    if (released_) released::restate(run.verdict, recorded, cell);
+  // Makes `cell` say what the verdict says under the certificate's rules. Returns its first difference from the record.
+  std::optional<std::string> derive(const Verdict& verdict, const Value& recorded, CertificateCell& cell) const {
+    take_verdict(verdict, certificate_.obligations, cell);
+    if (released_) released::restate(verdict, recorded, cell);
     const Value derived = cell_to_value(cell);
-    if (!compare(cell.id + ": verdict", recorded, derived, {"word"}) ||
-        !compare(cell.id, recorded, derived, {"operations", "bit", "healed"}))
-      return false;
+    if (auto line = difference(cell.id + ": verdict", recorded, derived, {"word"})) return line;
+    if (auto line = difference(cell.id, recorded, derived, {"operations", "bit", "healed"})) return line;
     for (const GuaranteeInfo& info : all_guarantees()) {
       const auto word_in = [&](const Value& record) {
         const Value::Array& said = items_in(record["clauses"][info.id]);
         return said.empty() ? "nothing" : shown_value(said.front());
       };
       if (word_in(recorded) == word_in(derived)) continue;
-      say(differs(fmt::format("{}: {}", cell.id, info.id), word_in(recorded), word_in(derived)));
-      return false;
+      return differs(fmt::format("{}: {}", cell.id, info.id), word_in(recorded), word_in(derived));
     }
-    if (!compare(cell.id, recorded, derived, {"coverage", "spaces", "requirements"})) return false;
-    if (!released_) return cell.evidence.completion >= Status::kUnknown || compare(cell.id, recorded, derived, {"fingerprints"});
-    if (released::has_fingerprints_of(recorded, run.verdict)) return true;
-    say(differs(cell.id + ": fingerprints", listed(texts_in(recorded["fingerprints"])), fingerprint(run.verdict)));
-    return false;
+    if (auto line = difference(cell.id, recorded, derived, {"coverage", "spaces", "requirements"})) return line;
+    if (!released_)
+      return cell.evidence.completion >= Status::kUnknown ? std::nullopt : difference(cell.id, recorded, derived, {"fingerprints"});
+    if (released::has_fingerprints_of(recorded, verdict)) return std::nullopt;
+    return differs(cell.id + ": fingerprints", listed(texts_in(recorded["fingerprints"])), fingerprint(verdict));
   }
 
   void check_request() {
@@ -240,9 +287,12 @@ class Verification {
     compare("the certificate", document_, derived, {"word", "coverage", "spaces"});
   }
 
+  Conclusion todays_conclusion() const {
+    return headers_.empty() ? certificate_.assessment.actual : released::todays_conclusion(today_, headers_.front());
+  }
+
   void warn_of_todays_verdict() {
-    if (headers_.empty()) return;
-    const Conclusion today = released::todays_conclusion(today_, headers_.front());
+    const Conclusion today = todays_conclusion();
     if (today.verdict > certificate_.verdict())
       console_.say(report::printable(fmt::format("warning: made under older rules; today it would be {}: {}",
                                                  to_string(today.verdict), today.reason)));
@@ -251,32 +301,48 @@ class Verification {
   const Value& document_;
   const Certificate& certificate_;
   const std::string& folder_;
+  const ModelCommands& models_;
   Console& console_;
   const bool released_;         // made under the rules of an earlier release
   Certificate again_, today_;   // as the stored runs say, under its own rules and under today's
   std::vector<Value> headers_;  // of the target's histories
   std::map<std::string, Value> settings_;  // in the history of each test case
-  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, by_program_ = 0, unaudited_ = 0;
+  size_t same_ = 0, different_ = 0, without_ = 0, pruned_ = 0, by_program_ = 0, limited_ = 0, unaudited_ = 0;
+  std::optional<Error> error_;
   bool wrong_ = false;
 };
 
+Result<void> check_model_names(const ModelCommands& models, const Certificate& certificate) {
+  for (const auto& [name, command] : models)
+    if (!name.empty() && std::ranges::count(certificate.cells, name, &CertificateCell::workload) == 0)
+      return input_error(fmt::format("--model: expected a workload of the certificate, found {:?}", name));
+  return {};
+}
+
 }  // namespace
 
-ExitCode verify_certificate(const std::string& path, const ReleaseGate& gate, Console& console) {
+Result<ExitCode> verify_certificate(const std::string& path, const ModelCommands& models,
+                                    const std::optional<ReleaseGate>& gate, Console& console) {
   std::error_code ignored;
   const bool is_folder = fs::is_directory(path, ignored);
   const std::string file = is_folder ? path + "/certificate.json" : path;
   const std::string folder = is_folder ? path : fs::absolute(path).parent_path().string();
   const auto document = read_document(file, "certificate");
   const auto certificate = document ? certificate_from_value(*document, file) : document.error();
-  const auto unmet = certificate ? unmet_demands(gate, *certificate, folder) : certificate.error();
-  if (!unmet) {
-    console.error(unmet.error().message);
-    return exit_code(unmet.error());
-  }
-  const ExitCode code = Verification(*document, *certificate, folder, console).run();
+  if (!certificate) return certificate.error();
+  if (auto named = check_model_names(models, *certificate); !named) return named.error();
+  auto unmet = gate ? unmet_demands(*gate, *certificate, folder) : std::vector<std::string>();
+  if (!unmet) return unmet.error();
+  Verification verification(*document, *certificate, folder, models, console);
+  const auto code = verification.run();
+  if (!code || !gate) return code;
+  if (const auto line = unmet_verdict(*gate, verification.conclusion(gate->known))) unmet->insert(unmet->begin(), *line);
+  if (unmet->empty() && *code == kExitValid && certificate->verdict() != gate->verdict)
+    console.say(fmt::format("accepted{}: {}, it is {}", verification.unchecked_text(),
+                            gate->known.entries.empty() ? "checked again" : "apart from the known failures",
+                            report::status_word(gate->verdict)));
   for (const std::string& line : *unmet) console.say("NOT ACCEPTED: " + report::printable(line));
-  return unmet->empty() ? code : kExitUnexpected;
+  return unmet->empty() ? *code : kExitUnexpected;
 }
 
 }  // namespace assay

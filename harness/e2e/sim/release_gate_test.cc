@@ -1,0 +1,194 @@
+// What `assay verify` accepts as a release gate.
+#include <csignal>
+#include <filesystem>
+
+#include "checkers/history/formatting.h"
+#include "harness/checking.h"
+#include "harness/e2e/sim/testing_simulation.h"
+#include "harness/suite/records.h"
+#include "results/verdict_json.h"
+
+namespace assay::e2e::release_gate_test {
+namespace {
+
+using testing::HasSubstr;
+
+constexpr const char* kStaleReads = " --set raft.local-reads=true";
+
+class Gate : public SimulationTest {
+ protected:
+  void SetUp() override {
+    write("base.json", R"({
+      "defaults": {"nodes": 3, "rate": 100, "time_limit": "8s", "nemesis": "partition,pause,kill,power-loss"},
+      "cases": [{"name": "churn", "workload": "churn"}, {"name": "watch", "workload": "watch"},
+                {"name": "txn", "workload": "list-append"},
+                {"name": "counter", "workload": "counter", "each_token_kind": true}],
+      "negative_controls": [{"name": "hash", "target": "naive-content-hash", "clause": "V2",
+                             "workload": "aba", "nemesis": "none", "time_limit": "3s"}]})");
+    write("p.json", R"({"extends": "base.json"})");
+  }
+  std::string expect_exit(int code, const std::string& line) const {
+    const Ended ended = command(line);
+    EXPECT_EQ(ended.code, code) << line << "\n" << ended.out << ended.err;
+    return ended.out + ended.err;
+  }
+  std::string certify(int code, const std::string& options, const std::string& out = "c") const {
+    return expect_exit(
+        code, fmt::format("certify --backend sim --profile p.json --seed 1 --jobs 1 --out {} {}",
+                          out, options));
+  }
+  std::string gate(int code, const std::string& options = "", const std::string& out = "c") const {
+    return expect_exit(code,
+                       fmt::format("verify {} --backend sim --profile p.json {}", out, options));
+  }
+  std::string folder(const std::string& out = "c") const {
+    std::error_code absent;
+    const std::filesystem::directory_iterator first(path(out), absent);
+    return first == end(first) ? "" : first->path().string();
+  }
+  // For states that depend on the machine's speed.
+  void rewrite(const std::string& out, const std::function<void(Certificate&)>& change) const {
+    Certificate certificate = *read_certificate(folder(out) + "/certificate.json");
+    change(certificate);
+    assess_certificate(certificate, {});
+    ASSERT_TRUE(write_certificate(folder(out), certificate));
+  }
+  void replace_verdicts(const std::function<Verdict(const std::string& run)>& verdict_of) const {
+    rewrite("c", [&](Certificate& certificate) {
+      for (CertificateCell& cell : certificate.cells) {
+        if (cell.control_for) continue;
+        const std::string run = folder() + "/" + cell.run_folder;
+        const Verdict verdict = verdict_of(run);
+        std::ofstream(run + "/verdict.json") << verdict_to_json(verdict);
+        take_verdict(verdict, certificate.obligations, cell);
+      }
+    });
+  }
+};
+
+TEST_F(Gate, RefusesEachOptionThatItWasNotToldOf) {
+  const std::vector<std::string> options = {"--contract weak", "--set sim.invariants=false",
+                                            "--nodes 3", "--recovery-time 9s"};
+  const std::string all = fmt::to_string(fmt::join(options, " "));
+  certify(0, all);
+  expect_exit(0, "verify c");
+  gate(0, all);
+  EXPECT_THAT(expect_exit(5, "verify c " + all),
+              HasSubstr("--backend: expected process, found sim"));
+  for (const std::string& option : options)
+    EXPECT_THAT(gate(5, std::string(all).erase(all.find(option), option.size())),
+                HasSubstr("NOT ACCEPTED: " + option.substr(0, option.find(' '))));
+  EXPECT_THAT(gate(5, all + kStaleReads), HasSubstr(R"(--set raft.local-reads: expected "true")"));
+  for (const char* bad : {"--set x", "--time-limit 0", "--known-failures none", "--model none.py",
+                          "--model x=/bin/true", "--allow-untested x"})
+    gate(254, bad);
+}
+
+TEST_F(Gate, RefusesAWaivedFault) {
+  certify(4, "--nodes 1 --allow-untested partition --case churn");
+  const std::string verify = "verify c --expect vacuous --backend sim --nodes 1";
+  EXPECT_THAT(expect_exit(5, verify), HasSubstr("expected a test under partition"));
+  expect_exit(0, verify + " --allow-untested partition");
+}
+
+TEST_F(Gate, RefusesAMissedRequirement) {
+  write("p.json",
+        R"({"cases": [{"name": "one", "nemesis": "none", "rate": 5000, "time_limit": "300ms"}]})");
+  expect_exit(5, "certify --target memory --profile p.json --require p99<1ns --out c");
+  expect_exit(0, "verify c");
+  EXPECT_THAT(expect_exit(5, "verify c --allow-partial"),
+              HasSubstr("NOT ACCEPTED: requirement p99<1ns: MISSED"));
+}
+
+TEST_F(Gate, RefusesAnInterruptedNightUntilItIsResumed) {
+  write("p.json", R"({"extends": "base.json", "time_budget": "10m"})");
+  Program night(assay({"certify", "--backend=sim", "--seed=1", "--jobs=1", "--profile",
+                       path("p.json"), "--out", path("c")}));
+  ASSERT_TRUE(night.wait_for(
+      [](const Ended& so_far) {
+        return (so_far.out + so_far.err).find("round 2") != std::string::npos;
+      },
+      std::chrono::seconds(300)));
+  night.signal(SIGTERM);
+  EXPECT_EQ(night.wait().code, 130);
+  EXPECT_THAT(text_of_file(folder() + "/summary.md"),
+              testing::ContainsRegex("stopped by a signal after [^;]* of 10 min"));
+  expect_exit(0, "verify c");
+  command("merge -o merged " + folder());
+  for (const char* out : {"c", "merged"})
+    EXPECT_THAT(gate(5, "--allow-partial", out), HasSubstr("the suite was stopped by a signal"));
+  expect_exit(0, "certify --resume c --time-limit 1ms");
+  EXPECT_THAT(gate(5), HasSubstr("--time-limit: expected at least 10 min"));
+  gate(0, "--time-limit 1ms");
+}
+
+TEST_F(Gate, RefusesACertificateThatItsSuiteHasOutrun) {
+  certify(0, "");
+  ASSERT_TRUE(append_record(folder(), {.id = "later", .run_folder = "runs/later"}));
+  EXPECT_THAT(gate(5), HasSubstr("later ran after the certificate was written"));
+}
+
+TEST_F(Gate, AcceptsAProfileWithinItsOwnTargetTime) {
+  write(
+      "p.json",
+      R"({"extends": "base.json", "target_time": "1ms", "cases": [{"name": "more", "workload": "churn"}]})");
+  certify(0, "");
+  EXPECT_THAT(gate(0), testing::ContainsRegex("[0-9] of [0-9]+ test cases ran, [0-9] left out"));
+}
+
+TEST_F(Gate, AcceptsMergedShardsUnlessOneWasCut) {
+  certify(4, "--shard 1/2", "a");
+  certify(4, "--shard 2/2", "b");
+  const std::string merge = fmt::format("merge {} {} -o ", folder("a"), folder("b"));
+  expect_exit(0, merge + "whole");
+  gate(0, "", "whole");
+  rewrite("a", [](Certificate& shard) { shard.budget.stop = {StopCause::kMaxTime, seconds(9)}; });
+  expect_exit(0, merge + "cut");
+  EXPECT_THAT(gate(5, "", "cut"), HasSubstr("the suite was stopped by --max-time after 9 s"));
+  gate(0, "--allow-partial", "cut");
+}
+
+TEST_F(Gate, AcceptsOnlyTheKnownFailuresThatItIsGiven) {
+  const std::string bug = "--set sim.bug=watch-progress-ahead",
+                    known = bug + " --known-failures k.json";
+  write("k.json", R"([{"symptoms": ["watch/bookmarkable"], "reason": "r"}])");
+  certify(0, known);
+  EXPECT_THAT(gate(0, known), HasSubstr("apart from the known failures, it is VALID\n"));
+  EXPECT_THAT(gate(5, bug), HasSubstr("expected valid, found invalid"));
+  certify(1, bug + " --fail-fast", "fast");
+  EXPECT_THAT(gate(5, known, "fast"), HasSubstr("the suite was stopped by --fail-fast"));
+  gate(0, bug + " --expect invalid", "fast");
+  for (const char* other :
+       {R"([{"symptoms": ["stale-read"], "reason": "r"}])",
+        R"([{"symptoms": ["watch/*"], "reason": "r", "expires": "2020-01-01"}])"}) {
+    write("k.json", other);
+    gate(5, known);
+  }
+}
+
+TEST_F(Gate, ACheckThatALimitCutShortStillVerifies) {
+  for (const std::string bug : {"", kStaleReads}) {
+    std::filesystem::remove_all(path("c"));
+    certify(bug.empty() ? 0 : 1, bug);
+    replace_verdicts([](const std::string& run) {
+      return check_file(run + "/history.jsonl", {}, {.time = {}})->verdict;
+    });
+    EXPECT_THAT(expect_exit(0, "verify c"), HasSubstr("a limit cut a check short"));
+    EXPECT_THAT(gate(5, bug), HasSubstr(bug.empty() ? "found unknown" : "found invalid"));
+  }
+}
+
+TEST_F(Gate, AStoredVerdictCannotHideAViolation) {
+  certify(1, kStaleReads);
+  replace_verdicts([](const std::string& run) {
+    const Verdict whole = stored_verdict(run).value_or(Verdict{});
+    Verdict edited{.name = "run"};
+    for (const Verdict& part : whole.children)
+      edited.add(part.safety == Safety::kInvalid ? Verdict{.name = part.name} : part);
+    return edited;
+  });
+  EXPECT_THAT(expect_exit(5, "verify c"), HasSubstr("verdict: expected valid, found invalid"));
+}
+
+}  // namespace
+}  // namespace assay::e2e::release_gate_test
