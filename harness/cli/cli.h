@@ -5,4 +5,7 @@ namespace assay {
 
 int command_line(int argc, char** argv);
 
+// Whether the command and its options exist and fit together. Runs nothing.
+bool command_line_parses(int argc, char** argv);
+
 }  // namespace assay
