@@ -71,6 +71,20 @@ void add_pattern(std::string name, std::vector<std::string>& patterns) {
   patterns.push_back(std::move(name));
 }
 
+// Each of these cycles is a special case of the next. A store that shows one shows the later,
+// milder ones too, and chance decides which of them a run finds.
+std::vector<std::string> with_milder_ones(const std::string& name) {
+  constexpr std::string_view kCycles[] = {"isolation/G-single", "isolation/G-nonadjacent",
+                                          "isolation/G2"};
+  const auto* seen =
+      std::ranges::find_if(kCycles, [&](auto cycle) { return name.starts_with(cycle); });
+  if (seen == std::end(kCycles)) return {name};
+  std::vector<std::string> family;
+  for (const auto* cycle = seen; cycle != std::end(kCycles); ++cycle)
+    family.push_back(std::string(*cycle) + name.substr(seen->size()));
+  return family;
+}
+
 }  // namespace
 
 bool matches_pattern(const std::string& pattern, const std::string& text) {
@@ -132,7 +146,8 @@ std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
   for (const auto& [name, its_runs] : symptoms) {
     const bool is_secondary =
         its_runs.size() >= kRunsForALimit && std::ranges::includes(with_primary, its_runs);
-    add_pattern(name, is_secondary ? entry.secondary : entry.symptoms);
+    for (std::string& one : with_milder_ones(name))
+      add_pattern(std::move(one), is_secondary ? entry.secondary : entry.symptoms);
     with_primary.insert(its_runs.begin(), its_runs.end());
   }
   if (needs_fault && with_primary.size() >= kRunsForALimit)

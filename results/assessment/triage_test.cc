@@ -66,6 +66,12 @@ TEST(Triage, TheProposalNeverCoversAWholeChecker) {
     EXPECT_FALSE(is_known(finding, worse, known)) << finding.fingerprint;
 }
 
+TEST(Triage, TheProposalAddsMilderCyclesButNoWorseOnes) {
+  const std::vector runs = {run_showing({"isolation/G-nonadjacent-item"})};
+  EXPECT_THAT(proposed_entry(runs, {}).value_or(KnownFailure{}).symptoms,
+              ElementsAre("isolation/G-nonadjacent-item", "isolation/G2-item"));
+}
+
 TEST(Triage, TheProposalListsEveryFindingOfItsRuns) {
   const std::vector<std::string> names = {"a",
                                           "b",
