@@ -13,7 +13,7 @@
 // Changes and reads are parts of their own. Reads are judged where the store claims that each asks a
 // majority: a leader with a lease may rightly answer one just after it was cut off, and whether an answer
 // was out of date is for the checker "linearizable" to say. A write that may have changed nothing is judged
-// only where reads are.
+// only where reads are, unless the node's previous write shows that one of the two changed the key.
 //
 // Sound where times are those of one clock and the cut was verified before its start completed; faults
 // of the store's own (their cuts are its own word) and reads that need not be of the latest state are
@@ -195,6 +195,8 @@ class MinoritySilence : public Checker {
     bool write_prevented = false;  // a client that reads before it writes got no further
     const Routing routing(history.header());
     NoOpWrites no_ops(history);
+    const bool compares_writes = has_claim_rules(history.header());
+    std::map<std::pair<const Span*, Symbol>, size_t> last_excused;  // by key
     std::map<std::pair<Symbol, bool>, size_t> told;
     std::set<std::pair<Symbol, bool>> keys;  // with an anomaly
     int64_t asked = 0, broken = 0, reads_asked = 0, reads_left = 0, changes_asked = 0;
@@ -220,7 +222,12 @@ class MinoritySilence : public Checker {
         continue;
       }
       const bool answered = op.type() == OpType::kOk && op.return_time() < span->end;
-      if (answered && !(reads_latest && reads_ask) && no_ops.may_include(op)) continue;
+      std::optional<Operation> previous;
+      if (answered && !(reads_latest && reads_ask) && no_ops.may_include(op)) {
+        size_t& last = last_excused.try_emplace({span, op.key()}, id).first->second;
+        previous = history[std::exchange(last, id)];
+        if (!compares_writes || !no_ops.excludes_one_of(*previous, op)) continue;
+      }
       ++asked;
       ++(reads ? reads_asked : changes_asked);
       if (!answered) continue;
@@ -232,7 +239,7 @@ class MinoritySilence : public Checker {
         if (is_new_key) add_unlisted_anomaly(anomaly_of(history, {&id, 1}), part);
         continue;
       }
-      part.add(tell(op, of->first, *span));
+      part.add(tell(op, of->first, *span, previous));
     }
     if (reads_asked > 0) verdict.add(std::move(latest));
     if (changes_asked > 0) verdict.add(std::move(changes));
@@ -284,7 +291,7 @@ class MinoritySilence : public Checker {
     const Span& span = *std::prev(next);
     return time < span.end ? &span : nullptr;
   }
-  static Verdict tell(const Operation& op, Symbol node, const Span& span) {
+  static Verdict tell(const Operation& op, Symbol node, const Span& span, const std::optional<Operation>& previous) {
     Verdict child{.name = std::string(node.text()), .safety = Safety::kInvalid};
     child.reason = "success without a quorum on " + std::string(node.text());
     const std::string cut = std::string(node.text()) +
@@ -300,6 +307,11 @@ class MinoritySilence : public Checker {
                                                 " before that node's partition was healed"),
                   cut, who(op) + ": invoked at " + format_point(op.invoke_time()) +
                            ", completed at " + format_point(op.return_time())}};
+    if (previous) {
+      child.witness->operations = {previous->id(), op.id()};
+      child.witness->lines.push_back("the node had acknowledged another value (" + when(*previous) +
+                                     "), so at least one of the two changed the key");
+    }
     child.facts.emplace_back(fact::kRestsOn,
                              "independent of your error mapping: based on an acknowledgement and a"
                              " verified partition");

@@ -31,12 +31,23 @@ bool NoOpWrites::may_include(const Operation& op) {
   });
 }
 
+bool NoOpWrites::excludes_one_of(const Operation& earlier, const Operation& later) {
+  if (earlier.f() == f::cas || later.f() != f::write || stored_by(earlier) == stored_by(later) ||
+      earlier.return_position() > later.invoke_position())
+    return false;
+  if (writers_.empty()) index_writers();
+  return std::ranges::none_of(writers_[stored_by(later)], [&](size_t id) {
+    const Operation other = history_[id];
+    return id != later.id() && other.invoke_position() < later.return_position() &&
+           (other.type() == OpType::kInfo || other.return_position() > earlier.invoke_position());
+  });
+}
+
 void NoOpWrites::index_writers() {
   for (size_t id = 0; id < history_.size(); ++id) {
     const Operation op = history_[id];
     if (!stores_value(op) || op.type() == OpType::kFail) continue;
-    std::vector<size_t>& first = writers_[stored_by(op)];
-    if (first.size() < 2) first.push_back(id);
+    writers_[stored_by(op)].push_back(id);
   }
 }
 

@@ -18,12 +18,15 @@ class NoOpWrites {
   // True for a deletion, a CAS to the same value, and a write of a value that the key may have
   // had before. Any earlier value counts, because the node may be stale.
   bool may_include(const Operation& op);
+  // For two acknowledged operations on one key: true if they left different values one after the
+  // other, and no third one can have stored the later value in between.
+  bool excludes_one_of(const Operation& earlier, const Operation& later);
 
  private:
   void index_writers();
 
   const History& history_;
-  // By key and hash of the value: the first two operations that may have stored it.
+  // By key and hash of the value: the operations that may have stored it.
   std::map<std::pair<Symbol, uint64_t>, std::vector<size_t>> writers_;
 };
 

@@ -10,6 +10,9 @@ namespace assay {
 
 // The header member "rules" of a run that ends with the final audit.
 inline constexpr int64_t kAuditRules = 4;
+// Since these, the audit covers shards, stock workloads heed the claims, and an isolated node's
+// writes are compared with each other.
+inline constexpr int64_t kClaimRules = 5;
 
 inline bool is_audited_run(const HistoryHeader& header) {
   return header.raw.int_or("rules", 0) >= kAuditRules;
@@ -18,6 +21,11 @@ inline bool is_audited_run(const HistoryHeader& header) {
 // Recorded by an earlier release of Assay. A history from elsewhere is neither.
 inline bool is_released_run(const HistoryHeader& header) {
   return header.raw["spec"].is_object() && !is_audited_run(header);
+}
+
+// A history from elsewhere has no verdict to keep, so it gets today's rules.
+inline bool has_claim_rules(const HistoryHeader& header) {
+  return !header.raw["spec"].is_object() || header.raw.int_or("rules", 0) >= kClaimRules;
 }
 
 }  // namespace assay

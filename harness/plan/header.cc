@@ -100,7 +100,7 @@ Value Plan::header() const {
   };
   put("target", target->name());
   put("workload", spec.workload);
-  put("rules", kAuditRules);
+  put("rules", kClaimRules);
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
   put("checkers", list_of(checked_by));
