@@ -7,6 +7,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/independent_keys.h"
+#include "checkers/invariants/bank_balances.h"
 #include "checkers/invariants/invariant_model.h"
 
 namespace assay {
@@ -112,18 +113,26 @@ Result<void> transfers_fit(const History& history) {
 
 Verdict check_transfers(const History& history, const Budget& budget) {
   bool compares_totals = true;
-  Verdict verdict = check_invariant(
-      "bank", history, InvariantModel::kBank, budget, "the balances always had the same total",
-      [&](const linearizable::KeyGroup& key, std::optional<Finding>& violation) {
-        const Ledger ledger(history, key);
-        for (const Operation& read : ledger.reads)
-          if (!violation) violation = ledger.check(read);
-        compares_totals = compares_totals && ledger.compares_totals();
-        return violation || ledger.has_accounts() ? ledger.reads.size() : 0;
-      });
+  const CurrentBalances current = current_balances(history);
+  const char* holds = current < CurrentBalances::kSomeFinalRead
+                          ? "the balances always had the same total"
+                          : "the balances kept their total and follow from the transfers";
+  Verdict verdict =
+      check_invariant("bank", history, InvariantModel::kBank, budget, holds,
+                      [&](const linearizable::KeyGroup& key, std::optional<Finding>& violation) {
+                        const Ledger ledger(history, key);
+                        for (const Operation& read : ledger.reads)
+                          if (!violation) violation = ledger.check(read);
+                        if (!violation) violation = wrong_balances(history, key, current);
+                        compares_totals = compares_totals && ledger.compares_totals();
+                        return violation || ledger.has_accounts() ? ledger.reads.size() : 0;
+                      });
   if (!history.header().raw["total"].is_int())
     verdict.facts.emplace_back(
         fact::kConvention, "the total is the one that most reads have; `--total-amount` sets it");
+  if (current == CurrentBalances::kMayBeLost)
+    verdict.facts.emplace_back(fact::kNotClaimed,
+                               "durability under this run's faults: only the total is checked");
   if (!compares_totals)
     verdict.facts.emplace_back(fact::kNotTested,
                                "the total: a single read is compared with nothing");

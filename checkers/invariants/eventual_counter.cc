@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/invariants/stock_claims.h"
 #include "checkers/words.h"
 
 namespace assay {
@@ -124,6 +125,7 @@ size_t check_final_sums(const History& history, const linearizable::KeyGroup& ke
     if (fits == false) violation = wrong_final_sum(read, value, adds);
     checked += adds.any_effect || violation ? 1 : 0;
   }
+  if (!violation) violation = session_regression(history, key);
   return checked;
 }
 

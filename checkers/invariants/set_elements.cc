@@ -1,4 +1,5 @@
-// set-elements: Jepsen's two checks of a set that only grows. Neither rejects a stale read.
+// set-elements: Jepsen's two checks of a set that only grows. Neither rejects a stale read, except
+// in the stock workload of a store that claims to have none.
 //
 //   set-final  The last read has every acknowledged element, and only attempted ones.
 //   set-full   An element is known once its add or a read of it has returned. It is lost if the
@@ -9,11 +10,13 @@
 // passes such runs.
 #include <algorithm>
 
+#include "checkers/anomalies.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/invariants/stock_claims.h"
 #include "checkers/linearizable/value_numbers.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -76,6 +79,7 @@ class KeyElements {
       } else if (element.last_rank != kNoRank) {
         ++totals.present;
         totals.stale += missed;
+        if (missed && reads_are_current_ && !violation) violation = stale(element);
         totals.failed_but_present += element.failed && element.known_by;
       } else {
         ++totals.never_read;
@@ -136,21 +140,31 @@ class KeyElements {
   }
 
   Finding lost(const Element& element, int64_t count) const {
-    Finding finding{.anomaly = count == 1 ? "lost element" : grouped(count) + " lost elements"};
+    return missing(element, "the last read",
+                   {.anomaly = count == 1 ? "lost element" : grouped(count) + " lost elements"});
+  }
+  Finding stale(const Element& element) const {
+    return missing(element, "a read", {.anomaly = "stale read", .variant = anomaly_variant::kRead});
+  }
+
+  // Adds the witness: the latest read that lacks the element.
+  Finding missing(const Element& element, std::string_view which, Finding finding) const {
+    const Operation& read = reads_[element.streak];
     std::string known = "is an initial element";
     if (element.known_by) {
       const Operation by = history_[*element.known_by];
       known = fmt::format("{} had {} before", who(by), by.f() == f::read ? "read" : "added");
       finding.operations.push_back(*element.known_by);
     }
-    finding.operations.push_back(static_cast<uint32_t>(reads_[0].id()));
-    finding.headline = fmt::format("the last read, by {}, lacks {:.60}, which {}", who(reads_[0]),
+    finding.operations.push_back(static_cast<uint32_t>(read.id()));
+    finding.headline = fmt::format("{}, by {}, lacks {:.60}, which {}", which, who(read),
                                    element.value.to_json(), known);
     return finding;
   }
 
   const History& history_;
   InvariantModel model_;
+  const bool reads_are_current_ = stock_read_level(history_.header()) == ReadLevel::kLinearizable;
   bool lacks_final_read_ = false;
   ValueNumbers numbers_;
   std::vector<Element> elements_;
@@ -168,7 +182,7 @@ void add_totals(const Totals& totals, InvariantModel model, Verdict& verdict) {
         fact::kNotTested,
         fmt::format("{}; `--model linearizable-set{}` checks every read", what, rename));
   };
-  if (totals.stale > 0) {
+  if (totals.stale > 0 && verdict.safety != Safety::kInvalid) {
     allowed(counted(totals.stale, "element was", "elements were") +
             " missing from a stale read, which this model allows");
   } else {
@@ -218,6 +232,7 @@ class SetElements : public Checker {
     Verdict verdict =
         check_invariant("set-elements", history, model, budget, "no element was lost or invented",
                         [&](const auto& key, auto& violation) {
+                          violation = session_regression(history, key);
                           return KeyElements(history, key, model).check(totals, violation);
                         });
     add_totals(totals, model, verdict);

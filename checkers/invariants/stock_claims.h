@@ -1,0 +1,19 @@
+// What a store's claims add to Jepsen's checks when Assay runs a stock workload itself.
+#pragma once
+
+#include <optional>
+
+#include "checkers/history/claim_types.h"
+#include "checkers/invariants/invariant_model.h"
+
+namespace assay {
+
+// The claim `read`. Nothing for a history of another tool, or one under earlier rules.
+std::optional<ReadLevel> stock_read_level(const HistoryHeader& header);
+
+// For a set or counter that only grows, under sequential reads: the first read that lacks
+// something which its own process had read or added.
+std::optional<Finding> session_regression(const History& history,
+                                          const linearizable::KeyGroup& key);
+
+}  // namespace assay
