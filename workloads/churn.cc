@@ -10,6 +10,8 @@
 #include <unordered_set>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/settings_reader.h"
+#include "checkers/history/vocabulary.h"
 #include "workloads/keyed_run.h"
 #include "workloads/registry.h"
 
@@ -20,6 +22,7 @@ namespace {
 constexpr size_t kColdKeysMax = 1024;   // bounds the size of the store
 constexpr size_t kWriteOnceStride = 4;  // every fourth cold key never changes
 constexpr size_t kFinalColdKeys = 192;
+constexpr int64_t kColdFolders = 64;  // keeps a list short
 // Long enough for a crash or failover that loses a change to have begun.
 constexpr Nanos kRereadDelay = seconds(1);
 constexpr Nanos kLargeLifetime = seconds(2);  // and as long without a value
@@ -35,18 +38,24 @@ Op operation(Symbol function, Symbol key, Value value = {}) {
 
 class ColdKeys {
  public:
+  explicit ColdKeys(bool listed) : listed_(listed) {}
+
   bool empty() const { return written_.empty(); }
 
   Op change(Rng& rng, int64_t value) const {
     size_t index = empty() ? 0 : rng.below(written_.size());
     if (written_.size() < kColdKeysMax && (index % kWriteOnceStride == 0 || rng.chance(1, 2)))
-      return operation(f::write, Symbol(fmt::format("c{}", value)), value);
+      return operation(f::write, new_key(value), value);
     while (index % kWriteOnceStride == 0) index = rng.below(written_.size());
     const Symbol key = written_[index];
     return rng.chance(1, 2) ? operation(f::delete_, key) : operation(f::write, key, value);
   }
 
   Op read(Rng& rng, Nanos now) const {
+    if (listed_ && rng.chance(1, 3)) {
+      const std::string_view key = written_[rng.below(written_.size())].text();
+      return operation(f::list, Symbol(key.substr(0, key.find('/') + 1)));
+    }
     const bool due = !rereads_.empty() && rereads_.front().due <= now;
     return operation(f::read, due && rng.chance(7, 8) ? rereads_.front().key
                                                       : written_[rng.below(written_.size())]);
@@ -62,7 +71,7 @@ class ColdKeys {
   void completed(const Op& op, Nanos now) {
     if (op.f == f::read) {
       if (rereading_.erase(op.key) && op.type != OpType::kOk) rereads_.push_front({op.key, now});
-    } else if (op.type != OpType::kFail) {
+    } else if (op.f != f::list && op.type != OpType::kFail) {
       if (known_.insert(op.key).second) written_.push_back(op.key);
       rereads_.push_back({op.key, now + kRereadDelay});
     }
@@ -84,6 +93,13 @@ class ColdKeys {
     Symbol key;
     Nanos due;
   };
+
+  Symbol new_key(int64_t value) const {
+    return Symbol(listed_ ? fmt::format("c{}/{}", value % kColdFolders, value)
+                          : fmt::format("c{}", value));
+  }
+
+  bool listed_;
   std::vector<Symbol> written_;  // certainly or possibly, oldest first
   std::unordered_set<Symbol> known_;
   std::deque<Reread> rereads_;
@@ -168,6 +184,7 @@ std::vector<Role> assign_roles(const WorkloadOptions& options) {
 // What all groups of workers share.
 struct State {
   std::vector<Role> roles;
+  bool with_cas;
   ColdKeys cold;
   std::array<SizedKey, 3> sized = {SizedKey(kLargeValueKey, kLargeLifetime),
                                    SizedKey(kKeptLargeKey), SizedKey(kKeptMediumKey)};
@@ -223,7 +240,7 @@ class GroupLoad final : public Generator {
     }
     if (rng.chance(1, 3)) return state_.cold.change(rng, value);
     if (rng.chance(1, 10)) return operation(f::delete_, hot_);
-    if (rng.chance(1, 2)) return operation(f::write, hot_, value);
+    if (!state_.with_cas || rng.chance(1, 2)) return operation(f::write, hot_, value);
     // A cas from the previous value usually has to fail.
     return operation(f::cas, hot_, Value::pair(rng.chance(3, 4) ? latest_ : previous_, value));
   }
@@ -243,12 +260,26 @@ class Churn final : public Workload {
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
   std::vector<std::string> checkers() const override { return register_checkers(); }
+  bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
+  std::vector<SettingInfo> options() const override {
+    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"},
+            {"list", "auto",
+             "list the cold keys: true, false, or auto for a target that has list but neither "
+             "watches nor conditional writes"}};
+  }
 
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
-    const auto state = std::make_shared<State>();
-    state->roles = assign_roles(options);
+    SettingsReader settings(name(), options.settings, this->options());
+    const bool with_cas = settings.one_of("cas", {"true", "false"}) == "true";
+    const std::string list(settings.one_of("list", {"auto", "true", "false"}));
+    if (settings.mistake()) return *settings.mistake();
+    const bool with_list = list == "auto" ? options.lists_need_cover : list == "true";
+    const auto state =
+        std::make_shared<State>(State{assign_roles(options), with_cas, ColdKeys(with_list)});
     KeyedShape shape;
+    if (!with_cas) shape.unused_ops = {f::cas};
+    if (with_list) shape.added_ops = {f::list};
     shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
     shape.other_keys = [state, rng = options.rng.stream("final")] {
       std::vector<Symbol> keys = state->cold.for_final_reads(rng);

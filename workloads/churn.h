@@ -15,4 +15,8 @@ inline constexpr std::string_view kLargeValueKey = "large";
 // too rare on other keys, so that every snapshot and every restart meets those.
 inline constexpr std::string_view kKeptMediumKey = "medium-kept", kKeptLargeKey = "large-kept";
 
+inline bool is_sized_key(std::string_view key) {
+  return key == kLargeValueKey || key == kKeptMediumKey || key == kKeptLargeKey;
+}
+
 }  // namespace assay

@@ -17,6 +17,7 @@ class ChurnTest : public testing::Test {
   SimulatedRun run(int nodes = 5) {
     WorkloadOptions options{Rng(1)};
     options.nodes.resize(nodes);
+    options.settings = settings_;
     const auto started = workload_.start(options);
     simulation_.clients = options.concurrency;
     Gen load = gen::stagger(milliseconds(1), Rng(2), (*started)->load());
@@ -31,6 +32,7 @@ class ChurnTest : public testing::Test {
 
   const Workload& workload_ = *find_workload(kChurnName);
   SimulateOptions simulation_;
+  std::map<std::string, std::string> settings_;
 };
 
 TEST_F(ChurnTest, IsValidOnACorrectMapWithUnknownOutcomes) {
@@ -109,6 +111,21 @@ TEST_F(ChurnTest, KeptKeysAreWrittenUntilAcknowledgedAndThenOnlyRead) {
   const SimulatedRun simulated = run();
   EXPECT_EQ(successes_on(kKeptLargeKey, simulated), "wrrrrr");
   EXPECT_EQ(successes_on(kKeptMediumKey, simulated), "wrrrrr");
+}
+
+TEST_F(ChurnTest, FindsIgnoredDeletesAndEmptyListsWithoutCas) {
+  settings_ = {{"cas", "false"}, {"list", "true"}};
+  for (const Symbol ignored : {Symbol(), f::delete_, f::list}) {
+    SimulatedMap map({.unknown_of_1000 = 20}, Rng(3));
+    simulation_.effect = [&](const Op& op, Worker worker) {
+      EXPECT_NE(op.f, f::cas);
+      if (op.f != ignored) return map.serve(op, worker);
+      Op done = complete(op, OpType::kOk);
+      if (op.f == f::list) done.value = Value::array({});
+      return done;
+    };
+    EXPECT_EQ(check(run()), ignored.empty() ? Word::kValid : Word::kInvalid) << ignored.text();
+  }
 }
 
 }  // namespace

@@ -184,6 +184,7 @@ KeyedRun::KeyedRun(const Workload& workload, const WorkloadOptions& options,
 std::vector<Symbol> KeyedRun::ops() const {
   std::vector<Symbol> used = workload_.ops();
   for (const Symbol unused : shape_.unused_ops) std::erase(used, unused);
+  used.insert(used.end(), shape_.added_ops.begin(), shape_.added_ops.end());
   return used;
 }
 

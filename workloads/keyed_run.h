@@ -26,6 +26,7 @@ struct KeyedShape {
   std::function<void(const Op& completion, Nanos now)> on_completion;
   std::function<std::vector<Symbol>()> other_keys;
   std::vector<Symbol> unused_ops;  // those of the workload that this run does without
+  std::vector<Symbol> added_ops;   // and those that only this run sends
   bool reads_every_key = false;    // in the end, however long that takes
 };
 // So many operations for this key, of a `whole` shape.

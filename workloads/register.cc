@@ -70,6 +70,7 @@ class Register final : public Workload {
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas}; }
   std::vector<std::string> checkers() const override { return register_checkers(); }
+  bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {
     return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"}};

@@ -40,6 +40,7 @@ struct WorkloadOptions {
   Value script;                // of the workload `script`: its steps
   std::map<std::string, std::string> settings;  // options of the workload; absent: the default
   std::set<ApiFeature> api;                     // those that the target declares
+  bool lists_need_cover = false;                // the target has list, but no workload that is built on it
   QueueClaims queue;
   Replicas replicas = Replicas::kCurrent;
   Nanos audit_timeout = kFinalReadsSpan;  // final reads give up after this long without progress
@@ -85,6 +86,8 @@ class Workload {
   // What every run of it needs; WorkloadRun says what one run needs.
   virtual std::vector<Symbol> ops() const = 0;
   virtual bool guarded() const { return false; }  // guarded writes (expected token)
+  // Whether its checkers take any key for a register, so that the harness may add writes of its own.
+  virtual bool has_plain_registers() const { return false; }
   virtual std::vector<std::string> checkers() const = 0;
   // Members for the history's header: model, initial, failed_cas, null_read; thresholds where it
   // sets its own.

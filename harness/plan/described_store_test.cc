@@ -75,5 +75,21 @@ TEST(DescribedStore, ClaimsFollowOptionsAndWatchesNeedNoTransactions) {
   EXPECT_THAT(plan->header()["extra_checkers"].to_json(), testing::HasSubstr("sequential"));
 }
 
+TEST(DescribedStore, ChurnSendsTheOperationsThatItDeclares) {
+  const auto sent_with = [](const char* op) {
+    const TempFolder folder;
+    TestSpec spec;
+    spec.target = folder / "s.json";
+    spec.workload = "churn";
+    std::ofstream(spec.target) << R"({"name": "s", "start": ["true"], "client": ["true"],
+        "claims": {"read": "linearizable"}, "ops": ["read", "write", "delete", ")"
+                               << op << "\"]}";
+    const auto plan = make_plan(spec);
+    return plan ? plan->load->ops() : std::vector<Symbol>();
+  };
+  EXPECT_THAT(sent_with("cas"), testing::ElementsAre(f::read, f::write, f::cas, f::delete_));
+  EXPECT_THAT(sent_with("list"), testing::ElementsAre(f::read, f::write, f::delete_, f::list));
+}
+
 }  // namespace
 }  // namespace assay

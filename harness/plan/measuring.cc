@@ -23,7 +23,7 @@ Result<void> plan_measuring(Plan& plan) {
     wants_probes |= figure.metric == Metric::kWriteGap || figure.metric == Metric::kLostWrites;
   }
   // Other workloads pause on purpose, and their checkers give a meaning to every key.
-  if (spec.workload != "register" && spec.workload != "churn") return {};
+  if (!plan.workload->has_plain_registers()) return {};
 
   const bool rate_varies = plan.pacing && !plan.pacing->sequences.empty();
   plan.measuring.open_loop =

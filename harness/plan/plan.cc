@@ -116,6 +116,9 @@ Result<void> plan_workload(Plan& plan) {
   options.audit_timeout = recovery_times(plan).audit.timeout;
   if (!plan.target->claims().linearizable_reads()) options.replicas = Replicas::kLagging;
   if (spec.weak_contract) options.replicas = Replicas::kLaggingWithOwnRevisions;
+  // A measurement gives every store the same load.
+  options.lists_need_cover = std::ranges::count(plan.target->ops(), f::list) > 0 && !spec.measure &&
+                             !plan.target->claims().watch && !plan.target->claims().guarded_write;
   options.api = api_features_of(plan.target->claims());
   auto settings = workload_settings_of(spec, *plan.workload);
   if (!settings) return settings.error();

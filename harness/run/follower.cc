@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/history/vocabulary.h"
+
 namespace assay {
 
 Follower::Follower(HistoryHeader header, std::function<Nanos()> clock,
@@ -19,7 +21,8 @@ void Follower::take(Op line) {
   if (!line.process.is_client()) return;
   now_ = std::max(now_, line.time);
   (line.key.empty() ? some_not_ : some_keyed_) = true;
-  if (left_out_.contains(line.key)) return;
+  // Apart from the keys under its prefix, a list would seem to invent their values.
+  if (line.f == f::list || left_out_.contains(line.key)) return;
   Key& key = keys_[line.key];
   // Only an answer can show more than there was.
   if (!key.changed && (line.type == OpType::kOk || line.type == OpType::kFail)) {

@@ -276,5 +276,11 @@ TEST(FailFast, WhatItsQueueCannotHoldIsLeftOutByWholeKeys) {
   EXPECT_FALSE(loop.run_until([&] { return proven; }, loop.now() + milliseconds(100)));
 }
 
+TEST(Follower, DoesNotCheckAListApartFromItsKeys) {
+  Follower one = follower();
+  EXPECT_FALSE(follow(one, ops_of("0 invoke write c/1 1\n0 ok write c/1 1\n"
+                                  "0 invoke list c/\n0 ok list c/ [[\"c/1\",1,null]]\n")));
+}
+
 }  // namespace
 }  // namespace assay
