@@ -78,6 +78,25 @@ PowerLosses power_losses_in(const Value& value) {
           text_set(value["outside"])};
 }
 
+Value incidents_value(const Incidents& incidents) {
+  if (incidents == Incidents{}) return {};
+  Value::Object exits;
+  for (const auto& [fault, count] : incidents.exits) exits.emplace_back(Symbol(fault), count);
+  return sparse_object({{"requests", incidents.requests},
+                        {"errors", incidents.errors},
+                        {"client_failures", incidents.client_failures},
+                        {"exits", Value::object(std::move(exits))}});
+}
+
+Incidents incidents_from_value(const Value& value) {
+  Incidents incidents{value.int_or("requests", 0), value.int_or("errors", 0),
+                      value.int_or("client_failures", 0)};
+  if (value["exits"].is_object())
+    for (const auto& [fault, count] : value["exits"].as_object())
+      if (count.is_int()) incidents.exits.emplace(fault.text(), count.as_int());
+  return incidents;
+}
+
 }  // namespace
 
 Value anomalies_to_value(const std::vector<Anomaly>& anomalies) {
@@ -142,6 +161,7 @@ Value evidence_to_value(const RunEvidence& evidence) {
        {"checks", text_map_to_value(evidence.checks)},
        {"faults", tallies_to_value(evidence.faults)},
        {"power_losses", power_losses_value(evidence.power_losses)},
+       {"incidents", incidents_value(evidence.incidents)},
        {"findings", list_to_value(evidence.findings, finding_value)},
        {"excuses", list_to_value(evidence.excuses, excuse_to_value)},
        {"planned_checks", list_to_value(evidence.purpose.checks)},
@@ -157,6 +177,7 @@ RunEvidence evidence_from_value(const Value& value) {
       .checks = text_map_from_value(value["checks"]),
       .faults = tallies_from_value(value["faults"]),
       .power_losses = power_losses_in(value["power_losses"]),
+      .incidents = incidents_from_value(value["incidents"]),
       .purpose = {text_set(value["planned_checks"]),
                   parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
                   value.bool_or("beyond_claims", false), value.bool_or("repeats_failure", false)}};

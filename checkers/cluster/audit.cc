@@ -3,13 +3,74 @@
 #include <algorithm>
 #include <set>
 
+#include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay {
+namespace {
+
+// Each of the audit's own writes is a kind of its own, which no other success makes up for.
+ClientRequest as_own_kind(ClientRequest request, AuditWrite purpose) {
+  if (purpose == AuditWrite::kMatchingCas) {
+    request.kind = Symbol("matching cas");
+    return request;
+  }
+  request.kind = Symbol(purpose == AuditWrite::kOldKey
+                            ? fmt::format("write to the old key {}", request.key.text())
+                            : "write of the claimed size (value_bytes_max)");
+  request.node = {};  // they take turns, so a redirect is no answer
+  if (request.declined || request.outcome == RequestOutcome::kRedirected)
+    request.outcome = RequestOutcome::kFailed;
+  return request;
+}
+
+}  // namespace
 
 void AuditLedger::add(const ClientRequest& request) {
+  if (request.audit) return add_to_node(as_own_kind(request, *request.audit));
+  add_to_node(request);
+  if (request.shard >= 0) add_to_shard(request);
+}
+
+// A shard that takes no change may still decline comparisons, and delete keys.
+void AuditLedger::add_to_shard(const ClientRequest& request) {
+  if (request.declined || request.outcome == RequestOutcome::kRedirected ||
+      request.kind == f::delete_)
+    return;
+  Entry& entry = shards_[{request.shard, request.writes}];
+  if (request.outcome == RequestOutcome::kFailed) {
+    if (request.begin < entry.served) entry.failed.push_back(request);
+    return;
+  }
+  entry.served = std::min(entry.served, request.end);
+  if (request.key.empty()) return;
+  Nanos& last = key_served_[{request.key, request.writes}];
+  last = std::max(last, request.end);
+}
+
+Unserved AuditLedger::failures_of_shard(ShardService service, const Entry& entry) const {
+  Unserved one{.kind = service.second ? f::write : f::read,
+               .recovered = entry.served != kNever,
+               .shard = service.first};
+  std::vector<Nanos> ends;
+  for (const ClientRequest& request : entry.failed) {
+    const auto served = key_served_.find({request.key, request.writes});
+    const bool has_moved = served != key_served_.end() && served->second < entry.served;
+    if (has_moved || request.begin >= entry.served) continue;
+    one.begin = std::min(one.begin, request.begin);
+    ends.push_back(std::min(request.end, entry.served));
+  }
+  if (std::ssize(ends) < Unserved::kFailuresMin) return one;
+  // The load may leave a shard for long, and the last few failures may be chance.
+  std::ranges::sort(ends, std::greater());
+  one.end = ends[Unserved::kFailuresMin - 1];
+  one.failures = static_cast<int>(ends.size());
+  return one;
+}
+
+void AuditLedger::add_to_node(const ClientRequest& request) {
   Kind& kind = kinds_[request.kind.text()];
   Entry& entry = kind.nodes[request.node.text()];
   if (request.outcome == RequestOutcome::kServed) {
@@ -76,6 +137,9 @@ std::vector<Unserved> AuditLedger::unserved() const {
       if (one.failures > 0) all.push_back(one);
     }
   }
+  for (const auto& [service, entry] : shards_)
+    if (const Unserved one = failures_of_shard(service, entry); one.failures > 0)
+      all.push_back(one);
   return all;
 }
 

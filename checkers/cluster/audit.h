@@ -1,5 +1,5 @@
-// The final audit: what each node was asked for after the last heal, and has not served. A run
-// keeps one to know when to stop waiting, and the checkers build it again from the history.
+// The final audit: what each node and shard was asked for after the last heal, and has not served.
+// A run keeps one to know when to stop waiting, and the checkers build it again from the history.
 #pragma once
 
 #include <map>
@@ -16,11 +16,12 @@ struct Unserved {
   // Fewer may be chance, such as a connection that a fault broke.
   static constexpr int kFailuresMin = 3;
 
-  Symbol node, kind;
+  Symbol node, kind;          // no node: any could have served it
   Nanos begin = kNever, end;  // of the first and the last
   int failures = 0;
   bool recovered = false;  // it served one later
   bool served_elsewhere = false;
+  int shard = -1;  // its group, if a shard failed them and not a node
 };
 
 class AuditLedger {
@@ -43,11 +44,18 @@ class AuditLedger {
     std::map<std::string_view, Entry> nodes;
   };
 
+  using ShardService = std::pair<int, bool>;  // its group, and whether it is for writes
+
+  void add_to_node(const ClientRequest& request);
+  void add_to_shard(const ClientRequest& request);
+  Unserved failures_of_shard(ShardService service, const Entry& entry) const;
   static Unserved failures_beside_declines(Unserved one, const Entry& entry);
   Nanos answered_at(const Kind& kind, const Entry& entry) const;
 
   const size_t nodes_;
   std::map<std::string_view, Kind> kinds_;
+  std::map<ShardService, Entry> shards_;
+  std::map<std::pair<Symbol, bool>, Nanos> key_served_;  // the last time, on any shard
 };
 
 // The final reads of a history. A queue's drain is left to the queue checker.

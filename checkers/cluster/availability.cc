@@ -1,5 +1,5 @@
 // availability: no outage is longer than allowed, and after the last heal every node serves every
-// kind of operation and answers the final reads. Never a verdict on safety.
+// kind of operation and answers the final reads, and every shard serves. Never a verdict on safety.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -7,6 +7,7 @@
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/count_names.h"
 #include "checkers/cluster/host_trouble.h"
+#include "checkers/cluster/incidents.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/released_availability.h"
 #include "checkers/cluster/service_gaps.h"
@@ -43,6 +44,7 @@ class ProgressCheck {
     note_longest_gaps();
     audit_operations();
     audit_final_reads();
+    if (has_claim_rules(header_)) count_errors(history_, requests_, audit_begin_, verdict_);
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     if (verdict_.progress > Progress::kOk) return std::move(verdict_);
     verdict_.progress = seen_.empty() ? Progress::kNotDue : Progress::kOk;
@@ -185,8 +187,12 @@ class ProgressCheck {
   void audit_operations() {
     AuditLedger ledger(topology_.client_nodes().size());
     Nanos first_served = kNever;
-    for (const ClientRequest& request : requests_) {
-      if (request.begin >= audit_begin_) ledger.add(request);
+    const bool covers_shards = has_claim_rules(header_), covers_size = audit_largest_value();
+    for (ClientRequest request : requests_) {
+      if (!covers_shards) request.shard = -1;
+      if (request.begin >= audit_begin_ &&
+          (covers_size || request.audit != AuditWrite::kLargestValue))
+        ledger.add(request);
       if (request.outcome == RequestOutcome::kServed && request.end >= last_heal_)
         first_served = std::min(first_served, request.end);
     }
@@ -199,18 +205,39 @@ class ProgressCheck {
     std::ranges::stable_sort(unserved, {}, [](const Unserved& one) { return one.begin - one.end; });
     for (const Unserved& one : unserved) {
       const Nanos stuck = one.end - std::max(one.begin, timeline_.view.progress_by(one.end));
-      const bool is_sparse = one.failures < Unserved::kFailuresMin && first_served != kNever;
+      // The load cannot be aimed at a shard, which may even have given away all its keys.
+      const bool is_sparse = one.shard >= 0
+                                 ? stuck <= audit_time_
+                                 : one.failures < Unserved::kFailuresMin && first_served != kNever;
       if (one.recovered && (stuck <= audit_time_ || is_sparse)) continue;
-      const std::string text = fmt::format("{} served no {} for {}{}", name_of(one.node),
-                                           one.kind.text(), format_duration(one.end - one.begin),
+      const std::string place = one.shard >= 0 ? topology_[one.shard].name : name_of(one.node);
+      const std::string text = fmt::format("{} served no {} for {}{}", place, one.kind.text(),
+                                           format_duration(one.end - one.begin),
                                            last_heal_ > Nanos{} ? " after the last heal" : "");
       if (is_sparse) {
         verdict_.facts.emplace_back(fact::kNotTested, text + ", but was hardly asked");
-      } else {
+      } else if (!one.node.empty() || verdict_.progress != Progress::kBlocked) {
         report_node(one.node, fmt::format("{} (allowed: {})", text, format_duration(audit_time_)),
                     one.begin, one.end);
       }
     }
+  }
+
+  // False if it stays open: no store claims to take its largest value within the timeout.
+  bool audit_largest_value() {
+    static const Symbol timeout("timeout");
+    bool stored = false, timed_out = false;
+    for (size_t id = 0; id < history_.size(); ++id) {
+      if (requests_[id].audit != AuditWrite::kLargestValue) continue;
+      stored |= history_[id].type() == OpType::kOk;
+      timed_out |= history_[id].error_class() == timeout;
+    }
+    if (stored) verdict_.counts.emplace_back(count_name::kLargestValuesStored, 1);
+    if (timed_out && !stored)
+      verdict_.facts.emplace_back(
+          fact::kNotTested,
+          "a value of the claimed size: its write took longer than `--op-timeout`");
+    return !timed_out;
   }
 
   void audit_final_reads() {

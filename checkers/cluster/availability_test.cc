@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "checkers/cluster/incidents.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/test_history.h"
 #include "checkers/registry.h"
@@ -215,6 +216,19 @@ TEST(Availability, KeepsTheRulesOfARunThatAnEarlierReleaseRecorded) {
   EXPECT_EQ(word(R"({"nodes":["n1","n2","n3"],"spec":{}})"), kValid);
   EXPECT_EQ(word(R"({"nodes":["n1","n2","n3"]})"), kBlocked);
   EXPECT_FALSE(availability_checker().applies(history_of("0 invoke read k\n0 ok read k 1\n")));
+}
+
+TEST(Incidents, AreErrorsAfterTheRecoveryAndFailuresOfTheClient) {
+  const auto seen = [](int64_t from, const char* error, const char* members = "") {
+    Verdict run;
+    run.add(checked(failing(from, from + 2, kAll, {"read"}, error), members));
+    return incidents_in(run);
+  };
+  EXPECT_EQ(seen(5, "unavailable"), (Incidents{.requests = 531, .errors = 12}));
+  EXPECT_EQ(seen(5, "client-ended"), Incidents{.client_failures = 12});
+  EXPECT_EQ(seen(0, "unavailable"), Incidents{}) << "it was still starting";
+  EXPECT_EQ(seen(5, "not-leader"), Incidents{});
+  EXPECT_EQ(seen(5, "client-ended", R"(,"spec":{})"), Incidents{}) << "a run under earlier rules";
 }
 
 }  // namespace

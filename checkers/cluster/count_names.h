@@ -9,6 +9,12 @@ namespace assay::count_name {
 
 // Of the checker `availability`.
 inline constexpr std::string_view kLongestGapMs = "longest gap ms";
+inline constexpr std::string_view kLargestValuesStored = "values of the claimed size stored";
+inline constexpr std::string_view kRequestsAfterRecovery = "requests after the recovery";
+inline constexpr std::string_view kErrorsAfterRecovery = "errors after the recovery";
+inline constexpr std::string_view kClientFailures = "operations ended by the client program";
+// Of the checker `node-exits`; the name of a custom fault follows.
+inline constexpr std::string_view kExitsDuring = "exits during ";
 // Of the checker `stats`.
 inline std::string median_us(std::string_view operation) {
   return std::string(operation) + " median us";

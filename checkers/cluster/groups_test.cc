@@ -130,5 +130,26 @@ TEST(Groups, EachGroupHasTermsOfItsOwn) {
   EXPECT_EQ(leads("n2"), kInvalid);
 }
 
+TEST(Groups, TheAuditNeedsAWriteOnEachShardThatKeepsItsKeys) {
+  // s2 is asked too rarely for an outage, and refuses until it is asked no more.
+  const auto word = [](int until, const char* key_of_s1, int rules = 5) {
+    std::string script, groups = kShards;
+    std::erase(groups, '\n');
+    for (int at = 0; at < 30; at += 2) {
+      script += fmt::format("0 invoke write {0} 1 @n5 time={1}s\n0 ok write {0} 1 shard=s1\n",
+                            key_of_s1, at);
+      if (at < until)
+        script += "0 invoke write b 1 @n5\n0 fail write b 1 error=unavailable shard=s2\n";
+    }
+    const std::string header = fmt::format(
+        R"({{"rules":{},"spec":{{}},"nodes":["n1","n2","n3","n4","n5"]{}}})", rules, groups);
+    return availability_checker().check(history_of(script, header), {}).word();
+  };
+  EXPECT_EQ(word(30, "a"), kBlocked);
+  EXPECT_EQ(word(30, "a", 4), kValid);
+  EXPECT_EQ(word(30, "b"), kValid) << "the key has moved";
+  EXPECT_EQ(word(8, "a"), kValid);
+}
+
 }  // namespace
 }  // namespace assay::groups_test

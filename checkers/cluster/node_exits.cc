@@ -11,6 +11,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/cluster/harness_failure.h"
+#include "checkers/cluster/incidents.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
@@ -145,6 +146,7 @@ class NodeExits : public Checker {
     verdict.counts = {{"exits expected", static_cast<int64_t>(exits.size() - crashes)},
                       {"exits unexpected", static_cast<int64_t>(crashes)},
                       {"log findings", static_cast<int64_t>(findings)}};
+    count_allowed_exits(history, verdict);
     if (witness.lines.empty() && !unproven.empty()) {
       verdict.safety = Safety::kUnknown;
       verdict.reason = "possibly caused by the harness failure: " + unproven.front();

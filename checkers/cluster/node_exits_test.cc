@@ -137,5 +137,12 @@ TEST(NodeExits, AFatalErrorIsInvalidUnlessAnExitOrAFaultAccountsForIt) {
   EXPECT_EQ(anomalies(fatal().fault("membership", 1000, 3000, on_n1)), 0u);
 }
 
+TEST(NodeExits, ThatACustomFaultAllowedAreCounted) {
+  const Verdict verdict = judge_exits(
+      R"(observer info exit {"node":"n1","code":2,"expected":true,"allowed_by":"backup"})");
+  EXPECT_EQ(verdict.word(), Word::kValid);
+  EXPECT_THAT(verdict.counts, Contains(Pair("exits during backup", 1)));
+}
+
 }  // namespace
 }  // namespace assay

@@ -31,15 +31,31 @@ ClientRequest classified(const auto& op, OpType type, ClientRequest request, Sym
 
 }  // namespace
 
+bool is_client_failure(const Operation& op) {
+  static const Symbol lied("client-lied"), ended("client-ended");
+  return op.error_class() == lied || op.error_class() == ended;
+}
+
 Symbol request_kind(const Op& op) { return kind_named(op.f, demand::is_write(op)); }
 
 ClientRequest client_request(const Op& completion, Nanos begin, Nanos end) {
-  return classified(completion, completion.type, {completion.node, completion.f, begin, end},
+  return classified(completion, completion.type,
+                    {.node = completion.node,
+                     .kind = completion.f,
+                     .begin = begin,
+                     .end = end,
+                     .key = completion.key},
                     completion.error ? completion.error->cls : Symbol());
 }
 
 ClientRequest client_request(const Operation& op) {
-  return classified(op, op.type(), {op.node(), op.f(), op.invoke_time(), op.return_time()},
+  return classified(op, op.type(),
+                    {.node = op.node(),
+                     .kind = op.f(),
+                     .begin = op.invoke_time(),
+                     .end = op.return_time(),
+                     .key = op.key(),
+                     .audit = audit_write_in(op.invoke_extra())},
                     op.error_class());
 }
 

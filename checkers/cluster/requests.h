@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "checkers/history/audit_write.h"
 #include "checkers/history/history.h"
 
 namespace assay {
@@ -21,7 +22,12 @@ struct ClientRequest {
   bool writes = false;
   bool declined = false;  // served, but not ok
   int shard = -1;         // its group, where the history tells
+  Symbol key = {};
+  std::optional<AuditWrite> audit = {};
 };
+
+// The client program exited or broke the protocol, which says nothing about the store.
+bool is_client_failure(const Operation& op);
 
 Symbol request_kind(const Op& op);
 ClientRequest client_request(const Op& completion, Nanos begin, Nanos end);

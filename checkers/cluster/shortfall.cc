@@ -26,14 +26,13 @@ std::string explaining_trouble(const History& history, Nanos from, Nanos to) {
 
 // What the client programs said, if every error in that time was their own.
 std::string broken_clients(const History& history, Nanos from, Nanos to) {
-  static const Symbol lied("client-lied"), ended("client-ended");
   std::string said;
   for (size_t id = 0; id < history.size(); ++id) {
     const ClientRequest request = client_request(history[id]);
     if (request.end < from || request.end > to || request.outcome != RequestOutcome::kFailed)
       continue;
     const Operation op = history[id];
-    if (op.error_class() != lied && op.error_class() != ended) return "";
+    if (!is_client_failure(op)) return "";
     if (said.empty()) said = op.error_text();
     if (said.empty()) said = "client programs violated the client protocol";
   }

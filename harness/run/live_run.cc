@@ -307,8 +307,8 @@ class LiveRun::Impl {
               observer_->note_start(node);
             },
         .exited =
-            [this](int node, int code, int signal, bool expected) {
-              observer_->note_exit(node, code, signal, expected);
+            [this](int node, int code, int signal, bool expected, std::string_view allowed_by) {
+              observer_->note_exit(node, code, signal, expected, allowed_by);
               if (!expected) crashed_.insert(node);
               if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, loop_.now()});
             },

@@ -139,13 +139,13 @@ void Observer::note_start(int node) {
   recorder_.observe(f::start, object({{"node", nodes_[node].info.name}}));
 }
 
-void Observer::note_exit(int node, int code, int signal, bool expected) {
+void Observer::note_exit(int node, int code, int signal, bool expected, std::string_view allowed_by) {
   nodes_[node].status = Value();
   view_.add({.node = Symbol(nodes_[node].info.name), .role = "down", .time = loop_.now()});
-  recorder_.observe(f::exit, object({{"node", nodes_[node].info.name},
-                                     {"code", code},
-                                     {"signal", signal},
-                                     {"expected", expected}}));
+  Value::Object line =
+      object({{"node", nodes_[node].info.name}, {"code", code}, {"signal", signal}, {"expected", expected}}).as_object();
+  if (!allowed_by.empty()) line.emplace_back(Symbol("allowed_by"), allowed_by);
+  recorder_.observe(f::exit, Value::object(std::move(line)));
 }
 
 void Observer::note_clock(int node, Nanos offset) {

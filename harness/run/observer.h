@@ -46,7 +46,7 @@ class Observer {
   void watch(std::function<bool()> fn);
 
   void note_start(int node);
-  void note_exit(int node, int code, int signal, bool expected);
+  void note_exit(int node, int code, int signal, bool expected, std::string_view allowed_by);
   // By how much the clock that its daemon sees is ahead.
   void note_clock(int node, Nanos offset);
   // A line of a node's log. Kept in the history only when the target finds something in it.

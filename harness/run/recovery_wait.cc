@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/cluster/audit.h"
+#include "checkers/history/routing.h"
 
 namespace assay {
 namespace {
@@ -41,7 +42,8 @@ class UntilRecovered final : public Generator {
     load_->update(context, worker, done);
     const auto open = open_.extract(worker);
     if (!open) return;
-    const ClientRequest request = client_request(done, open.mapped().begin, context.now);
+    ClientRequest request = client_request(done, open.mapped().begin, context.now);
+    request.shard = shard_of(done);
     ledger_.add(request);
     if (request.declined) declined_.insert(request.kind);
     Node& node = nodes_[request.node];
@@ -61,6 +63,14 @@ class UntilRecovered final : public Generator {
     int ok = 0;
     bool refuses = false;  // by its last answer
   };
+
+  // A timeout names no shard, so it takes that of the key's last response.
+  int shard_of(const Op& done) {
+    const int named = named_shard(wait_.topology, done.extra);
+    if (named >= 0 && !done.key.empty()) shard_of_key_[done.key] = named;
+    const auto known = shard_of_key_.find(done.key);
+    return known == shard_of_key_.end() ? named : known->second;
+  }
 
   bool is_over(Nanos now) const {
     const bool is_late = now >= began_ + wait_.usual;
@@ -104,6 +114,7 @@ class UntilRecovered final : public Generator {
   std::map<Worker, ClientRequest> open_;
   std::map<Symbol, Node> nodes_;  // those that were asked
   std::set<Symbol> declined_;     // kinds
+  std::map<Symbol, int> shard_of_key_;
   bool served_ = false;
 };
 

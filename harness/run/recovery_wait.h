@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "checkers/history/cluster_view.h"
+#include "checkers/history/topology.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
@@ -19,9 +20,10 @@ struct RecoveryWait {
   // False if waiting is pointless, such as for a node that has crashed.
   std::function<bool()> can_recover = [] { return true; };
   bool leader_only = false;  // it has recovered once one node serves and all others refuse
+  Topology topology = Topology();
 };
 
-// The load, until every node has served every kind of operation that it is asked for.
+// The load, until every node and shard has served every kind of operation that it is asked for.
 Gen until_recovered(RecoveryWait wait, Gen load);
 // No load, until no node lags.
 Gen until_caught_up(RecoveryWait wait);

@@ -6,6 +6,7 @@
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/recovery.h"
 #include "harness/plan/roles.h"
+#include "harness/run/audit_writes.h"
 #include "harness/run/leader_load.h"
 #include "harness/run/observer.h"
 #include "harness/run/recovery_wait.h"
@@ -66,7 +67,9 @@ class Story {
                               .nodes = plan_.client_node_count(),
                               .op_timeout = plan_.spec.op_timeout});
     const bool probing = plan_.measuring.write_probes > 0;
-    phases.push_back(announced("load", probing ? probes.beside(load_and_faults()) : load_and_faults()));
+    const std::optional<AuditWrites> audit = audit_writes();
+    Gen load = audit ? audit->observing(load_and_faults()) : load_and_faults();
+    phases.push_back(announced("load", probing ? probes.beside(std::move(load)) : std::move(load)));
     if (!parts_.faults.empty() || scripted_faults()) {
       phases.push_back(announced("heal", heal()));
       phases.push_back(announced("recovery", recovery()));
@@ -74,6 +77,7 @@ class Story {
     phases.push_back(announced("final", final_reads()));
     if (probing)
       phases.push_back(gen::time_limit(std::max(kFinalReadsSpan, plan_.spec.time_limit / 4), probes.read_back()));
+    if (audit) phases.push_back(clients(audit->writes()));
     return gen::phases(std::move(phases));
   }
 
@@ -208,10 +212,17 @@ class Story {
       return !is_over();
     };
     RecoveryWait wait{{}, plan_.client_node_count(), usual, recovery_.audit, recovery_.outage_limit, &parts_.observer->view(),
-                      can_recover, plan_.target->claims().leader_only};
+                      can_recover, plan_.target->claims().leader_only, plan_.layout.topology()};
     for (const int node : nodes_of_workers(plan_.concurrency))
       wait.node_of_worker.emplace_back(plan_.layout.nodes[node].name);
     return wait;
+  }
+
+  std::optional<AuditWrites> audit_writes() const {
+    if (parts_.faults.empty() || !plan_.workload->has_plain_registers()) return std::nullopt;
+    return AuditWrites({.wait = recovery_wait(),
+                        .cas = std::ranges::count(parts_.workload.ops(), f::cas) > 0,
+                        .largest_value = plan_.spec.vary_values && plan_.target->claims().value_bytes_max > 0});
   }
 
   Gen recovery() const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/audit_write.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
@@ -77,6 +78,7 @@ ValueSizes::ValueSizes(ValuePadding padding)
 // No size: the value stays as it is. Ordinary keys average about 130 bytes, which keeps snapshots
 // cheap.
 std::optional<int64_t> ValueSizes::pick_size(Symbol key, Rng& rng) {
+  if (key.text() == kLargestValueKey) return bytes_max_;
   if (budget_bytes_ <= 0) return std::nullopt;
   if (key.text() == kLargeValueKey)
     return large_values_++ % 2 == 0 ? bytes_max_ : size_below(bytes_max_, 6, rng);

@@ -92,7 +92,7 @@ void Rig::tear_down() {
 NodeClusterOptions::Hooks Rig::hooks() {
   return {.started = [](int) {},
           .exited =
-              [this](int node, int code, int signal, bool expected) {
+              [this](int node, int code, int signal, bool expected, std::string_view) {
                 if (expected || stopped()) return;
                 const std::string& name = plan_.layout.nodes[node].name;
                 if (step_.empty())  // more likely a mistake in the description than a bug

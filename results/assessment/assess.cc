@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
 #include "results/assessment/guarantee_status.h"
+#include "results/assessment/incident_caveats.h"
 
 namespace assay {
 namespace {
@@ -143,6 +144,7 @@ class Concluder {
     const size_t failures = std::ranges::count(runs_, Status::kFailed, &RunEvidence::outcome);
     if (failures > 0 && conclusion_.verdict != Status::kFailed)
       reason += "; the harness failed in " + counted(failures, "attempt", "attempts");
+    reason += incident_caveats(runs_);
     std::vector<std::string> properties;
     for (const FaultEffect fault : untested_faults())
       properties.emplace_back(property_under(fault));

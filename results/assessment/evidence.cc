@@ -100,7 +100,9 @@ bool RunEvidence::is_warning(const RunFinding& finding) const {
 }
 
 RunEvidence evidence_of(const Verdict& run) {
-  RunEvidence evidence{.power_losses = power_losses(run), .findings = findings_of(run)};
+  RunEvidence evidence{.power_losses = power_losses(run),
+                       .incidents = incidents_in(run),
+                       .findings = findings_of(run)};
   take_completion(run, evidence);
   take_excuses(run, evidence);
   bool vacuous = run.safety == Safety::kVacuous;

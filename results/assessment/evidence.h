@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "checkers/checker.h"
+#include "checkers/cluster/incidents.h"
 #include "checkers/cluster/power_losses.h"
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"
@@ -33,6 +34,7 @@ struct RunEvidence {
   std::map<std::string, std::string> checks;
   std::vector<FaultTally> faults;
   PowerLosses power_losses;
+  Incidents incidents;
   std::vector<RunFinding> findings;
   std::vector<Excuse> excuses;
   RunPurpose purpose;

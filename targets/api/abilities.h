@@ -106,6 +106,7 @@ struct FaultCommands {
   std::optional<CommandSpec> end;
   CommandSpec verify;
   bool restarts = false;  // `end` starts a server, so the fault lasts until the node answers
+  bool may_exit = true;   // false: an exit meanwhile is a crash
 };
 
 class CustomFaults {

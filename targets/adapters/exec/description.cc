@@ -469,6 +469,9 @@ class Reader {
       own.kind = kind;
       own.summary = fault.text_or("summary", "a custom fault");
       own.traits = traits_from_value(fault);
+      // Only a stated "never" counts, and not against the exit that the fault is there to cause.
+      own.may_exit = fault["may_stop"].is_null() || own.traits.may_stop != MayStop::kNever ||
+                     own.traits.effect == FaultEffect::kCrash || own.traits.effect == FaultEffect::kPowerLoss;
       own.lasts = !fault["end"].is_null() || !fault["daemon"].is_null();
       fault_victims(fault, own);
       // Another group may lack the files and daemons that it names.

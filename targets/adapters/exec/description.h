@@ -32,6 +32,7 @@ using Command = std::vector<std::string>;  // a program and its arguments; empty
 
 // A fault of the store's own (FaultCommands), each command in the node's folder.
 struct DescribedFault : OwnFault {
+  bool may_exit = true;  // as in FaultCommands
   Command begin, end, verify;  // end is empty where the fault does not last
   Nanos within = seconds(10);  // that each of them may take
   std::string daemon;          // the server that it signals (daemon_faults.h); empty: none

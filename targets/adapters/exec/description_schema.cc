@@ -116,7 +116,7 @@ static std::string cluster_members() {
                      "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
                               "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade"]},
           "needs_durable": {"description": "a suite skips it unless claims.durable is at least this", "enum": ["none", "process", "sync"]},
-          "may_stop": {"description": "what a victim may log as it stops; corruption includes panic", "enum": ["never", "panic", "corruption"]},
+          "may_stop": {"description": "what a victim may log as it stops; corruption includes panic; never also makes a silent exit a crash", "enum": ["never", "panic", "corruption"]},
           "degrades": {"description": "it can leave a leader alive but unable to work", "type": "boolean"},
           "silent": {"description": "clients need not notice it", "type": "boolean"},
           "flaps": {"description": "its victims keep restarting while it lasts", "type": "boolean"},

@@ -246,5 +246,17 @@ TEST(ExecDescription, AFileThatIsNotThereIsTheUsersMistake) {
   }
 }
 
+TEST(ExecDescription, OnlyAStatedNeverForbidsAnExitThatIsNotTheFaultItself) {
+  const auto may_exit = [](const std::string& traits) {
+    const std::string text = R"({"name": "s", "start": ["s"], "client": ["c"], "claims": {"read": "stale"},
+        "faults": {"f": {"begin": ["b"], "verify": ["v"], )" + traits + "}}}";
+    return parse_description(text, "s.json")->faults.at(0).may_exit;
+  };
+  EXPECT_FALSE(may_exit(R"("may_stop": "never")"));
+  EXPECT_TRUE(may_exit(R"("may_stop": "panic")"));
+  EXPECT_TRUE(may_exit(R"("effect": "partition")"));
+  EXPECT_TRUE(may_exit(R"("effect": "crash", "may_stop": "never")"));
+}
+
 }  // namespace
 }  // namespace assay::exec

@@ -167,6 +167,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
       return command_on_machine(command, layout, node, fault->within);  // it may need privileges
     };
     FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify), .restarts = !fault->daemon.empty()};
+    made.may_exit = fault->may_exit;
     if (!fault->end.empty()) made.end = make(fault->end);
     return made;
   }

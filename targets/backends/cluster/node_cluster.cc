@@ -90,6 +90,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     bool upgraded = false;
     std::map<std::string, std::string> env;   // of its daemon, for faults that were prepared
     std::set<std::string> own_faults;         // that were begun, and not yet seen to have ended
+    std::set<std::string> allow_exit;         // those of them under which its daemon may end
     std::map<std::string, NodeFault> faults;  // of the node; likewise
     std::vector<std::pair<NodeFault, Nanos>> past;  // since its start; when each ended
     bool fell = false;                              // ended by itself under one of them
@@ -108,8 +109,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       return fault.fails_daemon || (fault.ends_daemon && end.signal == SIGKILL);
     }
     bool falls(const ProcessEnd& end) const {
-      return !own_faults.empty() ||
-             std::any_of(faults.begin(), faults.end(),
+      return std::any_of(faults.begin(), faults.end(),
                          [&](const auto& fault) { return explains(fault.second, end); });
     }
     // One that was struck may take a moment to end of it.
@@ -178,12 +178,14 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       member.running = member.paused = false;
       member.asked = asked;
       member.start_is_doomed = member.starting;
-      const bool falls = member.falls(end) || state->is_out(node);
+      const bool struck = member.falls(end) || state->is_out(node);
+      const bool falls = struck || !member.allow_exit.empty();
+      const std::string allowed_by = falls && !struck && !asked && !state->closing ? *member.allow_exit.begin() : "";
       const bool late =
           !falls && member.falls_late(end, state->loop.now(), state->options.aftermath);
       member.fell |= (falls || late) && !asked;
       state->options.hooks.exited(node, end.code, end.signal,
-                                  asked || falls || late || state->closing);
+                                  asked || falls || late || state->closing, allowed_by);
       // Nobody will end that fault any more. What becomes of the start shows as with any other.
       if (late && !asked) state->pick_up(node, {}, [](const auto&) {});
     };
@@ -575,6 +577,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
     }
     const FaultCommands commands = target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
     member.own_faults.insert(kind);
+    if (commands.may_exit) member.allow_exit.insert(kind);
     begin_own_fault(loop, agent(node), kind, commands, kOwnBegins,
                     [self = shared_from_this(), done = std::move(done)](auto seen) { done(seen); });
   }
@@ -587,6 +590,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
                   [self = shared_from_this(), kind, node, restarts = commands.restarts, done = std::move(done)](auto seen) {
                     if (!seen || !seen->installed) return done(seen);
                     self->members[node].own_faults.erase(kind);
+                    self->members[node].allow_exit.erase(kind);
                     if (!restarts || !self->members[node].running) return self->pick_up(node, *seen, done);
                     self->await_answer(node, self->loop.now() + self->options.ready_within,
                                        [seen, done](const Result<Effect>& up) { done(up ? seen : up); });

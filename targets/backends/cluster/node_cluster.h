@@ -20,7 +20,8 @@ struct NodeClusterOptions {
   // What happens on the nodes. Those without a default are set; they are called on the Loop.
   struct Hooks {
     std::function<void(int node)> started;
-    std::function<void(int node, int code, int signal, bool expected)> exited;
+    // `allowed_by`: the custom fault without which the exit would be a crash, or nothing.
+    std::function<void(int node, int code, int signal, bool expected, std::string_view allowed_by)> exited;
     std::function<void(int node, std::string_view line)> logged;
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
     std::function<int(int group)> leader;                              // Cluster::leader

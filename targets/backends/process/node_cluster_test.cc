@@ -84,5 +84,20 @@ TEST_F(NodeClusterTest, AMemoryLimitThatHasEndedExplainsNothingButAKill) {
   EXPECT_THAT(it_.events, ElementsAre("end n1", "start n1", "crash n2"));
 }
 
+TEST_F(NodeClusterTest, AnExitDuringACustomFaultIsNamedOrACrash) {
+  static struct : CustomFaults {
+    FaultCommands fault_commands(const std::string& kind, const Layout&, const NodeInfo&) const override {
+      return {.begin = {.argv = {"b"}}, .verify = {.argv = {"v"}}, .may_exit = kind == "backup"};
+    }
+  } faults;
+  it_.store.set_custom_faults(&faults);
+  for (const int node : {0, 1}) {
+    it_.agents()[node]->answers["run"] = {{"code", 0}};
+    it_.cluster->begin_own(node == 0 ? "backup" : "strict", node, [](const auto&) {});
+    fall(node, SIGABRT);
+  }
+  EXPECT_THAT(it_.events, ElementsAre("end n1 during backup", "crash n2"));
+}
+
 }  // namespace
 }  // namespace assay

@@ -19,6 +19,7 @@ class ScriptedStore : public Target, Daemons {
  public:
   ScriptedStore() { abilities_.daemons = this; }
   void set_membership(Membership* members) { abilities_.membership = members; }
+  void set_custom_faults(CustomFaults* faults) { abilities_.custom_faults = faults; }
 
   std::vector<std::shared_ptr<ScriptedAgent::Script>> agents;  // by node
   std::string program = "d";
@@ -61,8 +62,9 @@ struct ScriptedCluster {
     options.hooks = {
         .started = [this](int node) { events.push_back("start " + layout.nodes[node].name); },
         .exited =
-            [this](int node, int, int, bool expected) {
+            [this](int node, int, int, bool expected, std::string_view allowed_by) {
               events.push_back((expected ? "end " : "crash ") + layout.nodes[node].name);
+              if (!allowed_by.empty()) events.back().append(" during ").append(allowed_by);
             },
         .logged = [](int, std::string_view) {},
         .diagnosed = [](int, const std::string&) {},

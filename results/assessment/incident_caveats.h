@@ -1,0 +1,14 @@
+// The part of a certificate's verdict line that tells the runs' incidents.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "results/assessment/evidence.h"
+
+namespace assay {
+
+// Clauses that each begin with "; ", or nothing.
+std::string incident_caveats(std::span<const RunEvidence> runs);
+
+}  // namespace assay
