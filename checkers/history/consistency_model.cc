@@ -1,6 +1,7 @@
 #include "checkers/history/consistency_model.h"
 
 #include <algorithm>
+#include <map>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/value.h"
@@ -44,8 +45,13 @@ Result<ConsistencyModel> parse_consistency_model(std::string_view name) {
   if (name == "strong-serializable") return ConsistencyModel();
   // Without predicates, Adya's repeatable read forbids what serializability does.
   if (name == "repeatable-read") return ConsistencyModel{.order = TxnOrder::kAny};
-  for (const ConsistencyModel model : all_consistency_models())
-    if (name == to_string(model)) return model;
+  static const auto by_name = [] {
+    std::map<std::string, ConsistencyModel, std::less<>> models;
+    for (const ConsistencyModel model : all_consistency_models())
+      models.emplace(to_string(model), model);
+    return models;
+  }();
+  if (const auto found = by_name.find(name); found != by_name.end()) return found->second;
   return input_error(fmt::format(
       "expected read-uncommitted, read-committed, snapshot-isolation or serializable, each also "
       "after strong-session- or strong-, or monotonic-atomic-view, read-atomic, consistent-view, "

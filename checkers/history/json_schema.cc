@@ -209,9 +209,16 @@ std::optional<Violation> find_violation(const Value& schema, const Value& docume
 
 Result<void> validate(const Value& document, std::string_view schema, std::string_view text,
                       const std::string& file) {
-  const Result<Value> rules = parse_json(schema, "schema");
-  ASSAY_CHECK(rules.ok(), "%s", rules.error().message.c_str());
-  const std::optional<Violation> violation = find_violation(*rules, document);
+  // Planning a suite validates one description hundreds of times.
+  thread_local std::string last_schema;
+  thread_local Value rules;
+  if (schema != last_schema) {
+    const Result<Value> parsed = parse_json(schema, "schema");
+    ASSAY_CHECK(parsed.ok(), "%s", parsed.error().message.c_str());
+    rules = *parsed;
+    last_schema = schema;
+  }
+  const std::optional<Violation> violation = find_violation(rules, document);
   if (!violation) return {};
   std::string where = violation->of_name ? "" : dotted(violation->path);
   if (!where.empty()) where += ": ";

@@ -93,6 +93,7 @@ void note_unordered_reads(Plan& plan) {
 
 // What the target serves and nothing would ask for. A script may delete.
 void note_what_nobody_asks_for(Plan& plan) {
+  static const std::vector<OwnWorkloadDesign> stock_designs = stock_workloads();
   for (Symbol op : plan.target->ops()) {
     const auto asks = [op](const Workload* workload) {
       const auto ops = workload->ops();
@@ -102,7 +103,7 @@ void note_what_nobody_asks_for(Plan& plan) {
       return std::ranges::count(stock.ops, op) > 0 &&
              way_to_serve(*plan.target, stock.ops) == StockCalls::kServed;
     };
-    if (op == f::delete_ || std::ranges::any_of(stock_workloads(), in_stock) ||
+    if (op == f::delete_ || std::ranges::any_of(stock_designs, in_stock) ||
         std::any_of(all_workloads().begin(), all_workloads().end(), asks))
       continue;
     plan.not_tested.push_back(std::string(op.text()) + ": no workload uses this operation");
