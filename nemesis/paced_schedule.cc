@@ -210,7 +210,8 @@ class PacedSchedule final : public Generator {
     begin_single(kind, allowed ? wanted : kind.shapes.draw());
   }
 
-  // Where no leader is known, a partition takes the nodes a minority at a time.
+  // Where no leader is known, a partition takes the nodes a minority at a time, and an orderly
+  // restart one at a time.
   void begin_aimed(FaultKind& kind) {
     --kind.aims_left;
     const auto& spared = shared_.coverage.at(kind.fault->kind).spared();
@@ -222,6 +223,8 @@ class PacedSchedule final : public Generator {
     if (topology().has_groups() &&
         (topology()[aimed].type != GroupType::kData || topology()[aimed].size == 1))
       return strike("one");
+    if (traits_of(shared_.header, kind.fault->kind).effect == FaultEffect::kRestart)
+      return begin_single(kind, spared.front());
     if (kind.fault->takes_nodes) return strike("all");
     NodeSet group = topology()[aimed].nodes();
     std::erase_if(group, [&](int node) {
@@ -239,7 +242,16 @@ class PacedSchedule final : public Generator {
     ++kind.begun;
     const Aim aim = take_aim(shape, shared_.cluster, fault.reach, shared_.rng);
     begin(fault.kind, aim, [&fault, shape = aim.text(topology())](Steps& s) {
-      s.add(step::Start{fault.kind, Value::object({{Symbol("shape"), Value(shape)}})});
+      // A one-time action may be over in milliseconds, so few requests would meet it at the usual
+      // rate.
+      const bool is_one_time = fault.pattern.duration == Nanos{};
+      if (is_one_time) s.load(LoadLevel::kBurst);
+      s.add(
+          step::Start{fault.kind, Value::object({{Symbol("shape"), Value(shape)}}), !is_one_time});
+      if (is_one_time) {
+        s.hold(s.tick());
+        s.load(LoadLevel::kNormal);
+      }
       if (fault.pattern.duration == kNever) return s.add(step::Await{step::Condition::kExercised});
       s.hold(fault.pattern.duration);
       s.stop(fault.kind);

@@ -28,7 +28,8 @@
   X(messages_nemesis)   \
   X(corruption_nemesis) \
   X(crash_point_nemesis) \
-  X(power_loss_point_nemesis)
+  X(power_loss_point_nemesis) \
+  X(restart_nemesis)
 
 namespace assay {
 

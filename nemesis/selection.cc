@@ -51,6 +51,13 @@ bool is_in_second_release(const Nemesis& nemesis) {
   return !yields_its_name(&nemesis) || std::ranges::count(kAdded, nemesis.kind()) > 0;
 }
 
+bool is_in_fourth_release(const Nemesis& nemesis) {
+  return is_in_second_release(nemesis) || &nemesis == &crash_point_nemesis() ||
+         &nemesis == &power_loss_point_nemesis();
+}
+
+const Nemesis& crash_points_nemesis() { return power_loss_point_nemesis(); }
+
 std::vector<const Nemesis*> default_nemeses() {
   return {&partition_nemesis(), &pause_nemesis(), &kill_nemesis()};
 }

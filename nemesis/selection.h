@@ -38,5 +38,9 @@ const Nemesis* stand_in_for(const Nemesis& nemesis);
 
 // Whether the second release had this built-in fault. Its certificates cannot include a later one.
 bool is_in_second_release(const Nemesis& nemesis);
+bool is_in_fourth_release(const Nemesis& nemesis);  // 23ccaf09
+
+// The harsher of the faults that explore crash points. The other one is its stand-in.
+const Nemesis& crash_points_nemesis();
 
 }  // namespace assay

@@ -31,7 +31,7 @@ TEST(DeclaredTraits, NameAnEffectAndSurviveTheHeader) {
 }
 
 TEST(DeclaredTraits, EveryEffectHasAStandardFault) {
-  for (int i = 1; i <= static_cast<int>(FaultEffect::kUpgrade); ++i) {
+  for (int i = 1; i <= static_cast<int>(FaultEffect::kRestart); ++i) {
     const auto effect = static_cast<FaultEffect>(i);
     EXPECT_EQ(standard_nemesis(effect).traits(), custom_traits(effect)) << to_string(effect);
   }
@@ -52,7 +52,8 @@ TEST(FaultsBeyondClaims, FollowFromDurability) {
             (Kinds{"power-loss", "disk-delay", "power-loss-point"}));
   EXPECT_EQ(faults_beyond({.durable = Durability::kNone}),
             (Kinds{"kill", "power-loss", "disk-error", "disk-full", "disk-delay", "crash-loop",
-                   "memory-limit", "upgrade", "corruption", "crash-point", "power-loss-point"}));
+                   "memory-limit", "upgrade", "corruption", "crash-point", "power-loss-point",
+                   "restart"}));
 }
 
 TEST(FaultsBeyondClaims, PosixNamesNeedTheirOwnClaim) {

@@ -78,7 +78,7 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
     const MayStop allowed = traits_of(history.header(), fault.kind).may_stop;
     const bool may_stop = allowed == MayStop::kWithCorruption ||
                           (allowed == MayStop::kWithPanic && log.finding != "corruption") ||
-                          (is_error && fault.effect == FaultEffect::kMembership);
+                          (is_error && (fault.effect == FaultEffect::kMembership || fault.effect == FaultEffect::kRestart));
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
            log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&
            !restarted_between(history, log.node, fault.end, log.time);

@@ -71,6 +71,9 @@ FaultTraits traits_of(const HistoryHeader& header, std::string_view kind) {
 }
 
 FaultTraits custom_traits(FaultEffect effect) {
+  // A store that hands its work over before it exits need not disturb any client.
+  if (effect == FaultEffect::kRestart)
+    return {.effect = effect, .durability = DurabilityNeeded::kProcess, .silent = true};
   for (const ReleasedFault& fault : kReleasedFaults)
     if (fault.traits.effect == effect) return fault.traits;
   return {.effect = effect, .may_stop = MayStop::kWithPanic};  // it may have broken anything

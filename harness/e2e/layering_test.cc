@@ -278,7 +278,7 @@ TEST(Layering, TheSearchForFaultNamesFindsThemInCodeOnly) {
 std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
   const std::set<std::string> effects = {"partition",  "pause",      "power-loss", "delay",
                                          "messages",   "clock",      "disk-error", "disk-full",
-                                         "disk-delay", "corruption", "membership", "upgrade"};
+                                         "disk-delay", "corruption", "membership", "upgrade", "restart"};
   return {
       // Declarations for nemesis/, the agent and the backends, and those of installed headers.
       {"checkers/history/vocabulary.h",

@@ -114,7 +114,7 @@ static std::string cluster_members() {
                       "items": {"enum": ["one", "minority", "majority", "all", "leader", "follower", "followers"]}},
           "effect": {"description": "what it does to the store; it then counts as that kind of fault, and the traits below follow from it",
                      "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
-                              "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade"]},
+                              "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade", "restart"]},
           "needs_durable": {"description": "a suite skips it unless claims.durable is at least this", "enum": ["none", "process", "sync"]},
           "may_stop": {"description": "what a victim may log as it stops; corruption includes panic; never also makes a silent exit a crash", "enum": ["never", "panic", "corruption"]},
           "degrades": {"description": "it can leave a leader alive but unable to work", "type": "boolean"},
