@@ -21,16 +21,24 @@ constexpr int kOpsPerChange = 40;
 constexpr Nanos kReturnGapMin = milliseconds(500);
 constexpr Nanos kRefusedGap = milliseconds(10);  // a node that is down would take most of a burst
 
-bool writes_one_key(Symbol what) {
-  return what == f::write || what == f::cas || what == f::delete_;
-}
-
 bool shows_a_working_node(const Op& completion) {
   const std::string_view error = op_class::error_of(completion);
   return op_class::decides(completion.type, error) || op_class::redirects(completion.type, error);
 }
 
 }  // namespace
+
+std::optional<Op> probe_of(const Op& change) {
+  if (change.f == f::write || change.f == f::cas || change.f == f::delete_)
+    return Op{.f = f::read, .key = change.key};
+  if (change.f == f::log_append && change.value.is_int())
+    return Op{.f = f::log_poll, .key = change.key, .value = change.value};
+  if (!is_multi_step(change.f) || !is_list_of_steps(change.value)) return std::nullopt;
+  for (const Value& step : change.value.as_array())
+    if (step_kind(step) != StepKind::kRead)
+      return Op{.f = change.f, .value = Value::array({read_step(step.as_array()[1])})};
+  return std::nullopt;
+}
 
 Traffic::Traffic(TrafficOptions options, Rng rng, Gen load)
     : options_(std::move(options)),
@@ -102,7 +110,7 @@ Next Traffic::next_load(const Context& context) {
 
 Next Traffic::next_probe(const Context& context) const {
   Nanos soonest = kNever;
-  if (aimed_.empty() || written_.empty()) return Next::pending();
+  if (aimed_.empty() || probes_.empty()) return Next::pending();
   for (Worker worker = options_.workers; worker < static_cast<int>(slots_.size()); ++worker) {
     const Slot& slot = slots_[worker];
     const int node = options_.node_of_worker[worker];
@@ -114,8 +122,7 @@ Next Traffic::next_probe(const Context& context) const {
                                : kRefusedGap;
     soonest = std::min(soonest, slot.invoked + gap);
     if (slot.invoked + gap > context.now) continue;
-    const Symbol key = written_[key_choice_ % written_.size()];
-    Op read = options_.probe ? options_.probe(key) : Op{.f = f::read, .key = key};
+    Op read = probes_[key_choice_ % probes_.size()];
     read.process = context.workers->process(worker);
     read.time = context.now;
     return Next::ready(std::move(read), worker);
@@ -151,8 +158,7 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   const bool working = shows_a_working_node(completion);
   errors_ +=
       !working || (slots_[worker].open && context.now - slots_[worker].invoked > kSlowAnswer);
-  if (ok && (options_.probe ? slots_[worker].writes : writes_one_key(completion.f)))
-    remember_key(completion.key);
+  if (ok && slots_[worker].writes) remember_change(completion);
   if (slots_[worker].open)
     note_answer(slots_[worker], working, nodes_[options_.node_of_worker[worker]]);
   slots_[worker].open = false;
@@ -184,11 +190,13 @@ void Traffic::note_answer(const Slot& slot, bool works, NodeState& node) {
   node.works = works;
 }
 
-void Traffic::remember_key(Symbol key) {
-  if (key == options_.unprobed_key) return;
-  std::erase(written_, key);
-  written_.push_front(key);
-  if (written_.size() > kProbedKeys) written_.pop_back();
+void Traffic::remember_change(const Op& change) {
+  auto probe = options_.probe(change);
+  if (!probe) return;
+  std::erase_if(probes_,
+                [&](const Op& old) { return old.key == probe->key && old.value == probe->value; });
+  probes_.push_front(std::move(*probe));
+  if (probes_.size() > kProbedKeys) probes_.pop_back();
 }
 
 void Traffic::restart_tally() {

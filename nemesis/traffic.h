@@ -17,15 +17,18 @@ using NodeSet = std::vector<int>;  // node indexes
 
 enum class LoadLevel : uint8_t { kTrickle, kNormal, kBurst };
 
+// For a change of a single key, a transaction or a log.
+std::optional<Op> probe_of(const Op& change);
+
 struct TrafficOptions {
   int64_t rate = 0;  // operations per second at the normal level; 0: as fast as answers come
   int workers = 0;   // of the workload; the remaining client workers are probes
   int nodes = 0;
-  Symbol unprobed_key;              // too large to be read in bursts
   std::vector<int> node_of_worker;  // for every client worker
   int64_t idle_rate = 0;            // replaces `rate` while nothing happens; 0: it never does
   Topology topology = Topology();
-  std::function<Op(Symbol key)> probe = {};  // of a store's own operations; empty: a read
+  // The read that would show an acknowledged change, if there is one.
+  std::function<std::optional<Op>(const Op& change)> probe = probe_of;
 };
 
 // What became of the operations that were sent to one node since Traffic::restart_tally.
@@ -92,7 +95,7 @@ class Traffic final : public Generator {
   Next next_load(const Context& context);
   Next next_probe(const Context& context) const;
   void note_answer(const Slot& slot, bool works, NodeState& node);
-  void remember_key(Symbol key);
+  void remember_change(const Op& change);
 
   const TrafficOptions options_;
   Rng rng_;
@@ -104,7 +107,7 @@ class Traffic final : public Generator {
   bool stays_awake_ = false;
   std::optional<int> shard_;
   NodeSet aimed_, spared_;
-  std::deque<Symbol> written_;  // newest first
+  std::deque<Op> probes_;  // of the latest changes, newest first
   size_t key_choice_ = 0;
   std::vector<Slot> slots_;
   std::vector<Tally> tallies_;

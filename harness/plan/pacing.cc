@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/plan.h"
 #include "nemesis/selection.h"
+#include "results/assessment/obligations.h"
 
 namespace assay {
 namespace {
@@ -21,12 +23,23 @@ bool needs_fixed_timing(const Plan& plan) {
          std::ranges::any_of(plan.faults, overlaps);
 }
 
+bool can_probe(Symbol op) { return op == f::read || op == f::log_poll || is_multi_step(op); }
+
+Error unknown_sequence(const std::string& name) {
+  std::vector<std::string_view> known;
+  for (const FaultSequence& sequence : all_sequences()) known.push_back(sequence.name);
+  return input_error(fmt::format("--sequences: expected all, none, or some of {}, found {:?}",
+                                 fmt::join(known, ", "), name));
+}
+
+}  // namespace
+
 SequenceMeans sequence_means(const Plan& plan) {
   const Topology topology = plan.layout.topology();
   SequenceMeans means{
       .nodes = topology[topology.main_group()].size,
       .has_leader = plan.target->claims().election_timeout_min > Nanos{},
-      .has_probes = plan.own_workload || std::ranges::count(plan.load->ops(), f::read) > 0,
+      .has_probes = plan.own_workload || std::ranges::any_of(plan.load->ops(), can_probe),
       .compacts = std::ranges::count(plan.load->ops(), f::compact) > 0,
       .tolerates_send_only = plan.target->claims().tolerates_send_only};
   for (const PlannedFault& fault : plan.faults) {
@@ -43,14 +56,12 @@ SequenceMeans sequence_means(const Plan& plan) {
   return means;
 }
 
-Error unknown_sequence(const std::string& name) {
-  std::vector<std::string_view> known;
-  for (const FaultSequence& sequence : all_sequences()) known.push_back(sequence.name);
-  return input_error(fmt::format("--sequences: expected all, none, or some of {}, found {:?}",
-                                 fmt::join(known, ", "), name));
+bool must_hit_leader(const Plan& plan, const Nemesis& nemesis) {
+  const auto is_it = [&](FaultEffect effect) { return &standard_nemesis(effect) == &nemesis; };
+  return (std::ranges::any_of(kRequiredFaults, is_it) || is_it(FaultEffect::kRestart)) &&
+         plan.pacing && plan.pacing->means.can(nemesis.kind()) &&
+         (!plan.spec.sequences || plan.spec.sequences->empty());
 }
-
-}  // namespace
 
 Result<void> plan_pacing(Plan& plan) {
   const bool paced = !plan.faults.empty() && !needs_fixed_timing(plan);

@@ -8,6 +8,7 @@
 
 namespace assay {
 
+class Nemesis;
 struct Plan;
 
 struct Pacing {
@@ -20,5 +21,11 @@ struct Pacing {
 // Sets plan.pacing, or leaves it empty for fixed timing. Call it when faults and workload are
 // planned. An unknown sequence is an input error.
 Result<void> plan_pacing(Plan& plan);
+
+SequenceMeans sequence_means(const Plan& plan);
+
+// Whether the run repeats a fault until it has hit the leader, without which a certificate does not
+// count a required one. Named sequences choose their own victims.
+bool must_hit_leader(const Plan& plan, const Nemesis& nemesis);
 
 }  // namespace assay

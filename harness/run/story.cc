@@ -6,6 +6,7 @@
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/recovery.h"
 #include "harness/plan/roles.h"
+#include "harness/run/bulkheads.h"
 #include "harness/run/audit_writes.h"
 #include "harness/run/leader_load.h"
 #include "harness/run/observer.h"
@@ -13,7 +14,6 @@
 #include "harness/run/write_probes.h"
 #include "nemesis/paced_schedule.h"
 #include "nemesis/selection.h"
-#include "results/assessment/obligations.h"
 #include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
 
@@ -112,11 +112,10 @@ class Story {
     return pace(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
   }
 
-  // A certificate counts a required fault only if it did. Named sequences choose their own victims.
-  bool must_hit_leader(const Nemesis& nemesis) const {
-    const auto is_it = [&](FaultEffect effect) { return &standard_nemesis(effect) == &nemesis; };
-    return std::ranges::any_of(kRequiredFaults, is_it) && plan_.pacing->means.can(nemesis.kind()) &&
-           (!plan_.spec.sequences || plan_.spec.sequences->empty());
+  // A conditional write is one step of an update that the history must show whole, and a measurement keeps its load.
+  Gen workload_under_faults() const {
+    if (plan_.load->guarded() || plan_.spec.measure) return workload();
+    return with_bulkheads(plan_.layout.topology(), nodes_of_workers(plan_.concurrency), workload());
   }
 
   Gen paced_by_observation(const Pacing& pacing) const {
@@ -149,17 +148,19 @@ class Story {
     if (spec.overtime) options.cutoff = spec.time_limit + *spec.overtime;
     if (!spec.measure) options.traffic.idle_rate = spec.idle_rate;
     options.view = &parts_.observer->view();
-    if (const OwnWorkload* own = plan_.own_workload.get())
-      options.traffic.probe = [own](Symbol key) { return own->look_at(key); };
-    options.traffic.unprobed_key = Symbol(kLargeValueKey);
+    options.traffic.probe = [own = plan_.own_workload.get()](const Op& change) -> std::optional<Op> {
+      if (own != nullptr) return own->look_at(change.key);
+      if (change.key.text() == kLargeValueKey) return std::nullopt;  // too large to be read in bursts
+      return probe_of(change);
+    };
     options.traffic.node_of_worker = nodes_of_workers(plan_.first_write_probe());
     for (size_t i = 0; i < parts_.faults.size(); ++i)
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
            plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent,
-           must_hit_leader(*plan_.faults[i].nemesis), plan_.faults[i].nemesis->reach()});
+           must_hit_leader(plan_, *plan_.faults[i].nemesis), plan_.faults[i].nemesis->reach()});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
-                          open_loop ? paced("load") : workload());
+                          open_loop ? paced("load") : workload_under_faults());
   }
 
   Gen load_and_faults() const {
