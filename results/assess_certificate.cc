@@ -82,7 +82,8 @@ void assess_certificate(Certificate& certificate, const KnownFailures& known) {
     }
   }
   Assessment& assessment = certificate.assessment;
-  assessment = assess(certificate.obligations, runs, known, certificate.untestable);
+  assessment =
+      assess(certificate.obligations, runs, known, certificate.untestable, certificate.inventory);
   add_certificate_caveats(certificate, assessment.actual);
   add_certificate_caveats(certificate, assessment.apart_from_known);
   if (certificate.rules >= CertificateRules::kObligations) return;

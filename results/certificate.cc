@@ -300,7 +300,9 @@ Value certificate_to_value(const Certificate& certificate) {
     binaries.push_back(Value::object({{Symbol("name"), Value(name)}, {Symbol("hash"), Value(hash)}}));
   put(members, "binaries", Value::array(std::move(binaries)));
   if (!certificate.requirements.empty()) put(members, "requirements", requirements_to_value(certificate.requirements));
-  put(members, "exclusions", list_to_value(certificate.exclusions));
+  if (certificate.rules >= CertificateRules::kInventory)
+    put(members, "inventory", inventory_to_value(certificate.assessment.actual.inventory));
+  put(members, "exclusions", list_to_value(certificate.inventory.exclusions()));
   std::vector<std::string> limits;
   for (const Obligation& obligation : certificate.obligations.guarantees)
     for (const std::string& limit : limits_of(certificate, obligation.guarantee))
@@ -311,8 +313,8 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "coverage", numbers(total_coverage(certificate.cells)));
   if (const CoveredSpaces spaces = total_spaces(certificate.cells); !spaces.empty())
     put(members, "spaces", spaces_to_value(spaces));
-  if (!certificate.unmapped_roles.empty())
-    put(members, "unmapped_roles", list_to_value(certificate.unmapped_roles));
+  if (const auto roles = certificate.inventory.unmapped_roles(); !roles.empty())
+    put(members, "unmapped_roles", list_to_value(roles));
   put(members, "rules", Value(static_cast<int>(certificate.rules)));
   const Assessment& assessment = certificate.assessment;
   put(members, "failures", failures_to_value(assessment.failures));
@@ -364,14 +366,15 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
       certificate.binaries.emplace_back(text_in(binary, "name"), text_in(binary, "hash"));
   certificate.rules = static_cast<CertificateRules>(value.int_or("rules", 1));
   certificate.requirements = requirements_from_value(value["requirements"]);
-  certificate.exclusions = texts_in(value["exclusions"]);
-  certificate.unmapped_roles = texts_in(value["unmapped_roles"]);
+  certificate.inventory = value["inventory"].is_object()
+                              ? inventory_from_value(value["inventory"])
+                              : Inventory::from_lists(texts_in(value["exclusions"]), texts_in(value["unmapped_roles"]));
   if (value["planned"].is_array()) certificate.planned = planned_in(value["planned"]);
   const Value& budget = value["budget"];
   certificate.budget = {milliseconds(budget.int_or("time_ms", 0)), texts_in(budget["left_out"]),
                         milliseconds(budget.int_or("needed_ms", 0)), stop_in(value["stop"])};
   Conclusion& conclusion = certificate.assessment.actual;
-  conclusion = {status_in(value["word"]), text_in(value, "sentence")};
+  conclusion = {status_in(value["word"]), text_in(value, "sentence"), {}, certificate.inventory};
   for (const Value& clause : items_in(value["clauses"])) {
     const auto guarantee = parse_guarantee(clause.text_or("id", ""));
     if (!guarantee) return input_error(name + ": expected the id of a guarantee, found " + clause["id"].to_json());

@@ -63,6 +63,7 @@ enum class CertificateRules {
   kWorstTestCase = 2,  // never better than the worst test case
   kObligations = 3,    // the claims decide what must be tested, and a finding's kind what it violates
   kAudit = 4,          // the same, over runs that end with the final audit (checkers/history/rules.h)
+  kInventory = 5,      // all that the store declares must be tested, or be named
 };
 
 // A test case of the first round, as the suite planned it.
@@ -97,7 +98,7 @@ struct NightlyCoverage {
 };
 
 struct Certificate {
-  CertificateRules rules = CertificateRules::kAudit;
+  CertificateRules rules = CertificateRules::kInventory;
   std::string target;
   std::map<std::string, std::string> settings;
   std::string profile;   // quick, release, nightly, or the name of a file
@@ -111,8 +112,7 @@ struct Certificate {
   std::map<std::string, std::string> default_settings;  // of the options that are not in `settings`
   uint64_t seed = 0;
   std::string shard;  // "2/4"; empty: the whole
-  std::vector<std::string> exclusions;  // "pause: why"
-  std::vector<std::string> unmapped_roles;  // that test cases asked for and no option serves
+  Inventory inventory;  // as planned; the assessment has it with the runs' statuses
   std::map<Guarantee, Status> expected;  // of a design whose verdicts are known beforehand
   Obligations obligations;
   UntestableFaults untestable;

@@ -160,6 +160,7 @@ Value evidence_to_value(const RunEvidence& evidence) {
        {"reason", evidence.completion == Status::kValid ? "" : evidence.reason},
        {"checks", text_map_to_value(evidence.checks)},
        {"faults", tallies_to_value(evidence.faults)},
+       {"exercised", list_to_value(evidence.exercised, std::mem_fn(&ItemId::text))},
        {"power_losses", power_losses_value(evidence.power_losses)},
        {"incidents", incidents_value(evidence.incidents)},
        {"findings", list_to_value(evidence.findings, finding_value)},
@@ -176,6 +177,7 @@ RunEvidence evidence_from_value(const Value& value) {
       .reason = text_member(value, "reason"),
       .checks = text_map_from_value(value["checks"]),
       .faults = tallies_from_value(value["faults"]),
+      .exercised = parsed_names<ItemSet>(value["exercised"], parse_item_id),
       .power_losses = power_losses_in(value["power_losses"]),
       .incidents = incidents_from_value(value["incidents"]),
       .purpose = {text_set(value["planned_checks"]),
@@ -193,7 +195,9 @@ Value obligations_to_value(const Obligations& obligations) {
                           {"not_claimed", obligation.not_claimed},
                           {"level", obligation.level},
                           {"checks", list_to_value(obligation.checks)},
-                          {"faults", list_to_value(obligation.faults, required_fault_name)}});
+                          {"faults", list_to_value(obligation.faults, required_fault_name)},
+                          {"untestable", obligation.untestable},
+                          {"shards", list_to_value(obligation.shards)}});
   };
   return sparse_object({{"guarantees", list_to_value(obligations.guarantees, obligation_value)},
                         {"token_kinds", list_to_value(obligations.token_kinds)},
@@ -208,8 +212,40 @@ Obligations obligations_from_value(const Value& value) {
       obligations.guarantees.push_back(
           {*guarantee, text_member(item, "not_claimed"), text_member(item, "level"),
            text_set(item["checks"]),
-           parsed_names<std::vector<FaultEffect>>(item["faults"], parse_required_fault)});
+           parsed_names<std::vector<FaultEffect>>(item["faults"], parse_required_fault),
+           text_member(item, "untestable"), texts_in(item["shards"])});
   return obligations;
+}
+
+Value inventory_to_value(const Inventory& inventory) {
+  const auto item_value = [](const InventoryItem& one) {
+    return sparse_object({{"id", one.id.text()},
+                          {"status", to_string(one.status)},
+                          {"declared", one.declared},
+                          {"reason", one.reason},
+                          {"needs", one.needs},
+                          {"asked", one.asked ? Value(true) : Value()}});
+  };
+  return Value::object({{Symbol("binding"), inventory.binding},
+                        {Symbol("items"), list_to_value(inventory.items, item_value)}});
+}
+
+Inventory inventory_from_value(const Value& value) {
+  Inventory inventory{.binding = value.bool_or("binding", false)};
+  for (const Value& stored : items_in(value["items"])) {
+    const auto id = parse_item_id(stored.text_or("id", ""));
+    if (!id) continue;
+    InventoryItem one{.id = *id,
+                      .declared = stored.bool_or("declared", false),
+                      .reason = text_member(stored, "reason"),
+                      .needs = text_member(stored, "needs"),
+                      .asked = stored.bool_or("asked", false)};
+    for (const ItemStatus status :
+         {ItemStatus::kTested, ItemStatus::kImpossible, ItemStatus::kExcluded})
+      if (stored.text_or("status", "") == to_string(status)) one.status = status;
+    inventory.items.push_back(std::move(one));
+  }
+  return inventory;
 }
 
 Value untestable_to_value(const UntestableFaults& untestable) {

@@ -21,6 +21,8 @@ RunEvidence evidence_from_value(const Value& value);
 
 Value obligations_to_value(const Obligations& obligations);
 Obligations obligations_from_value(const Value& value);
+Value inventory_to_value(const Inventory& inventory);
+Inventory inventory_from_value(const Value& value);
 Value untestable_to_value(const UntestableFaults& untestable);
 UntestableFaults untestable_from_value(const Value& value);
 

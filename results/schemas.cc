@@ -172,6 +172,7 @@ constexpr std::string_view kVerdict = R"json({
                          "keys": {"type": "array", "items": {"type": "string"}},
                          "nodes": {"type": "array", "items": {"type": "string"}}}
         }},
+        "exercised": {"title": "the items of a certificate's inventory that the run tested", "type": "array", "items": {"type": "string"}},
         "faults": {"title": "what the faults of each kind did", "type": "array", "items": {
           "type": "object", "required": ["kind", "effect", "took_effect", "healed"]
         }},
@@ -281,6 +282,7 @@ constexpr std::string_view kHistoryHeader = R"json({
     "faults": {"type": "array", "items": {"type": "string"}},
     "protocol": {"type": "string"},
     "open_loop": {"type": "boolean"},
+    "configured_items": {"title": "the items of an inventory that the run tests by its settings alone", "type": "array", "items": {"type": "string"}},
     "own_faults": {"type": "array", "items": {"type": "string"}},
     "fault_traits": {
       "title": "by kind, for every fault that the run can inject",
@@ -460,7 +462,16 @@ constexpr std::string_view kCertificate = R"json({
     "format": {"const": "assay-certificate"},
     "version": {"const": 1},
     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
-    "rules": {"enum": [1, 2, 3, 4], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit"},
+    "rules": {"enum": [1, 2, 3, 4, 5], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit; 5: it has an inventory"},
+    "inventory": {"title": "all that there is to test", "type": "object", "required": ["binding", "items"], "properties": {
+      "binding": {"title": "a declared item that is not reached makes the certificate vacuous", "type": "boolean"},
+      "items": {"type": "array", "items": {"type": "object", "required": ["id", "status"], "properties": {
+        "id": {"title": "its kind and its name", "type": "string"},
+        "status": {"enum": ["tested", "not reached", "impossible", "excluded"]},
+        "declared": {"type": "boolean"}, "asked": {"title": "a test case or a guarantee had to do without it", "type": "boolean"},
+        "reason": {"type": "string"}, "needs": {"title": "what the description would have to declare", "type": "string"}
+      }}}
+    }},
     "obligations": {"title": "per guarantee: why it is not claimed, or the checks and faults that it requires", "type": "object"},
     "untestable_faults": {"type": "array", "items": {"type": "object", "required": ["fault", "accepted"]}},
     "excuses": {"title": "all observations that were set aside, with their causes", "type": "array",
@@ -657,7 +668,7 @@ constexpr std::string_view kRequest = R"json({
       "recovery-time": {"type": "string"}
     }},
     "require": {"type": "array", "items": {"type": "string"}},
-    "rules": {"const": 3, "title": "absent: the suite is planned as earlier releases did"},
+    "rules": {"enum": [3, 5], "title": "absent or 3: the suite is planned as earlier releases did"},
     "allow_untested": {"type": "array", "items": {"type": "string"}},
     "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
   },

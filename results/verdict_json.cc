@@ -103,6 +103,7 @@ Value tree_value(const Verdict& verdict, const std::string& path, const History*
   if (verdict.witness) put("witness", witness_value(*verdict.witness, history));
   if (!verdict.anomalies.empty()) put("anomalies", anomalies_to_value(verdict.anomalies));
   if (!verdict.faults.empty()) put("faults", tallies_to_value(verdict.faults));
+  if (!verdict.exercised.empty()) put("exercised", list_to_value(verdict.exercised));
   if (!verdict.excuses.empty()) put("excuses", list_to_value(verdict.excuses, excuse_to_value));
   Value::Array children;
   for (const Verdict& child : verdict.children) {
@@ -163,6 +164,7 @@ Verdict tree_from(const Value& value) {  // of the schema's form
   if (!value["witness"].is_null()) verdict.witness = witness_from(value["witness"]);
   verdict.anomalies = anomalies_from_value(value["anomalies"]);
   verdict.faults = tallies_from_value(value["faults"]);
+  verdict.exercised = texts_in(value["exercised"]);
   verdict.excuses = excuses_from_value(value["excuses"]);
   for (const Value& child : value["children"].as_array()) {
     verdict.children.push_back(tree_from(child));

@@ -16,6 +16,7 @@ struct OwnWorkloadDesign {
   std::function<Result<std::vector<Op>>(Symbol key, int64_t index, Rng& rng)> draw;
   std::function<Op(Symbol key)> look;  // for final reads and probes
   bool keeps_keys = false;             // instead of retiring them
+  bool reads_show_changes = false;     // so its check notices a lost write and a stale read
   std::string checker = {};            // empty: the program checks
   Value::Object header = {};           // what that checker needs
   std::shared_ptr<WorkloadProgram> program = {};

@@ -10,6 +10,7 @@ OwnWorkloadDesign changes_and_reads(OwnWorkloadDesign design, OwnCall change, Sy
                                     Value (*argument)(int64_t index, Rng& rng)) {
   const OwnCall read{.f = observer, .changes = false, .recorded_as = f::read};
   design.ops = {change.f, read.f};
+  design.reads_show_changes = true;
   design.draw = [=](Symbol, int64_t index, Rng& rng) {
     return std::vector{rng.chance(1, 3) ? read.with() : change.with(argument(index, rng))};
   };

@@ -20,6 +20,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/cluster/exercised.h"
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/facts.h"
@@ -105,6 +106,7 @@ class Audit {
     audit_script_faults(kinds);
     note_power_losses(history_, verdict_);
     audit_end();
+    for (const ItemId& id : exercised_items(history_, timeline_.view)) verdict_.exercised.push_back(id.text());
     for (const auto& [name, number] : thresholds_) {
       verdict_.facts.emplace_back("threshold " + name, std::to_string(number));
     }

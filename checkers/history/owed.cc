@@ -198,10 +198,12 @@ bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> fault
   return ClusterMoment(header, topology, faults, {}, primaries).owes(OwedService::kReads);
 }
 
-LeaderCoverage::LeaderCoverage(const HistoryHeader& header, FaultEffect effect)
+LeaderCoverage::LeaderCoverage(const HistoryHeader& header, FaultEffect effect,
+                               std::optional<int> group)
     : header_(&header), topology_(header), spared_(header.nodes) {
   std::erase_if(spared_, [&](const std::string& node) {
-    return topology_[topology_.group_of(Symbol(node))].type > reach_of(effect);
+    const int own = topology_.group_of(Symbol(node));
+    return topology_[own].type > reach_of(effect) || own != group.value_or(own);
   });
 }
 

@@ -2,6 +2,7 @@
 // holds no fault that a checker would then blame on a correct store. Pure; any thread.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "checkers/history/cluster_view.h"
@@ -43,7 +44,8 @@ bool is_owed_under(const HistoryHeader& header, std::vector<FaultInterval> fault
 // required of one group of each kind; in a group without data, any node will do.
 class LeaderCoverage {
  public:
-  LeaderCoverage(const HistoryHeader& header, FaultEffect effect);
+  // With `group`, only that one counts.
+  LeaderCoverage(const HistoryHeader& header, FaultEffect effect, std::optional<int> group = {});
   void add(const FaultInterval& fault, const std::vector<Symbol>& leaders);  // by group
   // The nodes that may have led through all of them; empty once the leaders were hit.
   const std::vector<std::string>& spared() const { return spared_; }

@@ -166,7 +166,8 @@ class AppendList {
 };
 
 bool counts(const HistoryHeader& header) {
-  return header.workload == "counter" || header.raw.bool_or("counter", false);
+  return header.workload == "counter" || header.workload == "counter-on-tokens" ||
+         header.raw.bool_or("counter", false);
 }
 
 // Of every key: what is sure to be in it, and what may be.

@@ -424,7 +424,7 @@ class Cli {
     suite_option(add_out(*sub, certify_.out, "directory for certificates (default results/certificates)"));
     add_bin_dir(*sub, certify_.bin_dir);
     suite_option(sub->add_flag("--plan", certify_.plan,
-                               "print the test cases, the best reachable verdict and the expected duration, then exit"));
+                               "print what would be tested and what would not, and the expected duration, then exit"));
     sub->add_option_function<std::string>(
            "--executor", [this](const std::string& name) { certify_.slurm = name == "slurm"; },
            "where test cases run: local (default) or slurm (see `assay explain slurm`)")

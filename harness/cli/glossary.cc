@@ -82,15 +82,18 @@ const std::vector<GlossaryEntry>& glossary() {
        "checked for linearizability, but must return values that were written; writes, CAS\n"
        "and deletes must still be linearizable. Workloads that use conditional writes\n"
        "require the claim guarded_write. For sequential reads see `assay explain sequential`.\n"},
-      {"skipped",
-       {"not asked for", "excluded"},
-       "A fault or workload that was left out because the target or the machine does not\n"
-       "support it. The certificate lists each with its reason.\n"},
+      {"inventory",
+       {"skipped", "not asked for", "excluded", "impossible", "not reached"},
+       "All that there is to test in a store: its claims, operations, workloads, groups,\n"
+       "faults, actions and situations. A certificate lists each item as tested, impossible\n"
+       "(with the reason), excluded by you, or not reached. In a built-in profile, a declared\n"
+       "item that is not reached makes the certificate vacuous.\n"
+       "Next: `assay certify --plan -v`.\n"},
       {"not-tested",
        {},
        "Behavior that the run's workload and faults did not exercise. The verdict does not\n"
        "cover it. In a certificate, a claimed guarantee whose workload or required fault was\n"
-       "left out; it makes the certificate vacuous.\n"
+       "left out; it makes the certificate vacuous, unless no check could have tested it.\n"
        "Next: `assay certify --plan`; `--allow-untested FAULT` accepts an impossible fault.\n"},
       {"portability-warning",
        {},
@@ -455,7 +458,7 @@ const std::vector<GlossaryEntry>& glossary() {
        "   \"cases\": [{\"name\": \"crashes\", \"workload\": \"register\", \"nodes\": 3, "
        "\"nemesis\": \"kill\"}]}\n"
        "Faults that the target or the machine does not allow are dropped, and listed as\n"
-       "skipped.\n"
+       "impossible.\n"
        "Next: `assay schema profile`, `assay certify --plan`.\n"},
       {"slurm",
        {},

@@ -18,6 +18,8 @@ struct FlawedCase {
 };
 
 const std::string kCertifyFlawed = "certify --target=./s.json ";
+const std::string kCertifyAction =
+    "certify --target=./actions.json --profile=./short-cover.json --case=cover.";
 const std::string kRunFlawed = "run --nodes=3 --rate=150 ";
 
 class FlawedStores : public testing::TestWithParam<FlawedCase> {};
@@ -39,10 +41,21 @@ const FlawedCase kQuickFlaws[] = {
      "ThreadSanitizer"},
     {"DetachedServer", kRunFlawed + "--target=./detached.json --time-limit=3s --nemesis=pause", 4,
      "pause: took effect 0"},
+    {"BackupWipes", kCertifyAction + "backup --set=s.flaw=backup-wipes", 1,
+     "tested:.* action backup"},
+    {"SigtermWipes", kCertifyAction + "restart --set=s.flaw=stop-wipes", 1,
+     "tested:.* action restart"},
 };
 
 const FlawedCase kSlowFlaws[] = {
     {"None", kCertifyFlawed + "--profile=./tiny.json", 0, "guarantees held"},
+    {"UpgradeWipes", kCertifyAction + "upgrade --set=upgrade.flaw=amnesia", 1,
+     "tested:.* action upgrade"},
+    {"LoudShutdown",
+     kRunFlawed + "--target=./s.json --time-limit=3s --nemesis=restart:all --set=s.flaw=loud-stop",
+     0, "VALID"},
+    {"UntestedBackup", "certify --target=./actions.json --profile=./tiny.json", 0,
+     "VALID: [^\n]*untested: operation delete[^\n]*action backup"},
     {"UnreadableKeys", kCertifyFlawed + "--profile=./restart.json --set=s.flaw=unreadable", 3,
      "BLOCKED +Commit before"},
     {"DeafReplica", kCertifyFlawed + "--profile=./tiny.json --set=s.flaw=deaf", 3,

@@ -76,7 +76,7 @@ for group in "$@"; do
       part release $bin/assay certify --target raft --profile release
       ;;
     verdicts)
-      part oracle env ASSAY_ORACLE_SEEDS=1..2000 ./assay test -R VerdictOracle
+      part oracle env ASSAY_ORACLE_SEEDS=1..2000 ./assay test -R 'VerdictOracle|PlanningProperties'
       part oracle-mutants harness/oracle/mutants.py
       for store in raft gokv postgres etcd; do
         part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2

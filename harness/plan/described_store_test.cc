@@ -23,6 +23,10 @@ std::vector<std::string> planned_cases(const std::string& target) {
   for (const SuiteCell& cell : suite->cells) {
     const auto plan = make_plan(cell.cell.spec);
     if (!plan) return {target + ": " + plan.error().message};
+    const auto is_custom = [](const PlannedFault& fault) {
+      return find_nemesis(fault.nemesis->kind()) == nullptr;
+    };
+    if (std::ranges::any_of(plan->faults, is_custom)) continue;  // only the example has some
     const Value header = plan->header();
     std::string& line = cases.emplace_back(cell.cell.id);
     for (const char* member :

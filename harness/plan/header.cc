@@ -7,9 +7,12 @@
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
+#include "harness/plan/items.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/recovery.h"
+#include "harness/plan/workload_choice.h"
 #include "nemesis/selection.h"
+#include "results/assessment/obligations.h"
 #include "targets/api/api_features.h"
 #include "targets/api/guarded_transactions.h"
 
@@ -128,6 +131,11 @@ Value Plan::header() const {
   Value::Array listed;
   for (const ListedWorkload& one : target->workloads()) listed.emplace_back(one.name);
   if (!listed.empty()) put(kListedWorkloads, Value::array(std::move(listed)));
+  Value::Array auditing;
+  for (const OwnWorkloadDesign& stock : stock_workloads())
+    if (stock.reads_show_changes && lists_workload(*target, stock.name))
+      auditing.emplace_back(stock.name);
+  if (!auditing.empty()) put(kAuditingWorkloads, Value::array(std::move(auditing)));
   Value::Array nodes;
   for (const NodeInfo& node : layout.nodes) nodes.emplace_back(node.name);
   put("nodes", Value::array(std::move(nodes)));
@@ -150,6 +158,9 @@ Value Plan::header() const {
     for (const PartitionCard& card : pacing->partitions) partitions.emplace_back(card.name);
     if (!partitions.empty()) put("partitions", Value::array(std::move(partitions)));
   }
+  Value::Array configured;
+  for (const ItemId& id : configured_items(*this)) configured.emplace_back(id.text());
+  put(item::kConfigured, Value::array(std::move(configured)));
   put("protocol", target->protocol());
   if (is_simulated()) put("backend", name_of(spec.backend));
   if (is_simulated() && simulation.invariants && simulated_program(*this).is_instrumented())

@@ -185,7 +185,7 @@ void plan_times(Plan& plan) {
 }
 
 // The target and its nodes.
-Result<Plan> plan_target(const TestSpec& spec) {
+Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
   Plan plan;
   plan.spec = spec;
   if (spec.nodes && (*spec.nodes < 1 || *spec.nodes > 64)) {
@@ -199,7 +199,7 @@ Result<Plan> plan_target(const TestSpec& spec) {
   // A description is found again from another folder.
   if (spec.target.find('/') != std::string::npos || spec.target.ends_with(".json"))
     plan.spec.target = std::filesystem::absolute(spec.target).lexically_normal().string();
-  auto info = load_target(spec.target);
+  auto info = loaded != nullptr ? *loaded : load_target(spec.target);
   if (!info) return info.error();
   plan.spec = with_role_settings(plan.spec, plan.seed, *info);
   plan.unmapped_roles = unmapped_roles(spec, *info);
@@ -239,8 +239,8 @@ Result<Plan> plan_target(const TestSpec& spec) {
 
 }  // namespace
 
-Result<Plan> make_trial_plan(const TestSpec& spec) {
-  auto plan = plan_target(spec);
+Result<Plan> make_trial_plan(const TestSpec& spec, const TargetInfo* loaded) {
+  auto plan = plan_target(spec, loaded);
   if (!plan) return plan;
   for (const auto& [path, value] : spec.set)
     if (path.starts_with(plan->spec.workload + "."))
@@ -249,8 +249,8 @@ Result<Plan> make_trial_plan(const TestSpec& spec) {
   return plan;
 }
 
-Result<Plan> make_plan(const TestSpec& spec) {
-  auto planned = plan_target(spec);
+Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
+  auto planned = plan_target(spec, loaded);
   if (!planned) return planned.error();
   Plan plan = std::move(*planned);
   if (auto found = resolve_workload(plan, plan.spec.workload); !found) return found.error();

@@ -84,9 +84,10 @@ struct Plan {
 
 // Decides. Errors are the user's input (254): unknown names, an option that the target lacks, a
 // workload that needs what the target does not serve, faults that it has no power for here.
-Result<Plan> make_plan(const TestSpec& spec);
+// `loaded` saves reading a description again; it is load_target() of the spec's target.
+Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
 // The same without load and faults, for the target's clients alone (harness/trial).
-Result<Plan> make_trial_plan(const TestSpec& spec);
+Result<Plan> make_trial_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
 
 // Whether the weak contract asks for what that checker judges: what is accepted is not lost and not
 // invented, everybody comes to see it, and nobody sees it go back.

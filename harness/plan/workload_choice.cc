@@ -5,10 +5,13 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/piped_program.h"
 #include "harness/plan/settings.h"
+#include "nemesis/selection.h"
 #include "targets/api/guarded_transactions.h"
 
 namespace assay {
 namespace {
+
+constexpr const char* kOnTokens = "-on-tokens";
 
 std::optional<OwnWorkloadDesign> find_stock_workload(const Target& target, std::string_view name) {
   for (OwnWorkloadDesign& design : stock_workloads(
@@ -42,8 +45,10 @@ Result<void> check_listed_workloads(const Target& target) {
     };
     const auto stock = find_stock_workload(target, listed.name);
     if (!listed.command.empty()) {
-      if (stock || find_workload(listed.name) != nullptr || find_nemesis(listed.name) != nullptr ||
-          listed.name == target.name())
+      // Descriptions may have taken the name of a later fault.
+      const Nemesis* fault = find_nemesis(listed.name);
+      if (stock || find_workload(listed.name) != nullptr ||
+          (fault != nullptr && is_in_fourth_release(*fault)) || listed.name == target.name())
         return wrong("a new name, found that of the store, a fault or a built-in workload");
     } else if (!stock) {
       return wrong(
@@ -60,6 +65,10 @@ Result<void> check_listed_workloads(const Target& target) {
 
 bool lists_workload(const Target& target, std::string_view name) {
   return std::ranges::count(target.workloads(), name, &ListedWorkload::name) > 0;
+}
+
+std::string built_in_name(const Target& target, const std::string& name) {
+  return lists_workload(target, name) && find_workload(name) != nullptr ? name + kOnTokens : name;
 }
 
 std::string basic_workload_of(const Target& target) {
@@ -81,6 +90,8 @@ Result<void> resolve_workload(Plan& plan, const std::string& name) {
     if (listed.name == name && !listed.command.empty())
       return use(program_workload(name, listed.calls, piped_program(listed.command)), std::nullopt);
   plan.workload = find_workload(name);
+  for (const ListedWorkload& listed : target.workloads())
+    if (name == listed.name + kOnTokens) plan.workload = find_workload(listed.name);
   if (const auto stock = find_stock_workload(target, name)) {
     const auto way = way_to_serve(target, stock->ops);
     // A store that can run the workload on version tokens keeps it, unless it lists the stock one.

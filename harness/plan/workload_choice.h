@@ -9,6 +9,8 @@ namespace assay {
 // cannot serve.
 Result<void> check_listed_workloads(const Target& target);
 bool lists_workload(const Target& target, std::string_view name);
+// The name that still selects a built-in workload where the target lists the stock one.
+std::string built_in_name(const Target& target, const std::string& name);
 
 // The workload that tests it when the faults are what matters.
 std::string basic_workload_of(const Target& target);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/items.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/purpose.h"
 #include "nemesis/ext4.h"
@@ -42,6 +43,7 @@ Result<void> add_runs_on_ext4(const SuiteCell& cell, std::vector<SuiteCell>& run
     run.cell = {fmt::format("{}.ext4-{}", cell.cell.id, number), *spec};
     run.cell.spec.seed = seeds.next() >> 32;
     run.purpose = purpose_of(*plan);
+    run.items = planned_items(*plan);
     run.ext4_repeat_of = cell.cell.id;
   }
   return {};

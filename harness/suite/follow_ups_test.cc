@@ -85,7 +85,7 @@ TEST_F(FollowUpsTest, AMachineWithoutExt4RunsNothingOnIt) {
   request_.unavailable_faults = {{kPowerLossOnExt4, "not root"}};
   const Certificate made = run(cases, {"a"});
   EXPECT_EQ(made.cells.size(), 1U);
-  EXPECT_THAT(made.exclusions, ::testing::Contains("test case b: not root"));
+  EXPECT_THAT(made.inventory.exclusions(), ::testing::Contains("test case b: not root"));
 }
 
 TEST_F(FollowUpsTest, APortabilityWarningNeedsAnEarlierLossThatOnlyPosixAllows) {

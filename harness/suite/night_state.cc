@@ -44,6 +44,8 @@ void place_like(const TestSpec& other, TestSpec& spec) {
 CoveredSpaces covered_in(const Certificate& night) {
   CoveredSpaces spaces = total_spaces(night.cells);
   spaces[kSituations] = total_coverage(night.cells);
+  for (const ItemId& id : night.assessment.actual.inventory.declared(ItemStatus::kTested))
+    spaces["declared items"][id.text()] = 1;
   for (const PlannedCase& planned : night.planned.value_or(std::vector<PlannedCase>())) {
     const auto cell = std::ranges::find(night.cells, planned.id, &CertificateCell::id);
     if (!planned.control_for && cell != night.cells.end() && cell->status() != Status::kNotRun)

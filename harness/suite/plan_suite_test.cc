@@ -4,7 +4,9 @@
 #include <fstream>
 #include <sstream>
 
+#include "checkers/history/formatting.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/priorities.h"
 #include "harness/suite/records.h"
 #include "nemesis/nemesis.h"
 #include "results/temp_folder.h"
@@ -30,6 +32,33 @@ class PlanSuiteTest : public ::testing::Test {
                                    << durable << "\"}}";
   }
 
+  Suite plan_store(const std::string& members,
+                   const std::string& profile = R"({"extends": "quick"})") {
+    request_.target = folder_ / "store.json";
+    request_.profile = *parse_profile(profile, "p.json");
+    std::ofstream(request_.target) << R"({"name": "mine", "client": ["true"], )" << members << "}";
+    const auto suite = make_suite(request_, 0);
+    EXPECT_TRUE(suite.ok()) << suite.error().message;
+    return suite ? *suite : Suite{};
+  }
+
+  static std::set<std::string> required_names(const Suite& suite) {
+    const std::vector<size_t> all = cases_by_value(suite);
+    std::set<std::string> names;
+    for (const size_t index : required_cases(suite, {all.begin(), all.end()}, {}, {}))
+      names.insert(suite.cells[index].name);
+    return names;
+  }
+
+  const std::string rich_store_ =
+      R"("start": ["true", "{option:v}"], "options": {"v": {"default": "1"}},
+      "ops": ["read", "write", "cas", "list-txn"], "status": "client",
+      "claims": {"read": "linearizable", "durable": "sync", "isolation": "serializable",
+                 "clock": "hook", "election_timeout_min": "300ms"},
+      "workloads": {"own": {"command": ["true"], "ops": {"put": "changes", "get": "observes"}}},
+      "faults": {"backup": {"begin": ["true"], "verify": ["true"]}})";
+  const std::string membership_ =
+      R"(, "membership": {"list": ["true"], "remove": ["true", "{member:{node}}"], "add": ["true"]})";
   TempFolder folder_;
   CertifyRequest request_{.target = "raft"};
 };
@@ -66,7 +95,7 @@ TEST_F(PlanSuiteTest, CorruptionNeedsTheNamesOfTheLogFiles) {
   EXPECT_EQ(plan(corruption)->cells.size(), 1U);
   describe_store("sync");
   EXPECT_THAT(plan(corruption)->cells, testing::IsEmpty());
-  EXPECT_THAT(plan(corruption)->exclusions,
+  EXPECT_THAT(plan(corruption)->inventory.exclusions(),
               testing::Contains(testing::HasSubstr("corruption.files=GLOB")));
   EXPECT_EQ(plan(R"({"name": "a", "nemesis": "corruption", "set": {"corruption.files": "log"}})")
                 ->cells.size(),
@@ -108,7 +137,7 @@ TEST_F(PlanSuiteTest, AReleasedRequestGainsNoLaterFaultOrClaim) {
     return first;
   };
   EXPECT_THAT(faults(), testing::IsSupersetOf({"corruption", "crash-point", "disk-delay"}));
-  request_.released_planning = true;
+  request_.planning = Planning::kSecondRelease;
   EXPECT_THAT(faults(), testing::Contains("disk-delay"));
   EXPECT_THAT(faults(),
               testing::Not(testing::Contains(testing::AnyOf("corruption", "crash-point"))));
@@ -120,7 +149,7 @@ TEST_F(PlanSuiteTest, DropsAFaultThatTheMachineLacksAndNamesTheClaim) {
       plan(R"({"name": "a", "nemesis": "kill,power-loss", "set": {"power-loss.names": "posix"}})");
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "kill");
-  EXPECT_THAT(suite->exclusions, ElementsAre("power-loss: no FUSE"));
+  EXPECT_THAT(suite->inventory.exclusions(), ElementsAre("power-loss: no FUSE"));
   EXPECT_THAT(suite->untestable.reasons,
               ElementsAre(testing::Pair(FaultEffect::kPowerLoss, "no FUSE")));
   EXPECT_THAT(suite->untestable.accepted, ElementsAre());
@@ -194,13 +223,13 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
   std::map<std::string, int> cases;  // by workload
   for (const SuiteCell& cell : sql.cells) {
     if (cell.control_for) continue;
-    ++cases[cell.cell.spec.workload];
+    cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain");
     EXPECT_NE(blank_record(cell).faults, "none") << cell.cell.id;
   }
   EXPECT_GT(cases["list-append"], std::max(cases["churn"], cases["register"]));
-  EXPECT_THAT(sql.exclusions,
+  EXPECT_THAT(sql.inventory.exclusions(),
               testing::Contains("test case short-terms: none of its faults is possible"));
-  EXPECT_THAT(sql.exclusions,
+  EXPECT_THAT(sql.inventory.exclusions(),
               testing::Contains("test case five-nodes: it adds nothing on one node"));
   EXPECT_FALSE(sql.obligations.claims(Guarantee::kNoSplitBrain));
 }
@@ -208,7 +237,7 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
 TEST_F(PlanSuiteTest, NamesTheRolesThatTheTargetDoesNotMap) {
   const auto suite = plan(R"({"name": "a", "roles": "small-batches,progress-requests"})");
   ASSERT_TRUE(suite.ok()) << suite.error().message;
-  EXPECT_THAT(make_certificate(request_, *suite, {}).unmapped_roles,
+  EXPECT_THAT(make_certificate(request_, *suite, {}).inventory.unmapped_roles(),
               ElementsAre("progress-requests"));
 }
 
@@ -232,8 +261,9 @@ TEST_F(PlanSuiteTest, DropsACaseThatFittingMadeEqualButNotOneThatTheProfileRepea
       {"name": "fitted", "workload": "churn", "fallback": "register", "nemesis": "power-loss", "time_limit": "9s"})";
   const auto suite = plan(cases);
   EXPECT_EQ(suite->cells.size(), 2U);
-  EXPECT_THAT(suite->exclusions, testing::Contains("test case fitted: it would equal a"));
-  request_.released_planning = true;
+  EXPECT_THAT(suite->inventory.exclusions(),
+              testing::Contains("test case fitted: it would equal a"));
+  request_.planning = Planning::kSecondRelease;
   EXPECT_EQ(plan(cases)->cells.size(), 3U);
 }
 
@@ -299,9 +329,78 @@ TEST_F(PlanSuiteTest, AnUpgradeSettingAddsATestCaseAndAWrongOneIsRefused) {
   std::vector<std::string> upgrading;
   for (const SuiteCell& cell : suite->cells)
     if (cell.cell.spec.set.contains("upgrade.program")) upgrading.push_back(cell.cell.id);
-  EXPECT_THAT(upgrading, ElementsAre("fault.upgrade"));
+  EXPECT_THAT(upgrading, ElementsAre("fault.upgrade", "cover.upgrade"));
   request_.settings["upgrade.porgram"] = "x";
   EXPECT_FALSE(make_suite(request_, 0).ok());
+}
+
+TEST_F(PlanSuiteTest, QuickRequiresEachActionAndTheSequencesOfPlainReads) {
+  request_.settings = {{"upgrade.v", "2"}};
+  EXPECT_THAT(required_names(plan_store(rich_store_ + membership_)),
+              testing::IsSupersetOf({"cover.backup", "cover.clock", "cover.restart",
+                                     "cover.upgrade", "cover.paused-leader-resumes", "membership",
+                                     "failovers.plain", "workload.own"}));
+}
+
+TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {
+  const Suite suite =
+      plan_store(rich_store_ + R"(, "groups": {"s": {"nodes": 3, "shards": 2, "clients": true}})");
+  EXPECT_THAT(required_names(suite), testing::IsSupersetOf({"cover.group-s1", "cover.group-s2"}));
+  const SuiteCell& cell = *std::ranges::find(suite.cells, "cover.group-s2", &SuiteCell::name);
+  CertificateCell record = best_record(cell);
+  ASSERT_EQ(record.evidence.exercised.erase(item::place_at_crash_points("s2")), 1U);
+  RecordSet records;
+  records.add(record);
+  EXPECT_TRUE(is_last_chance(suite, cell, records));
+  records.add(best_record(cell));
+  EXPECT_FALSE(is_last_chance(suite, cell, records));
+}
+
+TEST_F(PlanSuiteTest, WhatAProfileIsWithoutIsNamedAndDoesNotComeBack) {
+  std::ofstream(folder_ / "base.json") << R"({"extends": "quick", "without": ["membership"]})";
+  const Suite suite = plan_store(rich_store_ + membership_,
+                                 fmt::format(R"({{"extends": "{}", "without": ["cover.backup"]}})",
+                                             std::string(folder_ / "base.json")));
+  for (const SuiteCell& cell : suite.cells)
+    EXPECT_THAT(blank_record(cell).faults,
+                testing::Not(testing::ContainsRegex("membership|backup")));
+  const Conclusion best = best_conclusion(request_, suite);
+  EXPECT_EQ(best.verdict, Status::kValid);
+  EXPECT_THAT(best.reason, testing::HasSubstr("untested: action backup and action membership"));
+  EXPECT_EQ(plan_store(rich_store_ + membership_, std::string(request_.profile.text)).cells.size(),
+            suite.cells.size())
+      << "from a certificate's copy";
+}
+
+TEST_F(PlanSuiteTest, ACaseCanNameAnOwnWorkloadButNoUnknownOne) {
+  const Suite suite = plan_store(
+      rich_store_,
+      R"({"cases": [{"name": "a", "workload": "own", "sequences": "paused-leader-resumes"}]})");
+  ASSERT_EQ(suite.cells.size(), 1U);
+  EXPECT_TRUE(suite.cells[0].items.contains({ItemKind::kSituation, "paused-leader-resumes"}));
+  request_.profile = *parse_profile(
+      R"({"extends": "quick", "cases": [{"name": "a", "workload": "onw"}]})", "p.json");
+  EXPECT_THAT(make_suite(request_, 0).error().message,
+              testing::StartsWith("p.json:1:58: workload: expected"));
+}
+
+TEST_F(PlanSuiteTest, AClusterThatRunsAlreadyGetsNoFault) {
+  Suite suite = plan_store(
+      R"("endpoints": "127.0.0.1:1", "ops": ["read", "write"], "claims": {"read": "stale", "durable": "sync"})");
+  for (const SuiteCell& cell : suite.cells)
+    EXPECT_TRUE(cell.control_for || cell.purpose.faults.empty()) << cell.name;
+  EXPECT_TRUE(
+      suite.inventory.declared(ItemStatus::kImpossible).contains({ItemKind::kAction, "restart"}));
+}
+
+TEST_F(PlanSuiteTest, ARegressionCaseComesLastForOtherStores) {
+  const auto first = [&](const std::string& store) {
+    return cases_by_value(
+               *plan(R"({"name": "a", "regression_of": ")" + store + R"("}, {"name": "b"})"))
+        .front();
+  };
+  EXPECT_EQ(first("raft"), 0U);
+  EXPECT_EQ(first("etcd"), 1U);
 }
 
 }  // namespace

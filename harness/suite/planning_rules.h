@@ -15,9 +15,10 @@ class PlanningRules {
   virtual ~PlanningRules() = default;
 
   virtual bool knows(const Nemesis&) const { return true; }
-  virtual bool has_sequences() const { return true; }
+  virtual bool could_run(const Plan&) const { return true; }  // its workload
+  virtual bool has_inventory() const { return true; }
   virtual bool wants_control(Guarantee guarantee, const Obligations& obligations) const {
-    return obligations.claims(guarantee);
+    return obligations.claims(guarantee) && obligations.find(guarantee)->untestable.empty();
   }
   // Why the target need not survive a fault; empty if it must.
   virtual std::string exemption(const Nemesis& nemesis, const Claims& claims, const TargetInfo&,

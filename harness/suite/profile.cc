@@ -30,7 +30,10 @@ constexpr std::string_view kProfileSchema = R"json({
     "version": {"const": 1},
     "description": {"type": "string"},
     "extends": {"type": "string", "title": "a built-in profile, or a file relative to this one"},
-    "without": {"type": "array", "items": {"type": "string"}, "title": "cases and negative controls that are not inherited"},
+    "without": {"type": "array", "items": {"type": "string"}, "title": "cases and negative controls that are not inherited, and generated cases that are not wanted"},
+    "cover": {"type": "object", "title": "generates cases for all that the target declares and no case tests; spec members and a fallback for them"},
+    "removed": {"type": "array", "title": "in a certificate's copy: the cases that `without` took out",
+                "items": {"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}},
     "jobs_per_core": {"type": "number", "title": "the most concurrent runs per CPU core (default 1)"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
@@ -47,6 +50,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "description": {"type": "string"},
         "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
         "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
+        "regression_of": {"type": "string", "title": "the store whose published bug it was written for; other stores run it last"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
         "needs_first_fault": {"type": "boolean", "title": "skip the case where its first fault is not possible"},
@@ -101,17 +105,24 @@ class ProfileReader {
     auto done = validate(*json, kProfileSchema, profile_.text, file_);
     if (done) done = read_limits(*json);
     if (done) done = read_members((*json)["defaults"], {"defaults"}, {}, profile_.defaults);
-    if (done)
-      done = read_cases(*json, "cases",
-                        {"name", "description", "fallback", "with_transactions", "each_token_kind",
-                         "each_remaining_fault", "needs_first_fault", "each_listed_workload"},
-                        profile_.cases);
+    const Names of_case{"name",
+                        "description",
+                        "fallback",
+                        "with_transactions",
+                        "each_token_kind",
+                        "each_remaining_fault",
+                        "needs_first_fault",
+                        "each_listed_workload",
+                        "regression_of"};
+    if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
+    if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
+    if (done) done = read_cover(*json);
     if (done)
       done = read_cases(*json, "negative_controls", {"name", "description", "target", "clause"},
                         profile_.negative_controls);
     if (!done) return done.error();
     if (!(*json)["extends"].is_null()) return extended(*json);
-    if (!(*json)["without"].is_null())
+    if (!std::ranges::all_of(texts_in((*json)["without"]), is_generated_case))
       return error_at({}, "without", "without: expected only beside \"extends\", found it alone");
     if (profile_.cases.empty())
       return error_at({}, "cases", "cases: expected at least one test case, found none");
@@ -150,12 +161,29 @@ class ProfileReader {
     for (const auto* list : {&base->cases, &base->negative_controls})
       for (const ProfileCase& entry : *list) inherited.insert(entry.name);
     for (const std::string& left_out : texts_in(json["without"]))
-      if (!inherited.contains(left_out))
+      if (!inherited.contains(left_out) && !is_generated_case(left_out))
         return error_at({}, "without",
                         fmt::format("without: expected a case of {}, found {:?}", name, left_out));
     const auto base_json = parse_config(base->text, name);
     if (!base_json) return base_json.error();
-    return ProfileReader(pretty_json(merge_profiles(*base_json, json)), file_).read();
+    const Author author = names_a_profile_file(file_) ? Author::kUser : Author::kAssay;
+    auto merged =
+        ProfileReader(pretty_json(merge_profiles(*base_json, json, author)), file_).read();
+    if (merged)
+      for (auto& [workload, error] : merged->own_workloads)
+        error = (profile_.own_workloads.contains(workload) ? profile_ : *base)
+                    .own_workloads.at(workload);
+    return merged;
+  }
+
+  Result<void> read_cover(const Value& json) {
+    for (const std::string& name : texts_in(json["without"]))
+      if (is_generated_case(name)) profile_.without_generated.insert(name);
+    const Value& cover = json["cover"];
+    if (cover.is_null()) return {};
+    profile_.cover = ProfileCase{.spec = profile_.defaults,
+                                 .fallback = std::string(cover.text_or("fallback", ""))};
+    return read_members(cover, {"cover"}, {"fallback"}, profile_.cover->spec);
   }
 
   Result<void> read_limits(const Value& json) {
@@ -184,7 +212,7 @@ class ProfileReader {
 
   // Applies all members except `own` to the spec.
   Result<void> read_members(const Value& object, const Path& path, const Names& own,
-                            TestSpec& spec) const {
+                            TestSpec& spec) {
     static const Names reserved = {"target", "seed",          "out",     "net",
                                    "hosts",  "base_port",     "bin_dir", "contract",
                                    "expect", "leave_running", "require", "backend"};
@@ -202,14 +230,21 @@ class ProfileReader {
         return error_at(path, name, message.substr(message.find(' ') + 1));
       }
     }
-    for (const char* member : {"workload", "fallback", "with_transactions"})
-      if (!object[member].is_null() && find_workload(object.text_or(member, "")) == nullptr)
-        return expected(object, path, member, "a name from `assay list workloads`");
+    for (const char* member : {"workload", "fallback", "with_transactions"}) {
+      const std::string name(object.text_or(member, ""));
+      if (object[member].is_null() || find_workload(name) != nullptr || path.front() == "removed")
+        continue;
+      Error unknown =
+          expected(object, path, member,
+                   R"(a name from `assay list workloads` or from the target's "workloads")");
+      if (name.empty() || own.contains("clause")) return unknown;
+      profile_.own_workloads.emplace(name, std::move(unknown));
+    }
     return {};
   }
 
   Result<void> read_cases(const Value& json, const char* list, const Names& own,
-                          std::vector<ProfileCase>& cases) const {
+                          std::vector<ProfileCase>& cases) {
     if (json[list].is_null()) return {};
     std::set<std::string> names;
     for (const Value& item : json[list].as_array()) {
@@ -222,7 +257,8 @@ class ProfileReader {
                         .each_remaining_fault = item.bool_or("each_remaining_fault", false),
                         .needs_first_fault = item.bool_or("needs_first_fault", false),
                         .each_listed_workload = item.bool_or("each_listed_workload", false),
-                        .control_for = parse_guarantee(item.text_or("clause", ""))};
+                        .control_for = parse_guarantee(item.text_or("clause", "")),
+                        .regression_of = std::string(item.text_or("regression_of", ""))};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
       if (auto read = read_members(item, path, own, entry.spec); !read) return read;

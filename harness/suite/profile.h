@@ -22,7 +22,11 @@ struct ProfileCase {
   bool needs_first_fault = false;        // else it runs with the faults that are possible
   bool each_listed_workload = false;     // one test case per Target::workloads
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
+  std::string regression_of = {};        // the store whose published bug it was written for
 };
+
+inline constexpr const char* kGeneratedPrefix = "cover.";  // of the names of generated test cases
+inline bool is_generated_case(std::string_view name) { return name.starts_with(kGeneratedPrefix); }
 
 struct Profile {
   std::string name;  // of a built-in profile, or the name of the file
@@ -36,6 +40,13 @@ struct Profile {
   std::optional<Nanos> time_budget;  // limits the rounds after the first
   std::optional<Nanos> target_time;  // only required test cases may end later
   int legacy_seeds = 0;              // seeds per round of a legacy profile
+  // What generated test cases start from. Without it, a profile runs only its own cases.
+  std::optional<ProfileCase> cover = {};
+  // By the user's "without". What only they would test is excluded, and not generated again.
+  std::vector<ProfileCase> removed_cases = {};
+  std::set<std::string> without_generated = {};
+  // The workloads that it names and Assay lacks, each with the error if the target lacks it too.
+  std::map<std::string, Error> own_workloads = {};
 
   bool is_legacy() const { return legacy_seeds > 0; }
 };

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/suite/profile.h"
 #include "results/json_lists.h"
 
 namespace assay {
@@ -38,9 +39,23 @@ Value merged_cases(const Value& base, const Value& extension, std::string_view l
   return Value::array(std::move(cases));
 }
 
+// The planner must know what was taken out, or it would generate cases in its place.
+void note_removals(const Value& base, const Value& extension, Value::Object& members) {
+  Value::Array removed = items_in(base["removed"]), generated = items_in(base["without"]);
+  for (const Value& name : items_in(extension["without"])) {
+    if (is_generated_case(name.as_text())) generated.push_back(name);
+    std::erase_if(removed, [&](const Value& earlier) { return earlier["name"] == name; });
+    for (const Value& inherited : items_in(base["cases"]))
+      if (inherited["name"] == name) removed.push_back(inherited);
+  }
+  if (!removed.empty()) members.emplace_back(Symbol("removed"), Value::array(std::move(removed)));
+  if (!generated.empty())
+    members.emplace_back(Symbol("without"), Value::array(std::move(generated)));
+}
+
 }  // namespace
 
-Value merge_profiles(const Value& base, const Value& extension) {
+Value merge_profiles(const Value& base, const Value& extension, Author author) {
   Value::Object inherited = base.as_object();
   // A profile that accepts an untested fault, or test cases that do not run, has to say so itself.
   std::erase_if(inherited, [](const auto& member) {
@@ -49,8 +64,11 @@ Value merge_profiles(const Value& base, const Value& extension) {
   });
   Value::Object members = overlaid(Value::object(std::move(inherited)), extension).as_object();
   std::erase_if(members, [](const auto& member) {
-    return member.first.text() == "extends" || member.first.text() == "without";
+    return member.first.text() == "extends" || member.first.text() == "without" ||
+           member.first.text() == "removed";
   });
+  if (author == Author::kUser && (base["cover"].is_object() || extension["cover"].is_object()))
+    note_removals(base, extension, members);
   for (auto& [name, value] : members)
     if (name.text() == "cases" || name.text() == "negative_controls")
       value = merged_cases(base, extension, name.text());

@@ -5,7 +5,10 @@
 
 namespace assay {
 
+// Of an extension. Only a user can exclude from a certificate what a store declares.
+enum class Author : uint8_t { kAssay, kUser };
+
 // Both must fit the profile schema. `base` extends nothing, and neither does the result.
-Value merge_profiles(const Value& base, const Value& extension);
+Value merge_profiles(const Value& base, const Value& extension, Author author);
 
 }  // namespace assay

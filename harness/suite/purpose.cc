@@ -32,21 +32,11 @@ RunPurpose purpose_of(const Plan& plan) {
   return purpose;
 }
 
-std::set<std::string> features_of(const TestSpec& asked, const Plan& plan) {
-  std::set<std::string> features{
-      "workload " + plan.spec.workload,
+std::set<std::string> variations_of(const TestSpec& asked, const Plan& plan) {
+  std::set<std::string> variations{
       fmt::format("nodes {} {}", plan.layout.nodes.size(), asked.all_partitions)};
-  for (const PlannedFault& fault : plan.faults)
-    features.insert(fmt::format("fault {}", fault.nemesis->kind()));
-  // A run that may use any sequence has time for few.
-  if (plan.pacing && asked.sequences)
-    for (const FaultSequence* sequence : plan.pacing->sequences)
-      features.insert(fmt::format("sequence {}", sequence->name));
-  for (const OptionRole role : asked.roles)
-    if (std::ranges::count(plan.unmapped_roles, role) == 0)
-      features.insert(fmt::format("role {}", static_cast<int>(role)));
-  for (const auto& [name, value] : asked.set) features.insert(fmt::format("{}={}", name, value));
-  return features;
+  for (const auto& [name, value] : asked.set) variations.insert(fmt::format("{}={}", name, value));
+  return variations;
 }
 
 Nanos expected_duration(const Plan& plan) {

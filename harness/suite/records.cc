@@ -266,7 +266,8 @@ Value request_to_value(const CertifyRequest& request) {
   if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
   if (const auto& texts = request.requirements; !texts.empty())
     members.emplace_back(Symbol("require"), Value::array(Value::Array(texts.begin(), texts.end())));
-  if (!request.released_planning) members.emplace_back(Symbol("rules"), Value(static_cast<int>(CertificateRules::kObligations)));
+  const auto rules = request.planning == Planning::kToday ? CertificateRules::kInventory : CertificateRules::kObligations;
+  if (request.planning != Planning::kSecondRelease) members.emplace_back(Symbol("rules"), Value(static_cast<int>(rules)));
   if (!request.allow_untested.empty())
     members.emplace_back(Symbol("allow_untested"), list_to_value(request.allow_untested, required_fault_name));
   members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
@@ -291,7 +292,8 @@ CertifyRequest request_from_value(const Value& value) {
   if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
   request.settings = text_map_from_value(value["settings"]);
   request.requirements = requirement_texts(value);
-  request.released_planning = value["rules"].is_null();
+  if (value.int_or("rules", 0) < static_cast<int>(CertificateRules::kInventory))
+    request.planning = value["rules"].is_null() ? Planning::kSecondRelease : Planning::kFourthRelease;
   for (const std::string& name : texts_in(value["allow_untested"]))
     if (const auto fault = parse_required_fault(name)) request.allow_untested.insert(*fault);
   request.timing = text_map_from_value(value["timing"]);

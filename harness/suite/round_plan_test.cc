@@ -107,7 +107,7 @@ TEST_F(RoundPlanTest, RunsTheRequiredCasesFirstAndNamesWhatDidNotFit) {
   const Certificate stored = *certificate_from_value(certificate_to_value(made), "");
   for (const std::string& page :
        {certificate_summary(stored, ""), certificate_html(stored), certificate_markdown(stored)})
-    EXPECT_THAT(page, ::testing::ContainsRegex("left out to fit into .*p20, k2"));
+    EXPECT_THAT(page, ::testing::ContainsRegex("[Ll]eft out to fit into .*p20, k2"));
   EXPECT_THAT(certificate_junit(made), HasSubstr("test case k2"));
 
   executor_ = {};
@@ -188,6 +188,16 @@ TEST(Priorities, TheRequiredCasesOfQuickAloneCanCertify) {
   least.cells.clear();
   for (const size_t index : required_cases(whole, {all.begin(), all.end()}, {}, {}))
     least.cells.push_back(whole.cells[index]);
+  EXPECT_EQ(best_conclusion(request, least).verdict, Status::kValid);
+  // The guarantees choose their cases first, and need each of them.
+  least.inventory.binding = false;
+  const Suite with_items = least;
+  std::set<size_t> chosen;
+  while (chosen.size() < least.cells.size()) chosen.insert(chosen.size());
+  least.cells.clear();
+  for (const size_t index : required_cases(with_items, chosen, {}, {}))
+    if (with_items.cells[index].priority != CasePriority::kRequired)
+      least.cells.push_back(with_items.cells[index]);
   EXPECT_EQ(best_conclusion(request, least).verdict, Status::kValid);
   for (size_t i = 0; i < least.cells.size(); ++i) {
     if (least.cells[i].control_for) continue;

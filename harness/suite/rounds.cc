@@ -6,6 +6,7 @@
 #include "checkers/words.h"
 #include "harness/suite/follow_ups.h"
 #include "harness/suite/machine_load.h"
+#include "harness/suite/priorities.h"
 #include "harness/suite/records.h"
 #include "harness/suite/round_plan.h"
 #include "harness/suite/steering.h"
@@ -136,11 +137,12 @@ class RoundRunner {
       if (round == 0) warn_of_overrun(plan);
       return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
-    options.lacks_evidence = [&](const RunAttempt& attempt) {
+    options.lacks_evidence = [&, round](const RunAttempt& attempt) {
       const RunEvidence run = recorded(cells[attempt.test_case].cell.id)->full_evidence();
       if (run.purpose.repeats_failure) return false;
       if (run.control_for) return !run.is_detected();
-      return is_inconclusive(attempt) || run.completion == Status::kVacuous;
+      return is_inconclusive(attempt) || run.completion == Status::kVacuous ||
+             (round == 0 && is_last_chance(plan.suite(), cells[attempt.test_case], records_));
     };
     options.is_known = [&](const RunAttempt& attempt) {
       const CertificateCell& record = *recorded(cells[attempt.test_case].cell.id);

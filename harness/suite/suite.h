@@ -15,6 +15,9 @@
 
 namespace assay {
 
+// A stored request keeps the test cases that its release had (released/planning.h).
+enum class Planning : uint8_t { kSecondRelease, kFourthRelease, kToday };
+
 struct CertifyRequest {
   std::string target;
   std::map<std::string, std::string> settings;  // "target.option" -> value, of --set
@@ -34,7 +37,14 @@ struct CertifyRequest {
   std::set<FaultEffect> allow_untested;                   // of --allow-untested
   std::string label;               // of the build, such as its commit
   std::vector<std::string> cases;  // of --case; empty: the whole profile
-  bool released_planning = false;  // of a stored request: keeps the test cases that its release had
+  Planning planning = Planning::kToday;
+};
+
+// Where there is no time for all.
+enum class CasePriority : uint8_t {
+  kRequired,  // it was generated for something that the store declares
+  kByValue,   // see priorities.h
+  kLast,      // a regression case of another store
 };
 
 struct SuiteCell {
@@ -47,20 +57,23 @@ struct SuiteCell {
   std::map<std::string, std::string> claimed_settings;
   Nanos duration;  // expected
   std::string ext4_repeat_of = {};  // as in CertificateCell
-  std::set<std::string> features = {};  // see features_of()
+  ItemSet items = {};  // that it is meant to test
+  std::set<std::string> variations = {};  // see variations_of()
+  CasePriority priority = CasePriority::kByValue;
 };
 
 struct Suite {
   std::vector<SuiteCell> cells;
-  std::vector<std::string> exclusions;  // "pause: …": what the target or this place cannot do
-  std::set<OptionRole> unmapped_roles;  // that a test case asks for
+  Inventory inventory;
   Obligations obligations;
   UntestableFaults untestable;
 };
 
 // The cells of one round (rounds count from 0 and differ in their seeds), of the request's shard.
-// What the target does not serve or claim is left out. Errors are the user's input.
+// Errors are the user's input.
 Result<Suite> make_suite(const CertifyRequest& request, int round);
+
+ItemSet planned_items(const Suite& suite);
 
 // The request's target at its location, without workload or faults.
 TestSpec target_spec(const CertifyRequest& request);

@@ -12,13 +12,51 @@ namespace {
 
 using RunList = std::span<const RunEvidence>;
 
+std::string some_of(std::vector<std::string> names) {
+  constexpr size_t kNamesMax = 6;
+  if (names.size() > kNamesMax) {
+    names[kNamesMax - 1] = fmt::format("{} more", names.size() - kNamesMax + 1);
+    names.resize(kNamesMax);
+  }
+  return listed(names);
+}
+
+ItemStatus item_status_of(const GuaranteeResult& row) {
+  if (row.status == Status::kValid || is_violation(row.status)) return ItemStatus::kTested;
+  const bool lacks_fault = row.status == Status::kNotTested &&
+                           std::ranges::any_of(row.faults, &RequiredFaultResult::untestable);
+  return row.status == Status::kNotClaimed || row.accepted || lacks_fault ? ItemStatus::kImpossible
+                                                                          : ItemStatus::kNotReached;
+}
+
+Inventory with_statuses(Inventory inventory, RunList runs,
+                        const std::vector<GuaranteeResult>& rows) {
+  ItemSet tested;
+  for (const RunEvidence& run : runs) tested.merge(run.tested_items());
+  for (InventoryItem& one : inventory.items) {
+    if (one.status == ItemStatus::kTested) one.status = ItemStatus::kNotReached;
+    if (one.status == ItemStatus::kImpossible || !tested.contains(one.id)) continue;
+    one.status = ItemStatus::kTested;
+    one.reason.clear();
+  }
+  for (const GuaranteeResult& row : rows) {
+    InventoryItem* claim = inventory.find({ItemKind::kClaim, row_id(row.guarantee, row.level)});
+    if (claim == nullptr) continue;
+    claim->status = item_status_of(row);
+    claim->reason = claim->status == ItemStatus::kTested ? "" : row.reason;
+  }
+  return inventory;
+}
+
 class Concluder {
  public:
-  Concluder(const Obligations& obligations, RunList runs, const UntestableFaults& untestable)
+  Concluder(const Obligations& obligations, RunList runs, const UntestableFaults& untestable,
+            const Inventory& inventory)
       : runs_(runs), untestable_(untestable) {
     conclusion_.verdict = Status::kValid;
     for (const Obligation& obligation : obligations.guarantees)
       conclusion_.guarantees.push_back(assess_guarantee(obligation, obligations, runs, untestable));
+    conclusion_.inventory = with_statuses(inventory, runs, conclusion_.guarantees);
   }
 
   // Of equally bad reasons, the first is given.
@@ -37,6 +75,8 @@ class Concluder {
     explain_vacuous_runs();
     worsen(kVacuous, "not exercised: ", guarantees_that_are(kVacuous));
     explain_untested();
+    if (conclusion_.inventory.binding)
+      worsen(kVacuous, "declared, but not reached: ", items_that_are(ItemStatus::kNotReached));
     if (conclusion_.verdict == kValid) explain_valid();
     add_caveats();
     return std::move(conclusion_);
@@ -44,14 +84,9 @@ class Concluder {
 
  private:
   bool worsen(Status status, std::string_view lead, std::vector<std::string> names) {
-    constexpr size_t kNamesMax = 6;
     if (names.empty() || status <= conclusion_.verdict) return false;
-    if (names.size() > kNamesMax) {
-      names[kNamesMax - 1] = fmt::format("{} more", names.size() - kNamesMax + 1);
-      names.resize(kNamesMax);
-    }
     conclusion_.verdict = status;
-    conclusion_.reason = fmt::format("{}{}", lead, listed(names));
+    conclusion_.reason = fmt::format("{}{}", lead, some_of(std::move(names)));
     return true;
   }
 
@@ -63,6 +98,12 @@ class Concluder {
       names.push_back(info.id == info.name ? row_id(result.guarantee, result.level)
                                            : fmt::format("{} ({})", info.id, info.name));
     }
+    return names;
+  }
+
+  std::vector<std::string> items_that_are(ItemStatus status) const {
+    std::vector<std::string> names;
+    for (const ItemId& id : conclusion_.inventory.declared(status)) names.push_back(id.text());
     return names;
   }
 
@@ -133,6 +174,9 @@ class Concluder {
     if (const size_t controls = std::ranges::count_if(runs_, &RunEvidence::is_detected))
       conclusion_.reason += fmt::format("; {} detected, as expected",
                                         counted(controls, "negative control", "negative controls"));
+    std::vector<std::string> left = items_that_are(ItemStatus::kExcluded);
+    std::ranges::move(items_that_are(ItemStatus::kNotReached), std::back_inserter(left));
+    if (!left.empty()) conclusion_.reason += "; the profile leaves untested: " + listed(left);
   }
 
   // What a reader of the verdict's line alone must not miss.
@@ -205,13 +249,28 @@ std::string excuses_caveat(const std::vector<RunExcuse>& excuses) {
   return text;
 }
 
+// A fault that was tried in vain has nothing to do with a wrong answer, but may have found its node
+// down.
+bool can_explain_completion(const RunEvidence& run, const KnownFailures& known) {
+  const bool has_dud = std::ranges::any_of(run.faults, [](const FaultTally& fault) {
+    return fault.first != kNever && fault.took_effect == 0;
+  });
+  return std::ranges::any_of(run.findings, [&](const RunFinding& finding) {
+    return is_known(finding, run, known) && (!has_dud || finding.status == Status::kBlocked ||
+                                             finding.violates.contains(Guarantee::kNoCrashes));
+  });
+}
+
 }  // namespace
 
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
   if (run.control_for) return run;
   const auto is_warning = [&](const RunFinding& finding) { return run.is_warning(finding); };
   // The run broke under a fault that the store need not survive, so it shows nothing else.
-  if (std::erase_if(run.findings, is_warning) > 0) run.checks.clear();
+  if (std::erase_if(run.findings, is_warning) > 0) {
+    run.checks.clear();
+    run.exercised.clear();
+  }
   std::vector<RunFinding> rest = run.findings;
   std::erase_if(rest, [&](const RunFinding& finding) { return is_known(finding, run, known); });
   run.findings = std::move(rest);
@@ -221,7 +280,8 @@ RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
 RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known) {
   RunEvidence rest = without_excused(run, known);
   if ((rest.completion == Status::kVacuous || rest.completion == Status::kUnknown) &&
-      rest.findings.size() < without_excused(run, {}).findings.size()) {
+      !run.control_for && can_explain_completion(without_excused(run, {}), known)) {
+    if (rest.completion == Status::kUnknown) rest.exercised.clear();
     rest.completion = Status::kValid;
     rest.checks.clear();
   }
@@ -229,12 +289,14 @@ RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known)
 }
 
 Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,
-                  const KnownFailures& known, const UntestableFaults& untestable) {
+                  const KnownFailures& known, const UntestableFaults& untestable,
+                  const Inventory& inventory) {
   const std::vector<RunEvidence> counted_runs = all_without_excused(runs, {});
   Assessment assessment{
-      .actual = Concluder(obligations, counted_runs, untestable).conclude(),
+      .actual = Concluder(obligations, counted_runs, untestable, inventory).conclude(),
       .apart_from_known =
-          Concluder(obligations, all_without_excused(runs, known), untestable).conclude(),
+          Concluder(obligations, all_without_excused(runs, known), untestable, inventory)
+              .conclude(),
       .failures = summarize_failures(counted_runs, known)};
   // A new failure's witness comes before that of a known one.
   for (size_t i = 0; i < obligations.guarantees.size(); ++i) {
@@ -244,8 +306,11 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
       std::tie(row.reason, row.check, row.test_case, row.run_folder) =
           std::tie(rest.reason, rest.check, rest.test_case, rest.run_folder);
   }
-  for (const RunEvidence& run : runs)
+  for (const RunEvidence& run : runs) {
     if (!run.control_for) add_excuses(run, assessment.excuses);
+    if (!run.superseded && counted_in_suite(run, known).completion != run.completion)
+      assessment.skipped.push_back(run.name);
+  }
   std::ranges::stable_sort(assessment.excuses, {},
                            [](const RunExcuse& one) { return one.excuse.cause; });
   assessment.actual.reason += excuses_caveat(assessment.excuses);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "results/assessment/evidence.h"
+#include "results/assessment/inventory.h"
 #include "results/assessment/obligations.h"
 #include "results/failure_summary.h"
 #include "results/known_failures.h"
@@ -36,7 +37,7 @@ struct GuaranteeResult {
   Guarantee guarantee = Guarantee::kSingleHistory;
   std::string level;
   Status status = Status::kVacuous;
-  bool accepted = false;  // not tested, but only under faults whose absence was accepted
+  bool accepted = false;  // not tested, but only in ways that do not prevent a valid verdict
   std::string reason;     // the witness, or what is missing
   std::string check, test_case, run_folder;  // that decide
   // Of the runs that say something about it.
@@ -49,6 +50,7 @@ struct Conclusion {
   Status verdict = Status::kVacuous;  // valid, vacuous, unknown, blocked, failed or invalid
   std::string reason;
   std::vector<GuaranteeResult> guarantees;  // as in the obligations
+  Inventory inventory = {};                 // with the statuses that the runs give
 };
 
 struct RunExcuse {
@@ -61,18 +63,20 @@ struct Assessment {
   Conclusion actual;
   Conclusion apart_from_known;  // decides the exit code and JUnit
   FailureSummary failures;
-  std::vector<RunExcuse> excuses;  // in the order of their causes
+  std::vector<RunExcuse> excuses;         // in the order of their causes
+  std::vector<std::string> skipped = {};  // test cases; see counted_in_suite()
 };
 
 Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,
-                  const KnownFailures& known = {}, const UntestableFaults& untestable = {});
+                  const KnownFailures& known = {}, const UntestableFaults& untestable = {},
+                  const Inventory& inventory = {});
 
 // The run without the findings that `known` excuses or that are only warnings. Its outcome() is
 // then the next worst, which may be vacuous.
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known);
 
-// The same for a run of a suite. One that a known failure left vacuous or undecided is skipped: it
-// fails nothing, and is evidence for nothing.
+// The same for a run of a suite. One that a known failure may have left vacuous or undecided is
+// skipped: it fails nothing, and is evidence for no guarantee.
 RunEvidence counted_in_suite(const RunEvidence& run, const KnownFailures& known);
 
 }  // namespace assay

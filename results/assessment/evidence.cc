@@ -68,6 +68,11 @@ Status RunEvidence::outcome() const {
   return worst;
 }
 
+ItemSet RunEvidence::tested_items() const {
+  const bool is_decided = completion == Status::kValid || !findings.empty();
+  return is_decided && !control_for && !purpose.repeats_failure ? exercised : ItemSet{};
+}
+
 int64_t RunEvidence::took_effect(FaultEffect effect) const {
   int64_t count = 0;
   for (const FaultTally& fault : faults)
@@ -109,6 +114,8 @@ RunEvidence evidence_of(const Verdict& run) {
   for (const Verdict& checker : run.children) {
     vacuous |= checker.safety == Safety::kVacuous;
     evidence.faults.insert(evidence.faults.end(), checker.faults.begin(), checker.faults.end());
+    for (const std::string& text : checker.exercised)
+      if (const auto id = parse_item_id(text)) evidence.exercised.insert(*id);
     take_check(checker, checker.name, evidence);
     if (!has_rules(checker.name)) continue;
     for (const Verdict& rule : checker.children)
@@ -135,6 +142,11 @@ RunStatus status_in_run(const RunEvidence& run, const Obligations& obligations,
   for (const RunFinding& finding : run.findings) {
     if (counts_against(finding, obligations, guarantee)) {
       take(finding.status, finding.check, finding.witness);
+    } else if (const Obligation* obligation = obligations.find(guarantee);
+               finding.violates.contains(Guarantee::kWorkload) && obligation != nullptr &&
+               obligation->checks.contains(finding.check)) {
+      take(Status::kUnknown, finding.check,
+           "the workload that tests it failed: " + finding.witness);
     } else if (!obligations.ordered_revisions && finding.status == Status::kInvalid &&
                finding.suspects.contains(guarantee) && !faults_before(finding, run).empty()) {
       take(Status::kUnknown, finding.check,

@@ -10,6 +10,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/cluster/incidents.h"
+#include "checkers/cluster/item_id.h"
 #include "checkers/cluster/power_losses.h"
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"
@@ -33,6 +34,7 @@ struct RunEvidence {
   // for a run that exercised too little.
   std::map<std::string, std::string> checks;
   std::vector<FaultTally> faults;
+  ItemSet exercised = {};
   PowerLosses power_losses;
   Incidents incidents;
   std::vector<RunFinding> findings;
@@ -48,6 +50,8 @@ struct RunEvidence {
   bool superseded = false;               // by a later attempt: only its findings count
 
   Status outcome() const;
+  // Those of `exercised` that count: none, unless the run was decided.
+  ItemSet tested_items() const;
   int64_t took_effect(FaultEffect effect) const;
   // The findings that may depend on the disk model, without their consequences.
   std::vector<RunFinding> after_modelled_power_loss() const;

@@ -33,10 +33,15 @@ class GuaranteeAssessor {
     } else {
       for (const RunEvidence& run : runs)
         if (!run.control_for) take_run(run);
+      if (!obligation_.untestable.empty()) {
+        accept_untested(obligation_.untestable);
+        return std::move(result_);
+      }
       require_exercise(exercised_, planned_, "it");
       require_controls(runs, obligation_.guarantee);
     }
     require_faults();
+    require_shards(runs);
     return std::move(result_);
   }
 
@@ -206,6 +211,25 @@ class GuaranteeAssessor {
              "required faults hit neither the leader nor every node: " + listed(off_target));
     if (!left_out.empty()) worsen(Status::kNotTested, "not tested under " + listed(left_out));
     result_.accepted = accepted && result_.status == Status::kNotTested;
+  }
+
+  // For what the description or its client makes impossible.
+  void accept_untested(const std::string& reason) {
+    if (result_.accepted) result_.reason += "; " + reason;
+    result_.accepted |= result_.status == Status::kValid;
+    worsen(Status::kNotTested, reason);
+  }
+
+  void require_shards(std::span<const RunEvidence> runs) {
+    std::vector<std::string> unnamed = obligation_.shards;
+    for (const RunEvidence& run : runs)
+      std::erase_if(unnamed, [&](const std::string& shard) {
+        return run.exercised.contains(item::named_shard(shard));
+      });
+    if (!unnamed.empty())
+      accept_untested(fmt::format(
+          R"(an outage of {} alone cannot show: no response names it in "shard" or "served_by")",
+          fmt::join(unnamed, " or ")));
   }
 
   const Obligation& obligation_;

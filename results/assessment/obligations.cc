@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/item_id.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/consistency_model.h"
@@ -190,6 +191,35 @@ std::string why_not_claimed(Guarantee guarantee, const Claims& claims, size_t to
   return "";
 }
 
+// A store without keys, logs or real-time transactions may still claim durability or linearizable
+// reads. Its stock workloads then test them, or nothing does.
+std::optional<Obligation> tested_by_workloads(Guarantee guarantee, const Claims& claims,
+                                              const Value& header) {
+  const bool of_reads = guarantee == Guarantee::kLinearizableReads && claims.linearizable_reads() &&
+                        claims.isolation.empty();
+  const bool of_writes =
+      guarantee == Guarantee::kCommitBeforeAck && claims.durable != Durability::kNone;
+  if (!(of_reads || of_writes) || claims.converges || has_queue(claims)) return std::nullopt;
+  Obligation obligation = demands_of(guarantee, claims);
+  obligation.checks.clear();
+  for (const std::string& name : texts_in(header[kAuditingWorkloads]))
+    obligation.checks.insert(workload_check(name));
+  if (obligation.checks.empty())
+    obligation.untestable =
+        "Assay can check it only with read and write, a log, real-time transactions, or the stock "
+        "set, counter or bank";
+  return obligation;
+}
+
+std::vector<std::string> shard_names(const Value& header) {
+  std::vector<std::string> names;
+  const Topology topology(HistoryHeader{.raw = header});
+  for (const NodeGroup& group : topology.groups())
+    if (group.shard > 0) names.push_back(group.name);
+  if (names.size() == 1) names.clear();
+  return names;
+}
+
 bool must_survive(FaultEffect fault, const Claims& claims) {
   if (fault == FaultEffect::kPartition) return claims.replicated;
   if (fault == FaultEffect::kCrash) return claims.durable != Durability::kNone;
@@ -219,6 +249,11 @@ Obligations obligations_of(const Value& header, std::vector<std::string> token_k
     std::string why = why_not_claimed(info.guarantee, claims, obligations.token_kinds.size());
     Obligation obligation =
         why.empty() ? demands_of(info.guarantee, claims) : Obligation{info.guarantee, why};
+    if (header[item::kConfigured].is_array()) {
+      if (!why.empty())
+        obligation = tested_by_workloads(info.guarantee, claims, header).value_or(obligation);
+      if (info.guarantee == Guarantee::kAvailability) obligation.shards = shard_names(header);
+    }
     std::erase_if(obligation.faults,
                   [&](FaultEffect fault) { return !must_survive(fault, claims); });
     if (info.guarantee != Guarantee::kWorkload) {

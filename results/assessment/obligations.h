@@ -15,10 +15,12 @@ namespace assay {
 
 struct Obligation {
   Guarantee guarantee = Guarantee::kSingleHistory;
-  std::string not_claimed;          // why; empty: it is claimed
-  std::string level;                // "serializable"; empty where there is only one
-  std::set<std::string> checks;     // paths in a verdict; any of them exercises it
-  std::vector<FaultEffect> faults;  // each must take effect in a run that exercises it
+  std::string not_claimed;               // why; empty: it is claimed
+  std::string level;                     // "serializable"; empty where there is only one
+  std::set<std::string> checks;          // paths in a verdict; any of them exercises it
+  std::vector<FaultEffect> faults;       // each must take effect in a run that exercises it
+  std::string untestable = {};           // why no check can exercise it, although it is claimed
+  std::vector<std::string> shards = {};  // responses must name each of them
 
   bool is_claimed() const { return not_claimed.empty(); }
 };
@@ -32,6 +34,10 @@ struct Obligations {
   const Obligation* find(Guarantee guarantee, std::string_view level = {}) const;
   bool claims(Guarantee guarantee) const;
 };
+
+// A member of a history's header: the listed workloads whose checks notice a lost write and a stale
+// read.
+inline constexpr const char* kAuditingWorkloads = "auditing_workloads";
 
 // From a history's header (checkers/history/vocabulary.h). One that says nothing claims all that
 // the bundled store does.

@@ -8,6 +8,7 @@
 #include "results/report/comparison_table.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_style.h"
+#include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 #include "results/report/power_loss_notes.h"
 
@@ -19,6 +20,7 @@ a { color: var(--leader); } .absent { --tone: var(--faint); } td .badge.absent {
 .clauses { font-size: 13px; } .clauses td { padding-top: 3px; padding-bottom: 3px; } td .badge { padding: 0 8px; }
 .clauses td:nth-child(2) { min-width: 21em; font-weight: 600; } .clauses td:nth-child(3) { width: 100%; }
 .clauses tr.absent td:nth-child(2) { font-weight: 400; color: var(--faint); }
+.tested { margin: 0 0 4px; font-size: 13px; overflow-wrap: anywhere; }
 .notice { margin: 0 0 8px; padding: 6px 10px; border-left: 3px solid var(--doubt); background: var(--panel); overflow-wrap: anywhere; }
 @media (max-width: 700px) { .clauses td:nth-child(2) { min-width: 0; } }
 )css";
@@ -145,6 +147,20 @@ std::string spaces_html(const Certificate& certificate) {
   return html;
 }
 
+std::string scope_html(const Certificate& certificate) {
+  std::string html;
+  for (const std::string& line : scope_lines(certificate)) html += element("p", "tested", text_html(capitalised(line)));
+  return html;
+}
+
+std::string inventory_html(const Inventory& inventory) {
+  const auto folded = [](const char* title, const std::vector<std::string>& lines) {
+    return lines.empty() ? "" : element("details", "", element("summary", "", title) + lines_html(lines));
+  };
+  return lines_html(tested_lines(inventory)) + folded("What declaring more would add", undeclared_lines(inventory)) +
+         folded("Not declared, and not tested", other_gap_lines(inventory));
+}
+
 std::string body_html(const Certificate& certificate) {
   std::string body = "<h1>" + badge(certificate.verdict()) + "<span class=\"sentence\">" +
                      text_html(certificate.assessment.actual.reason) + "</span></h1>\n";
@@ -152,14 +168,14 @@ std::string body_html(const Certificate& certificate) {
                       {"build", build_text(certificate)},
                       {"settings", settings_text(certificate.settings)},
                       {"profile", suite_text(certificate)}});
-  body += notices_html(certificate) + guarantees_html(certificate);
+  body += scope_html(certificate) + notices_html(certificate) + guarantees_html(certificate);
   body += section("Failures", failures_html(certificate));
   std::vector<std::string> excuses;
   for (const RunExcuse& one : certificate.assessment.excuses) excuses.push_back(capitalised(excuse_line(one)));
   body += section("Excuses", lines_html(excuses));
   body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
+  body += section("Tested", inventory_html(certificate.assessment.actual.inventory));
   body += section("Test cases", cells_html(certificate));
-  body += section("Skipped", lines_html(certificate.exclusions) + lines_html(omission_lines(certificate)));
   body += section("Evidence", definitions_html(certificate) + lines_html(evidence_lines(certificate)));
   body += section("Coverage", spaces_html(certificate) + lines_html(coverage_lines(certificate)));
   body += section("Over the nights", lines_html(night_lines(certificate)));

@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
+#include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 #include "results/store.h"
 
@@ -152,11 +153,11 @@ std::string suite_text(const Certificate& certificate) {
                      format_duration(milliseconds(took_ms)));
 }
 
-std::vector<std::string> omission_lines(const Certificate& certificate) {
-  std::vector<std::string> lines;
-  if (!certificate.unmapped_roles.empty())
-    lines.push_back(fmt::format("roles that the target does not map: {}",
-                                fmt::join(certificate.unmapped_roles, ", ")));
+std::vector<std::string> scope_lines(const Certificate& certificate) {
+  const Inventory& inventory = certificate.assessment.actual.inventory;
+  std::vector<std::string> lines = declared_gap_lines(inventory);
+  if (const std::string tested = tested_summary(inventory); !tested.empty())
+    lines.insert(lines.begin(), "tested: " + tested);
   if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
     lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
                                 format_duration(budget.time), fmt::join(budget.left_out, ", ")));
@@ -192,11 +193,14 @@ std::string known_failures_note(const Certificate& certificate) {
   if (std::ranges::count(assessment.failures, FailureStatus::kKnown, &FailureGroup::status) == 0)
     return "";
   const Conclusion& rest = assessment.apart_from_known;
+  const std::string skipped =
+      assessment.skipped.empty()
+          ? ""
+          : fmt::format(" Cut short by them, and so no evidence: {}.", listed(assessment.skipped));
   if (rest.verdict == Status::kValid)
-    return "All failures are known. They do not fail the command.";
-  return fmt::format(
-      "Apart from the known failures, {}: {}{}", status_word(rest.verdict), rest.reason,
-      rest.verdict == Status::kVacuous ? ". A run that they cut short is no evidence." : "");
+    return "All failures are known. They do not fail the command." + skipped;
+  return fmt::format("Apart from the known failures, {}: {}.{}", status_word(rest.verdict),
+                     rest.reason, skipped);
 }
 
 }  // namespace assay::report

@@ -34,8 +34,9 @@ struct SpaceLines {
   std::vector<std::string> uncovered;  // users' text
 };
 std::vector<SpaceLines> space_lines(const Certificate& certificate);
-// The roles that the target does not map, and the test cases that the budget left out.
-std::vector<std::string> omission_lines(const Certificate& certificate);
+// What every form begins with: what was tested, what was declared and not tested, and the test
+// cases that the budget left out.
+std::vector<std::string> scope_lines(const Certificate& certificate);
 std::vector<std::string> growth_lines(const Certificate& certificate);
 std::string excuse_line(const RunExcuse& excused);
 std::string settings_text(const std::map<std::string, std::string>& settings);

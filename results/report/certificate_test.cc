@@ -27,7 +27,10 @@ TEST(CertificateReport, NamesGuaranteesAndPrintsEqualCountsOnce) {
 TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
   Certificate written = sample::certificate();
   written.contract = "strong";
-  written.unmapped_roles = {"small-batches"};
+  written.inventory.items = {
+      unmapped_role("small-batches"),
+      {{ItemKind::kAction, "backup"}, true, ItemStatus::kImpossible, "<i>why\x1b"}};
+  assess_certificate(written, {});
   written.cells.push_back(written.cells[0]);
   written.cells[0].spaces["crash points"] = {{"a", 1}, {"b", 0}, {"<i>left\x1b", 0}};
   written.cells[0].growth = {"memory of n1"};
@@ -40,10 +43,12 @@ TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
   for (const std::string& page : {certificate_html(read), certificate_markdown(read), details(read),
                                   certificate_summary(read, "out")}) {
     EXPECT_THAT(page, HasSubstr("2 of 3 crash points"));
-    EXPECT_THAT(page, HasSubstr("does not map: small-batches"));
+    EXPECT_LT(page.find("mpossible: action backup"), page.find("Single committed history"));
     EXPECT_THAT(page, HasSubstr("counter: memory of n1"));
     EXPECT_THAT(page, Not(HasSubstr("\x1b")));
   }
+  EXPECT_EQ(json["unmapped_roles"], Value::array({"small-batches"}));
+  EXPECT_THAT(details(read), HasSubstr("role small-batches (the target maps no option"));
   EXPECT_THAT(details(read), HasSubstr("not covered: <i>left"));
   EXPECT_THAT(certificate_html(read), HasSubstr("<li>&lt;i&gt;left"));
   EXPECT_THAT(certificate_markdown(read),

@@ -4,6 +4,7 @@
 #include "checkers/history/formatting.h"
 #include "results/certificate.h"
 #include "results/report/certificate_lines.h"
+#include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 #include "results/report/power_loss_notes.h"
 
@@ -20,6 +21,9 @@ std::string guarantee_table(const Certificate& certificate, bool details) {
   for (const GuaranteeResult& row : rows) width = std::max(width, report::row_label(row).size());
   std::string text =
       certificate.simulated ? "SIMULATED: no real process, network or disk was tested\n" : "";
+  for (const std::string& line : report::scope_lines(certificate))
+    text +=
+        report::shortened(report::printable(line), details ? SIZE_MAX : 3 * kSummaryColumns) + "\n";
   const bool is_unfinished =
       std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0;
   std::vector<std::string_view> not_claimed, not_reached;
@@ -87,8 +91,6 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
   for (const report::SpaceLines& space : report::space_lines(certificate))
     add("covered " + space.summary, kSummaryColumns);
   for (const std::string& line : report::night_lines(certificate)) add(line, kSummaryColumns);
-  for (const std::string& line : report::omission_lines(certificate))
-    add(line, 2 * kSummaryColumns);
   if (const auto growth = report::growth_lines(certificate); !growth.empty())
     add(fmt::format("kept growing in {}{}", growth.front(),
                     growth.size() > 1 ? fmt::format(" (and {} more)", growth.size() - 1) : ""),
@@ -119,10 +121,9 @@ std::string certificate_text(const Certificate& certificate, const std::string& 
     if (!lines.empty()) text += fmt::format("{}:\n", title);
     for (const std::string& line : lines) text += "  " + report::printable(line) + "\n";
   };
-  for (const std::string& line : certificate.exclusions)
-    text += "skipped: " + report::printable(line) + "\n";
-  for (const std::string& line : report::omission_lines(certificate))
-    text += report::printable(line) + "\n";
+  const Inventory& inventory = certificate.assessment.actual.inventory;
+  list("tested", report::tested_lines(inventory));
+  list("not declared, and not tested", report::other_gap_lines(inventory));
   if (!certificate.store_version.empty())
     text += "store: " + report::printable(certificate.store_version) + "\n";
   list("evidence", report::evidence_lines(certificate));
@@ -152,9 +153,11 @@ std::string certificate_markdown(const Certificate& certificate) {
   std::string text = fmt::format(
       "## {}: {}{}\n\n{}\n\n", report::status_word(certificate.verdict()), safe(certificate.target),
       certificate.simulated ? " (simulated)" : "", safe(assessment.actual.reason));
-  text += fmt::format("- build: {}\n- profile: {}\n\n", safe(report::build_text(certificate)),
+  text += fmt::format("- build: {}\n- profile: {}\n", safe(report::build_text(certificate)),
                       safe(report::suite_text(certificate)));
-  text += "| guarantee | verdict | required faults that took effect | note |\n|---|---|---|---|\n";
+  for (const std::string& line : report::scope_lines(certificate)) text += "- " + safe(line) + "\n";
+  text +=
+      "\n| guarantee | verdict | required faults that took effect | note |\n|---|---|---|---|\n";
   for (const GuaranteeResult& row : assessment.actual.guarantees) {
     const auto expected = certificate.expected.find(row.guarantee);
     text += fmt::format(
@@ -176,13 +179,12 @@ std::string certificate_markdown(const Certificate& certificate) {
     text += "- " + safe(line) + "\n";
   if (!certificate.settings.empty())
     text += "- settings: " + safe(report::settings_text(certificate.settings)) + "\n";
-  for (const std::string& line : certificate.exclusions) text += "- skipped: " + safe(line) + "\n";
-  for (const std::string& line : report::omission_lines(certificate))
-    text += "- " + safe(line) + "\n";
   const auto list = [&](const char* title, const std::vector<std::string>& lines) {
     if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
     for (const std::string& line : lines) text += "- " + safe(line) + "\n";
   };
+  list("Tested", report::tested_lines(assessment.actual.inventory));
+  list("Not declared, and not tested", report::other_gap_lines(assessment.actual.inventory));
   list("Over the nights", report::night_lines(certificate));
   list("Evidence", report::evidence_lines(certificate));
   text +=

@@ -131,8 +131,10 @@ TEST_F(Assessed, AProfileWithoutTransactionsLeavesIsolationUntested) {
   EXPECT_THAT(rows(ended, "not tested"), HasSubstr("isolation"));
   EXPECT_EQ(rows(ended, "not claimed"), "");
   EXPECT_THAT(command("certify --backend sim --profile nightly --plan").out,
-              testing::ContainsRegex("VALID +Isolation: strict-serializable.*best verdict: "
-                                     "VALID\nexpected duration: about 60 min"));
+              testing::AllOf(
+                  testing::ContainsRegex(
+                      "^to be tested:\n  claims: [^\n]*isolation.*expected duration: about 60 min"),
+                  Not(HasSubstr("VALID")), Not(HasSubstr("VACUOUS"))));
 }
 
 TEST_F(Assessed, AClusterThatCannotBePartitionedHasNoValidRowAboutPartitions) {
@@ -142,9 +144,27 @@ TEST_F(Assessed, AClusterThatCannotBePartitionedHasNoValidRowAboutPartitions) {
   EXPECT_EQ(rows(ended, "valid"), "V2") << ended.err;
   const std::string plan = "certify --backend sim --profile quick --nodes 1 --plan";
   EXPECT_THAT(command(plan).out,
-              testing::ContainsRegex("NOT TESTED +No split brain.*best verdict: VACUOUS"));
+              testing::ContainsRegex("H3[^\n]*: not tested under partition.*VACUOUS at best"));
   EXPECT_THAT(command(plan + " --allow-untested network").err,
               HasSubstr("expected some of partition, pause, kill, power-loss"));
+}
+
+TEST_F(Assessed, SequencesAimReadOnlyTransactions) {
+  const std::string run =
+      "--seed 1 --nodes 3 --rate 100 --time-limit 8s --workload list-append --nemesis "
+      "partition,pause --sequences paused-leader-resumes";
+  EXPECT_EQ(simulate(run).code, 0);
+  EXPECT_THAT(latest("verdict.json"), HasSubstr("situation paused-leader-resumes"));
+}
+
+TEST_F(Assessed, AKnownFailureDoesNotExcuseAFaultThatNeverTookEffect) {
+  write("known.json", R"([{"symptoms": ["watch/*"], "reason": "known"}])");
+  const Ended ended = certify(
+      R"({"name": "dud", "workload": "watch", "nemesis": "messages:all", "time_limit": "12s", "set": {"messages.type": "snapshot-chunk"}})",
+      "--set sim.bug=watch-progress-ahead --known-failures known.json");
+  EXPECT_EQ(ended.code, 4);
+  EXPECT_THAT(ended.err,
+              HasSubstr("Apart from the known failures, VACUOUS: insufficient coverage in dud"));
 }
 
 TEST_F(Assessed, ARunWithoutFaultsCallsNoGuaranteeValid) {
@@ -176,7 +196,8 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
       {"certificate.json", R"("faults_bit": )", R"("faults_bit": 9)",
        "clause H1: faults_bit: expected 9"},
       {"certificate.json", R"("host": ")", R"("host": "x)", "certificate.json: changed"},
-      {"certificate.json", R"("rules": 4)", R"("rules": 2)", "certificate.json: changed"},
+      {"certificate.json", R"("not reached")", R"("tested")", "expected tested, found not reached"},
+      {"certificate.json", R"("rules": 5)", R"("rules": 2)", "certificate.json: changed"},
       {"certificate.html", R"(invalid">INVALID)", R"(valid">VALID)",
        "certificate.html: expected the verdict invalid"},
       {"certificate.html", R"(<td><span class="badge invalid">INVALID)",

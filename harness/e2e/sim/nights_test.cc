@@ -54,7 +54,7 @@ TEST_F(Nights, AKnownCrashInEveryRunLeavesNoEvidence) {
       night(4, "a",
             "--known-failures known.json --set sim.bug=torn-tail-fatal --set sim.invariants=false")
           .err,
-      testing::EndsWith("A run that they cut short is no evidence.\n"));
+      testing::EndsWith("no evidence: churn, watch, txn, counter and counter.key-version.\n"));
 }
 
 TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
@@ -82,9 +82,9 @@ TEST_F(Nights, AFailureIsRepeatedFirstAndItsFixIsConfirmed) {
   const Value fixed = night(0, "d", "--state s.json").json();
   EXPECT_EQ(fixed["clauses"].as_array()[0]["operations"],
             night(0, "e", "").json()["clauses"].as_array()[0]["operations"]);
-  expect_exit(0, "verify --expect valid --profile ./p.json nights/d");
+  expect_exit(0, "verify --backend sim --expect valid --profile ./p.json nights/d");
   write("p.json", R"({"extends": "release"})");
-  expect_exit(5, "verify --profile ./p.json nights/d");
+  expect_exit(5, "verify --backend sim --profile ./p.json nights/d");
 }
 
 TEST_F(Nights, ExplainSaysHowFarAWrongValueSpread) {
@@ -100,7 +100,7 @@ TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
   night(4, "a", "--shard 1/2 --state s.json");
   night(4, "b", "--shard 2/2 --state s.json");
   expect_exit(0, fmt::format("merge {} {} --state s.json -o m", folder("a"), folder("b")));
-  expect_exit(0, "verify --profile p.json m");
+  expect_exit(0, "verify --backend sim --profile p.json m");
   EXPECT_EQ(text_of_file(path("s.json.damaged")), "{");
   EXPECT_THAT(night(0, "c", "--state s.json").err, HasSubstr("test cases: 5 in all nights, 0 new"));
 }
@@ -108,7 +108,7 @@ TEST_F(Nights, TheMergeOfShardsReplacesADamagedState) {
 TEST_F(Nights, OneCaseIsNoCertificateOfItsProfile) {
   EXPECT_EQ(night(4, "a", "--case watch --set watch.hold=1s").json()["cells"].as_array().size(), 1);
   expect_exit(0, "verify nights/a");
-  expect_exit(5, "verify --profile p.json nights/a");
+  expect_exit(5, "verify --backend sim --profile p.json nights/a");
   night(254, "b", "--case other");
 }
 

@@ -35,7 +35,7 @@ TEST_F(SimulatedSuite, TheProfileFitsAStoreWithoutMessageTypesOrALog) {
   const Ended ended = command(
       "certify --backend sim --target naive-timeout-failover --fail-fast --seed 1 --jobs 1 -v");
   EXPECT_EQ(ended.code, 1) << ended.err;
-  EXPECT_THAT(ended.out, testing::HasSubstr("skipped: corruption"));
+  EXPECT_THAT(ended.out, testing::HasSubstr("impossible: fault corruption"));
 }
 
 TEST_F(SimulatedSuite, CalibrationFindsABugThatNeedsSingleMessages) {

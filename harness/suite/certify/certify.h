@@ -21,7 +21,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
 // What the certificate would say if every test case went as planned.
 Conclusion best_conclusion(const CertifyRequest& request, const Suite& suite);
 
-// Prints the test cases, the best status that each guarantee can reach and the expected duration. Runs
+// Prints what would be tested and what would not, the test cases and the expected duration. Runs
 // nothing.
 Result<void> print_suite(const CertifyOptions& options, Console& console);
 

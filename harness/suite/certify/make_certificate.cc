@@ -1,7 +1,6 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
-#include "checkers/history/option_role.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/records.h"
 #include "targets/api/target.h"
@@ -32,7 +31,7 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                           .simulated = request.backend == BackendKind::kSim,
                           .seed = request.seed,
                           .shard = request.shards > 1 ? fmt::format("{}/{}", request.shard, request.shards) : "",
-                          .exclusions = suite.exclusions,
+                          .inventory = suite.inventory,
                           .expected = expected_of(request.target),
                           .obligations = suite.obligations,
                           .untestable = suite.untestable,
@@ -41,8 +40,6 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                           .budget = std::move(budget),
                           .label = request.label};
   if (!request.cases.empty()) certificate.profile += fmt::format(" (only {})", fmt::join(request.cases, ", "));
-  for (const OptionRole role : suite.unmapped_roles)
-    certificate.unmapped_roles.emplace_back(info_of(role).name);
   RequirementResults of_runs;
   for (const CertificateCell& cell : certificate.cells)
     for (const CertificateCell* attempt : cell.attempts())

@@ -46,7 +46,7 @@ TEST(Suite, OfTheBundledStoreHasARunForEveryClauseAndACanaryForMost) {
   }
   EXPECT_THAT(canaries, ::testing::Contains("V2")) << "V6 depends on it";
   EXPECT_THAT(workloads, ::testing::IsSupersetOf({"register", "watch"}));
-  EXPECT_THAT(suite->exclusions, ::testing::ElementsAre(::testing::StartsWith("workload lease:"),
+  EXPECT_THAT(suite->inventory.exclusions(), ::testing::ElementsAre(::testing::StartsWith("workload lease:"),
                                                         ::testing::StartsWith("workload log:"),
                                                         ::testing::StartsWith("workload queue:"),
                                                         ::testing::StartsWith("membership:")));

@@ -9,7 +9,8 @@
 #include "harness/suite/purpose.h"
 #include "harness/suite/records.h"
 #include "harness/suite/rounds.h"
-#include "results/report/certificate_lines.h"
+#include "results/report/inventory_lines.h"
+#include "results/report/markup.h"
 
 namespace assay {
 namespace {
@@ -28,25 +29,62 @@ std::string sequences_text(const TestSpec& spec, const Plan& plan) {
   return text;
 }
 
-std::string best_statuses_text(const CertifyRequest& request, const Suite& suite) {
-  const Conclusion best = best_conclusion(request, suite);
-  size_t width = 0;
-  for (const GuaranteeResult& row : best.guarantees)
-    width = std::max(width, report::row_label(row).size());
-  std::string text = "the best status that each guarantee can reach:\n";
-  for (const GuaranteeResult& row : best.guarantees) {
-    std::vector<std::string_view> faults;
-    faults.reserve(row.faults.size());
-    for (const RequiredFaultResult& required : row.faults)
-      faults.push_back(required_fault_name(required.fault));
+Result<std::string> runs_text(const Suite& suite) {
+  std::string text = "runs:\n";
+  for (const SuiteCell& cell : suite.cells) {
+    const auto plan = make_plan(cell.cell.spec);
+    if (!plan) return plan.error();
+    const CertificateCell run = blank_record(cell);
     text += fmt::format(
-        "  {:<11} {:<{}}  {}\n", report::status_word(row.status), report::row_label(row), width,
-        row.status == Status::kValid ? fmt::format("required faults: {}", fmt::join(faults, ", "))
-                                     : row.reason);
+        "  {:<32} {}, {} node{}, {}, faults {}{}\n", run.id, run.workload, run.nodes,
+        run.nodes == 1 ? "" : "s", format_duration(cell.cell.spec.time_limit), run.faults,
+        run.control_for
+            ? fmt::format(" ({} must violate {})", run.target, info_of(*run.control_for).id)
+            : "");
+    if (plan->pacing && !plan->pacing->partitions.empty())
+      text += fmt::format("      all {} partitions\n", plan->pacing->partitions.size());
+    text += sequences_text(cell.cell.spec, *plan);
   }
-  text += "best verdict: " + report::status_word(best.verdict);
-  const bool is_plain = best.verdict == Status::kValid && suite.untestable.reasons.empty();
-  return text + (is_plain ? "\n" : ": " + best.reason + "\n");
+  return text;
+}
+
+// Indented, and wrapped at spaces.
+std::string plan_section(const std::string& title, const std::vector<std::string>& lines) {
+  constexpr size_t kColumns = 116;
+  std::string text = lines.empty() ? "" : title + ":\n";
+  for (const std::string& line : lines) {
+    std::string rest = report::printable(line);
+    for (const char* indent = "  "; !rest.empty(); indent = "    ") {
+      const size_t end =
+          rest.size() <= kColumns ? rest.size() : std::min(rest.rfind(' ', kColumns), rest.size());
+      text += indent + rest.substr(0, end) + "\n";
+      rest.erase(0, end + 1);
+    }
+  }
+  return text;
+}
+
+std::string scope_text(const Conclusion& best, bool verbose) {
+  Inventory inventory = best.inventory;
+  const size_t situations = std::erase_if(inventory.items, [&](const InventoryItem& one) {
+    return !verbose && one.id.kind == ItemKind::kSituation && one.status == ItemStatus::kTested;
+  });
+  std::vector<std::string> tested = report::tested_lines(inventory);
+  if (situations > 0) tested.push_back(fmt::format("situations: up to {}", situations));
+  std::map<std::string, std::vector<std::string>> claims;  // by reason
+  for (const GuaranteeResult& row : best.guarantees)
+    if (row.status > Status::kNotClaimed)
+      claims[row.reason].push_back(row_id(row.guarantee, row.level));
+  std::vector<std::string> gaps = report::declared_gap_lines(inventory);
+  for (const auto& [reason, ids] : claims)
+    gaps.push_back(fmt::format("{}: {}", fmt::join(ids, ", "), reason));
+  std::string text =
+      plan_section("to be tested", tested) + plan_section("declared, but not to be tested", gaps);
+  if (best.verdict != Status::kValid)
+    text += plan_section("warning: this plan is VACUOUS at best", {best.reason});
+  text += plan_section("not declared", report::undeclared_lines(inventory));
+  return verbose ? text + plan_section("also not to be tested", report::other_gap_lines(inventory))
+                 : text;
 }
 
 std::string rough_duration(Nanos time) {
@@ -76,8 +114,10 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     names.reserve(required.size());
     for (const size_t index : required) names.push_back(suite.cells[index].cell.id);
     const Nanos least = side_by_side(suite, required, jobs);
-    text =
-        fmt::format("required, in {} or more: {}\n", rough_duration(least), fmt::join(names, ", "));
+    text = plan_section(
+        fmt::format("required, in {} or more; the other {} test cases run as far as time allows",
+                    rough_duration(least), all.size() - required.size()),
+        {fmt::to_string(fmt::join(names, ", "))});
     if (least > options.max_time)
       text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";
     if (total < budget)
@@ -87,8 +127,9 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
   } else if (text = overrun_warning(request, round); !text.empty()) {
     text += "\n";
   }
-  return text + fmt::format("expected duration: about {}, with {}{}\n", rough_duration(total),
-                            jobs.text(), more);
+  return text + fmt::format(
+                    "expected duration: about {} for {}, with {}{}\n", rough_duration(total),
+                    report::counted(std::ssize(all), "test case", "test cases"), jobs.text(), more);
 }
 
 }  // namespace
@@ -108,25 +149,13 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
     if (auto probed = probe_machines(request, console); !probed) return probed;
   const auto suite = make_suite(request, 0);
   if (!suite) return suite.error();
-  std::string text = "runs:\n";
-  for (const SuiteCell& cell : suite->cells) {
-    const auto plan = make_plan(cell.cell.spec);
-    if (!plan) return plan.error();
-    const CertificateCell run = blank_record(cell);
-    text += fmt::format(
-        "  {:<32} {}, {} node{}, {}, faults {}{}\n", run.id, run.workload, run.nodes,
-        run.nodes == 1 ? "" : "s", format_duration(cell.cell.spec.time_limit), run.faults,
-        run.control_for
-            ? fmt::format(" ({} must violate {})", run.target, info_of(*run.control_for).id)
-            : "");
-    if (plan->pacing && !plan->pacing->partitions.empty())
-      text += fmt::format("      all {} partitions\n", plan->pacing->partitions.size());
-    text += sequences_text(cell.cell.spec, *plan);
-  }
-  for (const std::string& line : suite->exclusions) text += "skipped: " + line + "\n";
-  for (const std::string& line : report::omission_lines(make_certificate(request, *suite, {})))
-    text += line + "\n";
-  console.say(text + best_statuses_text(request, *suite) + duration_text(request, *suite, options));
+  constexpr size_t kRunsShownMax = 6;
+  const bool shows_runs = console.verbose() || suite->cells.size() <= kRunsShownMax;
+  const auto runs = shows_runs ? runs_text(*suite) : std::string();
+  if (!runs) return runs.error();
+  console.say(scope_text(best_conclusion(request, *suite), console.verbose()) + *runs +
+              duration_text(request, *suite, options) +
+              (console.verbose() ? "" : "-v lists every test case and item\n"));
   return {};
 }
 

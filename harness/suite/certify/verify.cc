@@ -284,6 +284,10 @@ class Verification {
       compare(fmt::format("clause {}", info_of(row.guarantee).id), rows[i], derived_rows[i],
               {"id", "word", "level", "accepted", "cells", "operations", "faults_bit", "recoveries", "threats"});
     }
+    const std::vector<InventoryItem>& items = certificate_.inventory.items;
+    for (size_t i = 0; i < items.size(); ++i)
+      if (const ItemStatus status = again_.assessment.actual.inventory.items[i].status; status != items[i].status)
+        say(differs(items[i].id.text(), to_string(items[i].status), to_string(status)));
     compare("the certificate", document_, derived, {"word", "coverage", "spaces"});
   }
 

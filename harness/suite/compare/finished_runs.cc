@@ -20,7 +20,7 @@ Result<ComparedTarget> runs_of_certificate(const std::filesystem::path& folder) 
   const auto certificate = read_certificate(folder / "certificate.json");
   if (!certificate) return certificate.error();
   ComparedTarget target{.verdict = std::string(to_string(certificate->verdict())),
-                        .skipped = certificate->exclusions};
+                        .skipped = certificate->inventory.exclusions()};
   if (certificate->rules >= CertificateRules::kObligations)
     target.certified = certificate->assessment.actual.guarantees;
   target.store_version = certificate->store_version;

@@ -145,14 +145,14 @@ Result<void> assign_setting(const std::string& path, const std::string& value,
 }
 
 // A certificate's exclusions also name faults that no scenario asks for.
-bool concerns_scenarios(const std::string& exclusion, const Profile& profile) {
-  const std::string subject = exclusion.substr(0, exclusion.find(':'));
-  return subject.starts_with("workload ") ||
-         std::ranges::any_of(profile.cases, [&](const ProfileCase& scenario) {
-           const auto& faults = scenario.spec.nemesis;
-           return !faults || scenario.each_remaining_fault ||
-                  std::ranges::count(*faults, subject, &FaultSpec::kind) > 0;
-         });
+bool concerns_scenarios(const ItemId& id, const Profile& profile) {
+  if (id.kind != ItemKind::kFault && id.kind != ItemKind::kAction)
+    return id.kind == ItemKind::kWorkload;
+  return std::ranges::any_of(profile.cases, [&](const ProfileCase& scenario) {
+    const auto& faults = scenario.spec.nemesis;
+    return !faults || scenario.each_remaining_fault ||
+           std::ranges::count(*faults, id.name, &FaultSpec::kind) > 0;
+  });
 }
 
 // Without any of its faults, a scenario would run under a name that it does not deserve.
@@ -211,15 +211,15 @@ Result<ComparisonPlan> plan_comparison(const std::vector<Contender>& contenders)
       const Profile& profile = contender.request.profile;
       auto suite = make_suite(contender.request, round);
       if (!suite) return Error{contender.name + ": " + suite.error().message, suite.error().fault};
-      std::erase_if(suite->exclusions,
-                    [&](const std::string& line) { return !concerns_scenarios(line, profile); });
+      std::erase_if(suite->inventory.items,
+                    [&](const InventoryItem& one) { return !concerns_scenarios(one.id, profile); });
       std::erase_if(suite->cells,
                     [&](const SuiteCell& cell) { return lost_its_faults(cell, profile); });
       if (suite->cells.empty())
-        return input_error(
-            report::printable(fmt::format("{}: expected a scenario that it can run, found none: {}",
-                                          contender.name, fmt::join(suite->exclusions, "; "))));
-      plan.skipped[index] = suite->exclusions;
+        return input_error(report::printable(
+            fmt::format("{}: expected a scenario that it can run, found none: {}", contender.name,
+                        fmt::join(suite->inventory.exclusions(), "; "))));
+      plan.skipped[index] = suite->inventory.exclusions();
       for (SuiteCell& cell : suite->cells) {
         cell.cell.id = fmt::format("{}.{}.{}", contender.name, cell.name, round + 1);
         cell.cell.spec.require.clear();  // they apply to whole repetitions

@@ -1,13 +1,26 @@
 #include "harness/suite/released/planning.h"
 
+#include <algorithm>
+
 #include "checkers/history/formatting.h"
 #include "nemesis/selection.h"
+#include "workloads/registry.h"
 
 namespace assay {
 namespace {
 
+// d0f17604 and 23ccaf09
+class FourthReleasePlanning : public PlanningRules {
+ public:
+  bool knows(const Nemesis& nemesis) const override { return is_in_fourth_release(nemesis); }
+  bool could_run(const Plan& plan) const override {
+    return plan.workload != &churn_workload() || std::ranges::count(plan.load->ops(), f::cas) > 0;
+  }
+  bool has_inventory() const override { return false; }
+};
+
 // b1c5eba
-class SecondReleasePlanning : public PlanningRules {
+class SecondReleasePlanning : public FourthReleasePlanning {
  public:
   bool knows(const Nemesis& nemesis) const override { return is_in_second_release(nemesis); }
   bool wants_control(Guarantee guarantee, const Obligations& obligations) const override {
@@ -34,7 +47,6 @@ class FirstReleasePlanning final : public SecondReleasePlanning {
  public:
   explicit FirstReleasePlanning(int seeds) : seeds_(seeds) {}
 
-  bool has_sequences() const override { return false; }
   bool wants_control(Guarantee, const Obligations&) const override { return true; }
   std::string exemption(const Nemesis& nemesis, const Claims&, const TargetInfo& info,
                         const FaultSettings& settings) const override {
@@ -61,7 +73,10 @@ class FirstReleasePlanning final : public SecondReleasePlanning {
 std::unique_ptr<PlanningRules> planning_rules_of(const CertifyRequest& request) {
   if (request.profile.is_legacy())
     return std::make_unique<FirstReleasePlanning>(request.profile.legacy_seeds);
-  if (request.released_planning) return std::make_unique<SecondReleasePlanning>();
+  if (request.planning == Planning::kFourthRelease)
+    return std::make_unique<FourthReleasePlanning>();
+  if (request.planning == Planning::kSecondRelease)
+    return std::make_unique<SecondReleasePlanning>();
   return std::make_unique<PlanningRules>();
 }
 

@@ -20,7 +20,7 @@ Result<CertifyRequest> request_of(const Certificate& certificate, const std::str
                          .settings = certificate.settings,
                          .contract = certificate.contract,
                          .seed = certificate.seed,
-                         .released_planning = true};
+                         .planning = Planning::kSecondRelease};
   auto profile = legacy_profile(certificate.profile);
   if (!profile) return profile.error();
   request.profile = std::move(*profile);

@@ -14,6 +14,9 @@ hang         after its first restart it serves nothing for 12 s
 spin         the same, while 40 threads spin
 stall        after 150 requests it serves nothing for 8 s
 amnesia      a restart deletes all keys, whatever the files hold
+stop-wipes   SIGTERM deletes all keys
+backup-wipes so does a backup, which the file "backup" asks for
+loud-stop    correct, but logs a fatal line at SIGTERM and takes 3 s to exit
 once         the other flaws show only in a certificate's first run, as a rare bug would
 duplicate    a log stores its 20th record twice
 forget       a restart empties the logs"""
@@ -21,6 +24,7 @@ import hashlib
 import json
 import os
 import queue
+import signal
 import socket
 import sqlite3
 import sys
@@ -84,9 +88,24 @@ for follower in followers.items():
     background(replicate, *follower)
 
 
+def stop(*_: Any) -> None:
+    with lock:
+        if "stop-wipes" in flaws:
+            db.execute("DELETE FROM data")
+        if "loud-stop" in flaws and not restarts:
+            print("FATAL: terminating connections", flush=True)
+            time.sleep(3)
+        os._exit(0)
+
+
+signal.signal(signal.SIGTERM, stop)
+
+
 def execute(command: Any) -> Any:
     global requests, stuck_until
     key, requests = command["key"], requests + 1
+    if "backup-wipes" in flaws and os.path.exists(folder + "/backup"):
+        db.execute("DELETE FROM data")
     if requests == 1 and "spin" in flaws:
         for _ in range(40):
             background(spin)

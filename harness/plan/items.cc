@@ -1,0 +1,73 @@
+#include "harness/plan/items.h"
+
+#include <algorithm>
+
+#include "checkers/history/option_role.h"
+#include "checkers/history/spaces.h"
+
+namespace assay {
+namespace {
+
+void add_planned_places(const Plan& plan, const PlannedFault& fault, ItemSet& items) {
+  for (const NodeGroup& group : plan.layout.groups) {
+    if (!fault.nemesis->reach().covers(group)) continue;
+    // By itself, the pacer is content with one shard.
+    const bool is_aimed =
+        fault.shapes == std::vector{selector_of_leader(group, plan.target->claims())};
+    if (!is_aimed && (group.shard > 0 || !must_hit_leader(plan, *fault.nemesis))) continue;
+    items.insert(fault.nemesis->space() == kCrashPointSpace
+                     ? item::place_at_crash_points(group.name)
+                     : item::place_under(group.name, fault.nemesis->traits().effect));
+  }
+}
+
+}  // namespace
+
+ItemSet configured_items(const Plan& plan) {
+  ItemSet items{{ItemKind::kWorkload, plan.spec.workload}};
+  for (const OptionRole role : plan.spec.roles)
+    if (std::ranges::count(plan.unmapped_roles, role) == 0)
+      items.insert({ItemKind::kRole, std::string(info_of(role).name)});
+  const Claims claims = plan.target->claims();
+  Claims without_posix_names = claims;
+  without_posix_names.posix_names = false;
+  for (const PlannedFault& fault : plan.faults)
+    if (fault.nemesis->beyond(claims, fault.settings).empty() &&
+        !fault.nemesis->beyond(without_posix_names, fault.settings).empty())
+      items.insert(item::kPosixNames);
+  return items;
+}
+
+ItemSet planned_items(const Plan& plan) {
+  ItemSet items = configured_items(plan);
+  if (plan.stock_calls != StockCalls::kOnCompareAndSet)
+    for (const Symbol op : plan.load->ops())
+      items.insert({ItemKind::kOperation, std::string(op.text())});
+  for (const PlannedFault& fault : plan.faults) {
+    items.insert(item_of(*fault.nemesis, plan));
+    add_planned_places(plan, fault, items);
+  }
+  for (const NodeGroup& group : plan.layout.groups)
+    if (group.shard > 0) items.insert(item::named_shard(group.name));
+  // The final audit writes it.
+  if (plan.spec.vary_values && plan.workload->has_plain_registers() && !plan.faults.empty() &&
+      plan.target->claims().value_bytes_max > 0)
+    items.insert(item::kLargestValue);
+  if (!plan.pacing) return items;
+  for (const FaultSequence* sequence : plan.pacing->sequences)
+    items.insert({ItemKind::kSituation, std::string(sequence->name)});
+  if (!plan.pacing->partitions.empty()) items.insert(item::kSendOnly);
+  return items;
+}
+
+ItemId item_of(const Nemesis& nemesis, const Plan& plan) {
+  return item::fault(nemesis.kind(), nemesis.traits().effect,
+                     std::ranges::count(plan.own_faults, nemesis.kind(), &Nemesis::kind) > 0);
+}
+
+std::string selector_of_leader(const NodeGroup& group, const Claims& claims) {
+  if (group.type != GroupType::kData || group.size == 1) return group.name + ".one";
+  return group.name + (group.leads && claims.election_timeout_min > Nanos{} ? ".leader" : ".all");
+}
+
+}  // namespace assay

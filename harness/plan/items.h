@@ -1,0 +1,19 @@
+// The items of an inventory that a run is meant to test. checkers/cluster/exercised.h finds those
+// that it did.
+#pragma once
+
+#include "checkers/cluster/item_id.h"
+#include "harness/plan/plan.h"
+
+namespace assay {
+
+ItemSet planned_items(const Plan& plan);
+// Those of them that the run's settings decide.
+ItemSet configured_items(const Plan& plan);
+
+ItemId item_of(const Nemesis& nemesis, const Plan& plan);
+
+// The selector that is sure to hit a group's leader, such as "shard2.leader".
+std::string selector_of_leader(const NodeGroup& group, const Claims& claims);
+
+}  // namespace assay
