@@ -111,6 +111,30 @@ Design draw_design(uint64_t seed) {
   return design;
 }
 
+Design draw_design_with_items(uint64_t seed) {
+  Rng rng = Rng(seed).stream("items");
+  const auto item_flaw = static_cast<ItemFlaw>(rng.below(5));
+  const auto suits = [&](const Design& design) {
+    if (item_flaw == ItemFlaw::kNone) return true;
+    return design.data == Data::kKeys && !design.stale_reads &&
+           design.durability != Durability::kNone &&
+           (design.shards > 1 || item_flaw != ItemFlaw::kLastShardForgets);
+  };
+  Design design = draw_design(rng.next());
+  while (design.flaw || !suits(design)) design = draw_design(rng.next());
+  design.schedule = Schedule::kPaced;
+  design.item_flaw = item_flaw;
+  design.deletes =
+      design.data == Data::kKeys && (item_flaw == ItemFlaw::kIgnoresDeletes || rng.chance(1, 2));
+  if (item_flaw == ItemFlaw::kCutsLargeValues || rng.chance(1, 4))
+    design.value_bytes_max = rng.between(1'000, 200'000);
+  if (item_flaw != ItemFlaw::kNone && rng.chance(1, 4))
+    design.flaw = Flaw{FlawEffect::kExit, FlawScope::kOneNode,
+                       one_of(rng, {FlawTrigger::kAlways, FlawTrigger::kRestart}),
+                       static_cast<int>(rng.below(design.replicas())), rng.chance(1, 2)};
+  return design;
+}
+
 std::string to_string(const Design& design) {
   const Quirks& quirks = design.quirks;
   std::string text = fmt::format(
@@ -129,6 +153,8 @@ std::string to_string(const Design& design) {
               {"paced", "a flapping node", "long partitions", "only followers crash"}));
   if (design.routers > 0)
     text += fmt::format("; {} shards behind {} routers", design.shards, design.routers);
+  text += name_in(design.item_flaw, {"", "; ignores deletes", "; cuts large values",
+                                     "; the last shard forgets", "; SIGTERM makes it forget"});
   if (const auto& flaw = design.flaw)
     text += fmt::format(
         "; {} {} (n{}) {}{}",

@@ -41,6 +41,15 @@ struct Flaw {
   bool spares_mismatches = false;  // a compare-and-set that would not match is still answered
 };
 
+// A flaw that shows only if one required item of the inventory is tested, and then for certain.
+enum class ItemFlaw : uint8_t {
+  kNone,
+  kIgnoresDeletes,
+  kCutsLargeValues,
+  kLastShardForgets,  // once its leader has crashed
+  kSigtermForgets,    // once a leader has been shut down in order
+};
+
 struct Quirks {
   Nanos start_up;
   int catch_up_rate = 0;  // entries per second; 0: at once
@@ -74,6 +83,9 @@ struct Design {
   Schedule schedule = Schedule::kPaced;
   int shards = 1;
   int routers = 0;  // the last nodes; if there are any, only they serve clients
+  bool deletes = false;
+  int64_t value_bytes_max = 0;
+  ItemFlaw item_flaw = ItemFlaw::kNone;
 
   int replicas() const { return shape == Shape::kOneNode ? 1 : 3; }
   int nodes() const { return shards * replicas() + routers; }
@@ -82,6 +94,8 @@ struct Design {
 };
 
 Design draw_design(uint64_t seed);
+// A store with more declarations. Its `flaw`, if it has one, is a crash that is known.
+Design draw_design_with_items(uint64_t seed);
 std::string to_string(const Design& design);
 
 }  // namespace assay::oracle

@@ -18,6 +18,20 @@ void ModelCluster::boot(sim::Machine& machine) {
 
 void ModelCluster::crash(int node) {
   if (!is_router(node)) store_of(node).crash(replica(node));
+  if (shutting_down_.erase(node) == 0 && design_.item_flaw == ItemFlaw::kLastShardForgets &&
+      node / design_.replicas() == design_.shards - 1)
+    forget_if_leader(node);
+}
+
+void ModelCluster::shut_down(int node) {
+  shutting_down_.insert(node);
+  if (design_.item_flaw == ItemFlaw::kSigtermForgets && !is_router(node)) forget_if_leader(node);
+}
+
+// Where nobody can see who leads, it is a fixed node.
+void ModelCluster::forget_if_leader(int node) {
+  if (replica(node) == (design_.shows_leader() ? store_of(node).replication().leader() : 0))
+    forgetful_.insert(node / design_.replicas());
 }
 
 void ModelCluster::tick(int node) {
@@ -51,6 +65,12 @@ int ModelCluster::shard_of(const Op& op) const {
 }
 
 void ModelCluster::request(int node, const Op& op, const Reply& reply) {
+  if (design_.item_flaw == ItemFlaw::kIgnoresDeletes && op.f == f::delete_)
+    return request(node, {.f = f::read, .key = op.key}, [op, reply](Op done) {
+      done.f = op.f;
+      done.value = op.value;
+      reply(done);
+    });
   is_router(node) ? route(node, op, reply) : store_of(node).request(replica(node), op, reply);
 }
 
@@ -69,6 +89,9 @@ void ModelCluster::route(int router, const Op& op, const Reply& reply) {
 }
 
 Op ModelCluster::deliver(int node, const Op& request, Op answer) {
+  if (request.f == f::read && forgetful_.contains(shard_of(request))) answer.value = {};
+  if (design_.item_flaw == ItemFlaw::kCutsLargeValues && answer.value.is_string())
+    answer.value = answer.value.as_text().substr(0, design_.value_bytes_max - 10);
   if (design_.shards > 1)
     answer.extra = Value::object({{Symbol("shard"), fmt::format("data{}", shard_of(request) + 1)}});
   return shards_[shard_of(request)].deliver(replica(node), request, std::move(answer));

@@ -15,6 +15,7 @@ class ModelCluster {
   // As in FlawedStore and Replication, but by a node's index in the whole cluster.
   void boot(sim::Machine& machine);
   void crash(int node);
+  void shut_down(int node);  // before crash()
   void tick(int node);
   void receive(int node, std::string_view message);
   void request(int node, const Op& op, const Reply& reply);
@@ -27,6 +28,7 @@ class ModelCluster {
   bool is_router(int node) const { return node >= design_.shards * design_.replicas(); }
   FlawedStore& store_of(int node) { return shards_[node / design_.replicas()]; }
   int replica(int node) const { return node % design_.replicas(); }
+  void forget_if_leader(int node);
   int shard_of(const Op& op) const;
   void send(int from, int to, std::function<void()> deliver);
   void route(int router, const Op& op, const Reply& reply);
@@ -35,6 +37,8 @@ class ModelCluster {
   Loop& loop_;
   Rng rng_;
   std::deque<FlawedStore> shards_;
+  std::set<int> forgetful_;  // shards
+  std::set<int> shutting_down_;
   std::vector<sim::Machine*> machines_;
   std::map<std::pair<int, int>, Nanos> offered_;  // when a router last heard that a node can serve
   std::deque<std::function<void()>> messages_;    // of routers, as in Replication

@@ -17,6 +17,7 @@ class ModelProcess final : public sim::Process, raft::Daemon {
   ~ModelProcess() override { store_->crash(node_); }
 
   raft::Daemon& daemon() override { return *this; }
+  void on_sigterm() override { store_->shut_down(node_); }
 
  private:
   void handle(const HttpRequest&, Responder) override {}
@@ -71,6 +72,7 @@ class ModelTarget final : public Target, public Daemons, public sim::Program {
             .durable = design_.durability,
             .election_timeout_min =
                 design_.elects() && design_.status ? design_.quirks.election : Nanos{},
+            .value_bytes_max = design_.value_bytes_max,
             .failover = design_.shape != Shape::kPrimary,
             .quorum_writes = design_.elects(),
             .replica_reads = !leader_only || design_.status,
@@ -81,6 +83,7 @@ class ModelTarget final : public Target, public Daemons, public sim::Program {
     if (design_.data == Data::kLog) return {f::log_append, f::log_poll};
     if (design_.data == Data::kQueue) return {f::enqueue, f::dequeue, f::ack};
     if (design_.data == Data::kTransactions) return {f::read, f::write, f::cas, f::txn};
+    if (design_.deletes) return {f::read, f::write, f::cas, f::delete_};
     return {f::read, f::write, f::cas};
   }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }

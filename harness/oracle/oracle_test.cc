@@ -2,20 +2,32 @@
 // See docs/internals/oracle.md.
 #include <gtest/gtest.h>
 
-#include <cstdio>
 #include <cstdlib>
 #include <deque>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
 #include "harness/checking.h"
 #include "harness/oracle/model_target.h"
 #include "harness/run/live_run.h"
 #include "harness/suite/certify/certify.h"
+#include "harness/suite/records.h"
 #include "harness/suite/rounds.h"
+#include "harness/suite/testing_property.h"
 #include "results/temp_folder.h"
 
 namespace assay::oracle {
 namespace {
+
+constexpr const char* kNoFiles = "the model has no files";
+constexpr Nanos kRunTime = seconds(10);
+
+// What the user adds to the profile and the command line.
+struct Asked {
+  std::string members;
+  Nanos max_time = kNever;
+  KnownFailures known;
+};
 
 // Records and checks each run in this process, without reports.
 class InlineExecutor final : public Executor {
@@ -46,19 +58,21 @@ class InlineExecutor final : public Executor {
   std::optional<RunAttempt> wait() override {
     RunAttempt attempt = std::move(finished_.front());
     finished_.pop_front();
+    now_ += attempt.took = kRunTime;
     return attempt;
   }
   void cancel() override {}
   bool interrupted() const override { return false; }
-  Nanos now() const override { return {}; }
+  Nanos now() const override { return now_; }
 
  private:
   const std::string folder_;
   Console& console_;
   std::deque<RunAttempt> finished_;
+  Nanos now_;
 };
 
-std::string profile_for(const Design& design) {
+std::string profile_for(const Design& design, const Asked& asked) {
   std::vector<std::string> cases;
   if (design.schedule == Schedule::kFlappingNode)
     cases.emplace_back(R"({"name": "flapping", "workload": "register", "nemesis": "pause:n3",
@@ -74,24 +88,36 @@ std::string profile_for(const Design& design) {
   if (design.tokens) cases.emplace_back(R"({"name": "tokens", "workload": "counter"})");
   return fmt::format(
       R"({{"defaults": {{"nodes": {0}, "rate": 80, "time_limit": "10s",
-           "nemesis": "partition,pause,kill{1},power-loss{1}"}}, "cases": [{2}]}})",
+           "nemesis": "partition,pause,kill{1},power-loss{1}"}}, "cases": [{2}]{3}}})",
       design.nodes(), design.schedule == Schedule::kFollowerCrashes ? ":followers" : "",
-      fmt::join(cases, ","));
+      fmt::join(cases, ","), asked.members);
 }
 
-Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& truth) {
+Result<Certificate> certify_model(const Design& design, uint64_t seed, Truth& truth,
+                                  const Asked& asked = {}) {
   use_model(design, truth);
-  const auto profile = parse_profile(profile_for(design), "oracle.json");
+  const auto profile = parse_profile(profile_for(design, asked), "oracle.json");
   if (!profile) return profile.error();
   const CertifyRequest request{
-      .target = kModelTarget, .profile = *profile, .backend = BackendKind::kSim, .seed = seed};
+      .target = kModelTarget,
+      .profile = *profile,
+      .backend = BackendKind::kSim,
+      .seed = seed,
+      .unavailable_faults = {{"disk-error", kNoFiles}, {"disk-delay", kNoFiles}}};
   const TempFolder folder;
   const char* kept = std::getenv("ASSAY_ORACLE_OUT");
   Console console({.verbosity = kept != nullptr ? 1 : -1});
   InlineExecutor executor(kept != nullptr ? kept : folder.path(), console);
-  auto rounds = run_rounds(request, {.folder = folder.path(), .jobs = 1}, executor, console);
+  auto rounds = run_rounds(request,
+                           {.folder = folder.path(),
+                            .jobs = 1,
+                            .known_failures = asked.known,
+                            .max_time = asked.max_time},
+                           executor, console);
   if (!rounds) return rounds.error();
-  return make_certificate(request, rounds->first_round, std::move(rounds->records));
+  add_missing_records(rounds->first_round, rounds->records, rounds->budget.left_out);
+  return make_certificate(request, rounds->first_round, std::move(rounds->records), asked.known,
+                          rounds->budget);
 }
 
 bool passes_knowing_all_but(const std::string& fingerprint, Certificate certificate) {
@@ -103,23 +129,8 @@ bool passes_knowing_all_but(const std::string& fingerprint, Certificate certific
   return certificate.assessment.apart_from_known.verdict == Status::kValid;
 }
 
-struct Property {
-  const char* name;
-  int applied = 0;
-  int failed = 0;
-
-  void expect(bool holds, const std::string& context) {
-    ++applied;
-    failed += !holds;
-    if (!holds) ADD_FAILURE() << name << ": " << context;
-  }
-};
-
 TEST(VerdictOracle, CertificatesAgreeWithTheModel) {
-  uint64_t first = 1, last = 200;
-  if (const char* seeds = std::getenv("ASSAY_ORACLE_SEEDS")) {
-    ASSERT_EQ(std::sscanf(seeds, "%lu..%lu", &first, &last), 2) << "expected FIRST..LAST";
-  }
+  const auto [first, last] = seeds_to_run(200);
   Property correct{"a correct store is valid"}, shown{"a flaw that showed is not valid"},
       unreached{"a flaw that no fault reached is not valid"},
       unlisted{"known failures hide no symptom that they do not list"};
@@ -148,10 +159,44 @@ TEST(VerdictOracle, CertificatesAgreeWithTheModel) {
       unreached.expect(!passes, context);
     }
   }
-  for (const Property& property : {correct, shown, unreached, unlisted}) {
-    fmt::print("{}: failed in {} of {}\n", property.name, property.failed, property.applied);
-    EXPECT_TRUE(property.applied > 0 || last - first < 100) << property.name << ": never applied";
+  for (const Property& property : {correct, shown, unreached, unlisted})
+    property.report(last - first);
+}
+
+// Generated test cases start from the same members as in the quick profile.
+Asked draw_request(uint64_t seed) {
+  const auto quick = std::ranges::find_if(
+      profile_files(), [](const auto& file) { return file.first == "quick.json"; });
+  Asked asked{R"(, "cover": )" + (*parse_json(quick->second, "quick"))["cover"].to_json()};
+  Rng rng = Rng(seed).stream("request");
+  if (rng.chance(7, 8))
+    asked.members += fmt::format(R"(, "target_time": "{}s")", rng.between(1, 40));
+  if (rng.chance(1, 4)) asked.max_time = seconds(rng.between(10, 70));
+  if (rng.chance(3, 4)) asked.known.entries = {{"crash: code 2", "ticket"}};
+  return asked;
+}
+
+TEST(VerdictOracle, AFlawOfOneRequiredItemNeverPasses) {
+  const auto [first, last] = seeds_to_run(100);
+  Property flawed{"a flaw that needs one required item never passes"},
+      correct{"generated cases pass a correct store, unless --max-time ends them"};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    const Design design = draw_design_with_items(seed);
+    const Asked asked = draw_request(seed);
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    std::string context = fmt::format("seed {} ({})", seed, to_string(design));
+    ASSERT_TRUE(certificate.ok()) << context << ": " << certificate.error().message;
+    const Conclusion& rest = certificate->assessment.apart_from_known;
+    context += fmt::format(" is {}: {}", to_string(rest.verdict), rest.reason);
+    if (design.item_flaw != ItemFlaw::kNone) {
+      flawed.expect(rest.verdict != Status::kValid, context);
+    } else {
+      correct.expect(rest.verdict <= (asked.max_time == kNever ? Status::kValid : Status::kUnknown),
+                     context);
+    }
   }
+  for (const Property& property : {flawed, correct}) property.report(last - first);
 }
 
 }  // namespace
