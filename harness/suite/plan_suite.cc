@@ -90,6 +90,7 @@ class SuitePlanner {
         return names_fault(other.spec, fault);
       };
       if (std::any_of(profile_.cases.begin(), profile_.cases.end(), names_it)) continue;
+      if (profile_.without_generated.contains(kGeneratedPrefix + fault)) continue;
       auto faults = faults_in(entry.spec);
       faults.insert(faults.begin(), FaultSpec{fault});
       cases.push_back(entry);
@@ -139,6 +140,11 @@ class SuitePlanner {
       }
     for (const Fit& one : fits) std::ranges::copy(one.dropped, std::back_inserter(dropped_));
     std::erase_if(fits, [](const Fit& one) { return !one.cell; });
+    const auto is_unwanted = [this](const Fit& one) {
+      return profile_.without_generated.contains(one.cell->name);
+    };
+    std::ranges::copy_if(fits, std::back_inserter(removed_), is_unwanted);
+    std::erase_if(fits, is_unwanted);
     std::vector<FittedCase> fitted(fits.size());
     std::ranges::transform(fits, fitted.begin(), &Fit::fitted);
     const std::vector<std::string> reasons = redundancies(fitted);
@@ -157,13 +163,11 @@ class SuitePlanner {
   // A mistake in a removed case is no longer one.
   void exclude_items_of_removed_cases() {
     const ItemSet planned = planned_items(suite_);
-    for (const ProfileCase& entry : expanded(profile_.removed_cases)) {
-      std::vector<Fit> fits;
-      if (!fit_with_each_workload(entry, 0, fits)) continue;
-      for (const Fit& one : fits)
-        for (const ItemId& id : one.cell ? one.cell->items : ItemSet{})
-          if (!planned.contains(id)) exclude(id, "the profile is without " + entry.name);
-    }
+    for (const ProfileCase& entry : expanded(profile_.removed_cases))
+      (void)fit_with_each_workload(entry, 0, removed_);
+    for (const Fit& one : removed_)
+      for (const ItemId& id : one.cell ? one.cell->items : ItemSet{})
+        if (!planned.contains(id)) exclude(id, "the profile is without " + one.cell->name);
   }
 
   void exclude(const ItemId& id, const std::string& why) {
@@ -189,6 +193,8 @@ class SuitePlanner {
     ProfileCase entry = *profile_.cover;
     entry.name = kGeneratedPrefix + recipe.name;
     if (!recipe.workload.empty()) entry.spec.workload = recipe.workload;
+    if (entry.fallback.empty() || !fitter_.plan_workload(entry.fallback))
+      entry.fallback = fitter_.basic_workload_name();
     entry.spec.nemesis = recipe.faults;
     std::erase_if(*entry.spec.nemesis, [this](const FaultSpec& fault) {
       const InventoryItem* one = suite_.inventory.find({ItemKind::kFault, fault.kind});
@@ -320,6 +326,7 @@ class SuitePlanner {
   const CaseFitter& fitter_;
   ItemSet covered_;                     // needs no generated case
   std::vector<InventoryItem> dropped_;  // by the named cases
+  std::vector<Fit> removed_;            // by the user
   Suite suite_;
 };
 

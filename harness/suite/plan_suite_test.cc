@@ -345,8 +345,8 @@ TEST_F(PlanSuiteTest, QuickRequiresEachActionAndTheSequencesOfPlainReads) {
 TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {
   const Suite suite =
       plan_store(rich_store_ + R"(, "groups": {"s": {"nodes": 3, "shards": 2, "clients": true}})");
-  EXPECT_THAT(required_names(suite), testing::IsSupersetOf({"cover.group-s1", "cover.group-s2"}));
-  const SuiteCell& cell = *std::ranges::find(suite.cells, "cover.group-s2", &SuiteCell::name);
+  EXPECT_THAT(required_names(suite), testing::IsSupersetOf({"cover.group.s1", "cover.group.s2"}));
+  const SuiteCell& cell = *std::ranges::find(suite.cells, "cover.group.s2", &SuiteCell::name);
   CertificateCell record = best_record(cell);
   ASSERT_EQ(record.evidence.exercised.erase(item::place_at_crash_points("s2")), 1U);
   RecordSet records;
@@ -357,7 +357,8 @@ TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {
 }
 
 TEST_F(PlanSuiteTest, WhatAProfileIsWithoutIsNamedAndDoesNotComeBack) {
-  std::ofstream(folder_ / "base.json") << R"({"extends": "quick", "without": ["membership"]})";
+  std::ofstream(folder_ / "base.json")
+      << R"({"extends": "release", "without": ["membership", "replaced-members", "fault.membership"]})";
   const Suite suite = plan_store(rich_store_ + membership_,
                                  fmt::format(R"({{"extends": "{}", "without": ["cover.backup"]}})",
                                              std::string(folder_ / "base.json")));
@@ -370,6 +371,13 @@ TEST_F(PlanSuiteTest, WhatAProfileIsWithoutIsNamedAndDoesNotComeBack) {
   EXPECT_EQ(plan_store(rich_store_ + membership_, std::string(request_.profile.text)).cells.size(),
             suite.cells.size())
       << "from a certificate's copy";
+}
+
+TEST_F(PlanSuiteTest, AWorkloadThatCannotRunCostsNoGeneratedCase) {
+  EXPECT_THAT(required_names(plan_store(
+                  rich_store_,
+                  R"({"extends": "quick", "cover": {"workload": "watch", "fallback": "lease"}})")),
+              testing::Contains("cover.backup"));
 }
 
 TEST_F(PlanSuiteTest, ACaseCanNameAnOwnWorkloadButNoUnknownOne) {

@@ -161,7 +161,8 @@ class ProfileReader {
     for (const auto* list : {&base->cases, &base->negative_controls})
       for (const ProfileCase& entry : *list) inherited.insert(entry.name);
     for (const std::string& left_out : texts_in(json["without"]))
-      if (!inherited.contains(left_out) && !is_generated_case(left_out))
+      if (!inherited.contains(left_out.substr(0, left_out.find('.'))) &&
+          !left_out.starts_with(kGeneratedPrefix))
         return error_at({}, "without",
                         fmt::format("without: expected a case of {}, found {:?}", name, left_out));
     const auto base_json = parse_config(base->text, name);
@@ -181,6 +182,8 @@ class ProfileReader {
       if (is_generated_case(name)) profile_.without_generated.insert(name);
     const Value& cover = json["cover"];
     if (cover.is_null()) return {};
+    if (!cover["nemesis"].is_null())
+      return expected(cover, {"cover"}, "nemesis", "no faults, because each item has its own");
     profile_.cover = ProfileCase{.spec = profile_.defaults,
                                  .fallback = std::string(cover.text_or("fallback", ""))};
     return read_members(cover, {"cover"}, {"fallback"}, profile_.cover->spec);

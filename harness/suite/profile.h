@@ -26,7 +26,8 @@ struct ProfileCase {
 };
 
 inline constexpr const char* kGeneratedPrefix = "cover.";  // of the names of generated test cases
-inline bool is_generated_case(std::string_view name) { return name.starts_with(kGeneratedPrefix); }
+// Or made from another, as "workload.bank" is. A profile's own names have no dot.
+inline bool is_generated_case(std::string_view name) { return name.find('.') != name.npos; }
 
 struct Profile {
   std::string name;  // of a built-in profile, or the name of the file

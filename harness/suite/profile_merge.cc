@@ -48,7 +48,8 @@ void note_removals(const Value& base, const Value& extension, Value::Object& mem
     for (const Value& inherited : items_in(base["cases"]))
       if (inherited["name"] == name) removed.push_back(inherited);
   }
-  if (!removed.empty()) members.emplace_back(Symbol("removed"), Value::array(std::move(removed)));
+  if (!removed.empty() && (base["cover"].is_object() || extension["cover"].is_object()))
+    members.emplace_back(Symbol("removed"), Value::array(std::move(removed)));
   if (!generated.empty())
     members.emplace_back(Symbol("without"), Value::array(std::move(generated)));
 }
@@ -67,8 +68,7 @@ Value merge_profiles(const Value& base, const Value& extension, Author author) {
     return member.first.text() == "extends" || member.first.text() == "without" ||
            member.first.text() == "removed";
   });
-  if (author == Author::kUser && (base["cover"].is_object() || extension["cover"].is_object()))
-    note_removals(base, extension, members);
+  if (author == Author::kUser) note_removals(base, extension, members);
   for (auto& [name, value] : members)
     if (name.text() == "cases" || name.text() == "negative_controls")
       value = merged_cases(base, extension, name.text());

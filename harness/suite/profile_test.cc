@@ -31,6 +31,7 @@ TEST(Profile, MistakesAreReportedWithTheirLine) {
       {R"({"name": "b", "colour": 1}])", "colour"},
       {R"({"name": "b", "seed": 1}])", "which the suite sets"},
       {R"({"name": "b", "fallback": ""}])", "fallback"},
+      {R"({"name": "b"}], "cover": {"nemesis": "kill"})", "expected no faults"},
       {R"({"name": "b"}], "time_budget": "soon")", "soon"},
       {R"({"name": "b"}], "jobs_per_core": 0)", "above 0"},
       {R"({"name": "b"}], "negative_controls": [{"name": "c", "target": "raft", "clause": "H9"}])",

@@ -120,7 +120,7 @@ class InventoryTaker {
   }
 
   Recipe recipe_for(const std::string& workload) const {
-    return {"workload-" + workload, required_specs(), workload};
+    return {"workload." + workload, required_specs(), workload};
   }
 
   std::optional<Recipe> recipe_for(const Obligation& obligation) const {
@@ -174,8 +174,9 @@ class InventoryTaker {
     invited_by(FaultEffect::kRestart, keeps_data, "");
     invited_by(FaultEffect::kClock, claims_.clock != ClockSkew::kNone, "claims.clock");
     invited_by(FaultEffect::kCorruption, !claims_.damage.empty(), "claims.damage");
-    invited_by(FaultEffect::kMembership, target_.membership() != nullptr,
-               plan_.layout.groups.empty() ? "membership commands" : "");
+    invited_by(
+        FaultEffect::kMembership, target_.membership() != nullptr,
+        plan_.layout.groups.empty() && plan_.layout.nodes.size() >= 3 ? "membership commands" : "");
     invited_by(FaultEffect::kUpgrade, fitter_.has_settings_for(fault),
                plan_.layout.groups.empty() ? "--set upgrade.OPTION=VALUE" : "");
     if (one.needs.empty() && !fault.beyond(claims_, {}).empty())
@@ -228,7 +229,7 @@ class InventoryTaker {
         faults[item::place_under(group.name, effect)] = &standard_nemesis(effect);
     if (group.shard > 0 && item_for(crash_points()).declared)
       faults[item::place_at_crash_points(group.name)] = &crash_points();
-    Recipe recipe{.name = "group-" + group.name};
+    Recipe recipe{.name = "group." + group.name};
     for (const auto& [id, fault] : faults)
       recipe.faults.push_back({std::string(fault->kind()), {selector_of_leader(group, claims_)}});
     for (const auto& [id, fault] : faults) add({id, true}, item_for(*fault).reason, recipe);

@@ -128,7 +128,7 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     text += "\n";
   }
   return text + fmt::format(
-                    "expected duration: about {} for {}, with {}{}\n", rough_duration(total),
+                    "expected duration: about {}, for up to {}, with {}{}\n", rough_duration(total),
                     report::counted(std::ssize(all), "test case", "test cases"), jobs.text(), more);
 }
 
