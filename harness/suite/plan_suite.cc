@@ -177,14 +177,13 @@ class SuitePlanner {
     one->reason = why;
   }
 
-  // No generated case brings back a fault or a workload that the user has removed.
+  // No generated case brings back a workload that the user has removed.
   std::string why_removed(const SuiteCell& cell) {
     if (profile_.without_generated.contains(cell.name))
       return "the profile is without " + cell.name;
     for (const ItemId& id : cell.items)
       if (const InventoryItem* one = suite_.inventory.find(id);
-          one != nullptr && one->status == ItemStatus::kExcluded &&
-          (id.kind == ItemKind::kAction || id.kind == ItemKind::kWorkload))
+          one != nullptr && one->status == ItemStatus::kExcluded && id.kind == ItemKind::kWorkload)
         return one->reason;
     return "";
   }
@@ -198,6 +197,7 @@ class SuitePlanner {
     entry.spec.nemesis = recipe.faults;
     std::erase_if(*entry.spec.nemesis, [this](const FaultSpec& fault) {
       const InventoryItem* one = suite_.inventory.find({ItemKind::kFault, fault.kind});
+      if (one == nullptr) one = suite_.inventory.find({ItemKind::kAction, fault.kind});
       return one != nullptr && one->is_ruled_out();
     });
     entry.spec.min_faults =

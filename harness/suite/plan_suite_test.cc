@@ -88,6 +88,7 @@ TEST_F(PlanSuiteTest, ClaimsDoNotRuleOutACustomFaultWithABuiltInName) {
   const auto suite = plan(R"({"name": "a", "nemesis": "disk-delay,corruption"})");
   ASSERT_TRUE(suite.ok()) << suite.error().message;
   EXPECT_EQ(blank_record(suite->cells.at(0)).faults, "disk-delay,corruption");
+  EXPECT_NE(Inventory(suite->inventory).find({ItemKind::kFault, "corruption (built in)"}), nullptr);
 }
 
 TEST_F(PlanSuiteTest, CorruptionNeedsTheNamesOfTheLogFiles) {

@@ -237,9 +237,9 @@ class ProfileReader {
       const std::string name(object.text_or(member, ""));
       if (object[member].is_null() || find_workload(name) != nullptr || path.front() == "removed")
         continue;
-      Error unknown =
-          expected(object, path, member,
-                   R"(a name from `assay list workloads` or from the target's "workloads")");
+      Error unknown = expected(
+          object, path, member,
+          R"(a built-in workload, or a stock or own one that the target lists in "workloads")");
       if (name.empty() || own.contains("clause")) return unknown;
       profile_.own_workloads.emplace(name, std::move(unknown));
     }

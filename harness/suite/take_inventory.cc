@@ -61,7 +61,9 @@ class InventoryTaker {
     bool writes_largest_value;  // with --vary-values
   };
 
-  void add(InventoryItem one, const std::string& obstacle, std::optional<Recipe> recipe = {}) {
+  void add(InventoryItem one, std::string obstacle, std::optional<Recipe> recipe = {}) {
+    if (obstacle.empty() && recipe && loads_.empty())
+      obstacle = R"(no workload can run; list one in "workloads")";
     if (!obstacle.empty()) one.status = ItemStatus::kImpossible;
     if (obstacle.empty()) one.needs.clear();
     one.reason = obstacle;
@@ -187,6 +189,11 @@ class InventoryTaker {
 
   void add_faults() {
     for (const Nemesis* fault : fitter_.faults()) {
+      if (const Nemesis* built_in = find_nemesis(fault->kind());
+          built_in != nullptr && built_in != fault)
+        add({{ItemKind::kFault, fmt::format("{} (built in)", fault->kind())},
+             describe_fault(*built_in).declared},
+            "a custom fault has taken its name");
       const InventoryItem one = describe_fault(*fault);
       add(one, fitter_.obstacle_to(*fault),
           one.declared ? std::optional(Recipe{one.id.name, {spec_of(*fault)}}) : std::nullopt);
@@ -254,7 +261,12 @@ class InventoryTaker {
     std::stable_partition(faults.begin(), faults.end(), [this](const Nemesis* fault) {
       return !item_for(*fault).is_ruled_out();
     });
+    // It keeps all the custom faults that it can draw from.
+    const bool draws_custom = std::ranges::count(sequence.needs, SequenceNeeds::kCustomFault) > 0;
     for (size_t i = faults.size(); i-- > 0 && faults.size() > 1;) {
+      if (draws_custom && find_nemesis(faults[i]->kind()) == nullptr &&
+          !item_for(*faults[i]).is_ruled_out())
+        continue;
       std::vector<const Nemesis*> fewer = faults;
       fewer.erase(fewer.begin() + i);
       if (suffice(fewer)) faults = std::move(fewer);

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "checkers/history/json_text.h"
+#include "checkers/history/rng.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/priorities.h"
 #include "harness/suite/testing_property.h"

@@ -199,11 +199,12 @@ std::optional<Obligation> tested_by_workloads(Guarantee guarantee, const Claims&
                         claims.isolation.empty();
   const bool of_writes =
       guarantee == Guarantee::kCommitBeforeAck && claims.durable != Durability::kNone;
-  if (!(of_reads || of_writes) || claims.converges || has_queue(claims)) return std::nullopt;
+  if (!(of_reads || of_writes) || claims.converges) return std::nullopt;
   Obligation obligation = demands_of(guarantee, claims);
   obligation.checks.clear();
   for (const std::string& name : texts_in(header[kAuditingWorkloads]))
     obligation.checks.insert(workload_check(name));
+  if (obligation.checks.empty() && has_queue(claims)) return std::nullopt;  // its own row says all
   if (obligation.checks.empty())
     obligation.untestable =
         "Assay can check it only with read and write, a log, real-time transactions, or the stock "

@@ -184,7 +184,6 @@ std::string certificate_markdown(const Certificate& certificate) {
     for (const std::string& line : lines) text += "- " + safe(line) + "\n";
   };
   list("Tested", report::tested_lines(assessment.actual.inventory));
-  list("Not declared, and not tested", report::other_gap_lines(assessment.actual.inventory));
   list("Over the nights", report::night_lines(certificate));
   list("Evidence", report::evidence_lines(certificate));
   text +=
@@ -200,6 +199,7 @@ std::string certificate_markdown(const Certificate& certificate) {
                         space.uncovered.empty() ? "" : " Not covered:\n");
     for (const std::string& item : space.uncovered) text += "- " + safe(item) + "\n";
   }
+  list("Not declared, and not tested", report::other_gap_lines(assessment.actual.inventory));
   list("Resources that kept growing", report::growth_lines(certificate));
   return text + "\n" + confidence_bound(certificate) + "\n";
 }

@@ -115,8 +115,9 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     for (const size_t index : required) names.push_back(suite.cells[index].cell.id);
     const Nanos least = side_by_side(suite, required, jobs);
     text = plan_section(
-        fmt::format("required, in {} or more; the other {} test cases run as far as time allows",
-                    rough_duration(least), all.size() - required.size()),
+        fmt::format(
+            "required, in {} or more; the other {} test cases and their items only as time allows",
+            rough_duration(least), all.size() - required.size()),
         {fmt::to_string(fmt::join(names, ", "))});
     if (least > options.max_time)
       text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";
