@@ -107,7 +107,7 @@ TEST_F(RoundPlanTest, RunsTheRequiredCasesFirstAndNamesWhatDidNotFit) {
   const Certificate stored = *certificate_from_value(certificate_to_value(made), "");
   for (const std::string& page :
        {certificate_summary(stored, ""), certificate_html(stored), certificate_markdown(stored)})
-    EXPECT_THAT(page, ::testing::ContainsRegex("[Ll]eft out to fit into .*p20, k2"));
+    EXPECT_THAT(page, ::testing::ContainsRegex("left out to fit into .*p20, k2"));
   EXPECT_THAT(certificate_junit(made), HasSubstr("test case k2"));
 
   executor_ = {};

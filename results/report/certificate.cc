@@ -149,7 +149,7 @@ std::string spaces_html(const Certificate& certificate) {
 
 std::string scope_html(const Certificate& certificate) {
   std::string html;
-  for (const std::string& line : scope_lines(certificate)) html += element("p", "tested", text_html(capitalised(line)));
+  for (const std::string& line : scope_lines(certificate)) html += element("p", "tested", text_html(line));
   return html;
 }
 
