@@ -163,8 +163,7 @@ TEST_F(Assessed, AKnownFailureDoesNotExcuseAFaultThatNeverTookEffect) {
       R"({"name": "dud", "workload": "watch", "nemesis": "messages:all", "time_limit": "12s", "set": {"messages.type": "snapshot-chunk"}})",
       "--set sim.bug=watch-progress-ahead --known-failures known.json");
   EXPECT_EQ(ended.code, 4);
-  EXPECT_THAT(ended.err,
-              HasSubstr("Apart from the known failures, VACUOUS: insufficient coverage in dud"));
+  EXPECT_THAT(ended.err, HasSubstr("VACUOUS: in simulation, insufficient coverage in dud"));
 }
 
 TEST_F(Assessed, ARunWithoutFaultsCallsNoGuaranteeValid) {
