@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "nemesis/partition.h"
+#include "nemesis/faults/partition.h"
 #include "nemesis/testing_cluster.h"
 
 namespace assay {

@@ -1,6 +1,6 @@
 #include "nemesis/networks.h"
 
-#include "nemesis/ext4.h"
+#include "nemesis/faults/ext4.h"
 #include "nemesis/registry.h"
 
 namespace assay {

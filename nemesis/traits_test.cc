@@ -4,7 +4,7 @@
 
 #include "checkers/history/history.h"
 #include "nemesis/fault_site.h"
-#include "nemesis/own.h"
+#include "nemesis/faults/own.h"
 #include "nemesis/registry.h"
 #include "nemesis/selection.h"
 

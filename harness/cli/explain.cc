@@ -13,7 +13,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
-#include "nemesis/sequences.h"
+#include "nemesis/schedule/sequences.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
 #include "results/report/markup.h"

@@ -6,7 +6,7 @@
 
 #include "checkers/checker.h"
 #include "nemesis/nemesis.h"
-#include "nemesis/sequences.h"
+#include "nemesis/schedule/sequences.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
 

@@ -12,7 +12,7 @@
 #include "harness/cli/verbs.h"
 #include "harness/suite/experiment/experiment.h"
 #include "nemesis/nemesis.h"
-#include "nemesis/sequences.h"
+#include "nemesis/schedule/sequences.h"
 #include "results/store.h"
 #include "results/assessment/obligations.h"
 #include "targets/api/target.h"

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "nemesis/partition_deck.h"
-#include "nemesis/sequences.h"
+#include "nemesis/schedule/partition_deck.h"
+#include "nemesis/schedule/sequences.h"
 
 namespace assay {
 

@@ -74,7 +74,7 @@ struct TestSpec {
   int64_t value_bytes = 0;   // every value is padded to about this size; 0: none is
   std::vector<OptionRole> roles;  // the target maps them to its options (roles.h)
   bool all_partitions = false;    // the load lasts until the deck of partitions has been dealt
-  // Fault sequences by name (nemesis/sequences.h). Unset: all that the faults allow.
+  // Fault sequences by name (nemesis/schedule/sequences.h). Unset: all that the faults allow.
   std::optional<std::vector<std::string>> sequences;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
   int max_faults = 0;  // of a paced run, counted like min_faults; 0: unlimited

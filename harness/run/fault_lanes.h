@@ -9,7 +9,7 @@
 #include "harness/console.h"
 #include "harness/plan/plan.h"
 #include "harness/run/observer.h"
-#include "nemesis/script.h"
+#include "nemesis/schedule/script.h"
 
 namespace assay {
 

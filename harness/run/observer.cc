@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
-#include "nemesis/episode.h"
+#include "nemesis/schedule/episode.h"
 
 namespace assay {
 

@@ -12,7 +12,7 @@
 #include "harness/run/observer.h"
 #include "harness/run/recovery_wait.h"
 #include "harness/run/write_probes.h"
-#include "nemesis/paced_schedule.h"
+#include "nemesis/schedule/paced_schedule.h"
 #include "nemesis/selection.h"
 #include "workloads/churn.h"
 #include "workloads/gen/combinators.h"

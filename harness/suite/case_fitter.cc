@@ -10,7 +10,7 @@
 #include "harness/plan/workload_choice.h"
 #include "harness/suite/purpose.h"
 #include "harness/suite/released/planning.h"
-#include "nemesis/ext4.h"
+#include "nemesis/faults/ext4.h"
 #include "nemesis/selection.h"
 
 namespace assay {

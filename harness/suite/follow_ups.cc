@@ -6,7 +6,7 @@
 #include "harness/plan/items.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/purpose.h"
-#include "nemesis/ext4.h"
+#include "nemesis/faults/ext4.h"
 #include "nemesis/selection.h"
 
 namespace assay {

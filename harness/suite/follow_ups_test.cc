@@ -8,7 +8,7 @@
 #include "harness/suite/records.h"
 #include "harness/suite/rounds.h"
 #include "harness/suite/testing_executor.h"
-#include "nemesis/ext4.h"
+#include "nemesis/faults/ext4.h"
 #include "results/assessment/testing_evidence.h"
 #include "results/temp_folder.h"
 

@@ -4,7 +4,7 @@
 
 #include "checkers/history/vocabulary.h"
 #include "nemesis/nemesis.h"
-#include "nemesis/sequences.h"
+#include "nemesis/schedule/sequences.h"
 #include "results/anomaly_time.h"
 
 namespace assay {

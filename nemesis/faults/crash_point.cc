@@ -1,0 +1,222 @@
+// Crashes a node just before or just after one of the calls that change its files, and again at
+// others while it recovers. The agent names the points, and the deck chooses among them.
+#include <numeric>
+
+#include "checkers/history/spaces.h"
+#include "checkers/history/vocabulary.h"
+#include "nemesis/faults/crash_point_deck.h"
+#include "nemesis/faults/node_fault.h"
+#include "nemesis/registry.h"
+
+namespace assay {
+namespace {
+
+std::string plan_json(const CrashPointDeck::Plan& plan) {
+  Value::Object delays;
+  for (const auto& [point, delay] : plan.delays)
+    delays.emplace_back(Symbol(point), Value(delay == kNever ? -1 : to_ms(delay)));
+  return Value::object({{Symbol("delays"), Value::object(std::move(delays))},
+                        {Symbol("unlisted"), Value(plan.unlisted)}})
+      .to_json();
+}
+
+// The crashes of one run. Its callbacks keep it alive.
+class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
+ public:
+  PointCrashes(Cluster& cluster, std::string_view kind, FaultSettings settings,
+               const std::vector<std::string>& covered)
+      : cluster_(cluster),
+        kind_(kind),
+        settings_(std::move(settings)),
+        only_(settings_.at("at")),
+        deck_(only_, {covered.begin(), covered.end()}) {}
+
+  void look_at_all(const std::function<void()>& done) {
+    std::vector<int> nodes(cluster_.nodes().size());
+    std::iota(nodes.begin(), nodes.end(), 0);
+    const auto look = [self = shared_from_this()](int node, const Callback<Effect>& looked) {
+      self->cluster_.look_at_fault(self->kind_, node, self->noting(node, looked));
+    };
+    on_each(nodes, look, Bite::kAnywhere, [done](const Result<Effect>&) { done(); });
+  }
+
+  void strike(int node, const Callback<Effect>& done) {
+    NodeFault fault{.kind = kind_, .settings = settings_};
+    fault.settings["plan"] = plan_json(deck_.plan());
+    fault.settings["restart_plan"] = plan_json(deck_.restart_plan());
+    victims_.insert(node);
+    cluster_.begin_fault(fault, node, noting(node, done));
+  }
+
+  void restore(int node, const Callback<Effect>& done) {
+    if (victims_.erase(node) == 0) return done(Effect{.installed = true});
+    restart(node, Effect{.installed = true}, done);
+  }
+
+  // Adds the crashes and the new points since the last call.
+  Op annotated(Op completion) {
+    Value::Array points;
+    for (const std::string& point : deck_.take_new()) points.emplace_back(point);
+    Value::Object members(completion.value.as_object().begin(), completion.value.as_object().end());
+    members.emplace_back(Symbol("crashes"), Value::array(std::exchange(crashes_, {})));
+    members.emplace_back(Symbol("points"), Value::array(std::move(points)));
+    completion.value = Value::object(std::move(members));
+    return completion;
+  }
+
+ private:
+  Callback<Effect> noting(int node, const Callback<Effect>& done) {
+    return [self = shared_from_this(), node, done](Result<Effect> seen) {
+      if (seen && seen->installed) self->note(node, *seen);
+      done(std::move(seen));
+    };
+  }
+
+  void note(int node, Effect& seen) {
+    deck_.learn(node, seen.passed);
+    if (seen.point.empty()) return;
+    deck_.crashed_at(seen.point);
+    crashes_.push_back(Value::pair(cluster_.nodes()[node].name, seen.point));
+    if (only_.empty() || seen.point == only_) return;
+    seen.bit = false;
+    seen.evidence += ", which is not the requested point";
+  }
+
+  static Effect with_crash(Effect sum, const Effect& seen, const std::string& prefix) {
+    if (seen.point.empty()) return sum;
+    sum.bit |= seen.bit;
+    sum.disks.insert(sum.disks.end(), seen.disks.begin(), seen.disks.end());
+    sum.evidence += (sum.evidence.empty() ? "" : "; ") + prefix + seen.evidence;
+    return sum;
+  }
+
+  // Again for as long as the node crashes in its recovery.
+  void restart(int node, const Effect& sum, const Callback<Effect>& done) {
+    cluster_.start(node, [self = shared_from_this(), node, sum, done](const Result<Effect>&) {
+      const auto looked = [self, node, sum, done](const Result<Effect>& seen) {
+        if (!seen || seen->point.empty()) return self->finish(node, sum, done);
+        self->restart(node, with_crash(sum, *seen, self->cluster_.nodes()[node].name + ": "), done);
+      };
+      self->cluster_.look_at_fault(self->kind_, node, self->noting(node, looked));
+    });
+  }
+
+  // The last start is undisturbed.
+  void finish(int node, const Effect& sum, const Callback<Effect>& done) {
+    const auto ended = [self = shared_from_this(), node, sum, done](const Result<Effect>& seen) {
+      if (!seen) return done(seen);
+      self->cluster_.start(node,
+                           [all = with_crash(sum, *seen, ""), done](const Result<Effect>& up) {
+                             done(up ? Result<Effect>(all) : up);
+                           });
+    };
+    cluster_.end_fault(kind_, node, noting(node, ended));
+  }
+
+  Cluster& cluster_;
+  const std::string kind_;
+  const FaultSettings settings_;
+  const std::string only_;
+  CrashPointDeck deck_;
+  std::set<int> victims_;
+  Value::Array crashes_;
+};
+
+class CrashPointRun : public NemesisRun {
+ public:
+  CrashPointRun(std::shared_ptr<PointCrashes> crashes, std::unique_ptr<NemesisRun> run)
+      : crashes_(std::move(crashes)), run_(std::move(run)) {}
+
+  Gen schedule() override { return run_->schedule(); }
+  FaultPattern pattern() const override { return run_->pattern(); }
+
+  void invoke(const Op& op, std::function<void(Op)> done) override {
+    const auto go_on = [crashes = crashes_, run = run_, op, done = std::move(done)] {
+      run->invoke(op, [crashes, done](Op ended) { done(crashes->annotated(std::move(ended))); });
+    };
+    started_fault(op.f).empty() ? go_on() : crashes_->look_at_all(go_on);
+  }
+
+ private:
+  std::shared_ptr<PointCrashes> crashes_;
+  std::shared_ptr<NemesisRun> run_;
+};
+
+FaultSettings read_crash_point_settings(SettingsReader& settings) {
+  const std::string at = settings.text("at");
+  const bool printable = std::ranges::all_of(at, [](char c) { return c >= ' ' && c <= '~'; });
+  const bool has_side = at.starts_with("before ") || at.starts_with("after ");
+  if (!at.empty() && (!printable || !has_side || at.find(" following ") == std::string::npos))
+    settings.expected("at", "a crash point, such as \"before sync log following write log\"");
+  settings.number("recovery_ms", 0, 60'000);
+  settings.number("wait_ms", 2 * to_ms(CrashPointDeck::kCoveredDelay), 60'000);
+  settings.number("settle_ms", 0, 10'000);
+  if (settings.texts().contains("seed")) settings.number("seed", 0, INT64_MAX, "a whole number");
+  return settings.texts();
+}
+
+NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
+                               DurabilityNeeded durability, std::string_view summary) {
+  NodeFaultKind made{
+      .kind = kind,
+      .traits = {.effect = effect, .durability = durability, .flaps = true},
+      .summary = summary,
+      .needs = "/dev/fuse (root, or user namespaces)",
+      .deck = {"one", "leader"},
+      .options = {{"at", "", "test only this crash point, as a report names it"},
+                  {"recovery_ms", "3000",
+                   "go on crashing the node at new points as it restarts, for this long"},
+                  {"wait_ms", "4000", "wait this long for the node to reach a point"},
+                  {"settle_ms", "200", "recovery lasts this long after the node responds"}},
+      .read = read_crash_point_settings};
+  if (effect == FaultEffect::kPowerLoss)
+    made.options.push_back({"seed", "1", "random seed that selects which unsynced data survives"});
+  return made;
+}
+
+class CrashPointNemesis : public NodeFaultNemesis {
+ public:
+  using NodeFaultNemesis::NodeFaultNemesis;
+  std::string_view space() const override { return kCrashPointSpace; }
+  Reach reach() const override { return {GroupType::kData}; }
+
+  std::vector<NodeFault> prepared(const FaultSettings&, const Claims&) const override {
+    return {{.kind = std::string(kind()), .settings = {{"filesystem", "fuse"}}}};
+  }
+
+  std::unique_ptr<NemesisRun> start(Cluster& cluster,
+                                    const NemesisOptions& options) const override {
+    FaultSettings settings = read_settings(options.settings).texts();
+    settings["run_seed"] = run_seed(options);
+    const auto crashes =
+        std::make_shared<PointCrashes>(cluster, kind(), std::move(settings), options.covered);
+    crashes->look_at_all([] {});
+    const ProcessFault fault{
+        .kind = std::string(kind()),
+        .strike = [crashes](int node, const auto& done) { crashes->strike(node, done); },
+        .restore = [crashes](int node, const auto& done) { crashes->restore(node, done); },
+        .tells = true,
+        .strikes = Strikes::kRunningOnly};
+    return std::make_unique<CrashPointRun>(crashes,
+                                           run_process_fault(cluster, options, deck(), fault));
+  }
+};
+
+}  // namespace
+
+const Nemesis& crash_point_nemesis() {
+  static const CrashPointNemesis nemesis(
+      crash_point_kind("crash-point", FaultEffect::kCrash, DurabilityNeeded::kProcess,
+                       "kills the store (SIGKILL) just before or after a call that changes its "
+                       "files, rarest first"));
+  return nemesis;
+}
+
+const Nemesis& power_loss_point_nemesis() {
+  static const CrashPointNemesis nemesis(
+      crash_point_kind("power-loss-point", FaultEffect::kPowerLoss, DurabilityNeeded::kSync,
+                       "the same as crash-point, but it also discards unsynced writes"));
+  return nemesis;
+}
+
+}  // namespace assay

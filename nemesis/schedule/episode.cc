@@ -1,0 +1,372 @@
+#include "nemesis/schedule/episode.h"
+
+#include <algorithm>
+
+#include "checkers/history/backoff.h"
+#include "checkers/history/fault_traits.h"
+
+namespace assay {
+namespace {
+
+using step::Condition;
+
+constexpr int kServed = 25;  // ok operations: a few more than the non-vacuity checker requires
+constexpr Nanos kRetryPause = seconds(1);   // as in the availability checker
+constexpr Nanos kStallMargin = seconds(1);  // so that the checker is sure to see a stall
+constexpr Nanos kWriteWaitMax = seconds(2);
+constexpr Nanos kShortBackoff = seconds(2);  // not worth a wait
+
+bool awaits_election(const step::Await& await) {
+  return await.condition == Condition::kLeader || await.condition == Condition::kCandidate;
+}
+
+FaultInterval in_force_by(const HistoryHeader& header, const Op& started) {
+  FaultInterval fault{.kind = std::string(started_fault(started.f))};
+  fault.completed = true;
+  fault.effect = traits_of(header, fault.kind).effect;
+  fault.bit = started.value.bool_or("bit", false);
+  fault.acks_pass = started.value.bool_or("acks_pass", false);
+  for (const Value& node : started.value["victims"].as_array())
+    fault.victims.push_back(node.as_symbol());
+  if (const Value& members = started.value["members"]; members.is_array()) {
+    fault.begin = {};
+    for (const Value& node : members.as_array()) fault.members.push_back(node.as_symbol());
+  }
+  const auto read = [&](const char* name, auto& links) {
+    if (!started.value[name].is_array()) return;
+    for (const Value& link : started.value[name].as_array())
+      links.emplace_back(link.as_array()[0].as_symbol(), link.as_array()[1].as_symbol());
+  };
+  read("cut", fault.cut);
+  read("delayed", fault.delayed);
+  read("faulty", fault.faulty);
+  return fault;
+}
+
+}  // namespace
+
+Episode::Episode(EpisodeContext& shared, const Aim& aim, std::function<void(Steps&)> write)
+    : shared_(shared),
+      group_(aim.group),
+      errors_before_(shared.traffic.errors()),
+      leader_before_(shared.cluster.leader(group_)) {
+  if (!aim.is_global && shared.cluster.topology()[group_].shard > 0)
+    shared.traffic.count_only(group_);
+  steps_.emplace_back(step::Then{std::move(write)});
+  find_majority();
+}
+
+Next Episode::next(const Context& context) {
+  while (true) {
+    if (steps_.empty() && stage_ == Stage::kHealing) break;
+    // What is in force is known only once every start has completed.
+    if (steps_.empty() && starts_open_ > 0) return Next::pending();
+    if (steps_.empty()) begin_healing(context.now);
+    if (current_.began == kNever) {
+      current_.began = context.now;
+      shared_.traffic.restart_tally();
+    }
+    Next next = std::visit([&](const auto& step) { return run(step, context); }, steps_.front());
+    if (next.kind != Next::Kind::kDone) return next;
+    steps_.pop_front();
+    current_ = {};
+    if (std::exchange(abandoned_, false)) steps_.clear();
+  }
+  if (!std::exchange(measured_, true)) result_.recovery = context.now - healing_began_;
+  shared_.traffic.spare({});
+  // The next partition could drop the retransmission too. The waits would then add up, until a link
+  // that the majority needs is silent for a minute.
+  const Nanos resumed = std::min(links_resume_, shared_.outage.latest);
+  return context.now < resumed ? Next::pending(resumed) : Next::done();
+}
+
+void Episode::taken(const Context&, const Next& next) {
+  current_.invoked = true;
+  const Topology& topology = shared_.cluster.topology();
+  leaders_at_start_.assign(topology.group_count(), {});
+  for (int group = 0; group < topology.group_count(); ++group)
+    if (const int leader = shared_.cluster.leader(group); leader >= 0)
+      leaders_at_start_[group] = topology.nodes()[leader];
+  ++(started_fault(next.op.f).empty() ? stops_open_ : starts_open_);
+  shared_.traffic.stay_awake(starts_open_ > 0);
+}
+
+void Episode::update(const Context& context, Worker, const Op& completion) {
+  const bool started = !started_fault(completion.f).empty();
+  const std::string_view kind = started ? started_fault(completion.f) : stopped_fault(completion.f);
+  std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
+  for (const FaultInterval& backoff : backoffs_after(completion))
+    if (const Nanos left = backoff.end - backoff.begin; left > kShortBackoff)
+      links_resume_ = std::max(links_resume_, context.now + left);
+  if (started) {
+    in_force_.push_back(in_force_by(shared_.header, completion));
+    result_.reached &= in_force_.back().bit;
+    result_.took_effect |= in_force_.back().bit;
+    if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
+    const auto coverage = shared_.coverage.find(kind);
+    if (coverage != shared_.coverage.end() && in_force_.back().bit)
+      coverage->second.add(in_force_.back(), leaders_at_start_);
+    // A step that did not wait for this start has counted answers from before the fault.
+    shared_.traffic.restart_tally();
+    ++faults_started_;
+    --starts_open_;
+  } else {
+    --stops_open_;
+  }
+  shared_.traffic.stay_awake(starts_open_ > 0);
+  shared_.traffic.wake();
+  find_majority();
+  const bool leader_lost = faults_started_ == 1 && owed_ && leader_before_ >= 0 &&
+                           std::ranges::count(majority_, leader_before_) == 0;
+  leader_lost_ = leader_lost ? context.now : kNever;
+}
+
+// Links first: a restarted node may need a majority before it reports that it is up.
+void Episode::begin_healing(Nanos now) {
+  stage_ = Stage::kHealing;
+  healing_began_ = now;
+  shared_.traffic.count_only(std::nullopt);
+  shared_.traffic.set_level(LoadLevel::kNormal);
+  shared_.traffic.spare({});
+  for (const FaultInterval& fault : in_force_) {
+    const step::Stop stop{fault.kind, fault.of_links()};
+    steps_.insert(fault.of_links() ? steps_.begin() : steps_.end(), stop);
+  }
+  steps_.emplace_back(step::Await{Condition::kHealed});
+  steps_.emplace_back(step::AimReads{});
+  steps_.emplace_back(step::Await{Condition::kRecovered});
+}
+
+void Episode::find_majority() {
+  const auto& nodes = shared_.cluster.nodes();
+  // A network that a sequence has slowed everywhere still carries a majority.
+  std::vector<FaultInterval> faults = in_force_;
+  const size_t size = shared_.cluster.topology()[group_].size;
+  slowed_ = 0 < std::erase_if(faults, [&](const FaultInterval& fault) {
+              const size_t links = fault.delayed.size();
+              return links > 0 &&
+                     (links == size * (size - 1) || links == nodes.size() * (nodes.size() - 1));
+            });
+  const std::vector<Symbol> members = connected_majority(shared_.header, faults, {}, {});
+  majority_.clear();
+  for (const NodeInfo& node : nodes) {
+    if (std::ranges::count(members, Symbol(node.name)) > 0) {
+      majority_.push_back(node.index);
+    } else if (!shared_.cluster.runs(node.index)) {
+      faults.push_back(stopped_node(Symbol(node.name)));
+    }
+  }
+  owed_ = !slowed_ && is_owed_under(shared_.header, std::move(faults));
+}
+
+Next Episode::invoke(const std::string& kind, Op op, bool wait, const Context& context) const {
+  const Worker lane = shared_.lanes.at(kind);
+  if (current_.invoked && !wait) return Next::done();
+  if (!context.workers->is_free(lane)) return Next::pending();
+  if (current_.invoked) return Next::done();
+  op.process = kNemesis;
+  op.time = context.now;
+  return Next::ready(std::move(op), lane);
+}
+
+Next Episode::run(const step::Start& start, const Context& context) {
+  return invoke(start.kind, {.f = start_of(start.kind), .value = start.value}, start.wait, context);
+}
+
+Next Episode::run(const step::Stop& stop, const Context& context) {
+  return invoke(stop.kind, {.f = stop_of(stop.kind)}, stop.wait, context);
+}
+
+Next Episode::run(const step::Hold& hold, const Context& context) {
+  observe(context.now);
+  const Nanos until = current_.began + hold.span;
+  return context.now < until ? Next::pending(until) : Next::done();
+}
+
+Next Episode::run(const step::SetLoad& load, const Context&) {
+  shared_.traffic.set_level(load.level);
+  return Next::done();
+}
+
+Next Episode::run(const step::AimReads& reads, const Context&) {
+  shared_.traffic.aim_reads(entrances_to(reads.nodes));
+  shared_.traffic.wake();
+  return Next::done();
+}
+
+Next Episode::run(const step::Spare& spare, const Context&) {
+  shared_.traffic.spare(spare.nodes);
+  return Next::done();
+}
+
+Next Episode::run(const step::Then& then, const Context&) {
+  Steps builder(shared_.cluster, group_, shared_.means, shared_.tick, shared_.rng);
+  then.write(builder);
+  const std::vector<FaultStep> more = builder.take();
+  steps_.insert(std::next(steps_.begin()), more.begin(), more.end());
+  return Next::done();
+}
+
+Next Episode::run(const step::Await& await, const Context& context) {
+  observe(context.now);
+  if (await.condition == Condition::kRecovered) follow_recovery(context.now);
+  const bool reached = holds(await, context);
+  if (reached || context.now >= deadline(await, context.now)) {
+    if (!reached) time_out(await);
+    if (current_.overdue) shared_.outage.limit = {};
+    return Next::done();
+  }
+  current_.overdue |= stage_ == Stage::kFaults && awaits_failover(context.now) &&
+                      context.now - current_.began > shared_.stall_limit + kStallMargin;
+  // Status samples arrive without a completion, so the condition is polled.
+  const Nanos poll = shared_.tick / 15;
+  if (awaits_election(await) && context.now >= current_.next_sample) {
+    current_.next_sample = context.now + poll;
+    shared_.sample_now();
+  }
+  return Next::pending(context.now + poll / 2);
+}
+
+// A slow node might never catch up under load.
+void Episode::follow_recovery(Nanos now) {
+  if (serves_again() && !std::exchange(measured_, true)) result_.recovery = now - healing_began_;
+  const bool rests = shared_.view != nullptr && shared_.view->is_catching_up(now) &&
+                     now - current_.began > kRetryPause && current_.wrote;
+  shared_.traffic.spare(rests ? majority_ : NodeSet{});
+}
+
+bool Episode::serves_again() const {
+  const Tally served = shared_.traffic.tally(majority_);
+  const Topology& topology = shared_.cluster.topology();
+  for (int group = 0; shared_.means.has_leader && group < topology.group_count(); ++group)
+    if (topology[group].leads && shared_.cluster.leader(group) < 0) return false;
+  return served.ok >= kServed && served.writes_ok > 0 && all_serve();
+}
+
+// The nodes through which clients reach these nodes of the episode's group.
+NodeSet Episode::entrances_to(const NodeSet& nodes) const {
+  const Topology& topology = shared_.cluster.topology();
+  return nodes.empty() || topology[group_].clients ? nodes : topology.client_nodes();
+}
+
+void Episode::observe(Nanos now) {
+  const Tally served = shared_.traffic.tally(majority_);
+  if (served.ok > current_.ok && current_.ok < kServed) current_.progress = now;
+  current_.ok = served.ok;
+  if (served.writes_ok > 0 && !std::exchange(current_.wrote, true)) current_.progress = now;
+  if (served.writes_ok > 0 && leader_lost_ != kNever) {
+    result_.failover = now - std::exchange(leader_lost_, kNever);
+    shared_.failover = std::max(shared_.failover, *result_.failover);
+  }
+  // Once a heal was invoked, a store may serve only because its node is back.
+  if (stage_ == Stage::kHealing || stops_open_ > 0) return;
+  if (in_force_.empty() || !in_force_.front().bit) return;
+  if (shared_.traffic.errors() == errors_before_ &&
+      !shared_.silent_kinds.contains(in_force_.front().kind))
+    return;
+  // Under a slowed network, which sequences start first, no service is due.
+  if (slowed_) {
+    result_.noticed.insert(in_force_.front().kind);
+  } else if (faults_started_ == 1 && served.ok >= kServed && minority_was_asked(now)) {
+    result_.exercised.insert(in_force_.front().kind);
+  }
+}
+
+// Reads may go on from a copy while writes wait for a new leader. A workload that lost a write and
+// has stopped writing waits for nothing.
+bool Episode::awaits_failover(Nanos now) const {
+  const Tally served = shared_.traffic.tally(majority_);
+  const bool writing =
+      served.write_asked && (served.writes_open > 0 || now - served.write_ended <= kRetryPause);
+  return owed_ && shared_.outage.must_fail_over &&
+         ((served.asked && served.ok == 0) || (writing && !served.write_answered));
+}
+
+bool Episode::all_serve() const {
+  const Tally all = shared_.traffic.tally(majority_);
+  if (all.write_asked && !all.write_answered) return false;
+  return std::ranges::all_of(majority_, [&](int node) {
+    const Tally& tally = shared_.traffic.tally(node);
+    return tally.answered || !tally.asked || !shared_.cluster.runs(node);
+  });
+}
+
+// The clients of an isolated node often hang before the cut is confirmed. Only a request sent after
+// that tests whether the node refuses, and a read may be served under a lease. A node that stays
+// idle for long has no clients, and some workloads write only after a successful read.
+bool Episode::minority_was_asked(Nanos now) const {
+  if (in_force_.empty() || in_force_.front().cut.empty()) return true;
+  NodeSet minority;
+  for (const NodeInfo& node : shared_.cluster.nodes())
+    if (std::ranges::count(majority_, node.index) == 0) minority.push_back(node.index);
+  const Tally tally = shared_.traffic.tally(minority);
+  if (tally.invoked) return tally.write_asked || now - current_.began >= kWriteWaitMax;
+  return minority.empty() || (!tally.asked && held_long_enough(now));
+}
+
+bool Episode::holds(const step::Await& await, const Context& context) const {
+  const Tally served = shared_.traffic.tally(majority_);
+  const bool busy = served.ok >= kServed && served.writes_ok > 0;
+  const int leader = shared_.cluster.leader(group_);
+  switch (await.condition) {
+    case Condition::kWrites:
+      return served.writes_ok >= await.count;
+    case Condition::kCompacted:
+      return served.compactions > 0;
+    case Condition::kServing:
+      return std::ranges::all_of(entrances_to(await.nodes),
+                                 [&](int node) { return shared_.traffic.tally(node).answered; });
+    case Condition::kCandidate:
+      if (std::ranges::count(await.nodes, shared_.cluster.candidate(group_)) > 0) return true;
+      [[fallthrough]];
+    case Condition::kLeader:
+      return std::ranges::count(await.nodes, leader) > 0;
+    case Condition::kExercised:
+      return held_long_enough(context.now) && (busy || majority_.empty()) &&
+             minority_was_asked(context.now);
+    case Condition::kHealed:
+      return std::ranges::all_of(
+          shared_.lanes, [&](const auto& lane) { return context.workers->is_free(lane.second); });
+    case Condition::kRecovered:
+      break;
+  }
+  // A follower may forward requests while it is far behind.
+  return serves_again() && !has_lagging_node();
+}
+
+Nanos Episode::deadline(const step::Await& await, Nanos now) const {
+  const Nanos began = current_.began;
+  const Nanos unavailable = shared_.stall_limit + kStallMargin;
+  const Nanos patient =
+      std::min(std::max(shared_.tick * 8, shared_.failover * 2), shared_.stall_limit * 2 / 3);
+  if (await.condition == Condition::kHealed) return kNever;  // the operations have their own limits
+  if (await.condition == Condition::kRecovered && (!all_serve() || has_lagging_node())) {
+    const Nanos progress = shared_.view != nullptr ? shared_.view->progress_by(now) : Nanos{};
+    const ProgressWait wait{unavailable * 2, shared_.outage.latest};
+    return std::max({began + wait.timeout, wait.end(began, progress), shared_.load_end});
+  }
+  // A silent majority is given long enough to prove a liveness bug. Under partial connectivity
+  // correct stores may stall too, so such a fault ends before that.
+  if (stage_ == Stage::kFaults && awaits_failover(now))
+    return std::max(began + unavailable,
+                    std::min(began + shared_.outage.limit, shared_.outage.latest));
+  if (await.condition == Condition::kServing) return began + unavailable;
+  if (await.condition == Condition::kWrites && current_.wrote && now >= shared_.cutoff) return now;
+  if (current_.progress != kNever)
+    return current_.progress + (awaits_election(await) ? shared_.tick * 2 : patient);
+  if (owed_ && shared_.outage.must_fail_over) return began + unavailable;
+  return began + patient;
+}
+
+void Episode::time_out(const step::Await& await) {
+  if (await.condition == Condition::kRecovered) {
+    result_.recovered = all_serve() && !has_lagging_node();
+    return;
+  }
+  result_.reached = false;
+  // With fewer writes than intended the remaining steps are still worth running.
+  abandoned_ =
+      await.condition != Condition::kWrites || shared_.traffic.tally(majority_).writes_ok == 0;
+}
+
+}  // namespace assay

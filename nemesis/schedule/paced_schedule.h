@@ -1,0 +1,55 @@
+// The schedule of a run without fixed fault timing: one fault or fault sequence at a time, each
+// held until its effect has been observed, the next begun when the store has recovered.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "nemesis/nemesis.h"
+#include "nemesis/schedule/episode.h"
+#include "nemesis/schedule/partition_deck.h"
+#include "nemesis/schedule/sequences.h"
+
+namespace assay {
+
+struct PacedFault {
+  std::string kind;
+  FaultPattern pattern;
+  Worker lane = 0;
+  bool takes_nodes = false;      // as in Nemesis
+  bool silent = false;           // as in FaultTraits
+  bool must_hit_leader = false;  // or, if none is known, each node
+  Reach reach = {};              // as in Nemesis
+};
+
+struct PacedOptions {
+  TrafficOptions traffic;
+  std::vector<PacedFault> faults;
+  SequenceMeans means;
+  std::vector<const FaultSequence*> sequences;  // all of them possible
+  std::vector<PartitionCard> partitions;        // each is dealt before anything else begins
+  bool single_faults = true;  // beside the sequences; each kind is tested once in any case
+  Nanos tick;                 // as in EpisodeContext
+  Nanos stall_limit;          // as in EpisodeContext
+  OutageHold outage;
+  // From the start of the load. It lasts past `time_limit`, but begins nothing after `latest`,
+  // until each kind has been tested and `min_faults` episodes are complete.
+  Nanos lead_in;
+  Nanos time_limit;
+  Nanos latest = kNever;
+  int min_faults = 0;
+  int max_faults = 0;     // overrides all of the above; 0: unlimited
+  Nanos cutoff = kNever;  // from then on, only the kinds that are untested begin
+  std::function<void()> sample_now = [] {};
+  // After each episode; the name is that of its sequence, partition card or fault kind.
+  std::function<void(std::string_view name, const EpisodeResult&)> report =
+      [](std::string_view, const EpisodeResult&) {};
+  Value header = {};                  // of the history: the claims and the faults' traits
+  const ClusterView* view = nullptr;  // must outlive the generator; may be null
+};
+
+// Load and faults over all workers. The cluster must outlive the generator.
+Gen paced_schedule(const Cluster& cluster, PacedOptions options, Rng rng, Gen load);
+
+}  // namespace assay

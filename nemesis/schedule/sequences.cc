@@ -1,0 +1,660 @@
+#include "nemesis/schedule/sequences.h"
+
+#include <algorithm>
+
+namespace assay {
+namespace {
+
+// More than a store keeps in its log under tight stress settings.
+constexpr int kFarBehind = 250;
+
+NodeSet plus(NodeSet nodes, const NodeSet& more) {
+  nodes.insert(nodes.end(), more.begin(), more.end());
+  return nodes;
+}
+
+// `node` and random others, so many that every remaining node is needed for a majority.
+NodeSet minority_with(Steps& s, int node, const NodeSet& spared = {}) {
+  return plus({node}, s.pick(s.minority() - 1, plus({node}, spared)));
+}
+
+// Leaves a leader with writes that it has accepted and cannot commit. A muted one also collects
+// the writes that its followers forward, and commits some without being able to tell them.
+void strand(Steps& s, const NodeSet& group) {
+  s.load(LoadLevel::kBurst);
+  s.rng().chance(1, 2) ? s.mute(group) : s.isolate(group);
+  s.hold(s.tick() / 6);
+  s.load(LoadLevel::kNormal);
+}
+
+// The new leader's log is to be sometimes shorter than the stranded one, and sometimes longer.
+void let_successor_commit(Steps& s) {
+  const bool few = s.rng().chance(2, 3);
+  if (few) s.load(LoadLevel::kTrickle);
+  s.await_writes(few ? 1 : 20);
+}
+
+void leader_isolated(Steps& s) {
+  const int leader = s.leader();
+  strand(s, {leader});
+  let_successor_commit(s);
+  s.aim_reads({leader});
+  s.heal();
+  s.await_serving({leader});
+}
+
+void leader_in_minority(Steps& s) {
+  const int leader = s.leader();
+  const int size = s.means().nodes / 2;
+  const NodeSet group = plus({leader}, s.pick(size - 1, {leader}));
+  s.isolate(group);
+  s.aim_reads(group);
+  size > s.minority() ? s.hold(s.tick() * 3) : s.await_writes(20);
+}
+
+void old_leader_returns(Steps& s) {
+  const int first = s.leader();
+  strand(s, {first});
+  let_successor_commit(s);
+  s.await_leader(s.all_but({first}));
+  s.then([first](Steps& next) {
+    next.isolate(minority_with(next, next.leader(), {first}));
+    next.aim_reads({first});
+    next.await_writes(1);
+    next.load(LoadLevel::kNormal);
+    next.await_writes(10);
+  });
+}
+
+void depose_new_leaders(Steps& s, int deposed, int times) {
+  s.await_leader(s.all_but({deposed}));
+  if (times == 0) return s.await_writes(5);
+  s.then([times](Steps& next) {
+    const int leader = next.leader();
+    next.isolate({leader});
+    depose_new_leaders(next, leader, times - 1);
+  });
+}
+
+void new_leader_fails(Steps& s) {
+  const int first = s.leader();
+  s.slow_network(s.tick() / 12);  // so that each falls before it has committed
+  strand(s, {first});
+  depose_new_leaders(s, first, static_cast<int>(s.rng().between(1, 3)));
+}
+
+// The link from the predecessor stays cut: when a node's last firewall rule goes, the kernel drops
+// the delayed packets that it holds, and with them the replies that the successor is to hear.
+void mute_successor(Steps& s, int successor, int predecessor) {
+  std::vector<Cut> links{{predecessor, successor}};
+  for (const int other : s.all_but({successor})) links.push_back({successor, other});
+  s.cut(links);
+}
+
+// After await_candidate(), which also ends if the candidate has already won.
+int successor_of(const Steps& s, int leader) {
+  return s.candidate() >= 0 && s.candidate() != leader ? s.candidate() : s.leader();
+}
+
+// One leader is never heard, and the next replicates only part of its log, so that logs differ in
+// length and in term (figure 8 of the Raft paper).
+void short_terms(Steps& s) {
+  const int first = s.leader();
+  const Nanos delay = s.tick() / 10;
+  const Nanos round_trip = delay * 3;  // on average
+  // After a lull the followers' logs are equal, and all clients are free to write to the leader.
+  s.load(LoadLevel::kTrickle);
+  s.slow_network(delay);
+  s.isolate({first});
+  s.load(LoadLevel::kBurst);
+  s.hold(s.tick() / 4);
+  s.load(LoadLevel::kTrickle);
+  // A new leader's first messages leave before it can be observed, so it is muted as a candidate.
+  s.await_candidate(s.all_but({first}));
+  s.then([first, round_trip](Steps& next) {
+    const int second = successor_of(next, first);
+    mute_successor(next, second, first);
+    next.await_leader({second});  // until then the first may still report that it leads
+    next.await_leader(next.all_but({second}));
+    next.then([second, round_trip](Steps& last) {
+      last.hold(round_trip * 3 / 4);
+      last.hold_up_to(round_trip * 5 / 4);
+      mute_successor(last, last.leader(), second);
+      last.await_writes(1);
+    });
+  });
+}
+
+// A pause about as long as the election timeout, as from garbage collection. Only the followers'
+// links are slow, so the leader's heartbeats overtake the candidate's requests for votes.
+void leader_resumes_in_election(Steps& s) {
+  const int leader = s.leader();
+  std::vector<SlowLink> slow;
+  for (const int from : s.all_but({leader}))
+    for (const int to : s.all_but({leader, from}))
+      slow.push_back({from, to, {.delay = s.tick() / 4}});
+  s.delay(slow);
+  s.strike("pause", {leader});
+  s.await_candidate(s.all_but({leader}));
+  s.stop("pause");
+  s.hold(s.tick());
+}
+
+// Reaches by chance the orders of lost messages that no other sequence describes.
+void flapping_links(Steps& s) {
+  s.slow_network(s.tick() / s.rng().between(8, 40));
+  std::vector<Cut> links;
+  for (const int from : s.all_but({}))
+    for (const int to : s.all_but({from})) links.push_back({from, to});
+  for (int changes = 0; changes < 6; ++changes) {
+    s.rng().shuffle(links);
+    s.cut({links.begin(), links.begin() + s.rng().between(1, std::ssize(links) * 2 / 3)});
+    s.hold_up_to(s.tick() * 2);
+  }
+}
+
+void new_leader_read(Steps& s) {
+  const int leader = s.leader();
+  s.slow_network(s.tick() / 40);
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
+  s.mute({leader});
+  s.load(LoadLevel::kTrickle);
+  s.aim_reads(s.all_but({leader}));
+  s.await_leader(s.all_but({leader}));
+  s.await_writes(1);
+}
+
+void contested_election(Steps& s) {
+  const int leader = s.leader();
+  s.slow_network(s.tick() / 5);  // candidates stand before they hear of each other
+  s.isolate({leader});
+  s.hold(s.tick() * 3 / 2);
+  s.heal();
+  if (s.means().can_crash()) {
+    s.hold_up_to(s.tick());
+    s.stop(s.crash(s.pick(s.minority(), {})));
+  }
+  s.await_writes(1);
+}
+
+// The voter is all that two elections in a row have in common, so it has to remember the first.
+// On a slow network its syncs hang either before it votes, or before the winner's first entry.
+void voter_crashes(Steps& s) {
+  const NodeSet first = minority_with(s, s.leader());
+  s.slow_network(s.tick() / 8);
+  s.load(LoadLevel::kTrickle);
+  s.isolate(first);
+  s.await_candidate(s.all_but(first));
+  if (s.rng().chance(1, 2)) s.hold(s.tick() / 4);
+  s.then([first](Steps& next) {
+    const int candidate = successor_of(next, first.front());
+    const NodeSet voter = next.pick(1, plus(first, {candidate}));
+    const std::string kind = next.crash(voter);
+    next.isolate(minority_with(next, candidate, plus(first, voter)));
+    next.stop(kind);
+    next.load(LoadLevel::kNormal);
+    next.await_writes(5);
+  });
+}
+
+void paused_leader_resumes(Steps& s) {
+  const int leader = s.leader();
+  s.aim_reads({leader});
+  s.await_serving({leader});
+  s.aim_reads({});
+  s.strike("pause", {leader});
+  // Cut off, it wakes up to its clients before any peer can tell it that it was deposed.
+  if (s.means().can("partition") && s.rng().chance(3, 4)) s.isolate({leader});
+  s.await_writes(10);
+  s.aim_reads({leader});
+  s.hold(s.tick() / 15);
+  s.stop("pause");
+  s.hold(s.tick() / 2);
+}
+
+void fall_behind(Steps& s) {
+  s.load(LoadLevel::kBurst);
+  s.await_writes(kFarBehind);
+  if (s.rng().chance(1, 3)) s.hold_up_to(s.tick() * 6);  // for stores that keep more
+  s.load(LoadLevel::kNormal);
+}
+
+// Commits some writes on a bare majority that includes `member`. Returns the nodes without them.
+NodeSet commit_on_bare_majority(Steps& s, int member) {
+  NodeSet stale = s.pick(s.minority(), {s.leader(), member});
+  s.isolate(stale);
+  s.await_writes(10);
+  return stale;
+}
+
+void lagging_follower_leads(Steps& s) {
+  const int follower = s.pick(1, {s.leader()}).front();
+  s.isolate({follower});
+  fall_behind(s);
+  s.aim_reads({follower});
+  s.heal();
+  s.await_serving({follower});
+  s.aim_reads({});
+  s.await_leader(s.all_but({}));
+  s.then([follower](Steps& next) {
+    // In a majority of the follower and stale nodes, only the follower can be elected.
+    if (next.leader() != follower) {
+      const NodeSet stale = commit_on_bare_majority(next, follower);
+      next.isolate(minority_with(next, next.leader(), plus(stale, {follower})));
+    }
+    next.await_writes(10);
+    next.await_leader({follower});
+  });
+}
+
+// After a crash, `member` is the only node of the new majority that had the latest writes.
+void crash_and_rely_on(Steps& s, int member, const NodeSet& stale) {
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
+  const std::string kind = s.crash({member});
+  s.load(LoadLevel::kNormal);
+  const NodeSet kept = plus(stale, {member});
+  s.isolate(member == s.leader() ? s.pick(s.minority(), kept) : minority_with(s, s.leader(), kept));
+  s.aim_reads(kept);
+  s.stop(kind);
+  s.await_writes(10);
+}
+
+void quorum_member_crashes(Steps& s) {
+  const int member = s.rng().chance(1, 2) ? s.leader() : s.pick(1, {s.leader()}).front();
+  crash_and_rely_on(s, member, commit_on_bare_majority(s, member));
+}
+
+// The damaged node is the only one of the new majority that had the latest writes. If it refuses
+// to start, that majority forms once its files are restored.
+void damaged_node_leads(Steps& s) {
+  const int member = s.pick(1, {s.leader()}).front();
+  const NodeSet kept = plus(commit_on_bare_majority(s, member), {member});
+  s.strike("corruption", {member});
+  s.isolate(minority_with(s, s.leader(), kept));
+  s.aim_reads(kept);
+  s.hold(s.tick() * 3);
+  s.stop("corruption");
+  s.await_writes(10);
+}
+
+// The heal of a disk error restarts a node that outlived it, and recovery can write the lost pages
+// again from the cache. An ignored error shows only if the power fails before that.
+void cut_power_of_survivors(Steps& s, const NodeSet& victims) {
+  if (s.running(victims).empty()) return;
+  s.hold(s.tick());
+  s.then([victims](Steps& later) {
+    const NodeSet survivors = later.running(victims);
+    if (survivors.empty()) return;
+    later.strike("power-loss", survivors);
+    later.stop("power-loss");
+  });
+}
+
+void crash_after_disk_error(Steps& s) {
+  const NodeSet victims = s.pick(s.minority(), {});
+  // The failed sync is to cover whole pages, which no later append writes again.
+  const bool slows = s.means().can("disk-delay");
+  if (slows) s.strike("disk-delay", victims);
+  s.load(LoadLevel::kBurst);
+  s.await_writes(5);
+  s.strike("disk-error", victims);
+  if (slows) s.stop("disk-delay");
+  s.load(LoadLevel::kNormal);
+  s.await_writes(3);
+  // Not always: a survivor that recovers from the cache is a test too.
+  if (s.means().can("power-loss") && s.rng().chance(2, 3))
+    s.then([victims](Steps& later) { cut_power_of_survivors(later, victims); });
+  s.stop("disk-error");
+  s.await_serving(victims);
+  s.stop(s.crash(victims));
+  s.aim_reads(victims);
+  s.await_serving(victims);
+}
+
+void restarted_node_read(Steps& s) {
+  const NodeSet victim = s.pick(1, {});
+  const std::string kind = s.crash(victim);
+  s.rng().chance(1, 2) ? fall_behind(s) : s.await_writes(20);
+  s.aim_reads(victim);
+  s.stop(kind);
+  s.await_serving(victim);
+}
+
+void crash_during_catch_up(Steps& s) {
+  const NodeSet victims = s.pick(s.minority(), {s.leader()});
+  const std::string kind = s.crash(victims);
+  fall_behind(s);
+  s.stop(kind);
+  for (int i = 0; i < 3; ++i) {
+    s.hold_up_to(s.tick() / 2);
+    s.stop(s.crash(victims));
+  }
+  s.aim_reads(victims);
+  s.await_serving(victims);
+}
+
+void cluster_restart(Steps& s) {
+  const NodeSet everyone = s.all_but({});
+  // The second crash tests what the recovery from the first has written.
+  for (int64_t times = s.rng().between(1, 2); times > 0; --times) {
+    s.load(LoadLevel::kBurst);
+    s.await_writes(static_cast<int>(s.rng().between(3, 30)));
+    const std::string kind = s.crash(everyone);
+    s.load(LoadLevel::kNormal);
+    s.stop(kind);
+    s.aim_reads(everyone);
+    s.await_writes(1);
+    s.aim_reads({});
+  }
+}
+
+// A follower repeats a read request whose answer is slow. The repetition and the follower's old
+// acknowledgements then reach the leader long after it was deposed, behind a new read.
+void late_acknowledgements(Steps& s) {
+  constexpr Nanos kOutlastsRetry = milliseconds(650);  // stores commonly retry after 500 ms
+  const int leader = s.leader();
+  const NodeSet slow = s.pick(s.means().nodes / 2, {leader});  // with the leader, a majority
+  const Nanos late = kOutlastsRetry + s.tick() * 4;            // outlasts an election
+  std::vector<SlowLink> delayed;
+  for (const int follower : slow) delayed.push_back({leader, follower, {.delay = kOutlastsRetry}});
+  s.aim_reads(slow);
+  s.delay(delayed);
+  s.spare({leader});  // a read that it received before the pause would block the new one
+  s.hold(kOutlastsRetry * 2);
+  s.hold_up_to(kOutlastsRetry);
+  s.strike("pause", {leader});
+  std::vector<Cut> others;
+  for (const int other : s.all_but(plus(slow, {leader})))
+    others.insert(others.end(), {{leader, other}, {other, leader}});
+  s.cut(others);  // first: a change of firewall rules would drop the delayed packets
+  for (const int follower : slow) delayed.push_back({follower, leader, {.delay = late}});
+  s.delay(delayed);
+  s.hold(late - s.tick() / 8);
+  s.stop("pause");
+  s.aim_reads({leader});
+  s.hold(s.tick() / 8 + kOutlastsRetry * 3 / 2);
+}
+
+// Stores keep thousands of log entries for slow followers, whatever their snapshot interval.
+void follower_needs_snapshot(Steps& s) {
+  constexpr int kBatches = 22;
+  const NodeSet follower = s.pick(1, {s.leader()});
+  s.isolate(follower);
+  s.load(LoadLevel::kBurst);
+  for (int batch = 0; batch < kBatches; ++batch) s.await_writes(kFarBehind);
+  s.load(LoadLevel::kNormal);
+  s.heal();
+  s.await_serving(follower);
+}
+
+// No later write may hide what an unfinished compaction leaves behind.
+void crash_during_compaction(Steps& s) {
+  const NodeSet everyone = s.all_but({});
+  for (int crashes = 0; crashes < 4; ++crashes) {
+    s.add(step::Await{step::Condition::kCompacted});
+    s.spare(everyone);
+    s.hold_up_to(milliseconds(200));
+    s.stop(s.crash(everyone));
+    s.spare({});
+  }
+}
+
+void partition_during_reconfiguration(Steps& s) {
+  s.change_members(s.rng().chance(2, 3) ? "remove" : "replace");
+  s.await_writes(10);
+  for (const bool rejoining : {false, true}) {
+    if (rejoining) s.add(step::Stop{"membership", false});
+    s.hold_up_to(s.tick());
+    s.isolate(s.pick(s.means().nodes / 2, {}));
+    s.hold(s.tick() * 3);
+    s.heal();
+  }
+}
+
+// With five nodes, the last majority need have no node in common with the first.
+void spares_take_over(Steps& s) {
+  s.change_members("shrink");
+  for (const char* removal : {"remove-leader", "remove"}) {
+    s.await_writes(10);
+    s.change_members("add");
+    s.change_members(removal);
+  }
+  s.await_writes(10);
+  s.then([](Steps& next) {
+    if (next.leader() < 0) return;
+    next.isolate({next.leader()});
+    next.add(step::Await{step::Condition::kExercised});
+  });
+}
+
+// A leader that applied these removals without a quorum would make its side a majority. One node of
+// the other side stays, to tell afterwards whether they were committed.
+void removals_on_isolated_leader(Steps& s) {
+  const int leader = s.leader();
+  const NodeSet side = plus({leader}, s.pick(s.means().nodes / 2 - 1, {leader}));
+  s.isolate(side);
+  s.propose_removal(s.pick(std::min(2, s.minority()), side), leader);
+  s.hold(s.tick() * 5);
+}
+
+void failover_during_custom_fault(Steps& s) {
+  const int leader = s.leader();
+  s.start_custom(s.means().custom[s.rng().below(s.means().custom.size())]);
+  s.hold_up_to(s.tick() / 2);
+  s.isolate({leader});
+  s.hold(s.tick() * 4);
+  s.heal();
+}
+
+// The leader resends entries whose acknowledgements still wait for the followers' disks.
+void outage_during_sync(Steps& s) {
+  const int leader = s.leader();
+  s.strike("disk-delay", s.all_but({leader}));
+  for (int times = 0; times < 3; ++times) {
+    s.mute({leader});
+    s.hold(s.tick() * 2 / 5);  // too short for an election
+    s.heal();
+    s.hold(s.tick());
+  }
+}
+
+// Late acknowledgements make the leader send a snapshot twice. The follower is cut off as soon as
+// it serves again, so that it is alone with the second copy.
+void catch_up_on_slow_disk(Steps& s) {
+  const NodeSet follower = s.pick(1, {s.leader()});
+  s.strike("disk-delay", follower);
+  std::vector<SlowLink> late;
+  for (const int other : s.all_but(follower))
+    late.push_back({follower.front(), other, {.delay = s.tick() * 4 / 5}});
+  s.delay(late);
+  s.isolate(follower);
+  for (int times = 0; times < 6; ++times) {
+    s.load(LoadLevel::kBurst);
+    s.await_writes(kFarBehind);
+    s.load(LoadLevel::kNormal);
+    s.heal();
+    s.aim_reads(follower);
+    s.await_serving(follower);
+    s.isolate(follower);
+  }
+  s.hold(s.tick() * 3);
+}
+
+void load_burst(Steps& s) {
+  s.aim_reads(s.all_but({}));
+  fall_behind(s);
+}
+
+struct Need {
+  bool met;
+  const char* text;
+};
+
+Need look_up(SequenceNeeds need, const SequenceMeans& means) {
+  switch (need) {
+    case SequenceNeeds::kLeader:
+      return {means.has_leader && means.nodes >= 3, "a leader"};
+    case SequenceNeeds::kPartition:
+      return {means.can("partition"), "partition"};
+    case SequenceNeeds::kCrash:
+      return {means.can_crash(), "kill or power-loss"};
+    case SequenceNeeds::kPause:
+      return {means.can("pause"), "pause"};
+    case SequenceNeeds::kDelay:
+      return {means.can("delay"), "delay"};
+    case SequenceNeeds::kDiskError:
+      return {means.can("disk-error"), "disk-error"};
+    case SequenceNeeds::kDiskDelay:
+      return {means.can("disk-delay"), "disk-delay"};
+    case SequenceNeeds::kCorruption:
+      return {means.can("corruption"), "corruption"};
+    case SequenceNeeds::kMembership:
+      return {means.can("membership"), "membership"};
+    case SequenceNeeds::kCustomFault:
+      return {!means.custom.empty(), "a custom fault"};
+    case SequenceNeeds::kCompaction:
+      return {means.compacts, "a workload that compacts"};
+    case SequenceNeeds::kProbes:
+      break;
+  }
+  return {means.has_probes, "a workload with reads"};
+}
+
+}  // namespace
+
+bool FaultSequence::possible(const SequenceMeans& means) const {
+  return std::ranges::all_of(needs, [&](SequenceNeeds need) { return look_up(need, means).met; });
+}
+
+std::string FaultSequence::needs_text() const {
+  std::string text;
+  for (const SequenceNeeds need : needs)
+    text.append(text.empty() ? "" : ", ").append(look_up(need, {}).text);
+  return text;
+}
+
+const std::vector<FaultSequence>& all_sequences() {
+  using enum SequenceNeeds;
+  static const std::vector<FaultSequence> sequences = {
+      {"leader-isolated",
+       "the leader is cut off under load, another commits, the first rejoins",
+       {kLeader, kPartition},
+       leader_isolated},
+      {"leader-in-minority",
+       "the leader is partitioned into the largest possible minority",
+       {kLeader, kPartition},
+       leader_in_minority},
+      {"old-leader-returns",
+       "a cut-off leader returns just as its successor is cut off",
+       {kLeader, kPartition},
+       old_leader_returns},
+      {"new-leader-fails",
+       "up to three leaders in a row are cut off just after their election",
+       {kLeader, kPartition},
+       new_leader_fails},
+      {"short-terms",
+       "one leader is muted as it wins, the next while it replicates its log",
+       {kLeader, kPartition, kDelay},
+       short_terms},
+      {"leader-resumes-in-election",
+       "a paused leader resumes just as a follower stands for election",
+       {kLeader, kPause, kDelay},
+       leader_resumes_in_election},
+      {"flapping-links",
+       "random one-way cuts change faster than an election completes",
+       {kLeader, kPartition, kDelay},
+       flapping_links},
+      {"new-leader-read",
+       "a leader receives a burst of reads as it is elected",
+       {kLeader, kPartition, kProbes},
+       new_leader_read},
+      {"contested-election",
+       "an election on a slow network, during which voters restart",
+       {kLeader, kPartition, kDelay},
+       contested_election},
+      {"voter-crashes",
+       "a node crashes as it votes, then joins the nodes that missed the election",
+       {kLeader, kPartition, kCrash},
+       voter_crashes},
+      {"paused-leader-resumes",
+       "a leader that was deposed while paused receives a burst of reads",
+       {kLeader, kPause, kProbes},
+       paused_leader_resumes},
+      {"lagging-follower-leads",
+       "a follower falls far behind, catches up and is made leader",
+       {kLeader, kPartition},
+       lagging_follower_leads},
+      {"quorum-member-crashes",
+       "a member of a bare majority crashes, then joins the stale nodes",
+       {kLeader, kPartition, kCrash},
+       quorum_member_crashes},
+      {"damaged-node-leads",
+       "a member of a bare majority restarts on a damaged file, then joins the stale nodes",
+       {kLeader, kPartition, kCorruption},
+       damaged_node_leads},
+      {"crash-after-disk-error",
+       "nodes crash soon after a disk error",
+       {kLeader, kDiskError, kCrash},
+       crash_after_disk_error},
+      {"restarted-node-read",
+       "a node that restarts with stale data receives a burst of reads",
+       {kLeader, kCrash, kProbes},
+       restarted_node_read},
+      {"crash-during-catch-up",
+       "followers that are far behind crash repeatedly as they catch up",
+       {kLeader, kCrash},
+       crash_during_catch_up},
+      {"cluster-restart",
+       "all nodes crash at once under load, once or twice",
+       {kCrash},
+       cluster_restart},
+      {"late-acknowledgements",
+       "a deposed leader receives a read, then old messages from a follower",
+       {kLeader, kPartition, kPause, kDelay, kProbes},
+       late_acknowledgements},
+      {"follower-needs-snapshot",
+       "a cut-off follower misses 5,500 writes (runs only if named)",
+       {kLeader, kPartition},
+       follower_needs_snapshot,
+       true},
+      {"crash-during-compaction",
+       "the load stops, and all nodes crash just after a compaction, four times",
+       {kCrash, kCompaction},
+       crash_during_compaction},
+      {"partition-during-reconfiguration",
+       "partitions while a member is out, and while it rejoins",
+       {kLeader, kPartition, kMembership},
+       partition_during_reconfiguration},
+      {"spares-take-over",
+       "the cluster shrinks, two spares replace old members, and the leader is cut off",
+       {kLeader, kPartition, kMembership},
+       spares_take_over},
+      {"removals-on-isolated-leader",
+       "a leader in a minority is asked to remove members of the other side",
+       {kLeader, kPartition, kMembership},
+       removals_on_isolated_leader},
+      {"failover-during-custom-fault",
+       "the leader is cut off while a custom fault, such as a migration, is under way",
+       {kLeader, kPartition, kCustomFault},
+       failover_during_custom_fault},
+      {"outage-during-sync",
+       "the leader is muted briefly while the followers' syncs are slow",
+       {kLeader, kPartition, kDiskDelay},
+       outage_during_sync},
+      {"catch-up-on-slow-disk",
+       "a follower with slow syncs catches up and is cut off again, six times",
+       {kLeader, kPartition, kDelay, kDiskDelay},
+       catch_up_on_slow_disk},
+      {"load-burst", "the load rises to six times its rate", {}, load_burst},
+  };
+  return sequences;
+}
+
+const FaultSequence* find_sequence(std::string_view name) {
+  const auto found = std::ranges::find(all_sequences(), name, &FaultSequence::name);
+  return found == all_sequences().end() ? nullptr : &*found;
+}
+
+}  // namespace assay

@@ -1,0 +1,226 @@
+#include "nemesis/schedule/traffic.h"
+
+#include <algorithm>
+
+#include "checkers/history/op_classes.h"
+#include "checkers/history/routing.h"
+#include "checkers/history/vocabulary.h"
+#include "workloads/gen/combinators.h"
+
+namespace assay {
+namespace {
+
+constexpr int64_t kBurstFactor = 6;
+constexpr int64_t kTrickleRate = 50;
+constexpr Nanos kProbeGap =
+    milliseconds(4);  // a node that refuses at once must not flood the history
+constexpr Nanos kSlowAnswer = milliseconds(110);  // the non-vacuity checker counts 100 ms as slow
+constexpr size_t kProbedKeys = 3;
+// With an idle rate:
+constexpr int kOpsPerChange = 40;
+constexpr Nanos kReturnGapMin = milliseconds(500);
+constexpr Nanos kRefusedGap = milliseconds(10);  // a node that is down would take most of a burst
+
+bool shows_a_working_node(const Op& completion) {
+  const std::string_view error = op_class::error_of(completion);
+  return op_class::decides(completion.type, error) || op_class::redirects(completion.type, error);
+}
+
+}  // namespace
+
+std::optional<Op> probe_of(const Op& change) {
+  if (change.f == f::write || change.f == f::cas || change.f == f::delete_)
+    return Op{.f = f::read, .key = change.key};
+  if (change.f == f::log_append && change.value.is_int())
+    return Op{.f = f::log_poll, .key = change.key, .value = change.value};
+  if (!is_multi_step(change.f) || !is_list_of_steps(change.value)) return std::nullopt;
+  for (const Value& step : change.value.as_array())
+    if (step_kind(step) != StepKind::kRead)
+      return Op{.f = change.f, .value = Value::array({read_step(step.as_array()[1])})};
+  return std::nullopt;
+}
+
+Traffic::Traffic(TrafficOptions options, Rng rng, Gen load)
+    : options_(std::move(options)),
+      rng_(rng),
+      load_(std::move(load)),
+      slots_(options_.node_of_worker.size()),
+      tallies_(options_.nodes),
+      nodes_(options_.nodes) {
+  wake();
+  set_level(LoadLevel::kNormal);
+}
+
+void Traffic::set_level(LoadLevel level) {
+  level_ = level;
+  pace();
+}
+
+void Traffic::wake() { until_idle_ = kOpsPerChange; }
+
+void Traffic::stay_awake(bool awake) { stays_awake_ = awake; }
+
+bool Traffic::is_idle() const {
+  return options_.idle_rate > 0 && until_idle_ == 0 && !stays_awake_;
+}
+
+int64_t Traffic::wanted_rate() const {
+  int64_t rate = options_.rate;
+  if (level_ == LoadLevel::kBurst) return rate * kBurstFactor;
+  const auto limit_to = [&](int64_t most) { rate = rate == 0 ? most : std::min(rate, most); };
+  if (level_ == LoadLevel::kTrickle) limit_to(kTrickleRate);
+  if (is_idle()) limit_to(options_.idle_rate);
+  return rate;
+}
+
+void Traffic::pace() {
+  rate_ = wanted_rate();
+  paced_ = gen::borrow(*load_);
+  if (rate_ > 0) paced_ = gen::stagger(seconds(1) / rate_, Rng(rng_.next()), std::move(paced_));
+}
+
+Nanos Traffic::next_request_to(int node) const {
+  if (std::ranges::count(spared_, node) > 0) return kNever;
+  return options_.idle_rate > 0 && !nodes_[node].works ? nodes_[node].asked + kRefusedGap : Nanos{};
+}
+
+Next Traffic::next(const Context& context) {
+  if (rate_ != wanted_rate()) pace();
+  Next probe = next_probe(context);
+  if (probe.kind == Next::Kind::kOp) return probe;
+  Next next = next_load(context.within(0, options_.workers));
+  next.wake = std::min(next.wake, probe.wake);
+  return next;
+}
+
+Next Traffic::next_load(const Context& context) {
+  if (spared_.empty() && options_.idle_rate == 0) return paced_->next(context);
+  Workers available = *context.workers;
+  Nanos soonest = kNever;
+  for (Worker worker = context.begin; worker < context.end; ++worker) {
+    const Nanos due = next_request_to(options_.node_of_worker[worker]);
+    if (!available.is_free(worker) || due <= context.now) continue;
+    available.occupy(worker);
+    soonest = std::min(soonest, due);
+  }
+  Next next = paced_->next({context.now, &available, context.begin, context.end});
+  next.wake = std::min(next.wake, soonest);
+  return next;
+}
+
+Next Traffic::next_probe(const Context& context) const {
+  Nanos soonest = kNever;
+  if (aimed_.empty() || probes_.empty()) return Next::pending();
+  for (Worker worker = options_.workers; worker < static_cast<int>(slots_.size()); ++worker) {
+    const Slot& slot = slots_[worker];
+    const int node = options_.node_of_worker[worker];
+    if (slot.open || std::ranges::count(aimed_, node) == 0) continue;
+    Nanos gap = kProbeGap;
+    // A node's first answers are the ones that matter.
+    if (is_idle())
+      gap = nodes_[node].works ? std::max(gap, seconds(options_.nodes) / options_.idle_rate)
+                               : kRefusedGap;
+    soonest = std::min(soonest, slot.invoked + gap);
+    if (slot.invoked + gap > context.now) continue;
+    Op read = probes_[key_choice_ % probes_.size()];
+    read.process = context.workers->process(worker);
+    read.time = context.now;
+    return Next::ready(std::move(read), worker);
+  }
+  return Next::pending(soonest);
+}
+
+void Traffic::taken(const Context& context, const Next& next) {
+  // A watch stays open by design, and may end ok on a node that is cut off.
+  const bool telling = next.op.f != f::watch;
+  slots_[next.worker] = {.open = telling,
+                         .tallied = telling,
+                         .writes = op_class::writes(next.op),
+                         .invoked = context.now};
+  Tally& tally = tallies_[options_.node_of_worker[next.worker]];
+  tally.asked |= telling;
+  tally.invoked |= telling;
+  tally.write_asked |= op_class::writes(next.op);
+  tally.writes_open += op_class::writes(next.op);
+  if (next.worker < options_.workers) {
+    until_idle_ -= until_idle_ > 0;
+    nodes_[options_.node_of_worker[next.worker]].asked = context.now;
+    paced_->taken(context.within(0, options_.workers), next);
+  } else {
+    key_choice_ = rng_.next();
+  }
+}
+
+void Traffic::update(const Context& context, Worker worker, const Op& completion) {
+  if (worker < options_.workers)
+    paced_->update(context.within(0, options_.workers), worker, completion);
+  const bool ok = completion.type == OpType::kOk;
+  const bool working = shows_a_working_node(completion);
+  errors_ +=
+      !working || (slots_[worker].open && context.now - slots_[worker].invoked > kSlowAnswer);
+  if (ok && slots_[worker].writes) remember_change(completion);
+  if (slots_[worker].open)
+    note_answer(slots_[worker], working, nodes_[options_.node_of_worker[worker]]);
+  slots_[worker].open = false;
+  if (!slots_[worker].tallied) return;
+  Tally& tally = tallies_[options_.node_of_worker[worker]];
+  tally.answered |= working;
+  if (slots_[worker].writes) {
+    --tally.writes_open;
+    tally.write_ended = context.now;
+  }
+  if (const int shard = shard_ ? named_shard(options_.topology, completion.extra) : -1;
+      shard >= 0 && shard != shard_)
+    return;
+  tally.write_answered |= working && slots_[worker].writes;
+  tally.ok += ok;
+  tally.writes_ok += ok && slots_[worker].writes;
+  tally.compactions += ok && completion.f == f::compact;
+}
+
+// The timeout of an old request says nothing about a node that has served a later one.
+void Traffic::note_answer(const Slot& slot, bool works, NodeState& node) {
+  if (!works && slot.invoked < node.served) return;
+  if (works) node.served = std::max(node.served, slot.invoked);
+  // A node that serves only some requests does not come back with each of them.
+  if (works && !node.works && slot.invoked >= node.next_return) {
+    node.next_return = slot.invoked + kReturnGapMin;
+    wake();
+  }
+  node.works = works;
+}
+
+void Traffic::remember_change(const Op& change) {
+  auto probe = options_.probe(change);
+  if (!probe) return;
+  std::erase_if(probes_,
+                [&](const Op& old) { return old.key == probe->key && old.value == probe->value; });
+  probes_.push_front(std::move(*probe));
+  if (probes_.size() > kProbedKeys) probes_.pop_back();
+}
+
+void Traffic::restart_tally() {
+  std::ranges::fill(tallies_, Tally{});
+  for (Slot& slot : slots_) slot.tallied = false;
+  for (Worker worker = 0; worker < options_.workers; ++worker)
+    tallies_[options_.node_of_worker[worker]].asked |= slots_[worker].open;
+}
+
+Tally Traffic::tally(const NodeSet& nodes) const {
+  Tally sum;
+  for (const int node : nodes) {
+    sum.asked |= tallies_[node].asked;
+    sum.invoked |= tallies_[node].invoked;
+    sum.answered |= tallies_[node].answered;
+    sum.write_asked |= tallies_[node].write_asked;
+    sum.write_answered |= tallies_[node].write_answered;
+    sum.writes_open += tallies_[node].writes_open;
+    sum.write_ended = std::max(sum.write_ended, tallies_[node].write_ended);
+    sum.ok += tallies_[node].ok;
+    sum.writes_ok += tallies_[node].writes_ok;
+    sum.compactions += tallies_[node].compactions;
+  }
+  return sum;
+}
+
+}  // namespace assay
