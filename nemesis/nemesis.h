@@ -69,6 +69,10 @@ class Nemesis {
   // Whether a list of nodes may stand for a shape: "n1+n3".
   virtual bool takes_nodes() const { return false; }
   virtual Reach reach() const { return {reach_of(traits().effect)}; }
+  virtual bool lasts() const { return true; }       // as in OwnFault
+  virtual bool is_action() const { return false; }  // as in OwnFault
+  // Other options that generated episodes give to single faults, in the "set" of their start.
+  virtual std::vector<FaultSettings> variants(const FaultSite&) const { return {}; }
   // The enumerated space in which it prefers what is not covered yet; empty: none.
   virtual std::string_view space() const { return {}; }
   virtual std::vector<SettingInfo> options() const { return {}; }

@@ -48,6 +48,7 @@ const Nemesis* stand_in_for(const Nemesis& nemesis) {
 bool is_in_second_release(const Nemesis& nemesis) {
   constexpr std::string_view kAdded[] = {"disk-delay", "membership", "upgrade", "messages",
                                          "corruption"};
+  if (find_nemesis(nemesis.kind()) != &nemesis) return !nemesis.is_action();
   return !yields_its_name(&nemesis) || std::ranges::count(kAdded, nemesis.kind()) > 0;
 }
 

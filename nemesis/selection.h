@@ -36,7 +36,7 @@ void set_options(FaultSettings& run_settings, const Nemesis& nemesis, const Faul
 // The fault that only crashes a store where this one also cuts its power; nullptr if there is none.
 const Nemesis* stand_in_for(const Nemesis& nemesis);
 
-// Whether the second release had this built-in fault. Its certificates cannot include a later one.
+// Whether the second release had this fault. Its certificates cannot include a later one.
 bool is_in_second_release(const Nemesis& nemesis);
 bool is_in_fourth_release(const Nemesis& nemesis);  // 23ccaf09
 

@@ -4,5 +4,7 @@
 namespace assay {
 
 inline constexpr const char* kCrashPointSpace = "crash points";
+inline constexpr const char* kPairSpace = "fault pairs";
+inline constexpr const char* kMomentSpace = "log moments";
 
 }  // namespace assay

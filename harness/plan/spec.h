@@ -76,6 +76,8 @@ struct TestSpec {
   bool all_partitions = false;    // the load lasts until the deck of partitions has been dealt
   // Fault sequences by name (nemesis/schedule/sequences.h). Unset: all that the faults allow.
   std::optional<std::vector<std::string>> sequences;
+  // What episodes are generated from: "all", kinds of fault, and pairs such as "migrate+kill".
+  std::vector<std::string> episodes;
   int min_faults = 0;  // the load outlasts time_limit until so many faults or sequences have run
   int max_faults = 0;  // of a paced run, counted like min_faults; 0: unlimited
   std::vector<std::string> covered;  // as in NemesisOptions
@@ -84,7 +86,7 @@ struct TestSpec {
   bool measure = false;    // set the run up for measurements (measuring.h)
   std::vector<std::string> require;  // "p99<50ms" (results/requirement.h)
   std::string bin_dir;  // empty: beside the binary
-  Value script;         // steps of the workload `script`
+  Value script;         // steps of the workload `script`, or episodes under any other
 };
 
 // One option's value in its spelling on the command line, put into the spec: the only parser of

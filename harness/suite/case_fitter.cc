@@ -129,7 +129,7 @@ Result<void> CaseFitter::examine_target() {
   for (const Nemesis* nemesis : all_nemeses())
     if (rules_->knows(*nemesis)) faults_.push_back(find_fault(nemesis->kind()));
   for (const auto& custom : plan_.own_faults)
-    if (std::ranges::count(faults_, custom->kind(), &Nemesis::kind) == 0)
+    if (rules_->knows(*custom) && std::ranges::count(faults_, custom->kind(), &Nemesis::kind) == 0)
       faults_.push_back(custom.get());
   return {};
 }

@@ -19,6 +19,8 @@ class Own : public Nemesis {
     return {fault_.victims.begin(), fault_.victims.end()};
   }
   Reach reach() const override { return fault_.reach; }
+  bool lasts() const override { return fault_.lasts; }
+  bool is_action() const override { return fault_.is_action; }
   bool takes_nodes() const override { return true; }
   bool available(const Powers& powers) const override { return powers.run; }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,

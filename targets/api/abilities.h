@@ -2,6 +2,7 @@
 // in Target::abilities_. Membership is in membership.h.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -96,6 +97,8 @@ struct OwnFault {
   Reach reach = {};
   // The selectors to draw from where --nemesis names none.
   std::vector<std::string> victims = {"one", "minority", "majority", "leader", "all"};
+  // What an operator does to a healthy store: it does not last, and a node that exits has crashed.
+  bool is_action = false;
 };
 
 // `verify` exits 0 if the fault is in effect (or was, if it does not last), 1 if it is not, and
@@ -104,15 +107,20 @@ struct OwnFault {
 struct FaultCommands {
   CommandSpec begin;
   std::optional<CommandSpec> end;
-  CommandSpec verify;
+  CommandSpec verify;     // without argv, the exit code of `begin` decides
   bool restarts = false;  // `end` starts a server, so the fault lasts until the node answers
   bool may_exit = true;   // false: an exit meanwhile is a crash
+  // Instead of the commands of an action: requests from the driver. Gives the evidence that the
+  // action happened, or why it did not.
+  std::function<void(Loop&, Callback<std::string>)> request = {};
 };
 
 class CustomFaults {
  public:
   virtual ~CustomFaults() = default;
   virtual std::vector<OwnFault> faults() const { return {}; }
+  // Parts of log lines at which a fault is worth injecting, besides those that are learnt.
+  virtual std::vector<std::string> moments() const { return {}; }
   virtual FaultCommands fault_commands(const std::string& /*kind*/, const Layout&,
                                        const NodeInfo&) const {
     return {};

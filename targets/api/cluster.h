@@ -95,6 +95,15 @@ class MessageControl {
   virtual void clear_rules(Callback<Effect> done) = 0;
 };
 
+class LogControl {
+ public:
+  using Reader = std::function<void(int node, const TailedLine& line)>;
+
+  virtual ~LogControl() = default;
+  virtual void read_logs(Reader reader) = 0;  // from now on; replaces the earlier reader
+  virtual void set_trap(int node, const std::string& pattern, Nanos hold) = 0;  // as in DaemonHost
+};
+
 class Cluster {
  public:
   virtual ~Cluster() = default;
@@ -142,6 +151,7 @@ class Cluster {
   virtual MemberControl* members() { return nullptr; }
   virtual UpgradeControl* upgrades() { return nullptr; }
   virtual MessageControl* messages() { return nullptr; }
+  virtual LogControl* logs() { return nullptr; }
 };
 
 }  // namespace assay

@@ -168,6 +168,7 @@ struct TailedLine {
   uint64_t seq = 0;  // 1, 2, 3 … in each tail: a gap would be a lost line
   std::string text;
   bool cut = false;  // the line was longer than 16 kB
+  bool held = false;  // the daemon was stopped at this line: see DaemonHost::set_trap
 };
 
 // What happens on a node without having been asked for. Called on the Loop.
@@ -235,6 +236,10 @@ class DaemonHost {
   // Each line of the file from its start on, as it is written; it may appear later. One tail
   // per path.
   virtual void tail(const std::string& path, std::function<void(const TailedLine&)> on_line) = 0;
+
+  // Stops the daemon for `hold` at the next tailed line that matches (log_pattern.h). An empty
+  // pattern removes the trap. A simulated machine needs none, because its lines take no time.
+  virtual void set_trap(const std::string& /*daemon*/, const std::string& /*pattern*/, Nanos /*hold*/) {}
 
   // Heals, kills what runs, and ends the agent; done when it has ended. Last log lines come
   // before. The agent's failure to do so within ten seconds is an error, and it is killed then.

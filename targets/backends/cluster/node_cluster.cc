@@ -129,6 +129,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
   NodeClusterOptions options;
   std::vector<Member> members;
   std::unique_ptr<MemberChanges> changes;  // null if the target's members cannot change
+  Reader log_reader;
   bool closing = false;
   bool set_up_failed = false;  // so no node is awaited any longer
 
@@ -232,6 +233,7 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
       const bool indented = line.text.starts_with('\t') || line.text.starts_with("  ");
       if (last.empty() || (!line.text.empty() && !indented)) last = line.text;
       state->options.hooks.logged(node, line.text);
+      if (state->log_reader) state->log_reader(node, line);
     });
   }
 
@@ -576,6 +578,10 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
                            name(node) + (member.running ? " is paused" : " is not running")});
     }
     const FaultCommands commands = target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
+    if (commands.request)
+      return commands.request(loop, [name = name(node), done = std::move(done)](const Result<std::string>& seen) {
+        done(Effect{seen.ok(), seen.ok(), name + ": " + (seen ? *seen : seen.error().message)});
+      });
     member.own_faults.insert(kind);
     if (commands.may_exit) member.allow_exit.insert(kind);
     begin_own_fault(loop, agent(node), kind, commands, kOwnBegins,
@@ -774,6 +780,10 @@ void NodeCluster::begin_own(const std::string& kind, int node, Callback<Effect> 
 }
 void NodeCluster::end_own(const std::string& kind, int node, Callback<Effect> done) {
   state_->end_own(kind, node, std::move(done));
+}
+void NodeCluster::read_logs(Reader reader) { state_->log_reader = std::move(reader); }
+void NodeCluster::set_trap(int node, const std::string& pattern, Nanos hold) {
+  state_->members[node].hand->set_trap(state_->members[node].daemon, pattern, hold);
 }
 int NodeCluster::out_max() const { return state_->target.membership()->out_max(); }
 void NodeCluster::remove_member(int node, Nanos timeout, Callback<Effect> done) {

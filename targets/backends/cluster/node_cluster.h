@@ -42,6 +42,7 @@ struct NodeClusterOptions {
 
 class NodeCluster : public Cluster,
                     public CustomFaultControl,
+                    public LogControl,
                     public MemberControl,
                     public UpgradeControl {
  public:
@@ -86,6 +87,9 @@ class NodeCluster : public Cluster,
   MemberControl* members() override;
   UpgradeControl* upgrades() override;
   MessageControl* messages() override;
+  LogControl* logs() override { return this; }
+  void read_logs(Reader reader) override;
+  void set_trap(int node, const std::string& pattern, Nanos hold) override;
   void begin_own(const std::string& kind, int node, Callback<Effect> done) override;
   void end_own(const std::string& kind, int node, Callback<Effect> done) override;
   int out_max() const override;

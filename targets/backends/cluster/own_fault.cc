@@ -77,6 +77,10 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
       if (!why.empty()) return self.conclude(why);
       self.effect_.installed = true;
       self.words_ = last_words(ran);
+      if (self.commands_.verify.argv.empty()) {
+        self.effect_.bit = true;
+        return self.conclude(self.words_);
+      }
       self.limit_ = self.loop_.now() + self.patience_;
       self.verify_begun();
     });
