@@ -35,6 +35,7 @@ class ClockNemesis : public NodeFaultNemesis {
                         {"drift", "0", "milliseconds gained per second; negative loses time"}},
             .read = read_clock,
         }) {}
+  std::vector<Settings> variants(const FaultSite&) const override { return {{{"jump", "-30s"}}}; }
   std::vector<NodeFault> prepared(const Settings&, const Claims& target) const override {
     return {{.kind = "clock", .settings = {{"by", std::string(choice_name(target.clock))}}}};
   }

@@ -43,6 +43,11 @@ class PowerLossNemesis : public DiskNemesis {
 class DiskErrorNemesis : public DiskNemesis {
  public:
   using DiskNemesis::DiskNemesis;
+  std::vector<Settings> variants(const FaultSite& site) const override {
+    std::vector<Settings> calls{{{"call", "write"}}};
+    if (!site.simulated) calls.push_back({{"call", "read"}});
+    return calls;
+  }
   // A store that does not claim to sync may never call fsync.
   void adapt(const FaultSite& site, Settings& settings) const override {
     if (site.claims.durable != Durability::kSync) settings.emplace("call", "write");

@@ -14,23 +14,26 @@ Result<void> NodeFaultNemesis::accepts(const std::map<std::string, std::string>&
 
 std::unique_ptr<NemesisRun> NodeFaultNemesis::start(Cluster& cluster,
                                                     const NemesisOptions& options) const {
-  SettingsReader reader = read_settings(options.settings);
-  NodeFault fault{.kind = std::string(kind_.kind),
-                  .settings = kind_.read(reader),
-                  .ends_daemon = kind_.ends_daemon,
-                  .stops_daemon = kind_.stops_daemon,
-                  .fails_daemon = kind_.fails_daemon};
-  if (fault.settings.contains("seed")) fault.settings["run_seed"] = run_seed(options);
-  const std::string kind = fault.kind;
+  const std::string kind(kind_.kind);
+  const auto strike_with = [this, &cluster, kind, seed = run_seed(options)](const FaultSettings& settings) -> Power {
+    SettingsReader reader = read_settings(settings);
+    NodeFault fault{.kind = kind,
+                    .settings = kind_.read(reader),
+                    .ends_daemon = kind_.ends_daemon,
+                    .stops_daemon = kind_.stops_daemon,
+                    .fails_daemon = kind_.fails_daemon};
+    if (fault.settings.contains("seed")) fault.settings["run_seed"] = seed;
+    return [&cluster, fault](int node, auto done) { cluster.begin_fault(fault, node, std::move(done)); };
+  };
   return run_process_fault(
       cluster, options, deck(),
       {.kind = kind,
-       .strike = [&cluster, fault = std::move(fault)](
-                     int node, auto done) { cluster.begin_fault(fault, node, std::move(done)); },
+       .strike = strike_with(options.settings),
        .restore = [&cluster, kind](int node,
                                    auto done) { cluster.end_fault(kind, node, std::move(done)); },
        .tells = true,
-       .strikes = kind_.strikes});
+       .strikes = kind_.strikes,
+       .vary = strike_with});
 }
 
 }  // namespace assay

@@ -64,12 +64,19 @@ class ProcessFaultRun : public NemesisRun {
         return done(fault_started(op, cluster_, {}, {}, Effect{false, false, "no node is running"}));
       if (!running.empty()) victims = std::move(running);
     }
-    on_each(victims, fault_.strike, Bite::kEverywhere,
+    on_each(victims, strike_with(op.value["set"]), Bite::kEverywhere,
             [this, op, shape, led, victims, done, remark](const Result<Effect>& seen) {
               Result<Effect> told = aimed(shape, led, seen);
               if (told && !remark.empty()) told->evidence = remark + "; " + told->evidence;
               done(fault_started(op, cluster_, victims, {}, told));
             });
+  }
+
+  Power strike_with(const Value& changed) const {
+    if (!changed.is_object() || !fault_.vary) return fault_.strike;
+    FaultSettings settings = options_.settings;
+    for (const auto& [name, value] : changed.as_object()) settings[std::string(name.text())] = value.as_text();
+    return fault_.vary(settings);
   }
 
   // The group's first node that does, where none of them does.

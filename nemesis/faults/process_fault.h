@@ -24,6 +24,8 @@ struct ProcessFault {
   Power restore;       // on every node, victim or not: both powers are idempotent
   bool tells = false;  // `restore` sees whether it was in force until then
   Strikes strikes = Strikes::kAny;
+  // The strike of a fault whose start changes some options.
+  std::function<Power(const FaultSettings&)> vary = {};
 };
 
 // Every shape that such a fault can have; beside them, a list of nodes ("n1+n3").
