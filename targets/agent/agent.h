@@ -96,6 +96,7 @@ class Agent {
   void do_mkdir(Request request, const Responder& responder);
   void do_rm(Request request, const Responder& responder);
   void do_tail(Request request, const Responder& responder);
+  void do_trap(Request request, const Responder& responder);
   void do_untail(Request request, const Responder& responder);
   void do_fsync(Request request, const Responder& responder);
   void do_net(Request request, const Responder& responder);

@@ -62,6 +62,7 @@
 //   mkdir, rm  path                               inside the agent's data folder only; rm is deep
 //   tail    name path [offset]                    log lines come as events from now on
 //   untail  name
+//   trap    name pattern hold_ms                  stops the daemon at the next such line, which is "held"
 //   fsync   path [bytes]                          writes and syncs a file in that folder -> ns
 //   net     link name address                     own network: renames the link that was moved
 //                                                 here, gives it the address, brings all up

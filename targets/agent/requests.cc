@@ -123,7 +123,7 @@ void Agent::dispatch(Request request, const Responder& responder) {
       {"untail", &Agent::do_untail},   {"fsync", &Agent::do_fsync},     {"net", &Agent::do_net},
       {"close", &Agent::do_close},     {"prepare", &Agent::do_prepare}, {"fault", &Agent::do_fault},
       {"unfault", &Agent::do_unfault}, {"look", &Agent::do_look},       {"break", &Agent::do_break},
-      {"mend", &Agent::do_mend},       {"backoff", &Agent::do_backoff},
+      {"mend", &Agent::do_mend},       {"backoff", &Agent::do_backoff}, {"trap", &Agent::do_trap},
   };
   const std::string word = request.at("do");
   const auto it = handlers.find(word);
@@ -396,6 +396,13 @@ void Agent::do_observe(Request request, const Responder& responder) {
 
 void Agent::do_tail(Request request, const Responder& responder) {
   tails_->add(request.at("name"), request.at("path"), request.value("offset", int64_t{0}));
+  responder.ok();
+}
+
+void Agent::do_trap(Request request, const Responder& responder) {
+  const std::string daemon = request.at("name");
+  const Nanos hold = milliseconds(request.at("hold_ms").get<int64_t>());
+  tails_->set_trap(request.at("pattern"), [=, this] { return hold > Nanos{} && daemons_.hold(daemon, hold); });
   responder.ok();
 }
 

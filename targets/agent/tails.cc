@@ -9,6 +9,7 @@
 #include <algorithm>
 
 #include "targets/agent/protocol.h"
+#include "targets/api/log_pattern.h"
 
 namespace assay::agent {
 namespace {
@@ -58,6 +59,11 @@ void Tails::remove(const std::string& name) {
   if (it == tails_.end()) return;
   if (it->second.watch >= 0) inotify_rm_watch(inotify_, it->second.watch);
   tails_.erase(it);
+}
+
+void Tails::set_trap(std::string pattern, std::function<bool()> hold) {
+  trap_ = std::move(pattern);
+  hold_ = std::move(hold);
 }
 
 void Tails::pump() {
@@ -112,6 +118,10 @@ void Tails::take(const std::string& name, Tail& tail, std::string_view bytes) {
 void Tails::send(const std::string& name, Tail& tail) {
   nlohmann::json event = {
       {"event", "log"}, {"tail", name}, {"seq", ++tail.seq}, {"line", tail.partial}};
+  if (!trap_.empty() && matches_pattern(masked_line(tail.partial), trap_)) {
+    trap_.clear();
+    event["held"] = hold_();
+  }
   if (tail.too_long) event["cut"] = true;
   tail.partial.clear();
   tail.too_long = false;

@@ -25,6 +25,9 @@ class Tails {
   void add(const std::string& name, const std::string& path, int64_t offset);
   void remove(const std::string& name);
 
+  // Calls `hold` at the next line that matches, before it is sent. Replaces the earlier trap.
+  void set_trap(std::string pattern, std::function<bool()> hold);
+
   void pump();    // sends what is there
   void finish();  // and a last line that has no newline
 
@@ -46,6 +49,8 @@ class Tails {
   PollLoop& loop_;
   std::function<void(nlohmann::json)> emit_;
   std::function<bool()> room_;
+  std::string trap_;
+  std::function<bool()> hold_;
   int inotify_ = -1;
   std::map<std::string, Tail> tails_;
 };

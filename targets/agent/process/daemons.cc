@@ -175,14 +175,28 @@ void Daemons::stop(const std::string& name, Nanos grace, Responder responder) {
               [=, this](bool ended) { end_with_kill(daemon, was_running, !ended, responder); });
 }
 
+bool Daemons::hold(const std::string& name, Nanos span) {
+  const DaemonPtr daemon = find(name);
+  if (!daemon || daemon->paused || daemon->pausing) return false;
+  send(*daemon, SIGSTOP);
+  daemon->held = true;
+  loop_.after(span, [this, daemon] {
+    if (std::exchange(daemon->held, false) && !gone(*daemon)) send(*daemon, SIGCONT);
+  });
+  return true;
+}
+
 void Daemons::pause(const std::string& name, Responder responder) {
   const DaemonPtr daemon = find(name);
   if (!daemon) return responder.ok({{"running", false}});
   if (!has_proc_fs())
     return responder.fail("a pause cannot be verified here: /proc is not mounted");
+  daemon->held = false;
+  daemon->pausing = true;
   Stopping stopping(daemon->group, [this, daemon](int signal) { send(*daemon, signal); });
   const auto stopped = [stopping, daemon]() mutable { return daemon->group_gone || stopping(); };
   loop_.until(stopped, kPausePatience, [=, this](bool was_seen) {
+    daemon->pausing = false;
     if (gone(*daemon)) return responder.ok({{"running", false}});
     if (!was_seen) return responder.fail(name + " did not stop after SIGSTOP");
     daemon->frozen = threads_of(family_of_group(daemon->group));
@@ -292,7 +306,7 @@ json Daemons::observe() const {
 
 void Daemons::wake_all() {
   for (auto& [name, daemon] : daemons_) {
-    if (daemon->paused && !gone(*daemon)) send(*daemon, SIGCONT);
+    if ((daemon->paused || daemon->held) && !gone(*daemon)) send(*daemon, SIGCONT);
     daemon->paused = false;
   }
 }

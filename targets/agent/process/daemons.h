@@ -33,6 +33,8 @@ class Daemons {
   void stop(const std::string& name, Nanos grace, Responder responder);
   void pause(const std::string& name, Responder responder);
   void resume(const std::string& name, Responder responder);
+  // SIGSTOP at once, and SIGCONT after `span` unless a pause has begun. False if it does not run.
+  bool hold(const std::string& name, Nanos span);
   nlohmann::json observe() const;
 
   // For faults of a node. All processes of a daemon, descendants in sessions of their own included.
@@ -57,6 +59,8 @@ class Daemons {
     bool asked = false;      // to end, by us
     ExitStatus exit;
     bool paused = false;
+    bool pausing = false;
+    bool held = false;
     int pauses = 0;                   // so far: tells the watch of one pause from that of the next
     std::vector<pid_t> dying;  // killed descendants outside its group
     std::vector<ThreadState> frozen;  // as verified when the pause began

@@ -239,6 +239,8 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
 
   void start(int node, Callback<Effect> done) {
     Member& member = members[node];
+    // The heal of another fault may have started it, and it is not healthy before it answers.
+    if (member.running && member.starting) return member.others.push_back(std::move(done));
     if (member.running) return answer(std::move(done), Effect{true, true, ""});
     if (member.has(&NodeFault::ends_daemon) || is_out(node)) {
       member.fell = true;  // also if a kill, not that fault, ended it

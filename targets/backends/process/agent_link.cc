@@ -184,7 +184,8 @@ void AgentLink::on_event(const Json& event) {
 std::function<void()> AgentLink::log_line(const Json& event) {
   const auto it = tails_.find(event.at("tail").get<std::string>());
   if (it == tails_.end()) return {};
-  TailedLine line{loop_.now(), event.at("seq"), event.at("line"), event.value("cut", false)};
+  TailedLine line{loop_.now(), event.at("seq"), event.at("line"), event.value("cut", false),
+                  event.value("held", false)};
   return [on_line = it->second, line = std::move(line)] { on_line(line); };
 }
 

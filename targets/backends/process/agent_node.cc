@@ -365,6 +365,10 @@ void AgentNode::measure_fsync(const std::string& folder, Done<Nanos> done) {
              }));
 }
 
+void AgentNode::set_trap(const std::string& daemon, const std::string& pattern, Nanos hold) {
+  link_->ask("trap", {{"name", daemon}, {"pattern", pattern}, {"hold_ms", to_ms(hold)}}, [](const Result<Json>&) {});
+}
+
 void AgentNode::tail(const std::string& path, std::function<void(const TailedLine&)> on_line) {
   link_->tail(path, std::move(on_line));
 }

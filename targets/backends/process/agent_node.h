@@ -91,6 +91,7 @@ class AgentNode : public Node {
   void make_folder(const std::string& path, Done<void> done) override;
   void remove_folder(const std::string& path, Done<void> done) override;
   void measure_fsync(const std::string& folder, Done<Nanos> done) override;
+  void set_trap(const std::string& daemon, const std::string& pattern, Nanos hold) override;
   void tail(const std::string& path, std::function<void(const TailedLine&)> on_line) override;
   void close(Done<void> done) override;
 
