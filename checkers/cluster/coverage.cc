@@ -8,9 +8,11 @@
 // Each child of the verdict is an enumerated space, such as the header's "partitions". Certificates
 // sum and show every child, whatever its name.
 #include <algorithm>
+#include <map>
 
 #include "checkers/cluster/crash_points.h"
 #include "checkers/facts.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/spaces.h"
 #include "checkers/registry.h"
@@ -55,6 +57,42 @@ void add_space(std::string name, ItemCounts counts, Verdict& verdict) {
       {.name = std::move(name), .reason = std::move(reason), .counts = std::move(counts)});
 }
 
+// For each kind of log line that was learnt or named, the faults that it triggered.
+ItemCounts log_moment_counts(const History& history, const std::vector<Value>& episodes) {
+  std::map<std::string, int64_t> counts;
+  for (const Value& episode : episodes)
+    for (const auto& [pattern, none] : times_reached(episode["moments"], {})) counts[pattern];
+  for (const NemesisOp& op : history.nemesis())
+    if (const Value& pattern = op.invocation.value["log"]; pattern.is_string())
+      ++counts[std::string(pattern.as_text())];
+  return {counts.begin(), counts.end()};
+}
+
+void add_drawn_episodes(const History& history, const std::vector<Value>& episodes,
+                        Verdict& verdict) {
+  const Value& names = history.header().raw[kEpisodePairs];
+  if (!names.is_array()) return;
+  const ItemCounts pairs = times_reached(names, episodes);
+  add_space(kPairSpace, pairs, verdict);
+  add_space(kMomentSpace, log_moment_counts(history, episodes), verdict);
+  std::vector<std::string_view> missed;
+  for (const auto& [pair, times] : pairs)
+    if (times == 0) missed.push_back(pair);
+  if (!missed.empty())
+    verdict.facts.emplace_back(fact::kNotTested,
+                               fmt::format("fault pairs not reached: {}", fmt::join(missed, ", ")));
+  if (!pairs.empty()) {
+    if (verdict.counts.empty()) verdict.reason = "the run used generated episodes";
+    return;
+  }
+  const int64_t complete = times_reached(Value::array({kScriptedEpisode}), episodes)[0].second;
+  verdict.reason = fmt::format("episodes of the script that ran as written: {}", complete);
+  if (complete > 0) return;
+  verdict.safety = Safety::kVacuous;
+  verdict.reason =
+      "the script never ran as written: a fault had no effect, or a log line did not come";
+}
+
 class Coverage final : public Checker {
  public:
   std::string_view name() const override { return "coverage"; }
@@ -83,6 +121,7 @@ class Coverage final : public Checker {
     if (!missed.empty())
       verdict.facts.emplace_back(
           fact::kNotTested, fmt::format("situations not reached: {}", fmt::join(missed, ", ")));
+    add_drawn_episodes(history, episodes, verdict);
     if (!episodes.empty() && !episodes.back()["recovery"].is_int()) {
       verdict.safety = Safety::kVacuous;
       verdict.reason = fmt::format("faults stopped because the store did not recover from {}",

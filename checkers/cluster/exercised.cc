@@ -5,6 +5,7 @@
 #include "checkers/cluster/crash_points.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/history/audit_write.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/owed.h"
 
 namespace assay {
@@ -64,7 +65,7 @@ void add_place_items(const History& history, const ClusterView& view,
 
 ItemSet exercised_items(const History& history, const ClusterView& view) {
   const HistoryHeader& header = history.header();
-  const Value &configured = header.raw[item::kConfigured], &sequences = header.raw["sequences"];
+  const Value& configured = header.raw[item::kConfigured];
   if (!configured.is_array()) return {};
   ItemSet items;
   for (const Value& text : configured.as_array())
@@ -81,9 +82,10 @@ ItemSet exercised_items(const History& history, const ClusterView& view) {
 
   for (const Observation& observation : history.observations()) {
     const Value& episode = observation.op.value;
-    if (observation.op.f.text() == "episode" && episode.bool_or("reached", false) &&
-        sequences.is_array() && std::ranges::count(sequences.as_array(), episode["name"]) > 0)
-      items.insert({ItemKind::kSituation, std::string(episode.text_or("name", ""))});
+    if (observation.op.f.text() != "episode" || !episode.bool_or("reached", false)) continue;
+    for (const Value& names : {header.raw["sequences"], header.raw[kEpisodePairs]})
+      if (names.is_array() && std::ranges::count(names.as_array(), episode["name"]) > 0)
+        items.insert({ItemKind::kSituation, std::string(episode.text_or("name", ""))});
   }
   return items;
 }

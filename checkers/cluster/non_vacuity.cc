@@ -27,6 +27,7 @@
 #include "checkers/cluster/power_losses.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/clock_offsets.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
@@ -212,7 +213,10 @@ class Audit {
   void audit_faults(const FaultTally& tally) {
     const std::string& kind = tally.kind;
     const int64_t bit = tally.took_effect, healed = tally.healed;
-    const int64_t bitten_needed = threshold("faults_bitten", 1);
+    // A fault that only meets others has to be healed; the coverage checker says whether it met them.
+    const Value& partners = header_.raw[kPartnerFaults];
+    const bool is_partner = partners.is_array() && std::ranges::count(partners.as_array(), Value(kind)) > 0;
+    const int64_t bitten_needed = is_partner ? 0 : threshold("faults_bitten", 1);
     const int64_t under_needed = threshold("ok_under_fault", 20);
     const int64_t after_needed = threshold("ok_after_heal", 20);
     int64_t started = 0, installed = 0, felt = 0;
@@ -265,6 +269,7 @@ class Audit {
                       std::to_string(installed) + " never healed" + because(kind, false),
                   "check custom faults with `assay try`; for other faults, see the agent logs");
     }
+    if (is_partner) return;
     if (tally.effect == FaultEffect::kUpgrade && !own && covered.size() < header_.nodes.size()) {
       return miss(kind + ": " + std::to_string(covered.size()) + " of " +
                       std::to_string(header_.nodes.size()) + " nodes were upgraded",

@@ -240,6 +240,11 @@ const std::vector<GlossaryEntry>& glossary() {
        "Several faults in a planned order, aimed at a situation that random faults rarely\n"
        "produce.\n"
        "Next: `assay list sequences`.\n"},
+      {"episode",
+       {"fault-pair", "log-moment"},
+       "Faults from a healthy store to its recovery. In a generated one, a second fault meets\n"
+       "a first one at a moment, such as a log line: migrate+kill is a kill during a migration.\n"
+       "Next: `assay run --episodes all`.\n"},
       {"installed",
        {"injected"},
        "A fault is installed once it has been applied, for example as a firewall rule. It\n"

@@ -10,7 +10,7 @@ namespace assay {
 namespace {
 
 bool is_list_of_names(std::string_view option, std::string_view value) {
-  if (option == "nemesis" || option == "roles") return value != "none";
+  if (option == "nemesis" || option == "roles" || option == "episodes") return value != "none";
   return option == "sequences" && value != "none" && value != "all";
 }
 

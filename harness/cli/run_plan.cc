@@ -5,12 +5,14 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"
 #include "harness/suite/purpose.h"
+#include "results/json_lists.h"
 #include "results/report/groups_text.h"
 #include "results/report/markup.h"
 
@@ -52,6 +54,7 @@ void print_run_plan(const Plan& plan, Console& console) {
                      : fmt::format("a fault of {} every {}", format_duration(plan.duration),
                                    format_duration(plan.interval))});
   put("sequences", sequences);
+  put("episodes", texts_in(plan.header()[kEpisodePairs]));
   const std::set<std::string> checks = purpose_of(plan).checks;
   put("checkers", {checks.begin(), checks.end()});
   put("outage", {"at most " + format_duration(recovery_times(plan).gap_max)});

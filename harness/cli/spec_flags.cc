@@ -63,6 +63,8 @@ constexpr SpecFlag kSpecFlags[] = {
      "vary value sizes from empty to the target's limit, and verify them on read"},
     {"sequences", "NAMES",
      "fault sequences to run, all (default) or none (repeatable; see `assay list sequences`)"},
+    {"episodes", "FAULTS",
+     "generate episodes in which faults meet: all, KIND or KIND+KIND (repeatable)"},
     {"all-partitions", "", "first inject each shape of partition with the leader on each side"},
     {"min-faults", "N", "run past --time-limit until N faults or fault sequences have completed"},
     {"max-faults", "N", "inject at most N faults or fault sequences"},

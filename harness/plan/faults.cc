@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "harness/plan/capabilities.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/settings.h"
 #include "nemesis/aim.h"
 #include "nemesis/faults/messages.h"
@@ -29,35 +30,6 @@ Result<void> check_reach(const Topology& topology, const Nemesis& nemesis, int n
   return input_error(
       fmt::format("expected nodes that this fault applies to, found {} of the {} group {}",
                   topology.nodes()[node].text(), to_string(group.type), group.name));
-}
-
-Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::string& shape) {
-  const Topology topology = plan.layout.topology();
-  const auto wrong = [&](const std::string& why) {
-    return input_error(fmt::format("--nemesis {}: {}", nemesis.kind(), why));
-  };
-  if (const auto nodes = listed_nodes(shape, plan.layout.nodes); nodes && nemesis.takes_nodes()) {
-    for (const int node : *nodes)
-      if (auto reached = check_reach(topology, nemesis, node); !reached)
-        return wrong(reached.error().message);
-    return {};
-  }
-  if (nemesis.reach().last_type == GroupType::kExternal && shape.find('/') != std::string::npos) {
-    if (links_between_sides(shape, topology)) return {};
-    return wrong(
-        fmt::format("expected SIDE/SIDE, each of other nodes or groups joined by + (assay run "
-                    "--plan lists the groups), found {:?}",
-                    shape));
-  }
-  const auto within = shape_within_group(shape, topology, nemesis.reach());
-  if (!within) return wrong(within.error().message);
-  auto shapes = nemesis.shapes();
-  if (*within != shape && std::ranges::count(shapes, "all") == 0)
-    shapes.emplace_back("all");  // its links
-  if (std::ranges::count(shapes, *within) > 0) return {};
-  return unknown_name(fmt::format("mode or node selector for {}", nemesis.kind()), *within,
-                      names_of(shapes, [](std::string_view s) { return std::string(s); }) +
-                          (topology.has_groups() ? "; or GROUP.SELECTOR" : ""));
 }
 
 Result<PlannedFault> look_up_fault(const Plan& plan, const FaultSpec& fault) {
@@ -124,10 +96,42 @@ Result<void> check_fault_step(const Plan& plan, const Value& step) {
 
 }  // namespace
 
+Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::string& shape) {
+  const Topology topology = plan.layout.topology();
+  const auto wrong = [&](const std::string& why) {
+    return input_error(fmt::format("--nemesis {}: {}", nemesis.kind(), why));
+  };
+  if (const auto nodes = listed_nodes(shape, plan.layout.nodes); nodes && nemesis.takes_nodes()) {
+    for (const int node : *nodes)
+      if (auto reached = check_reach(topology, nemesis, node); !reached)
+        return wrong(reached.error().message);
+    return {};
+  }
+  if (nemesis.reach().last_type == GroupType::kExternal && shape.find('/') != std::string::npos) {
+    if (links_between_sides(shape, topology)) return {};
+    return wrong(
+        fmt::format("expected SIDE/SIDE, each of other nodes or groups joined by + (assay run "
+                    "--plan lists the groups), found {:?}",
+                    shape));
+  }
+  const auto within = shape_within_group(shape, topology, nemesis.reach());
+  if (!within) return wrong(within.error().message);
+  auto shapes = nemesis.shapes();
+  if (*within != shape && std::ranges::count(shapes, "all") == 0)
+    shapes.emplace_back("all");  // its links
+  if (std::ranges::count(shapes, *within) > 0) return {};
+  return unknown_name(fmt::format("mode or node selector for {}", nemesis.kind()), *within,
+                      names_of(shapes, [](std::string_view s) { return std::string(s); }) +
+                          (topology.has_groups() ? "; or GROUP.SELECTOR" : ""));
+}
+
 Result<void> plan_faults(Plan& plan, bool chosen) {
   const Powers powers = powers_of(plan);
   const FaultSite site = fault_site(plan);
-  if (!plan.spec.nemesis) {
+  if (has_scripted_episodes(plan.spec)) {
+    plan.spec.nemesis = faults_of_scripted(plan.spec);
+    chosen = true;
+  } else if (!plan.spec.nemesis) {
     plan.spec.nemesis.emplace();
     for (const Nemesis* nemesis : default_nemeses())
       plan.spec.nemesis->push_back({std::string(nemesis->kind()), {}});
@@ -168,13 +172,14 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     const std::string kind(own->kind());
     if (std::ranges::count(used, kind, &FaultSpec::kind) == 0 &&
         std::ranges::count(nemeses_in_script(plan.spec.script, plan.own_faults), own.get()) == 0)
-      plan.not_tested.push_back(kind + " (custom fault): not selected with --nemesis");
+      plan.not_tested.push_back(fmt::format("{} ({}): not selected with --nemesis", kind,
+                                            own->is_action() ? "action" : "custom fault"));
   }
   return {};
 }
 
 Result<void> check_fault_steps(const Plan& plan) {
-  if (!plan.spec.script.is_array()) return {};
+  if (!plan.spec.script.is_array() || has_scripted_episodes(plan.spec)) return {};
   int number = 0;
   for (const Value& step : plan.spec.script.as_array()) {
     ++number;

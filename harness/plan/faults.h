@@ -11,4 +11,7 @@ Result<void> plan_faults(Plan& plan, bool chosen);
 // The faults of a script, whose reader knows neither the backend nor the store.
 Result<void> check_fault_steps(const Plan& plan);
 
+// Whether a fault can have this shape in the planned cluster: else an input error.
+Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::string& shape);
+
 }  // namespace assay

@@ -3,10 +3,12 @@
 
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/history/api_call.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/plan/plan.h"
 #include "harness/plan/recovery.h"
@@ -39,7 +41,7 @@ std::vector<std::string> extra_checkers(const Plan& plan) {
   if (claims.guarded_write) extra.emplace_back("revisions");
   if (claims.read == ReadLevel::kSequential) extra.emplace_back("sequential");
   // durable takes arrays for append-only lists, and a script may write any value.
-  if (plan.spec.script.is_null()) extra.emplace_back("durable");
+  if (plan.spec.script.is_null() || has_scripted_episodes(plan.spec)) extra.emplace_back("durable");
   const std::vector<std::string> named = plan.checkers();
   std::erase_if(extra, [&](const std::string& checker) {
     return std::find(named.begin(), named.end(), checker) != named.end() ||
@@ -157,6 +159,13 @@ Value Plan::header() const {
     Value::Array partitions;
     for (const PartitionCard& card : pacing->partitions) partitions.emplace_back(card.name);
     if (!partitions.empty()) put("partitions", Value::array(std::move(partitions)));
+  }
+  if (pacing && !pacing->episodes.empty()) {
+    const EpisodePlan& episodes = pacing->episodes;
+    Value::Array pairs;
+    for (const FaultPair& pair : episodes.pairs) pairs.emplace_back(episodes.name_of(pair));
+    put(kEpisodePairs, Value::array(std::move(pairs)));
+    put(kPartnerFaults, Value::array({episodes.partners.begin(), episodes.partners.end()}));
   }
   Value::Array configured;
   for (const ItemId& id : configured_items(*this)) configured.emplace_back(id.text());

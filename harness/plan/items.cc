@@ -4,6 +4,7 @@
 
 #include "checkers/history/option_role.h"
 #include "checkers/history/spaces.h"
+#include "harness/plan/episodes.h"
 
 namespace assay {
 namespace {
@@ -44,6 +45,7 @@ ItemSet planned_items(const Plan& plan) {
     for (const Symbol op : plan.load->ops())
       items.insert({ItemKind::kOperation, std::string(op.text())});
   for (const PlannedFault& fault : plan.faults) {
+    if (is_partner(plan, *fault.nemesis)) continue;
     items.insert(item_of(*fault.nemesis, plan));
     add_planned_places(plan, fault, items);
   }
@@ -56,6 +58,8 @@ ItemSet planned_items(const Plan& plan) {
   if (!plan.pacing) return items;
   for (const FaultSequence* sequence : plan.pacing->sequences)
     items.insert({ItemKind::kSituation, std::string(sequence->name)});
+  for (const FaultPair& pair : plan.pacing->episodes.pairs)
+    items.insert({ItemKind::kSituation, plan.pacing->episodes.name_of(pair)});
   if (!plan.pacing->partitions.empty()) items.insert(item::kSendOnly);
   return items;
 }

@@ -25,7 +25,8 @@ Result<void> plan_measuring(Plan& plan) {
   // Other workloads pause on purpose, and their checkers give a meaning to every key.
   if (!plan.workload->has_plain_registers()) return {};
 
-  const bool rate_varies = plan.pacing && !plan.pacing->sequences.empty();
+  const bool rate_varies =
+      plan.pacing && !(plan.pacing->sequences.empty() && plan.pacing->episodes.empty());
   plan.measuring.open_loop =
       (spec.measure || !spec.require.empty()) && spec.rate > 0 && !rate_varies;
   if (wants_probes && !plan.faults.empty()) {

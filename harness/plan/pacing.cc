@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/plan.h"
 #include "nemesis/selection.h"
 #include "results/assessment/obligations.h"
@@ -59,7 +60,7 @@ SequenceMeans sequence_means(const Plan& plan) {
 bool must_hit_leader(const Plan& plan, const Nemesis& nemesis) {
   const auto is_it = [&](FaultEffect effect) { return &standard_nemesis(effect) == &nemesis; };
   return (std::ranges::any_of(kRequiredFaults, is_it) || is_it(FaultEffect::kRestart)) &&
-         plan.pacing && plan.pacing->means.can(nemesis.kind()) &&
+         plan.pacing && plan.pacing->means.can(nemesis.kind()) && !is_partner(plan, nemesis) &&
          (!plan.spec.sequences || plan.spec.sequences->empty());
 }
 
@@ -69,7 +70,16 @@ Result<void> plan_pacing(Plan& plan) {
     return input_error("--max-faults: expected paced faults, found fixed fault timing");
   if (plan.spec.idle_rate > 0 && (!paced || plan.spec.measure))
     plan.not_tested.emplace_back("--idle-rate: it needs paced faults, and no --measure");
-  Pacing pacing{.means = sequence_means(plan)};
+  auto episodes = plan_episodes(plan);
+  if (!episodes) return episodes.error();
+  if (has_scripted_episodes(plan.spec)) {
+    if (!paced) return input_error("script: expected paced faults, found fixed fault timing");
+    if (!plan.spec.sequences) plan.spec.sequences.emplace();
+    plan.spec.min_faults = std::max<int>(plan.spec.min_faults, std::ssize(episodes->scripts));
+  }
+  if (!plan.spec.episodes.empty() && (!paced || episodes->empty()))
+    plan.not_tested.emplace_back("--episodes: it needs two kinds of fault, without fixed timing");
+  Pacing pacing{.means = sequence_means(plan), .episodes = std::move(*episodes)};
   if (plan.spec.sequences) {
     for (const std::string& name : *plan.spec.sequences) {
       const FaultSequence* sequence = find_sequence(name);
@@ -95,7 +105,8 @@ Result<void> plan_pacing(Plan& plan) {
           "--all-partitions: it needs the partition fault, without a fixed shape or fixed timing");
     }
   }
-  if (pacing.means.has_probes && !(pacing.sequences.empty() && pacing.partitions.empty()))
+  if (pacing.means.has_probes &&
+      !(pacing.sequences.empty() && pacing.partitions.empty() && pacing.episodes.empty()))
     pacing.probes = plan.client_node_count();
   if (paced && !pacing.means.has_leader)
     plan.not_tested.emplace_back(

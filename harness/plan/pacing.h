@@ -3,12 +3,12 @@
 
 #include <vector>
 
+#include "nemesis/schedule/episode_plan.h"
 #include "nemesis/schedule/partition_deck.h"
 #include "nemesis/schedule/sequences.h"
 
 namespace assay {
 
-class Nemesis;
 struct Plan;
 
 struct Pacing {
@@ -16,6 +16,7 @@ struct Pacing {
   std::vector<const FaultSequence*> sequences;
   std::vector<PartitionCard> partitions;  // of --all-partitions
   int probes = 0;                         // client workers behind the workload's, for aimed reads
+  EpisodePlan episodes = {};
 };
 
 // Sets plan.pacing, or leaves it empty for fixed timing. Call it when faults and workload are

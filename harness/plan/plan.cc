@@ -105,10 +105,6 @@ Result<void> plan_workload(Plan& plan) {
   options.keys = spec.keys;
   if (spec.ops_per_key) options.ops_per_key_min = options.ops_per_key_max = *spec.ops_per_key;
   options.processes_per_key = std::max(options.processes_per_key, plan.group_size);
-  if (!spec.script.is_null() && spec.workload != "script") {
-    return input_error("the spec has a script, but the workload \"" + spec.workload +
-                       "\" does not run scripts: use --workload script");
-  }
   for (const NodeInfo& node : plan.layout.nodes)
     if (std::ranges::count(plan.client_nodes, node.index) == 0) options.other_nodes.push_back(node.name);
   options.script = spec.script;

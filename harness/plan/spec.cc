@@ -299,6 +299,12 @@ const Option kOptions[] = {
      }},
     {"all-partitions",
      [](TestSpec& s, const std::string& v) { return put(truth("all-partitions", v), s.all_partitions); }},
+    {"episodes",
+     [](TestSpec& s, const std::string& v) -> Result<void> {
+       if (v.empty()) return expected("episodes", "all, none, faults, or pairs such as restart+kill", v);
+       s.episodes = v == "none" ? std::vector<std::string>() : split(v, ',');
+       return {};
+     }},
     {"sequences",
      [](TestSpec& s, const std::string& v) -> Result<void> {
        if (v.empty()) return expected("sequences", "all, none, or names of fault sequences", v);
@@ -553,6 +559,7 @@ Value spec_to_value(const TestSpec& spec) {
     for (const std::string& name : *spec.sequences) names += (names.empty() ? "" : ",") + name;
     put("sequences", names.empty() ? "none" : names);
   }
+  if (!spec.episodes.empty()) put("episodes", fmt::to_string(fmt::join(spec.episodes, ",")));
   if (spec.min_faults) put("min-faults", spec.min_faults);
   if (spec.max_faults) put("max-faults", spec.max_faults);
   if (spec.idle_rate) put("idle-rate", spec.idle_rate);

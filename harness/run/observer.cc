@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/schedule/episode.h"
 
@@ -167,10 +168,16 @@ void Observer::note_log(int node, std::string_view line) {
                                     {"finding", Value(finding)}}));
 }
 
+void Observer::note_episode_begin(std::string_view name, const Value& script) {
+  recorder_.observe(Symbol(kEpisodeBegin), object({{"name", Value(name)}, {"script", script}}));
+}
+
 void Observer::note_episode(std::string_view name, const EpisodeResult& result) {
   Value::Object line{{Symbol("name"), Value(name)}, {Symbol("reached"), Value(result.reached)}};
   if (result.failover) line.emplace_back(Symbol("failover"), Value(result.failover->count));
   if (result.recovered) line.emplace_back(Symbol("recovery"), Value(result.recovery.count));
+  if (!result.new_moments.empty())
+    line.emplace_back(Symbol("moments"), Value::array({result.new_moments.begin(), result.new_moments.end()}));
   recorder_.observe(Symbol("episode"), Value::object(std::move(line)));
 }
 

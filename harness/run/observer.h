@@ -52,6 +52,7 @@ class Observer {
   // A line of a node's log. Kept in the history only when the target finds something in it.
   void note_log(int node, std::string_view line);
   void note_phase(std::string_view phase, std::string_view why = "");
+  void note_episode_begin(std::string_view name, const Value& script);
   void note_episode(std::string_view name, const EpisodeResult& result);
   void note_proof(const ProvenAnomaly& proof);
 

@@ -95,7 +95,7 @@ class Story {
 
   // The steps of a script name their nodes.
   Gen workload() const {
-    if (!plan_.target->claims().leader_only || !plan_.spec.script.is_null()) return parts_.workload.load();
+    if (!plan_.target->claims().leader_only || plan_.spec.workload == "script") return parts_.workload.load();
     return following_the_leader(nodes_of_workers(plan_.concurrency), static_cast<int>(plan_.layout.nodes.size()),
                                 parts_.workload.load());
   }
@@ -144,6 +144,11 @@ class Story {
         .report = [observer = parts_.observer](std::string_view name, const EpisodeResult& result) {
           observer->note_episode(name, result);
         }};
+    options.episodes = pacing.episodes;
+    options.logs = parts_.cluster->logs();
+    options.announce = [observer = parts_.observer](std::string_view name, const Value& script) {
+      observer->note_episode_begin(name, script);
+    };
     options.header = plan_.header();
     if (spec.overtime) options.cutoff = spec.time_limit + *spec.overtime;
     if (!spec.measure) options.traffic.idle_rate = spec.idle_rate;

@@ -20,7 +20,7 @@ struct StoryParts {
   WorkloadRun& workload;
   std::vector<NemesisRun*> faults;  // in the order of plan.faults; each has a lane, the first of
                                     // them behind the clients and the workload's own lanes
-  const Cluster* cluster = nullptr;  // needed for a paced plan
+  Cluster* cluster = nullptr;  // needed for a paced plan
   Observer* observer = nullptr;
   std::function<void(std::string_view phase)> on_phase;
   std::function<bool()> load_is_over = [] { return false; };  // before its time

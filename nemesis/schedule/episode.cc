@@ -4,6 +4,7 @@
 
 #include "checkers/history/backoff.h"
 #include "checkers/history/fault_traits.h"
+#include "nemesis/schedule/log_moments.h"
 
 namespace assay {
 namespace {
@@ -15,6 +16,7 @@ constexpr Nanos kRetryPause = seconds(1);   // as in the availability checker
 constexpr Nanos kStallMargin = seconds(1);  // so that the checker is sure to see a stall
 constexpr Nanos kWriteWaitMax = seconds(2);
 constexpr Nanos kShortBackoff = seconds(2);  // not worth a wait
+constexpr Nanos kLinePoll = milliseconds(1);
 
 bool awaits_election(const step::Await& await) {
   return await.condition == Condition::kLeader || await.condition == Condition::kCandidate;
@@ -50,7 +52,8 @@ Episode::Episode(EpisodeContext& shared, const Aim& aim, std::function<void(Step
       group_(aim.group),
       errors_before_(shared.traffic.errors()),
       leader_before_(shared.cluster.leader(group_)) {
-  if (!aim.is_global && shared.cluster.topology()[group_].shard > 0)
+  // An action may have moved all keys off the shard.
+  if (shared.actions.empty() && !aim.is_global && shared.cluster.topology()[group_].shard > 0)
     shared.traffic.count_only(group_);
   steps_.emplace_back(step::Then{std::move(write)});
   find_majority();
@@ -80,7 +83,8 @@ Next Episode::next(const Context& context) {
   return context.now < resumed ? Next::pending(resumed) : Next::done();
 }
 
-void Episode::taken(const Context&, const Next& next) {
+void Episode::taken(const Context& context, const Next& next) {
+  if (!started_fault(next.op.f).empty()) start_invoked_ = context.now;
   current_.invoked = true;
   const Topology& topology = shared_.cluster.topology();
   leaders_at_start_.assign(topology.group_count(), {});
@@ -94,13 +98,20 @@ void Episode::taken(const Context&, const Next& next) {
 void Episode::update(const Context& context, Worker, const Op& completion) {
   const bool started = !started_fault(completion.f).empty();
   const std::string_view kind = started ? started_fault(completion.f) : stopped_fault(completion.f);
-  std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
+  // A heal that another fault has made fail is repeated once that one has ended.
+  if (stage_ == Stage::kHealing || completion.value.bool_or("healed", true))
+    std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
   for (const FaultInterval& backoff : backoffs_after(completion))
     if (const Nanos left = backoff.end - backoff.begin; left > kShortBackoff)
       links_resume_ = std::max(links_resume_, context.now + left);
   if (started) {
     in_force_.push_back(in_force_by(shared_.header, completion));
-    result_.reached &= in_force_.back().bit;
+    const bool is_alone = faults_started_ + starts_open_ == 1;
+    if (is_alone && in_force_.back().bit)
+      shared_.durations[std::string(kind)] = context.now - start_invoked_;
+    // An action may fail when it is disturbed.
+    result_.reached &=
+        in_force_.back().bit || (!is_alone && shared_.actions.contains(std::string(kind)));
     result_.took_effect |= in_force_.back().bit;
     if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
     const auto coverage = shared_.coverage.find(kind);
@@ -147,6 +158,11 @@ void Episode::find_majority() {
               return links > 0 &&
                      (links == size * (size - 1) || links == nodes.size() * (nodes.size() - 1));
             });
+  // Nothing is owed during an action, but its node may well serve.
+  const bool in_action =
+      faults.size() > 1 && 0 < std::erase_if(faults, [this](const FaultInterval& fault) {
+                             return shared_.actions.contains(fault.kind);
+                           });
   const std::vector<Symbol> members = connected_majority(shared_.header, faults, {}, {});
   majority_.clear();
   for (const NodeInfo& node : nodes) {
@@ -156,7 +172,7 @@ void Episode::find_majority() {
       faults.push_back(stopped_node(Symbol(node.name)));
     }
   }
-  owed_ = !slowed_ && is_owed_under(shared_.header, std::move(faults));
+  owed_ = !slowed_ && !in_action && is_owed_under(shared_.header, std::move(faults));
 }
 
 Next Episode::invoke(const std::string& kind, Op op, bool wait, const Context& context) const {
@@ -175,6 +191,13 @@ Next Episode::run(const step::Start& start, const Context& context) {
 
 Next Episode::run(const step::Stop& stop, const Context& context) {
   return invoke(stop.kind, {.f = stop_of(stop.kind)}, stop.wait, context);
+}
+
+Next Episode::run(const step::AwaitLine& line, const Context& context) {
+  if (shared_.moments->hit()) return Next::done();
+  if (context.now < current_.began + line.timeout) return Next::pending(context.now + kLinePoll);
+  result_.reached = false;
+  return Next::done();
 }
 
 Next Episode::run(const step::Hold& hold, const Context& context) {
@@ -212,7 +235,7 @@ Next Episode::run(const step::Await& await, const Context& context) {
   if (await.condition == Condition::kRecovered) follow_recovery(context.now);
   const bool reached = holds(await, context);
   if (reached || context.now >= deadline(await, context.now)) {
-    if (!reached) time_out(await);
+    if (!reached && !await.optional) time_out(await);
     if (current_.overdue) shared_.outage.limit = {};
     return Next::done();
   }
@@ -243,10 +266,12 @@ bool Episode::serves_again() const {
   return served.ok >= kServed && served.writes_ok > 0 && all_serve();
 }
 
-// The nodes through which clients reach these nodes of the episode's group.
+// The nodes through which clients reach these nodes.
 NodeSet Episode::entrances_to(const NodeSet& nodes) const {
   const Topology& topology = shared_.cluster.topology();
-  return nodes.empty() || topology[group_].clients ? nodes : topology.client_nodes();
+  return nodes.empty() || topology[topology.group_of(nodes.front())].clients
+             ? nodes
+             : topology.client_nodes();
 }
 
 void Episode::observe(Nanos now) {
@@ -307,7 +332,9 @@ bool Episode::minority_was_asked(Nanos now) const {
 bool Episode::holds(const step::Await& await, const Context& context) const {
   const Tally served = shared_.traffic.tally(majority_);
   const bool busy = served.ok >= kServed && served.writes_ok > 0;
-  const int leader = shared_.cluster.leader(group_);
+  const int group =
+      await.nodes.empty() ? group_ : shared_.cluster.topology().group_of(await.nodes.front());
+  const int leader = shared_.cluster.leader(group);
   switch (await.condition) {
     case Condition::kWrites:
       return served.writes_ok >= await.count;
@@ -316,8 +343,10 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
     case Condition::kServing:
       return std::ranges::all_of(entrances_to(await.nodes),
                                  [&](int node) { return shared_.traffic.tally(node).answered; });
+    case Condition::kRunning:
+      return std::ranges::all_of(await.nodes, [&](int node) { return shared_.cluster.runs(node); });
     case Condition::kCandidate:
-      if (std::ranges::count(await.nodes, shared_.cluster.candidate(group_)) > 0) return true;
+      if (std::ranges::count(await.nodes, shared_.cluster.candidate(group)) > 0) return true;
       [[fallthrough]];
     case Condition::kLeader:
       return std::ranges::count(await.nodes, leader) > 0;

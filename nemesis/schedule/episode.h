@@ -15,6 +15,8 @@
 
 namespace assay {
 
+class LogMoments;
+
 // How long a fault stays in place while a majority owes answers and gives none.
 struct OutageHold {
   bool must_fail_over = false;  // then until the stall limit has passed
@@ -41,6 +43,9 @@ struct EpisodeContext {
   const ClusterView* view = nullptr;  // may be null
   std::map<std::string, LeaderCoverage, std::less<>> coverage =
       {};  // of kinds that must hit the leader
+  LogMoments* moments = nullptr;
+  std::set<std::string> actions = {};           // the kinds that do not last
+  std::map<std::string, Nanos> durations = {};  // by kind: of its latest undisturbed start
 };
 
 struct EpisodeResult {
@@ -54,6 +59,7 @@ struct EpisodeResult {
   std::set<std::string> exercised;      // clients noticed it, a majority served, the rest was asked
   std::set<std::string> noticed;        // clients noticed it, and it left no majority
   std::set<std::string> left_majority;  // taken alone, however briefly it lasted
+  std::vector<std::string> new_moments;  // as in LogMoments
 };
 
 class Episode final : public Generator {
@@ -83,6 +89,7 @@ class Episode final : public Generator {
   Next run(const step::Start& start, const Context& context);
   Next run(const step::Stop& stop, const Context& context);
   Next run(const step::Await& await, const Context& context);
+  Next run(const step::AwaitLine& line, const Context& context);
   Next run(const step::Hold& hold, const Context& context);
   Next run(const step::SetLoad& load, const Context& context);
   Next run(const step::AimReads& reads, const Context& context);
@@ -118,6 +125,7 @@ class Episode final : public Generator {
   bool owed_ = true;     // it owes answers, wherever the leader was
   bool slowed_ = false;  // every link is delayed
   int faults_started_ = 0;
+  Nanos start_invoked_;  // of the latest fault
   int starts_open_ = 0;
   int stops_open_ = 0;
   int64_t errors_before_;

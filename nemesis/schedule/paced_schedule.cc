@@ -3,6 +3,9 @@
 #include <algorithm>
 
 #include "checkers/history/fault_traits.h"
+#include "nemesis/schedule/episode_generator.h"
+#include "nemesis/schedule/log_moments.h"
+#include "nemesis/schedule/script_steps.h"
 #include "workloads/gen/deck.h"
 
 namespace assay {
@@ -27,7 +30,13 @@ class PacedSchedule final : public Generator {
                 options_.stall_limit,
                 options_.outage,
                 options_.sample_now},
-        deck_(cards(options_), rng.stream("deck")) {
+        deck_(cards(options_), rng.stream("deck")),
+        moments_(options_.episodes.empty() ? nullptr : options_.logs, options_.episodes.moments,
+                 options_.episodes.covered),
+        generator_(options_.episodes, shared_, options_.traffic.rate, rng.stream("episodes")) {
+    shared_.moments = &moments_;
+    for (const EpisodeFault& fault : options_.episodes.faults)
+      if (!fault.nemesis->lasts()) shared_.actions.insert(fault.kind());
     shared_.view = options_.view;
     shared_.header.raw = options_.header;
     for (const NodeInfo& node : cluster.nodes()) shared_.header.nodes.push_back(node.name);
@@ -39,12 +48,14 @@ class PacedSchedule final : public Generator {
       if (fault.silent) shared_.silent_kinds.insert(fault.kind);
       kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
       kinds_.back().aims_left *= topology().group_count();
+      kinds_.back().is_partner = options_.episodes.partners.contains(fault.kind);
     }
     for (const PartitionCard& card : options_.partitions) undealt_.push_back({&card});
     rng.stream("partitions").shuffle(undealt_);
   }
 
   Next next(const Context& context) override {
+    moments_.set_time(context.now);
     Next fault = next_fault(context);
     if (fault.kind != Next::Kind::kPending) return fault;
     if (const int leader = shared_.cluster.leader(aim_.group);
@@ -83,9 +94,11 @@ class PacedSchedule final : public Generator {
     bool noticed = false;  // as in EpisodeResult, by any episode
     bool left_majority = false;
     int aims_left = fault->must_hit_leader ? kAimsMax : 0;  // 0 once it has hit the leader
+    bool is_partner = false;                                // as in EpisodePlan
 
     bool untested() const { return tries_owed > 0 && (left_majority || !noticed); }
     int owed() const {
+      if (is_partner) return 0;
       return std::max(untested() || aims_left > 0 ? 1 : 0, fault->pattern.count_min - begun);
     }
   };
@@ -130,6 +143,10 @@ class PacedSchedule final : public Generator {
       if (result.reached || ++undealt_.back().tries == kDealTriesMax) undealt_.pop_back();
     }
     ++completed_;
+    if (std::exchange(is_drawn_, false)) generator_.note_result(result.reached);
+    moments_.attribute_to("");
+    moments_.remove_trap();
+    result.new_moments = moments_.take_new();
     options_.report(name_, result);
     for (FaultKind& kind : kinds_) {
       if (result.exercised.contains(kind.fault->kind)) kind.tries_owed = 0;
@@ -154,14 +171,14 @@ class PacedSchedule final : public Generator {
                    [&card](Steps& s) { deal_partition(card, s); });
     }
     // Testing each kind first could leave no room for the chosen sequences.
-    if (options_.max_faults > 0 && completed_ < min_faults) return begin_card(deck_.draw());
+    if (options_.max_faults > 0 && completed_ < min_faults) return begin_next();
     const auto is_owed = [](const FaultKind& kind) { return kind.owed() > 0; };
     int64_t owed = 0;
     for (const FaultKind& kind : kinds_) owed += kind.owed();
     const Nanos usual =
         completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
     const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
-    if (has_time || completed_ + owed < min_faults) return begin_card(deck_.draw());
+    if (has_time || completed_ + owed < min_faults) return begin_next();
     if (owed > 0) begin_owed(*std::ranges::find_if(kinds_, is_owed));
   }
 
@@ -177,6 +194,19 @@ class PacedSchedule final : public Generator {
         groups.push_back(i);
     }
     return {groups[groups.size() == 1 ? 0 : shared_.rng.below(groups.size())]};
+  }
+
+  void begin_next() {
+    const bool has_cards = options_.single_faults || !options_.sequences.empty();
+    if (options_.episodes.empty() || (has_cards && completed_ % 2 == 1))
+      return begin_card(deck_.draw());
+    const DrawnEpisode drawn = generator_.draw();
+    is_drawn_ = true;
+    options_.announce(drawn.name, episodes_to_value({drawn.script}));
+    begin(drawn.name, aim_of_script(drawn.script, topology()),
+          [this, script = drawn.script](Steps& s) {
+            write_script(script, options_.episodes.faults, shared_, s);
+          });
   }
 
   void begin_card(const Card& card) {
@@ -269,12 +299,15 @@ class PacedSchedule final : public Generator {
   Traffic traffic_;
   EpisodeContext shared_;
   Deck<Card> deck_;
+  LogMoments moments_;
+  EpisodeGenerator generator_;
+  bool is_drawn_ = false;  // the current episode is the generator's
   std::vector<FaultKind> kinds_;
   std::vector<Undealt> undealt_;  // the last one is next, or is being dealt
   Nanos origin_ = kNever;
   std::unique_ptr<Episode> episode_;
   Aim aim_;
-  std::string_view name_;
+  std::string name_;
   int completed_ = 0;
   int leader_ = -1;
 };

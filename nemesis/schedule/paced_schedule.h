@@ -8,6 +8,7 @@
 
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/episode.h"
+#include "nemesis/schedule/episode_plan.h"
 #include "nemesis/schedule/partition_deck.h"
 #include "nemesis/schedule/sequences.h"
 
@@ -47,6 +48,11 @@ struct PacedOptions {
       [](std::string_view, const EpisodeResult&) {};
   Value header = {};                  // of the history: the claims and the faults' traits
   const ClusterView* view = nullptr;  // must outlive the generator; may be null
+  EpisodePlan episodes = {};          // they take turns with the sequences and single faults
+  LogControl* logs = nullptr;         // of the cluster; may be null
+  // Before each of those episodes.
+  std::function<void(std::string_view name, const Value& script)> announce = [](std::string_view,
+                                                                                const Value&) {};
 };
 
 // Load and faults over all workers. The cluster must outlive the generator.

@@ -5,9 +5,6 @@
 namespace assay {
 namespace {
 
-// More than a store keeps in its log under tight stress settings.
-constexpr int kFarBehind = 250;
-
 NodeSet plus(NodeSet nodes, const NodeSet& more) {
   nodes.insert(nodes.end(), more.begin(), more.end());
   return nodes;
@@ -377,13 +374,11 @@ void late_acknowledgements(Steps& s) {
   s.hold(s.tick() / 8 + kOutlastsRetry * 3 / 2);
 }
 
-// Stores keep thousands of log entries for slow followers, whatever their snapshot interval.
 void follower_needs_snapshot(Steps& s) {
-  constexpr int kBatches = 22;
   const NodeSet follower = s.pick(1, {s.leader()});
   s.isolate(follower);
   s.load(LoadLevel::kBurst);
-  for (int batch = 0; batch < kBatches; ++batch) s.await_writes(kFarBehind);
+  for (int missed = 0; missed < kBeyondAnyLog; missed += kFarBehind) s.await_writes(kFarBehind);
   s.load(LoadLevel::kNormal);
   s.heal();
   s.await_serving(follower);

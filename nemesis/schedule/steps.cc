@@ -5,7 +5,6 @@
 #include "nemesis/aim.h"
 
 namespace assay {
-namespace {
 
 std::vector<Cut> links_between(const NodeSet& senders, const NodeSet& receivers) {
   std::vector<Cut> links;
@@ -14,8 +13,6 @@ std::vector<Cut> links_between(const NodeSet& senders, const NodeSet& receivers)
       if (from != to) links.push_back({from, to});
   return links;
 }
-
-}  // namespace
 
 SequenceMeans SequenceMeans::in(const NodeGroup& group) const {
   SequenceMeans own = *this;
@@ -92,10 +89,14 @@ void Steps::delay(const std::vector<SlowLink>& links) {
   add(step::Start{"delay", Value::object(std::move(value)), false});
 }
 
-void Steps::strike(const std::string& kind, const NodeSet& victims) {
+std::string Steps::names_of(const NodeSet& nodes) const {
   std::string names;
-  for (const int node : victims) names += (names.empty() ? "" : "+") + cluster_.nodes()[node].name;
-  add(step::Start{kind, Value::object({{Symbol("shape"), Value(names)}})});
+  for (const int node : nodes) names += (names.empty() ? "" : "+") + cluster_.nodes()[node].name;
+  return names;
+}
+
+void Steps::strike(const std::string& kind, const NodeSet& victims) {
+  add(step::Start{kind, Value::object({{Symbol("shape"), Value(names_of(victims))}})});
 }
 
 void Steps::start_custom(const CustomFaultMeans& fault) {

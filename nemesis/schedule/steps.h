@@ -14,6 +14,13 @@ namespace assay {
 
 class Steps;
 
+// In writes. More than a store keeps in its log under tight stress settings.
+inline constexpr int kFarBehind = 250;
+// Stores keep thousands of log entries for slow followers, whatever their snapshot interval.
+inline constexpr int kBeyondAnyLog = 22 * kFarBehind;
+
+std::vector<Cut> links_between(const NodeSet& senders, const NodeSet& receivers);
+
 namespace step {
 
 struct Start {
@@ -29,6 +36,7 @@ enum class Condition : uint8_t {
   kWrites,     // the majority has acknowledged `count` writes
   kCompacted,  // a client's compaction has been acknowledged
   kServing,    // each of `nodes` has answered
+  kRunning,    // each of `nodes` has a process
   kLeader,     // one of `nodes` reports that it leads
   kCandidate,  // one of `nodes` stands for election, or has already won
   kExercised,  // the faults in force have lasted long enough to have been tested
@@ -40,6 +48,11 @@ struct Await {
   Condition condition;
   NodeSet nodes = {};
   int count = 1;
+  bool optional = false;  // then the sequence goes on
+};
+// Until the trap of LogMoments has been hit.
+struct AwaitLine {
+  Nanos timeout;
 };
 struct Hold {
   Nanos span;
@@ -60,8 +73,8 @@ struct Then {
 
 }  // namespace step
 
-using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::Hold, step::SetLoad,
-                               step::AimReads, step::Spare, step::Then>;
+using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::AwaitLine, step::Hold,
+                               step::SetLoad, step::AimReads, step::Spare, step::Then>;
 
 struct CustomFaultMeans {
   std::string kind;
@@ -144,9 +157,11 @@ class Steps {
   void add(FaultStep step);
   std::vector<FaultStep> take() { return std::move(steps_); }
 
- private:
+  // For the value of a start.
   Value::Object on_links(const std::vector<Cut>& links, std::string_view shape = "sequence") const;
+  std::string names_of(const NodeSet& nodes) const;
 
+ private:
   const Cluster& cluster_;
   const int group_;
   const SequenceMeans means_;

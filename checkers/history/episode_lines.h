@@ -1,0 +1,15 @@
+// What a history says about generated and scripted episodes (docs/episodes.md).
+#pragma once
+
+namespace assay {
+
+// An observer line: {"name", "script"}.
+inline constexpr const char* kEpisodeBegin = "episode-begin";
+// The name of an episode that was not generated.
+inline constexpr const char* kScriptedEpisode = "script";
+
+// Members of the header of a run with such episodes. A script has no pairs.
+inline constexpr const char* kEpisodePairs = "pairs";
+inline constexpr const char* kPartnerFaults = "partners";  // as in EpisodePlan
+
+}  // namespace assay

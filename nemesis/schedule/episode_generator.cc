@@ -1,0 +1,353 @@
+#include "nemesis/schedule/episode_generator.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "checkers/history/episode_lines.h"
+#include "nemesis/schedule/log_moments.h"
+#include "nemesis/schedule/node_roles.h"
+#include "nemesis/schedule/script_steps.h"
+
+namespace assay {
+namespace {
+
+constexpr int kFewWrites = 20;
+constexpr int64_t kHighRate =
+    2000;  // then a follower can miss more than any store keeps in its log
+
+// When the second fault meets the first.
+enum class Overlap : uint8_t { kStarting, kInForce, kLostReplies, kRecovering };
+
+bool has_effect(const EpisodeFault& fault, std::initializer_list<FaultEffect> effects) {
+  return std::ranges::count(effects, fault.effect()) > 0;
+}
+// The store takes part in its start, which another fault can therefore interrupt or block.
+bool is_procedure(const EpisodeFault& fault) {
+  using enum FaultEffect;
+  return !fault.nemesis->lasts() || has_effect(fault, {kMembership, kUpgrade, kRestart});
+}
+// Nobody knows whether its victim runs, or can be started.
+bool is_erratic(const EpisodeFault& fault) {
+  const FaultTraits traits = fault.nemesis->traits();
+  return fault.nemesis->lasts() && (traits.flaps || traits.may_stop != MayStop::kNever ||
+                                    traits.effect == FaultEffect::kMemory);
+}
+bool stops_victim(const EpisodeFault& fault) {
+  using enum FaultEffect;
+  return fault.nemesis->lasts() && !is_erratic(fault) &&
+         has_effect(fault, {kCrash, kPowerLoss, kPause, kMembership, kUpgrade, kRestart});
+}
+bool leaves_victim_behind(const EpisodeFault& fault) {
+  return stops_victim(fault) ||
+         (fault.nemesis->lasts() && fault.effect() == FaultEffect::kPartition);
+}
+bool only_slows(const EpisodeFault& fault) {
+  using enum FaultEffect;
+  return fault.nemesis->lasts() && has_effect(fault, {kDelay, kDiskDelay, kMessages});
+}
+bool crashes_victim(const EpisodeFault& fault) {
+  return stops_victim(fault) && has_effect(fault, {FaultEffect::kCrash, FaultEffect::kPowerLoss});
+}
+// Otherwise the user or the description has chosen its victims.
+bool takes_any_node(const EpisodeFault& fault) {
+  return fault.can_be_aimed() && std::ranges::count(fault.shapes, "one") > 0;
+}
+
+// Of one episode.
+class EpisodeWriter {
+ public:
+  EpisodeWriter(const EpisodePlan& plan, const FaultPair& pair, const EpisodeContext& shared,
+                int64_t rate, FairChoices& choices)
+      : plan_(plan),
+        a_(plan.faults[pair.first]),
+        b_(plan.faults[pair.second]),
+        shared_(shared),
+        rate_(rate),
+        choices_(choices) {}
+
+  // Whether the first fault has to run alone, to show how long it takes and what is logged.
+  bool needs_rehearsal() const {
+    return !plan_.partners.contains(a_.kind()) && !shared_.moments->has_watched(cause()) &&
+           (overlap_ == Overlap::kStarting || overlap_ == Overlap::kRecovering);
+  }
+
+  EpisodeScript rehearsal() {
+    first_.async = false;
+    // First the lines of the episode before have to pass.
+    const EpisodeStep rest{.verb = kAwaitTime, .span = shared_.tick};
+    if (!a_.nemesis->lasts()) return {rest, {kBurst}, first_, {kNormalLoad}, rest};
+    if (overlap_ == Overlap::kStarting) return {rest, first_};
+    return {first_, {kAwaitServed}, fall_behind(), {kEnd, first_.fault}};
+  }
+
+  EpisodeScript write() {
+    if (const EpisodeFault* slow = third(only_slows);
+        slow != nullptr && choices_.chance("background", 1, 5))
+      script_.push_back(begin(*slow, in_group(NodeRole::kOne)));
+    const bool reads_apart = begin_first();
+    const EpisodeStep second = second_step();
+    script_.push_back(second);
+    if (overlap_ == Overlap::kStarting) script_.push_back({kNormalLoad});
+    if (!reads_apart && !second.node.empty() && shared_.means.has_probes &&
+        choices_.chance("reads", 1, 2))
+      script_.push_back({.verb = kReads, .node = second.node});
+    // The retry of a request must come while its client still waits.
+    script_.push_back(
+        overlap_ == Overlap::kLostReplies
+            ? EpisodeStep{.verb = kAwaitTime, .span = shared_.tick + up_to(shared_.tick)}
+            : EpisodeStep{kAwaitServed});
+    heal();
+    if (!second.node.empty()) follow_up(second.node);
+    return script_;
+  }
+
+ private:
+  using enum StepVerb;
+
+  const Topology& topology() const { return shared_.cluster.topology(); }
+  std::string in_group(NodeRole role) const { return selector_text(role, group_.name); }
+  std::string about_first(const char* question) const { return a_.kind() + " " + question; }
+  Nanos up_to(Nanos span) const { return milliseconds(choices_.rng().between(0, to_ms(span))); }
+  std::string cause() const {
+    return cause_of_lines(first_, overlap_ == Overlap::kRecovering ? kEnd : kBegin);
+  }
+
+  // One with data, if the fault reaches any.
+  const NodeGroup& group_for(const EpisodeFault& fault) const {
+    std::vector<const NodeGroup*> groups;
+    for (const bool any : {false, true})
+      for (const NodeGroup& group : topology().groups())
+        if (fault.nemesis->reach().covers(group) &&
+            (any ? groups.empty() : group.type == GroupType::kData))
+          groups.push_back(&group);
+    return *choices_.among(fault.kind() + " group", groups);
+  }
+
+  // Null if clients reach the episode's group themselves.
+  const NodeGroup* routers() const {
+    const auto found = std::ranges::find_if(topology().groups(), &NodeGroup::clients);
+    return group_.clients || found == topology().groups().end() ? nullptr : &*found;
+  }
+
+  Overlap choose_overlap() const {
+    using enum Overlap;
+    if (!a_.nemesis->lasts()) return kStarting;
+    std::vector<Overlap> overlaps;
+    if (is_procedure(a_)) overlaps.push_back(kStarting);
+    if (leaves_victim_behind(a_))
+      overlaps.insert(overlaps.end(), rate_ >= kHighRate ? 6 : 1, kRecovering);
+    if (a_.strikes_links() && takes_any_node(a_) && routers() != nullptr)
+      overlaps.insert(overlaps.end(), 2, kLostReplies);
+    if (group_.size > 1 || overlaps.empty()) overlaps.push_back(kInForce);
+    return choices_.among(about_first("overlap"), overlaps);
+  }
+
+  EpisodeStep begin(const EpisodeFault& fault, const std::string& node) const {
+    EpisodeStep step{.fault = fault.kind(), .async = is_procedure(fault)};
+    if (takes_any_node(fault)) {
+      step.node = node;
+    } else {
+      step.shape = choices_.among(step.fault + " shape", fault.shapes);
+    }
+    // The usual options have runs of their own.
+    if (!fault.variants.empty() && choices_.chance(step.fault + " varies", 3, 4))
+      step.set = choices_.among(step.fault + " variant", fault.variants);
+    return step;
+  }
+
+  // A follower falls behind without an outage, and a leader's faults disturb the most. An action
+  // keeps to a role that it was seen with, because each role takes a rehearsal.
+  EpisodeStep first_step() const {
+    NodeRole role = NodeRole::kFollower;
+    if (overlap_ == Overlap::kStarting
+            ? topology().has_groups() || a_.nemesis->lasts() ||
+                  choices_.chance(about_first("leads"), 1, 2)
+            : overlap_ != Overlap::kRecovering && choices_.chance(about_first("leads"), 4, 5))
+      role = NodeRole::kLeader;
+    EpisodeStep step = begin(a_, in_group(role));
+    step.async = overlap_ == Overlap::kStarting;
+    if (overlap_ == Overlap::kLostReplies) {
+      step.node.clear();
+      step.from = selector_text(NodeRole::kLeaders);
+      step.to = selector_text(NodeRole::kOne, routers()->name);
+    }
+    return step;
+  }
+
+  // No write succeeds without the only node.
+  EpisodeStep fall_behind() const {
+    if (!group_.works_with(group_.size - 1)) return {.verb = kAwaitTime, .span = shared_.tick};
+    if (plan_.partners.contains(a_.kind())) return {.verb = kAwaitWrites, .count = kFewWrites};
+    return {.verb = kAwaitWrites, .count = rate_ >= kHighRate ? kBeyondAnyLog : kFarBehind};
+  }
+
+  // A router leaves a deposed leader at its first failed write, so at times one only reads. Returns
+  // whether it does.
+  bool begin_first() {
+    const bool reads_apart = overlap_ == Overlap::kInForce && shared_.means.has_probes &&
+                             routers() != nullptr && routers()->size > 1 &&
+                             choices_.chance("apart", 3, 4);
+    if (reads_apart)
+      script_.push_back(
+          {.verb = kOnlyReads, .node = selector_text(NodeRole::kOne, routers()->name)});
+    if (overlap_ == Overlap::kStarting) script_.push_back({kBurst});
+    script_.push_back(first_);
+    if (overlap_ != Overlap::kRecovering) return reads_apart;
+    script_.push_back(fall_behind());
+    script_.push_back({.verb = kEnd, .fault = first_.fault, .async = true});
+    return false;
+  }
+
+  std::string first_victim() const {
+    return first_.node.empty() ? in_group(NodeRole::kLeader) : first_.node;
+  }
+  bool first_victim_is_gone() const {
+    return overlap_ == Overlap::kInForce && (stops_victim(a_) || is_erratic(a_));
+  }
+
+  // While a fault is in force, its lines have passed by the time that it is verified.
+  EpisodeStep second_step() {
+    std::optional<LogMoment> line;
+    if (overlap_ == Overlap::kStarting || overlap_ == Overlap::kRecovering)
+      if (choices_.chance(about_first("logs"), 3, 4))
+        line = shared_.moments->choose(cause(), choices_.rng());
+    EpisodeStep step = begin(b_, second_victim(line.has_value()));
+    if (line) {
+      step.log = line->pattern;
+      if (line->loggers == Loggers::kVictim) step.by = first_victim();
+      if (line->loggers == Loggers::kLeaders) step.by = selector_text(NodeRole::kLeaders);
+      if (line->delay != kNever)
+        step.span = milliseconds(to_ms(line->delay * 2 + shared_.tick * 2));
+    } else if (overlap_ == Overlap::kStarting) {
+      const auto took = shared_.durations.find(first_.fault);
+      step.after = up_to(took == shared_.durations.end() ? shared_.tick / 4 : took->second);
+    } else if (overlap_ != Overlap::kLostReplies) {
+      step.after = up_to(shared_.tick / 2);
+    }
+    return step;
+  }
+
+  // May add the wait for an election.
+  std::string second_victim(bool at_line) {
+    using enum NodeRole;
+    if (!b_.nemesis->reach().covers(group_)) return selector_text(kLeader, group_for(b_).name);
+    if (overlap_ == Overlap::kInForce) {
+      const bool is_cut_off =
+          leaves_victim_behind(a_) && choices_.chance("spares the outcast", 2, 3);
+      if (!first_victim_is_gone() && !is_cut_off) return first_victim();
+      if (first_victim() != in_group(kLeader)) return in_group(kLeader);
+      if (shared_.means.in(group_).has_leader && leaves_victim_behind(a_))
+        script_.push_back({.verb = kAwaitElection, .node = in_group(kLeader)});
+      return in_group(kElected);
+    }
+    // Which groups an action involves is not known, so their leaders are struck together.
+    const std::string leader =
+        topology().has_groups() && b_.nemesis->lasts() && !a_.nemesis->lasts()
+            ? selector_text(kLeaders)
+            : in_group(kLeader);
+    const std::string nearest = at_line ? selector_text(kLogger) : first_victim();
+    std::vector<std::string> involved{nearest, leader};
+    if (overlap_ == Overlap::kRecovering) involved.insert(involved.end(), 2, nearest);
+    if (!at_line && overlap_ == Overlap::kStarting)
+      involved.push_back(routers() != nullptr ? selector_text(kOne, routers()->name)
+                                              : in_group(kFollower));
+    return choices_.among(about_first("involves"), involved);
+  }
+
+  // What may keep a node from starting ends first, and what may wait for the others last.
+  void heal() {
+    EpisodeScript open;
+    for (const EpisodeStep& step : script_)
+      if (step.verb == kBegin && (step.fault != first_.fault || overlap_ != Overlap::kRecovering))
+        open.push_back(step);
+    choices_.rng().shuffle(open);
+    std::ranges::stable_sort(open, {}, [this](const EpisodeStep& step) {
+      const EpisodeFault& fault = *std::ranges::find(plan_.faults, step.fault, &EpisodeFault::kind);
+      const bool may_wait = !fault.nemesis->lasts() || fault.effect() == FaultEffect::kMembership;
+      return std::pair(step.async && may_wait, !is_erratic(fault));
+    });
+    for (const EpisodeStep& step : open)
+      script_.push_back({.verb = kEnd, .fault = step.fault, .async = true});
+  }
+
+  // Damage on disk stays hidden while the process lives.
+  void follow_up(const std::string& node) {
+    const EpisodeFault* another = third(leaves_victim_behind);
+    const auto crash = std::ranges::find_if(plan_.faults, crashes_victim);
+    const bool changed_files = !b_.nemesis->lasts() && overlap_ == Overlap::kRecovering;
+    if (crash != plan_.faults.end() && !crashes_victim(b_) &&
+        (changed_files || choices_.chance("restart", 1, 4))) {
+      script_.insert(script_.end(),
+                     {{kAwaitAnswers}, {kAwaitServed}, begin(*crash, node), {kEnd, crash->kind()}});
+    } else if (another != nullptr && !is_erratic(a_) && !is_erratic(b_) &&
+               choices_.chance("third", 1, 5)) {
+      script_.push_back(begin(*another, node));
+      script_.back().after = up_to(shared_.tick);
+    }
+  }
+
+  const EpisodeFault* third(bool (*suits)(const EpisodeFault&)) const {
+    std::vector<const EpisodeFault*> faults;
+    for (const EpisodeFault& fault : plan_.faults)
+      if (suits(fault) && takes_any_node(fault) && may_meet(fault, a_) && may_meet(fault, b_))
+        faults.push_back(&fault);
+    return faults.empty() ? nullptr : faults[choices_.rng().below(faults.size())];
+  }
+
+  const EpisodePlan& plan_;
+  const EpisodeFault &a_, &b_;
+  const EpisodeContext& shared_;
+  const int64_t rate_;
+  FairChoices& choices_;
+  const NodeGroup& group_ = group_for(a_);
+  const Overlap overlap_ = choose_overlap();
+  EpisodeStep first_ = first_step();
+  EpisodeScript script_;
+};
+
+}  // namespace
+
+size_t FairChoices::below(const std::string& question, size_t count) {
+  std::vector<size_t> all(count);
+  std::iota(all.begin(), all.end(), 0);
+  return decks_.try_emplace({question, count}, all, Rng(rng_.next())).first->second.draw();
+}
+
+EpisodeGenerator::EpisodeGenerator(const EpisodePlan& plan, const EpisodeContext& shared,
+                                   int64_t rate, Rng rng)
+    : plan_(plan), shared_(shared), rate_(rate), choices_(rng) {
+  for (const FaultPair& pair : plan.pairs)
+    costs_.push_back(plan.partners.contains(plan.faults[pair.first].kind()) +
+                     (std::ranges::count(plan.covered, plan.name_of(pair)) > 0));
+}
+
+size_t EpisodeGenerator::choose_pair() {
+  std::vector<size_t> order(costs_.size());
+  std::iota(order.begin(), order.end(), 0);
+  choices_.rng().shuffle(order);
+  return std::ranges::min(order, {}, [this](size_t pair) { return costs_[pair]; });
+}
+
+DrawnEpisode EpisodeGenerator::draw() {
+  if (!plan_.scripts.empty())
+    return {kScriptedEpisode, plan_.scripts[scripts_run_++ % plan_.scripts.size()]};
+  if (!rehearses_) pair_ = choose_pair();
+  const FaultPair& pair = plan_.pairs[pair_];
+  FairChoices choices = choices_;
+  EpisodeWriter writer(plan_, pair, shared_, rate_, choices);
+  // A rehearsal uses up no choice, so the episode that it prepares comes next.
+  rehearses_ = !rehearses_ && writer.needs_rehearsal();
+  if (rehearses_) return {plan_.faults[pair.first].kind(), writer.rehearsal()};
+  DrawnEpisode drawn{plan_.name_of(pair), writer.write()};
+  choices_ = choices;
+  return drawn;
+}
+
+// An action has many moments to be interrupted at, so it comes again sooner.
+void EpisodeGenerator::note_result(bool reached) {
+  if (rehearses_ || costs_.empty()) return;
+  const bool lasts = plan_.faults[plan_.pairs[pair_].first].nemesis->lasts();
+  costs_[pair_] += !reached ? 3 : lasts ? 12 : 4;
+}
+
+}  // namespace assay
