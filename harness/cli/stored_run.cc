@@ -4,8 +4,10 @@
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/plan.h"
+#include "harness/suite/shrink/candidates.h"
 #include "results/certificate.h"
 #include "results/json_lists.h"
 
@@ -90,6 +92,13 @@ Result<TestSpec> spec_to_repeat(const RunFolder& folder, const SpecChanges& chan
   TestSpec spec;
   if (auto read = read_spec(folder.spec_path(), spec); !read) return read.error();
   if (!is_there(spec.bin_dir)) spec.bin_dir = own_folder();
+  // A suite may have deleted the history of a valid run.
+  if (!spec.episodes.empty() && spec.backend != BackendKind::kSim &&
+      is_there(folder.history_path())) {
+    const auto history = read_history(folder.history_path());
+    if (!history) return history.error();
+    spec = with_recorded_episodes(std::move(spec), *history);
+  }
   const std::string stored_target = spec.target;
   for (const auto& [option, value] : changes)
     if (auto set = set_option(spec, option, value); !set) return set.error();

@@ -1,11 +1,15 @@
 #include "harness/suite/shrink/candidates.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/episodes.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
 #include "results/anomaly_time.h"
+#include "results/json_lists.h"
 
 namespace assay {
 namespace {
@@ -14,6 +18,7 @@ using SequenceNames = std::vector<std::string>;
 
 void keep_only_faults(TestSpec& spec, const std::vector<FaultSpec>& faults) {
   spec.nemesis = faults;
+  keep_possible_episodes(spec);
   std::erase_if(spec.set, [&](const auto& setting) {
     const std::string kind = setting.first.substr(0, setting.first.find('.'));
     return find_nemesis(kind) != nullptr && std::ranges::count(faults, kind, &FaultSpec::kind) == 0;
@@ -28,14 +33,66 @@ TestSpec with_episodes(TestSpec spec, const std::vector<FaultSpec>& faults, int 
   spec.fault_duration.reset();
   spec.nemesis_interval.reset();
   spec.overtime.reset();
+  spec.episodes.clear();
+  spec.script = {};
   spec.min_faults = spec.max_faults = count;
   spec.time_limit = std::min(spec.time_limit, seconds(1 + count));
   keep_only_faults(spec, faults);
   return spec;
 }
 
+EpisodeScript script_in(const Observation& line) {
+  if (line.op.f.text() != kEpisodeBegin) return {};
+  const auto episodes = read_episodes(line.op.value["script"]);
+  return episodes ? episodes->front() : EpisodeScript();
+}
+
+TestSpec with_script(TestSpec spec, const EpisodeScript& script) {
+  spec.script = episodes_to_value({script});
+  spec.nemesis.reset();
+  spec.covered.clear();
+  spec.sequences = SequenceNames{};
+  keep_only_faults(spec, faults_of_scripted(spec));
+  return spec;
+}
+
+// The steps up to each fault, with and without those that change the load. The rest is implied.
+void guess_from_script(const TestSpec& spec, const SuspectEpisode& suspect, int count,
+                       std::vector<TestSpec>& guesses) {
+  const auto guess = [&](const EpisodeScript& script) {
+    if (spec.script.is_null() || script.size() < spec.script.as_array().size())
+      guesses.push_back(
+          with_script(with_episodes(spec, spec.nemesis.value_or(suspect.faults), count), script));
+  };
+  EpisodeScript whole, bare;
+  for (const EpisodeStep& step : suspect.script) {
+    whole.push_back(step);
+    if (step.verb < StepVerb::kBurst) bare.push_back(step);
+    if (step.verb != StepVerb::kBegin) continue;
+    guess(bare);
+    guess(whole);
+  }
+  guess(whole);
+}
+
+// A fault's end goes with its begin.
+void drop_single_steps(const TestSpec& spec, std::vector<TestSpec>& specs) {
+  const auto episodes = read_episodes(spec.script);
+  if (!episodes || episodes->size() > 1) return;
+  const EpisodeScript& script = episodes->front();
+  for (ptrdiff_t i = std::ssize(script); i-- > 0;) {
+    EpisodeScript fewer = script;
+    const auto end =
+        std::ranges::find(fewer.begin() + i + 1, fewer.end(), script[i].fault, &EpisodeStep::fault);
+    if (script[i].verb == StepVerb::kBegin && end != fewer.end()) fewer.erase(end);
+    fewer.erase(fewer.begin() + i);
+    specs.push_back(with_script(spec, fewer));
+  }
+}
+
 void guess_from_episode(TestSpec spec, const SuspectEpisode& suspect, int count,
                         std::vector<TestSpec>& guesses) {
+  if (!suspect.script.empty()) return guess_from_script(spec, suspect, count, guesses);
   std::vector<FaultSpec> kinds = suspect.faults;
   for (FaultSpec& kind : kinds) kind.shapes.clear();  // sequences choose their own victims
   if (!suspect.sequence.empty()) spec.sequences = SequenceNames{suspect.sequence};
@@ -77,11 +134,25 @@ void reduce_duration(TestSpec& spec) {
 
 }  // namespace
 
+TestSpec with_recorded_episodes(TestSpec spec, const History& history) {
+  std::vector<EpisodeScript> episodes;
+  for (const Observation& line : history.observations())
+    if (EpisodeScript script = script_in(line); !script.empty())
+      episodes.push_back(std::move(script));
+  if (episodes.empty()) return spec;
+  spec.episodes.clear();
+  spec.script = episodes_to_value(episodes);
+  spec.sequences = texts_in(history.header().raw["sequences"]);
+  return spec;
+}
+
 std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdict& verdict) {
   const Nanos anomaly = anomaly_time(history, verdict);
   std::map<Nanos, SuspectEpisode> by_end{{kNever, {}}};
   for (const Observation& line : history.observations()) {
+    if (line.op.f.text() == kEpisodeBegin) by_end[kNever].script = script_in(line);
     if (line.op.f.text() != "episode") continue;
+    by_end[line.op.time].script = std::exchange(by_end[kNever].script, {});
     const std::string name(line.op.value.text_or("name", ""));
     by_end[line.op.time].sequence = find_sequence(name) != nullptr ? name : "";
   }
@@ -100,19 +171,22 @@ std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdi
 
 std::vector<TestSpec> guess_specs(const TestSpec& spec,
                                   const std::vector<SuspectEpisode>& suspects) {
-  if (!spec.script.is_null()) return {};  // a script injects its own faults
+  if (!spec.script.is_null() && !has_scripted_episodes(spec))
+    return {};  // it injects its own faults
   std::vector<TestSpec> guesses{with_episodes(spec, {}, 2)};
   for (const SuspectEpisode& suspect : suspects)
     for (const int count : {1, 3})
       for (const TestSpec& load : {spec, with_register_workload(spec)})
         guess_from_episode(load, suspect, count, guesses);
-  if (spec.nemesis) guesses.push_back(with_episodes(spec, *spec.nemesis, 3));
+  if (spec.nemesis && spec.script.is_null() && spec.episodes.empty())
+    guesses.push_back(with_episodes(spec, *spec.nemesis, 3));
   return guesses;
 }
 
 std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
   std::vector<TestSpec> specs;
   const auto copy = [&]() -> TestSpec& { return specs.emplace_back(spec); };
+  if (has_scripted_episodes(spec)) drop_single_steps(spec, specs);
   if (spec.max_faults > 1) {
     TestSpec& fewer = copy();
     fewer.min_faults = fewer.max_faults = (spec.max_faults + 1) / 2;
@@ -120,7 +194,7 @@ std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
     copy().min_faults /= 2;
   }
   const auto faults = spec.nemesis.value_or(std::vector<FaultSpec>{});
-  for (ptrdiff_t i = 0; i < std::ssize(faults); ++i) {
+  for (ptrdiff_t i = 0; i < std::ssize(faults) && !has_scripted_episodes(spec); ++i) {
     auto others = faults;
     others.erase(others.begin() + i);
     keep_only_faults(copy(), others);

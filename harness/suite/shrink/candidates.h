@@ -6,6 +6,7 @@
 
 #include "checkers/checker.h"
 #include "harness/plan/spec.h"
+#include "nemesis/schedule/episode_script.h"
 
 namespace assay {
 
@@ -13,7 +14,12 @@ namespace assay {
 struct SuspectEpisode {
   std::string sequence;           // empty: a single fault, or the run ended before it was recorded
   std::vector<FaultSpec> faults;  // one per kind, with the shape that it last had
+  EpisodeScript script = {};      // if it was generated or scripted
 };
+
+// Generated episodes depend on what the store logged and how long it took, so on real processes a
+// seed does not repeat them. Returns the spec with the history's episodes as its script.
+TestSpec with_recorded_episodes(TestSpec spec, const History& history);
 
 // At most two, the latest first.
 std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdict& verdict);

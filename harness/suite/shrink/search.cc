@@ -204,6 +204,8 @@ std::string reproduction_size(const Reproduction& reproduction) {
   const TestSpec& spec = reproduction.spec;
   std::string faults(spec_to_value(spec).text_or("nemesis", "none"));
   if (spec.sequences && spec.sequences->size() == 1) faults += " in " + spec.sequences->front();
+  if (spec.script.is_array())
+    faults += " in " + report::counted(std::ssize(spec.script.as_array()), "step", "steps");
   return fmt::format(
       "{}, {} ({}), {}, {}, {}{}{}", spec.workload,
       report::counted(reproduction.faults, "fault", "faults"), faults,
