@@ -6,6 +6,7 @@
 #include "checkers/history/option_role.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/suite/purpose.h"
@@ -82,6 +83,7 @@ Result<Plan> plan_claimed_workload(const TestSpec& spec, const TargetInfo* loade
 }  // namespace
 
 std::vector<FaultSpec> faults_in(const TestSpec& spec) {
+  if (has_scripted_episodes(spec)) return faults_of_scripted(spec);
   if (spec.nemesis) return *spec.nemesis;
   std::vector<FaultSpec> faults;
   for (const Nemesis* nemesis : default_nemeses()) faults.push_back({std::string(nemesis->kind())});
@@ -279,6 +281,7 @@ Result<bool> CaseFitter::choose_faults(const ProfileCase& entry, const Claims& c
       continue;
     }
     fit.dropped.push_back(ruled_out(item_of(*nemesis, plan_), why));
+    if (has_scripted_episodes(entry.spec)) return false;
     if (entry.needs_first_fault && &fault == &wanted.front()) return false;
   }
   // A case about crashes still crashes the store where it cannot lose power.
@@ -343,12 +346,18 @@ void CaseFitter::adapt_faults(TestSpec& spec, const FaultSite& site) const {
 Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec& minimal,
                                        int repeat) const {
   TestSpec spec = entry.spec;
-  if (spec.workload != minimal.workload) spec.script = minimal.script;
+  if (spec.workload != minimal.workload && !has_scripted_episodes(spec))
+    spec.script = minimal.script;
   // Workloads that retire their keys would end before the first fault with a few.
   if (spec.workload != minimal.workload && !entry.fallback.empty() && rules_->trims_cases())
     spec.keys = TestSpec{}.keys;
   spec.workload = minimal.workload;
+  spec.nemesis = faults_in(entry.spec);
+  keep_possible_episodes(spec);
+  const bool names_other_faults = spec.episodes != entry.spec.episodes;
   spec.nemesis = minimal.nemesis;
+  keep_possible_episodes(spec);
+  if (names_other_faults) spec.episodes = entry.spec.episodes;  // for planning to report
   spec.nodes = minimal.nodes;
   spec.backend = minimal.backend;
   spec.net = minimal.net;
@@ -360,6 +369,7 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
     for (const std::string& text : request_.requirements)
       if (auto set = set_option(spec, "require", text); !set) return set.error();
   if (faults_in(spec).empty()) spec.min_faults = 0;
+  if (entry.each_fault) spec.min_faults += static_cast<int>(faults_in(spec).size());
   for (const auto& [name, value] : request_.settings)
     if (!entry.control_for && is_case_setting(name, request_)) spec.set[name] = value;
   std::erase_if(spec.set, [&](const auto& setting) { return !applies(setting.first, spec); });

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/suite/suite.h"
 #include "harness/suite/take_inventory.h"
@@ -23,7 +24,7 @@ class SuitePlanner {
     suite_.inventory.binding = profile_.cover.has_value();
     note_untestable_faults();
 
-    if (auto added = add_named_cases(); !added) return added.error();
+    if (auto added = add_named_cases(round); !added) return added.error();
     exclude_items_of_removed_cases();
     for (const Testable& one : testables)
       if (auto added = cover(one); !added) return added.error();
@@ -71,33 +72,73 @@ class SuitePlanner {
         expand_faults(entry, cases);
       } else if (entry.each_listed_workload) {
         for (const ListedWorkload& workload : fitter_.plan().target->workloads()) {
-          cases.push_back(entry);
-          cases.back().name += "." + workload.name;
-          cases.back().spec.workload = workload.name;
+          ProfileCase one = entry;
+          one.name += "." + workload.name;
+          one.spec.workload = workload.name;
+          expand_episodes(one, cases);
         }
       } else {
-        cases.push_back(entry);
+        expand_episodes(entry, cases);
       }
     }
     return cases;
   }
 
-  // The added fault comes first in each spec.
-  void expand_faults(const ProfileCase& entry, std::vector<ProfileCase>& cases) const {
-    for (const Nemesis* nemesis : fitter_.faults()) {
-      const std::string fault(nemesis->kind());
-      const auto names_it = [&](const ProfileCase& other) {
-        return names_fault(other.spec, fault);
-      };
-      if (std::any_of(profile_.cases.begin(), profile_.cases.end(), names_it)) continue;
-      if (profile_.without_generated.contains(kGeneratedPrefix + fault)) continue;
-      auto faults = faults_in(entry.spec);
-      faults.insert(faults.begin(), FaultSpec{fault});
-      cases.push_back(entry);
-      cases.back().needs_first_fault = true;
-      cases.back().name += "." + fault;
-      cases.back().spec.nemesis = std::move(faults);
+  // The added fault comes first in its spec.
+  static ProfileCase with_fault(ProfileCase entry, const std::string& fault) {
+    auto faults = faults_in(entry.spec);
+    std::erase_if(faults, [&](const FaultSpec& other) { return other.kind == fault; });
+    faults.insert(faults.begin(), FaultSpec{fault});
+    entry.needs_first_fault = true;
+    entry.name += "." + fault;
+    entry.spec.nemesis = std::move(faults);
+    for (std::string& pair : entry.spec.episodes) {
+      std::vector<std::string> kinds = kinds_in_pair(pair);
+      std::ranges::replace(kinds, std::string(kEachFault), fault);
+      pair = fmt::to_string(fmt::join(kinds, "+"));
     }
+    return entry;
+  }
+
+  static bool any_names(const std::vector<ProfileCase>& cases, const std::string& fault) {
+    return std::ranges::any_of(
+        cases, [&](const ProfileCase& one) { return names_fault(one.spec, fault); });
+  }
+
+  void expand_faults(const ProfileCase& entry, std::vector<ProfileCase>& cases) const {
+    for (const Nemesis* nemesis : fitter_.faults())
+      if (const std::string fault(nemesis->kind());
+          !any_names(profile_.cases, fault) &&
+          !profile_.without_generated.contains(kGeneratedPrefix + fault))
+        cases.push_back(with_fault(entry, fault));
+  }
+
+  // By removing the cases that test it alone.
+  bool is_unwanted(const std::string& fault) const {
+    const auto& without = profile_.without_generated;
+    const auto lacks_its_case = [&](const ProfileCase& one) {
+      return one.each_remaining_fault && without.contains(one.name + "." + fault);
+    };
+    const auto was_catch_all = [&](const ProfileCase& one) {
+      return one.each_remaining_fault && find_nemesis(fault) != nullptr;
+    };
+    return !any_names(profile_.cases, fault) &&
+           (without.contains(kGeneratedPrefix + fault) ||
+            any_names(profile_.removed_cases, fault) ||
+            std::ranges::any_of(profile_.cases, lacks_its_case) ||
+            std::ranges::any_of(profile_.removed_cases, was_catch_all));
+  }
+
+  void expand_episodes(ProfileCase entry, std::vector<ProfileCase>& cases) const {
+    if (!entry.each_fault && !entry.each_action) return cases.push_back(std::move(entry));
+    std::vector<FaultSpec> faults;
+    for (const Nemesis* nemesis : fitter_.faults())
+      if (const std::string fault(nemesis->kind()); (entry.each_fault || !nemesis->lasts()) &&
+                                                    !is_unwanted(fault) &&
+                                                    fitter_.obstacle_to(*nemesis).empty())
+        faults.push_back({fault});
+    if (entry.each_fault) entry.spec.nemesis = faults;
+    for (const FaultSpec& fault : faults) cases.push_back(with_fault(entry, fault.kind));
   }
 
   Result<Fit> fit(const ProfileCase& entry, int repeat = 0) const {
@@ -124,8 +165,13 @@ class SuitePlanner {
     return {};
   }
 
-  Result<void> add_named_cases() {
+  Result<void> add_named_cases(int round) {
     std::vector<ProfileCase> cases = expanded(profile_.cases);
+    for (ProfileCase& entry : cases)
+      if (TestSpec& spec = entry.spec; round > 0 && profile_.later_episodes &&
+                                       spec.episodes.empty() && spec.script.is_null() &&
+                                       faults_in(spec).size() > 1)
+        spec.episodes = {kAnyFault};
     if (const std::string& own = fitter_.info().workload; !own.empty()) {
       cases.push_back({.name = "own." + own, .spec = profile_.defaults});
       cases.back().spec.workload = own;
@@ -136,15 +182,16 @@ class SuitePlanner {
     for (int repeat = 0; repeat < fitter_.rules().repeats(); ++repeat)
       for (const ProfileCase& entry : cases) {
         if (auto added = fit_with_each_workload(entry, repeat, fits); !added) return added;
-        if (entry.each_remaining_fault) catch_all.insert(entry.name);
+        if (entry.each_remaining_fault || entry.each_fault || entry.each_action)
+          catch_all.insert(entry.name);
       }
     for (const Fit& one : fits) std::ranges::copy(one.dropped, std::back_inserter(dropped_));
     std::erase_if(fits, [](const Fit& one) { return !one.cell; });
-    const auto is_unwanted = [this](const Fit& one) {
+    const auto is_removed = [this](const Fit& one) {
       return profile_.without_generated.contains(one.cell->name);
     };
-    std::ranges::copy_if(fits, std::back_inserter(removed_), is_unwanted);
-    std::erase_if(fits, is_unwanted);
+    std::ranges::copy_if(fits, std::back_inserter(removed_), is_removed);
+    std::erase_if(fits, is_removed);
     std::vector<FittedCase> fitted(fits.size());
     std::ranges::transform(fits, fitted.begin(), &Fit::fitted);
     const std::vector<std::string> reasons = redundancies(fitted);
@@ -203,6 +250,7 @@ class SuitePlanner {
     entry.spec.min_faults =
         std::max<int>(entry.spec.min_faults, 2 * std::ssize(*entry.spec.nemesis));
     recipe.set_up(entry.spec);
+    keep_possible_episodes(entry.spec);
     return entry;
   }
 
@@ -244,7 +292,8 @@ class SuitePlanner {
       exclude(id, why);
       return {};
     }
-    if (testable.item.declared || testable.recipe->always)
+    if (testable.item.declared || testable.recipe->always ||
+        !made->cell->cell.spec.episodes.empty())
       made->cell->priority = CasePriority::kRequired;
     add(*made->cell, false);
     covered_.merge(made->cell->items);

@@ -35,6 +35,7 @@ constexpr std::string_view kProfileSchema = R"json({
     "removed": {"type": "array", "title": "in a certificate's copy: the cases that `without` took out",
                 "items": {"type": "object", "required": ["name"], "properties": {"name": {"type": "string"}}}},
     "jobs_per_core": {"type": "number", "title": "the most concurrent runs per CPU core (default 1)"},
+    "later_episodes": {"type": "boolean", "title": "after the first round, add generated episodes to every case"},
     "rounds": {"type": "integer", "minimum": 1, "maximum": 1000000,
                "title": "default 1, or unlimited with time_budget"},
     "time_budget": {"type": "string", "title": "such as 40m; the first round always completes"},
@@ -54,6 +55,8 @@ constexpr std::string_view kProfileSchema = R"json({
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
         "needs_first_fault": {"type": "boolean", "title": "skip the case where its first fault is not possible"},
+        "each_fault": {"type": "boolean", "title": "repeat for each fault, with all the others"},
+        "each_action": {"type": "boolean", "title": "repeat for each one-time action of the target"},
         "each_remaining_fault": {"type": "boolean", "title": "repeat for each fault that no case names"}
       }
     }},
@@ -113,7 +116,10 @@ class ProfileReader {
                         "each_remaining_fault",
                         "needs_first_fault",
                         "each_listed_workload",
+                        "each_fault",
+                        "each_action",
                         "regression_of"};
+    profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
     if (done) done = read_cover(*json);
@@ -261,7 +267,9 @@ class ProfileReader {
                         .needs_first_fault = item.bool_or("needs_first_fault", false),
                         .each_listed_workload = item.bool_or("each_listed_workload", false),
                         .control_for = parse_guarantee(item.text_or("clause", "")),
-                        .regression_of = std::string(item.text_or("regression_of", ""))};
+                        .regression_of = std::string(item.text_or("regression_of", "")),
+                        .each_fault = item.bool_or("each_fault", false),
+                        .each_action = item.bool_or("each_action", false)};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
       if (auto read = read_members(item, path, own, entry.spec); !read) return read;

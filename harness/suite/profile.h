@@ -23,8 +23,12 @@ struct ProfileCase {
   bool each_listed_workload = false;     // one test case per Target::workloads
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
   std::string regression_of = {};        // the store whose published bug it was written for
+  // One test case for each, which kEachFault in its episodes then names.
+  bool each_fault = false;  // together with all other faults
+  bool each_action = false;
 };
 
+inline constexpr const char* kEachFault = "each";
 inline constexpr const char* kGeneratedPrefix = "cover.";  // of the names of generated test cases
 // Or made from another, as "workload.bank" is. A profile's own names have no dot.
 inline bool is_generated_case(std::string_view name) { return name.find('.') != name.npos; }
@@ -48,6 +52,7 @@ struct Profile {
   std::set<std::string> without_generated = {};
   // The workloads that it names and Assay lacks, each with the error if the target lacks it too.
   std::map<std::string, Error> own_workloads = {};
+  bool later_episodes = false;  // after the first round, the faults of every case also meet
 
   bool is_legacy() const { return legacy_seeds > 0; }
 };

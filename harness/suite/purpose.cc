@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/episodes.h"
 #include "results/json_lists.h"
 
 namespace assay {
@@ -12,7 +13,7 @@ RunPurpose purpose_of(const Plan& plan) {
   RunPurpose purpose;
   const Claims claims = plan.target->claims();
   for (const PlannedFault& fault : plan.faults)
-    purpose.faults.insert(fault.nemesis->traits().effect);
+    if (!is_partner(plan, *fault.nemesis)) purpose.faults.insert(fault.nemesis->traits().effect);
 
   std::set<std::string>& checks = purpose.checks;
   const Value header = plan.header();

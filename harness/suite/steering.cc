@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/spaces.h"
 #include "nemesis/nemesis.h"
 
 namespace assay {
@@ -14,13 +15,15 @@ void Steering::learn(const CertificateCell& record) {
 
 void Steering::aim(TestSpec& spec, int round, const CertificateCell* first) const {
   // Every other round stays broad: named sequences leave out the single faults.
-  if (round % 2 == 1 && !spec.sequences && first != nullptr && !first->control_for &&
-      !first->coverage.empty())
+  if (round % 2 == 1 && !spec.sequences && spec.script.is_null() && first != nullptr &&
+      !first->control_for && !first->coverage.empty())
     spec.sequences = least_reached(*first);
-  for (const FaultSpec& fault : spec.nemesis.value_or(std::vector<FaultSpec>())) {
-    const Nemesis* nemesis = find_nemesis(fault.kind);
-    if (nemesis == nullptr) continue;
-    const auto space = spaces_.find(std::string(nemesis->space()));
+  std::set<std::string> explored;
+  if (!spec.episodes.empty()) explored = {kPairSpace, kMomentSpace};
+  for (const FaultSpec& fault : spec.nemesis.value_or(std::vector<FaultSpec>()))
+    if (const Nemesis* nemesis = find_nemesis(fault.kind)) explored.emplace(nemesis->space());
+  for (const std::string& name : explored) {
+    const auto space = spaces_.find(name);
     if (space == spaces_.end()) continue;
     for (const auto& [item, count] : space->second)
       if (count > 0) spec.covered.push_back(item);

@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/option_role.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/plan/roles.h"
 #include "harness/plan/workload_choice.h"
@@ -16,6 +17,7 @@ namespace {
 
 constexpr const char* kNeedsTokens = "claims.guarded_write";
 constexpr const char* kNeedsOps = "more ops";
+constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 14;
 
 std::string needs_of(Guarantee guarantee, const Claims& claims) {
   using enum Guarantee;
@@ -44,6 +46,7 @@ class InventoryTaker {
     add_workloads();
     add_guarantees();
     add_faults();
+    for (const Nemesis* fault : fitter_.faults()) add_interruptions(*fault);
     add_operations();
     add_other_claims();
     for (const NodeGroup& group : plan_.layout.groups) add_places(group);
@@ -187,6 +190,37 @@ class InventoryTaker {
     return one;
   }
 
+  // A wrong clock does harm only once its node has lost touch with the others.
+  std::vector<const Nemesis*> interrupters_of(const Nemesis& fault) const {
+    const Nemesis* partition = &standard_nemesis(FaultEffect::kPartition);
+    if (fault.traits().effect == FaultEffect::kClock) return {partition};
+    if (item_of(fault, plan_).kind != ItemKind::kAction) return {};
+    return {&standard_nemesis(FaultEffect::kCrash), partition};
+  }
+
+  Recipe recipe_for(const Nemesis& fault) const {
+    Recipe recipe{std::string(fault.kind()), {spec_of(fault)}};
+    for (const Nemesis* other : interrupters_of(fault))
+      if (fitter_.obstacle_to(*other).empty()) recipe.faults.push_back(spec_of(*other));
+    if (recipe.faults.size() == 1) return recipe;
+    recipe.set_up = [&fault, kind = recipe.name](TestSpec& spec) {
+      const bool is_clock = fault.traits().effect == FaultEffect::kClock;
+      spec.episodes = {is_clock ? pair_name(kind, kAnyFault) : kind};
+      spec.min_faults =
+          std::max(spec.min_faults, fault.lasts() ? kEpisodesPerFault : kEpisodesPerAction);
+    };
+    return recipe;
+  }
+
+  void add_interruptions(const Nemesis& fault) {
+    if (const InventoryItem alone = item_for(fault); !alone.declared || alone.is_ruled_out())
+      return;
+    for (const Nemesis* other : interrupters_of(fault))
+      add({.id = {ItemKind::kSituation, pair_name(fault.kind(), other->kind())},
+           .needs = item_for(*other).needs},
+          item_for(*other).reason, recipe_for(fault));
+  }
+
   void add_faults() {
     for (const Nemesis* fault : fitter_.faults()) {
       if (const Nemesis* built_in = find_nemesis(fault->kind());
@@ -196,7 +230,7 @@ class InventoryTaker {
             "a custom fault has taken its name");
       const InventoryItem one = describe_fault(*fault);
       add(one, fitter_.obstacle_to(*fault),
-          one.declared ? std::optional(Recipe{one.id.name, {spec_of(*fault)}}) : std::nullopt);
+          one.declared ? std::optional(recipe_for(*fault)) : std::nullopt);
     }
   }
 
@@ -261,12 +295,7 @@ class InventoryTaker {
     std::stable_partition(faults.begin(), faults.end(), [this](const Nemesis* fault) {
       return !item_for(*fault).is_ruled_out();
     });
-    // It keeps all the custom faults that it can draw from.
-    const bool draws_custom = std::ranges::count(sequence.needs, SequenceNeeds::kCustomFault) > 0;
     for (size_t i = faults.size(); i-- > 0 && faults.size() > 1;) {
-      if (draws_custom && find_nemesis(faults[i]->kind()) == nullptr &&
-          !item_for(*faults[i]).is_ruled_out())
-        continue;
       std::vector<const Nemesis*> fewer = faults;
       fewer.erase(fewer.begin() + i);
       if (suffice(fewer)) faults = std::move(fewer);
@@ -292,7 +321,10 @@ class InventoryTaker {
       // Or its peers would tell the leader at once that it was deposed.
       if (recipe.always)
         recipe.faults.push_back(spec_of(standard_nemesis(FaultEffect::kPartition)));
-      return add(one, "", sequence.on_request ? std::nullopt : std::optional(recipe));
+      // Generated episodes interrupt the custom faults.
+      const bool is_wanted = !sequence.on_request &&
+                             std::ranges::count(sequence.needs, SequenceNeeds::kCustomFault) == 0;
+      return add(one, "", !is_wanted ? std::nullopt : std::optional(recipe));
     }
     SequenceMeans elected = sequence_means(plan_);
     if (!std::exchange(elected.has_leader, true) && !faults_for(sequence, elected).empty()) {

@@ -43,6 +43,8 @@ Result<std::string> runs_text(const Suite& suite) {
             : "");
     if (plan->pacing && !plan->pacing->partitions.empty())
       text += fmt::format("      all {} partitions\n", plan->pacing->partitions.size());
+    if (plan->pacing && !plan->pacing->episodes.pairs.empty())
+      text += fmt::format("      episodes {}\n", fmt::join(cell.cell.spec.episodes, ", "));
     text += sequences_text(cell.cell.spec, *plan);
   }
   return text;
