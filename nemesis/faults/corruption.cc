@@ -10,6 +10,7 @@ namespace assay {
 namespace {
 
 constexpr const char* kAnyClaimed = "claimed";
+constexpr const char* kOlderFile = "older";
 
 struct DamageCard {
   Damage kind;
@@ -35,6 +36,9 @@ std::vector<DamageCard> damage_cards(const SettingsReader& settings, const Fault
           (!site.simulated || (claim.log && kind == Damage::kFlip)))
         cards.push_back({kind, claim.files, claim.log});
   }
+  // A restart reads the older segments of a log, but hardly an older snapshot.
+  if (settings.text("age") == kOlderFile && std::ranges::any_of(cards, &DamageCard::log))
+    std::erase_if(cards, [](const DamageCard& card) { return !card.log; });
   return cards;
 }
 
@@ -61,7 +65,7 @@ void restart_on_damage(Cluster& cluster, int node, const std::string& begun,
 
 // A store may have no file of some class yet. Only the last of the `tries` waits for one.
 void corrupt_and_restart(Cluster& cluster, const std::shared_ptr<Deck<DamageCard>>& cards,
-                         const FaultSettings& seeds, size_t tries, int node,
+                         const FaultSettings& place, size_t tries, int node,
                          const Callback<Effect>& done) {
   const DamageCard& card = cards->draw();
   NodeFault fault{.kind = std::string(kCorruptionFault),
@@ -70,16 +74,34 @@ void corrupt_and_restart(Cluster& cluster, const std::shared_ptr<Deck<DamageCard
                                {"shape", card.log ? "log" : "whole"},
                                {"wait", tries == 1 ? "true" : "false"}},
                   .fails_daemon = true};
-  fault.settings.insert(seeds.begin(), seeds.end());
+  fault.settings.insert(place.begin(), place.end());
   cluster.begin_fault(fault, node, [=, &cluster](const Result<Effect>& damaged) {
     if (damaged && damaged->installed && !damaged->bit && tries > 1)
-      return corrupt_and_restart(cluster, cards, seeds, tries - 1, node, done);
+      return corrupt_and_restart(cluster, cards, place, tries - 1, node, done);
     if (!damaged || !damaged->bit) return done(damaged);
     cluster.kill(node,
                  [&cluster, node, done, damage = damaged->evidence](const Result<Effect>& killed) {
                    killed ? restart_on_damage(cluster, node, damage, done) : done(killed);
                  });
   });
+}
+
+Power damage_strike(Cluster& cluster, const NemesisOptions& options,
+                    const SettingsReader& settings) {
+  std::vector<DamageCard> possible = damage_cards(settings, options.site);
+  if (possible.empty())
+    return [](int, const Callback<Effect>& done) {
+      done(Effect{false, false, "the target does not claim to survive such damage"});
+    };
+  const auto cards =
+      std::make_shared<Deck<DamageCard>>(std::move(possible), options.rng.stream("damage"));
+  const FaultSettings place{{"age", settings.text("age")},
+                            {"seed", settings.text("seed")},
+                            {"run_seed", run_seed(options)}};
+  return [&cluster, cards, place](int node, const Callback<Effect>& done) {
+    // So many draws include every card, wherever the round stands.
+    corrupt_and_restart(cluster, cards, place, 2 * cards->size() - 1, node, done);
+  };
 }
 
 FaultSettings read_corruption_settings(SettingsReader& settings) {
@@ -91,6 +113,7 @@ FaultSettings read_corruption_settings(SettingsReader& settings) {
   kinds.emplace_back(kAnyClaimed);
   settings.one_of("damage", kinds);
   settings.one_of("log", {"true", "false", kAnyClaimed});
+  settings.one_of("age", {"newest", kOlderFile});
   settings.number("seed", 0, INT64_MAX, "a whole number");
   return settings.texts();
 }
@@ -115,12 +138,17 @@ class CorruptionNemesis : public NodeFaultNemesis {
                          {"log", kAnyClaimed,
                           "true: logs, whose last synced write is spared; false: other files; "
                           "claimed: both (with files: as their claim says, or else true)"},
+                         {"age", "newest",
+                          "newest: the most recently written matching file; older: the one before "
+                          "it, if there is one"},
                          {"seed", "1", "random seed that selects the place"}},
              .read = read_corruption_settings}) {}
 
   Result<void> fits(const FaultSite& site, const FaultSettings& given) const override {
     const SettingsReader settings = read_settings(given);
     const std::vector<DamageCard> cards = damage_cards(settings, site);
+    if (site.simulated && settings.text("age") == kOlderFile)
+      return input_error("corruption.age: expected newest with --backend sim, found older");
     const auto is_simulated = [](const DamageCard& one) {
       return one.log && one.kind == Damage::kFlip;
     };
@@ -135,6 +163,11 @@ class CorruptionNemesis : public NodeFaultNemesis {
                     "corruption.files, "
                     "found {:?}",
                     settings.text("damage")));
+  }
+
+  std::vector<FaultSettings> variants(const FaultSite& site) const override {
+    if (site.simulated || std::ranges::none_of(site.claims.damage, &DamageClaim::log)) return {};
+    return {{{"age", kOlderFile}}};
   }
 
   // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
@@ -156,23 +189,23 @@ class CorruptionNemesis : public NodeFaultNemesis {
 
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
-    const SettingsReader settings = read_settings(options.settings);
-    const auto cards = std::make_shared<Deck<DamageCard>>(damage_cards(settings, options.site),
-                                                          options.rng.stream("damage"));
     const std::string kind(kCorruptionFault);
-    const FaultSettings seeds{{"seed", settings.text("seed")}, {"run_seed", run_seed(options)}};
-    const auto strike = [&cluster, cards, seeds](int node, const Callback<Effect>& done) {
-      // So many draws include every card, wherever the round stands.
-      corrupt_and_restart(cluster, cards, seeds, 2 * cards->size() - 1, node, done);
+    // Each variant keeps its deck, or it would always draw the same card.
+    const auto strikes = std::make_shared<std::map<FaultSettings, Power>>();
+    const auto strike_with = [this, &cluster, options, strikes](const FaultSettings& given) {
+      Power& strike = (*strikes)[given];
+      if (!strike) strike = damage_strike(cluster, options, read_settings(given));
+      return strike;
     };
     return run_process_fault(
         cluster, options, deck(),
         {.kind = kind,
-         .strike = strike,
+         .strike = strike_with(options.settings),
          .restore = [&cluster, kind](int node,
                                      auto done) { cluster.end_fault(kind, node, std::move(done)); },
          .tells = true,
-         .strikes = Strikes::kRunningOnly});
+         .strikes = Strikes::kRunningOnly,
+         .vary = strike_with});
   }
 };
 

@@ -1,6 +1,7 @@
 // What goes wrong with a node's disk: power that goes before writes were synced, calls that fail or
 // are slow, no room, damaged files.
 #include <stdlib.h>
+#include <unistd.h>
 
 #include <utility>
 
@@ -93,12 +94,13 @@ class DiskTrouble : public DiskFault {
         what_(std::move(what)) {}
   std::string kind() const override { return kind_; }
 
-  void begin(const Settings& settings, const std::string&, Done<FaultSeen> done) override {
+  void begin(const Settings& settings, const std::string& daemon, Done<FaultSeen> done) override {
     if (skipped()) return done(FaultSeen{.installed = true, .evidence = "nothing was injected"});
     const std::string command = word_ == "full"   ? "full " + setting(settings, "room", "0")
                                 : word_ == "slow" ? "slow " + setting(settings, "sync_ms", "0")
                                     : "fail " + setting(settings, "call", "fsync") + " " + setting(settings, "nth", "1");
-    if (const auto told = ask(command); !told) return done(told.error());
+    const bool of_reads = setting(settings, "call", "") == "read";
+    if (const auto told = ask(of_reads ? command + callers_of(daemon) : command); !told) return done(told.error());
     active_ = true;
     const auto seen = std::make_shared<uint64_t>(0);
     context_.loop.until(
@@ -106,7 +108,7 @@ class DiskTrouble : public DiskFault {
           const auto looked = ask("look");
           return !looked || (*seen = number_in(*looked, counter_)) > 0;
         },
-        kEffectTimeout, [this, seen, done](bool) { done(report(*seen)); });
+        of_reads ? kReadTimeout : kEffectTimeout, [this, seen, done](bool) { done(report(*seen)); });
   }
   void end(Done<FaultSeen> done) override {
     if (!active_) return done(FaultSeen{.installed = true});
@@ -122,6 +124,14 @@ class DiskTrouble : public DiskFault {
   }
 
  private:
+  // A running store may never read. The end reports a later failure.
+  static constexpr Nanos kReadTimeout = milliseconds(250);
+
+  std::string callers_of(const std::string& daemon) const {
+    std::string pids = " " + std::to_string(getpid());
+    for (const pid_t process : context_.daemons.tree(daemon)) pids += " " + std::to_string(process);
+    return pids;
+  }
   FaultSeen report(uint64_t times) const {
     return {.installed = true, .bit = times > 0, .evidence = std::to_string(times) + " calls " + what_};
   }
@@ -138,7 +148,8 @@ class Corruption : public DiskFault {
 
   void begin(const Settings& settings, const std::string&, Done<FaultSeen> done) override {
     if (skipped()) return done(FaultSeen{.installed = true, .bit = true, .evidence = "nothing was damaged"});
-    const std::string request = settings.at("damage") + " " + settings.at("shape") + " " +
+    const std::string request = (setting(settings, "age", "") == "older" ? "older " : "") +
+                                settings.at("damage") + " " + settings.at("shape") + " " +
                                 next_seed(settings) + " " + settings.at("files");
     const auto possible = std::make_shared<Result<std::string>>("");
     context_.loop.until(

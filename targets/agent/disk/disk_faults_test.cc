@@ -115,6 +115,19 @@ TEST_F(DiskFaults, AfterAFailedSyncDroppingTheCacheShowsTheDisk) {
   EXPECT_NE(shell(drop_and_read), cached);
 }
 
+TEST_F(DiskFaults, OnlyAReadOfTheStoreFailsAndTheEndReportsALateOne) {
+  AgentUnderTest agent;
+  prepare(agent, "disk-error");
+  std::ofstream(data() + "/a") << "one";
+  agent.start_shell("d", "cd " + data() + "; until test -e go; do sleep 0.01; done; cat a || touch failed; exec sleep 1000");
+  const json begun = agent.ask({{"do", "fault"}, {"kind", "disk-error"}, {"daemon", "d"}, {"settings", {{"call", "read"}}}});
+  EXPECT_EQ(begun["installed"], true);
+  EXPECT_EQ(begun["bit"], false);
+  EXPECT_EQ(agent.ask({{"do", "run"}, {"argv", {"sh", "-c", "cat a; touch go"}}, {"cwd", data()}})["stdout"], "one");
+  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(data() + "/failed"); }));
+  EXPECT_EQ(agent.ask({{"do", "unfault"}, {"kind", "disk-error"}})["bit"], true);
+}
+
 TEST_F(DiskFaults, SyncAndSyncfsMakeAllOfTheirFileSystemDurable) {
   AgentUnderTest agent;
   prepare(agent, "power-loss");

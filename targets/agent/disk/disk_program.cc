@@ -42,13 +42,22 @@ Nanos disk_clock() { return PollLoop().now(); }
 std::optional<DamageRequest> read_damage_request(std::istream& words) {
   DamageRequest request;
   std::string kind, shape;
-  if (!(words >> kind >> shape >> request.seed && words.ignore() && getline(words, request.files)))
+  request.older = words >> kind && kind == "older";
+  if (request.older) words >> kind;
+  if (!(words >> shape >> request.seed && words.ignore() && getline(words, request.files)))
     return std::nullopt;
   const auto parsed = parse_damage(kind);
   if (!parsed) return std::nullopt;
   request.kind = *parsed;
   request.log = shape == "log";
   return request;
+}
+
+Callers read_callers(std::istream& words) {
+  Callers callers;
+  words >> callers.agent;
+  for (pid_t process = 0; words >> process;) callers.store.insert(process);
+  return callers;
 }
 
 CrashPlan read_crash_plan(std::istream& words) {
@@ -104,7 +113,7 @@ class DiskCommands {
       disk_.failure.plan(word == "fsync"   ? FailingCall::kSync
                          : word == "write" ? FailingCall::kWrite
                                            : FailingCall::kRead,
-                         nth);
+                         nth, read_callers(words));
     } else if (int64_t room = 0; word == "full" && words >> room) {
       disk_.quota.limit(room);
     } else if (int64_t ms = 0; word == "slow" && words >> ms) {

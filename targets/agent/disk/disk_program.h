@@ -6,6 +6,7 @@
 //   lose [SEED]      what was not synced is gone, but for what the seed draws
 //                   -> ok files=… bytes=… torn=… entries=… posix_only=… unheld=…[: changes]
 //   fail OP N        the N-th call of fsync, write or read from now on fails with EIO, once -> ok
+//   fail read N AGENT STORE...   the same, but only the store's reads count (callers.h)       -> ok
 //   full BYTES       so many more bytes can be written, then ENOSPC                          -> ok
 //   slow MS          every sync takes so much longer                                         -> ok
 //   heal fail|full|slow|damage   ends that fault   -> as look
@@ -15,8 +16,8 @@
 //   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
 //   abort            a blocked call fails and does nothing more: kill its caller first        -> ok
 // After `track damage` (file_damage.h):
-//   damageable KIND log|whole SEED GLOB   -> ok yes, or ok
-//   damage KIND log|whole SEED GLOB       -> ok WHAT WAS DONE, or ok if no file qualifies
+//   damageable [older] KIND log|whole SEED GLOB   -> ok yes, or ok
+//   damage [older] KIND log|whole SEED GLOB       -> ok WHAT WAS DONE, or ok if no file qualifies
 //   logs             -> ok [: the files that qualify as logs]
 //   noticed          -> ok yes (the store has read the damage), or ok
 // After `track points` (crash_points.h):

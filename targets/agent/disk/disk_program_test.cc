@@ -613,6 +613,22 @@ TEST_F(DiskProgram, ABitFlipsOnlyBeforeTheLastSyncedWriteOfAMatchingFile) {
   }
 }
 
+TEST_F(DiskProgram, OlderDamageHitsTheSegmentBeforeTheNewestAndSparesItsLastWrite) {
+  ask("track damage");
+  play("create 1 a;fsync 1;append-sync 1 b");
+  EXPECT_EQ(ask("damage older flip log 1 *"), "ok flipped a bit at byte 0 of 1") << "the only one";
+  ask("heal damage");
+  play("create 2 c;fsync 2;append-sync 2 d");
+  ASSERT_EQ(::truncate(path("2").c_str(), 2), 0) << "this cuts off no write";
+  play("create 3 e;fsync 3;append-sync 3 f");
+  EXPECT_EQ(ask("damage flip log 1 *"), "ok flipped a bit at byte 0 of 3");
+  for (int seed = 1; seed <= 10; ++seed)
+    EXPECT_EQ(ask("damage older flip log " + std::to_string(seed) + " *"), "ok flipped a bit at byte 0 of 2");
+  EXPECT_EQ(ask("damage older missing log 1 *"), "ok removed 3");
+  ASSERT_EQ(::truncate(path("2").c_str(), 1), 0);
+  EXPECT_EQ(ask("damageable older flip log 1 2"), "ok") << "its first write is now its last";
+}
+
 TEST_F(DiskProgram, EveryKindOfDamageIsSeenAndUndone) {
   ask("track damage");
   play("create a xy;fsync a;rewrite a AB;fsync a;append-sync a c");

@@ -23,8 +23,9 @@ auto labelled(const DirectoryEntry& entry) {
 
 }  // namespace
 
-void CallFailure::plan(FailingCall call, uint64_t nth) {
+void CallFailure::plan(FailingCall call, uint64_t nth, Callers readers) {
   call_ = call;
+  readers_ = std::move(readers);
   calls_left_ = nth;
   failed_ = 0;
 }
@@ -40,12 +41,13 @@ bool CallFailure::strikes(FailingCall call) {
   return true;
 }
 
-bool CallFailure::strikes_read(int fd, off_t at, size_t size, bool direct) {
+bool CallFailure::strikes_read(int fd, off_t at, size_t size, bool direct, pid_t caller) {
   if (fd == unread_ && at >= unread_from_ && at < unread_to_) {
     unread_ = -1;
     return true;
   }
-  if (!strikes(FailingCall::kRead)) return false;
+  const bool is_planned = call_ == FailingCall::kRead && calls_left_ > 0;
+  if (!is_planned || !readers_.is_store(caller) || !strikes(FailingCall::kRead)) return false;
   if (!direct) unread_ = fd;
   unread_from_ = at;
   unread_to_ = at + static_cast<off_t>(size);
@@ -152,8 +154,8 @@ int FaultyDisk::allocate(int fd, int mode, off_t at, off_t size) {
   });
 }
 
-int FaultyDisk::read(int fd, off_t at, std::span<char> bytes, bool direct) {
-  if (failure.strikes_read(fd, at, bytes.size(), direct)) return -EIO;
+int FaultyDisk::read(int fd, off_t at, std::span<char> bytes, bool direct, pid_t caller) {
+  if (failure.strikes_read(fd, at, bytes.size(), direct, caller)) return -EIO;
   // Linux may evict a clean page at any time, so later reads need not see the cached version.
   if (direct) unsynced.evict(stat_of_fd(fd).st_ino, at - at % kDiskBlock, at + std::ssize(bytes));
   const int size = or_errno(::pread(fd, bytes.data(), bytes.size(), at));

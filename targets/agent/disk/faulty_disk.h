@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 
+#include "targets/agent/disk/callers.h"
 #include "targets/agent/disk/crash_points.h"
 #include "targets/agent/disk/disk_quota.h"
 #include "targets/agent/disk/file_damage.h"
@@ -23,18 +24,19 @@ enum class FailingCall : uint8_t { kNone, kSync, kWrite, kRead };
 // Fails one call with EIO.
 class CallFailure {
  public:
-  void plan(FailingCall call, uint64_t nth);
+  void plan(FailingCall call, uint64_t nth, Callers readers);
   void heal();
   uint64_t failed() const { return failed_; }
 
   bool strikes(FailingCall call);
   // The kernel repeats a read-ahead that has failed before it reports that, so this fails twice.
-  bool strikes_read(int fd, off_t at, size_t size, bool direct);
+  bool strikes_read(int fd, off_t at, size_t size, bool direct, pid_t caller);
   void closed(int fd);
 
  private:
   FailingCall call_ = FailingCall::kNone;
   uint64_t calls_left_ = 0, failed_ = 0;
+  Callers readers_;
   int unread_ = -1;
   off_t unread_from_ = 0, unread_to_ = 0;
 };
@@ -59,7 +61,7 @@ class FaultyDisk {
   int rename(const DirectoryEntry& from, const DirectoryEntry& to, unsigned flags);
   int resize(int fd, off_t size);
   int allocate(int fd, int mode, off_t at, off_t size);
-  int read(int fd, off_t at, std::span<char> bytes, bool direct);
+  int read(int fd, off_t at, std::span<char> bytes, bool direct, pid_t caller);
   int write(int fd, off_t at, std::span<const char> bytes, WriteKind kind);
   int sync(int fd, SyncScope scope, pid_t caller);
   int sync_directory(int fd);

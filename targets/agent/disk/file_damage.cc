@@ -57,7 +57,11 @@ void FileDamage::will_resize(int fd, off_t size) {
   const ino_t inode = stat_of_fd(fd).st_ino;
   if (harm_ && harm_->inode == inode && (harm_->offset >= size || !changes_bytes(harm_->kind)))
     harm_.reset();
-  files_.erase(inode);
+  // A store may trim the unused end of a segment as it begins the next.
+  const auto is_cut = [&](const Write& write) { return write.end > size; };
+  if (const auto file = files_.find(inode);
+      file != files_.end() && std::ranges::any_of(file->second, is_cut))
+    files_.erase(file);
 }
 
 void FileDamage::synced(int fd) {
@@ -133,8 +137,13 @@ bool FileDamage::choose_bytes(Harm& harm, const Write& write, bool log, Rng& rng
 
 std::optional<FileDamage::Harm> FileDamage::choose(const DamageRequest& request) const {
   Rng rng(request.seed);
+  // The heal would bring a missing old segment back after the store has compacted past it.
+  const bool wants_older = request.older && request.kind != Damage::kMissing;
+  std::optional<Harm> newest;
+  int matches = 0;
   for (const std::string& path : regular_files()) {
     if (fnmatch(request.files.c_str(), path.c_str(), FNM_PATHNAME) != 0) continue;
+    ++matches;
     const struct stat info = stat_of_path(path);
     std::vector<Write> writes = writes_to_damage(info.st_ino, request);
     if (!request.log && request.kind != Damage::kStale && info.st_size > 0)
@@ -142,10 +151,13 @@ std::optional<FileDamage::Harm> FileDamage::choose(const DamageRequest& request)
     rng.shuffle(writes);
     for (const Write& write : writes) {
       Harm harm{request.kind, path, Fd(::open(path.c_str(), O_RDWR | O_CLOEXEC)), info.st_ino};
-      if (harm.file && choose_bytes(harm, write, request.log, rng)) return harm;
+      if (!harm.file || !choose_bytes(harm, write, request.log, rng)) continue;
+      if (!wants_older || matches > 1) return harm;
+      newest = std::move(harm);
+      break;
     }
   }
-  return std::nullopt;
+  return newest;
 }
 
 std::optional<std::string> FileDamage::apply(const DamageRequest& request) {

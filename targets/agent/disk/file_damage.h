@@ -28,6 +28,7 @@ struct DamageRequest {
   std::string files;  // glob pattern; the most recently written match is damaged
   bool log = true;
   uint64_t seed = 0;
+  bool older = false;  // the match before that one, if it qualifies
 };
 
 class FileDamage {

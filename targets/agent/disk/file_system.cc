@@ -229,7 +229,8 @@ void on_create(fuse_req_t request, fuse_ino_t parent, const char* name, mode_t m
 
 void on_read(fuse_req_t request, fuse_ino_t /*node*/, size_t size, off_t at, fuse_file_info* file) {
   std::vector<char> bytes(size);
-  const int read = disk_in(request).read(handle_of(file), at, bytes, (file->flags & O_DIRECT) != 0);
+  const int read = disk_in(request).read(handle_of(file), at, bytes, (file->flags & O_DIRECT) != 0,
+                                         fuse_req_ctx(request)->pid);
   if (read < 0) return reply(request, read);
   fuse_reply_buf(request, bytes.data(), read);
 }
