@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/anomalies.h"
+#include "checkers/episode_context.h"
 #include "checkers/facts.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/unfinished.h"
@@ -132,6 +133,7 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   std::stable_partition(verdicts.begin(), verdicts.end(), names_root_cause);
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
   locate_anomalies(history, run);
+  note_episodes(history, run);
   if (claimed::read(history.header().raw) == ReadLevel::kSequential && !run.find("sequential"))
     run.facts.emplace_back(fact::kNotTested, "sequential reads: their order was not checked");
   if (!selection->unchecked.empty()) {

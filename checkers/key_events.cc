@@ -5,6 +5,7 @@
 
 #include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/serving_node.h"
 
 namespace assay {
 namespace {
@@ -336,7 +337,7 @@ std::string who(const Operation& operation) {
   const bool reads = operation.f() == f::read || operation.f() == f::list;
   std::string text = "p" + std::to_string(operation.process().id);
   if (!operation.node().empty())
-    text += (reads ? " from " : " through ") + std::string(operation.node().text());
+    text += (reads ? " from " : " through ") + asked_node_text(operation);
   return text;
 }
 

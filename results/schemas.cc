@@ -360,6 +360,7 @@ constexpr std::string_view kResult = R"json({
     "failures": {"type": "array", "items": {"type": "object", "required": ["fingerprint", "status", "runs"]}},
     "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "as_expected": {"type": "boolean"},
+    "episode": {"title": "the faults before the violation", "type": "object", "required": ["text", "script"]},
     "witness": {"anyOf": [{"type": "null"}, {
       "type": "object",
       "required": ["path", "text", "operations"],

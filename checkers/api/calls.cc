@@ -7,6 +7,7 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "checkers/serving_node.h"
 
 namespace assay::api {
 namespace {
@@ -83,7 +84,7 @@ Result<Calls> calls_of(const History& history) {
 }
 
 std::string describe(const Operation& op) {
-  const std::string node = op.node().empty() ? "" : fmt::format(" on {}", op.node().text());
+  const std::string node = op.node().empty() ? "" : fmt::format(" on {}", asked_node_text(op));
   return fmt::format("p{}'s {}{} (#{})", op.process().id, op.f().text(), node, op.invoke_index());
 }
 

@@ -24,13 +24,14 @@
 #include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/serving_node.h"
 #include "checkers/words.h"
 
 namespace assay::durable {
 namespace {
 
 std::string place(const Operation& op) {
-  return op.node().empty() ? "the store" : std::string(op.node().text());
+  return op.node().empty() ? "the store" : asked_node_text(op);
 }
 std::string shown(const Value& value) { return value.is_null() ? "nothing" : value.to_json(); }
 

@@ -6,6 +6,7 @@
 #include <unordered_map>
 
 #include "checkers/facts.h"
+#include "checkers/history/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/key_events.h"
 #include "checkers/words.h"
@@ -51,6 +52,7 @@ Op completion_of(const History& history, const Part& part) {
   Op op = complete(invocation_of(history, part), part.event->type);
   op.expected = Token();
   op.extra = Value();
+  note_served_by({.node = Symbol(operation.return_extra().text_or("served_by", ""))}, op);
   op.time = operation.return_time();
   if (part.event->did == Did::kRead) op.value = part.event->value;
   op.revision = part.event->type == OpType::kOk ? part.event->revision : Token();

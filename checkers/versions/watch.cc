@@ -30,6 +30,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/key_events.h"
 #include "checkers/registry.h"
+#include "checkers/serving_node.h"
 #include "checkers/versions/watch_evidence.h"
 #include "checkers/words.h"
 
@@ -60,7 +61,7 @@ std::string watcher(const Operation& op, const Leg& leg) {
       (leg.wish.prefix.empty() ? "all keys" : std::string(leg.wish.prefix.text())) +
       (leg.wish.from > 0 ? " from revision " + std::to_string(leg.wish.from)
                          : std::string(" from the current revision"));
-  if (!op.node().empty()) text += " through " + std::string(op.node().text());
+  if (!op.node().empty()) text += " through " + asked_node_text(op);
   if (op.invoke_time().count < 0) return text;
   return text + " (" + format_point(op.invoke_time()) + " to " + format_point(op.return_time()) +
          ")";

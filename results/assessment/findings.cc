@@ -4,6 +4,7 @@
 #include <set>
 
 #include "checkers/anomalies.h"
+#include "checkers/episode_context.h"
 #include "checkers/history/formatting.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/crash_name.h"
@@ -21,6 +22,11 @@ std::string witness_sentence(const Verdict& node) {
   const Verdict* worst = node.worst();
   return worst->witness && !worst->witness->lines.empty() ? worst->witness->lines.front()
                                                           : worst->reason;
+}
+
+std::string with_episode(const Verdict& node, size_t anomaly) {
+  const std::string episode = noted_episode(node, anomaly);
+  return witness_sentence(node) + (episode.empty() ? "" : "; " + episode);
 }
 
 Sighting sighting_of(const std::string& check, Status status, const Anomaly& anomaly,
@@ -50,15 +56,15 @@ void collect_sightings(const Verdict& node, const std::string& check, std::vecto
   const size_t before = all.size();
   for (const Verdict& child : node.children)
     collect_sightings(child, has_rules(check) ? check + "/" + child.name : check, all);
-  for (const Anomaly& anomaly : node.anomalies)
-    all.push_back(sighting_of(check, status, anomaly, witness_sentence(node)));
+  for (size_t i = 0; i < node.anomalies.size(); ++i)
+    all.push_back(sighting_of(check, status, node.anomalies[i], with_episode(node, i)));
   // A check can be both invalid and blocked, and need not say where.
   const auto add_if_missing = [&](Status missing, const std::string& witness) {
     const auto has_it = [&](const Sighting& one) { return one.finding.status == missing; };
     if (std::none_of(all.begin() + static_cast<std::ptrdiff_t>(before), all.end(), has_it))
       all.push_back(sighting_of(check, missing, {}, witness));
   };
-  add_if_missing(status, witness_sentence(node));
+  add_if_missing(status, with_episode(node, 0));
   if (node.progress == Progress::kBlocked) add_if_missing(Status::kBlocked, "no progress");
 }
 
@@ -101,7 +107,9 @@ bool move_to_front(Verdict& node, const std::string& witness) {
     std::rotate(node.children.begin(), child, child + 1);
     return true;
   }
-  return witness_sentence(node) == witness;
+  for (size_t i = 0; i < std::max<size_t>(node.anomalies.size(), 1); ++i)
+    if (with_episode(node, i) == witness) return true;
+  return false;
 }
 
 }  // namespace

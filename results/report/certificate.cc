@@ -99,7 +99,7 @@ std::string failures_html(const Certificate& certificate) {
     const auto& [status, entry, runs, covered, proposal] = group;
     std::vector<std::string> links, notes;
     for (size_t i = 0; i < std::min(runs.size(), kLinksMax); ++i) links.push_back(run_link(runs[i].name, runs[i].run_folder));
-    if (!runs.empty()) notes.push_back(fmt::format("{}: {}", fmt::join(links, ", "), text_html(runs.front().witness, 220)));
+    if (!runs.empty()) notes.push_back(fmt::format("{}: {}", fmt::join(links, ", "), text_html(runs.front().witness)));
     if (!entry.reason.empty()) notes.push_back(text_html(entry.reason));
     if (!entry.expires.empty()) notes.push_back("last day " + escape(entry.expires));
     if (!covered.empty()) notes.push_back(text_html(coarse_entry_warning(group)));

@@ -104,6 +104,9 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
                                                report::counted(std::ssize(runs), "run", "runs"),
                                                runs.front().name)),
         2 * kSummaryColumns);
+    // The table has cut off the witness's end, which tells the episode.
+    if (i == 0 && status <= FailureStatus::kExpired && !runs.empty())
+      add("  witness: " + runs.front().witness, 8 * kSummaryColumns);
   }
   if (failures.size() > kFailuresMax)
     text += fmt::format("and {} more fingerprints in the report\n", failures.size() - kFailuresMax);

@@ -5,6 +5,7 @@
 #include "results/report/html_elements.h"
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
+#include "results/report/witness_context.h"
 
 namespace assay::report {
 namespace {
@@ -99,6 +100,11 @@ std::string rerun_card(const Report& report) {
   return card("Run it again", element("code", "", text_html(report.info.rerun)), "rerun");
 }
 
+std::string episode_card(const Report& report) {
+  const std::string script = episode_script_text(report);
+  return script.empty() ? "" : card("The episode, for a spec", element("code", "", escape(script)), "rerun");
+}
+
 std::string witness_caption(const Report& report) {
   constexpr size_t kDrawn = 40;
   const size_t size = report.witness_operations.size();
@@ -163,7 +169,7 @@ std::string right_html(const Report& report) {
             list_card("What to try", evidence.remedies) + rerun_card(report) +
             logs_card(report);
   }
-  return out;
+  return out + episode_card(report);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "results/report/json.h"
 
+#include "checkers/episode_context.h"
 #include "checkers/facts.h"
 #include "checkers/history/json_text.h"
 #include "results/report/markup.h"
@@ -130,6 +131,8 @@ std::string json_report(const Report& report, const Value::Object& more) {
   out.put("witness", witness_value(report));
   const std::vector<std::string> found = fingerprints(report.verdict);
   if (!found.empty()) out.put("fingerprints", Value::array({found.begin(), found.end()}));
+  if (const auto episode = episode_context(report.history, report.verdict); !episode.sentence.empty())
+    out.put("episode", Value::object({{Symbol("text"), episode.sentence}, {Symbol("script"), episode.script}}));
   const FailureSummary failures = run_failures(report.verdict, info);
   if (!failures.empty()) out.put("failures", failures_to_value(failures));
   if (const Verdict* isolation = report.verdict.find("isolation")) out.put("isolation", isolation_value(*isolation));

@@ -1,8 +1,10 @@
 #include "results/report/markdown.h"
 
+#include "checkers/serving_node.h"
 #include "results/report/markup.h"
 #include "results/report/outage_timeline.h"
 #include "results/report/run_failures.h"
+#include "results/report/witness_context.h"
 #include "results/report/words.h"
 
 namespace assay {
@@ -48,7 +50,7 @@ void put_witness(std::string& out, const Report& report) {
     const bool timed = report.digest.timed;
     const bool returned = operation.return_position() != kOpen;
     out += "| " + std::to_string(operation.invoke_index()) + " | p" +
-           std::to_string(operation.process().id) + " | " + plain(operation.node().text()) + " | " +
+           std::to_string(operation.process().id) + " | " + plain(asked_node_text(operation)) + " | " +
            plain(operation.key().text()) + " | " + plain(report::operation_text(operation, 60, report.divergence)) +
            " | " + plain(report::outcome_text(operation)) + " | " +
            (timed ? report::point_text(operation.invoke_time(), 4) : "") + " | " +
@@ -152,6 +154,8 @@ std::string markdown_report(const Report& report) {
   }
   put_list(out, "Conventions", evidence.conventions);
   if (!report.info.rerun.empty()) out += "\nRun it again:\n\n```\n" + report.info.rerun + "\n```\n";
+  if (const std::string script = report::episode_script_text(report); !script.empty())
+    out += "\nThe episode, for a spec:\n\n```\n" + script + "\n```\n";
   if (!report.info.folder.empty()) out += "\nRun folder: `" + report.info.folder + "`\n";
   return out;
 }

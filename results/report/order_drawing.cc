@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/serving_node.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
 
@@ -37,7 +38,7 @@ struct Cell {
 
 std::string whose(const Operation& o) {
   std::string out = "p" + std::to_string(o.process().id);
-  if (!o.node().empty()) out += " on " + std::string(o.node().text());
+  if (!o.node().empty()) out += " on " + asked_node_text(o);
   return out;
 }
 

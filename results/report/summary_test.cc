@@ -80,7 +80,7 @@ std::string nodes_hit_by_cut(std::string_view left, std::string_view right) {
       fault.cut.emplace_back(Symbol(left.substr(i, 1)), Symbol(right.substr(k, 1)));
   for (const char* node : {"a", "b", "c", "d", "e"}) fault.victims.emplace_back(node);
   std::string nodes;
-  for (const Symbol node : report::affected_nodes(fault)) nodes += node.text();
+  for (const Symbol node : affected_nodes(fault)) nodes += node.text();
   return nodes;
 }
 

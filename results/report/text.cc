@@ -197,7 +197,9 @@ void put_first_crash(const Report& report, TextPage& page) {
 // Joins the short rows of the scope, and leaves out the machine and the date.
 void put_short_scope(const Report& report, TextPage& page) {
   for (const auto& [name, text] : report.scope)
-    if (name == report::kMeanwhileRow || name == report::kExtentRow || name == report::kNodeLogRow) page.row(name, text);
+    if (name == report::kEpisodeRow || name == report::kMeanwhileRow || name == report::kExtentRow ||
+        name == report::kNodeLogRow)
+      page.row(name, text);
   const HistoryHeader& header = report.history.header();
   std::vector<std::string> run;
   if (!header.target.empty())
@@ -282,6 +284,8 @@ std::string text_report(const Report& report, const TextOptions& options) {
     for (const std::string& name : fingerprints(report.verdict)) page.row("fingerprint", name);
   if (!report.info.folder.empty()) page.row("folder", report.info.folder);
   if (!report.info.rerun.empty()) page.row("rerun", report.info.rerun);
+  if (const std::string script = report::episode_script_text(report); !script.empty())
+    page.raw("  the episode, for a spec\n    " + report::printable(script) + "\n");
   return page.take() + failures_text(run_failures(report.verdict, report.info));
 }
 

@@ -6,7 +6,9 @@
 #include <set>
 #include <sstream>
 
+#include "checkers/episode_context.h"
 #include "checkers/history/formatting.h"
+#include "checkers/serving_node.h"
 #include "results/report/fault_reach.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
@@ -25,8 +27,9 @@ Nanos start_of_context(const History& history, const Found& witness, const Opera
   return first - kLookBack;
 }
 
-std::string_view answering_node(const Operation& op) {
-  return Symbol(op.return_extra().text_or("served_by", op.node().text())).text();
+std::string_view answering_node(const History& history, const Operation& op) {
+  const Symbol server = serving_node(history.header(), op);
+  return (server.empty() ? op.node() : server).text();
 }
 
 using TimedEvents = std::multimap<Nanos, std::string>;
@@ -99,8 +102,8 @@ void read_witness_log(const std::string& folder, const History& history, const V
   if (!wrong) return;
   // The answering node may only have forwarded the request.
   std::vector<std::string> nodes = history.header().nodes;
-  std::ranges::stable_sort(nodes, {},
-                           [&](const auto& node) { return node != answering_node(*wrong); });
+  std::ranges::stable_sort(
+      nodes, {}, [&](const auto& node) { return node != answering_node(history, *wrong); });
   std::vector<StampedLine> kept;
   for (const std::string& node : nodes) {
     const auto log = read_node_log(fmt::format("{}/nodes/{}/node.log", folder, node), node,
@@ -131,7 +134,7 @@ bool is_about_state(const std::string& line) {
 }
 
 std::string extent_of_wrong_read(const History& history, const Operation& wrong) {
-  const std::string_view node = answering_node(wrong);
+  const std::string_view node = answering_node(history, wrong);
   if (wrong.f() != f::read || wrong.type() != OpType::kOk || node.empty()) return "";
   // Only reads that end before the next possible change can be compared with it.
   Position next_change = kOpen;
@@ -155,8 +158,8 @@ std::string extent_of_wrong_read(const History& history, const Operation& wrong)
   Nanos corrected = kNever;
   for (const Operation& read : reads) {
     const bool agrees = read.result() == wrong.result();
-    (agrees ? same : other).insert(answering_node(read));
-    if (!agrees && answering_node(read) == node)
+    (agrees ? same : other).insert(answering_node(history, read));
+    if (!agrees && answering_node(history, read) == node)
       corrected = std::min(corrected, read.return_time());
   }
   const std::string where = fmt::format("read through {}", fmt::join(same, ", "));
@@ -172,9 +175,12 @@ std::string extent_of_wrong_read(const History& history, const Operation& wrong)
 }
 
 std::vector<std::pair<std::string, std::string>> witness_context_rows(const Report& report) {
-  const auto wrong = wrong_operation(report.history, report.witness);
-  if (!wrong || !report.digest.timed || report.history.header().workload.empty()) return {};
   std::vector<std::pair<std::string, std::string>> rows;
+  if (const auto episode = episode_context(report.history, report.verdict);
+      !episode.sentence.empty())
+    rows.emplace_back(kEpisodeRow, episode.sentence);
+  const auto wrong = wrong_operation(report.history, report.witness);
+  if (!wrong || !report.digest.timed || report.history.header().workload.empty()) return rows;
   rows.emplace_back(kMeanwhileRow,
                     events_text(report, start_of_context(report.history, report.witness, *wrong),
                                 wrong->return_time()));
@@ -185,6 +191,11 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
                       fmt::format("{} {}", point_text(line.time, 2), shortened(line.text, 140)));
   std::erase_if(rows, [](const auto& row) { return row.second.empty(); });
   return rows;
+}
+
+std::string episode_script_text(const Report& report) {
+  const Value script = episode_context(report.history, report.verdict).script;
+  return script.is_array() ? R"("script": )" + json_for_logs(script.to_json()) : "";
 }
 
 }  // namespace assay::report

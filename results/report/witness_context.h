@@ -12,7 +12,7 @@
 namespace assay::report {
 
 inline constexpr std::string_view kMeanwhileRow = "meanwhile", kExtentRow = "wrong value",
-                                  kNodeLogRow = "node's log";
+                                  kNodeLogRow = "node's log", kEpisodeRow = "episode";
 
 // The operation in which the violation shows. Nothing for a cycle, where none is to blame alone.
 std::optional<Operation> wrong_operation(const History& history, const Found& witness);
@@ -27,5 +27,8 @@ bool is_about_state(const std::string& line);
 std::string extent_of_wrong_read(const History& history, const Operation& wrong);
 
 std::vector<std::pair<std::string, std::string>> witness_context_rows(const Report& report);
+
+// The episode before the violation, as a member of a spec on one line; empty if there is none.
+std::string episode_script_text(const Report& report);
 
 }  // namespace assay::report

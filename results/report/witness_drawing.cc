@@ -3,6 +3,7 @@
 #include <map>
 
 #include "checkers/history/routing.h"
+#include "checkers/serving_node.h"
 #include "results/report/drawings.h"
 #include "results/report/lanes.h"
 #include "results/report/markup.h"
@@ -255,10 +256,18 @@ class Drawing {
     if (!timed_) svg_.text({kLeft - 8, kAxisRow - 11}, "index", "tick end");
   }
 
+  // Of the row's last operation in the witness, which is where a violation shows.
+  Symbol server_of(const Row& row) const {
+    const Operation* shown = row.operations.front();
+    for (const Operation* o : row.operations)
+      if (in_witness(o->id())) shown = o;
+    return serving_node(report_.history.header(), *shown);
+  }
+
   void draw_row_background(const Row& row) {
     const Box band{kLeft, row.y + 1, width_ - kRight - kLeft, row.height - 2};
     svg_.box(band, row.context ? "lane context" : "lane");
-    const Symbol node = row.operations.front()->node();
+    const Symbol node = server_of(row);
     if (!timed_ || row.context || node.empty()) return;
     for (const FaultInterval& fault : report_.digest.intervals) {
       double from = 0;
@@ -276,7 +285,7 @@ class Drawing {
     svg_.text({kLeft - 8, middle + (row.context ? 3 : 0)}, process,
               row.context ? "tick end" : "label strong end");
     if (!row.context) {
-      const std::string_view node = row.operations.front()->node().text();
+      const std::string_view node = server_of(row).text();
       svg_.text({kLeft - 8, middle + 13}, shortened(node, 10), "tick end");
     }
     for (const Operation* o : row.operations) {
@@ -392,7 +401,7 @@ class Drawing {
       // A shard's own nodes say more than those that passed the request on.
       const bool served = std::any_of(operations_.begin(), operations_.end(), [&](const Operation& o) {
         const int shard = named_shard(topology, o.return_extra());
-        return shard >= 0 ? shard == topology.group_of(node) : o.node() == node;
+        return shard >= 0 ? shard == topology.group_of(node) : serving_node(report_.history.header(), o) == node;
       });
       if (served && shown.size() < kLanesMax) shown.push_back(node);
     }

@@ -5,6 +5,7 @@
 
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
+#include "checkers/serving_node.h"
 #include "checkers/words.h"
 
 namespace assay::linearizable {
@@ -51,12 +52,12 @@ Nanos heal_invoked(const History& history, const FaultInterval& fault, Symbol no
 }
 
 std::string fault_span_text(const History& history, const FaultInterval& fault,
-                            const Operation& operation) {
+                            const Operation& operation, Symbol node) {
   const std::string begin = format_point(fault.begin);
-  const Nanos healed = fault.healed_at_of(operation.node());
+  const Nanos healed = fault.healed_at_of(node);
   if (healed <= operation.invoke_time())
     return fmt::format("from {} to {}", begin, format_point(healed));
-  const Nanos healing = heal_invoked(history, fault, operation.node());
+  const Nanos healing = heal_invoked(history, fault, node);
   if (healing >= operation.return_time()) return "since " + begin;
   return fmt::format("from {} until {} began at {}", begin,
                      keeps_down(history.header(), fault) ? "its restart" : "the heal",
@@ -67,7 +68,7 @@ std::string fault_span_text(const History& history, const FaultInterval& fault,
 
 std::string node_faults_text(const History& history, const std::vector<FaultInterval>& faults,
                              const Operation& operation, Nanos since) {
-  const Symbol node = operation.node();
+  const Symbol node = serving_node(history.header(), operation);
   if (node.empty()) return "";
   std::vector<const FaultInterval*> told;
   for (const FaultInterval& fault : faults)
@@ -85,7 +86,7 @@ std::string node_faults_text(const History& history, const std::vector<FaultInte
     const auto same_kind = [&](const FaultInterval* other) { return other->kind == fault.kind; };
     if (std::any_of(at + 1, told.end(), same_kind)) continue;
     std::string clause = fmt::format("{} {}", node_state_text(history.header(), fault, node),
-                                     fault_span_text(history, fault, operation));
+                                     fault_span_text(history, fault, operation, node));
     if (const auto count = std::ranges::count_if(told, same_kind); count > 1)
       clause += fmt::format(" (the last of {} {} faults)", count, fault.kind);
     clauses.push_back(std::move(clause));

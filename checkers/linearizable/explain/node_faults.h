@@ -1,4 +1,4 @@
-// The clause of a headline that says what the nemesis had done to an operation's node.
+// The clause of a headline that says what the nemesis had done to the node that served.
 #pragma once
 
 #include <string>

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/linearizable/explain/node_faults.h"
+#include "checkers/serving_node.h"
 
 namespace assay::linearizable {
 namespace {
@@ -26,7 +27,7 @@ class Actor {
 
   bool timed() const { return timed_ && operation.invoke_time().count >= 0; }
   std::string process() const { return "p" + std::to_string(operation.process().id); }
-  std::string node() const { return std::string(operation.node().text()); }
+  std::string node() const { return asked_node_text(operation); }
   std::string at_node(const char* word) const {
     return node().empty() ? "" : std::string(" ") + word + " " + node();
   }
@@ -384,7 +385,7 @@ class Teller {
         ever_seen |= op.ret > change.op.call;
       } else if (after) {
         ++missed;
-        nodes.insert(actor(i).node());
+        nodes.emplace(actor(i).operation.node().text());
       }
     }
     if (missed < 2 || (nodes.size() < 2 && !nodes.contains(""))) return "";
@@ -404,7 +405,7 @@ class Teller {
   // Who thought to lead when the subject was invoked.
   void add_roles(std::vector<std::string>& lines) const {
     if (!subject_ || !subject_->timed()) return;
-    const Symbol node = subject_->operation.node();
+    const Symbol node = serving_node(history_.header(), subject_->operation);
     const Nanos at = subject_->operation.invoke_time();
     const StatusSample* own = nullptr;
     const StatusSample* leader = nullptr;

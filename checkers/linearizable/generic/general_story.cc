@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/linearizable/direct/direct.h"
+#include "checkers/serving_node.h"
 #include "checkers/words.h"
 
 namespace assay::linearizable {
@@ -95,7 +96,7 @@ class GeneralTeller {
   std::string did(const Operation& operation) const {
     std::string text = "p" + std::to_string(operation.process().id) + " ";
     text += shortened(model_.did(operation));
-    if (!operation.node().empty()) text += " at " + std::string(operation.node().text());
+    if (!operation.node().empty()) text += " at " + asked_node_text(operation);
     return text;
   }
   std::string headline(const Operation& last) const {
