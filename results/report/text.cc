@@ -196,10 +196,11 @@ void put_first_crash(const Report& report, TextPage& page) {
 
 // Joins the short rows of the scope, and leaves out the machine and the date.
 void put_short_scope(const Report& report, TextPage& page) {
+  // Both rows tell the faults before the violation.
+  const bool has_episode = std::ranges::any_of(report.scope, [](const auto& row) { return row.first == report::kEpisodeRow; });
+  const std::string_view faults_row = has_episode ? report::kEpisodeRow : report::kMeanwhileRow;
   for (const auto& [name, text] : report.scope)
-    if (name == report::kEpisodeRow || name == report::kMeanwhileRow || name == report::kExtentRow ||
-        name == report::kNodeLogRow)
-      page.row(name, text);
+    if (name == faults_row || name == report::kExtentRow || name == report::kNodeLogRow) page.row(name, text);
   const HistoryHeader& header = report.history.header();
   std::vector<std::string> run;
   if (!header.target.empty())
