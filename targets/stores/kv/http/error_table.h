@@ -25,6 +25,7 @@ int http_status_of(int code);
 // messages are etcd's where it has such an error.
 inline constexpr Error kTooManyRequests{8, "etcdserver: too many requests"};
 inline constexpr Error kUnimplemented{12, "etcdserver: not implemented"};
+inline constexpr Error kBadTransferee{9, "etcdserver: bad leader transferee"};
 // Refused before anything was appended to a log.
 inline constexpr Error kNotLeader{9, "etcdserver: not leader"};
 inline constexpr Error kNoLeader{14, "etcdserver: no leader"};

@@ -229,6 +229,10 @@ void GatewayDecoder::field(const JsonNode& member, CompactionRequest& out) {
   if (named(member, "revision")) return number(member, out.revision.value);
 }
 
+void GatewayDecoder::field(const JsonNode& member, TransferRequest& out) {
+  if (named(member, "targetID")) return number(member, out.target_id);
+}
+
 void GatewayDecoder::field(const JsonNode& member, WatchBody& out) {
   if (named(member, "cancel_request")) return unimplemented(member);
   if (named(member, "progress_request")) return unimplemented(member);

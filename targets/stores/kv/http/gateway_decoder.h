@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "targets/stores/kv/http/http_front.h"
 #include "targets/stores/kv/http/json_node.h"
 #include "targets/stores/kv/service/kv.h"
 #include "targets/stores/kv/service/watcher.h"
@@ -66,6 +67,7 @@ class GatewayDecoder {
   void field(const JsonNode& member, DeleteRangeRequest& out);
   void field(const JsonNode& member, TxnRequest& out);
   void field(const JsonNode& member, CompactionRequest& out);
+  void field(const JsonNode& member, TransferRequest& out);
   void field(const JsonNode& member, WatchBody& out);
   void field(const JsonNode& member, WatchRequest& out);
   void element(const JsonNode& node, WatchFilter& out);

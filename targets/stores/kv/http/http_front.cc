@@ -43,7 +43,7 @@ template <typename Query>
 Parsed parse_query(const HttpRequest& http, std::string_view) {
   auto decoded = decode<Query>(http.body);
   if (auto* answer = std::get_if<HttpResponse>(&decoded)) return std::move(*answer);
-  return FrontRequest(Query{});
+  return FrontRequest(std::get<Query>(decoded));
 }
 
 template <typename Query>
@@ -106,6 +106,7 @@ constexpr Route kRoutes[] = {
     {"POST", "/v3/watch", parse_watch},
     {"POST", "/v3/maintenance/status", parse_query<StatusQuery>},
     {"POST", "/v3/maintenance/hash", parse_query<HashQuery>},
+    {"POST", "/v3/maintenance/transfer-leadership", parse_query<TransferRequest>},
     {"POST", "/v3/cluster/member/list", parse_query<MemberListQuery>},
     {"GET", "/health", parse_plain<HealthQuery>},
     {"GET", "/version", parse_plain<VersionQuery>},
@@ -121,7 +122,6 @@ constexpr Route kRoutes[] = {
     {"POST", "/v3/maintenance/alarm", parse_unimplemented},
     {"POST", "/v3/maintenance/defragment", parse_unimplemented},
     {"POST", "/v3/maintenance/snapshot", parse_unimplemented},
-    {"POST", "/v3/maintenance/transfer-leadership", parse_unimplemented},
     {"POST", "/v3/auth/", parse_unimplemented},
     {"POST", "/v3/lock/", parse_unimplemented},
     {"POST", "/v3/election/", parse_unimplemented},

@@ -31,10 +31,14 @@ struct ChainQuery {         // GET /assay/chain?from=N, or ?last=N
   uint64_t from = 0;        // index of the first hash
   uint64_t last = 0;        // if not 0: the last so many hashes, and no `from`
 };
+struct TransferRequest {    // POST /v3/maintenance/transfer-leadership
+  int64_t target_id = 0;
+};
 
 // POST /v3/watch gives a WatchRequest: the answer is a stream of lines (render_line).
 using FrontRequest = std::variant<Request, WatchRequest, StatusQuery, HashQuery, MemberListQuery,
-                                  HealthQuery, VersionQuery, NodeStatusQuery, ChainQuery>;
+                                  HealthQuery, VersionQuery, NodeStatusQuery, ChainQuery,
+                                  TransferRequest>;
 
 // A valid request (service/validate.h), or the answer to one that is not.
 std::variant<FrontRequest, HttpResponse> parse_http(const HttpRequest& http);

@@ -51,6 +51,13 @@ TEST(HttpFront, WatchesAreAnsweredAsEtcdDid) {
   }
 }
 
+TEST(HttpFront, ATransferNamesItsTarget) {
+  constexpr std::string_view kRoute = "/v3/maintenance/transfer-leadership";
+  const auto parsed = parse_http({"POST", kRoute, R"({"targetID":"3"})"});
+  EXPECT_EQ(std::get<TransferRequest>(std::get<FrontRequest>(parsed)).target_id, 3);
+  EXPECT_EQ(post(kRoute, R"({"targetID":"n3"})").status, 400);
+}
+
 TEST(HttpFront, OnlyOneWatchCanBeAskedForInARequest) {
   EXPECT_EQ(post("/v3/watch", R"({"cancel_request":{"watch_id":"1"}})").status, 501);
   EXPECT_EQ(post("/v3/watch", R"({"progress_request":{}})").status, 501);

@@ -1,5 +1,6 @@
 #include "targets/stores/naive/server/naive_daemon.h"
 
+#include "targets/stores/kv/http/error_table.h"
 #include "targets/stores/kv/http/http_front.h"
 #include "targets/stores/kv/http/watch_streams.h"
 
@@ -104,6 +105,7 @@ class NaiveDaemon final : public raft::Daemon, Env {
   HttpResponse answer(const kv::FrontRequest& query) const {
     const Status status = design_->status();
     if (const auto* wanted = std::get_if<kv::ChainQuery>(&query)) return chain(*wanted);
+    if (std::holds_alternative<kv::TransferRequest>(query)) return kv::render(kv::kUnimplemented);
     if (std::holds_alternative<kv::HealthQuery>(query))
       return kv::render_health(status.leader != kNobody);
     if (std::holds_alternative<kv::VersionQuery>(query)) return kv::render_version(kApiVersion);

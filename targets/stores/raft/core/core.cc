@@ -65,6 +65,8 @@ std::string_view to_string(MessageType type) {
       return "heartbeat-reply";
     case MessageType::kCommit:
       return "commit";
+    case MessageType::kTimeoutNow:
+      return "timeout-now";
   }
   return "?";
 }
@@ -160,6 +162,9 @@ void Core::step(Message message) {
     case MessageType::kHeartbeatReply:
       if (role_ == Role::kLeader) handle_heartbeat_reply(message);
       break;
+    case MessageType::kTimeoutNow:
+      handle_timeout_now(message);
+      break;
   }
 }
 
@@ -169,7 +174,8 @@ bool Core::step_higher_term(const Message& message) {
     case MessageType::kPreVote:
     case MessageType::kVote:
       // A member that was cut off, or removed, must not unseat a leader that others hear.
-      if (hears_leader()) {
+      // That leader may have asked for it, though. No read depends on this rule: there are no leases.
+      if (hears_leader() && message.hint_term < term_) {
         marks_.hit(Mark::kVoteIgnoredWithLeader);
         return false;
       }
@@ -293,6 +299,7 @@ void Core::abandon_leadership() {
   pending_reads_.clear();
   waiting_reads_.clear();
   others_.clear();
+  transfer_ = {};
   own_append_unsaid_ = false;
 }
 
@@ -300,7 +307,7 @@ void Core::campaign() {
   if (role_ != Role::kLeader) start_campaign(config_.pre_vote);
 }
 
-void Core::start_campaign(bool pre_vote) {
+void Core::start_campaign(bool pre_vote, Term handed_over) {
   if (pre_vote) {
     become_pre_candidate();
   } else {
@@ -312,6 +319,7 @@ void Core::start_campaign(bool pre_vote) {
     if (pre_vote) request.term = term_ + 1;
     request.index = log_.last_index();
     request.log_term = log_.last_term();
+    request.hint_term = handed_over;
     // A vote request speaks of a log that must outlive a crash: after one, this node could stand
     // again in the same term with a shorter log, and count the answers to the first request.
     pre_vote ? send(std::move(request)) : send_after_sync(std::move(request));
@@ -364,6 +372,34 @@ void Core::handle_vote_reply(const Message& message) {
     marks_.hit(Mark::kElectionLost);
     become_follower(term_, kNobody);
   }
+}
+
+// --- Leadership transfer -----------------------------------------------------------------------
+
+bool Core::transfer_leadership(NodeId to) {
+  if (role_ != Role::kLeader || progress_of(to) == nullptr) return false;
+  if (transfer_.to != to) transfer_ = {.to = to};  // asking again does not block writes for longer
+  return true;
+}
+
+void Core::tick_transfer() {
+  if (!transfer_.to) return;
+  if (++transfer_.elapsed % config_.heartbeat_ticks == 0) transfer_.told = false;  // it may be lost
+  if (transfer_.elapsed >= config_.election_ticks_min) transfer_ = {};
+}
+
+void Core::tell_transferee() {
+  if (!transfer_.to || transfer_.told || progress_of(transfer_.to)->match < log_.last_index()) return;
+  transfer_.told = true;
+  Message message = message_to(transfer_.to, MessageType::kTimeoutNow);
+  message.index = log_.last_index();
+  send(std::move(message));
+}
+
+// An election is safe at any time, so a late message costs one at most. A longer log shows that the
+// leader has given the transfer up, and a duplicate is of an older term.
+void Core::handle_timeout_now(const Message& message) {
+  if (leader_ == message.from && message.index == log_.last_index()) start_campaign(false, term_);
 }
 
 // --- Followers ---------------------------------------------------------------------------------
@@ -459,6 +495,7 @@ void Core::commit_to(LogIndex index) {
 // --- The leader --------------------------------------------------------------------------------
 
 void Core::tick_leader() {
+  tick_transfer();
   for (Progress& progress : others_) tick_snapshot(progress);
   if (election_elapsed_ >= config_.election_ticks_min) {
     election_elapsed_ = 0;
@@ -496,7 +533,7 @@ void Core::broadcast_heartbeat() {
 }
 
 std::optional<LogIndex> Core::propose(Payload payload) {
-  if (role_ != Role::kLeader) return std::nullopt;
+  if (role_ != Role::kLeader || transfer_.to) return std::nullopt;
   const size_t bytes = payload ? payload->size() : 0;
   if (uncommitted_bytes_ > 0 && uncommitted_bytes_ + bytes > config_.uncommitted_bytes_max) {
     marks_.hit(Mark::kProposalRefused);
@@ -761,6 +798,7 @@ Ready Core::ready() {
   if (role_ == Role::kLeader) {
     start_read_round();
     replicate();
+    tell_transferee();
     if (own_append_unsaid_) {
       own_append_unsaid_ = false;
       Message own = message_to(config_.id, MessageType::kAppendReply);

@@ -124,14 +124,18 @@ class Core {
   void tick();
   // A message from another member, or from this node's own after_sync.
   void step(Message message);
-  // Appends a command, on a leader. Nothing: this node does not lead, or too much is uncommitted;
-  // then nothing was appended. Appended is not committed: another leader may replace the entry.
+  // Appends a command, on a leader. Nothing: this node does not lead, is handing leadership over,
+  // or too much is uncommitted; then nothing was appended. Appended is not committed: another
+  // leader may replace the entry.
   std::optional<LogIndex> propose(Payload payload);
   // Asks for a read, on a leader; false on others. The answer is in a later Ready. All reads asked
   // for between two calls of ready() share one round of heartbeats.
   bool read_index(ReadId id);
   // Stands for election at once, as if the time-out had passed.
   void campaign();
+  // Hands leadership to another voter (thesis, 3.10); false if this node does not lead or `to` is
+  // no other voter. Proposals are refused until leadership is lost or election_ticks_min have passed.
+  bool transfer_leadership(NodeId to);
 
   Ready ready();
   // All entries up to `applied`, which were handed out, are applied.
@@ -159,6 +163,7 @@ class Core {
   Term term() const { return term_; }
   NodeId vote() const { return vote_; }
   NodeId leader() const { return leader_; }  // kNobody: not known
+  NodeId transferee() const { return transfer_.to; }  // kNobody: no transfer is under way
   LogIndex commit() const { return commit_; }
   LogIndex applied() const { return applied_; }
   const Log& log() const { return log_; }
@@ -169,6 +174,11 @@ class Core {
     ReadId id;
     LogIndex index;
     Round round;
+  };
+  struct Transfer {
+    NodeId to;
+    int elapsed = 0;    // ticks
+    bool told = false;  // a timeout-now was sent since the last heartbeat
   };
 
   size_t quorum() const { return config_.voters.size() / 2 + 1; }
@@ -185,7 +195,7 @@ class Core {
   void become_pre_candidate();
   void become_candidate();
   void become_leader();
-  void start_campaign(bool pre_vote);
+  void start_campaign(bool pre_vote, Term handed_over = {});
   void restart_election_timer(int ticks_min, int ticks_max);
   bool hears_leader() const;
   bool step_higher_term(const Message& message);
@@ -193,6 +203,11 @@ class Core {
   void handle_vote_request(const Message& message);
   void handle_vote_reply(const Message& message);
   void abandon_leadership();
+
+  // Leadership transfer.
+  void tick_transfer();
+  void tell_transferee();
+  void handle_timeout_now(const Message& message);
 
   // Followers.
   void handle_from_leader(Message message);
@@ -244,6 +259,7 @@ class Core {
 
   // Leader only.
   std::vector<Progress> others_;
+  Transfer transfer_;
   LogIndex own_match_;  // this node's own durable copy
   bool own_append_unsaid_ = false;
   size_t uncommitted_bytes_ = 0;

@@ -49,8 +49,9 @@ enum class MessageType : uint8_t {
   kHeartbeat,  // the leader lives; asks for an answer
   kHeartbeatReply,
   kCommit,  // as a heartbeat, but asks for no answer: the commit index moved
+  kTimeoutNow,  // stand for election at once; the leader's log ends at `index`
 };
-inline constexpr uint8_t kMessageTypeLast = 8;
+inline constexpr uint8_t kMessageTypeLast = 9;
 std::string_view to_string(MessageType type);
 
 // One flat struct for all types, as etcd-io/raft does; fields that a type does not name are zero.
@@ -68,6 +69,8 @@ struct Message {
   bool reject = false;  // replies
   // Refused append: the receiver's last entry whose term is at most `log_term` of the request.
   LogIndex hint_index;
+  // In a vote: the term whose leader sent the candidate a timeout-now. Releases without leadership
+  // transfer ignore it and see an ordinary request.
   Term hint_term;
   Round round;                 // heartbeat and its reply
   std::vector<Entry> entries;  // append

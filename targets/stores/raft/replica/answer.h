@@ -20,7 +20,7 @@ std::string_view to_string(Fate fate);
 enum class Reason : uint8_t {
   kNone,           // of kDone
   kNoLeader,       // none is known here
-  kNotLeader,      // the node that a request was forwarded to does not lead
+  kNotLeader,      // the node that was to do it does not lead, or is handing leadership over
   kOverloaded,     // too much is waiting
   kLeaderChanged,  // leadership moved while the request was on its way
   kTimeout,        // no end within request_timeout

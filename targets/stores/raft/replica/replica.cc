@@ -222,6 +222,7 @@ void Replica::propose(kv::Request request, Done done) {
   if (auto error = kv::validate(request)) return done(done_with(*error, {}));
   if (overloaded()) return done(refused(Reason::kOverloaded));
   if (!core_.leader()) return done(refused(Reason::kNoLeader));
+  if (core_.transferee()) return done(refused(Reason::kNotLeader));
   const uint64_t sequence = next_sequence_++;
   const bool timed = options_.canary.service.token == kv::TokenKind::kWallClock;
   const int64_t wall_ms = timed ? options_.wall_ms() : 0;
@@ -264,6 +265,7 @@ void Replica::on_tick() {
   core_.tick();
   expire_writes();
   expire_reads();
+  for (PendingTransfer& transfer : transfers_) --transfer.ticks_left;
   tick_streams();
   wal_.flush();  // what a canary held back
   env_.request_pump();
@@ -313,6 +315,7 @@ void Replica::pump() {
   end_streams();
   take_snapshot_when_due();
   serve_granted();
+  finish_transfers();
 }
 
 void Replica::drain() {
@@ -472,6 +475,35 @@ void Replica::notice_leader_change() {
   // The next leader may still commit these writes.
   for (uint64_t sequence : lost_writes) finish_write(sequence, unknown(Reason::kLeaderChanged));
   for (uint64_t id : lost_reads) refuse_batch(ReadId{id}, Reason::kLeaderChanged);
+}
+
+// --- Leadership transfer -----------------------------------------------------------------------
+
+void Replica::transfer_leadership(NodeId to, Done done) {
+  RAFT_CHECK(is_voter(to), "a transfer to node " + std::to_string(to.value));
+  if (core_.role() != Role::kLeader) return done(refused(Reason::kNotLeader));
+  if (!core_.transfer_leadership(to)) return done({});  // to this node itself
+  transfers_.push_back({std::move(done), to, core_.term(), 2 * options_.raft.election_ticks_max});
+  env_.request_pump();
+}
+
+// A failure is never certain, because the timeout-now may still arrive.
+std::optional<Answer> Replica::outcome_of(const PendingTransfer& transfer) const {
+  if (core_.leader() == transfer.to) return Answer{};
+  if (core_.leader() && core_.term() != transfer.term) return unknown(Reason::kLeaderChanged);
+  const bool given_up = core_.role() == Role::kLeader && core_.transferee() != transfer.to;
+  if (given_up || transfer.ticks_left <= 0) return unknown(Reason::kTimeout);
+  return std::nullopt;
+}
+
+void Replica::finish_transfers() {
+  for (PendingTransfer& transfer : std::exchange(transfers_, {})) {
+    if (auto outcome = outcome_of(transfer)) {
+      transfer.done(std::move(*outcome));
+    } else {
+      transfers_.push_back(std::move(transfer));
+    }
+  }
 }
 
 // --- Reads -------------------------------------------------------------------------------------

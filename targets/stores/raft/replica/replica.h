@@ -156,6 +156,9 @@ class Replica {
   // A read-only request (kv::is_read_only). One that is serializable is answered at once, from what
   // this node has applied; any other is linearizable.
   void read(kv::Request request, Done done);
+  // Done, without a result, once the voter `to` is known to lead. Refused on any node but the
+  // leader; unknown if another node wins, or none within two election timeouts.
+  void transfer_leadership(NodeId to, Done done);
 
   void on_tick();
   // One message as Net::send got it; malformed ones are counted and dropped.
@@ -167,6 +170,9 @@ class Replica {
   // The chain hash at a recent index (the last 8,192 applied, and none from before a snapshot that
   // this process began with or installed); nothing for others.
   std::optional<uint64_t> chain_at(LogIndex index) const { return chain_.at(index); }
+
+  uint64_t snapshots_begun() const { return snapshots_; }
+  LogIndex incoming_snapshot() const { return receiver_.index(); }  // its last entry; 0: none
 
   const kv::Service& service() const { return service_; }
   const Core& core() const { return core_; }
@@ -180,6 +186,12 @@ class Replica {
     LogIndex index;  // appended here: of its entry
     std::chrono::nanoseconds deadline{0};
     std::optional<kv::Result> early;  // canary: the result that does not wait for the commit
+  };
+  struct PendingTransfer {
+    Done done;
+    NodeId to;
+    Term term;
+    int ticks_left = 0;
   };
   struct Reader {
     kv::Request request;
@@ -238,6 +250,10 @@ class Replica {
   void expire_writes();
   void notice_leader_change();
 
+  // Leadership transfer.
+  std::optional<Answer> outcome_of(const PendingTransfer& transfer) const;
+  void finish_transfers();
+
   // Reads.
   void start_read_batch();
   void grant(ReadId id, LogIndex index);
@@ -286,6 +302,7 @@ class Replica {
 
   uint64_t next_sequence_ = 1;
   std::map<uint64_t, PendingWrite> writes_;  // by sequence
+  std::vector<PendingTransfer> transfers_;
 
   std::vector<Reader> new_readers_;
   uint64_t next_read_ = 1;

@@ -5,6 +5,49 @@
 namespace assay::raft {
 namespace {
 
+// --- Leadership transfer ------------------------------------------------------------------------
+
+TEST_F(ReplicaTest, ATransferIsAnsweredWhenItsTargetLeads) {
+  elect(1);
+  Waiting at_follower, to_itself, transfer;
+  (*this)[2].transfer_leadership(NodeId{3}, at_follower.done());
+  EXPECT_TRUE(at_follower.is(Fate::kRefused, Reason::kNotLeader));
+  (*this)[1].transfer_leadership(NodeId{1}, to_itself.done());
+  EXPECT_TRUE(to_itself.is(Fate::kDone));
+  (*this)[1].transfer_leadership(NodeId{3}, transfer.done());
+  pump(1);
+  EXPECT_FALSE(transfer.answer.has_value());
+  settle();
+  EXPECT_TRUE(transfer.is(Fate::kDone));
+  EXPECT_EQ((*this)[3].status().role, Role::kLeader);
+}
+
+TEST_F(ReplicaTest, ATransferRefusesWritesButNotReadsUntilItIsGivenUp) {
+  elect(1);
+  isolated_ = {3};
+  Waiting transfer, own, forwarded, read;
+  (*this)[1].transfer_leadership(NodeId{3}, transfer.done());
+  (*this)[1].propose(put("k", "v"), own.done());
+  (*this)[2].propose(put("k", "v"), forwarded.done());
+  (*this)[2].read(get("k"), read.done());
+  settle();
+  EXPECT_TRUE(own.is(Fate::kRefused, Reason::kNotLeader));
+  EXPECT_TRUE(forwarded.is(Fate::kRefused, Reason::kNotLeader));
+  EXPECT_TRUE(read.is(Fate::kDone));
+  run(10);
+  EXPECT_TRUE(transfer.is(Fate::kUnknown, Reason::kTimeout));
+}
+
+TEST_F(ReplicaTest, ATransferEndsOnANodeThatHearsOfNoLeaderAgain) {
+  elect(1);
+  Waiting transfer;
+  (*this)[1].transfer_leadership(NodeId{3}, transfer.done());
+  settle_until([](const Packet& packet) { return message_type(packet.bytes) == "vote-reply"; });
+  isolated_ = {1};
+  run(40);
+  EXPECT_TRUE(transfer.is(Fate::kUnknown, Reason::kTimeout));
+}
+
 // --- Writes -------------------------------------------------------------------------------------
 
 TEST_F(ReplicaTest, AWriteIsAnsweredWhenItIsApplied) {

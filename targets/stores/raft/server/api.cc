@@ -53,7 +53,19 @@ void Api::handle(const HttpRequest& request, Responder respond) {
   if (auto* watch = std::get_if<kv::WatchRequest>(&wanted)) {
     return watches_.open(std::move(*watch), std::move(respond));
   }
+  if (const auto* transfer = std::get_if<kv::TransferRequest>(&wanted)) {
+    return transfer_leadership(NodeId{static_cast<uint64_t>(transfer->target_id)}, std::move(respond));
+  }
   respond(answer(wanted));
+}
+
+void Api::transfer_leadership(NodeId to, Responder respond) {
+  if (name_of(to).empty()) return respond(kv::render(kv::kBadTransferee));
+  replica_.transfer_leadership(
+      to, [this, respond = std::make_shared<Responder>(std::move(respond))](const Answer& answer) {
+        // etcd's answer has no header either.
+        (*respond)(answer.fate == Fate::kDone ? HttpResponse{.body = "{}"} : render(answer));
+      });
 }
 
 void Api::serve(kv::Request request, Responder respond) {

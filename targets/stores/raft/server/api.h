@@ -31,6 +31,7 @@ class Api {
   HttpResponse chain(const kv::ChainQuery& query) const;
   std::vector<kv::Member> members() const;
   void serve(kv::Request request, Responder respond);
+  void transfer_leadership(NodeId to, Responder respond);
   HttpResponse render(const Answer& answer) const;
 
   const ServerOptions& options_;

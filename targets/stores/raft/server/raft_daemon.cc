@@ -12,6 +12,11 @@ std::chrono::milliseconds tick_of(const ServerOptions& options) {
   return std::chrono::milliseconds(std::max(1, options.heartbeat_ms / kTicksPerHeartbeat));
 }
 
+template <typename T>
+bool note_change(T& seen, T now) {
+  return std::exchange(seen, now) != now;
+}
+
 }  // namespace
 
 ReplicaOptions replica_options(const ServerOptions& options,
@@ -123,11 +128,36 @@ void RaftDaemon::log_recovery() const {
 }
 
 void RaftDaemon::log_changes() {
+  log_snapshots();
+  log_transfer();
+  log_leader();
   const Core& core = replica_->core();
-  const uint64_t streams = replica_->marks().count(ReplicaMark::kSnapshotStreamed);
-  if (std::exchange(seen_streams_, streams) != streams) {
+  if (core.role() == Role::kCandidate && note_change(seen_candidacy_, core.term()))
+    services_.log("stands for election in term " + std::to_string(core.term().value));
+}
+
+void RaftDaemon::log_snapshots() {
+  const ReplicaMarks& marks = replica_->marks();
+  if (note_change(seen_snapshots_begun_, replica_->snapshots_begun()))
+    services_.log("taking a snapshot");
+  if (note_change(seen_streams_, marks.count(ReplicaMark::kSnapshotStreamed)))
     services_.log("sending a snapshot to a lagging node");
+  if (note_change(seen_incoming_, replica_->incoming_snapshot()) && seen_incoming_.value > 0)
+    services_.log("receiving a snapshot");
+}
+
+void RaftDaemon::log_transfer() {
+  const Core& core = replica_->core();
+  if (!note_change(seen_transferee_, core.transferee())) return;
+  if (core.transferee()) {
+    services_.log("transferring leadership to " + api_->name_of(core.transferee()));
+  } else if (core.role() == Role::kLeader) {
+    services_.log("gave up a leadership transfer");
   }
+}
+
+void RaftDaemon::log_leader() {
+  const Core& core = replica_->core();
   if (core.leader() == seen_leader_ && (core.term() == seen_term_ || !core.leader())) return;
   const std::string term = " term " + std::to_string(core.term().value);
   const bool led = seen_leader_ == core.id();

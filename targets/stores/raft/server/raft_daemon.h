@@ -36,6 +36,9 @@ class RaftDaemon : public Daemon {
   void warn_of_canaries() const;
   void log_recovery() const;
   void log_changes();
+  void log_snapshots();
+  void log_transfer();
+  void log_leader();
 
   const ServerOptions& options_;
   const DaemonServices services_;
@@ -44,6 +47,10 @@ class RaftDaemon : public Daemon {
   NodeId seen_leader_;
   Term seen_term_;
   uint64_t seen_streams_ = 0;
+  uint64_t seen_snapshots_begun_ = 0;
+  LogIndex seen_incoming_;
+  NodeId seen_transferee_;
+  Term seen_candidacy_;
 };
 
 }  // namespace assay::raft
