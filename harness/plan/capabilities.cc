@@ -73,6 +73,10 @@ Powers powers_of(const Plan& plan) {
     rule_out(FaultEffect::kCorruption,
              "the target claims to survive no damage to its files (claim \"damage\", or "
              "--set corruption.files=GLOB)");
+  if (plan.layout.nodes.size() == 1)
+    for (const OwnFault& fault : plan.target->custom_faults().faults())
+      if (fault.is_action && fault.victims == std::vector<std::string>{"leader"})
+        powers.absent[fault.kind] = "an action on the leader needs at least two nodes";
   add_network_powers(fault_network(plan), plan.layout.nodes.size(), powers);
   return powers;
 }

@@ -6,6 +6,7 @@
 #include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/bundled_target.h"
+#include "targets/adapters/raft_transfer.h"
 #include "targets/stores/kv/service/validate.h"
 
 namespace assay {
@@ -44,10 +45,11 @@ constexpr Canary kCanaries[] = {
      "every watch ignores its start revision"},
 };
 
-class RaftTarget : public BundledTarget {
+class RaftTarget : public BundledTarget, CustomFaults {
  public:
   RaftTarget(const RaftPolicy& policy, RaftSettings settings, uint64_t seed)
       : BundledTarget(kRaftServer), policy_(policy), settings_(std::move(settings)), seed_(seed) {
+    if (policy.offers_transfer) abilities_.custom_faults = this;
     if (const auto chosen = find_sound_kv_tokens(settings_.token_kind)) {
       policy_.client.tokens = *chosen;
       policy_.orderable = *chosen == KvTokens::kRevision;
@@ -74,6 +76,23 @@ class RaftTarget : public BundledTarget {
 
  private:
   KvClientOptions client_options() const override { return policy_.client; }
+
+  std::vector<OwnFault> faults() const override {
+    return {{.kind = "transfer",
+             .summary = "the leader hands its leadership to a follower",
+             .lasts = false,
+             .traits = {.effect = FaultEffect::kOther, .may_stop = MayStop::kNever},
+             .victims = {"leader"},
+             .is_action = true}};
+  }
+  FaultCommands fault_commands(const std::string& /*kind*/, const Layout& layout,
+                               const NodeInfo& node) const override {
+    const Nanos timeout = std::max(seconds(1), milliseconds(3 * settings_.election_ms_max));
+    return {.may_exit = false,
+            .request = [nodes = layout.nodes, from = node.index, timeout](Loop& loop, Callback<std::string> done) {
+              transfer_raft_leadership(loop, nodes, from, timeout, std::move(done));
+            }};
+  }
 
   std::vector<std::string> server_flags(const NodeInfo& node) const override {
     std::vector<std::string> flags{
@@ -208,7 +227,7 @@ TargetInfo raft_target_as(RaftPolicy policy) {
 
 TargetInfo raft_target() {
   TargetInfo info =
-      raft_target_as({.name = "raft", .summary = "the bundled Raft store (assay-raft)"});
+      raft_target_as({.name = "raft", .summary = "the bundled Raft store (assay-raft)", .offers_transfer = true});
   info.planted_bugs = true;
   for (const Canary& canary : kCanaries)
     info.options.push_back({canary.option, "false", canary.summary, true});

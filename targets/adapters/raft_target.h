@@ -18,6 +18,7 @@ struct RaftPolicy {
       -1;                // 0 or more: it has the option clock-offset-ms, with that default
   std::string workload;  // the only one that it is run with; empty: any
   ExpectedVerdicts expected = {};
+  bool offers_transfer = false;
 };
 
 TargetInfo raft_target();

@@ -49,6 +49,27 @@ TEST_F(SimulatedRun, EverySimulatedFaultTakesEffectAndIsSurvived) {
   }
 }
 
+TEST_F(SimulatedRun, LeadershipTransfersTakeEffectAndRepeatWithTheSeed) {
+  // With eleven nodes, member IDs are not in the order of the nodes.
+  for (const int nodes : {2, 11}) {
+    const std::string options =
+        fmt::format("--nemesis transfer --nodes {} --seed 1 --rate 200 --time 15s", nodes);
+    const Ended ended = simulate(options);
+    EXPECT_EQ(ended.code, 0) << ended.err;
+    EXPECT_GT(ended.json()["faults"]["transfer"].int_or("bit", 0), 0);
+    const std::string history = after_header(latest("history.jsonl"));
+    simulate(options);
+    EXPECT_TRUE(after_header(latest("history.jsonl")) == history);
+  }
+}
+
+TEST_F(SimulatedRun, ALeadershipTransferNeedsTheRaftTargetAndASecondNode) {
+  EXPECT_EQ(simulate("--nemesis transfer --target naive-local-reads").code, 254);
+  const Ended alone = simulate("--nemesis transfer --nodes 1");
+  EXPECT_EQ(alone.code, 254);
+  EXPECT_THAT(alone.err, HasSubstr("at least two nodes"));
+}
+
 // A node that a crash loop had just killed stayed down after the other fault, and the loop spun.
 TEST_F(SimulatedRun, OverlappingCrashFaultsLeaveNoNodeDown) {
   const Ended ended = command(

@@ -114,7 +114,7 @@ void Machine::tick_later() {
 }
 
 void Machine::log(std::string_view line) {
-  if (on_line_) on_line_({.at = world_.loop.now(), .text = std::string(line)});
+  if (on_line_) on_line_({.at = world_.loop.now(), .seq = ++lines_, .text = std::string(line)});
 }
 
 bool Machine::exit(ProcessEnd end, bool asked) {

@@ -92,6 +92,7 @@ class Machine final : public DaemonHost {
   MachineDisk disk_;
   NodeEvents events_;
   std::function<void(const TailedLine&)> on_line_;
+  uint64_t lines_ = 0;
   uint64_t process_number_ = 0;       // odd while a process exists
   std::unique_ptr<Process> process_;  // null until it has recovered
   Pump pump_ = Pump::kIdle;
