@@ -166,7 +166,7 @@ insert_before(raft/replica/replica.cc [[if (own) finish_write(name.sequence,]] [
 bug(step-down-reports-failure CLASS P ROW 30 REPORT "databendlabs/openraft#2095"
   SUMMARY "Pending writes fail definitely when the leader changes"
   TRIGGER "A leader change with writes in flight")
-insert_before(raft/replica/replica.cc [[unknown(Reason::kLeaderChanged)]]
+insert_before(raft/replica/replica.cc [[unknown(Reason::kLeaderChanged));]]
   [[ENABLED ? refused(Reason::kNotLeader) :]])
 
 bug(forward-retried-on-new-leader CLASS P ROW 31 REPORT "etcd-io/jetcd#1444"
