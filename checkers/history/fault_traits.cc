@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "checkers/history/action_names.h"
 #include "checkers/history/claim_types.h"
 #include "checkers/history/vocabulary.h"
 
@@ -82,6 +83,13 @@ FaultTraits custom_traits(FaultEffect effect) {
 bool is_reserved_fault_name(std::string_view kind) {
   return kind == "none" || kind == "partition" || kind == "pause" || kind == "kill" ||
          kind == "delay";
+}
+
+bool is_reserved_action_name(std::string_view kind) {
+  constexpr std::string_view kOthers[] = {"none", "all", "crash-point", "power-loss-point",
+                                          "restart"};
+  return std::ranges::count(kOthers, kind) > 0 ||
+         std::ranges::count(kReleasedFaults, kind, &ReleasedFault::kind) > 0;
 }
 
 Value traits_to_value(const FaultTraits& traits) {

@@ -58,6 +58,7 @@ const std::vector<Declaration>& declarations() {
        "faults",
        R"("drain": {"begin": ["true"], "end": ["true"], "verify": ["true"]})",
        {"action drain"}},
+      {{}, "top", R"("actions": {"migrate": ["true"]})", {"action migrate"}},
       {{},
        "top",
        R"("membership": {"list": ["true"], "remove": ["true", "{member:{node}}"], "add": ["true"]})",
@@ -226,10 +227,11 @@ TEST_F(PlanningProperties, NothingVanishesAndDeclaringMoreNeverTestsLess) {
 // A new member belongs in take_inventory.cc and in declarations(), or else in one of these lists.
 TEST_F(PlanningProperties, EveryMemberOfTheSchemaSaysWhatItAdds) {
   const std::set<std::string_view> only_deploy = {
-      "$schema",     "format",   "version", "summary",   "image",    "args",      "data",
-      "daemons",     "user",     "files",   "requires",  "scratch",  "bootstrap", "store_version",
-      "version_min", "env",      "install", "wipe",      "stop",     "ready",     "logs",
-      "binaries",    "diagnose", "ports",   "endpoints", "findings", "errors",    "layouts"};
+      "$schema",   "format",        "version",     "summary",  "image",    "args",
+      "data",      "daemons",       "user",        "files",    "requires", "scratch",
+      "bootstrap", "store_version", "version_min", "env",      "install",  "wipe",
+      "stop",      "ready",         "logs",        "binaries", "diagnose", "ports",
+      "endpoints", "findings",      "errors",      "layouts",  "moments"};
   const std::set<std::string_view> only_qualify_a_guarantee = {"quorum_reads",
                                                                "compacts",
                                                                "failover",

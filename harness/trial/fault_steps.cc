@@ -213,8 +213,32 @@ const NodeInfo& Steps::victim_of(const OwnFault& fault) {
   return group.contains(node().index) ? node() : plan_.layout.nodes[group.first];
 }
 
+// It is repeated, because the store may still be recovering from the step before.
+void Steps::action(const OwnFault& action) {
+  const std::string name = "action " + action.kind;
+  step_ = name;
+  const Nanos limit = loop_.now() + std::max(kPatience, plan_.target->claims().recovery_time);
+  while (!stopped()) {
+    const NodeInfo& victim = victim_of(action);
+    const auto ran = effect_of([&](auto done) { cluster_->begin_own(action.kind, victim.index, std::move(done)); });
+    if (!ran || !effect_of([&](auto done) { cluster_->end_own(action.kind, victim.index, std::move(done)); })) return;
+    await([] { return false; }, milliseconds(500));  // so that a crash is blamed on this action
+    if (ran->bit) return add(name, Grade::kFine, ran->evidence);
+    if (plan_.layout.nodes.size() == 1 && is_about_leader(action.victims.front()))
+      return add(name, Grade::kNotTried, "it may need more than one node: " + ran->evidence);
+    if (loop_.now() >= limit)
+      return add(name, Grade::kWrong, ran->evidence,
+                 std::string(ran->installed ? R"("verify" must exit 0 after the command)" : R"(the command must exit 0 in the time of "within")") +
+                     ": run it by hand in " + folder_.node_path(victim.name));
+  }
+}
+
 void Steps::own_faults() {
   for (const OwnFault& fault : plan_.target->custom_faults().faults()) {
+    if (fault.is_action) {
+      action(fault);
+      continue;
+    }
     const NodeInfo& victim = victim_of(fault);
     const std::string name = "custom fault " + fault.kind;
     const std::string by_hand = ": run its commands by hand in " +

@@ -56,6 +56,7 @@ class Steps : public Rig {
   void connection_refused();
   void started_again();
   const NodeInfo& victim_of(const OwnFault& fault);
+  void action(const OwnFault& action);
   void own_faults();
   void listed_workloads();
   void try_workload(const std::string& step);

@@ -7,6 +7,7 @@
 #include <set>
 #include <sstream>
 
+#include "checkers/history/action_names.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/fault_traits.h"
@@ -20,6 +21,7 @@
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/placeholders.h"
+#include "targets/adapters/operator_action.h"
 #include "targets/adapters/store_version.h"
 #include "targets/api/api_features.h"
 
@@ -29,12 +31,22 @@ namespace {
 namespace fs = std::filesystem;
 constexpr Nanos kFaultMax = seconds(300);  // for a command of a fault
 constexpr size_t kLayoutsMax = 16;
+constexpr size_t kMomentBytesMax = 200;
 using Path = std::vector<std::string>;
 
 bool is_word(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_';
   });
+}
+
+// Words with digits are masked in log lines, so a moment of only such words would match any line.
+bool has_word_without_digits(std::string text) {
+  std::ranges::replace_if(text, [](unsigned char c) { return c < 0x80 && std::isalnum(c) == 0; }, ' ');
+  std::istringstream words(text);
+  for (std::string word; words >> word;)
+    if (word.find_first_of("0123456789") == std::string::npos) return true;
+  return false;
 }
 
 std::optional<std::string> file_text(const std::string& file) {
@@ -138,6 +150,8 @@ class Reader {
     }
     claims(json, d);
     faults(json, d);
+    for (const auto& named : members(json["actions"])) d.faults.push_back(action(json, std::string(named.first.text())));
+    moments(json, d);
     if (json["membership"].is_object()) d.membership = membership(json);
     if (error_) return *error_;
     return d;
@@ -474,14 +488,49 @@ class Reader {
                      own.traits.effect == FaultEffect::kCrash || own.traits.effect == FaultEffect::kPowerLoss;
       own.lasts = !fault["end"].is_null() || !fault["daemon"].is_null();
       fault_victims(fault, own);
-      // Another group may lack the files and daemons that it names.
-      if (groups_.empty() || own.reach.covers(*std::ranges::find(groups_, group_kind_, &NodeGroup::kind)))
-        fault_commands(json, own);
-      own.within = duration(json, {"faults", kind, "within"}, own.within);
-      if (own.within > kFaultMax)
-        wrong({"faults", kind, "within"}, "expected at most " + format_duration(kFaultMax) +
-                                              ", found " + format_duration(own.within));
+      if (strikes_this_group(own)) fault_commands(json, own);
+      own.within = command_time_limit(json, {"faults", kind, "within"}, own.within);
     }
+  }
+
+  DescribedFault action(const Value& json, const std::string& kind) {
+    const Value& given = json["actions"][kind];
+    const Path place{"actions", kind};
+    word(kind, place, true);
+    if (is_reserved_action_name(kind) || !json["faults"][kind].is_null())
+      wrong(place, fmt::format(R"(expected a name other than "all", "none" and those of built-in and custom faults, found {:?})", kind), true);
+    DescribedFault own{operator_action(kind, std::string(given.text_or("summary", "an action")))};
+    own.may_exit = false;
+    fault_victims(given, own);
+    if (strikes_this_group(own)) {
+      own.begin = command(json, given.is_array() ? place : Path{"actions", kind, "command"});
+      own.verify = command(json, {"actions", kind, "verify"});
+    }
+    own.within = command_time_limit(json, {"actions", kind, "within"}, own.within);
+    return own;
+  }
+
+  void moments(const Value& json, Description& d) {
+    for (const Value& moment : items(json["moments"])) {
+      const Path place{"moments", std::to_string(d.moments.size())};
+      const std::string& text = d.moments.emplace_back(moment.as_text());
+      if (text.size() > kMomentBytesMax)
+        wrong(place, fmt::format("expected at most {} bytes, found {}", kMomentBytesMax, text.size()));
+      if (!has_word_without_digits(text) || text.find_first_of("\r\n") != std::string::npos)
+        wrong(place, "expected part of one log line, with a word that has no digits, found " + moment.to_json());
+    }
+  }
+
+  // Another group may lack the files and daemons that its commands name.
+  bool strikes_this_group(const OwnFault& own) const {
+    return groups_.empty() || own.reach.covers(*std::ranges::find(groups_, group_kind_, &NodeGroup::kind));
+  }
+
+  Nanos command_time_limit(const Value& json, const Path& path, Nanos fallback) {
+    const Nanos limit = duration(json, path, fallback);
+    if (limit > kFaultMax)
+      wrong(path, "expected at most " + format_duration(kFaultMax) + ", found " + format_duration(limit));
+    return limit;
   }
 
   void fault_victims(const Value& fault, DescribedFault& own) {
@@ -490,7 +539,7 @@ class Reader {
     if (fault["group"].is_null()) return;
     own.reach = {GroupType::kStateless, std::string(fault["group"].as_text())};
     if (own.reach.kind.empty() || std::ranges::none_of(groups_, [&](const auto& group) { return own.reach.covers(group); }))
-      wrong({"faults", own.kind, "group"},
+      wrong({own.is_action ? "actions" : "faults", own.kind, "group"},
             fmt::format(R"(expected a member of "groups" that is not external, found {:.60})", fault["group"].to_json()));
   }
 
@@ -524,10 +573,7 @@ class Reader {
       wrong({"membership", "remove"}, "expected {member:FORMAT} to name the node to remove, found none");
     if (json["membership"]["order"] == Value("start-first")) made.order = JoinOrder::kStartFirst;
     made.out_max = static_cast<int>(json["membership"].normalized().int_or("out_max", made.out_max));
-    made.within = duration(json, {"membership", "within"}, made.within);
-    if (made.within > kFaultMax)
-      wrong({"membership", "within"},
-            "expected at most " + format_duration(kFaultMax) + ", found " + format_duration(made.within));
+    made.within = command_time_limit(json, {"membership", "within"}, made.within);
     return made;
   }
 

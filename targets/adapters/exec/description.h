@@ -115,7 +115,8 @@ struct Description {
   Value options_json;  // for the claims that depend on options (described_claims.h)
 
   std::vector<SettingInfo> options;
-  std::vector<DescribedFault> faults;
+  std::vector<DescribedFault> faults;  // and actions
+  std::vector<std::string> moments;
   std::optional<MembershipCommands> membership;
 
   // With groups, each part is the description as the nodes of one kind of group see it.

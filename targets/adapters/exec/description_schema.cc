@@ -97,6 +97,26 @@ static std::string cluster_members() {
       },
       "additionalProperties": false
     },
+    "actions": {
+      "description": "what an operator does to a running store: a command, or an object with it",
+      "type": "object",
+      "additionalProperties": {
+        "type": ["array", "object"],
+        "minItems": 1,
+        "items": {"type": "string"},
+        "required": ["command"],
+        "properties": {
+          "summary": {"type": "string"},
+          "command": {"$ref": "#/$defs/command"},
+          "verify": {"$ref": "#/$defs/command"},
+          "group": {"description": "the only kind of group on whose nodes it runs", "type": "string"},
+          "victims": {"$ref": "#/$defs/victims"},
+          "within": {"$ref": "#/$defs/duration"}
+        },
+        "additionalProperties": false
+      }
+    },
+    "moments": {"description": "parts of log lines at which to inject faults, besides those that are learnt", "type": "array", "maxItems": 64, "items": {"type": "string"}},
     "faults": {
       "type": "object",
       "additionalProperties": {
@@ -110,8 +130,7 @@ static std::string cluster_members() {
           "daemon": {"description": "instead of commands, the one server of a node to signal: start, or a member of daemons", "type": "string"},
           "signal": {"enum": ["KILL", "STOP"]},
           "group": {"description": "the only kind of group that it strikes", "type": "string"},
-          "victims": {"description": "the selectors to draw from where --nemesis names none", "type": "array", "minItems": 1,
-                      "items": {"enum": ["one", "minority", "majority", "all", "leader", "follower", "followers"]}},
+          "victims": {"$ref": "#/$defs/victims"},
           "effect": {"description": "what it does to the store; it then counts as that kind of fault, and the traits below follow from it",
                      "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
                               "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade", "restart"]},
@@ -236,6 +255,8 @@ std::string_view description_schema() {
   "$defs": {
     "command": {"type": "array", "minItems": 1, "items": {"type": "string"}},
     "duration": {"type": "string"},
+    "victims": {"description": "the selectors to draw from where --nemesis names none", "type": "array", "minItems": 1,
+                "items": {"enum": ["one", "minority", "majority", "all", "leader", "follower", "followers"]}},
     "isolation": {
       "description": "the consistency model of list-txn and register-txn",
       "enum": ["read-uncommitted", "strong-session-read-uncommitted", "strong-read-uncommitted",

@@ -42,6 +42,7 @@ constexpr const char* kWhole = R"({
              "durable": "sync", "election_timeout_min": "300ms"},
   "options": {"level": {"default": "3", "summary": "how much", "canary": true}},
   "membership": {"list": ["l"], "remove": ["r", "{member:{node}}"], "add": ["a"], "order": "start-first"},
+  "actions": {}, "moments": ["snapshot"],
   "faults": {"slow-disk": {"summary": "s", "begin": ["a"], "end": ["b"], "verify": ["c"]}}
 })";
 

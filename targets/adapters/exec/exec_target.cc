@@ -157,13 +157,15 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return std::move(made[0]);
   }
   std::vector<OwnFault> faults() const override { return {d_->faults.begin(), d_->faults.end()}; }
+  std::vector<std::string> moments() const override { return d_->moments; }
   FaultCommands fault_commands(const std::string& kind, const Layout& layout,
                                const NodeInfo& node) const override {
     const auto fault = std::find_if(d_->faults.begin(), d_->faults.end(),
                                     [&](const DescribedFault& f) { return f.kind == kind; });
     ASSAY_CHECK(fault != d_->faults.end(), "no fault %s", kind.c_str());
     const auto make = [&](const Command& command) {
-      if (!fault->daemon.empty()) return command_about(nullptr, command, layout, node, fault->within);
+      if (command.empty()) return CommandSpec{};
+      if (fault->is_action || !fault->daemon.empty()) return command_about(nullptr, command, layout, node, fault->within);
       return command_on_machine(command, layout, node, fault->within);  // it may need privileges
     };
     FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify), .restarts = !fault->daemon.empty()};

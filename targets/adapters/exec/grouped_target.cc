@@ -113,6 +113,7 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   CommandSpec version_command() const override { return main().installation().version_command(); }
 
   std::vector<OwnFault> faults() const override { return main().custom_faults().faults(); }
+  std::vector<std::string> moments() const override { return main().custom_faults().moments(); }
   FaultCommands fault_commands(const std::string& kind, const Layout& layout,
                                const NodeInfo& node) const override {
     return at(node.index).custom_faults().fault_commands(kind, layout, node);
