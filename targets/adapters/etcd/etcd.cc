@@ -8,6 +8,7 @@
 #include "checkers/history/rng.h"
 #include "targets/adapters/kv/kv_client.h"
 #include "targets/adapters/etcd/etcd_access.h"
+#include "targets/adapters/etcd/etcd_actions.h"
 #include "targets/adapters/etcd/etcd_members.h"
 #include "targets/adapters/etcd/etcd_membership.h"
 #include "targets/adapters/log_findings.h"
@@ -36,6 +37,7 @@ struct Settings {
   bool progress_requests = false;
   std::string token_kind;
   KvTokens tokens = KvTokens::kRevision;
+  EtcdJoins joins;
 };
 
 // What stands in a log of etcd that is broken. Its own lines are JSON with a level; its words for
@@ -55,9 +57,10 @@ constexpr std::pair<std::string_view, std::string_view> kFindings[] = {
 
 class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
  public:
-  EtcdTarget(Settings settings, TargetSettings drawn)
-      : EtcdMembership(etcd_access_to("", {}, settings.protocol)), settings_(std::move(settings)), drawn_(std::move(drawn)) {
-    abilities_ = {.daemons = this, .membership = this, .installation = this};
+  EtcdTarget(Settings settings, TargetSettings drawn, const Rng& rng)
+      : EtcdMembership(etcd_access_to("", {}, settings.protocol), settings.joins), settings_(std::move(settings)), drawn_(std::move(drawn)),
+        actions_(access_, milliseconds(settings_.election_ms), rng.stream("actions")) {
+    abilities_ = {.daemons = this, .membership = this, .installation = this, .custom_faults = &actions_};
   }
 
   std::string_view name() const override { return "etcd"; }
@@ -197,6 +200,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
 
   Settings settings_;
   TargetSettings drawn_;
+  EtcdActions actions_;
   EtcdMembers members_;
   const std::shared_ptr<bool> compacted_ = std::make_shared<bool>(false);  // by its clients
 };
@@ -243,6 +247,9 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
         reader.number("compaction-batch", 1, 1'000'000, "default, or a whole number from 1 to 1000000");
   settings.token_kind = reader.one_of("token", sound_kv_tokens());
   settings.tokens = *find_sound_kv_tokens(settings.token_kind);
+  const std::string joins = reader.one_of("learners", {"alternate", "always", "never"});
+  settings.joins.alternate = joins == "alternate";
+  settings.joins.as_learner = settings.joins.alternate ? rng.stream("learners").chance(1, 2) : joins == "always";
 
   const auto election = parse_integer(reader.text("election-timeout-ms"));
   const int64_t heartbeat_max = election ? std::max<int64_t>(1, *election / kHeartbeatsPerElection) : 100;
@@ -271,7 +278,7 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
     reader.expected("compaction", "drawn (random), off, or a policy such as periodic:10s or revision:1000");
   }
   if (reader.mistake()) return *reader.mistake();
-  return std::unique_ptr<Target>(std::make_unique<EtcdTarget>(std::move(settings), std::move(drawn)));
+  return std::unique_ptr<Target>(std::make_unique<EtcdTarget>(std::move(settings), std::move(drawn), rng));
 }
 
 }  // namespace
@@ -298,6 +305,7 @@ TargetInfo etcd_target() {
               {.name = "progress-requests", .fallback = "false",
                .summary = "each watch requests a progress notification as it starts",
                .roles = {{kProgressRequests, {"true"}}}},
+              {"learners", "alternate", "members rejoin as learners and are then promoted: alternate, always or never"},
               etcd_protocol_option(),
               kv_token_option(),
               {"serializable-reads", "false", "any member serves reads from its local state", true},

@@ -1,29 +1,35 @@
-// Membership changes through etcd's cluster API. Members are recognized by their peer URLs.
+// Membership changes through etcd's cluster API.
 #pragma once
 
-#include <string>
-#include <string_view>
-
-#include "targets/adapters/kv/kv_connection.h"
-#include "targets/api/membership.h"
+#include "targets/adapters/etcd/etcd_admin.h"
+#include "targets/api/learner_membership.h"
 
 namespace assay {
 
+struct EtcdJoins {
+  bool as_learner = false;  // the next one
+  bool alternate = false;
+};
+
 // Implements the requests; the target supplies the start command.
-class EtcdMembership : public Membership {
+class EtcdMembership : public LearnerMembership {
  public:
-  explicit EtcdMembership(std::shared_ptr<KvAccess> access) : access_(std::move(access)) {}
+  EtcdMembership(std::shared_ptr<KvAccess> access, EtcdJoins joins)
+      : access_(std::move(access)), joins_(joins) {}
   void list(const Contact& contact, Callback<std::set<int>> done) override;
   void remove(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
   void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
+  void promote(const Contact& contact, const NodeInfo& member, Callback<void> done) override;
 
  protected:
   const std::shared_ptr<KvAccess> access_;  // to every member
+
+ private:
+  EtcdAdmin admin_of(const Contact& contact) const {
+    return {contact.loop, contact.layout, contact.info, access_};
+  }
+
+  EtcdJoins joins_;
 };
-
-std::string etcd_peer_url(const NodeInfo& node);
-
-// Node index -> member ID, from the body of a member list.
-Result<std::map<int, std::string>> etcd_member_ids(std::string_view body, const Layout& layout);
 
 }  // namespace assay

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/history/formatting.h"
+#include "targets/api/learner_membership.h"
 
 namespace assay {
 namespace {
@@ -83,8 +84,20 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
       return succeed();  // at once, while the node is known to run
     }
     ask_next([this](const Contact& contact, bool listed) {
-      listed ? confirm(contact) : retry(contact.info.name + " does not list it");
+      listed ? confirm(contact) : promote(contact);
     });
+  }
+
+  void promote(const Contact& contact) {
+    auto* learners = dynamic_cast<LearnerMembership*>(&changes_.membership_);
+    if (learners == nullptr || !progress_.confirmed.empty())
+      return retry(contact.info.name + " does not list it");
+    learners->promote(contact, member_,
+                      [self = shared_from_this(), by = contact.info.name](const auto& sent) {
+                        self->promoted_ |= sent.ok();
+                        self->retry(by + (sent ? " accepted the promotion, but does not list it"
+                                               : ": " + sent.error().message));
+                      });
   }
 
   void start() {
@@ -138,7 +151,9 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
     if (goal_ != Stage::kJoined)
       return done_(Effect{true, true, "no other member lists " + member_.name + " any more"});
     changes_.progress_.erase(member_.index);
-    done_(Effect{true, true, member_.name + " joined with no data, and every member lists it"});
+    done_(Effect{true, true,
+                 fmt::format("{} joined with no data, {}and every member lists it", member_.name,
+                             promoted_ ? "was promoted from learner, " : "")});
   }
 
   void give_up() {
@@ -157,6 +172,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   const Nanos limit_;
   const Callback<Effect> done_;
   int asked_ = -1;
+  bool promoted_ = false;
   std::string last_obstacle_ = "the run has ended";
 };
 

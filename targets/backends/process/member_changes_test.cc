@@ -3,13 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "targets/api/learner_membership.h"
 #include "targets/backends/process/scripted_cluster.h"
 
 namespace assay {
 namespace {
 
 // A change reaches every member at once, except those in `lagging`.
-class ScriptedMembership : public Membership {
+class ScriptedMembership : public LearnerMembership {
  public:
   void list(const Contact& contact, Callback<std::set<int>> done) override {
     const auto stale = lagging.find(contact.info.index);
@@ -21,8 +22,13 @@ class ScriptedMembership : public Membership {
     answer(contact, "remove " + member.name, done);
   }
   void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
-    members.insert(member.index);
+    if (!adds_learners) members.insert(member.index);
     answer(contact, "add " + member.name, done);
+  }
+  void promote(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
+    if (!caught_up) return contact.loop.post([done] { done(environment_error("not in sync")); });
+    members.insert(member.index);
+    answer(contact, "promote " + member.name, done);
   }
   Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo&) const override {
     removed_at_joins.push_back(layout.removed);
@@ -33,6 +39,8 @@ class ScriptedMembership : public Membership {
   std::map<int, std::set<int>> lagging;
   mutable std::vector<std::set<int>> removed_at_joins;
   bool loses_answers = false;
+  bool adds_learners = false;
+  bool caught_up = false;
   std::vector<std::string> requests;
 
  private:
@@ -122,6 +130,19 @@ TEST_F(MemberChangesTest, AProposedRemovalThatOnlyItsReceiverShowsDeletesNoData)
   EXPECT_TRUE(await([&](const auto& done) { it_.cluster->propose_removal(2, 0, done); }).bit);
   EXPECT_FALSE(outcome(&NodeCluster::rejoin).installed);
   EXPECT_THAT(it_.agents()[2]->times_of("kill"), testing::IsEmpty());
+}
+
+TEST_F(MemberChangesTest, ALearnerIsRestartedAndStaysOutUntilItIsPromoted) {
+  store_.adds_learners = true;
+  EXPECT_TRUE(outcome(&NodeCluster::remove_member).installed);
+  EXPECT_THAT(outcome(&NodeCluster::rejoin).evidence, testing::HasSubstr("not in sync"));
+  EXPECT_FALSE(it_.cluster->runs(2));
+  it_.agents()[2]->fall(SIGKILL);
+  it_.run_for(seconds(1));
+  store_.caught_up = true;
+  EXPECT_THAT(outcome(&NodeCluster::rejoin).evidence, testing::HasSubstr("promoted from learner"));
+  EXPECT_TRUE(it_.cluster->runs(2));
+  EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "add n3", "promote n3"));
 }
 
 TEST_F(MemberChangesTest, AnEmptyListConfirmsNothing) {

@@ -1,0 +1,34 @@
+// What an operator does to etcd: leadership transfer and defragmentation.
+#pragma once
+
+#include "checkers/history/rng.h"
+#include "targets/adapters/etcd/etcd_admin.h"
+
+namespace assay {
+
+class EtcdActions : public CustomFaults {
+ public:
+  EtcdActions(std::shared_ptr<KvAccess> access, Nanos election_timeout, Rng rng)
+      : access_(std::move(access)), election_timeout_(election_timeout), rng_(rng) {}
+
+  std::vector<OwnFault> faults() const override;
+  // The layout and the node must outlive the request.
+  FaultCommands fault_commands(const std::string& kind, const Layout& layout,
+                               const NodeInfo& node) const override;
+
+ private:
+  struct Action {
+    const char *kind, *summary, *victim;
+    void (EtcdActions::*send)(const EtcdAdmin&, Callback<std::string>) const;
+  };
+  static const Action kActions[2];
+
+  void transfer(const EtcdAdmin& admin, Callback<std::string> done) const;
+  void defragment(const EtcdAdmin& admin, Callback<std::string> done) const;
+
+  const std::shared_ptr<KvAccess> access_;
+  const Nanos election_timeout_;
+  mutable Rng rng_;  // chooses successors
+};
+
+}  // namespace assay
