@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/affected_nodes.h"
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/words.h"
@@ -117,7 +118,7 @@ std::string moment_clause(const Op& start, const LatestInvocations& latest) {
 std::vector<RecordedEpisode> recorded_episodes(const History& history) {
   std::vector<RecordedEpisode> episodes;
   for (const Observation& line : history.observations()) {
-    const bool begins = line.op.f.text() == "episode-begin";
+    const bool begins = line.op.f.text() == kEpisodeBegin;
     if (!begins && line.op.f.text() != "episode") continue;
     if (!episodes.empty() && episodes.back().end_position == kOpen) {
       episodes.back().end = line.op.time;

@@ -23,6 +23,7 @@
 #include "checkers/history/topology.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
+#include "checkers/serving_node.h"
 #include "checkers/words.h"
 
 namespace assay::convergence {
@@ -34,7 +35,7 @@ bool differ(const KeyEvent& a, const KeyEvent& b, bool by_revision) {
 }
 
 std::string says(const Operation& op, const KeyEvent& read) {
-  return (op.node().empty() ? "the store" : std::string(op.node().text())) + " returned " +
+  return (op.node().empty() ? "the store" : asked_node_text(op)) + " returned " +
          (read.value.is_null() ? "absent" : read.value.to_json()) +
          (read.value.is_null() || read.revision.none() ? "" : " at revision " + token_text(read.revision));
 }

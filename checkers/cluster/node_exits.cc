@@ -69,6 +69,15 @@ const LogLine* explanation(const History& history, const NodeExit& exit,
                                                                                           : nullptr;
 }
 
+// A store cannot tell a file that it fails to read from a damaged one.
+bool fails_reads(const History& history, const FaultInterval& fault) {
+  if (fault.effect != FaultEffect::kDiskError || !has_claim_rules(history.header())) return false;
+  std::string_view call = history.header().raw["spec"]["set"].text_or(fault.kind + ".call", "");
+  for (const NemesisOp& op : history.nemesis())
+    if (op.invocation.time == fault.asked) call = op.invocation.value["set"].text_or("call", call);
+  return call == "read";
+}
+
 // A panic under a fault that entitles the node to stop. One after the restart is a failed recovery.
 bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faults,
                   const LogLine& log) {
@@ -77,7 +86,7 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
   return std::any_of(faults.begin(), faults.end(), [&](const FaultInterval& fault) {
     const MayStop allowed = traits_of(history.header(), fault.kind).may_stop;
     const bool may_stop = allowed == MayStop::kWithCorruption ||
-                          (allowed == MayStop::kWithPanic && log.finding != "corruption") ||
+                          (allowed == MayStop::kWithPanic && (log.finding != "corruption" || fails_reads(history, fault))) ||
                           (is_error && (fault.effect == FaultEffect::kMembership || fault.effect == FaultEffect::kRestart));
     return may_stop && std::count(fault.victims.begin(), fault.victims.end(), log.node) > 0 &&
            log.time >= fault.asked && log.time - kAround <= fault.healed_at_of(log.node) &&

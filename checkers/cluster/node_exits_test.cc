@@ -120,6 +120,17 @@ TEST(NodeExits, ANodeMayPanicOnABrokenDiskButNotAfterItsRestart) {
   EXPECT_EQ(panic("power-loss", "n1", 2000), Word::kInvalid);
 }
 
+TEST(NodeExits, ANodeMayCallAFileCorruptThatItFailsToRead) {
+  const auto under = [](const std::string& call) {
+    run_script::Script script;
+    std::string text = script.fault("disk-error", 1000, 3000, R"({"victims":["n1"],"installed":true,"bit":true})")
+        .observe(2000, "log", R"({"line":"bad file","finding":"corruption","node":"n1"})").text();
+    return judge_exits(text.insert(text.find(R"("shape")"), R"("set":{"call":")" + call + R"("},)")).word();
+  };
+  EXPECT_EQ(under("read"), Word::kValid);
+  EXPECT_EQ(under("write"), Word::kInvalid);
+}
+
 TEST(NodeExits, AFatalErrorIsInvalidUnlessAnExitOrAFaultAccountsForIt) {
   const auto fatal = [] {
     return run_script::Script().observe(2000, "log", R"({"node":"n1","line":"FATAL: x","finding":"fatal"})");

@@ -97,8 +97,8 @@ std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
 std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
   const Verdict* worst = verdict.worst();
   std::string text = fmt::format("{}: {}\n\n", to_string(verdict.word()), worst->reason);
-  if (worst->witness)
-    text += fmt::format("  {}\n\n{}", fmt::join(worst->witness->lines, "\n  "), witness_context(folder, verdict));
+  if (worst->witness) text += fmt::format("  {}\n\n", fmt::join(worst->witness->lines, "\n  "));
+  if (worst->witness || verdict.word() == Word::kBlocked) text += witness_context(folder, verdict);
   return text + explain_term(to_string(verdict.word()));
 }
 

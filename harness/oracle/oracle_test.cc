@@ -27,6 +27,7 @@ struct Asked {
   std::string members;
   Nanos max_time = kNever;
   KnownFailures known;
+  std::vector<std::string> cases;
 };
 
 // Records and checks each run in this process, without reports.
@@ -73,7 +74,7 @@ class InlineExecutor final : public Executor {
 };
 
 std::string profile_for(const Design& design, const Asked& asked) {
-  std::vector<std::string> cases;
+  std::vector<std::string> cases = asked.cases;
   if (design.schedule == Schedule::kFlappingNode)
     cases.emplace_back(R"({"name": "flapping", "workload": "register", "nemesis": "pause:n3",
       "time_limit": "20s", "fault_duration": "2s", "nemesis_interval": "3s",
@@ -161,6 +162,27 @@ TEST(VerdictOracle, CertificatesAgreeWithTheModel) {
   }
   for (const Property& property : {correct, shown, unreached, unlisted})
     property.report(last - first);
+}
+
+TEST(VerdictOracle, EpisodesBlameNoCorrectStoreAndHideNoFlaw) {
+  const auto [first, last] = seeds_to_run(60);
+  Property correct{"episodes pass a correct store"},
+      shown{"a flaw that showed in episodes is not valid"};
+  const Asked asked{.cases = {R"({"name": "episodes", "workload": "register", "episodes": "all",
+      "nemesis": "partition,pause,kill,power-loss,restart,delay", "sequences": "none", "min_faults": 16})"}};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    Design design = draw_design(seed);
+    design.schedule = Schedule::kPaced;
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    std::string context = fmt::format("seed {} ({})", seed, to_string(design));
+    ASSERT_TRUE(certificate.ok()) << context << ": " << certificate.error().message;
+    const Conclusion& conclusion = certificate->assessment.actual;
+    context += fmt::format(" is {}: {}", to_string(conclusion.verdict), conclusion.reason);
+    if (!design.flaw) correct.expect(conclusion.verdict == Status::kValid, context);
+    if (!truth.broken.empty()) shown.expect(conclusion.verdict != Status::kValid, context);
+  }
+  for (const Property& property : {correct, shown}) property.report(last - first);
 }
 
 // Generated test cases start from the same members as in the quick profile.

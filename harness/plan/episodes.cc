@@ -69,7 +69,8 @@ Result<void> check_step_options(const Plan& plan, const PlannedFault& fault,
           fault.nemesis->kind(),
           variable.empty() ? "it has none" : fmt::to_string(fmt::join(variable, ", ")), name));
   options.insert(fault.settings.begin(), fault.settings.end());
-  return fault.nemesis->accepts(options);
+  const auto accepted = fault.nemesis->accepts(options);
+  return accepted ? fault.nemesis->fits(fault_site(plan), options) : accepted;
 }
 
 Result<void> check_episode_step(const Plan& plan, const EpisodePlan& episodes,

@@ -22,7 +22,9 @@ class Own : public Nemesis {
   bool lasts() const override { return fault_.lasts; }
   bool is_action() const override { return fault_.is_action; }
   bool takes_nodes() const override { return true; }
-  bool available(const Powers& powers) const override { return powers.run; }
+  bool available(const Powers& powers) const override {
+    return powers.run && !(fault_.is_action && powers.absent.contains(fault_.kind));
+  }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {
     NemesisOptions used = options;

@@ -150,6 +150,20 @@ TEST(Pause, EveryThreadOfTheGroupIsStoppedUntilTheResume) {
   EXPECT_FALSE(states_of(daemon).contains('T'));
 }
 
+TEST(Trap, StopsTheDaemonAtItsLineAndThenLetsItGoOn) {
+  for (const int hold_ms : {600'000, 20}) {
+    AgentUnderTest agent;
+    ScratchFolder folder;
+    agent.ask({{"do", "tail"}, {"name", "t"}, {"path", folder.path("log")}});
+    agent.ask({{"do", "trap"}, {"name", "d"}, {"pattern", "slot # frozen"}, {"hold_ms", hold_ms}});
+    const pid_t daemon = agent.ask({{"do", "start"}, {"name", "d"}, {"log", folder.path("log")},
+        {"argv", {"sh", "-c", "echo ready; echo slot 3 frozen; exec sleep 1000"}}})["pid"];
+    EXPECT_FALSE(agent.event("log").contains("held"));
+    EXPECT_EQ(agent.event("log")["held"], true);
+    EXPECT_TRUE(eventually([&] { return states_of(daemon) == std::set<char>{hold_ms == 20 ? 'S' : 'T'}; }));
+  }
+}
+
 TEST(Pause, ABusyForkingGroupIsStoppedAsAWhole) {
   AgentUnderTest agent;
   const pid_t daemon = agent.start_shell("d", "while :; do sh -c : & wait; done");

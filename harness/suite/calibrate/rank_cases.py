@@ -17,7 +17,8 @@ from pathlib import Path
 from typing import Any
 
 PROFILE_MEMBERS = {"name", "description", "fallback", "with_transactions", "each_token_kind",
-                   "each_remaining_fault", "needs_first_fault", "each_listed_workload"}
+                   "each_remaining_fault", "needs_first_fault", "each_listed_workload",
+                   "regression_of"}
 
 
 @dataclass

@@ -404,6 +404,8 @@ struct NodeCluster::State : MemberHosts, std::enable_shared_from_this<NodeCluste
           if (!self->members[node].running) {
             if (self->members[node].asked)
               return done(Effect{true, false, self->name(node) + " was killed again"});
+            if (self->members[node].fell && self->members[node].has(&NodeFault::ends_daemon))
+              return done(Effect{true, false, self->name(node) + " stopped under another fault"});
             const std::string& last = self->members[node].last_logged;
             return done(environment_error(
                 self->name(node) + " exited before it responded: see its log in " +

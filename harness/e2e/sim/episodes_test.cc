@@ -1,0 +1,132 @@
+// Generated and scripted episodes, from the command line.
+#include "checkers/history/episode_lines.h"
+#include "checkers/history/json_text.h"
+#include "harness/e2e/sim/testing_simulation.h"
+
+namespace assay::e2e {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+class SimulatedEpisodes : public SimulationTest {
+ protected:
+  Ended run_steps(const std::string& steps) const {
+    write("spec.json",
+          R"({"nodes": 3, "rate": 100, "time_limit": "4s", "seed": 1, "script": [)" + steps + "]}");
+    return simulate("spec.json");
+  }
+  std::vector<Value> starts_of(const std::string& kind) const {
+    std::vector<Value> values;
+    const auto history = read_history(path("results/runs/latest/history.jsonl"));
+    for (const NemesisOp& op : history->nemesis())
+      if (op.invocation.f.text() == "start-" + kind) values.push_back(op.invocation.value);
+    return values;
+  }
+
+  const std::string generated_ = "--nodes 3 --rate 100 --time-limit 5s --sequences none ";
+};
+
+TEST_F(SimulatedEpisodes, AnActionIsInterruptedAtLearntLinesAndTheSeedRepeatsIt) {
+  const std::string options =
+      generated_ + "--nemesis transfer,kill,partition --episodes transfer --min-faults 14 --seed 1";
+  const Ended ended = simulate(options);
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  for (const char* kind : {"kill", "partition"})
+    EXPECT_TRUE(std::ranges::any_of(starts_of(kind), [](const Value& start) {
+      return start["during"] == Value("transfer") && start["log"].is_string();
+    })) << kind;
+  EXPECT_THAT(latest("verdict.json"),
+              testing::AllOf(HasSubstr("4 of 4 fault pairs"), HasSubstr("log moments")));
+  const std::vector<Value> first = observed(Symbol(kEpisodeBegin));
+  ASSERT_EQ(simulate(options).code, 0);
+  EXPECT_TRUE(observed(Symbol(kEpisodeBegin)) == first);
+}
+
+TEST_F(SimulatedEpisodes, TheCorrectStoreSurvivesThem) {
+  const Ended ended =
+      command("run --backend sim " + generated_ +
+              "--episodes all --min-faults 40 --stress --workload churn --seeds 1..4 --nemesis "
+              "transfer,kill,partition,pause,restart,clock,delay,power-loss,disk-error,corruption,"
+              "crash-loop");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+}
+
+TEST_F(SimulatedEpisodes, AScriptStrikesTheNodeThatLogged) {
+  const Ended ended = run_steps(R"({"nemesis": "pause", "node": "leader"},
+      {"nemesis": "kill", "node": "logger", "log": "stands for election in term 1"})");
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  const Value kill = starts_of("kill").at(0);
+  EXPECT_EQ(kill["log"], Value("stands for election in term #"));
+  EXPECT_EQ(kill["shape"], kill["logged_by"]);
+  EXPECT_NE(kill["shape"], starts_of("pause").at(0)["shape"]);
+}
+
+TEST_F(SimulatedEpisodes, AVariantSetsTheClockBack) {
+  ASSERT_EQ(
+      run_steps(R"({"nemesis": "begin", "fault": "clock", "node": "n1", "set": {"jump": "-30s"}})")
+          .code,
+      0);
+  EXPECT_THAT(latest("history.jsonl"), HasSubstr(R"("offset":-30000000000)"));
+}
+
+TEST_F(SimulatedEpisodes, AScriptWhoseLineNeverComesIsVacuous) {
+  EXPECT_EQ(
+      run_steps(R"({"nemesis": "kill", "node": "n1", "log": "no such line", "for": "1s"})").code,
+      4);
+}
+
+TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
+  const std::pair<const char*, const char*> mistakes[] = {
+      {R"({"nemesis": "kill", "node": "n4"})", "step 1: expected a node of the 3"},
+      {R"({"nemesis": "kill"})", R"(step 1: expected either "node")"},
+      {R"({"nemesis": "heal"})", "step 1: expected a fault that has begun"},
+      {R"({"nemesis": "kill", "node": "n1", "aftr": "1s"})", R"(found "aftr")"},
+      {R"({"nemesis": "kill", "node": "n1", "log": "17"})", "a word that has no digit"},
+      {R"({"nemesis": "kill", "from": "n1", "to": "n2"})", R"(expected "node" for kill)"},
+      {R"({"nemesis": "kill", "node": "n1", "set": {"tree": true}})", "it has none"},
+      {R"({"nemesis": "begin", "fault": "clock", "node": "n1", "set": {"jump": "far"}})",
+       "clock.jump"},
+      {R"({"nemesis": "begin", "fault": "kil", "node": "n1"})", "kil"},
+      {R"({"wait": "writes"})", R"("count": expected 1 to)"},
+      {R"({"wait": "served"})", "expected a step that begins a fault"},
+      {R"({"on": "n1", "f": "read", "key": "k"})", "--workload script"}};
+  for (const auto& [step, message] : mistakes) {
+    const Ended ended = run_steps(step);
+    EXPECT_EQ(ended.code, 254) << step;
+    EXPECT_THAT(ended.err, HasSubstr(message));
+  }
+  for (const char* entry : {"kil", "kill+kill", "kill+clock"})
+    EXPECT_EQ(simulate(std::string("--episodes ") + entry).code, 254) << entry;
+}
+
+TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
+  const Ended failed = simulate(generated_ +
+                                "--nemesis transfer,kill,partition --episodes transfer "
+                                "--min-faults 30 --seed 1 --set sim.bug=ack-before-commit --set "
+                                "sim.invariants=false --fail-fast");
+  ASSERT_EQ(failed.code, 1) << failed.out << failed.err;
+  EXPECT_THAT(latest("summary.md"), HasSubstr("episode ("));
+  const Ended shrunk = command("shrink latest --json --time-limit 20s");
+  const auto result = parse_json(shrunk.out, "shrink");
+  ASSERT_TRUE(result.ok()) << shrunk.err;
+  const Value& script = (*result)["spec"]["script"];
+  ASSERT_TRUE(script.is_array()) << shrunk.out;
+  EXPECT_LE(script.as_array().size(), 4u);
+  EXPECT_EQ(command("run " + std::string(result->text_or("spec_file", ""))).code, 1);
+}
+
+TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
+  const std::string plan = "certify --target raft --backend sim --plan -v --profile ";
+  EXPECT_THAT(command(plan + "release").out,
+              testing::AllOf(HasSubstr("episodes transfer\n"), HasSubstr("episodes clock+all\n"),
+                             HasSubstr("episodes transfer+all\n"),
+                             HasSubstr("episodes partition+transfer\n")));
+  write("mine.json", R"({"extends": "release", "without": ["cover.transfer"]})");
+  const std::string runs = command(plan + "./mine.json").out;
+  EXPECT_THAT(runs, HasSubstr("fault-pairs.kill"));
+  EXPECT_THAT(runs, Not(testing::ContainsRegex("faults [a-z,+-]*transfer")));
+}
+
+}  // namespace
+}  // namespace assay::e2e

@@ -1,0 +1,102 @@
+#include "nemesis/schedule/episode_generator.h"
+
+#include <gtest/gtest.h>
+
+#include "nemesis/faults/own.h"
+#include "nemesis/schedule/log_moments.h"
+#include "nemesis/schedule/node_roles.h"
+#include "nemesis/testing_cluster.h"
+#include "workloads/gen/combinators.h"
+
+namespace assay {
+namespace {
+
+std::vector<NodeGroup> shards_behind_routers() {
+  return {{.name = "shard1", .kind = "shard", .size = 3, .clients = false, .shard = 1},
+          {.name = "shard2", .kind = "shard", .first = 3, .size = 3, .clients = false, .shard = 2},
+          {.name = "router",
+           .kind = "router",
+           .first = 6,
+           .size = 2,
+           .type = GroupType::kStateless,
+           .votes = false,
+           .tolerates = 1}};
+}
+
+// Of all built-in faults and an action, each pair twice.
+std::vector<DrawnEpisode> draw_all_pairs(const Cluster& cluster, size_t& pairs) {
+  const auto action = own_nemesis({.kind = "migrate", .lasts = false});
+  std::vector<const Nemesis*> nemeses = all_nemeses();
+  nemeses.push_back(action.get());
+  EpisodePlan plan;
+  for (const Nemesis* nemesis : nemeses) {
+    const auto deck = nemesis->deck();
+    plan.faults.push_back({nemesis, {deck.begin(), deck.end()}, nemesis->variants({})});
+    plan.partners.emplace(nemesis->kind());
+  }
+  for (size_t a = 0; a < nemeses.size(); ++a)
+    for (size_t b = 0; b < nemeses.size(); ++b)
+      if (may_meet(plan.faults[a], plan.faults[b])) plan.pairs.push_back({a, b});
+  pairs = plan.pairs.size();
+  Traffic traffic({}, Rng(1), gen::always({}));
+  LogMoments moments(nullptr, {}, {});
+  EpisodeContext shared{cluster, traffic, {.has_leader = true, .has_probes = true},
+                        {},      Rng(1),  milliseconds(300)};
+  shared.moments = &moments;
+  EpisodeGenerator generator(plan, shared, 100, Rng(2));
+  std::vector<DrawnEpisode> drawn;
+  while (drawn.size() < 2 * pairs) {
+    drawn.push_back(generator.draw());
+    generator.note_result(true);
+  }
+  return drawn;
+}
+
+TEST(EpisodeGenerator, EveryPairComesOnceBeforeAnyRepeatsAndIsAScriptThatCanBePasted) {
+  for (const int nodes : {1, 3, 8}) {
+    const FakeCluster cluster(nodes,
+                              nodes == 8 ? shards_behind_routers() : std::vector<NodeGroup>());
+    size_t pairs = 0;
+    std::set<std::string> names;
+    for (const auto& [name, script] : draw_all_pairs(cluster, pairs)) {
+      ASSERT_TRUE(names.insert(name).second || names.size() == pairs) << name;
+      const auto read = read_episodes(episodes_to_value({script}));
+      ASSERT_TRUE(read.ok()) << name << ": " << read.error().message;
+      EXPECT_TRUE(*read == std::vector<EpisodeScript>{script}) << name;
+      for (const EpisodeStep& step : script)
+        EXPECT_TRUE(step.node.empty() || group_of_selector(step.node, cluster.topology()).ok())
+            << step.node;
+      const auto has = [&steps = script](const char* kind) {
+        return std::ranges::count(steps, kind, &EpisodeStep::fault) > 0;
+      };
+      EXPECT_FALSE(has("corruption") && has("membership")) << name;
+    }
+  }
+}
+
+TEST(EpisodeGenerator, DrawsVariantsLostRepliesAndAShutdownDuringARecovery) {
+  size_t pairs = 0;
+  std::string all;
+  for (const DrawnEpisode& drawn : draw_all_pairs(FakeCluster(8, shards_behind_routers()), pairs))
+    all += episodes_to_value({drawn.script}).to_json();
+  for (const char* part :
+       {R"("jump":"-30s")", R"("call":"read")", R"("from":"leaders","to":"router.one")",
+        R"("fault":"kill","async":true},{"nemesis":"begin","fault":"restart")"})
+    EXPECT_NE(all.find(part), std::string::npos) << part;
+}
+
+TEST(RoleHolders, ARoleKeepsItsNodeWhenTheLeaderChanges) {
+  FakeCluster cluster(8, shards_behind_routers());
+  cluster.leader_ = 4;
+  Rng rng(1);
+  const RoleHolders roles(cluster, rng);
+  cluster.leader_ = 5;
+  EXPECT_EQ(roles.select("shard2.leader+n1"), (NodeSet{0, 4}));
+  EXPECT_EQ(roles.select("shard2.followers"), (NodeSet{3, 5}));
+  EXPECT_EQ(roles.select("shard2.elected"), NodeSet{5});
+  EXPECT_EQ(roles.select("leaders"), roles.select("shard1.leader+n5"));
+  EXPECT_EQ(roles.select("all").size(), 8u);
+}
+
+}  // namespace
+}  // namespace assay
