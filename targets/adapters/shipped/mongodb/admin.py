@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""admin.py ADDRESSES COMMAND ARGUMENT...: sets up a MongoDB cluster, and moves its chunks."""
+"""admin.py ADDRESSES COMMAND ARGUMENT...: sets up a MongoDB cluster, and acts as its operator."""
 import importlib
 import random
 import sys
@@ -48,7 +48,7 @@ def migrate(client: Any, shard: str) -> None:
     """The shard gives a chunk away, or receives one if it is down to its last."""
     LAST_MIGRATION.unlink(missing_ok=True)
     before = owners(client)
-    other = random.choice([name for name in before.values() if name != shard])
+    other = random.choice([name for name in client.config.shards.distinct("_id") if name != shard])
     donor, recipient = (shard, other) if list(before.values()).count(shard) > 1 else (other, shard)
     bucket = random.choice([bucket for bucket, owner in before.items() if owner == donor])
     client.admin.command("moveChunk", COLLECTION, find={"_id": bucket}, to=recipient)
@@ -61,12 +61,27 @@ def verify_migration(client: Any) -> None:
     sys.exit(0 if owners(client)[bucket] == recipient else 1)
 
 
+def step_down(client: Any) -> None:
+    """The member may be elected again soon, in case its successor fails."""
+    client.admin.command("replSetStepDown", 3, secondaryCatchUpPeriodSecs=2)
+    print("stepped down")
+
+
+def compact(client: Any) -> None:
+    freed = client.local.command("compact", "oplog.rs", force=True)["bytesFreed"]
+    database, collection = COLLECTION.split(".")
+    if collection in client[database].list_collection_names():  # config servers lack it
+        freed += client[database].command("compact", collection, force=True)["bytesFreed"]
+    print(f"freed {freed} bytes")
+
+
 def main() -> None:
     commands: dict[str, Callable[..., None]] = {
         "initiate": initiate, "add-shards": add_shards, "migrate": migrate,
-        "verify-migration": verify_migration}
+        "verify-migration": verify_migration, "step-down": step_down, "compact": compact}
     addresses, command, *arguments = sys.argv[1:]
-    client = pymongo.MongoClient(addresses, directConnection="," not in addresses)
+    client = pymongo.MongoClient(addresses, directConnection="," not in addresses,
+                                 serverSelectionTimeoutMS=3000)
     try:
         commands[command](client, *arguments)
     except (OSError, pymongo.errors.PyMongoError) as error:

@@ -165,6 +165,7 @@ class Nats(Session):
         group = (stream or {}).get("cluster", {})
         # Until its Raft group runs, a restarted server names itself as leader, without replicas.
         leader = group.get("leader", "") if group.get("replicas") else ""
+        leader = leader.partition("_")[0]  # a server that rejoined has a suffix
         if stream and self.options.replicas == 1:
             leader = request["node"]
         if not Nats.was_ready and not leader:

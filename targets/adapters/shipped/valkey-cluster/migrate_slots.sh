@@ -1,7 +1,7 @@
 #!/bin/sh
 # migrate_slots.sh CLI PRIMARY move|verify: moves the slots of a primary's most recently used keys
 # to another primary, key by key. A move that is interrupted leaves its slots open, which clients
-# survive by following ASK.
+# survive by following ASK, until the next move from that primary finishes it.
 set -euf
 cli=$1 source=$2
 
@@ -19,7 +19,9 @@ if [ "$3" = verify ]; then
 fi
 
 nodes=$(ask "$source" cluster nodes)
-target=$(echo "$nodes" | awk -F '[ @]' '$4 == "master" { print $2 }' | shuf -n 1)
+open_to=$(echo "$nodes" | sed -n 's/.*->-\([0-9a-f]*\)].*/\1/p')
+target=$(echo "$nodes" | awk -F '[ @]' -v id="$open_to" '$1 == id && $4 == "master" { print $2 }')
+[ -n "$target" ] || target=$(echo "$nodes" | awk -F '[ @]' '$4 == "master" { print $2 }' | shuf -n 1)
 source_id=$(ask "$source" cluster myid)
 target_id=$(ask "${target:?no other primary is up}" cluster myid)
 recent=$(ask "$source" eval_ro "
@@ -30,7 +32,7 @@ recent=$(ask "$source" eval_ro "
   for i = 1, math.min(#keys, 8) do slots[i] = redis.call('cluster', 'keyslot', keys[i]) end
   return slots" 0)
 # The lowest slot stands in where there are no keys. An open one must keep its destination.
-slots=
+slots=$(echo "$nodes" | tr ' ' '\n' | sed -n "s/^\[\([0-9]*\)->-$target_id]/ \1/p" | tr -d '\n')
 for slot in $({ echo "$recent" && echo "$nodes" | awk '$3 == "myself,master" { print $9 + 0 }'; } | sort -un); do
   case $nodes in *"[$slot-"*) ;; *) slots="$slots $slot" ;; esac
 done
@@ -40,7 +42,8 @@ for slot in ${slots:?it has no slot to move}; do
   ask "$source" cluster setslot "$slot" migrating "$target_id" >&2
   keys=$(ask "$source" cluster getkeysinslot "$slot" 10000)
   for key in $keys; do
-    ask "$source" migrate "${target%:*}" "${target##*:}" "$key" 0 5000 >&2
+    # An interrupted MIGRATE may have left a copy, which is older than the source's.
+    ask "$source" migrate "${target%:*}" "${target##*:}" "$key" 0 5000 replace >&2
   done
 done
 sleep 0.5 # so that clients meet ASK
