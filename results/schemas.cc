@@ -47,8 +47,9 @@ constexpr std::string_view kSpec = R"json({
     "value_bytes": {"type": "integer", "minimum": 0},
     "roles": {"type": "string"},
     "all_partitions": {"type": "boolean"},
-    "covered": {"title": "crash points that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
+    "covered": {"title": "crash points, fault pairs and log moments that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
     "sequences": {"type": "string"},
+    "episodes": {"type": "string"},
     "max_faults": {"type": "integer", "minimum": 1},
     "idle_rate": {"type": "integer", "minimum": 10},
     "overtime": {"$ref": "#/$defs/duration"},
@@ -359,6 +360,7 @@ constexpr std::string_view kResult = R"json({
     "failures": {"type": "array", "items": {"type": "object", "required": ["fingerprint", "status", "runs"]}},
     "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "as_expected": {"type": "boolean"},
+    "episode": {"title": "the faults before the violation", "type": "object", "required": ["text", "script"]},
     "witness": {"anyOf": [{"type": "null"}, {
       "type": "object",
       "required": ["path", "text", "operations"],
