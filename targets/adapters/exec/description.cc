@@ -24,6 +24,7 @@
 #include "targets/adapters/operator_action.h"
 #include "targets/adapters/store_version.h"
 #include "targets/api/api_features.h"
+#include "targets/api/log_pattern.h"
 
 namespace assay::exec {
 namespace {
@@ -38,15 +39,6 @@ bool is_word(std::string_view text) {
   return !text.empty() && std::all_of(text.begin(), text.end(), [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '-' || c == '_';
   });
-}
-
-// Words with digits are masked in log lines, so a moment of only such words would match any line.
-bool has_word_without_digits(std::string text) {
-  std::ranges::replace_if(text, [](unsigned char c) { return c < 0x80 && std::isalnum(c) == 0; }, ' ');
-  std::istringstream words(text);
-  for (std::string word; words >> word;)
-    if (word.find_first_of("0123456789") == std::string::npos) return true;
-  return false;
 }
 
 std::optional<std::string> file_text(const std::string& file) {
@@ -516,8 +508,9 @@ class Reader {
       const std::string& text = d.moments.emplace_back(moment.as_text());
       if (text.size() > kMomentBytesMax)
         wrong(place, fmt::format("expected at most {} bytes, found {}", kMomentBytesMax, text.size()));
-      if (!has_word_without_digits(text) || text.find_first_of("\r\n") != std::string::npos)
-        wrong(place, "expected part of one log line, with a word that has no digits, found " + moment.to_json());
+      if (std::ranges::none_of(masked_line(text), [](unsigned char c) { return std::isalpha(c) != 0; }) ||
+          text.find_first_of("\r\n") != std::string::npos)
+        wrong(place, "expected part of one log line, with an ASCII word that has no digits, found " + moment.to_json());
     }
   }
 
