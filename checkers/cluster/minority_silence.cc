@@ -25,6 +25,7 @@
 #include <set>
 
 #include "checkers/anomalies.h"
+#include "checkers/cluster/partner_faults.h"
 #include "checkers/findings.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/no_op_writes.h"
@@ -262,6 +263,14 @@ class MinoritySilence : public Checker {
     if (asked == 0 && !silent.empty() &&
         (claimed::routing(history.header().raw) || std::ranges::none_of(silent, has_clients))) {
       verdict.reason = "requests are routed, and no response names an isolated node";
+      verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
+      return verdict;
+    }
+    const auto is_partner = [&](const FaultInterval& fault) {
+      return fault.cut.empty() || is_partner_fault(history.header(), fault.kind);
+    };
+    if (asked == 0 && history.header().raw[kPartnerFaults].is_array() && std::ranges::all_of(fault_intervals(history), is_partner)) {
+      verdict.reason = "partitions only met other faults, and no request went to an isolated node";
       verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
       return verdict;
     }

@@ -22,12 +22,12 @@
 
 #include "checkers/cluster/exercised.h"
 #include "checkers/cluster/no_change.h"
+#include "checkers/cluster/partner_faults.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/facts.h"
 #include "checkers/cluster/power_losses.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/clock_offsets.h"
-#include "checkers/history/episode_lines.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
@@ -214,8 +214,7 @@ class Audit {
     const std::string& kind = tally.kind;
     const int64_t bit = tally.took_effect, healed = tally.healed;
     // A fault that only meets others has to be healed; the coverage checker says whether it met them.
-    const Value& partners = header_.raw[kPartnerFaults];
-    const bool is_partner = partners.is_array() && std::ranges::count(partners.as_array(), Value(kind)) > 0;
+    const bool is_partner = is_partner_fault(header_, kind);
     const int64_t bitten_needed = is_partner ? 0 : threshold("faults_bitten", 1);
     const int64_t under_needed = threshold("ok_under_fault", 20);
     const int64_t after_needed = threshold("ok_after_heal", 20);

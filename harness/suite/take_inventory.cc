@@ -17,7 +17,7 @@ namespace {
 
 constexpr const char* kNeedsTokens = "claims.guarded_write";
 constexpr const char* kNeedsOps = "more ops";
-constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 14;
+constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 15;
 
 std::string needs_of(Guarantee guarantee, const Claims& claims) {
   using enum Guarantee;

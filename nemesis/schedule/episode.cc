@@ -195,7 +195,8 @@ Next Episode::run(const step::Stop& stop, const Context& context) {
 
 Next Episode::run(const step::AwaitLine& line, const Context& context) {
   if (shared_.moments->hit()) return Next::done();
-  if (context.now < current_.began + line.timeout) return Next::pending(context.now + kLinePoll);
+  if (context.now < std::max(current_.began, links_resume_) + line.timeout)
+    return Next::pending(context.now + kLinePoll);
   result_.reached = false;
   return Next::done();
 }

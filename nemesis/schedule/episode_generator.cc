@@ -53,17 +53,18 @@ bool takes_any_node(const EpisodeFault& fault) {
   return fault.can_be_aimed() && std::ranges::count(fault.shapes, "one") > 0;
 }
 
-// Of one episode.
+// Of one episode. A plain one has none of the extras that may keep a fault from taking effect.
 class EpisodeWriter {
  public:
   EpisodeWriter(const EpisodePlan& plan, const FaultPair& pair, const EpisodeContext& shared,
-                int64_t rate, FairChoices& choices)
+                int64_t rate, FairChoices& choices, bool plain)
       : plan_(plan),
         a_(plan.faults[pair.first]),
         b_(plan.faults[pair.second]),
         shared_(shared),
         rate_(rate),
-        choices_(choices) {}
+        choices_(choices),
+        plain_(plain) {}
 
   // Whether the first fault has to run alone, to show how long it takes and what is logged.
   bool needs_rehearsal() const {
@@ -132,12 +133,13 @@ class EpisodeWriter {
   Overlap choose_overlap() const {
     using enum Overlap;
     if (!a_.nemesis->lasts()) return kStarting;
+    if (plain_) return leaves_victim_behind(a_) ? kRecovering : kInForce;
     std::vector<Overlap> overlaps;
     if (is_procedure(a_)) overlaps.push_back(kStarting);
     if (leaves_victim_behind(a_))
       overlaps.insert(overlaps.end(), rate_ >= kHighRate ? 6 : 1, kRecovering);
     if (a_.strikes_links() && takes_any_node(a_) && routers() != nullptr)
-      overlaps.insert(overlaps.end(), 2, kLostReplies);
+      overlaps.insert(overlaps.end(), b_.nemesis->lasts() ? 2 : 4, kLostReplies);
     if (group_.size > 1 || overlaps.empty()) overlaps.push_back(kInForce);
     return choices_.among(about_first("overlap"), overlaps);
   }
@@ -150,7 +152,7 @@ class EpisodeWriter {
       step.shape = choices_.among(step.fault + " shape", fault.shapes);
     }
     // The usual options have runs of their own.
-    if (!fault.variants.empty() && choices_.chance(step.fault + " varies", 3, 4))
+    if (!plain_ && !fault.variants.empty() && choices_.chance(step.fault + " varies", 3, 4))
       step.set = choices_.among(step.fault + " variant", fault.variants);
     return step;
   }
@@ -159,17 +161,17 @@ class EpisodeWriter {
   // keeps to a role that it was seen with, because each role takes a rehearsal.
   EpisodeStep first_step() const {
     NodeRole role = NodeRole::kFollower;
-    if (overlap_ == Overlap::kStarting
-            ? topology().has_groups() || a_.nemesis->lasts() ||
-                  choices_.chance(about_first("leads"), 1, 2)
-            : overlap_ != Overlap::kRecovering && choices_.chance(about_first("leads"), 4, 5))
+    if (overlap_ == Overlap::kStarting ? topology().has_groups() || a_.nemesis->lasts() ||
+                                             choices_.chance(about_first("leads"), 1, 2)
+                                       : overlap_ != Overlap::kRecovering && !plain_ &&
+                                             choices_.chance(about_first("leads"), 4, 5))
       role = NodeRole::kLeader;
     EpisodeStep step = begin(a_, in_group(role));
     step.async = overlap_ == Overlap::kStarting;
     if (overlap_ == Overlap::kLostReplies) {
       step.node.clear();
       step.from = selector_text(NodeRole::kLeaders);
-      step.to = selector_text(NodeRole::kOne, routers()->name);
+      step.to = topology().nodes()[choices_.among("router", routers()->nodes())].text();
     }
     return step;
   }
@@ -209,8 +211,9 @@ class EpisodeWriter {
   EpisodeStep second_step() {
     std::optional<LogMoment> line;
     if (overlap_ == Overlap::kStarting || overlap_ == Overlap::kRecovering)
-      if (choices_.chance(about_first("logs"), 3, 4))
-        line = shared_.moments->choose(cause(), choices_.rng());
+      if (!plain_ && choices_.chance(about_first("logs"), 3, 4))
+        line = shared_.moments->choose(cause(), choices_.rng(),
+                                       b_.nemesis->lasts() ? Nanos{} : shared_.tick / 2);
     EpisodeStep step = begin(b_, second_victim(line.has_value()));
     if (line) {
       step.log = line->pattern;
@@ -222,7 +225,7 @@ class EpisodeWriter {
       const auto took = shared_.durations.find(first_.fault);
       step.after = up_to(took == shared_.durations.end() ? shared_.tick / 4 : took->second);
     } else if (overlap_ != Overlap::kLostReplies) {
-      step.after = up_to(shared_.tick / 2);
+      step.after = up_to(shared_.tick / choices_.among("haste", std::vector{2, 50}));
     }
     return step;
   }
@@ -233,7 +236,7 @@ class EpisodeWriter {
     if (!b_.nemesis->reach().covers(group_)) return selector_text(kLeader, group_for(b_).name);
     if (overlap_ == Overlap::kInForce) {
       const bool is_cut_off =
-          leaves_victim_behind(a_) && choices_.chance("spares the outcast", 2, 3);
+          plain_ || (leaves_victim_behind(a_) && choices_.chance("spares the outcast", 2, 3));
       if (!first_victim_is_gone() && !is_cut_off) return first_victim();
       if (first_victim() != in_group(kLeader)) return in_group(kLeader);
       if (shared_.means.in(group_).has_leader && leaves_victim_behind(a_))
@@ -245,7 +248,8 @@ class EpisodeWriter {
         topology().has_groups() && b_.nemesis->lasts() && !a_.nemesis->lasts()
             ? selector_text(kLeaders)
             : in_group(kLeader);
-    const std::string nearest = at_line ? selector_text(kLogger) : first_victim();
+    std::string nearest = at_line ? selector_text(kLogger) : first_victim();
+    if (at_line && !b_.nemesis->lasts()) return nearest;
     std::vector<std::string> involved{nearest, leader};
     if (overlap_ == Overlap::kRecovering) involved.insert(involved.end(), 2, nearest);
     if (!at_line && overlap_ == Overlap::kStarting)
@@ -291,7 +295,7 @@ class EpisodeWriter {
     for (const EpisodeFault& fault : plan_.faults)
       if (suits(fault) && takes_any_node(fault) && may_meet(fault, a_) && may_meet(fault, b_))
         faults.push_back(&fault);
-    return faults.empty() ? nullptr : faults[choices_.rng().below(faults.size())];
+    return faults.empty() || plain_ ? nullptr : faults[choices_.rng().below(faults.size())];
   }
 
   const EpisodePlan& plan_;
@@ -299,6 +303,7 @@ class EpisodeWriter {
   const EpisodeContext& shared_;
   const int64_t rate_;
   FairChoices& choices_;
+  const bool plain_;
   const NodeGroup& group_ = group_for(a_);
   const Overlap overlap_ = choose_overlap();
   EpisodeStep first_ = first_step();
@@ -315,7 +320,7 @@ size_t FairChoices::below(const std::string& question, size_t count) {
 
 EpisodeGenerator::EpisodeGenerator(const EpisodePlan& plan, const EpisodeContext& shared,
                                    int64_t rate, Rng rng)
-    : plan_(plan), shared_(shared), rate_(rate), choices_(rng) {
+    : plan_(plan), shared_(shared), rate_(rate), choices_(rng), outcomes_(plan.pairs.size()) {
   for (const FaultPair& pair : plan.pairs)
     costs_.push_back(plan.partners.contains(plan.faults[pair.first].kind()) +
                      (std::ranges::count(plan.covered, plan.name_of(pair)) > 0));
@@ -334,7 +339,7 @@ DrawnEpisode EpisodeGenerator::draw() {
   if (!rehearses_) pair_ = choose_pair();
   const FaultPair& pair = plan_.pairs[pair_];
   FairChoices choices = choices_;
-  EpisodeWriter writer(plan_, pair, shared_, rate_, choices);
+  EpisodeWriter writer(plan_, pair, shared_, rate_, choices, outcomes_[pair_] == Outcome::kMissed);
   // A rehearsal uses up no choice, so the episode that it prepares comes next.
   rehearses_ = !rehearses_ && writer.needs_rehearsal();
   if (rehearses_) return {plan_.faults[pair.first].kind(), writer.rehearsal()};
@@ -343,11 +348,19 @@ DrawnEpisode EpisodeGenerator::draw() {
   return drawn;
 }
 
-// An action has many moments to be interrupted at, so it comes again sooner.
+// An action has many moments to be interrupted at, and behind routers many replies to lose, so
+// those pairs come again sooner.
 void EpisodeGenerator::note_result(bool reached) {
   if (rehearses_ || costs_.empty()) return;
-  const bool lasts = plan_.faults[plan_.pairs[pair_].first].nemesis->lasts();
-  costs_[pair_] += !reached ? 3 : lasts ? 12 : 4;
+  const EpisodeFault& first = plan_.faults[plan_.pairs[pair_].first];
+  const EpisodeFault& second = plan_.faults[plan_.pairs[pair_].second];
+  const bool is_varied =
+      !first.nemesis->lasts() || (!second.nemesis->lasts() && first.strikes_links() &&
+                                  shared_.cluster.topology().has_groups());
+  Outcome& outcome = outcomes_[pair_];
+  const bool is_first_miss = !reached && outcome == Outcome::kUntried;
+  costs_[pair_] += is_first_miss ? 2 : is_varied ? 4 : 16;
+  outcome = is_first_miss ? Outcome::kMissed : Outcome::kTried;
 }
 
 }  // namespace assay

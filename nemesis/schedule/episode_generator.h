@@ -50,13 +50,16 @@ class EpisodeGenerator {
   void note_result(bool reached);  // of the episode that was drawn last
 
  private:
+  enum class Outcome : uint8_t { kUntried, kMissed, kTried };
+
   size_t choose_pair();
 
   const EpisodePlan& plan_;
   const EpisodeContext& shared_;
   const int64_t rate_;
   FairChoices choices_;
-  std::vector<int> costs_;  // by pair: rises with each attempt
+  std::vector<Outcome> outcomes_;  // by pair; after a first miss, a plain episode follows
+  std::vector<int> costs_;         // by pair: rises with each attempt
   size_t pair_ = 0;
   bool rehearses_ = false;
   size_t scripts_run_ = 0;

@@ -55,16 +55,23 @@ void LogMoments::read(int node, const TailedLine& line) {
   seen.by_leader |= std::ranges::count(leaders_, node) > 0;
 }
 
-std::optional<LogMoment> LogMoments::choose(const std::string& cause, Rng& rng) {
+std::optional<LogMoment> LogMoments::choose(const std::string& cause, Rng& rng, Nanos lead) {
   constexpr int64_t kPerUse = 8;  // in doublings of a line's frequency
   std::optional<LogMoment> best;
   int64_t lowest = INT64_MAX;
+  const auto lines_after = [&](Nanos delay) -> int64_t {
+    if (delay == kNever) return 0;
+    return std::ranges::count_if(causes_[cause], [&](const auto& other) {
+      return other.second.delay > delay && other.second.delay < delay + lead;
+    });
+  };
   const auto consider = [&](const LogMoment& moment) {
     const LineKind& kind = kinds_[moment.pattern];
     const int64_t uses =
         kind.chosen + covered_.contains(moment.pattern) - 2 * named_.contains(moment.pattern);
     const int64_t frequency = std::bit_width(static_cast<uint64_t>(kind.lines));
-    const int64_t cost = 100 * (kPerUse * uses + frequency) + rng.between(0, 400);
+    const int64_t cost =
+        100 * (kPerUse * uses + frequency) - 20 * lines_after(moment.delay) + rng.between(0, 400);
     if (cost < lowest) best = moment;
     lowest = std::min(lowest, cost);
   };

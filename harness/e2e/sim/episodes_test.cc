@@ -70,6 +70,12 @@ TEST_F(SimulatedEpisodes, AVariantSetsTheClockBack) {
   EXPECT_THAT(latest("history.jsonl"), HasSubstr(R"("offset":-30000000000)"));
 }
 
+TEST_F(SimulatedEpisodes, APartitionThatOnlyMeetsOthersNeedsNoRequestToItsMinority) {
+  const Ended ended = run_steps(R"({"load": "only-reads", "node": "n1"},
+      {"nemesis": "begin", "fault": "partition", "node": "n1"}, {"wait": "time", "for": "1ms"})");
+  EXPECT_EQ(ended.code, 0) << ended.out;
+}
+
 TEST_F(SimulatedEpisodes, AScriptWhoseLineNeverComesIsVacuous) {
   EXPECT_EQ(
       run_steps(R"({"nemesis": "kill", "node": "n1", "log": "no such line", "for": "1s"})").code,
