@@ -200,7 +200,11 @@ std::string CaseFitter::obstacle_to(const std::string& fault, TestSpec minimal,
     if (!why.empty()) return why;
   }
   minimal.nemesis = std::vector<FaultSpec>{{fault}};
-  if (const auto plan = make_plan(minimal, loaded(minimal)); !plan) return plan.error().message;
+  const auto [error, is_new] = trial_errors_.try_emplace(spec_to_value(minimal).to_json());
+  if (is_new)
+    if (const auto plan = make_plan(minimal, loaded(minimal)); !plan)
+      error->second = plan.error().message;
+  if (!error->second.empty()) return error->second;
   const auto unavailable = request_.unavailable_faults.find(fault);
   return unavailable == request_.unavailable_faults.end() ? "" : unavailable->second;
 }

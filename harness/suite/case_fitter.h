@@ -70,6 +70,7 @@ class CaseFitter {
   Plan plan_;
   std::vector<const Nemesis*> faults_;
   std::string basic_workload_;
+  mutable std::map<std::string, std::string> trial_errors_;  // by spec; most cases ask the same
 };
 
 }  // namespace assay

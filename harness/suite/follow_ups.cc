@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/purpose.h"
@@ -28,6 +29,9 @@ Result<TestSpec> spec_on_ext4(TestSpec spec) {
     };
     if (std::ranges::none_of(faults, is_same)) faults.push_back(kept);
   }
+  keep_possible_episodes(spec);
+  if (has_scripted_episodes(spec) && faults_of_scripted(spec).size() > faults.size())
+    spec.script = {};
   select_ext4(spec.set);
   return spec;
 }

@@ -131,6 +131,10 @@ class SuitePlanner {
 
   void expand_episodes(ProfileCase entry, std::vector<ProfileCase>& cases) const {
     if (!entry.each_fault && !entry.each_action) return cases.push_back(std::move(entry));
+    // With fixed timing there are no episodes, and all faults would be in force at once.
+    if (entry.spec.fault_duration || entry.spec.nemesis_interval ||
+        request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
+      return;
     std::vector<FaultSpec> faults;
     for (const Nemesis* nemesis : fitter_.faults())
       if (const std::string fault(nemesis->kind()); (entry.each_fault || !nemesis->lasts()) &&

@@ -330,17 +330,31 @@ TEST_F(PlanSuiteTest, AnUpgradeSettingAddsATestCaseAndAWrongOneIsRefused) {
   std::vector<std::string> upgrading;
   for (const SuiteCell& cell : suite->cells)
     if (cell.cell.spec.set.contains("upgrade.program")) upgrading.push_back(cell.cell.id);
-  EXPECT_THAT(upgrading, ElementsAre("fault.upgrade", "cover.upgrade"));
+  EXPECT_THAT(upgrading,
+              testing::IsSupersetOf({"fault.upgrade", "cover.upgrade", "fault-pairs.upgrade"}));
+  EXPECT_THAT(upgrading, testing::Not(testing::Contains("crashes")));
   request_.settings["upgrade.porgram"] = "x";
   EXPECT_FALSE(make_suite(request_, 0).ok());
+}
+
+TEST_F(PlanSuiteTest, NightlyAddsEpisodesAfterItsFirstRoundAndFixedTimingHasNoPairs) {
+  request_.profile = *load_profile("nightly");
+  request_.target = "raft";
+  request_.cases = {"crashes", "fault-pairs.kill"};
+  EXPECT_THAT(make_suite(request_, 0)->cells.at(0).cell.spec.episodes, testing::IsEmpty());
+  const auto later = make_suite(request_, 1);
+  EXPECT_THAT(later->cells.at(0).cell.spec.episodes, ElementsAre("all"));
+  EXPECT_THAT(later->cells.at(1).cell.spec.episodes, ElementsAre("kill+all"));
+  request_.timing["fault-duration"] = "2s";
+  EXPECT_THAT(make_suite(request_, 0).error().message, testing::HasSubstr("fault-pairs.kill"));
 }
 
 TEST_F(PlanSuiteTest, QuickRequiresEachActionAndTheSequencesOfPlainReads) {
   request_.settings = {{"upgrade.v", "2"}};
   EXPECT_THAT(required_names(plan_store(rich_store_ + membership_)),
               testing::IsSupersetOf({"cover.backup", "cover.clock", "cover.restart",
-                                     "cover.upgrade", "cover.paused-leader-resumes", "membership",
-                                     "failovers.plain", "workload.own"}));
+                                     "cover.upgrade", "cover.paused-leader-resumes",
+                                     "cover.membership", "failovers.plain", "workload.own"}));
 }
 
 TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {

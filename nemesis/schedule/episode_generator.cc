@@ -53,18 +53,18 @@ bool takes_any_node(const EpisodeFault& fault) {
   return fault.can_be_aimed() && std::ranges::count(fault.shapes, "one") > 0;
 }
 
-// Of one episode. A plain one has none of the extras that may keep a fault from taking effect.
+// Of one episode.
 class EpisodeWriter {
  public:
   EpisodeWriter(const EpisodePlan& plan, const FaultPair& pair, const EpisodeContext& shared,
-                int64_t rate, FairChoices& choices, bool plain)
+                int64_t rate, FairChoices& choices, PairState state)
       : plan_(plan),
         a_(plan.faults[pair.first]),
         b_(plan.faults[pair.second]),
         shared_(shared),
         rate_(rate),
         choices_(choices),
-        plain_(plain) {}
+        state_(state) {}
 
   // Whether the first fault has to run alone, to show how long it takes and what is logged.
   bool needs_rehearsal() const {
@@ -134,6 +134,10 @@ class EpisodeWriter {
     using enum Overlap;
     if (!a_.nemesis->lasts()) return kStarting;
     if (plain_) return leaves_victim_behind(a_) ? kRecovering : kInForce;
+    // A slow store may have time for no second attempt.
+    if (state_ == PairState::kUntried && is_procedure(a_) &&
+        has_effect(b_, {FaultEffect::kCrash, FaultEffect::kPartition}))
+      return kStarting;
     std::vector<Overlap> overlaps;
     if (is_procedure(a_)) overlaps.push_back(kStarting);
     if (leaves_victim_behind(a_))
@@ -250,6 +254,8 @@ class EpisodeWriter {
             : in_group(kLeader);
     std::string nearest = at_line ? selector_text(kLogger) : first_victim();
     if (at_line && !b_.nemesis->lasts()) return nearest;
+    // A fault that chooses its own victim may have taken the leader.
+    if (!a_.can_be_aimed()) return at_line ? nearest : in_group(kElected);
     std::vector<std::string> involved{nearest, leader};
     if (overlap_ == Overlap::kRecovering) involved.insert(involved.end(), 2, nearest);
     if (!at_line && overlap_ == Overlap::kStarting)
@@ -303,7 +309,9 @@ class EpisodeWriter {
   const EpisodeContext& shared_;
   const int64_t rate_;
   FairChoices& choices_;
-  const bool plain_;
+  const PairState state_;
+  // Without the extras that may keep a fault from taking effect.
+  const bool plain_ = state_ == PairState::kMissedOnce;
   const NodeGroup& group_ = group_for(a_);
   const Overlap overlap_ = choose_overlap();
   EpisodeStep first_ = first_step();
@@ -320,7 +328,7 @@ size_t FairChoices::below(const std::string& question, size_t count) {
 
 EpisodeGenerator::EpisodeGenerator(const EpisodePlan& plan, const EpisodeContext& shared,
                                    int64_t rate, Rng rng)
-    : plan_(plan), shared_(shared), rate_(rate), choices_(rng), outcomes_(plan.pairs.size()) {
+    : plan_(plan), shared_(shared), rate_(rate), choices_(rng), states_(plan.pairs.size()) {
   for (const FaultPair& pair : plan.pairs)
     costs_.push_back(plan.partners.contains(plan.faults[pair.first].kind()) +
                      (std::ranges::count(plan.covered, plan.name_of(pair)) > 0));
@@ -339,7 +347,7 @@ DrawnEpisode EpisodeGenerator::draw() {
   if (!rehearses_) pair_ = choose_pair();
   const FaultPair& pair = plan_.pairs[pair_];
   FairChoices choices = choices_;
-  EpisodeWriter writer(plan_, pair, shared_, rate_, choices, outcomes_[pair_] == Outcome::kMissed);
+  EpisodeWriter writer(plan_, pair, shared_, rate_, choices, states_[pair_]);
   // A rehearsal uses up no choice, so the episode that it prepares comes next.
   rehearses_ = !rehearses_ && writer.needs_rehearsal();
   if (rehearses_) return {plan_.faults[pair.first].kind(), writer.rehearsal()};
@@ -357,10 +365,10 @@ void EpisodeGenerator::note_result(bool reached) {
   const bool is_varied =
       !first.nemesis->lasts() || (!second.nemesis->lasts() && first.strikes_links() &&
                                   shared_.cluster.topology().has_groups());
-  Outcome& outcome = outcomes_[pair_];
-  const bool is_first_miss = !reached && outcome == Outcome::kUntried;
+  PairState& state = states_[pair_];
+  const bool is_first_miss = !reached && state == PairState::kUntried;
   costs_[pair_] += is_first_miss ? 2 : is_varied ? 4 : 16;
-  outcome = is_first_miss ? Outcome::kMissed : Outcome::kTried;
+  state = is_first_miss ? PairState::kMissedOnce : PairState::kTried;
 }
 
 }  // namespace assay

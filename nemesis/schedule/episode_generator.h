@@ -41,6 +41,8 @@ class FairChoices {
   std::map<std::pair<std::string, size_t>, Deck<size_t>> decks_;
 };
 
+enum class PairState : uint8_t { kUntried, kMissedOnce, kTried };
+
 class EpisodeGenerator {
  public:
   // `rate` is that of the load. The other arguments must outlive the generator.
@@ -50,16 +52,14 @@ class EpisodeGenerator {
   void note_result(bool reached);  // of the episode that was drawn last
 
  private:
-  enum class Outcome : uint8_t { kUntried, kMissed, kTried };
-
   size_t choose_pair();
 
   const EpisodePlan& plan_;
   const EpisodeContext& shared_;
   const int64_t rate_;
   FairChoices choices_;
-  std::vector<Outcome> outcomes_;  // by pair; after a first miss, a plain episode follows
-  std::vector<int> costs_;         // by pair: rises with each attempt
+  std::vector<PairState> states_;
+  std::vector<int> costs_;  // by pair: rises with each attempt
   size_t pair_ = 0;
   bool rehearses_ = false;
   size_t scripts_run_ = 0;

@@ -11,10 +11,10 @@ using testing::Not;
 
 class SimulatedEpisodes : public SimulationTest {
  protected:
-  Ended run_steps(const std::string& steps) const {
+  Ended run_steps(const std::string& steps, const std::string& options = "") const {
     write("spec.json",
           R"({"nodes": 3, "rate": 100, "time_limit": "4s", "seed": 1, "script": [)" + steps + "]}");
-    return simulate("spec.json");
+    return simulate("spec.json " + options);
   }
   std::vector<Value> starts_of(const std::string& kind) const {
     std::vector<Value> values;
@@ -107,13 +107,14 @@ TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
 }
 
 TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
-  const Ended failed = simulate(generated_ +
-                                "--nemesis transfer,kill,partition --episodes transfer "
-                                "--min-faults 30 --seed 1 --set sim.bug=ack-before-commit --set "
-                                "sim.invariants=false --fail-fast");
+  const Ended failed = run_steps(R"({"nemesis": "pause", "node": "follower"}, {"wait": "recovered"},
+      {"load": "burst"}, {"nemesis": "begin", "fault": "clock", "node": "one"},
+      {"nemesis": "begin", "fault": "partition", "node": "leader", "after": "40ms"},
+      {"load": "normal"}, {"wait": "served"}, {"nemesis": "heal"})",
+                                 "--set sim.bug=ack-before-commit --set sim.invariants=false");
   ASSERT_EQ(failed.code, 1) << failed.out << failed.err;
-  EXPECT_THAT(latest("summary.md"), HasSubstr("episode ("));
-  const Ended shrunk = command("shrink latest --json --time-limit 20s");
+  EXPECT_THAT(latest("summary.md"), HasSubstr("was cut off 4"));
+  const Ended shrunk = command("shrink latest --json --time-limit 6s");
   const auto result = parse_json(shrunk.out, "shrink");
   ASSERT_TRUE(result.ok()) << shrunk.err;
   const Value& script = (*result)["spec"]["script"];
