@@ -162,8 +162,8 @@ std::string faults_until(const RecordedEpisode& episode, Nanos time) {
   return left_out == 0 ? text : text + "; and " + counted(left_out, "other fault", "other faults");
 }
 
-EpisodeContext context_among(const std::vector<RecordedEpisode>& episodes, const Verdict& node,
-                             size_t index) {
+PrecedingEpisode context_among(const std::vector<RecordedEpisode>& episodes, const Verdict& node,
+                               size_t index) {
   const Anomaly anomaly = index < node.anomalies.size() ? node.anomalies[index] : Anomaly{};
   const RecordedEpisode* found = nullptr;
   for (const RecordedEpisode& episode : episodes) {
@@ -202,7 +202,7 @@ void note_among(const std::vector<RecordedEpisode>& episodes, Verdict& node) {
 
 }  // namespace
 
-EpisodeContext episode_context(const History& history, const Verdict& run) {
+PrecedingEpisode episode_context(const History& history, const Verdict& run) {
   if (!shows_violation(run)) return {};
   return context_among(recorded_episodes(history), *run.worst(), 0);
 }

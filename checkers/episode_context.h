@@ -8,13 +8,13 @@
 
 namespace assay {
 
-struct EpisodeContext {
+struct PrecedingEpisode {
   std::string sentence;  // empty: no episode came before
   Value script;          // its steps; null if the history does not have them
 };
 
 // Of the violation that decides the run's verdict.
-EpisodeContext episode_context(const History& history, const Verdict& run);
+PrecedingEpisode episode_context(const History& history, const Verdict& run);
 
 // Gives each violation in the tree its sentence as a fact, because certificates read no history.
 void note_episodes(const History& history, Verdict& run);

@@ -23,7 +23,7 @@ std::vector<NodeGroup> shards_behind_routers() {
            .tolerates = 1}};
 }
 
-// Of all built-in faults and an action, each pair twice.
+// Of all built-in faults and an action, each pair several times.
 std::vector<DrawnEpisode> draw_all_pairs(const Cluster& cluster, size_t& pairs) {
   const auto action = own_nemesis({.kind = "migrate", .lasts = false});
   std::vector<const Nemesis*> nemeses = all_nemeses();
@@ -45,7 +45,7 @@ std::vector<DrawnEpisode> draw_all_pairs(const Cluster& cluster, size_t& pairs) 
   shared.moments = &moments;
   EpisodeGenerator generator(plan, shared, 100, Rng(2));
   std::vector<DrawnEpisode> drawn;
-  while (drawn.size() < 2 * pairs) {
+  while (drawn.size() < 6 * pairs) {
     drawn.push_back(generator.draw());
     generator.note_result(true);
   }
