@@ -187,17 +187,43 @@ std::string episode_fact(size_t anomaly) {
   return anomaly == 0 ? "episode" : fmt::format("episode of anomaly {}", anomaly + 1);
 }
 
-void note_among(const std::vector<RecordedEpisode>& episodes, Verdict& node) {
+Nanos first_violation(const Verdict& node) {
+  Nanos first = kNever;
+  if (!shows_violation(node)) return first;
+  for (const Anomaly& anomaly : node.anomalies) first = std::min(first, anomaly.end);
+  for (const Verdict& child : node.children) first = std::min(first, first_violation(child));
+  return first;
+}
+
+// The final reads follow all episodes, so the last one says little if another violation came
+// sooner.
+std::string earlier_episode(const std::vector<RecordedEpisode>& episodes, const Anomaly& anomaly,
+                            Nanos first) {
+  if (episodes.empty() || anomaly.end <= episodes.back().end ||
+      first >= episodes.back().faults.front().asked)
+    return "";
+  Verdict earlier;
+  earlier.anomalies.emplace_back().end = first;
+  const std::string sentence = context_among(episodes, earlier, 0).sentence;
+  return sentence.empty() ? ""
+                          : fmt::format("the run's first violation was at {}; {}",
+                                        format_point(first), sentence);
+}
+
+void note_among(const std::vector<RecordedEpisode>& episodes, Nanos first, Verdict& node) {
   if (!shows_violation(node)) return;
   const auto note = [&](size_t index) {
-    std::string sentence = context_among(episodes, node, index).sentence;
+    std::string sentence;
+    if (node.word() == Word::kInvalid && index < node.anomalies.size())
+      sentence = earlier_episode(episodes, node.anomalies[index], first);
+    if (sentence.empty()) sentence = context_among(episodes, node, index).sentence;
     if (!sentence.empty()) node.facts.emplace_back(episode_fact(index), std::move(sentence));
   };
   if (node.anomalies.empty() && node.worst() == &node) note(0);
   std::set<std::string_view> variants;
   for (size_t i = 0; i < node.anomalies.size(); ++i)
     if (variants.insert(node.anomalies[i].variant).second) note(i);
-  for (Verdict& child : node.children) note_among(episodes, child);
+  for (Verdict& child : node.children) note_among(episodes, first, child);
 }
 
 }  // namespace
@@ -208,7 +234,7 @@ PrecedingEpisode episode_context(const History& history, const Verdict& run) {
 }
 
 void note_episodes(const History& history, Verdict& run) {
-  if (shows_violation(run)) note_among(recorded_episodes(history), run);
+  if (shows_violation(run)) note_among(recorded_episodes(history), first_violation(run), run);
 }
 
 std::string noted_episode(const Verdict& node, size_t anomaly) {

@@ -80,6 +80,14 @@ TEST(FindingContext, EachCrashHasOnlyTheFaultsBeforeIt) {
   EXPECT_THAT(all[2].witness, EndsWith("`defragment` ran on n2"));
 }
 
+TEST(FindingContext, AViolationAfterAllEpisodesPointsToThatOfTheFirst) {
+  const auto all =
+      found(migration() + crashes(1500, 1) + begins(2000, "pause") + injects(2010, "start-pause") +
+            "observer info episode {} time=2500ms\n" + crashes(3000, 2));
+  EXPECT_THAT(all.at(1).witness, HasSubstr("first violation was at 1.5 s"));
+  EXPECT_THAT(all.at(1).witness, EndsWith("n2 was killed 40 ms into `migrate`"));
+}
+
 TEST(FindingContext, TellsRecoveriesLogLinesVariantsAndMisses) {
   const auto after = [](const std::string& fault) {
     return found(migration() + injects(2000, "stop-kill") + fault + crashes(3000, 1)).at(0).witness;
