@@ -68,6 +68,17 @@ ItemCounts log_moment_counts(const History& history, const std::vector<Value>& e
   return {counts.begin(), counts.end()};
 }
 
+std::string why_script_failed(const History& history) {
+  std::vector<std::string> lines;
+  if (const Value& script = history.header().raw["spec"]["script"]; script.is_array())
+    for (const Value& step : script.as_array())
+      if (step["log"].is_string()) lines.push_back(step["log"].to_json());
+  if (lines.empty()) return "one of its faults had no effect, or its writes did not succeed";
+  return fmt::format("{}no node logged {:.200} in time",
+                     log_moment_counts(history, {}).empty() ? "" : "a fault had no effect, or ",
+                     fmt::to_string(fmt::join(lines, " or ")));
+}
+
 void add_drawn_episodes(const History& history, const std::vector<Value>& episodes,
                         Verdict& verdict) {
   const Value& names = history.header().raw[kEpisodePairs];
@@ -89,8 +100,8 @@ void add_drawn_episodes(const History& history, const std::vector<Value>& episod
   verdict.reason = fmt::format("episodes of the script that ran as written: {}", complete);
   if (complete > 0) return;
   verdict.safety = Safety::kVacuous;
-  verdict.reason =
-      "the script never ran as written: a fault had no effect, or a log line did not come";
+  verdict.reason = "the script never ran as written: " + why_script_failed(history);
+  verdict.facts.emplace_back(fact::kRemedy, "compare the script's steps with the nodes' logs");
 }
 
 class Coverage final : public Checker {

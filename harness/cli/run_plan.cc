@@ -54,6 +54,8 @@ void print_run_plan(const Plan& plan, Console& console) {
                      : fmt::format("a fault of {} every {}", format_duration(plan.duration),
                                    format_duration(plan.interval))});
   put("sequences", sequences);
+  if (spec.script.is_array())
+    put("script", {fmt::format("steps 1 to {}", spec.script.as_array().size())});
   put("episodes", texts_in(plan.header()[kEpisodePairs]));
   const std::set<std::string> checks = purpose_of(plan).checks;
   put("checkers", {checks.begin(), checks.end()});

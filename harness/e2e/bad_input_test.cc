@@ -95,7 +95,7 @@ TEST_F(BadInput, InASpecFile) {
       {"step 1"});
   expect_refused(
       {"run", file("d.json", "{\"script\": [{\"on\": \"n1\", \"f\": \"read\", \"key\": \"k\"}]}")},
-      {"has a script", "--workload script"});
+      {"script step 1", "--workload script"});
   expect_refused({"run", "missing.json"}, {"missing.json"});
 }
 

@@ -161,14 +161,15 @@ class EpisodeWriter {
     return step;
   }
 
-  // A follower falls behind without an outage, and a leader's faults disturb the most. An action
-  // keeps to a role that it was seen with, because each role takes a rehearsal.
+  // A follower falls behind without an outage, and a leader's faults disturb the most. Without a
+  // failover, only the primary's actions matter to clients.
   EpisodeStep first_step() const {
     NodeRole role = NodeRole::kFollower;
-    if (overlap_ == Overlap::kStarting ? topology().has_groups() || a_.nemesis->lasts() ||
-                                             choices_.chance(about_first("leads"), 1, 2)
-                                       : overlap_ != Overlap::kRecovering && !plain_ &&
-                                             choices_.chance(about_first("leads"), 4, 5))
+    if (overlap_ == Overlap::kStarting
+            ? topology().has_groups() || !claimed::failover(shared_.header.raw) ||
+                  a_.nemesis->lasts() || choices_.chance(about_first("leads"), 1, 2)
+            : overlap_ != Overlap::kRecovering && !plain_ &&
+                  choices_.chance(about_first("leads"), 4, 5))
       role = NodeRole::kLeader;
     EpisodeStep step = begin(a_, in_group(role));
     step.async = overlap_ == Overlap::kStarting;
@@ -218,7 +219,7 @@ class EpisodeWriter {
       if (!plain_ && choices_.chance(about_first("logs"), 3, 4))
         line = shared_.moments->choose(cause(), choices_.rng(),
                                        b_.nemesis->lasts() ? Nanos{} : shared_.tick / 2);
-    EpisodeStep step = begin(b_, second_victim(line.has_value()));
+    EpisodeStep step = begin(b_, second_victim(line));
     if (line) {
       step.log = line->pattern;
       if (line->loggers == Loggers::kVictim) step.by = first_victim();
@@ -235,8 +236,9 @@ class EpisodeWriter {
   }
 
   // May add the wait for an election.
-  std::string second_victim(bool at_line) {
+  std::string second_victim(const std::optional<LogMoment>& line) {
     using enum NodeRole;
+    const bool at_line = line.has_value();
     if (!b_.nemesis->reach().covers(group_)) return selector_text(kLeader, group_for(b_).name);
     if (overlap_ == Overlap::kInForce) {
       const bool is_cut_off =
@@ -253,7 +255,9 @@ class EpisodeWriter {
             ? selector_text(kLeaders)
             : in_group(kLeader);
     std::string nearest = at_line ? selector_text(kLogger) : first_victim();
-    if (at_line && !b_.nemesis->lasts()) return nearest;
+    // A line may not come up again, so its first use does not spare the node that logged.
+    if (line && (!b_.nemesis->lasts() || (line->is_new && line->loggers != Loggers::kLeaders)))
+      return nearest;
     // A fault that chooses its own victim may have taken the leader.
     if (!a_.can_be_aimed()) return at_line ? nearest : in_group(kElected);
     std::vector<std::string> involved{nearest, leader};

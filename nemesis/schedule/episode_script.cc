@@ -88,7 +88,7 @@ Result<void> read_step_member(const Value& item, std::string_view name, EpisodeS
   const Value& value = item[name];
   for (const auto& [known, text] : kStepTexts)
     if (name == known && (step.*text = item.text_or(name, "")).empty())
-      return wrong_member(item, name, "a string");
+      return wrong_member(item, name, "a string that is not empty");
   for (const auto& [known, time] : kStepTimes) {
     if (name != known) continue;
     const auto span = parse_duration(item.text_or(name, ""));
@@ -127,7 +127,7 @@ Result<EpisodeStep> read_episode_step(const Value& item) {
   if (auto read = read_step_member(item, form.required, step); !read) return read.error();
   const bool awaits_line = !step.log.empty() || !step.by.empty() || step.span > Nanos{};
   if (step.is_fault() && awaits_line && masked_line(step.log).empty())
-    return wrong_member(item, "log", "part of a log line, with a word that has no digit");
+    return wrong_member(item, "log", "part of a log line, with an ASCII word that has no digit");
   const int aims = !step.node.empty() + !step.shape.empty() + !step.from.empty();
   if (step.verb == StepVerb::kBegin && (aims != 1 || step.from.empty() != step.to.empty()))
     return input_error(fmt::format(
@@ -158,7 +158,9 @@ Result<void> follow_open_faults(const EpisodeStep& step, std::set<std::string>& 
         "expected an end of {:.80?} first (or join the nodes with +), found a second begin",
         step.fault));
   if (step.verb == StepVerb::kEnd && open.erase(step.fault) == 0)
-    return input_error(fmt::format("expected a fault that has begun, found {:.80?}", step.fault));
+    return input_error(
+        fmt::format("expected a fault that has begun ({:.200}), found {:.80?}",
+                    open.empty() ? "none has" : fmt::to_string(fmt::join(open, ", ")), step.fault));
   return {};
 }
 

@@ -85,7 +85,7 @@ std::optional<LogMoment> LogMoments::choose(const std::string& cause, Rng& rng, 
   // A named line may come by itself, whatever the fault.
   for (const std::string& pattern : named_)
     if (kinds_[pattern].chosen == 0 && kinds_[pattern].lines > 0) consider({pattern});
-  if (best) ++kinds_[best->pattern].chosen;
+  if (best) best->is_new = kinds_[best->pattern].chosen++ == 0;
   return best;
 }
 

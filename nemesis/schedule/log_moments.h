@@ -19,6 +19,7 @@ struct LogMoment {
   std::string pattern;
   Loggers loggers = Loggers::kAny;
   Nanos delay = kNever;  // after its cause; kNever: not known
+  bool is_new = false;   // it is chosen for the first time
 };
 
 class LogMoments {

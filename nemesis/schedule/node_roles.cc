@@ -52,7 +52,8 @@ Result<int> group_of_selector(std::string_view selector, const Topology& topolog
   const std::vector<SelectorPart> parts = selector_parts(selector, topology);
   if (!parts.empty()) return parts[0].group < 0 ? topology.main_group() : parts[0].group;
   return input_error(fmt::format(
-      "a node of the {}, or one of {}{}", topology.nodes().size(), fmt::join(kNodeRoleNames, ", "),
+      "a node ({} to {}), or one of {}{}", topology.nodes().front().text(),
+      topology.nodes().back().text(), fmt::join(kNodeRoleNames, ", "),
       topology.has_groups() ? ", also as in " + selector_text(NodeRole::kOne, topology[0].name)
                             : ""));
 }

@@ -80,15 +80,16 @@ TEST_F(SimulatedEpisodes, AScriptWhoseLineNeverComesIsVacuous) {
   EXPECT_EQ(
       run_steps(R"({"nemesis": "kill", "node": "n1", "log": "no such line", "for": "1s"})").code,
       4);
+  EXPECT_THAT(latest("verdict.json"), HasSubstr("no such line"));
 }
 
 TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
   const std::pair<const char*, const char*> mistakes[] = {
-      {R"({"nemesis": "kill", "node": "n4"})", "step 1: expected a node of the 3"},
+      {R"({"nemesis": "kill", "node": "n4"})", "step 1: expected a node (n1 to n3)"},
       {R"({"nemesis": "kill"})", R"(step 1: expected either "node")"},
       {R"({"nemesis": "heal"})", "step 1: expected a fault that has begun"},
       {R"({"nemesis": "kill", "node": "n1", "aftr": "1s"})", R"(found "aftr")"},
-      {R"({"nemesis": "kill", "node": "n1", "log": "17"})", "a word that has no digit"},
+      {R"({"nemesis": "kill", "node": "n1", "log": "17"})", "ASCII word that has no digit"},
       {R"({"nemesis": "kill", "from": "n1", "to": "n2"})", R"(expected "node" for kill)"},
       {R"({"nemesis": "kill", "node": "n1", "set": {"tree": true}})", "it has none"},
       {R"({"nemesis": "begin", "fault": "clock", "node": "n1", "set": {"jump": "far"}})",
