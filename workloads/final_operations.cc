@@ -14,11 +14,13 @@ namespace {
 
 class FinalOperations final : public Generator {
  public:
-  FinalOperations(const WorkloadOptions& options, int readers,
-                  std::function<std::vector<Op>()> operations)
+  FinalOperations(const WorkloadOptions& options, int readers, OperationSource operations,
+                  OperationSource wider)
       : wait_{options.audit_timeout},
+        latest_(options.audit_latest),
         replicas_(options.replicas),
-        operations_(std::move(operations)) {
+        operations_(std::move(operations)),
+        wider_(std::move(wider)) {
     for (Worker worker = 0; worker < readers; ++worker)
       readers_.push_back({node_of_worker(worker, options.group_size,
                                          std::max(1, static_cast<int>(options.nodes.size())))});
@@ -64,6 +66,8 @@ class FinalOperations final : public Generator {
  private:
   static constexpr Nanos kRetryPause = milliseconds(100);
   static constexpr Nanos kRereadPause = milliseconds(250);
+  static constexpr Nanos kWidenAfter = seconds(1);
+  static constexpr int kChangingTimeouts = 10;  // for answers that change, but come no closer
 
   struct Question {
     Op op;
@@ -78,8 +82,13 @@ class FinalOperations final : public Generator {
 
   void begin(Nanos now) {
     began_ = now;
-    wait_.latest = now + wait_.timeout * 10;  // answers that keep changing
-    for (Op& op : operations_()) {
+    wait_.latest = now + wait_.timeout * kChangingTimeouts;
+    ask(operations_());
+  }
+
+  void ask(std::vector<Op> operations) {
+    fewest_differing_ = SIZE_MAX;
+    for (Op& op : operations) {
       put_extra(op, "phase", Value("final"));
       for (Reader& reader : readers_) reader.left.push_back(questions_.size());
       questions_.push_back({std::move(op)});
@@ -103,21 +112,31 @@ class FinalOperations final : public Generator {
   }
 
   void ask_differing_replicas(Nanos now) {
+    size_t differing = 0;
     for (size_t index = 0; index < questions_.size(); ++index) {
       const std::map<int, Value>& answers = questions_[index].answers;
       const auto differs = [&](const auto& one) { return one.second != answers.begin()->second; };
       if (std::ranges::none_of(answers, differs)) continue;
+      ++differing;
       for (const auto& [node, answer] : answers) {
         Reader& reader = *std::ranges::find(readers_, node, &Reader::node);
         reader.left.push_back(index);
         reader.resume = now + kRereadPause;
       }
     }
+    if (differing < std::exchange(fewest_differing_, std::min(fewest_differing_, differing)))
+      wait_.latest =
+          std::max(wait_.latest, std::min(latest_, now + wait_.timeout * kChangingTimeouts));
+    if (differing > 0 && wider_ && now >= progress_ + kWidenAfter)
+      ask(std::exchange(wider_, nullptr)());
   }
 
   ProgressWait wait_;
+  const Nanos latest_;
   const Replicas replicas_;
-  const std::function<std::vector<Op>()> operations_;
+  const OperationSource operations_;
+  OperationSource wider_;
+  size_t fewest_differing_ = SIZE_MAX;
   std::vector<Question> questions_;
   std::vector<Reader> readers_;  // by worker
   Nanos began_ = kNever, progress_;
@@ -125,11 +144,13 @@ class FinalOperations final : public Generator {
 
 }  // namespace
 
-Gen final_operations(const WorkloadOptions& options, std::function<std::vector<Op>()> operations) {
+Gen final_operations(const WorkloadOptions& options, OperationSource operations,
+                     OperationSource wider) {
   const int nodes = static_cast<int>(options.nodes.size());
   const Worker readers = std::min(options.concurrency, std::max(options.group_size, nodes));
   return gen::on_workers(
-      0, readers, std::make_unique<FinalOperations>(options, readers, std::move(operations)));
+      0, readers,
+      std::make_unique<FinalOperations>(options, readers, std::move(operations), std::move(wider)));
 }
 
 }  // namespace assay

@@ -10,6 +10,7 @@ namespace assay {
 namespace {
 
 constexpr size_t kOldKeysMax = 64;
+constexpr size_t kWiderKeys = 256;
 constexpr Nanos kOldKeysSpan = seconds(1);
 
 Result<void> check_options(const WorkloadOptions& o) {
@@ -57,8 +58,8 @@ Op plain_read(Symbol key) {
 class FinalBatches final : public Generator {
  public:
   FinalBatches(const WorkloadOptions& options, std::function<std::vector<Symbol>()> keys,
-               std::function<Op(Symbol)> look)
-      : options_(options), keys_(std::move(keys)), look_(std::move(look)) {}
+               const std::vector<Symbol>& used, std::function<Op(Symbol)> look)
+      : options_(options), keys_(std::move(keys)), used_(used), look_(look ? std::move(look) : plain_read) {}
 
   Next next(const Context& context) override {
     if (!batch_) {
@@ -81,13 +82,31 @@ class FinalBatches final : public Generator {
  private:
   void begin_batch() {
     const auto end = left_.begin() + std::min(left_.size(), kFinalKeysMax);
-    batch_ = final_reads_of(
-        options_, [keys = std::vector<Symbol>(left_.begin(), end)] { return keys; }, look_);
+    const std::vector<Symbol> keys(left_.begin(), end);
+    batch_ = final_operations(
+        options_, [this, keys] { return looks_at(keys); }, [this, keys] { return looks_at(wider_than(keys)); });
     left_.erase(left_.begin(), end);
+  }
+
+  std::vector<Op> looks_at(const std::vector<Symbol>& keys) const {
+    std::vector<Op> looks;
+    std::ranges::transform(keys, std::back_inserter(looks), look_);
+    return looks;
+  }
+
+  // The newest keys, and as many again from the whole run.
+  std::vector<Symbol> wider_than(const std::vector<Symbol>& batch) const {
+    std::vector<Symbol> keys;
+    for (size_t i = 0; i < used_.size(); ++i)
+      if ((i + kWiderKeys >= used_.size() || i % (used_.size() / kWiderKeys) == 0) &&
+          std::ranges::count(batch, used_[i]) == 0)
+        keys.push_back(used_[i]);
+    return keys;
   }
 
   const WorkloadOptions& options_;
   const std::function<std::vector<Symbol>()> keys_;
+  const std::vector<Symbol>& used_;  // oldest first
   const std::function<Op(Symbol)> look_;
   std::vector<Symbol> left_;
   Gen batch_;
@@ -201,7 +220,7 @@ Gen KeyedRun::final_reads() {
       return reads;
     });
   return std::make_unique<FinalBatches>(
-      options_, [this] { return final_keys(); }, shape_.last_look);
+      options_, [this] { return final_keys(); }, used_, shape_.last_look);
 }
 
 void KeyedRun::remember_keys() {

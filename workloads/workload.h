@@ -44,6 +44,7 @@ struct WorkloadOptions {
   QueueClaims queue;
   Replicas replicas = Replicas::kCurrent;
   Nanos audit_timeout = kFinalReadsSpan;  // final reads give up after this long without progress
+  Nanos audit_latest = kNever;            // and wait for a replica that catches up until this time of the run
 };
 
 // The node that a client worker is pinned to, as an index from 0: round-robin within each group of

@@ -348,6 +348,24 @@ TEST(FinalReads, GoOnWhileALaggingReplicaAdvances) {
   EXPECT_EQ(end(7), 7 + 5);
 }
 
+TEST(FinalReads, FollowAReplicaThroughKeysOutsideTheirSample) {
+  const auto end = [](Nanos latest) {
+    WorkloadOptions options = small(1);
+    options.replicas = Replicas::kLagging;
+    options.audit_latest = latest;
+    auto run = started("register", options);
+    // The replica gets one more of about a hundred keys every two seconds.
+    return final_reads(*run, 8, 3200, [](const Op& op, Worker w) {
+             Op done = complete(op, OpType::kOk);
+             const int64_t key = std::stoll(std::string(op.key.text().substr(1)));
+             if (op.f == f::read) done.value = w != 1 || key <= op.time / seconds(2) ? 1 : 0;
+             return done;
+           }).end / seconds(1);
+  };
+  EXPECT_GT(end(kNever), 170);
+  EXPECT_EQ(end(seconds(80)), 80);
+}
+
 TEST(FinalReads, CoverAllNodesWhereGroupsAreSmallerThanTheCluster) {
   WorkloadOptions options = small(1);
   options.group_size = 2;

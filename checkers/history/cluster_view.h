@@ -75,4 +75,10 @@ struct ProgressWait {
   }
 };
 
+// A node that applies just as fast as the others write stays behind by too little to be seen. So
+// the load rests once for a node that has refused this long, without progress, while others served.
+inline bool load_rests_for_straggler(Nanos refused) {
+  return refused >= seconds(4) && refused < milliseconds(5500);
+}
+
 }  // namespace assay

@@ -1,6 +1,7 @@
 #include "harness/oracle/model_cluster.h"
 
 #include "checkers/history/formatting.h"
+#include "targets/backends/sim/network.h"
 
 namespace assay::oracle {
 
@@ -44,7 +45,8 @@ void ModelCluster::tick(int node) {
   // A correct store might be unavailable too.
   const bool is_routed = std::ranges::any_of(
       offered_, [&](const auto& offer) { return loop_.now() - offer.second < kTick * 3; });
-  if (design_.routers > 0 && !is_routed) store_of(node).excuse_stall();
+  if ((design_.routers > 0 && !is_routed) || machines_[node]->network().has_slow_link())
+    store_of(node).excuse_stall();
 }
 
 void ModelCluster::send(int from, int to, std::function<void()> deliver) {

@@ -42,10 +42,11 @@ def build(mutant: dict[str, str], folder: Path) -> Path:
 def is_noticed(mutant: dict[str, str]) -> bool:
     with tempfile.TemporaryDirectory(prefix="assay-mutant-") as folder:
         output = subprocess.run(
-            [build(mutant, Path(folder)), "--gtest_break_on_failure", "--gtest_filter=*Agree*"],
+            [build(mutant, Path(folder)), "--gtest_break_on_failure",
+             f"--gtest_filter=*{mutant.get('test', 'Agree')}*"],
             cwd=folder, text=True,
             env={"ASSAY_ORACLE_SEEDS": "1..2000", **os.environ}, capture_output=True).stdout
-    failure = re.search(r"^a .* valid: seed \d+", output, re.MULTILINE)
+    failure = re.search(r"^[a-z ]+: seed \d+", output, re.MULTILINE)
     print(f"{mutant['rule']}: {'fails ' + repr(failure[0]) if failure else 'MISSED'}", flush=True)
     return failure is not None
 

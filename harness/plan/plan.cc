@@ -110,6 +110,7 @@ Result<void> plan_workload(Plan& plan) {
   options.script = spec.script;
   options.queue = plan.target->claims().queue();
   options.audit_timeout = recovery_times(plan).audit.timeout;
+  options.audit_latest = recovery_times(plan).latest;
   if (!plan.target->claims().linearizable_reads()) options.replicas = Replicas::kLagging;
   if (spec.weak_contract) options.replicas = Replicas::kLaggingWithOwnRevisions;
   // A measurement gives every store the same load.

@@ -22,9 +22,9 @@ class UntilRecovered final : public Generator {
     if (context.now >= next_look_) {
       if (is_over(context.now)) return Next::done();
       next_look_ = context.now + kRecoveryPoll;
+      rests_ = should_rest(context.now);
     }
-    // A slow node might never catch up under load.
-    if (served_ && wait_.view->is_catching_up(context.now)) return Next::pending(next_look_);
+    if (rests_) return Next::pending(next_look_);
     Next next = load_->next(context);
     if (next.kind == Next::Kind::kOp && next.op.time > next_look_) return Next::pending(next_look_);
     next.wake = std::min(next.wake, next_look_);
@@ -72,6 +72,15 @@ class UntilRecovered final : public Generator {
     return known == shard_of_key_.end() ? named : known->second;
   }
 
+  // A slow node might never catch up under load.
+  bool should_rest(Nanos now) const {
+    if (served_ && wait_.view->is_catching_up(now)) return true;
+    return std::ranges::any_of(ledger_.unserved(), [&](const Unserved& one) {
+      return !one.recovered && one.served_elsewhere &&
+             load_rests_for_straggler(now - std::max(began_, wait_.view->progress_by(now)));
+    });
+  }
+
   bool is_over(Nanos now) const {
     const bool is_late = now >= began_ + wait_.usual;
     if (is_late && !wait_.can_recover()) return true;
@@ -115,7 +124,7 @@ class UntilRecovered final : public Generator {
   std::map<Symbol, Node> nodes_;  // those that were asked
   std::set<Symbol> declined_;     // kinds
   std::map<Symbol, int> shard_of_key_;
-  bool served_ = false;
+  bool served_ = false, rests_ = false;
 };
 
 class UntilCaughtUp final : public Generator {

@@ -37,6 +37,11 @@ TEST(FinalRecovery, LastsUntilEveryNodeAnswersOrTheLimit) {
   EXPECT_NEAR(waited("unavailable", kNever), 15, 0.1);
 }
 
+TEST(FinalRecovery, RestsOnceForANodeThatKeepsRefusing) {
+  EXPECT_NEAR(waited("unavailable", milliseconds(4200)), 5.5, 0.1);
+  EXPECT_NEAR(waited("unavailable", seconds(9)), 9, 0.1);
+}
+
 TEST(FinalRecovery, IsNotExtendedForAFollowerOrACrashedNode) {
   EXPECT_NEAR(waited("not-leader", kNever), 5, 0.1);
   EXPECT_NEAR(waited("unavailable", kNever, false), 5, 0.1);

@@ -254,8 +254,12 @@ Next Episode::run(const step::Await& await, const Context& context) {
 // A slow node might never catch up under load.
 void Episode::follow_recovery(Nanos now) {
   if (serves_again() && !std::exchange(measured_, true)) result_.recovery = now - healing_began_;
-  const bool rests = shared_.view != nullptr && shared_.view->is_catching_up(now) &&
-                     now - current_.began > kRetryPause && current_.wrote;
+  const ClusterView* view = shared_.view;
+  const bool rests =
+      view != nullptr && now - current_.began > kRetryPause && current_.wrote &&
+      (view->is_catching_up(now) ||
+       (!all_serve() &&
+        load_rests_for_straggler(now - std::max(current_.began, view->progress_by(now)))));
   shared_.traffic.spare(rests ? majority_ : NodeSet{});
 }
 

@@ -29,6 +29,7 @@ class Machine final : public DaemonHost {
 
   // --- For its process
   World& world() { return world_; }
+  const Network& network() const { return network_; }
   int index() const { return index_; }
   Rng& rng() { return rng_; }
   MachineDisk& disk() { return disk_; }

@@ -170,6 +170,10 @@ void Network::heal_cuts(Callback<Effect> done) {
               std::move(done));
 }
 
+bool Network::has_slow_link() const {
+  return std::ranges::any_of(links_, [](const Link& one) { return one.delay.has_value(); });
+}
+
 void Network::delay(const std::vector<SlowLink>& links, Callback<Effect> done) {
   for (const NodeInfo& from : world_.nodes) {
     for (const NodeInfo& to : world_.nodes) {

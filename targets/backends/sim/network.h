@@ -20,6 +20,7 @@ class Network final : public LinkControl, MessageControl {
   Network(World& world, const Program& program, const std::vector<Machine*>& machines);
 
   void send(int from, int to, std::string bytes);
+  bool has_slow_link() const;
 
   Powers powers() const override;
   void cut(const std::vector<Cut>& cuts, Callback<Effect> done) override;
