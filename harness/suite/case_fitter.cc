@@ -240,7 +240,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
   if (entry.control_for) return fit;
   fit.cell->items = planned_items(*plan);
   fit.cell->variations = variations_of(*spec, *plan);
-  if (!entry.regression_of.empty() && entry.regression_of != info_.name)
+  if (entry.runs_last || (!entry.regression_of.empty() && entry.regression_of != info_.name))
     fit.cell->priority = CasePriority::kLast;
   note_settings_beyond(claims, *fit.cell);
   for (const OptionRole role : plan->unmapped_roles)

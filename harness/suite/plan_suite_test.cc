@@ -426,5 +426,17 @@ TEST_F(PlanSuiteTest, ARegressionCaseComesLastForOtherStores) {
   EXPECT_EQ(first("etcd"), 1U);
 }
 
+TEST_F(PlanSuiteTest, ACaseThatRunsLastFollowsEvenARepeat) {
+  const auto suite =
+      plan(R"({"name": "a", "nodes": 5, "runs_last": true}, {"name": "b"}, {"name": "c"})");
+  EXPECT_EQ(cases_by_value(*suite), (std::vector<size_t>{1, 2, 0}));
+}
+
+TEST_F(PlanSuiteTest, ALoadWithoutFaultsIsNoRepeat) {
+  const auto suite = plan(R"({"name": "a", "nemesis": "kill"}, {"name": "b", "nemesis": "kill"},
+                             {"name": "c", "nemesis": "none"})");
+  EXPECT_EQ(cases_by_value(*suite), (std::vector<size_t>{0, 2, 1}));
+}
+
 }  // namespace
 }  // namespace assay

@@ -52,6 +52,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
         "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
         "regression_of": {"type": "string", "title": "the store whose published bug it was written for; other stores run it last"},
+        "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
         "needs_first_fault": {"type": "boolean", "title": "skip the case where its first fault is not possible"},
@@ -118,7 +119,8 @@ class ProfileReader {
                         "each_listed_workload",
                         "each_fault",
                         "each_action",
-                        "regression_of"};
+                        "regression_of",
+                        "runs_last"};
     profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
@@ -269,7 +271,8 @@ class ProfileReader {
                         .control_for = parse_guarantee(item.text_or("clause", "")),
                         .regression_of = std::string(item.text_or("regression_of", "")),
                         .each_fault = item.bool_or("each_fault", false),
-                        .each_action = item.bool_or("each_action", false)};
+                        .each_action = item.bool_or("each_action", false),
+                        .runs_last = item.bool_or("runs_last", false)};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
       if (auto read = read_members(item, path, own, entry.spec); !read) return read;

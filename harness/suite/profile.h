@@ -26,6 +26,7 @@ struct ProfileCase {
   // One test case for each, which kEachFault in its episodes then names.
   bool each_fault = false;  // together with all other faults
   bool each_action = false;
+  bool runs_last = false;  // where time is short
 };
 
 inline constexpr const char* kEachFault = "each";

@@ -37,6 +37,9 @@ std::set<std::string> variations_of(const TestSpec& asked, const Plan& plan) {
   std::set<std::string> variations{
       fmt::format("nodes {} {}", plan.layout.nodes.size(), asked.all_partitions)};
   for (const auto& [name, value] : asked.set) variations.insert(fmt::format("{}={}", name, value));
+  for (const std::string& pair : asked.episodes)
+    variations.insert(fmt::format("episodes {} {}", pair, asked.workload));
+  if (plan.faults.empty()) variations.insert("no faults");
   return variations;
 }
 

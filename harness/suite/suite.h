@@ -44,7 +44,7 @@ struct CertifyRequest {
 enum class CasePriority : uint8_t {
   kRequired,  // it was generated for something that the store declares
   kByValue,   // see priorities.h
-  kLast,      // a regression case of another store
+  kLast,      // by the profile, or as a regression case of another store
 };
 
 struct SuiteCell {

@@ -18,7 +18,17 @@ from typing import Any
 
 PROFILE_MEMBERS = {"name", "description", "fallback", "with_transactions", "each_token_kind",
                    "each_remaining_fault", "needs_first_fault", "each_listed_workload",
-                   "regression_of"}
+                   "regression_of", "runs_last"}
+REFUSED = 254
+Case = dict[str, Any]
+
+
+@dataclass
+class Trial:
+    assay: str
+    backend: str
+    seeds: str
+    jobs: int
 
 
 @dataclass
@@ -43,7 +53,8 @@ def plant_in_process(assay: str, bug: str, bin_dir: Path) -> list[str]:
     return [f"--bin-dir={bin_dir}"]
 
 
-def measure(args: argparse.Namespace, case: dict[str, Any], bug: str) -> Score:
+def measure(args: Trial, case: Case, bug: str) -> Score:
+    """A test case that the store or the backend cannot run has no runs."""
     with tempfile.TemporaryDirectory() as folder:
         spec = Path(folder, "spec.json")
         spec.write_text(json.dumps({k: v for k, v in case.items() if k not in PROFILE_MEMBERS}))
@@ -54,6 +65,9 @@ def measure(args: argparse.Namespace, case: dict[str, Any], bug: str) -> Score:
         else:
             command += plant_in_process(args.assay, bug, Path(folder, "bin"))
         ran = subprocess.run(command, capture_output=True, text=True, check=False)
+        if ran.returncode == REFUSED:
+            print(f"{case['name']} is left out: {ran.stderr.strip()}", file=sys.stderr)
+            return Score(case["name"], 0, 0, 0)
         if not 0 <= ran.returncode <= 4:
             sys.exit(f"{case['name']}, {bug}: exit {ran.returncode}: {ran.stderr.strip()}")
         runs = [json.loads(line) for line in Path(folder, "index.jsonl").read_text().splitlines()]
@@ -61,7 +75,7 @@ def measure(args: argparse.Namespace, case: dict[str, Any], bug: str) -> Score:
     return Score(case["name"], found, len(runs), sum(run["duration_ms"] for run in runs) / 1000)
 
 
-def read_cases(path: Path, names: list[str]) -> list[dict[str, Any]]:
+def read_cases(path: Path, names: list[str]) -> list[Case]:
     profile = json.loads(path.read_text())
     defaults = profile.get("defaults", {})
     cases = []
@@ -83,8 +97,9 @@ def main() -> None:
     parser.add_argument("--assay", default="assay", help="the program to run")
     args = parser.parse_args()
     cases = read_cases(args.profile, args.case)
+    trial = Trial(args.assay, args.backend, args.seeds, args.jobs)
     for bug in args.bugs:
-        scores = [measure(args, case, bug) for case in cases]
+        scores = [measure(trial, case, bug) for case in cases]
         finders = sorted((s for s in scores if s.found), key=lambda s: s.seconds / s.found)
         ranking = ", ".join(map(str, finders)) or "not found"
         print(f"{bug} in {sum(s.runs for s in scores)} runs: {ranking}", flush=True)
