@@ -108,9 +108,9 @@ class Nats(Session):
         answer: Json = json.loads(self.connection.request(subject, text, self.time_left()).data)
         return answer
 
-    def create_stream(self) -> None:
+    def create_stream(self) -> Json:
         """Changes nothing if it exists. If it was lost, its offsets are used again, which shows."""
-        self.api(f"$JS.API.STREAM.CREATE.{STREAM}", encode({
+        return self.api(f"$JS.API.STREAM.CREATE.{STREAM}", encode({
             "name": STREAM, "subjects": [f"{STREAM}.*"], "storage": "file",
             "num_replicas": self.options.replicas, "allow_direct": self.options.reads == "direct"}))
 
@@ -169,8 +169,8 @@ class Nats(Session):
         if stream and self.options.replicas == 1:
             leader = request["node"]
         if not Nats.was_ready and not leader:
-            if not stream:
-                self.create_stream()
+            if not stream and (error := self.create_stream().get("error")):
+                raise Fail("unavailable", f"cannot create the stream: {error.get('description')}")
             raise Fail("unavailable", "the stream is being created")
         Nats.was_ready = True
         return {"value": {"role": "leader" if leader == request["node"] else "follower"}}
