@@ -73,6 +73,16 @@ TEST(Groups, ARoutedWriteCountsAgainstTheNodeThatServedIt) {
   EXPECT_EQ(write("n2", "served_by=n1").word(), kInvalid);
 }
 
+TEST(Groups, OnlyAnIsolatedNodeWithDataHasToBeAsked) {
+  const auto unasked = [](int node, const std::vector<int>& rest) {
+    return checked(minority_silence_checker(),
+                   partitioned({node}, rest).op(200, 210, "write", "n2"), kGateways);
+  };
+  EXPECT_EQ(unasked(1, {2, 3, 4, 5}).word(), kVacuous);
+  EXPECT_EQ(unasked(5, {1, 2, 3, 4}).word(), kValid);
+  EXPECT_THAT(unasked(5, {1, 2, 3, 4}).children, testing::IsEmpty()) << "it is no evidence";
+}
+
 // Requests for 30 s, which fail from the 5th to the 25th.
 Script& add_outage(Script& script, const char* node, const std::string& more = "") {
   for (int64_t at = 100; at < 30'000; at += 500)

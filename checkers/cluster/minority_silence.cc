@@ -259,7 +259,11 @@ class MinoritySilence : public Checker {
       return verdict;
     }
     const Topology topology(history.header());
-    const auto has_clients = [&](const auto& of) { return topology.serves_clients(of.first); };
+    // A run need not isolate a router at all, so one whose clients were all waiting takes nothing away.
+    const auto has_clients = [&](const auto& of) {
+      const bool is_router = topology[topology.group_of(of.first)].type == GroupType::kStateless;
+      return topology.serves_clients(of.first) && !(is_router && has_claim_rules(history.header()));
+    };
     if (asked == 0 && !silent.empty() &&
         (claimed::routing(history.header().raw) || std::ranges::none_of(silent, has_clients))) {
       verdict.reason = "requests are routed, and no response names an isolated node";
