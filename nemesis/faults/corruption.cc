@@ -172,9 +172,13 @@ class CorruptionNemesis : public NodeFaultNemesis {
 
   // A stand-in, so that a mistake in the real pattern is an error and does not skip the fault.
   FaultSettings trial_settings(const FaultSettings& given) const override {
-    if (given.contains("files")) return {{"files", "*"}};
     FaultSettings trial;
-    if (given.contains("log") && accepts(given)) trial["log"] = given.at("log");
+    if (given.contains("age") && accepts(given)) trial["age"] = given.at("age");
+    if (given.contains("files")) {
+      trial["files"] = "*";
+    } else if (given.contains("log") && accepts(given)) {
+      trial["log"] = given.at("log");
+    }
     return trial;
   }
 
