@@ -225,7 +225,7 @@ TEST_F(PlanSuiteTest, EveryKindOfStoreCanReachValid) {
   for (const SuiteCell& cell : sql.cells) {
     if (cell.control_for) continue;
     cases[cell.cell.spec.workload] += !cell.name.ends_with(".plain");
-    EXPECT_NE(blank_record(cell).faults, "none") << cell.cell.id;
+    EXPECT_EQ(blank_record(cell).faults == "none", cell.name == "peak-load") << cell.cell.id;
   }
   EXPECT_GT(cases["list-append"], std::max(cases["churn"], cases["register"]));
   EXPECT_THAT(sql.inventory.exclusions(),
@@ -427,8 +427,8 @@ TEST_F(PlanSuiteTest, ARegressionCaseComesLastForOtherStores) {
 }
 
 TEST_F(PlanSuiteTest, ACaseThatRunsLastFollowsEvenARepeat) {
-  const auto suite =
-      plan(R"({"name": "a", "nodes": 5, "runs_last": true}, {"name": "b"}, {"name": "c"})");
+  const auto suite = plan(R"({"name": "a", "nemesis": "pause", "runs_last": true},
+              {"name": "b", "nemesis": "kill"}, {"name": "c", "nemesis": "kill"})");
   EXPECT_EQ(cases_by_value(*suite), (std::vector<size_t>{1, 2, 0}));
 }
 
