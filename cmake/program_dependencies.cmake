@@ -25,6 +25,15 @@ add_library(fuse3 UNKNOWN IMPORTED)
 set_target_properties(fuse3 PROPERTIES IMPORTED_LOCATION ${FUSE3_ARCHIVE}
                       INTERFACE_INCLUDE_DIRECTORIES ${FUSE3_INCLUDE}
                       INTERFACE_LINK_LIBRARIES "${CMAKE_DL_LIBS}")
+# Archives too, for its tracer. libelf reads compressed sections.
+find_path(CAPSTONE_INCLUDE capstone/capstone.h REQUIRED)
+find_path(ELF_INCLUDE gelf.h REQUIRED)
+add_library(code_readers INTERFACE)
+target_include_directories(code_readers SYSTEM INTERFACE ${CAPSTONE_INCLUDE} ${ELF_INCLUDE})
+foreach(name capstone iberty elf z zstd)
+  find_library(${name}_ARCHIVE NAMES lib${name}.a ${name} REQUIRED)
+  target_link_libraries(code_readers INTERFACE ${${name}_ARCHIVE})
+endforeach()
 # etcd's gRPC API. Only the C library of gRPC is used, whose CMake config is in the C++ package.
 find_package(Protobuf REQUIRED)
 find_path(GRPC_INCLUDE grpc/grpc.h REQUIRED)

@@ -23,12 +23,13 @@ assay_module(targets_stores_raft_planted PLANTED FOLDERS stores/raft/planted DEP
 assay_module(targets_stores_naive FOLDERS stores/naive DEPS store)
 assay_module(targets_stores_naive_server SERIAL FOLDERS stores/naive/server DEPS targets_stores_naive targets_stores_raft_server
              TEST_DEPS targets_adapters_kv TEST_NEEDS assay-naive)
-assay_program(assay-raft stores/raft/server/main.cc STATIC DEPS targets_stores_raft_server)
+assay_program(assay-raft stores/raft/server/main.cc STATIC SYMBOLS DEPS targets_stores_raft_server)
 assay_program(assay-raft-planted stores/raft/planted/main.cc STATIC EXTRA PLANTED DEPS targets_stores_raft_server)
 assay_program(assay-naive stores/naive/server/main.cc STATIC DEPS targets_stores_naive_server)
 
-assay_module(targets_agent FOLDERS agent agent/disk agent/net agent/process DEPS targets_encoding fuse3 ${json}
-             TEST_NEEDS assay-agent)
+assay_module(targets_agent FOLDERS agent agent/code agent/disk agent/net agent/process agent/trace
+             DEPS targets_encoding fuse3 code_readers ${json} TEST_NEEDS assay-agent trace-rehearsal)
+assay_program(trace-rehearsal agent/trace/rehearsal/main.cc EXTRA DEPS Threads::Threads)
 assay_program(assay-agent agent/main.cc STATIC DEPS targets_agent)
 
 assay_module(targets_backends_process

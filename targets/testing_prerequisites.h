@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <sched.h>
 #include <sys/mount.h>
+#include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -150,6 +151,15 @@ inline std::string missing_control_group_for(const std::string& fault) {
   if (fault == "starve") return missing_control_group(Controller::kCpu);
   if (fault == "memory-limit") return missing_control_group(Controller::kMemory);
   return "";
+}
+
+inline std::string missing_breakpoints() {
+#ifdef __x86_64__
+  const auto can_be_traced = [] { return ::ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) == 0; };
+  return detail::succeeds_in_child(can_be_traced) ? "" : "requires ptrace";
+#else
+  return "requires x86-64";
+#endif
 }
 
 inline std::string missing_libfaketime() {

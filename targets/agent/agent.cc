@@ -65,6 +65,7 @@ Agent::Agent(AgentOptions options)
                           }}),
       disconnects_(loop_, options_.skip.contains("rule")),
       commands_(loop_),
+      tracer_(loop_, [this](const json& line) { emit(line); }),
       daemons_(loop_, {.run = options_.run,
                        .node = options_.node,
                        .skip_signals = options_.skip.contains("signal"),
@@ -72,6 +73,7 @@ Agent::Agent(AgentOptions options)
                        .before_exit_event =
                            [this] {
                              check_free_space(kFreeBytesMin);
+                             tracer_.read();
                              tails_->pump();
                            },
                        .started =
@@ -80,6 +82,7 @@ Agent::Agent(AgentOptions options)
                            }}),
       faults_(make_node_faults({.loop = loop_,
                                 .daemons = daemons_,
+                                .tracer = tracer_,
                                 .run = options_.run,
                                 .node = options_.node,
                                 .data_folder = options_.data_folder,
@@ -361,6 +364,7 @@ json Agent::clean_up() {
   commands_.kill_all();
   if (!remedies_.empty()) done["remedies"] = run_remedies(kRemedyPatience);
   done["stopped"] = daemons_.kill_all();
+  tracer_.stop();
   // Orphans become our children: what is left of all descendants shows up here.
   const Nanos deadline = loop_.now() + seconds(3);
   for (;;) {

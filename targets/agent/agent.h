@@ -26,6 +26,7 @@
 #include "targets/agent/poll_loop.h"
 #include "targets/agent/responder.h"
 #include "targets/agent/tails.h"
+#include "targets/agent/trace/tracer_link.h"
 #include "targets/agent/wire.h"
 
 namespace assay::agent {
@@ -97,6 +98,8 @@ class Agent {
   void do_rm(Request request, const Responder& responder);
   void do_tail(Request request, const Responder& responder);
   void do_trap(Request request, const Responder& responder);
+  void do_cover(Request request, const Responder& responder);
+  void do_coverage(Request request, const Responder& responder);
   void do_untail(Request request, const Responder& responder);
   void do_fsync(Request request, const Responder& responder);
   void do_net(Request request, const Responder& responder);
@@ -125,6 +128,7 @@ class Agent {
   ImageRoots images_;
   SharedMemory shared_memory_;
   Commands commands_;
+  TracerLink tracer_;
   Daemons daemons_;
   std::vector<std::unique_ptr<NodeFault>> faults_;
   std::map<std::string, ChildSpec> remedies_;

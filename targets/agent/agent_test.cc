@@ -367,7 +367,7 @@ TEST(Agent, RunsInAnEmptyChroot) {
 TEST(Agent, IsSmallEnoughToUpload) {
   const std::string program = bin_dir() + "/assay-agent";
   if (!is_static(program)) GTEST_SKIP() << "not linked statically";
-  EXPECT_LT(std::filesystem::file_size(program), 3'000'000u);
+  EXPECT_LT(std::filesystem::file_size(program), 12'000'000u);  // most of it is Capstone's tables
 }
 
 }  // namespace

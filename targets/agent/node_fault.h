@@ -23,10 +23,13 @@
 
 namespace assay::agent {
 
+class TracerLink;
+
 // What of the agent a fault works with; all of it outlives the fault.
 struct FaultContext {
   PollLoop& loop;
   Daemons& daemons;
+  TracerLink& tracer;
   std::string run, node;       // the label of everything that it makes
   std::string data_folder;     // of the node; may be empty
   std::set<std::string> skip;  // self-test switches, see kSkipVariable

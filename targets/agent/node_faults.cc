@@ -14,6 +14,7 @@
   X(make_freeze)             \
   X(make_starve)             \
   X(make_memory_limit)       \
+  X(make_thread_stall)       \
   X(make_clock)
 
 namespace assay::agent {

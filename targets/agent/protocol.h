@@ -25,7 +25,8 @@
 //   undo                                          ends the commands under way and runs the remedies
 //                                                 now; -> ends {name: "" or why not}. Those that
 //                                                 did not succeed are run again at the agent's end
-//   start   name argv log [env cwd user view]     -> pid; a daemon in a session of its own
+//   start   name argv log [env cwd user view fresh_log]
+//                                                 -> pid; a daemon in a session of its own
 //   kill    name                                  -> running (was it), code | signal; once the
 //                                                    whole process group is gone
 //   stop    name [grace_ms]                       as kill, SIGTERM first; forced: it took SIGKILL
@@ -63,6 +64,8 @@
 //   tail    name path [offset]                    log lines come as events from now on
 //   untail  name
 //   trap    name pattern hold_ms                  stops the daemon at the next such line, which is "held"
+//   cover   [files]                               before a daemon's first start: notes which functions run
+//   coverage                                      -> packages, a CodeCoverage (code_events.h)
 //   fsync   path [bytes]                          writes and syncs a file in that folder -> ns
 //   net     link name address                     own network: renames the link that was moved
 //                                                 here, gives it the address, brings all up
@@ -77,6 +80,7 @@
 //                                                 so many us
 //   {"event":"undelayed","why":…}                 a delay did not hold: everything passes at once
 //   {"event":"fault-lost","kind":…,"why":…}       a fault of the node did not hold
+//   {"event":"stall","function":…,"offset":…,"ns":…,"rare":…}   a ThreadStall begins
 //   {"event":"no-space","why":…}                  the real disk is full; repeated while it is
 //   {"event":"unpaused","daemon":…,"why":…}       a pause did not hold
 //   {"event":"log","tail":…,"seq":…,"line":…[,"cut":true]}   seq counts from 1 in each tail

@@ -101,6 +101,7 @@ Result<ChildSpec> Agent::child_for(Request request, const std::string& daemon) {
   FileView& view = spec.view;
   if (request.value("hands_over", false))
     return view.image.empty() ? handing_over(spec) : images_.preparing(spec);
+  if (!daemon.empty()) tracer_.adapt(spec);
   if (view.image.empty()) return spec;
   if (daemon.empty()) return images_.inside(spec);
   spec.env[kDaemonVariable] = daemon;
@@ -124,6 +125,7 @@ void Agent::dispatch(Request request, const Responder& responder) {
       {"close", &Agent::do_close},     {"prepare", &Agent::do_prepare}, {"fault", &Agent::do_fault},
       {"unfault", &Agent::do_unfault}, {"look", &Agent::do_look},       {"break", &Agent::do_break},
       {"mend", &Agent::do_mend},       {"backoff", &Agent::do_backoff}, {"trap", &Agent::do_trap},
+      {"cover", &Agent::do_cover},     {"coverage", &Agent::do_coverage},
   };
   const std::string word = request.at("do");
   const auto it = handlers.find(word);
@@ -175,8 +177,10 @@ void Agent::do_undo(Request, const Responder& responder) {
 void Agent::do_start(Request request, const Responder& responder) {
   const auto child = child_for(request, request.at("name"));
   if (!child) return responder.fail(child.error().message);
-  if (daemons_.leader(request.at("name")) == 0)
+  if (daemons_.leader(request.at("name")) == 0) {
     for (const auto& fault : faults_) fault->will_start();
+    tails_->renew(request.value("fresh_log", ""));
+  }
   daemons_.start(request.at("name"), *child, request.value("log", ""), responder);
 }
 
@@ -404,6 +408,21 @@ void Agent::do_trap(Request request, const Responder& responder) {
   const Nanos hold = milliseconds(request.at("hold_ms").get<int64_t>());
   tails_->set_trap(request.at("pattern"), [=, this] { return hold > Nanos{} && daemons_.hold(daemon, hold); });
   responder.ok();
+}
+
+void Agent::do_cover(Request request, const Responder& responder) {
+  if (const auto possible = probe_tracer(TracerUse::kCoverage); !possible) return answer(possible, responder);
+  tracer_.use_for(TracerUse::kCoverage);
+  tracer_.ask({{"do", "instrument"}, {"files", request.value("files", "")}},
+              [responder](const Result<json>& reply) { reply ? responder.ok() : responder.fail(reply.error().message); });
+}
+
+void Agent::do_coverage(Request, const Responder& responder) {
+  tracer_.ask({{"do", "coverage"}}, [responder](const Result<json>& packages) {
+    if (!packages) return responder.fail(packages.error().message);
+    if (packages->is_null()) return responder.fail("the store has too many functions");
+    packages->is_string() ? responder.fail(*packages) : responder.ok({{"packages", *packages}});
+  });
 }
 
 void Agent::do_untail(Request request, const Responder& responder) {

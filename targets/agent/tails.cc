@@ -61,6 +61,15 @@ void Tails::remove(const std::string& name) {
   tails_.erase(it);
 }
 
+void Tails::renew(const std::string& name) {
+  const auto it = tails_.find(name);
+  if (it == tails_.end()) return;
+  Tail& tail = it->second;
+  pump(name, tail);
+  if (unlink(tail.path.c_str()) == 0) tail = {.path = tail.path, .seq = tail.seq};
+  tail.line_bytes_max = kMaxOutputBytes;
+}
+
 void Tails::set_trap(std::string pattern, std::function<bool()> hold) {
   trap_ = std::move(pattern);
   hold_ = std::move(hold);
@@ -106,7 +115,7 @@ void Tails::take(const std::string& name, Tail& tail, std::string_view bytes) {
   while (!bytes.empty()) {
     const size_t end = bytes.find('\n');
     const std::string_view piece = bytes.substr(0, end);
-    const size_t kept = std::min(piece.size(), kMaxLogLineBytes - tail.partial.size());
+    const size_t kept = std::min(piece.size(), tail.line_bytes_max - tail.partial.size());
     tail.partial += piece.substr(0, kept);
     tail.too_long |= kept < piece.size();
     if (end == std::string_view::npos) return;

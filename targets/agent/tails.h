@@ -9,6 +9,7 @@
 
 #include "checkers/history/error.h"
 #include "targets/agent/poll_loop.h"
+#include "targets/agent/protocol.h"
 
 namespace assay::agent {
 
@@ -24,6 +25,9 @@ class Tails {
   // replaces the first.
   void add(const std::string& name, const std::string& path, int64_t offset);
   void remove(const std::string& name);
+  // Sends the rest of the tail's file and deletes it, for a writer that would truncate it. Its
+  // lines are records that the driver parses, so they may be much longer.
+  void renew(const std::string& name);
 
   // Calls `hold` at the next line that matches, before it is sent. Replaces the earlier trap.
   void set_trap(std::string pattern, std::function<bool()> hold);
@@ -38,6 +42,7 @@ class Tails {
     uint64_t seq = 0;
     int watch = -1;  // of inotify
     std::string partial;
+    size_t line_bytes_max = kMaxLogLineBytes;
     bool too_long = false;
   };
 

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "targets/agent/disk/disk_program.h"
+#include "targets/agent/trace/tracer_link.h"
 
 namespace assay::agent {
 namespace {
@@ -48,7 +49,8 @@ Result<void> DiskFault::mount(const Settings& settings) {
   disk_->declares_scratch = settings.contains("declares_scratch");
   if (const std::string type = setting(settings, "filesystem", "fuse"); type != "fuse")
     return disk_->real.mount(disk_->folder, type);
-  if (auto mounted = disk_->fuse.mount(disk_->folder); !mounted) return mounted;
+  if (auto mounted = disk_->fuse.mount(disk_->folder, context_.tracer.hold_socket()); !mounted)
+    return mounted;
   if (const auto relayed = disk_->relay.start(disk_->folder); !relayed)
     disk_->unobserved = relayed.error().message;
   const std::string command = first_command(settings);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "targets/agent/disk/disk_fault.h"
+#include "targets/agent/trace/tracer_link.h"
 
 namespace assay::agent {
 namespace {
@@ -27,6 +28,7 @@ class PowerLoss : public DiskFault {
     if (overlap_ms == 0) return hang_and_cut(settings, daemon, done);
     // Only the last syncs matter, and a store may sync thousands of files as it starts.
     constexpr int kOverlappedSyncs = 5;
+    if (const auto started = context_.tracer.start(); !started) return done(started.error());
     if (const auto told = ask("overlap " + std::to_string(overlap_ms)); !told) return done(told.error());
     context_.loop.after(milliseconds(overlap_ms * kOverlappedSyncs),
                         [this, settings, daemon, done] { hang_and_cut(settings, daemon, done); });

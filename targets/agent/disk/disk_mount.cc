@@ -62,14 +62,16 @@ Result<void> DiskMount::probe(bool* leftover) const {
   return mountable;
 }
 
-Result<void> DiskMount::mount(const std::string& folder) {
+Result<void> DiskMount::mount(const std::string& folder, int tracer) {
   if (pid_ > 0) return {};
   int to[2], from[2];
   if (pipe2(to, O_CLOEXEC) != 0 || pipe2(from, O_CLOEXEC) != 0)
     return environment_error(std::string("cannot create a pipe: ") + strerror(errno));
-  ChildSpec spec{.in = to[0], .out = from[1]};
+  ChildSpec spec{.in = to[0], .out = from[1], .err = tracer};
   spec.body = [folder, name = name_] {
-    return run_disk_program(folder, name, STDIN_FILENO, STDOUT_FILENO);
+    const int socket = dup(STDERR_FILENO);
+    dup2(STDIN_FILENO, STDERR_FILENO);  // not writable, so libfuse's messages go nowhere
+    return run_disk_program(folder, name, STDIN_FILENO, STDOUT_FILENO, socket);
   };
   const auto pid = spawn(spec);
   close(to[0]);

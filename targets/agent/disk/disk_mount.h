@@ -23,7 +23,7 @@ class DiskMount {
   // Says why there can be none here. Those of an earlier agent are removed (*leftover: there were).
   Result<void> probe(bool* leftover) const;
 
-  Result<void> mount(const std::string& folder);  // the first one counts
+  Result<void> mount(const std::string& folder, int tracer = -1);  // the first one counts
   // The words after "ok".
   Result<std::string> ask(const std::string& command);
   void unmount();

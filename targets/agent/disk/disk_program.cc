@@ -14,6 +14,7 @@
 #include "targets/agent/disk/faulty_disk.h"
 #include "targets/agent/disk/file_system.h"
 #include "targets/agent/poll_loop.h"
+#include "targets/agent/trace/tracer_program.h"
 
 namespace assay::agent {
 namespace {
@@ -170,7 +171,7 @@ class DiskCommands {
     return "files=" + std::to_string(lost.files) + " bytes=" + std::to_string(lost.bytes) + " torn=" +
            std::to_string(lost.torn) + " entries=" + std::to_string(lost.entries) +
            " posix_only=" + std::to_string(lost.posix_only) +
-           " unheld=" + std::to_string(disk_.held.refused()) + list_changes(lost.changes);
+           " unheld=" + std::to_string(disk_.holds_refused) + list_changes(lost.changes);
   }
 
   std::string seen() const {
@@ -202,7 +203,7 @@ std::string disk_mount_name(const std::string& run, const std::string& node) {
   return name;
 }
 
-int run_disk_program(const std::string& folder, const std::string& mount_name, int in, int out) {
+int run_disk_program(const std::string& folder, const std::string& mount_name, int in, int out, int tracer) {
   // Killed with its agent, it would leave its mount: it ends when its input does.
   prctl(PR_SET_PDEATHSIG, 0);
   umask(0);
@@ -216,6 +217,7 @@ int run_disk_program(const std::string& folder, const std::string& mount_name, i
     return 1;
   }
   DiskCommands commands(in, out);
+  commands.disk().hold = [tracer](pid_t thread, Nanos span) { return ask_tracer(tracer, {thread, span}, seconds(1)); };
   FileSystem file_system(commands.disk());
   if (const auto mounted = file_system.mount(folder, mount_name); !mounted) {
     say(out, "no " + mounted.error().message);
@@ -224,9 +226,7 @@ int run_disk_program(const std::string& folder, const std::string& mount_name, i
   say(out, "ok mounted");
   while (!commands.have_ended()) {
     pollfd ready[] = {{file_system.fd(), POLLIN, 0}, {in, POLLIN, 0}};
-    HeldThreads& held = commands.disk().held;
-    held.release_due(disk_clock());
-    if (poll(ready, 2, held.empty() ? -1 : 1) < 0 && errno != EINTR) break;
+    if (poll(ready, 2, -1) < 0 && errno != EINTR) break;
     if (ready[0].revents && !file_system.serve()) break;
     if (ready[1].revents) commands.serve({});  // a blocked call may have served them already
   }

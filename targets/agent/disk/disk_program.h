@@ -12,7 +12,7 @@
 //   heal fail|full|slow|damage   ends that fault   -> as look
 //   look             -> ok failed=… refused=… delayed=… (since fail, full, slow)
 //   names WHEN       from now on an entry is durable: journal (the default) or posix (unsynced.h) -> ok
-//   overlap MS       until `lose`, a sync returns so long after its effect (held_threads.h)  -> ok
+//   overlap MS       until `lose`, a sync returns so long after its effect  -> ok
 //   hang             the next sync blocks the file system until `abort`, for at most a second -> ok
 //   abort            a blocked call fails and does nothing more: kill its caller first        -> ok
 // After `track damage` (file_damage.h):
@@ -38,6 +38,7 @@ namespace assay::agent {
 std::string disk_mount_name(const std::string& run, const std::string& node);
 
 // Mounts itself over `folder`, which must be absolute. Returns the exit code.
-int run_disk_program(const std::string& folder, const std::string& mount_name, int in, int out);
+// `tracer` is a TracerLink::hold_socket().
+int run_disk_program(const std::string& folder, const std::string& mount_name, int in, int out, int tracer);
 
 }  // namespace assay::agent

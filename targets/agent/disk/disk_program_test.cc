@@ -25,6 +25,7 @@
 #include "targets/agent/disk/file_system.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/test_support.h"
+#include "targets/agent/trace/tracer_link.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::agent {
@@ -59,7 +60,7 @@ class DiskProgram : public testing::Test {
     if (pid_ == 0) {
       ::close(to[1]);
       ::close(from[0]);
-      ::_exit(run_disk_program(data(), "assay-disk-test", to[0], from[1]));
+      ::_exit(run_disk_program(data(), "assay-disk-test", to[0], from[1], tracer_.hold_socket()));
     }
     ::close(to[0]);
     ::close(from[1]);
@@ -176,6 +177,8 @@ class DiskProgram : public testing::Test {
     return text;
   }
 
+  PollLoop loop_;
+  TracerLink tracer_{loop_, [](const auto&) {}};
   ScratchFolder scratch_;
   pid_t pid_ = -1;
   int to_ = -1, from_ = -1;
@@ -297,6 +300,7 @@ TEST_F(DiskProgram, ASyncThatHangsWhenThePowerFailsHasSyncedNothing) {
 TEST_F(DiskProgram, AWriteThatOverlapsASyncIsNotDurable) {
   play("create a before");
   const Fd file(::open(path("a").c_str(), O_WRONLY));
+  ASSERT_TRUE(tracer_.start());
   ask("overlap 3600000");
   const pid_t syncing = ::fork();
   if (syncing == 0) {
@@ -308,7 +312,7 @@ TEST_F(DiskProgram, AWriteThatOverlapsASyncIsNotDurable) {
   play("append a during");
   ask("lose");
   EXPECT_EQ(content(), "a=before");
-  stop();  // releases it
+  tracer_.stop();  // releases it
   int exit = -1;
   ::waitpid(syncing, &exit, 0);
   EXPECT_EQ(exit, 0);

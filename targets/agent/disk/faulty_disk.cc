@@ -216,7 +216,7 @@ int FaultyDisk::sync(int fd, SyncScope scope, pid_t caller) {
     const bool done = flush_pages(fd, scope, 0, kEndOfFile) == Flush::kDone;
     if (done) unsynced.synced(fd, scope);
     if (errors.take_for_file(fd) || !done) return -EIO;
-    if (sync_overlap > Nanos{}) held.hold(caller, clock_() + sync_overlap);
+    if (sync_overlap > Nanos{} && !hold(caller, sync_overlap)) ++holds_refused;
     return 0;
   });
 }

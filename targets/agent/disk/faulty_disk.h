@@ -14,7 +14,6 @@
 #include "targets/agent/disk/crash_points.h"
 #include "targets/agent/disk/disk_quota.h"
 #include "targets/agent/disk/file_damage.h"
-#include "targets/agent/disk/held_threads.h"
 #include "targets/agent/disk/unsynced.h"
 #include "targets/agent/disk/write_errors.h"
 
@@ -86,7 +85,11 @@ class FaultyDisk {
   Nanos sync_delay;
   uint64_t syncs_delayed = 0;
   Nanos sync_overlap;  // from the effect of a file's sync to its return
-  HeldThreads held;
+  // The kernel locks a file during a FUSE sync, so a late reply would stall its writers too. This
+  // stops the caller on its way out of the kernel instead, which it cannot tell from being
+  // preempted.
+  std::function<bool(pid_t thread, Nanos span)> hold = [](pid_t, Nanos) { return false; };
+  uint64_t holds_refused = 0;
 
  private:
   int pass(FileCall call, const std::function<std::string()>& label,

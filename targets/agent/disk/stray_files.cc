@@ -14,8 +14,9 @@ namespace fs = std::filesystem;
 
 // Files of Assay itself, the kernel, libfaketime and the JVM, and process ids.
 constexpr const char* kNeverData[] = {
-    "node.log", "agent.log",           "client.log",     "*.clock*",       ".unsynced-*", "/proc",
-    "/sys",     "/dev/shm/*faketime*", "/dev/shm/sem.*", "*/hsperfdata_*", "*.pid"};
+    "node.log",       "agent.log",      "client.log", "*.clock*",
+    ".unsynced-*",    "/proc",          "/sys",       "/dev/shm/*faketime*",
+    "/dev/shm/sem.*", "*/hsperfdata_*", "*.pid",      "sdk-output.jsonl"};
 
 std::vector<fs::path> files_written_by(pid_t process) {
   const fs::path proc = fs::path("/proc") / std::to_string(process);

@@ -73,6 +73,7 @@ struct Prepared {
   reset_signals(child.spec.same_job);
   prctl(PR_SET_PDEATHSIG, child.spec.same_job ? SIGTERM : SIGKILL);
   if (getppid() != child.parent) _exit(127);  // it ended before the line above
+  if (child.spec.prepare && !child.spec.prepare()) give_up(child.report);
   const int wanted[] = {child.spec.in, child.spec.out, child.spec.err};
   for (int fd = 0; fd < 3; ++fd) {
     if (dup2(wanted[fd] < 0 ? child.nothing : wanted[fd], fd) < 0) give_up(child.report);

@@ -32,6 +32,8 @@ struct ChildSpec {
   // error of spawn(), so nobody takes it for an exit of the program.
   std::function<Error()> execute;
   FileView view;  // spawn() cannot enter its image: see ImageRoots
+  // Runs in the child while it has the caller's descriptors. False, with errno, makes spawn() fail.
+  std::function<bool()> prepare;
 };
 
 // Returns after the program has been executed, or says why it could not be. Unless same_job, the

@@ -1,6 +1,7 @@
-// The clock of a daemon jumps and drifts: through a file that it maps (skewed_clock.h), or through
-// libfaketime. Nobody else's clock is touched. Verified by what the daemon says its time is, or by
-// what another program takes for the time under the libfaketime that the daemon has loaded.
+// The clock of a daemon jumps and drifts: through a file that it maps (skewed_clock.h), its vDSO
+// (vdso_clock.h) or libfaketime. Nobody else's clock is touched. Verified by the time that the daemon
+// reports or reads, or by what another program takes for the time under the libfaketime that the
+// daemon has loaded.
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -17,6 +18,7 @@
 #include "targets/agent/process/child.h"
 #include "targets/agent/node_fault.h"
 #include "targets/agent/process/proc_fs.h"
+#include "targets/agent/trace/tracer_link.h"
 #include "targets/api/skewed_clock.h"
 
 namespace assay::agent {
@@ -64,6 +66,8 @@ int64_t number_of(const NodeFault::Settings& settings, const char* name) {
   return it == settings.end() ? 0 : atoll(it->second.c_str());
 }
 
+enum class ClockMethod : uint8_t { kHook, kLibfaketime, kVdso };
+
 class ClockFault : public NodeFault {
  public:
   explicit ClockFault(FaultContext context)
@@ -79,11 +83,21 @@ class ClockFault : public NodeFault {
     return {};
   }
 
+  std::map<std::string, Result<void>> probe_optional() const override {
+    return {{"vdso", probe_tracer(TracerUse::kClock)}};
+  }
+
   void prepare(const Settings& settings, Done<Environment> done) override {
-    const auto by = settings.find("by");
-    faketime_ = by != settings.end() && by->second == "libfaketime";
-    library_ = faketime_ ? find_libfaketime() : "";
-    if (faketime_ && library_.empty())
+    const std::string by = Settings(settings)["by"];
+    if (by == "libfaketime") method_ = ClockMethod::kLibfaketime;
+    if (by == "auto") method_ = probe_tracer(TracerUse::kClock) ? ClockMethod::kVdso : ClockMethod::kLibfaketime;
+    if (method_ == ClockMethod::kVdso) {
+      prepared_ = true;
+      context_.tracer.use_for(TracerUse::kClock);
+      return context_.tracer.set_clock({}, [done](const auto& set) { set ? done(Environment()) : done(set.error()); });
+    }
+    library_ = preloads() ? find_libfaketime() : "";
+    if (preloads() && library_.empty())
       return done(environment_error("libfaketimeMT.so.1 not found (package libfaketime)"));
     // Inside the node's folder, where an image and another account can reach it.
     if (const auto data = settings.find("folder"); data != settings.end()) path_ = data->second + "/../.clock";
@@ -147,13 +161,14 @@ class ClockFault : public NodeFault {
   }
 
  private:
+  bool preloads() const { return method_ == ClockMethod::kLibfaketime; }
   static Nanos magnitude(Nanos span) { return span.count < 0 ? Nanos{-span.count} : span; }
   static bool is_near(Nanos seen, Nanos wanted) {
     return magnitude(seen - wanted) <= std::max(kClockNear, magnitude(wanted) / 4);
   }
 
   Environment environment() const {
-    if (!faketime_) return {{kClockVariable, path_}};
+    if (!preloads()) return {{kClockVariable, path_}};
     return {{"LD_PRELOAD", library_},
             {"FAKETIME_TIMESTAMP_FILE", path_},
             {"FAKETIME_DONT_FAKE_MONOTONIC", "1"},
@@ -166,14 +181,14 @@ class ClockFault : public NodeFault {
   Result<void> make_file() {
     const int fd = ::open(path_.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (fd < 0) return environment_error("cannot create " + path_ + ": " + strerror(errno));
-    const bool sized = faketime_ || (ftruncate(fd, sizeof(ClockFile)) == 0 && fchmod(fd, 0666) == 0);
+    const bool sized = preloads() || (ftruncate(fd, sizeof(ClockFile)) == 0 && fchmod(fd, 0666) == 0);
     ::close(fd);
     unmap();
-    if (!faketime_) file_ = ClockFile::map(path_.c_str());
-    if (!sized || (!faketime_ && file_ == nullptr))
+    if (!preloads()) file_ = ClockFile::map(path_.c_str());
+    if (!sized || (!preloads() && file_ == nullptr))
       return environment_error("cannot map " + path_ + ": " + strerror(errno));
     prepared_ = true;
-    return faketime_ ? put_text(Nanos{}) : Result<void>();
+    return preloads() ? put_text(Nanos{}) : Result<void>();
   }
 
   void unmap() {
@@ -196,7 +211,14 @@ class ClockFault : public NodeFault {
 
   Result<void> apply() {
     if (context_.skip.contains("no-clock")) return {};
-    if (faketime_) return put_text(wanted());
+    if (preloads()) return put_text(wanted());
+    if (method_ == ClockMethod::kVdso) {
+      // Once the clock is right again, an idle daemon need not read it to prove that.
+      context_.tracer.set_clock(wanted(), [this, heals = !in_force_](const auto& set) {
+        if (set && heals) context_.tracer.forget_clock_seen();
+      });
+      return {};
+    }
     file_->gain_permille = in_force_ ? gain_permille_ : 0;
     file_->steady_offset = steady_base_ + drifted_.count;
     file_->wall_offset = wanted().count;
@@ -222,7 +244,8 @@ class ClockFault : public NodeFault {
 
   // Absent where nobody says: the daemon does not run, or has not looked at its clock yet.
   std::optional<Nanos> seen_offset() const {
-    if (!faketime_) {
+    if (method_ == ClockMethod::kVdso) return context_.tracer.clock_seen();
+    if (!preloads()) {
       if (file_ == nullptr) return std::nullopt;
       const int64_t seen = file_->seen_wall.exchange(0);
       if (seen == 0) {  // not since the last look; one that stands still says nothing
@@ -260,14 +283,15 @@ class ClockFault : public NodeFault {
     return {.installed = installed,
             .bit = bit,
             .evidence = offset      ? "its clock is off by " + seconds_text(*offset)
-                        : faketime_ ? "libfaketime is not loaded in its processes"
+                        : preloads() ? "libfaketime is not loaded in its processes"
                                     : "its clock could not be observed",
             .figure = offset ? offset->count : 0};
   }
 
   FaultContext context_;
   std::string path_;
-  bool faketime_ = false, prepared_ = false, in_force_ = false;
+  ClockMethod method_ = ClockMethod::kHook;
+  bool prepared_ = false, in_force_ = false;
   std::string library_, daemon_;
   ClockFile* file_ = nullptr;
   Nanos jump_, drifted_, since_;

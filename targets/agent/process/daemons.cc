@@ -212,9 +212,13 @@ void Daemons::pause(const std::string& name, Responder responder) {
 void Daemons::check_pause(Daemon& daemon) const {
   if (!daemon.broken.empty()) return;
   const auto now = threads_of(processes_in(daemon.frozen));
+  // A thread that the tracer lets go passes through the kernel into the pause.
+  const auto stood = [](const ThreadState& is, const ThreadState& was) {
+    return is == was || (is.tid == was.tid && was.state == 't');
+  };
   if (!all_stopped(now))
     daemon.broken = "a thread was seen running during the pause";
-  else if (now != daemon.frozen)
+  else if (!std::ranges::equal(now, daemon.frozen, stood))
     daemon.broken = "a thread ran or exited during the pause";
 }
 

@@ -57,7 +57,7 @@ Result<ChildSpec> ImageRoots::spec_for(Task task, const ChildSpec& spec) {
     return fd ? "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(fd.get()) : "";
   };
   const ImageProcess process{spec, *account, ours(found->second.user), ours(found->second.mounts)};
-  ChildSpec child{.in = spec.in, .out = spec.out, .err = spec.err};
+  ChildSpec child{.in = spec.in, .out = spec.out, .err = spec.err, .prepare = spec.prepare};
   if (task == Task::kRun) {
     child.execute = [process] { return execute_in_image(process).error(); };
   } else {

@@ -114,6 +114,16 @@ std::vector<pid_t> children_of(pid_t parent) {
   return children;
 }
 
+bool descends_from(pid_t thread, pid_t ancestor) {
+  while (thread > 1)
+    if ((thread = stat_of(thread).parent) == ancestor) return true;
+  return false;
+}
+
+pid_t process_of_thread(pid_t thread) {
+  return static_cast<pid_t>(status_number(text_in(folder_of(thread) + "/status"), "Tgid"));
+}
+
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes) {
   std::vector<ThreadState> threads;
   for (pid_t process : processes) {

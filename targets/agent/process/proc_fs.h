@@ -25,6 +25,8 @@ std::vector<pid_t> members_of_group(pid_t group);  // without zombies
 // The same, and their descendants that have left the group, as PostgreSQL's do.
 std::vector<pid_t> family_of_group(pid_t group);
 std::vector<pid_t> children_of(pid_t parent);      // zombies too
+bool descends_from(pid_t thread, pid_t ancestor);
+pid_t process_of_thread(pid_t thread);  // 0: it is gone
 std::vector<ThreadState> threads_of(const std::vector<pid_t>& processes);
 bool is_stopped(const ThreadState& thread);  // T or t, or already dead
 

@@ -1,0 +1,29 @@
+// What the tracer reports about a store's code. Plain data, shared with the agent.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "checkers/history/time.h"
+
+namespace assay {
+
+struct ThreadStall {
+  std::string function;
+  int64_t offset = 0;  // in bytes from its entry; any other place than that is beside a lock
+  Nanos span;          // the end of the fault cuts it short
+  bool is_rare = false;
+};
+
+// Package -> function -> whether it ran.
+using CodeCoverage = std::map<std::string, std::map<std::string, bool>>;
+
+inline void add_coverage(CodeCoverage& sum, const CodeCoverage& more) {
+  for (const auto& [package, functions] : more) {
+    auto& known = sum[package];
+    for (const auto& [name, ran] : functions) known[name] |= ran;
+  }
+}
+
+}  // namespace assay

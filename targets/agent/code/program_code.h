@@ -1,0 +1,35 @@
+// ProgramCode: the functions of an x86-64 program or shared library, from Go's table or from ELF
+// symbols. Addresses are those of the file, before it is loaded.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "checkers/history/error.h"
+#include "targets/agent/code/function_name.h"
+
+namespace assay::agent {
+
+struct CodeFunction : FunctionName {
+  uint64_t address = 0, size = 0;
+};
+
+struct ProgramCode {
+  std::vector<CodeFunction> functions;  // by address; none is of CodeOrigin::kCommon
+  // The symbols of all functions, and of the slots through which it calls other files.
+  std::map<uint64_t, std::string_view> callees;
+  std::map<uint64_t, std::string_view> segments;  // the loaded bytes, by address
+  bool checks_leaks = false;                      // LeakSanitizer needs ptrace for itself
+  std::shared_ptr<void> file;                     // keeps the views valid
+
+  std::string_view bytes_at(uint64_t address) const;  // up to the end of the segment
+};
+
+// An error says why the file has no functions to instrument, and calls it `name`.
+Result<ProgramCode> read_program_code(const std::string& path, const std::string& name,
+                                      size_t symbols_max = SIZE_MAX);
+
+}  // namespace assay::agent

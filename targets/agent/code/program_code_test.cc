@@ -1,0 +1,67 @@
+#include "targets/agent/code/program_code.h"
+
+#include <gmock/gmock.h>
+
+#include "checkers/history/rng.h"
+#include "checkers/testing/testing_paths.h"
+#include "targets/agent/process/child.h"
+#include "targets/agent/test_support.h"
+#include "targets/agent/trace/lock_sites.h"
+#include "targets/testing_prerequisites.h"
+
+namespace assay::agent {
+namespace {
+
+TEST(ProgramCodes, OfStrippedGoHaveTheOwnFunctionsAndTheirLocks) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("go") + prerequisites::missing_breakpoints());
+  const ScratchFolder folder;
+  folder.write("main.go",
+               "package main\nimport \"sync\"\nvar m sync.Mutex\n//go:noinline\nfunc guarded() { "
+               "m.Lock(); m.Unlock() }\nfunc main() { guarded() }\n");
+  const auto built =
+      run_tool({"go", "build", "-ldflags=-s -w", "-o", folder.path("kv"), folder.path("main.go")},
+               "", 300'000);
+  ASSERT_TRUE(built) << built.error().message;
+  const auto code = read_program_code(folder.path("kv"), "kv");
+  ASSERT_TRUE(code) << code.error().message;
+  ASSERT_EQ(code->functions.size(), 2U);
+  EXPECT_EQ(code->functions[0].name, "main.guarded");
+  EXPECT_GE(lock_sites(*code, code->functions[0]).size(), 4U);
+  EXPECT_EQ(lock_sites(*code, code->functions[1]).size(), 0U);
+}
+
+TEST(ProgramCodes, SayWhyAFileHasNone) {
+  ASSAY_SKIP_IF(prerequisites::missing_breakpoints());
+  const ScratchFolder folder;
+  folder.write("script", "#!/bin/sh\n");
+  const std::array<std::string, 3> cases[] = {{folder.path("script"), "kv", "kv is a script"},
+                                              {folder.path("absent"), "kv", "cannot read kv"},
+                                              {find_tool("true"), "kv", "it is stripped"},
+                                              {find_tool("true"), "java", "JIT"}};
+  for (const auto& [path, name, why] : cases) {
+    const auto code = read_program_code(path, name);
+    ASSERT_FALSE(code) << why;
+    EXPECT_THAT(code.error().message, testing::HasSubstr(why));
+  }
+}
+
+TEST(ProgramCodes, OfADamagedFileStayInsideIt) {
+  const ScratchFolder folder;
+  const std::string whole = read_whole(bin_dir() + "/trace-rehearsal");
+  Rng rng(1);
+  for (int round = 0; round < 200; ++round) {
+    std::string bytes = whole;
+    for (int i = 0; i < 100; ++i) bytes[rng.below(bytes.size())] = static_cast<char>(rng.next());
+    folder.write("kv", round % 10 == 0 ? bytes.substr(0, rng.below(bytes.size())) : bytes);
+    const auto code = read_program_code(folder.path("kv"), "kv");
+    if (!code) continue;
+    for (const CodeFunction& function : code->functions) {
+      ASSERT_GE(code->bytes_at(function.address).size(), function.size);
+      for (const uint64_t site : lock_sites(*code, function))
+        ASSERT_LT(site - function.address, function.size);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace assay::agent
