@@ -48,6 +48,8 @@ std::string effect_predicate(FaultEffect effect, bool plural) {
       return "had messages disturbed";
     case FaultEffect::kCpu:
       return was + "starved of CPU";
+    case FaultEffect::kThreadStall:
+      return "got thread stalls";
     case FaultEffect::kMemory:
       return "ran short of memory";
     case FaultEffect::kClock:

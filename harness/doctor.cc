@@ -93,6 +93,10 @@ Prerequisite clocks(const Facts& facts) {
                "libfaketime is not installed, or does not work", "install the package libfaketime", false);
 }
 
+Prerequisite tracing(const char* what, const char* works, const FacilityProbe& probe) {
+  return power(what, probe.works, works, probe.text, "use an x86-64 machine that allows ptrace, and no debugger around Assay", false);
+}
+
 Prerequisite cgroups(const NodePowers& powers) {
   std::string have, missing, why;
   for (const char* controller : {"freezer", "cpu", "memory"}) {
@@ -239,7 +243,10 @@ std::vector<Prerequisite> prerequisites_of(const Examined& examined) {
     prerequisites.push_back(power("slow links", powers.delay, "iptables and NFQUEUE", powers.no_delay,
                              "omit delay from --nemesis", false));
   }
-  prerequisites.insert(prerequisites.end(), {fuse(powers, facts), clocks(facts), cgroups(powers), tools(facts),
+  prerequisites.insert(prerequisites.end(), {fuse(powers, facts), clocks(facts),
+                                   tracing(kVdsoPrerequisite, "clock faults for Go and static programs", probe_of(powers, "vdso")),
+                                   tracing("breakpoints", "thread stalls and code coverage", probe_of(powers, "breakpoints")),
+                                   cgroups(powers), tools(facts),
                                    targets(facts), disk(facts, examined.fsync)});
   if (examined.clock) prerequisites.push_back(clock_difference(*examined.clock));
   return prerequisites;

@@ -13,6 +13,8 @@
 
 namespace assay {
 
+inline constexpr const char* kVdsoPrerequisite = "vDSO clock";
+
 struct Prerequisite {
   enum class Outcome { kWorks, kNote, kFails };
   std::string what;  // "partitions"

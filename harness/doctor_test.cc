@@ -17,6 +17,7 @@ constexpr char kWell[] =
 
 Examined well() {
   const std::map<std::string, FacilityProbe> facilities{
+      {"vdso", {true}}, {"breakpoints", {true}},
       {"fuse", {true}}, {"freezer", {true, "v1"}}, {"cpu", {true, "v2"}}, {"memory", {true, "v2"}}};
   return {.powers = {.cut = true, .delay = true, .facilities = facilities},
           .facts = Facts(kWell),
@@ -76,6 +77,7 @@ TEST(Doctor, SaysWhatToDoAboutEachThingThatIsMissing) {
       {"disk faults", refusing(but("fuse", ""), {"fuse"}), "refused", "modprobe fuse"},
       {"disk faults", refusing(well(), {"fuse"}), "refused", "privileged"},
       {"disk faults", refusing(but("fuse_opens", ""), {"fuse"}), "refused", "mode 666"},
+      {"breakpoints", refusing(well(), {"breakpoints"}), "refused", "ptrace"},
       {"clock faults", but("faketime", ""), "not installed", "package libfaketime"},
       {"cgroups", refusing(well(), {"freezer", "cpu", "memory"}), "freezer, cpu, memory (refused)", "root"},
       {"cgroups", refusing(well(), {"memory"}), "memory (refused); available: freezer (v1), cpu (v2)", "root",

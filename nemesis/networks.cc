@@ -26,6 +26,7 @@ void add_simulator_powers(size_t nodes, Powers& powers) {
     powers.absent[kind] = "the simulator has messages, not connections (use --nemesis messages)";
   for (const char* kind : {"starve", "memory-limit"})
     powers.absent[kind] = "the simulator does not model CPU time or memory";
+  powers.absent[std::string(thread_stall_nemesis().kind())] = "the simulator has no threads";
   for (const Nemesis* nemesis : {&crash_point_nemesis(), &power_loss_point_nemesis()})
     powers.absent[std::string(nemesis->kind())] =
         "the simulator aims its own crashes (use --nemesis kill or power-loss)";

@@ -29,7 +29,8 @@
   X(corruption_nemesis) \
   X(crash_point_nemesis) \
   X(power_loss_point_nemesis) \
-  X(restart_nemesis)
+  X(restart_nemesis) \
+  X(thread_stall_nemesis)
 
 namespace assay {
 

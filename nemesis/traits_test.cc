@@ -31,7 +31,7 @@ TEST(DeclaredTraits, NameAnEffectAndSurviveTheHeader) {
 }
 
 TEST(DeclaredTraits, EveryEffectHasAStandardFault) {
-  for (int i = 1; i <= static_cast<int>(FaultEffect::kRestart); ++i) {
+  for (int i = 1; i <= static_cast<int>(FaultEffect::kThreadStall); ++i) {
     const auto effect = static_cast<FaultEffect>(i);
     EXPECT_EQ(standard_nemesis(effect).traits(), custom_traits(effect)) << to_string(effect);
   }

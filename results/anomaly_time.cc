@@ -27,6 +27,9 @@ Nanos anomaly_time(const History& history, const Verdict& verdict) {
     if (!exit.expected) first = std::min(first, exit.time);
   for (const Observation& line : history.observations())
     if (line.op.f == f::invariant) first = std::min(first, line.op.time);
+  // Such as a line of a log, which no operation shows.
+  if (verdict.word() == Word::kInvalid && first == kNever)
+    for (const Anomaly& anomaly : verdict.worst()->anomalies) first = std::min(first, anomaly.end);
   return first;
 }
 

@@ -313,6 +313,10 @@ Value certificate_to_value(const Certificate& certificate) {
   put(members, "coverage", numbers(total_coverage(certificate.cells)));
   if (const CoveredSpaces spaces = total_spaces(certificate.cells); !spaces.empty())
     put(members, "spaces", spaces_to_value(spaces));
+  Members packages;
+  for (const auto& [name, count] : certificate.code_coverage)
+    packages.emplace_back(Symbol(name), numbers({{"functions", count.all}, {"reached", count.reached}}));
+  if (!packages.empty()) put(members, "code_coverage", Value::object(std::move(packages)));
   if (const auto roles = certificate.inventory.unmapped_roles(); !roles.empty())
     put(members, "unmapped_roles", list_to_value(roles));
   put(members, "rules", Value(static_cast<int>(certificate.rules)));

@@ -12,6 +12,7 @@
 #include "checkers/history/error.h"
 #include "checkers/history/value.h"
 #include "results/assessment/assess.h"
+#include "results/code_coverage.h"
 #include "results/requirement.h"
 
 namespace assay {
@@ -123,6 +124,7 @@ struct Certificate {
   Assessment assessment;            // only `actual` is read back from the file
   std::string label = {};           // of the build
   std::map<std::string, NightlyCoverage> nights = {};  // by space; not read back
+  FunctionCounts code_coverage = {};                   // not read back
 
   Status verdict() const { return assessment.actual.verdict; }
 };

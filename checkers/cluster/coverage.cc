@@ -15,6 +15,7 @@
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/spaces.h"
+#include "checkers/history/stalls.h"
 #include "checkers/registry.h"
 
 namespace assay {
@@ -66,6 +67,14 @@ ItemCounts log_moment_counts(const History& history, const std::vector<Value>& e
     if (const Value& pattern = op.invocation.value["log"]; pattern.is_string())
       ++counts[std::string(pattern.as_text())];
   return {counts.begin(), counts.end()};
+}
+
+void add_stalled_functions(const History& history, Verdict& verdict) {
+  std::map<std::string, int64_t> counts;
+  for (const RecordedStall& stall : thread_stalls(history)) ++counts[stall.function];
+  if (counts.empty()) return;
+  add_space(kStallSpace, {counts.begin(), counts.end()}, verdict);
+  verdict.children.back().reason = fmt::format("{} {}", counts.size(), kStallSpace);
 }
 
 std::string why_script_failed(const History& history) {
@@ -127,6 +136,7 @@ class Coverage final : public Checker {
       if (times == 0) missed.push_back(sequence);
     add_space("partitions", times_reached(history.header().raw["partitions"], episodes), verdict);
     add_space(kCrashPointSpace, crash_point_counts(history), verdict);
+    add_stalled_functions(history, verdict);
     if (const size_t all = verdict.counts.size(); all > 0)
       verdict.reason = fmt::format("{} of {} situations reached", all - missed.size(), all);
     if (!missed.empty())

@@ -12,6 +12,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/incidents.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
@@ -94,6 +95,18 @@ bool is_fail_stop(const History& history, const std::vector<FaultInterval>& faul
   });
 }
 
+// A process may notice a fault long after it, so the excuse lasts until its next start.
+bool is_excused_assertion(const History& history, const std::vector<FaultInterval>& faults, const LogLine& log) {
+  if (log.finding != "assertion") return false;
+  auto excused = claimed::excused_assertions(history.header().raw);
+  const auto is_named = [&](const std::string& text) { return !text.empty() && log.line.find(text) != std::string_view::npos; };
+  return std::ranges::any_of(faults, [&](const FaultInterval& fault) {
+    return std::ranges::any_of(excused[fault.kind], is_named) && log.time >= fault.asked &&
+           (fault.of_links() || std::ranges::count(fault.victims, log.node) > 0) &&
+           !restarted_between(history, log.node, fault.healed_at_of(log.node), log.time);
+  });
+}
+
 // Whether the line is part of a process's end, so that the exit decides. A kill that comes much
 // later says nothing about the line.
 bool accompanies_exit(const History& history, const LogLine& log) {
@@ -126,7 +139,7 @@ class NodeExits : public Checker {
     const Nanos suspect_from = harness_suspect_from(history);
     Witness witness;
     std::vector<std::string> unproven;
-    size_t crashes = 0, findings = 0;
+    size_t crashes = 0, findings = 0, excused = 0;
     const auto locate = [&](std::string cause, Symbol node, Nanos time) {
       if (time >= suspect_from) return;
       add_unlisted_anomaly({std::move(cause), time, time, {}, {std::string(node.text())}}, verdict);
@@ -152,6 +165,8 @@ class NodeExits : public Checker {
       if (is_fatal_finding(history, faults, log)) {
         (log.time < suspect_from ? witness.lines : unproven).push_back(said(log));
         locate(logged(log), log.node, log.time);
+      } else if (is_excused_assertion(history, faults, log)) {
+        if (++excused <= kLinesMax) verdict.facts.emplace_back("excused assertion", said(log));
       } else if (verdict.facts.size() < kLinesMax) {
         verdict.facts.emplace_back("finding " + std::string(log.finding), said(log));
       }
@@ -171,6 +186,7 @@ class NodeExits : public Checker {
       verdict.reason = "no node exited unexpectedly; " +
                        counted(exits.size(), "expected exit", "expected exits");
       if (planned > 0) verdict.reason += ", " + std::to_string(planned) + " of them for a restart by the supervisor";
+      if (excused > 0) verdict.reason += "; " + counted(excused, "failed assertion was", "failed assertions were") + " excused";
       return verdict;
     }
     verdict.safety = Safety::kInvalid;
@@ -192,7 +208,8 @@ bool is_fatal_finding(const History& history, const std::vector<FaultInterval>& 
                       const LogLine& log) {
   const bool runs_on_broken = log.finding == kFatalError && !is_released_run(history.header()) &&
                               !accompanies_exit(history, log);
-  return (is_grave(log.finding) || runs_on_broken) && !is_fail_stop(history, faults, log);
+  return (is_grave(log.finding) || runs_on_broken) && !is_fail_stop(history, faults, log) &&
+         !is_excused_assertion(history, faults, log);
 }
 
 const Checker& node_exits_checker() {

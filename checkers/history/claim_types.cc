@@ -18,7 +18,7 @@ std::span<const std::string_view> choice_names(Durability) {
 }
 
 std::span<const std::string_view> choice_names(ClockSkew) {
-  static constexpr std::string_view kNames[] = {"libfaketime", "hook", "none"};
+  static constexpr std::string_view kNames[] = {"libfaketime", "hook", "none", "auto"};
   return kNames;
 }
 
@@ -104,6 +104,36 @@ Value Operations::write(const Type& operations) {
 
 Syntax Operations::syntax() {
   return {"an array", R"("type": "array", "items": {"type": "string"})"};
+}
+
+std::optional<FileNames::Type> FileNames::parse(const Value& json) {
+  if (!json.is_array()) return std::nullopt;
+  Type names;
+  for (const Value& name : json.as_array())
+    if (name.is_string()) names.emplace_back(name.as_text());
+  return names;
+}
+
+Syntax FileNames::syntax() { return Operations::syntax(); }
+
+std::optional<TextsByFault::Type> TextsByFault::parse(const Value& json) {
+  if (!json.is_object()) return std::nullopt;
+  Type all;
+  for (const auto& [fault, texts] : json.as_object())
+    all[std::string(fault.text())] = FileNames::parse(texts).value_or(FileNames::Type());
+  return all;
+}
+
+Value TextsByFault::write(const Type& texts) {
+  Value::Object members;
+  for (const auto& [fault, list] : texts)
+    members.emplace_back(Symbol(fault), Value::array({list.begin(), list.end()}));
+  return Value::object(std::move(members));
+}
+
+Syntax TextsByFault::syntax() {
+  return {"an object of arrays",
+          R"("type": "object", "additionalProperties": {)" + Operations::syntax().schema + "}"};
 }
 
 std::optional<Damages::Type> Damages::parse(const Value& json) {

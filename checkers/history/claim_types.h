@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -19,7 +20,7 @@ enum class ApiFeature : uint8_t;  // api_call.h
 
 enum class ReadLevel : uint8_t { kLinearizable, kSequential, kStale };
 using Durability = DurabilityNeeded;
-enum class ClockSkew : uint8_t { kLibfaketime, kHook, kNone };
+enum class ClockSkew : uint8_t { kLibfaketime, kHook, kNone, kAuto };
 enum class LockLevel : uint8_t { kFenced, kExclusive };
 
 // In the order of the enumerators.
@@ -103,6 +104,19 @@ struct Operations {
   using Type = std::vector<Symbol>;
   static std::optional<Type> parse(const Value& json);
   static Value write(const Type& operations);
+  static Syntax syntax();
+};
+
+struct FileNames {
+  using Type = std::vector<std::string>;
+  static std::optional<Type> parse(const Value& json);
+  static Syntax syntax();
+};
+
+struct TextsByFault {
+  using Type = std::map<std::string, std::vector<std::string>>;
+  static std::optional<Type> parse(const Value& json);
+  static Value write(const Type& texts);
   static Syntax syntax();
 };
 

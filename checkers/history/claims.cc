@@ -48,6 +48,13 @@ bool header_records(const ClaimInfo& claim, const Claims& claims) {
 
 }  // namespace
 
+std::string Claims::code_patterns() const {
+  std::string patterns;
+  for (const std::string& file : code)
+    patterns += (patterns.empty() ? "" : "|") + file.substr(file.rfind('/') + 1);
+  return patterns;
+}
+
 std::span<const ClaimInfo> all_claims() {
   static const ClaimInfo all[] = {
 #define ASSAY_CLAIM(name, type, fallback, source, record, text)                                \

@@ -29,6 +29,7 @@ struct Claims {
 #undef ASSAY_CLAIM
 
   bool linearizable_reads() const { return read == ReadLevel::kLinearizable; }
+  std::string code_patterns() const;  // without folders, and joined by |
   QueueClaims queue() const { return {delivery, fifo, redelivery_time}; }
 };
 

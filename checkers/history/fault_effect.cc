@@ -7,10 +7,11 @@ namespace assay {
 namespace {
 
 constexpr auto kFaultEffectNames = std::to_array<std::string_view>(
-    {"other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss",
-     "connection-reset", "messages", "cpu", "memory", "clock", "disk-error", "disk-full",
-     "disk-delay", "corruption", "membership", "upgrade", "restart"});
-static_assert(kFaultEffectNames.size() == static_cast<size_t>(FaultEffect::kRestart) + 1);
+    {"other",       "partition",        "pause",      "crash",      "power-loss", "delay",
+     "packet-loss", "connection-reset", "messages",   "cpu",        "memory",     "clock",
+     "disk-error",  "disk-full",        "disk-delay", "corruption", "membership", "upgrade",
+     "restart",     "thread-stall"});
+static_assert(kFaultEffectNames.size() == static_cast<size_t>(FaultEffect::kThreadStall) + 1);
 
 }  // namespace
 

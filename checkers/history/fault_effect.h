@@ -27,6 +27,7 @@ enum class FaultEffect : uint8_t {
   kMembership,
   kUpgrade,
   kRestart,  // an orderly one
+  kThreadStall,
 };
 
 // The names in files: "partition", "crash", "power-loss", ...

@@ -73,6 +73,8 @@ FaultTraits traits_of(const HistoryHeader& header, std::string_view kind) {
 
 FaultTraits custom_traits(FaultEffect effect) {
   // A store that hands its work over before it exits need not disturb any client.
+  if (effect == FaultEffect::kThreadStall)
+    return {.effect = effect, .degrades = true, .silent = true};
   if (effect == FaultEffect::kRestart)
     return {.effect = effect, .durability = DurabilityNeeded::kProcess, .silent = true};
   for (const ReleasedFault& fault : kReleasedFaults)

@@ -6,6 +6,7 @@
 #include "checkers/history/backoff.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/stalls.h"
 
 namespace assay {
 namespace {
@@ -155,6 +156,7 @@ ClusterTimeline cluster_timeline(const History& history) {
   // Unexpected exits follow the injected faults.
   for (size_t i = fault_intervals(history).size(); i < timeline.faults.size(); ++i)
     timeline.faults[i].effect = FaultEffect::kCrash;
+  timeline.faults = with_actual_stalls(history, timeline.faults);
   timeline.voters = VoterLog(history, timeline.faults);
   timeline.voters.annotate(timeline.backoffs);
   return timeline;

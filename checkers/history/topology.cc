@@ -68,6 +68,7 @@ GroupType reach_of(FaultEffect effect) {
     case kCrash:
     case kRestart:
     case kCpu:
+    case kThreadStall:
     case kMemory:
     case kClock:
       return GroupType::kStateless;

@@ -61,6 +61,7 @@ constexpr SpecFlag kSpecFlags[] = {
     {"value-bytes", "N", "pad every value to about N bytes, and verify it on read"},
     {"vary-values", "",
      "vary value sizes from empty to the target's limit, and verify them on read"},
+    {"code-coverage", "", "record which of the store's functions run, in code-coverage.html"},
     {"sequences", "NAMES",
      "fault sequences to run, all (default) or none (repeatable; see `assay list sequences`)"},
     {"episodes", "FAULTS",

@@ -443,11 +443,11 @@ TEST_P(NodeFaultRuns, TheSoundStoreSurvivesAndEveryFaultIsHealed) {
   expect_nothing_left();
 }
 
-TEST_F(RealRun, AClockThatCannotBeSkewedIsRefusedWithTheReason) {
+TEST_F(RealRun, AnUnclaimedClockFaultIsRefusedWithTheReason) {
   const Ended ended =
-      e2e::run(in_scratch({"run", "--target", "etcd", "--nemesis", "clock", "--nodes", "3"}));
+      e2e::run(in_scratch({"run", "--target", "redis", "--nemesis", "clock", "--nodes", "3"}));
   EXPECT_EQ(ended.code, 254) << ended.err;
-  EXPECT_NE(ended.err.find("Go programs bypass libfaketime"), std::string::npos) << ended.err;
+  EXPECT_NE(ended.err.find("--set clock.method=auto"), std::string::npos) << ended.err;
 }
 
 TEST_F(RealRun, AnInterruptHealsSavesAndReports) {

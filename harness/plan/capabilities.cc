@@ -1,6 +1,7 @@
 #include "harness/plan/capabilities.h"
 
 #include "checkers/history/formatting.h"
+#include "nemesis/faults/clock.h"
 #include "nemesis/networks.h"
 #include "nemesis/selection.h"
 
@@ -34,6 +35,7 @@ Result<void> plan_backend(Plan& plan) {
   if (!can_be_simulated(*plan.target)) return not_simulated(spec.target);
   const std::pair<const char*, bool> needs_processes[] = {{"--hosts", !spec.hosts.empty()},
                                                           {"--leave-running", spec.leave_running},
+                                                          {"--code-coverage", spec.code_coverage},
                                                           {"--measure", spec.measure},
                                                           {"--require", !spec.require.empty()}};
   for (const auto& [flag, given] : needs_processes)
@@ -59,9 +61,11 @@ Powers powers_of(const Plan& plan) {
     powers.absent[std::string(standard_nemesis(effect).kind())] = std::move(why);
   };
   const Claims claims = plan.target->claims();
-  if (claims.clock == ClockSkew::kNone)
-    rule_out(FaultEffect::kClock,
-             "the clock of " + plan.spec.target + " cannot be skewed: " + claims.why_no_clock);
+  if (clock_method(claims, options_in(plan.spec.set, standard_nemesis(FaultEffect::kClock))) ==
+      ClockSkew::kNone)
+    rule_out(
+        FaultEffect::kClock,
+        R"(the target does not claim to tolerate a wrong clock (claim "clock": "auto", or --set clock.method=auto))");
   if (std::string why = why_no_membership(plan); !why.empty())
     rule_out(FaultEffect::kMembership, std::move(why));
   if (!plan.upgraded)

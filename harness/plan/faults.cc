@@ -139,6 +139,9 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
   }
   for (OwnFault& own : plan.target->custom_faults().faults())
     plan.own_faults.push_back(own_nemesis(std::move(own)));
+  for (const auto& [kind, messages] : site.claims.excused_assertions)
+    if (find_nemesis(kind, plan.own_faults) == nullptr)
+      return unknown_name("fault in claims.excused_assertions", kind, known_fault_names(plan));
   std::vector<FaultSpec> used;
   for (const FaultSpec& asked : *plan.spec.nemesis) {
     auto fault = look_up_fault(plan, asked);

@@ -279,6 +279,8 @@ const Option kOptions[] = {
      [](TestSpec& s, const std::string& v) { return put(truth("swarm", v), s.swarm); }},
     {"stress",
      [](TestSpec& s, const std::string& v) { return put(truth("stress", v), s.stress); }},
+    {"code-coverage",
+     [](TestSpec& s, const std::string& v) { return put(truth("code-coverage", v), s.code_coverage); }},
     {"vary-values",
      [](TestSpec& s, const std::string& v) { return put(truth("vary-values", v), s.vary_values); }},
     {"value-bytes",
@@ -558,6 +560,7 @@ Value spec_to_value(const TestSpec& spec) {
   if (spec.weak_contract) put("contract", "weak");
   if (spec.swarm) put("swarm", true);
   if (spec.stress) put("stress", true);
+  if (spec.code_coverage) put("code-coverage", true);
   if (spec.vary_values) put("vary-values", true);
   if (spec.value_bytes) put("value-bytes", spec.value_bytes);
   if (!spec.roles.empty()) put("roles", fmt::to_string(fmt::join(role_names(spec.roles), ",")));

@@ -70,6 +70,7 @@ struct TestSpec {
   bool weak_contract = false;  // asked for: convergence, and reads that never go back
   bool swarm = false;      // the seed draws the faults and the store's settings (swarm.h)
   bool stress = false;     // the seed picks store settings that force rare paths (swarm.h)
+  bool code_coverage = false;
   bool vary_values = false;  // values from empty to the target's limit, verified on read
   int64_t value_bytes = 0;   // every value is padded to about this size; 0: none is
   std::vector<OptionRole> roles;  // the target maps them to its options (roles.h)

@@ -51,7 +51,8 @@ std::unique_ptr<Backend> sim_backend(Plan& plan, const RunFolder& folder);
 inline NodeClusterOptions cluster_options(const Plan& plan, NodeClusterOptions::Hooks hooks) {
   NodeClusterOptions options{.hooks = std::move(hooks),
                              .upgraded = plan.upgraded.get(),
-                             .ready_within = plan.target->daemons()->ready_within()};
+                             .ready_within = plan.target->daemons()->ready_within(),
+                             .code_coverage = plan.spec.code_coverage};
   for (const PlannedFault& fault : plan.faults)
     for (NodeFault& prepared : fault.nemesis->prepared(fault.settings, plan.target->claims()))
       options.prepared.push_back(std::move(prepared));

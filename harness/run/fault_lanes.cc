@@ -1,7 +1,9 @@
 #include "harness/run/fault_lanes.h"
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
+#include "nemesis/selection.h"
 
 namespace assay {
 
@@ -42,7 +44,11 @@ void FaultLanes::invoke(int lane, const Op& op, std::function<void(Op)> done) {
   if (lane >= script_lanes_) {
     console_.detail(
         fmt::format("{}: {} {}", format_point(loop_.now()), op.f.text(), op.value.to_json()));
-    return faults_[lane - script_lanes_]->invoke(op, std::move(done));
+    return faults_[lane - script_lanes_]->invoke(op, [this, done = std::move(done)](Op ended) {
+      if (stopped_fault(ended.f) == standard_nemesis(FaultEffect::kThreadStall).kind())
+        observer_.end_stalls();
+      done(std::move(ended));
+    });
   }
   if (op.f == Symbol("wait")) return wait_for(op, std::move(done));
   if (script_) return script_->invoke(op, std::move(done));

@@ -4,6 +4,7 @@
 #include <set>
 #include <thread>
 
+#include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"
 #include "harness/plan/workload_choice.h"
@@ -15,6 +16,7 @@
 #include "harness/run/set_up.h"
 #include "harness/run/story.h"
 #include "harness/run/value_sizes.h"
+#include "results/code_coverage.h"
 
 namespace assay {
 namespace {
@@ -249,9 +251,17 @@ class LiveRun::Impl {
     if (!cluster_) return backend_->stop();
     loop_.at(loop_.now() + kPartingMax, [this] { *hurry_ = true; });
     cluster_->close(hurry_, [this] {
+      save_coverage();
       if (auto saved = backend_->save_results(); !saved) fail(saved.error());
       backend_->stop();
     });
+  }
+
+  void save_coverage() {
+    if (coverage_.empty()) return;
+    const auto written = write_code_coverage(folder_.path(), coverage_);
+    console_.note(written ? fmt::format("code coverage: {} ({}/{})", coverage_summary(count_functions(coverage_)), folder_.path(), kCodeCoveragePage)
+                          : "no code coverage: " + written.error().message);
   }
 
   // --- What disturbs it
@@ -348,6 +358,21 @@ class LiveRun::Impl {
                                         plan_.layout.nodes[node].name, why.message));
             },
         .clocked = [this](int node, Nanos offset) { observer_->note_clock(node, offset); },
+        .stalled =
+            [this](int node, const ThreadStall& stall) {
+              logs_->write(node, loop_.now(), stall_line(stall));
+              observer_->note_stall(node, stall);
+            },
+        .assertion_failed =
+            [this](int node, const FailedAssertion& failed) {
+              logs_->write(node, loop_.now(), failed.headline + " " + failed.details);
+              observer_->note_failed_assertion(node, failed.headline);
+            },
+        .covered =
+            [this](int node, const Result<CodeCoverage>& more) {
+              if (more) return add_coverage(coverage_, *more);
+              console_.note(fmt::format("no code coverage of {}: {}", plan_.layout.nodes[node].name, more.error().message));
+            },
         .lost = [this](Error error) { fail(std::move(error)); },
     };
   }
@@ -385,6 +410,7 @@ class LiveRun::Impl {
   const std::unique_ptr<Monitors> monitors_ =  // its threads post to the loop
       backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
   Recorded recorded_;
+  CodeCoverage coverage_;
   RunState state_ = RunState::kStarting;
   Nanos load_due_end_ = kNever;
   Nanos phase_began_;

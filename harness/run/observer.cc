@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/episode_lines.h"
+#include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/schedule/episode.h"
 
@@ -18,6 +19,7 @@ struct Observer::Watched {
   Value status;
   Value listed_voters = {};
   Nanos listed_at = {};
+  Nanos stalled_until = {};
 };
 
 namespace {
@@ -66,7 +68,7 @@ void Observer::sample_now() {
 }
 
 void Observer::ask(Watched& node) {
-  if (std::exchange(node.asked, true)) return;
+  if (loop_.now() < node.stalled_until || std::exchange(node.asked, true)) return;
   target_.status(loop_, node.info,
                  [this, alive = alive_, index = node.info.index](Result<Value> status) {
                    if (*alive) sampled(index, std::move(status));
@@ -161,6 +163,7 @@ void Observer::note_start(int node) {
 
 void Observer::record_exit(int node, const Value& how) {
   nodes_[node].status = Value();
+  nodes_[node].stalled_until = {};
   view_.add({.node = Symbol(nodes_[node].info.name), .role = "down", .time = loop_.now()});
   recorder_.observe(f::exit, with_node(nodes_[node].info.name, how));
 }
@@ -186,7 +189,21 @@ void Observer::note_log(int node, std::string_view line) {
   const std::string& folder = nodes_[node].info.folder;
   for (size_t at; !folder.empty() && (at = words.find(folder)) != std::string::npos;)
     words.erase(at, folder.size());
-  const std::string_view finding = target_.log_finding(words);
+  record_finding(node, line, target_.log_finding(words));
+}
+
+void Observer::note_failed_assertion(int node, std::string_view line) { record_finding(node, line, "assertion"); }
+
+void Observer::note_stall(int node, const ThreadStall& stall) {
+  nodes_[node].stalled_until = std::max(nodes_[node].stalled_until, loop_.now() + stall.span);
+  recorder_.observe(Symbol(kStallLine), stall_to_value(Symbol(nodes_[node].info.name), stall));
+}
+
+void Observer::end_stalls() {
+  for (Watched& node : nodes_) node.stalled_until = {};
+}
+
+void Observer::record_finding(int node, std::string_view line, std::string_view finding) {
   if (finding.empty() || findings_left_ == 0) return;
   --findings_left_;
   recorder_.observe(f::log, object({{"node", nodes_[node].info.name},

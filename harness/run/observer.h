@@ -54,6 +54,11 @@ class Observer {
   void note_clock(int node, Nanos offset);
   // A line of a node's log. Kept in the history only when the target finds something in it.
   void note_log(int node, std::string_view line);
+  void note_failed_assertion(int node, std::string_view line);
+  // The node is not asked meanwhile. A status request may stop all its threads until the stalled
+  // one goes on, as reading Go's memory statistics does, and that would make the stall a pause.
+  void note_stall(int node, const ThreadStall& stall);
+  void end_stalls();
   void note_phase(std::string_view phase, std::string_view why = "");
   void note_episode_begin(std::string_view name, const Value& script);
   void note_episode(std::string_view name, const EpisodeResult& result);
@@ -67,6 +72,7 @@ class Observer {
   void sample();
   void ask(Watched& node);
   void record_exit(int node, const Value& how);
+  void record_finding(int node, std::string_view line, std::string_view finding);
   void sampled(int node, Result<Value> status);
 
   Loop& loop_;

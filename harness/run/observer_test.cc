@@ -82,6 +82,14 @@ TEST_F(ObserverTest, AWordInTheNameOfANodesFolderIsNoFinding) {
   EXPECT_EQ(recorder_.lines(), before + 1);
 }
 
+TEST_F(ObserverTest, ANodeIsNotAskedWhileOneOfItsThreadsStalls) {
+  ASSERT_EQ(leader_when({}), -1);
+  observer_.note_stall(0, {.function = "flush", .span = seconds(600)});
+  EXPECT_EQ(leader_when({{"n1", 2}, {"n2", 1}}), 1);
+  observer_.end_stalls();
+  EXPECT_EQ(leader_when({{"n1", 2}, {"n2", 1}}), 0);
+}
+
 TEST_F(ObserverTest, TheLeaderOfTheHighestTermLeads) {
   EXPECT_EQ(leader_when({}), -1);
   EXPECT_EQ(leader_when({{"n2", 3}}), 1);

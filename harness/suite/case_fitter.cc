@@ -286,6 +286,10 @@ Result<bool> CaseFitter::choose_faults(const ProfileCase& entry, const Claims& c
     }
     fit.dropped.push_back(ruled_out(item_of(*nemesis, plan_), why));
     if (has_scripted_episodes(entry.spec)) return false;
+    const auto needs_it = [&](const std::string& pair) {
+      return kinds_in_pair(pair).front() == fault.kind;
+    };
+    if (entry.each_action && std::ranges::any_of(entry.spec.episodes, needs_it)) return false;
     if (entry.needs_first_fault && &fault == &wanted.front()) return false;
   }
   // A case about crashes still crashes the store where it cannot lose power.
@@ -368,6 +372,10 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
   spec.hosts = minimal.hosts;
   spec.bin_dir = minimal.bin_dir;
   spec.weak_contract = minimal.weak_contract;
+  // Breakpoints would distort the figures of a requirement.
+  spec.code_coverage = spec.code_coverage && !entry.control_for && !spec.measure &&
+                       spec.require.empty() && request_.requirements.empty() &&
+                       obstacle_to(standard_nemesis(FaultEffect::kThreadStall)).empty();
   spec.seed = rules_->seed(request_.seed, entry, round_, repeat);
   if (!entry.control_for)
     for (const std::string& text : request_.requirements)

@@ -5,7 +5,10 @@
 #include "checkers/history/formatting.h"
 #include "harness/plan/plan.h"
 #include "harness/run/examine.h"
+#include "nemesis/faults/clock.h"
 #include "nemesis/selection.h"
+#include "targets/agent/code/program_code.h"
+#include "targets/agent/process/child.h"
 
 namespace assay {
 namespace {
@@ -31,6 +34,34 @@ Result<std::vector<Diagnosis>> examine_machines(CertifyRequest& request, const T
   return std::vector{examine_here(options, false)};
 }
 
+// Skips env(1) and its arguments.
+std::string program_in(const std::vector<std::string>& argv) {
+  for (size_t i = 0; i < argv.size(); i += argv[i] == "-u" ? 2 : 1)
+    if (argv[i] != "env" && !argv[i].starts_with('-') && argv[i].find('=') == std::string::npos)
+      return argv[i];
+  return "";
+}
+
+// Empty if some group starts a program with function names, or the description names the files.
+std::string why_no_breakpoints(const Plan& plan) {
+  if (!plan.starts_nodes || !plan.target->claims().code.empty()) return "";
+  std::string why = "the store's program is not a file on this machine";
+  const Topology topology = plan.layout.topology();
+  for (const NodeGroup& group : topology.groups()) {
+    const auto daemon = plan.target->daemons()->daemon(plan.layout, plan.layout.nodes[group.first]);
+    if (!daemon || !daemon->view.image.empty() || group.type > reach_of(FaultEffect::kThreadStall))
+      continue;
+    const std::string program = program_in(daemon->argv);
+    const size_t slash = program.rfind('/');
+    const auto code =
+        agent::read_program_code(slash == std::string::npos ? agent::find_tool(program) : program,
+                                 program.substr(slash + 1));
+    if (code) return "";
+    why = code.error().message;
+  }
+  return why + "; name the store's native programs in claims.code";
+}
+
 }  // namespace
 
 Result<void> probe_machines(CertifyRequest& request, Console& console) {
@@ -47,14 +78,24 @@ Result<void> probe_machines(CertifyRequest& request, Console& console) {
                       obstacle != nullptr ? obstacle->text : "the agent does not answer"));
     }
     auto faults = *machine.unavailable_faults;
-    if (plan->target->claims().clock == ClockSkew::kLibfaketime)
-      for (const Prerequisite& found : machine.prerequisites)
-        if (found.what == "clock faults" && found.outcome == Prerequisite::Outcome::kFails)
-          faults.emplace(standard_nemesis(FaultEffect::kClock).kind(), found.text);
+    const Nemesis& clock = standard_nemesis(FaultEffect::kClock);
+    const ClockSkew method =
+        clock_method(plan->target->claims(), options_in(request.settings, clock));
+    // Nobody knows whether such a store would heed libfaketime, to which a single run falls back.
+    const std::string needed = method == ClockSkew::kAuto          ? kVdsoPrerequisite
+                               : method == ClockSkew::kLibfaketime ? "clock faults"
+                                                                   : "";
+    for (const Prerequisite& found : machine.prerequisites)
+      if (found.what == needed && found.outcome == Prerequisite::Outcome::kFails)
+        faults.emplace(clock.kind(), found.text);
     for (const auto& [fault, why] : faults)
       request.unavailable_faults.emplace(
           fault, fmt::format("not possible on {}: {}", machine.machine, why));
   }
+  const Nemesis& stalls = standard_nemesis(FaultEffect::kThreadStall);
+  if (const std::string why = why_no_breakpoints(*plan);
+      !why.empty() && find_nemesis(stalls.kind(), plan->own_faults) == &stalls)
+    request.unavailable_faults.emplace(stalls.kind(), why);
   return {};
 }
 

@@ -291,6 +291,8 @@ class RoundRunner {
                                        result_.first_round.obligations, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
     auto stored = append_record(options_.folder, record);
+    if (stored && cell.cell.spec.code_coverage && !attempt.run_folder.empty())
+      stored = move_code_coverage(attempt.run_folder, options_.folder);
     if (stored) stored = retention_.add(record);
     remember(std::move(record));  // a violation stands even if it could not be written
     return stored;

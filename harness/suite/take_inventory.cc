@@ -177,7 +177,10 @@ class InventoryTaker {
         find_nemesis(fault.kind()) != &fault || (&fault == &crash_points() && keeps_data);
     for (const FaultEffect effect : required_) invited_by(effect, true, "");
     invited_by(FaultEffect::kRestart, keeps_data, "");
-    invited_by(FaultEffect::kClock, claims_.clock != ClockSkew::kNone, "claims.clock");
+    invited_by(FaultEffect::kClock,
+               claims_.clock != ClockSkew::kNone ||
+                   (fitter_.has_settings_for(fault) && fitter_.obstacle_to(fault).empty()),
+               "claims.clock");
     invited_by(FaultEffect::kCorruption, !claims_.damage.empty(), "claims.damage");
     invited_by(FaultEffect::kMembership, target_.membership() != nullptr,
                sequence_means(plan_).nodes >= 3 ? "membership commands" : "");

@@ -246,7 +246,9 @@ TEST_F(PlanningProperties, EveryMemberOfTheSchemaSaysWhatItAdds) {
                                                                "guaranteed_failover",
                                                                "routing",
                                                                "independent_shards",
-                                                               "no_op_keeps_token"};
+                                                               "no_op_keeps_token",
+                                                               "code",
+                                                               "excused_assertions"};
   DrawnStore everything{.read = "stale", .shape = R"("nodes_max": 1, "groups": {})"};
   while (everything.declared.size() < declarations().size())
     everything.declared.insert(everything.declared.size());

@@ -15,7 +15,11 @@ Result<void> NodeFaultNemesis::accepts(const std::map<std::string, std::string>&
 std::unique_ptr<NemesisRun> NodeFaultNemesis::start(Cluster& cluster,
                                                     const NemesisOptions& options) const {
   const std::string kind(kind_.kind);
-  const auto strike_with = [this, &cluster, kind, seed = run_seed(options)](const FaultSettings& settings) -> Power {
+  constexpr size_t kCoveredBytesMax = 256 << 10;  // a request to an agent is limited
+  std::string covered;
+  for (const std::string& item : options.covered)
+    if (!space().empty() && covered.size() + item.size() < kCoveredBytesMax) covered += item + "\n";
+  const auto strike_with = [this, &cluster, kind, covered, seed = run_seed(options)](const FaultSettings& settings) -> Power {
     SettingsReader reader = read_settings(settings);
     NodeFault fault{.kind = kind,
                     .settings = kind_.read(reader),
@@ -23,6 +27,7 @@ std::unique_ptr<NemesisRun> NodeFaultNemesis::start(Cluster& cluster,
                     .stops_daemon = kind_.stops_daemon,
                     .fails_daemon = kind_.fails_daemon};
     if (fault.settings.contains("seed")) fault.settings["run_seed"] = seed;
+    if (!covered.empty()) fault.settings["covered"] = covered;
     return [&cluster, fault](int node, auto done) { cluster.begin_fault(fault, node, std::move(done)); };
   };
   return run_process_fault(

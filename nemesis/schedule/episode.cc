@@ -27,7 +27,9 @@ FaultInterval in_force_by(const HistoryHeader& header, const Op& started) {
   FaultInterval fault{.kind = std::string(started_fault(started.f))};
   fault.completed = true;
   fault.effect = traits_of(header, fault.kind).effect;
-  fault.bit = started.value.bool_or("bit", false);
+  // Stalls come when the store runs the code, so only their end can say that there were some.
+  fault.bit =
+      started.value.bool_or(fault.effect == FaultEffect::kThreadStall ? "installed" : "bit", false);
   fault.acks_pass = started.value.bool_or("acks_pass", false);
   for (const Value& node : started.value["victims"].as_array())
     fault.victims.push_back(node.as_symbol());
@@ -99,6 +101,8 @@ void Episode::taken(const Context& context, const Next& next) {
 void Episode::update(const Context& context, Worker, const Op& completion) {
   const bool started = !started_fault(completion.f).empty();
   const std::string_view kind = started ? started_fault(completion.f) : stopped_fault(completion.f);
+  if (!started && traits_of(shared_.header, kind).effect == FaultEffect::kThreadStall)
+    result_.reached &= completion.value.bool_or("bit", false);
   // A heal that another fault has made fail is repeated once that one has ended.
   if (stage_ == Stage::kHealing || completion.value.bool_or("healed", true))
     std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
@@ -160,6 +164,10 @@ void Episode::find_majority() {
               return links > 0 &&
                      (links == size * (size - 1) || links == nodes.size() * (nodes.size() - 1));
             });
+  // Nodes serve between their stalls.
+  slowed_ |= 0 < std::erase_if(faults, [](const FaultInterval& fault) {
+               return fault.effect == FaultEffect::kThreadStall;
+             });
   // Nothing is owed during an action, but its node may well serve.
   const bool in_action =
       faults.size() > 1 && 0 < std::erase_if(faults, [this](const FaultInterval& fault) {

@@ -123,7 +123,7 @@ class Episode final : public Generator {
   std::vector<FaultInterval> in_force_;
   NodeSet majority_;     // connected and live under those; empty: there is none
   bool owed_ = true;     // it owes answers, wherever the leader was
-  bool slowed_ = false;  // every link is delayed
+  bool slowed_ = false;  // every link is delayed, or threads stall
   int faults_started_ = 0;
   Nanos start_invoked_;  // of the latest fault
   int starts_open_ = 0;

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "checkers/history/episode_lines.h"
+#include "checkers/history/stalls.h"
 #include "nemesis/schedule/log_moments.h"
 #include "nemesis/schedule/node_roles.h"
 #include "nemesis/schedule/script_steps.h"
@@ -43,7 +44,7 @@ bool leaves_victim_behind(const EpisodeFault& fault) {
 }
 bool only_slows(const EpisodeFault& fault) {
   using enum FaultEffect;
-  return fault.nemesis->lasts() && has_effect(fault, {kDelay, kDiskDelay, kMessages});
+  return fault.nemesis->lasts() && has_effect(fault, {kDelay, kDiskDelay, kMessages, kThreadStall});
 }
 bool crashes_victim(const EpisodeFault& fault) {
   return stops_victim(fault) && has_effect(fault, {FaultEffect::kCrash, FaultEffect::kPowerLoss});
@@ -82,6 +83,7 @@ class EpisodeWriter {
   }
 
   EpisodeScript write() {
+    if (a_.effect() == FaultEffect::kThreadStall) return under_stalls();
     if (const EpisodeFault* slow = third(only_slows);
         slow != nullptr && choices_.chance("background", 1, 5))
       script_.push_back(begin(*slow, in_group(NodeRole::kOne)));
@@ -187,6 +189,42 @@ class EpisodeWriter {
     return step;
   }
 
+  // Rare code runs as another fault begins and as the store recovers from it, on any node. At times
+  // that fault waits for a stall instead, so that it strikes in the middle of such code.
+  EpisodeScript under_stalls() {
+    using enum NodeRole;
+    EpisodeStep stalls = begin(a_, selector_text(kAll));
+    const bool interrupts = state_ == PairState::kTried && leaves_victim_behind(b_) &&
+                            !is_procedure(b_) && takes_any_node(b_) &&
+                            choices_.chance("interrupts a stall", 1, 3);
+    stalls.set = interrupts && !a_.variants.empty() ? a_.variants.front() : FaultSettings();
+    const NodeRole role =
+        choices_.chance(b_.kind() + " leads under stalls", 3, 4) ? kLeader : kFollower;
+    EpisodeStep second =
+        begin(b_, interrupts ? selector_text(kLogger) : selector_text(role, group_for(b_).name));
+    second.async = false;
+    if (interrupts) {
+      second.log = kRareStallWords;
+      second.span = shared_.tick * 6;
+    }
+    script_ = {stalls};
+    const bool reads_apart =
+        has_effect(b_, {FaultEffect::kPartition, FaultEffect::kPause}) && set_router_apart();
+    // What a race has written to disk is served only once no node has a good copy in memory.
+    if (!interrupts && crashes_victim(b_) && !second.node.empty() &&
+        choices_.chance("all crash", 1, 2)) {
+      script_.push_back({kAwaitServed});
+      second.node = selector_text(kAll, group_for(b_).name);
+    }
+    script_.push_back(second);
+    if (!reads_apart && !second.node.empty() && shared_.means.has_probes &&
+        choices_.chance("reads", 1, 2))
+      script_.push_back({.verb = kReads, .node = second.node});
+    script_.insert(script_.end(), {{kAwaitServed}, {kEnd, second.fault}});
+    if (b_.nemesis->lasts()) script_.push_back({kAwaitServed});
+    return script_;
+  }
+
   // No write succeeds without the only node.
   EpisodeStep fall_behind() const {
     if (!group_.works_with(group_.size - 1)) return {.verb = kAwaitTime, .span = shared_.tick};
@@ -196,13 +234,16 @@ class EpisodeWriter {
 
   // A router leaves a deposed leader at its first failed write, so at times one only reads. Returns
   // whether it does.
+  bool set_router_apart() {
+    if (!shared_.means.has_probes || routers() == nullptr || routers()->size == 1 ||
+        !choices_.chance("apart", 3, 4))
+      return false;
+    script_.push_back({.verb = kOnlyReads, .node = selector_text(NodeRole::kOne, routers()->name)});
+    return true;
+  }
+
   bool begin_first() {
-    const bool reads_apart = overlap_ == Overlap::kInForce && shared_.means.has_probes &&
-                             routers() != nullptr && routers()->size > 1 &&
-                             choices_.chance("apart", 3, 4);
-    if (reads_apart)
-      script_.push_back(
-          {.verb = kOnlyReads, .node = selector_text(NodeRole::kOne, routers()->name)});
+    const bool reads_apart = overlap_ == Overlap::kInForce && set_router_apart();
     if (overlap_ == Overlap::kStarting) script_.push_back({kBurst});
     script_.push_back(first_);
     if (overlap_ != Overlap::kRecovering) return reads_apart;

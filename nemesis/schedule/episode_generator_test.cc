@@ -79,7 +79,8 @@ TEST(EpisodeGenerator, DrawsVariantsLostRepliesAndAShutdownDuringARecovery) {
   std::string all;
   for (const DrawnEpisode& drawn : draw_all_pairs(FakeCluster(8, shards_behind_routers()), pairs))
     all += episodes_to_value({drawn.script}).to_json();
-  for (const char* part : {R"("jump":"-30s")", R"("call":"read")", R"("from":"leaders","to":"n8")",
+  for (const char* part : {R"("jump":"-30s")", R"("node":"logger","log":"which runs rarely")",
+                           R"("call":"read")", R"("from":"leaders","to":"n8")",
                            R"("fault":"kill","async":true},{"nemesis":"begin","fault":"restart")"})
     EXPECT_NE(all.find(part), std::string::npos) << part;
 }

@@ -40,6 +40,7 @@ void LogMoments::read(int node, const TailedLine& line) {
     hit_ = {node, line.held};
     remove_trap();
   }
+  if (line.is_stall) return;
   const auto named = std::ranges::find_if(named_, matches);
   const bool continues = line.text.starts_with('\t') || line.text.starts_with("  ");
   const std::string pattern = named != named_.end() ? *named

@@ -144,6 +144,8 @@ std::string spaces_html(const Certificate& certificate) {
                 ? element("p", "", text_html(space.summary))
                 : element("details", "", element("summary", "", text_html(space.summary) + "; not covered:") +
                                              lines_html(space.uncovered));
+  if (!certificate.code_coverage.empty())
+    html += fmt::format(R"(<p><a href="./{}">Code coverage by package, and the functions that never ran</a></p>)", kCodeCoveragePage);
   return html;
 }
 

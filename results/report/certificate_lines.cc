@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/spaces.h"
 #include "checkers/words.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
@@ -120,8 +121,13 @@ std::vector<SpaceLines> space_lines(const Certificate& certificate) {
     for (const auto& [item, count] : items)
       if (count == 0) space.uncovered.push_back(item);
     space.summary =
-        fmt::format("{} of {} {}", items.size() - space.uncovered.size(), items.size(), name);
+        name == kStallSpace
+            ? fmt::format("{} {}", items.size(), name)
+            : fmt::format("{} of {} {}", items.size() - space.uncovered.size(), items.size(), name);
   }
+  if (!certificate.code_coverage.empty())
+    spaces.emplace_back().summary = fmt::format(
+        "{} of the store ({})", coverage_summary(certificate.code_coverage), kCodeCoveragePage);
   return spaces;
 }
 

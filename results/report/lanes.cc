@@ -116,6 +116,7 @@ LegendItem fault_legend(FaultEffect effect) {
     case kPacketLoss: case kMessages: return {"x-loss", "packet loss"};
     case kConnectionReset: return {"x-reset", "connections reset"};
     case kCpu: return {"x-starve", "CPU starvation"};
+    case kThreadStall: return {"x-starve", "thread stalls"};
     case kMemory: return {"x-memory", "memory limit"};
     case kClock: return {"x-clock", "clock skew"};
     case kDiskError: case kDiskFull: case kDiskDelay: case kCorruption: return {"x-disk", "disk fault"};

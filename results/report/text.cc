@@ -200,7 +200,8 @@ void put_short_scope(const Report& report, TextPage& page) {
   const bool has_episode = std::ranges::any_of(report.scope, [](const auto& row) { return row.first == report::kEpisodeRow; });
   const std::string_view faults_row = has_episode ? report::kEpisodeRow : report::kMeanwhileRow;
   for (const auto& [name, text] : report.scope)
-    if (name == faults_row || name == report::kExtentRow || name == report::kNodeLogRow || name == report::kOutageErrorRow)
+    if (name == faults_row || name == report::kExtentRow || name == report::kNodeLogRow || name == report::kOutageErrorRow ||
+        name == report::kStallRow)
       page.row(name, text);
   const HistoryHeader& header = report.history.header();
   std::vector<std::string> run;

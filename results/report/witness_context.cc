@@ -8,7 +8,9 @@
 
 #include "checkers/episode_context.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/stalls.h"
 #include "checkers/serving_node.h"
+#include "results/anomaly_time.h"
 #include "results/report/fault_reach.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
@@ -208,6 +210,15 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
   if (const auto episode = episode_context(report.history, report.verdict);
       !episode.sentence.empty())
     rows.emplace_back(kEpisodeRow, episode.sentence);
+  if (report.verdict.word() >= Word::kBlocked) {
+    constexpr size_t kStallsShown = 5;
+    const auto stalls = stalls_before(report.history, anomaly_time(report.history, report.verdict));
+    for (const RecordedStall& stall :
+         std::span(stalls).first(std::min(stalls.size(), kStallsShown)))
+      rows.emplace_back(
+          kStallRow, fmt::format("{} {} for {} in {}", point_text(stall.time, 2), stall.node.text(),
+                                 format_duration(stall.span), shortened(stall_site(stall), 140)));
+  }
   if (std::string error = error_in_outage(report.history, report.verdict); !error.empty())
     rows.emplace_back(kOutageErrorRow, std::move(error));
   const auto wrong = wrong_operation(report.history, report.witness);

@@ -13,7 +13,7 @@ namespace assay::report {
 
 inline constexpr std::string_view kMeanwhileRow = "meanwhile", kExtentRow = "wrong value",
                                   kNodeLogRow = "node's log", kEpisodeRow = "episode",
-                                  kOutageErrorRow = "in outage";
+                                  kStallRow = "stall", kOutageErrorRow = "in outage";
 
 // The operation in which the violation shows. Nothing for a cycle, where none is to blame alone.
 std::optional<Operation> wrong_operation(const History& history, const Found& witness);

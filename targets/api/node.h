@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/code_events.h"
 #include "checkers/history/disk_loss.h"
 #include "checkers/history/error.h"
 #include "checkers/history/time.h"
@@ -34,6 +35,7 @@ struct DaemonSpec {
   std::string log_path;                    // stdout and stderr are appended; empty: they are lost
   std::string user;                        // to run as; empty: the agent's
   FileView view;
+  std::string fresh_log;  // a tailed file that is deleted first, after its last lines were sent
 };
 
 struct ProcessEnd {
@@ -169,6 +171,7 @@ struct TailedLine {
   std::string text;
   bool cut = false;  // the line was longer than 16 kB
   bool held = false;  // the daemon was stopped at this line: see DaemonHost::set_trap
+  bool is_stall = false;  // Assay's line about a ThreadStall, and not the store's
 };
 
 // What happens on a node without having been asked for. Called on the Loop.
@@ -186,6 +189,7 @@ struct NodeEvents {
   // A fault of the node did not hold.
   std::function<void(const std::string& kind, const std::string& why)> on_fault_lost =
       [](const std::string&, const std::string&) {};
+  std::function<void(const ThreadStall& stall)> on_stall = [](const ThreadStall&) {};
   // A pause was lifted by others; the same is in the ResumeReport.
   std::function<void(const std::string& daemon, const std::string& why)> on_unpaused =
       [](const std::string&, const std::string&) {};
@@ -293,6 +297,10 @@ class Node : public DaemonHost {
   // May omit the packet counters, which cost a process to read.
   virtual void observe_daemons(Done<NodeObservation> done) { observe(std::move(done)); }
   virtual void run(const CommandSpec& command, Done<CommandOutput> done) = 0;
+
+  // Before the daemon's first start. `files` are patterns as in Claims::code, joined by |.
+  virtual void record_coverage(const std::string& files, Done<void> done) = 0;
+  virtual void fetch_coverage(Done<CodeCoverage> done) = 0;
 
   // A command that undoes something. From now on the agent runs it when it ends, also when the
   // driver is gone, before it stops the daemons, unless the name is forgotten (and unless it is

@@ -110,6 +110,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   certificate.started = utc_stamp(started);
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
+  certificate.code_coverage = count_functions(read_code_coverage(folder->path));
   if (request.shards == 1) update_state(options.state, earlier, folder->path, certificate, console);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
@@ -190,6 +191,10 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   certificate.default_settings = versions.default_settings;
   certificate.started = versions.started;
   certificate.host = versions.host;
+  CodeCoverage coverage;
+  for (const std::string& folder : folders) add_coverage(coverage, read_code_coverage(folder));
+  certificate.code_coverage = count_functions(coverage);
+  if (auto written = write_code_coverage(to, coverage); !written) return failed(written.error(), console);
   update_state(state_file, read_night_state(state_file, console), to, certificate, console);
   if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
   for (const CertificateCell& cell : certificate.cells)

@@ -9,12 +9,23 @@
 namespace assay {
 namespace {
 
+std::string exemption_from_clock(const Nemesis& nemesis, const Claims& claims) {
+  const bool exempt =
+      &nemesis == &standard_nemesis(FaultEffect::kClock) && claims.clock == ClockSkew::kAuto;
+  return exempt ? "that release could not skew this store's clock" : "";
+}
+
 // d0f17604 and 23ccaf09
 class FourthReleasePlanning : public PlanningRules {
  public:
   bool knows(const Nemesis& nemesis) const override { return is_in_fourth_release(nemesis); }
   bool could_run(const Plan& plan) const override {
     return plan.workload != &churn_workload() || std::ranges::count(plan.load->ops(), f::cas) > 0;
+  }
+  std::string exemption(const Nemesis& nemesis, const Claims& claims, const TargetInfo&,
+                        const FaultSettings&) const override {
+    const std::string why = nemesis.beyond(claims, {});
+    return why.empty() ? exemption_from_clock(nemesis, claims) : why;
   }
   bool has_inventory() const override { return false; }
 };
@@ -28,7 +39,7 @@ class SecondReleasePlanning : public FourthReleasePlanning {
   }
   std::string exemption(const Nemesis& nemesis, const Claims& claims, const TargetInfo& info,
                         const FaultSettings& settings) const override {
-    const std::string why = nemesis.beyond(claims, {});
+    const std::string why = FourthReleasePlanning::exemption(nemesis, claims, info, settings);
     return why.empty() ? exemption_from_damage(nemesis, info, settings) : why;
   }
   bool trims_cases() const override { return false; }
@@ -48,9 +59,9 @@ class FirstReleasePlanning final : public SecondReleasePlanning {
   explicit FirstReleasePlanning(int seeds) : seeds_(seeds) {}
 
   bool wants_control(Guarantee, const Obligations&) const override { return true; }
-  std::string exemption(const Nemesis& nemesis, const Claims&, const TargetInfo& info,
+  std::string exemption(const Nemesis& nemesis, const Claims& claims, const TargetInfo& info,
                         const FaultSettings& settings) const override {
-    return exemption_from_damage(nemesis, info, settings);
+    return exemption_from_clock(nemesis, claims) + exemption_from_damage(nemesis, info, settings);
   }
   bool pairs_tokens_in(int) const override { return true; }
   int repeats() const override { return seeds_; }

@@ -35,6 +35,7 @@ struct Settings {
   int64_t compaction_batch = 0;  // 0: etcd's default
   bool serializable_reads = false;
   bool progress_requests = false;
+  bool verify = false;
   std::string token_kind;
   KvTokens tokens = KvTokens::kRevision;
   EtcdJoins joins;
@@ -76,7 +77,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
             .watch = revisions,
             .compacts = settings_.compaction != kCompactionOff,
             .election_timeout_min = milliseconds(ticks * settings_.heartbeat_ms),
-            .why_no_clock = "Go programs bypass libfaketime",
+            .clock = ClockSkew::kAuto,
             .value_bytes_max = kValueBytesMax,
             .damage = detected_damage(),
             .api = etcd_api_features(settings_.tokens)};
@@ -107,6 +108,8 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
     spec.log_path = node.folder + "/etcd.log";
     spec.env = {{"NO_PROXY", "*"}};  // between peers
     spec.argv = without_own_environment();
+    if (settings_.verify && spec.argv.empty()) spec.argv = {"env"};
+    if (settings_.verify) spec.argv.emplace_back("ETCD_VERIFY=all");
     const std::string client = url(node, node.client_port);
     const std::string peer = url(node, node.peer_port);
     spec.argv.insert(spec.argv.end(),
@@ -242,6 +245,7 @@ Result<std::unique_ptr<Target>> make(const TargetInfo::Settings& given, uint64_t
   settings.protocol = read_etcd_protocol(reader);
   settings.serializable_reads = reader.flag("serializable-reads");
   settings.progress_requests = reader.flag("progress-requests");
+  settings.verify = reader.flag("verify");
   if (reader.text("compaction-batch") != kEtcdDefault)
     settings.compaction_batch =
         reader.number("compaction-batch", 1, 1'000'000, "default, or a whole number from 1 to 1000000");
@@ -291,6 +295,7 @@ TargetInfo etcd_target() {
       .options =
           {
               {"program", "etcd", "program name in PATH, or a path"},
+              {"verify", "false", "turn on etcd's own consistency checks (ETCD_VERIFY; from 3.5 on)", false, {}, {"true"}},
               {"snapshot-count", kDrawn, "entries between snapshots (drawn: random, 100 to 10000)", false, {},
                {"20", "100"}, "100000", {{kFrequentSnapshots, {"20"}}}},
               {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)", false, {}, {}, "100",

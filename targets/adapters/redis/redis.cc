@@ -58,7 +58,6 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
         .guarded_write = false,
         .orderable = false,
         .election_timeout_min = {},
-        .why_no_clock = "its allocator (jemalloc) reads the clock before libfaketime is initialized",
         .value_bytes_max = 512 << 20,
         .leader_only = !settings_.any_node_reads};
   }

@@ -80,7 +80,7 @@ void ClusterState::prepare(int node, const Callback<Effect>& done) {
 }
 
 void ClusterState::prepare_faults(int node, size_t first, const Callback<void>& done) {
-  if (first == options.prepared.size()) return answer<void>(done, Result<void>());
+  if (first == options.prepared.size()) return prepare_coverage(node, done);
   NodeFault fault = options.prepared[first];
   fault.settings["folder"] = layout.nodes[node].folder + "/data";
   for (const std::string& pattern : target.installation().scratch_files(layout, layout.nodes[node]))
@@ -92,6 +92,17 @@ void ClusterState::prepare_faults(int node, size_t first, const Callback<void>& 
         self->members[node].env.insert(env->begin(), env->end());
         self->prepare_faults(node, first + 1, done);
       });
+}
+
+// Coverage changes no verdict, so a run goes on without it.
+void ClusterState::prepare_coverage(int node, const Callback<void>& done) {
+  if (!options.code_coverage) return answer<void>(done, Result<void>());
+  agent(node).record_coverage(target.claims().code_patterns(),
+                              [self = shared_from_this(), node, done](const Result<void>& begun) {
+                                self->members[node].records_coverage = begun.ok();
+                                if (!begun) self->options.hooks.covered(node, begun.error());
+                                done({});
+                              });
 }
 
 void ClusterState::prepare_store(int node, const Callback<Effect>& done) {

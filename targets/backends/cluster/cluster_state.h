@@ -53,6 +53,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     bool asked = false;                             // the last end
     bool starting = false;
     bool start_is_doomed = false;  // its process has ended, so a later start must not join it
+    bool records_coverage = false;
     bool clock_watched = false;
     PastOwnFault past_own;
     int starts = 0;
@@ -137,6 +138,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void listen(int node);
   void note_exit(int node, ProcessEnd end, bool asked);
   // The lines reach the hook as they are written, from the first one on.
+  void watch_assertions(int node, DaemonSpec& spec);  // before each start
   void tail(int node, const std::string& path);
   // Polled: the observer samples about as often.
   void await_election(int group, Nanos patience, const Callback<int>& done);
@@ -162,6 +164,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void prepare(int node, const Callback<Effect>& done);
   // One after the other, from this one on.
   void prepare_faults(int node, size_t first, const Callback<void>& done);
+  void prepare_coverage(int node, const Callback<void>& done);
   void prepare_store(int node, const Callback<Effect>& done);
 
   // --- faults_on_nodes.cc
@@ -184,6 +187,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   // --- cluster_tear_down.cc
   // Ends its own faults, asks how it is, lets its daemon end in an orderly way, and ends the agent.
   void see_off(int node, const Hurry& hurry, const std::function<void()>& done);
+  void collect_coverage(int node, const std::function<void()>& done);
   Error left_behind(int node, const Error& why) const;
   void diagnose(int node, const std::function<void()>& done);
 

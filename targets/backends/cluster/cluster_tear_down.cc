@@ -19,7 +19,10 @@ void ClusterState::see_off(int node, const Hurry& hurry, const std::function<voi
         done();
       });
     };
-    hand.agent() ? self->options.hooks.leaving(node, *hand.agent(), hurry, close) : close();
+    if (hand.agent() == nullptr) return close();
+    self->collect_coverage(node, [self, node, hurry, close] {
+      self->options.hooks.leaving(node, self->agent(node), hurry, close);
+    });
   };
   const auto stop = [self = shared_from_this(), node, hurry, end] {
     Member& member = self->members[node];
@@ -43,6 +46,15 @@ void ClusterState::see_off(int node, const Hurry& hurry, const std::function<voi
       self->options.hooks.lost(environment_error(self->name(node) + ": " + undone.error().message));
     diagnosed();
   });
+}
+
+void ClusterState::collect_coverage(int node, const std::function<void()>& done) {
+  if (!members[node].records_coverage) return done();
+  agent(node).fetch_coverage(
+      [self = shared_from_this(), node, done](const Result<CodeCoverage>& coverage) {
+        self->options.hooks.covered(node, coverage);
+        done();
+      });
 }
 
 Error ClusterState::left_behind(int node, const Error& why) const {

@@ -58,6 +58,7 @@ void ClusterState::spawn(int node, const Callback<void>& done) {
   if (!spec) return answer<void>(done, spec.error());
   member.daemon = spec->name;
   for (const auto& [variable, value] : member.env) spec->env[variable] = value;
+  watch_assertions(node, *spec);
   member.hand->start(*spec, [self = shared_from_this(), node, done](const Result<int>& pid) {
     Member& member = self->members[node];
     member.restart = Restart::kNone;

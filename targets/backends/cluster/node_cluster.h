@@ -10,6 +10,7 @@
 
 #include "targets/api/cluster.h"
 #include "targets/backends/cluster/link_control.h"
+#include "targets/backends/cluster/sdk_output.h"
 
 namespace assay {
 
@@ -35,6 +36,10 @@ struct NodeClusterOptions {
     std::function<void(int node, const std::set<int>& voters)> listed = [](int, const std::set<int>&) {};
     std::function<void(int node, const Error& why)> unlisted = [](int, const Error&) {};  // the first attempt
     std::function<void(int node, Nanos offset)> clocked = [](int, Nanos) {};  // ahead by so much
+    std::function<void(int node, const ThreadStall& stall)> stalled = [](int, const ThreadStall&) {};
+    std::function<void(int node, const FailedAssertion& failed)> assertion_failed = [](int, const FailedAssertion&) {};
+    // With `code_coverage`, once for each node.
+    std::function<void(int node, const Result<CodeCoverage>& coverage)> covered = {};
     std::function<void(Error)> lost;  // an agent died, healed by itself; a delay did not hold, …
     // Its daemon has ended, the agent not yet: what is to be kept of the node is fetched now.
     std::function<void(int node, Node& hand, Hurry hurry, std::function<void()> done)> leaving =
@@ -45,6 +50,7 @@ struct NodeClusterOptions {
   Target* upgraded = nullptr;          // what Cluster::upgrade turns a node into
   Nanos ready_within = seconds(10);    // a started daemon must answer by then
   Nanos aftermath = seconds(2);  // after a node's fault has ended, a daemon may still end of it
+  bool code_coverage = false;
 };
 
 struct ClusterState;

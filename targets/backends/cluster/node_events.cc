@@ -1,5 +1,7 @@
 // What the nodes report: exits, log lines, elections and the trouble of their agents.
+#include "checkers/history/stalls.h"
 #include "targets/backends/cluster/cluster_state.h"
+#include "targets/backends/cluster/sdk_output.h"
 
 namespace assay {
 
@@ -15,6 +17,12 @@ void ClusterState::listen(int node) {
     if (state && !state->closing)
       state->options.hooks.lost(
           environment_error(kind + " on " + state->name(node) + " did not stay in effect: " + why));
+  };
+  events.on_stall = [weak, node](const ThreadStall& stall) {
+    const auto state = weak.lock();
+    if (!state) return;
+    state->options.hooks.stalled(node, stall);
+    if (state->log_reader) state->log_reader(node, {.text = stall_line(stall), .is_stall = true});
   };
   events.on_lost = [weak, node](const Error& why) {
     const auto state = weak.lock();
@@ -74,6 +82,20 @@ void ClusterState::tail(int node, const std::string& path) {
     if (last.empty() || (!line.text.empty() && !indented)) last = line.text;
     state->options.hooks.logged(node, line.text);
     if (state->log_reader) state->log_reader(node, line);
+  });
+}
+
+// Some SDKs truncate the file as they start, and others append to it.
+void ClusterState::watch_assertions(int node, DaemonSpec& spec) {
+  const std::string path = layout.nodes[node].folder + "/" + kSdkOutputFile;
+  if (members[node].hand->agent() == nullptr || !spec.env.emplace(kSdkOutputVariable, path).second)
+    return;
+  spec.fresh_log = path;
+  if (members[node].starts > 0) return;
+  members[node].hand->tail(path, [weak = weak_from_this(), node](const TailedLine& line) {
+    const auto state = weak.lock();
+    if (const auto failed = failed_assertion(line.text); failed && state)
+      state->options.hooks.assertion_failed(node, *failed);
   });
 }
 

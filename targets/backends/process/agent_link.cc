@@ -165,6 +165,10 @@ void AgentLink::on_event(const Json& event) {
         on_undelayed(why);
       };
     }
+    if (kind == "stall") {
+      const ThreadStall stall{event.at("function"), event.at("offset"), nanoseconds(event.at("ns")), event.at("rare")};
+      tell = [on_stall = events_.on_stall, stall] { on_stall(stall); };
+    }
     if (kind == "no-space")
       tell = [on_no_space = events_.on_no_space, why = text_of(event, "why")] { on_no_space(why); };
     if (kind == "fault-lost") {

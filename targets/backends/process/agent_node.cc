@@ -155,6 +155,7 @@ void AgentNode::start(const DaemonSpec& spec, Done<int> done) {
        {"cwd", spec.cwd},
        {"user", spec.user},
        {"view", spec.view},
+       {"fresh_log", spec.fresh_log},
        {"log", spec.log_path}},
       reading<int>(std::move(done), [](const Json& reply) { return reply.at("pid").get<int>(); }));
 }
@@ -255,6 +256,16 @@ void AgentNode::end_fault(const std::string& kind, Done<FaultReport> done) {
 
 void AgentNode::look_at_fault(const std::string& kind, Done<FaultReport> done) {
   link_->ask("look", {{"kind", kind}}, reading<FaultReport>(std::move(done), read_fault));
+}
+
+void AgentNode::record_coverage(const std::string& files, Done<void> done) {
+  link_->ask("cover", {{"files", files}}, nothing(std::move(done)));
+}
+
+void AgentNode::fetch_coverage(Done<CodeCoverage> done) {
+  link_->ask("coverage", Json::object(), reading<CodeCoverage>(std::move(done), [](const Json& reply) {
+               return reply.at("packages").get<CodeCoverage>();
+             }));
 }
 
 void AgentNode::break_links(const LinkFault& fault, const std::vector<std::string>& from,

@@ -81,6 +81,8 @@ class AgentNode : public Node {
   void probe(const std::vector<std::string>& to, const LinkProbe& what, Done<void> done) override;
   void observe(Done<NodeObservation> done) override;
   void observe_daemons(Done<NodeObservation> done) override;
+  void record_coverage(const std::string& files, Done<void> done) override;
+  void fetch_coverage(Done<CodeCoverage> done) override;
   void run(const CommandSpec& command, Done<CommandOutput> done) override;
   void remedy(const std::string& name, const CommandSpec& command, Done<void> done) override;
   void forget(const std::string& name, Done<void> done) override;

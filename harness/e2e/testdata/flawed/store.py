@@ -9,6 +9,7 @@ cas-dies     after a restart, every compare-and-set is an error
 n3-no-writes the third node refuses every write
 outside      the database is beside {folder}/data and is never synced; only a journal is inside
 race         prints the reports of ThreadSanitizer and of Go's race detector, and goes on
+assert       reports a failed assertion as the Antithesis SDKs do, and goes on
 fatal        prints a line that the description calls fatal, and goes on
 hang         after its first restart it serves nothing for 12 s
 spin         the same, while 40 threads spin
@@ -113,6 +114,11 @@ def execute(command: Any) -> Any:
         stuck_until = time.time() + 8
     if requests == 150 and "race" in flaws:
         print("WARNING: ThreadSanitizer: data race (pid=7)\nWARNING: DATA RACE", flush=True)
+    if requests == 150 and "assert" in flaws:
+        with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "w") as output:
+            print(json.dumps({"antithesis_assert": {
+                "details": {"state": "x" * 50000}, "assert_type": "always", "hit": True,
+                "condition": False, "message": "the log is whole"}}), file=output)
     if requests == 150 and "fatal" in flaws:
         print("FATAL: the apply thread has died", flush=True)
     if (time.time() < stuck_until or "unreadable" in flaws and key in old_keys

@@ -1,0 +1,90 @@
+#include "checkers/history/stalls.h"
+
+#include <algorithm>
+#include <set>
+
+#include "checkers/history/formatting.h"
+
+namespace assay {
+
+Value stall_to_value(Symbol node, const ThreadStall& stall) {
+  return Value::object({{Symbol("node"), node},
+                        {Symbol("function"), stall.function},
+                        {Symbol("offset"), stall.offset},
+                        {Symbol("for"), stall.span.count},
+                        {Symbol("rare"), stall.is_rare}});
+}
+
+std::vector<RecordedStall> thread_stalls(const History& history) {
+  const Symbol wanted(kStallLine);
+  std::vector<RecordedStall> stalls;
+  for (const Observation& line : history.observations()) {
+    if (line.op.f != wanted) continue;
+    const Value& value = line.op.value;
+    const Nanos span = std::clamp(Nanos{value.int_or("for", 0)}, Nanos{}, seconds(3600));
+    stalls.push_back({{std::string(value.text_or("function", "")), value.int_or("offset", 0), span,
+                       value.bool_or("rare", false)},
+                      Symbol(value.text_or("node", "")),
+                      line.op.time});
+  }
+  if (stalls.empty()) return stalls;
+  for (const FaultInterval& fault : fault_intervals(history))
+    for (RecordedStall& stall : stalls)
+      if (fault.effect == FaultEffect::kThreadStall && stall.time <= fault.healed_at)
+        stall.span = std::min(stall.span, fault.healed_at - stall.time);
+  return stalls;
+}
+
+std::string stall_site(const ThreadStall& stall) {
+  return stall.offset == 0 ? stall.function : fmt::format("{}+{:#x}", stall.function, stall.offset);
+}
+
+std::string stall_line(const ThreadStall& stall) {
+  return fmt::format("assay: thread stalled in {} for {}ms{}{}", stall.function, to_ms(stall.span),
+                     stall.is_rare ? ", " : "", stall.is_rare ? kRareStallWords : "");
+}
+
+// Load alone finds most races in busy code, and a longer stall lets more happen.
+std::vector<RecordedStall> stalls_before(const History& history, Nanos time) {
+  constexpr Nanos kSoon = milliseconds(100);
+  time = std::min(time, history.end_time());
+  std::vector<RecordedStall> stalls = thread_stalls(history);
+  std::erase_if(stalls, [time](const RecordedStall& stall) { return stall.time > time; });
+  std::ranges::stable_sort(stalls, {}, [&](const RecordedStall& stall) {
+    const Nanos since = std::max(Nanos{}, time - stall.time - stall.span) + kSoon;
+    return since / (to_ms(std::min(stall.span, kSoon) + kSoon) * (stall.is_rare ? 4 : 1));
+  });
+  std::set<std::string> named;
+  std::erase_if(stalls,
+                [&](const RecordedStall& stall) { return !named.insert(stall.function).second; });
+  return stalls;
+}
+
+std::vector<FaultInterval> with_actual_stalls(const History& history,
+                                              const std::vector<FaultInterval>& faults) {
+  constexpr Nanos kGapMin = milliseconds(500);  // no progress is due in less
+  const std::vector<RecordedStall> stalls = thread_stalls(history);
+  std::vector<FaultInterval> actual;
+  for (const FaultInterval& fault : faults) {
+    if (fault.effect != FaultEffect::kThreadStall) {
+      actual.push_back(fault);
+      continue;
+    }
+    std::map<Symbol, size_t> latest;  // in `actual`
+    for (const RecordedStall& stall : stalls) {
+      if (stall.time < fault.asked || stall.time > fault.healed_at) continue;
+      const auto [slot, is_first] = latest.try_emplace(stall.node);
+      if (is_first || stall.time - actual[slot->second].end >= kGapMin) {
+        slot->second = actual.size();
+        FaultInterval& added = actual.emplace_back(fault);
+        added.victims = {stall.node};
+        added.asked = added.begin = added.end = stall.time;
+      }
+      FaultInterval& one = actual[slot->second];
+      one.end = one.healed_at = std::max(one.end, stall.time + stall.span);
+    }
+  }
+  return actual;
+}
+
+}  // namespace assay

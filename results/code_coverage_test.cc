@@ -1,0 +1,32 @@
+#include "results/code_coverage.h"
+
+#include <gmock/gmock.h>
+
+#include <filesystem>
+
+#include "results/temp_folder.h"
+
+namespace assay {
+namespace {
+
+TEST(CodeCoverages, OfRunsAddUpInTheirSuite) {
+  const TempFolder run, suite;
+  for (const bool first : {true, false}) {
+    ASSERT_TRUE(write_code_coverage(
+        run.path(), {{"kv", {{"kv.put", first}, {"kv.get", !first}, {"kv.move", false}}}}));
+    ASSERT_TRUE(move_code_coverage(run.path(), suite.path()));
+    EXPECT_TRUE(std::filesystem::is_empty(run.path()));
+  }
+  EXPECT_EQ(coverage_summary(count_functions(read_code_coverage(suite.path()))),
+            "2 of 3 functions");
+}
+
+TEST(CodeCoverages, ThePageListsWhatNeverRanAsText) {
+  using testing::HasSubstr, testing::Not;
+  EXPECT_THAT(code_coverage_html({{"<b>", {{"kv.put", true}, {"<script>", false}}}}),
+              testing::AllOf(HasSubstr("<li>&lt;script&gt;</li>"), Not(HasSubstr("<b>")),
+                             Not(HasSubstr("kv.put"))));
+}
+
+}  // namespace
+}  // namespace assay

@@ -1,0 +1,65 @@
+// code-coverage.html: each package, and the functions in it that never ran.
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "results/code_coverage.h"
+#include "results/report/html_elements.h"
+#include "results/report/html_style.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+constexpr std::string_view kCoverageStyle = R"css(
+details { margin: 0; padding: 3px 0; overflow-wrap: anywhere; } meter { width: 80px; }
+summary span { display: inline-block; min-width: 8em; margin-right: 1em; text-align: right; font-variant-numeric: tabular-nums; }
+details ul { columns: 32em; font: 12px/1.6 ui-monospace, monospace; }
+)css";
+
+std::string package_html(const std::string& package, const FunctionCount& count,
+                         const std::map<std::string, bool>& functions) {
+  using namespace report;
+  std::string missed;
+  for (const auto& [name, ran] : functions)
+    if (!ran)
+      missed += "<li>" +
+                escape(name.substr(name.starts_with(package) ? package.rfind('/') + 1 : 0)) +
+                "</li>";
+  return fmt::format(
+      R"(<details><summary><meter value="{}" max="{}"></meter><span>{} of {}</span>{}</summary>{}</details>)"
+      "\n",
+      count.reached, count.all, report::grouped(count.reached), report::grouped(count.all),
+      escape(package), missed.empty() ? "<p>Every function ran.</p>" : element("ul", "", missed));
+}
+
+}  // namespace
+
+std::string coverage_summary(const FunctionCounts& counts) {
+  FunctionCount sum;
+  for (const auto& [package, count] : counts) {
+    sum.reached += count.reached;
+    sum.all += count.all;
+  }
+  return fmt::format("{} of {} functions", report::grouped(sum.reached), report::grouped(sum.all));
+}
+
+std::string code_coverage_html(const CodeCoverage& coverage) {
+  const FunctionCounts counts = count_functions(coverage);
+  std::vector<std::pair<std::string, FunctionCount>> packages(counts.begin(), counts.end());
+  std::ranges::stable_sort(packages, {}, [](const auto& one) {
+    return std::pair(-one.second.reached, -one.second.all);
+  });
+  std::string rows;
+  for (const auto& [name, count] : packages) rows += package_html(name, count, coverage.at(name));
+  return fmt::format(R"(<!doctype html>
+<html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/>
+<title>Code coverage</title><style>{}{}</style></head>
+<body><h1>Code coverage: {} ran</h1>
+<p>Open a package to see the functions that never ran on any node. They suggest which action, operation or option to describe next.
+Inlined calls are not seen, and common libraries and generated code are left out. Coverage changes no verdict.</p>
+{}</body></html>
+)",
+                     report::html_style(), kCoverageStyle, coverage_summary(counts), rows);
+}
+
+}  // namespace assay
