@@ -1,11 +1,16 @@
 #include "harness/suite/shrink/candidates.h"
 
 #include <algorithm>
+#include <span>
+#include <sstream>
 #include <utility>
 
 #include "checkers/history/episode_lines.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
+#include "nemesis/faults/thread_stall.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
 #include "results/anomaly_time.h"
@@ -132,6 +137,48 @@ void reduce_duration(TestSpec& spec) {
       std::min(spec.time_limit, seconds(1) * std::max<int64_t>(1, spec.time_limit / seconds(2)));
 }
 
+TestSpec with_stalls_at(TestSpec spec, std::span<const std::string> functions) {
+  spec.fail_fast = false;  // a race often has several symptoms, and the wanted one may come later
+  spec.set[kStallAimSetting] = fmt::to_string(fmt::join(functions, "|"));
+  return spec;
+}
+
+// Aimed stalls make a race likelier, so these come before any spec with fewer steps.
+std::vector<TestSpec> guess_from_stalls(const TestSpec& spec,
+                                        const std::vector<SuspectEpisode>& suspects) {
+  std::vector<TestSpec> guesses;
+  for (const auto& [first, count] :
+       {std::pair<size_t, size_t>{0, 1}, {1, 2}, {3, 4}, {7, 8}, {15, 16}}) {
+    for (const SuspectEpisode& suspect : suspects) {
+      if (suspect.stalled.size() <= first) continue;
+      TestSpec fewer = with_episodes(spec, spec.nemesis.value_or(suspect.faults), 3);
+      if (!suspect.script.empty()) fewer = with_script(fewer, suspect.script);
+      guesses.push_back(with_stalls_at(
+          fewer, std::span(suspect.stalled)
+                     .subspan(first, std::min(count, suspect.stalled.size() - first))));
+    }
+  }
+  return guesses;
+}
+
+std::vector<TestSpec> halve_stalls(const TestSpec& spec) {
+  std::vector<std::string> functions;
+  std::istringstream aim(spec.set.at(kStallAimSetting));
+  for (std::string one; std::getline(aim, one, '|');) functions.push_back(one);
+  const size_t half = functions.size() / 2;
+  if (half == 0) return {};
+  return {with_stalls_at(spec, std::span(functions).first(half)),
+          with_stalls_at(spec, std::span(functions).subspan(half))};
+}
+
+// Whether shrinking has aimed the spec already. A user's pattern may stand for many functions.
+bool names_stalled_functions(const TestSpec& spec, const std::vector<SuspectEpisode>& suspects) {
+  const auto aim = spec.set.find(kStallAimSetting);
+  return aim != spec.set.end() && !suspects.empty() &&
+         std::ranges::count(suspects.front().stalled,
+                            aim->second.substr(0, aim->second.find('|'))) > 0;
+}
+
 }  // namespace
 
 TestSpec with_recorded_episodes(TestSpec spec, const History& history) {
@@ -166,6 +213,8 @@ std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdi
   std::vector<SuspectEpisode> suspects;
   for (auto episode = by_end.rbegin(); episode != by_end.rend() && suspects.size() < 2; ++episode)
     if (!episode->second.faults.empty()) suspects.push_back(episode->second);
+  for (const RecordedStall& stall : stalls_before(history, anomaly))
+    for (SuspectEpisode& suspect : suspects) suspect.stalled.push_back(stall.function);
   return suspects;
 }
 
@@ -174,6 +223,10 @@ std::vector<TestSpec> guess_specs(const TestSpec& spec,
   if (!spec.script.is_null() && !has_scripted_episodes(spec))
     return {};  // it injects its own faults
   std::vector<TestSpec> guesses{with_episodes(spec, {}, 2)};
+  if (!names_stalled_functions(spec, suspects))
+    std::ranges::copy(guess_from_stalls(spec, suspects), std::back_inserter(guesses));
+  else if (auto halves = halve_stalls(spec); !halves.empty())
+    return halves;
   for (const SuspectEpisode& suspect : suspects)
     for (const int count : {1, 3})
       for (const TestSpec& load : {spec, with_register_workload(spec)})
@@ -186,6 +239,7 @@ std::vector<TestSpec> guess_specs(const TestSpec& spec,
 std::vector<TestSpec> reduced_specs(const TestSpec& spec) {
   std::vector<TestSpec> specs;
   const auto copy = [&]() -> TestSpec& { return specs.emplace_back(spec); };
+  if (spec.set.contains(kStallAimSetting)) specs = halve_stalls(spec);
   if (has_scripted_episodes(spec)) drop_single_steps(spec, specs);
   if (spec.max_faults > 1) {
     TestSpec& fewer = copy();

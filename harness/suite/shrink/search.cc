@@ -6,11 +6,17 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/rng.h"
 #include "harness/plan/plan.h"
+#include "nemesis/faults/thread_stall.h"
 #include "results/assessment/findings.h"
 #include "results/report/markup.h"
 
 namespace assay {
 namespace {
+
+std::string stall_aim(const Reproduction& reproduction) {
+  const auto aim = reproduction.spec.set.find(kStallAimSetting);
+  return aim == reproduction.spec.set.end() ? "" : aim->second;
+}
 
 class Shrinker {
  public:
@@ -49,6 +55,7 @@ class Shrinker {
 
   void accept(const Reproduction& candidate) {
     tries_[identity(candidate.spec)] = tries_max();
+    if (runner_up_ && stall_aim(*runner_up_) != stall_aim(candidate)) runner_up_.reset();
     accepted_.push_back(candidate);
     console_.note("shrinking from " + reproduction_size(candidate));
   }
@@ -87,17 +94,26 @@ class Shrinker {
     return batch;
   }
 
+  // Races are rarely reliable, and to know the function is worth more than few faults.
+  bool narrows_stalls(const Reproduction& candidate) const {
+    return !stall_aim(candidate).empty() && stall_aim(candidate) != stall_aim(accepted_.back());
+  }
+
   void try_batch(const std::vector<TestSpec>& batch) {
     const int64_t faults_max = accepted_.size() == 1 && options_.changes_backend
                                    ? INT64_MAX
                                    : std::max(accepted_.back().faults, exact_ ? 0 : kFewFaults);
     const int runs = std::clamp(options_.jobs.most, 4, 6);
     std::vector<Reproduction> screened = measure(batch, 1, "screen");
-    std::ranges::stable_sort(screened, {}, &Reproduction::faults);
+    std::ranges::stable_sort(screened, {}, [this](const Reproduction& one) {
+      return one.faults == 0 ? -1 : narrows_stalls(one) ? 0 : one.faults;
+    });
     for (const Reproduction& candidate : screened) {
-      if (candidate.reproduced == 0 || candidate.faults > faults_max) continue;
+      const bool narrows = narrows_stalls(candidate);
+      if (candidate.reproduced == 0 || (candidate.faults > faults_max && !narrows)) continue;
       if (exact_) return accept(candidate);
       const Reproduction repeated = measure({candidate.spec}, runs, "repeat").front();
+      if (narrows && repeated.reproduced >= 2) return accept(repeated);
       // Well above one half, because the luckiest of many candidates gets through.
       if (4 * repeated.reproduced >= 3 * runs && repeated.faults <= faults_max)
         return accept(repeated);
@@ -116,8 +132,9 @@ class Shrinker {
   }
 
   void confirm() {
-    if (runner_up_ && runner_up_->faults <= kFewFaults &&
-        (accepted_.size() == 1 || accepted_.back().faults > kFewFaults))
+    if (runner_up_ && ((stall_aim(accepted_.back()).empty() && narrows_stalls(*runner_up_)) ||
+                       (runner_up_->faults <= kFewFaults &&
+                        (accepted_.size() == 1 || accepted_.back().faults > kFewFaults))))
       accepted_.push_back(*runner_up_);
     Reproduction& best = result_.best;
     best = accepted_.back();
@@ -131,6 +148,7 @@ class Shrinker {
           (best.runs == 0 && fresh.runs > 0))
         best = fresh;
       if (best.is_confirmed() || index == 0 || fresh.runs < kConfirmationRuns) return;
+      if (best.reproduced > 0 && stall_aim(accepted_[index / 2]) != stall_aim(best)) return;
     }
   }
 
@@ -206,6 +224,8 @@ std::string reproduction_size(const Reproduction& reproduction) {
   if (spec.sequences && spec.sequences->size() == 1) faults += " in " + spec.sequences->front();
   if (spec.script.is_array())
     faults += " in " + report::counted(std::ssize(spec.script.as_array()), "step", "steps");
+  if (const std::string aim = stall_aim(reproduction); !aim.empty())
+    faults += ", at " + report::printable(report::shortened(aim, 160));
   return fmt::format(
       "{}, {} ({}), {}, {}, {}{}{}", spec.workload,
       report::counted(reproduction.faults, "fault", "faults"), faults,

@@ -45,6 +45,29 @@ ShrinkResult shrink_scripted_bug(const std::function<bool(const TestCase&)>& sho
   return *shrink_failure(options, executor, console);
 }
 
+TEST(Shrink, NarrowsStallsToTheFunctionOfAnUnreliableRace) {
+  ShrinkOptions options{.original = {.faults = 30},
+                        .fingerprint = "lost-write",
+                        .time_limit = seconds(3600),
+                        .jobs = 6};
+  options.suspects.push_back({.faults = {FaultSpec{"thread-stall", {"all"}}},
+                              .stalled = {"a", "b", "c", "d", "e", "racy", "f", "g"}});
+  ASSERT_TRUE(
+      parse_spec(R"({"nemesis": "thread-stall", "nodes": 3, "seed": 1})", "", options.original.spec)
+          .ok());
+  std::map<std::string, int> runs;
+  FaultCountingExecutor executor([&](const TestCase& test_case, const RunAttempt&) {
+    const std::string aim = TestSpec(test_case.spec).set["thread-stall.at"];
+    const bool shows = aim.find("racy") != std::string::npos && runs[aim]++ % 2 == 0;
+    Verdict run;
+    run.add({.name = shows ? "durable" : "bank", .safety = Safety::kInvalid});
+    return std::optional(run);
+  });
+  Console console({.verbosity = -1});
+  EXPECT_EQ(shrink_failure(options, executor, console)->best.spec.set.at("thread-stall.at"),
+            "racy");
+}
+
 TEST(Shrink, KeepsOnlyWhatTheSameFailureNeeds) {
   const ShrinkResult result = shrink_scripted_bug([](const TestCase& test_case) {
     const TestSpec& spec = test_case.spec;
