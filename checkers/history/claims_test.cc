@@ -38,7 +38,8 @@ TEST(ClaimTable, WritesTheReleasedSpelling) {
 
 TEST(ClaimTable, EveryRecordedClaimSurvivesAHeader) {
   const Value samples = *parse_json(
-      R"([true, false, 64, "stale", "none", "exclusive", "at-most-once", ["nested"]])", "");
+      R"([true, false, 64, "stale", "none", "exclusive", "at-most-once", ["nested"], {"kill": ["a"]}])",
+      "");
   const Claims usual{.watch = true, .ops = {f::api_read, f::enqueue}};
   for (const ClaimInfo& claim : all_claims()) {
     if (claim.record == ClaimRecord::kNever) continue;

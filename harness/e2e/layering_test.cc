@@ -283,6 +283,8 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
   const std::set<std::string> effects = {"partition",  "pause",      "power-loss", "delay",
                                          "messages",   "clock",      "disk-error", "disk-full",
                                          "disk-delay", "corruption", "membership", "upgrade", "restart"};
+  auto all_effects = effects;
+  all_effects.insert("thread-stall");  // no custom fault can have it
   return {
       // Declarations for nemesis/, the agent and the backends, and those of installed headers.
       {"checkers/history/vocabulary.h",
@@ -292,7 +294,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
        {"kPacketFaults", "kProxyFaults", "loss", "rate", "reset", "disconnect", "stall"}},
       {"targets/api/message_rule.h", {"kMessagesFault", "messages"}},
       // The names of effects.
-      {"checkers/history/fault_effect.cc", effects},
+      {"checkers/history/fault_effect.cc", all_effects},
       {"targets/adapters/exec/description_schema.cc", effects},
       // The data of released profiles, as in harness/suite/profiles/*.json.
       {"harness/suite/released/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
@@ -339,8 +341,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/adapters/exec/description_reader.cc", {"membership"}},
       {"targets/adapters/exec/read_faults.cc", {"membership"}},
       {"targets/adapters/exec/read_deployment.cc", {"delay"}},
-      {"harness/plan/capabilities.cc", {"membership"}},
+      {"harness/plan/capabilities.cc", {"membership", "clock"}},
       {"harness/plan/upgrade.cc", {"membership"}},
+      {"checkers/history/stalls.h", {"stall"}},                         // of a thread
+      {"results/report/witness_context.h", {"stall"}},
       {"workloads/lock.cc", {"pause"}},                                 // an option of the workload
       {"workloads/script_steps.cc", {"delay"}},                         // an action on a message
       {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash

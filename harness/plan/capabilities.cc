@@ -35,12 +35,12 @@ Result<void> plan_backend(Plan& plan) {
   if (!can_be_simulated(*plan.target)) return not_simulated(spec.target);
   const std::pair<const char*, bool> needs_processes[] = {{"--hosts", !spec.hosts.empty()},
                                                           {"--leave-running", spec.leave_running},
-                                                          {"--code-coverage", spec.code_coverage},
                                                           {"--measure", spec.measure},
                                                           {"--require", !spec.require.empty()}};
   for (const auto& [flag, given] : needs_processes)
     if (given)
       return input_error(fmt::format("{}: expected --backend process, found --backend sim", flag));
+  plan.spec.code_coverage = false;  // a certificate's real run must repeat here too
   // Hours of simulated time are cheap, and the default deadline is meant for real ones.
   if (spec.deadline == TestSpec{}.deadline)
     plan.spec.deadline = std::max(spec.deadline, spec.time_limit + spec.deadline / 2);

@@ -73,6 +73,8 @@ class FakeNode : public Node {
   }
   void probe(const std::vector<std::string>&, const LinkProbe&, Done<void>) override {}
   void observe(Done<NodeObservation>) override {}
+  void record_coverage(const std::string&, Done<void>) override {}
+  void fetch_coverage(Done<CodeCoverage>) override {}
   void fetch(const std::string&, int64_t, int64_t, Done<FileContent>) override {}
   void list(const std::string&, Done<std::vector<FileEntry>>) override {}
   void make_folder(const std::string&, Done<void>) override {}
