@@ -501,8 +501,11 @@ TEST_F(RealRun, AStoreThatDiesAtItsStartIsTheSetUpsFailure) {
   const Ended ended =
       run_json({"--bin-dir", scratch_.path() + "/bin", "--nodes", "3", "--time-limit", "5s"});
   EXPECT_EQ(ended.code, 255) << ended.out << ended.err;
-  EXPECT_NE(ended.err.find("exited before it responded"), std::string::npos) << ended.err;
-  EXPECT_NE(text_of_file(latest("nodes/n1/node.log")).find("no licence found"), std::string::npos);
+  const size_t named = ended.err.find(" exited before it responded");
+  ASSERT_NE(named, std::string::npos) << ended.err;
+  // The first exit ends the run, perhaps before the other nodes have printed anything.
+  const std::string log = "nodes/" + ended.err.substr(named - 2, 2) + "/node.log";
+  EXPECT_NE(text_of_file(latest(log)).find("no licence found"), std::string::npos) << ended.err;
   expect_nothing_left();
 }
 
