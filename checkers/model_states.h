@@ -69,6 +69,9 @@ class ModelStates {
   virtual size_t bytes() const = 0;  // that they take, about
   // Forgets all others. `kept` is in ascending order; the i-th of them becomes i.
   virtual void keep(const std::vector<StateId>& kept) = 0;
+  // True where many steps at once cost little more than one. The search then announces its steps.
+  virtual bool steps_in_batches() const { return false; }
+  virtual void announce(StateId /*state*/, const ModelOp& /*op*/) {}
 };
 
 template <typename Model, typename State>

@@ -24,7 +24,7 @@ install(DIRECTORY checkers/models/example/ DESTINATION ${shared}/examples/counte
 install(DIRECTORY targets/adapters/shipped/ DESTINATION share/assay/targets
         USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY targets/adapters/libraries DESTINATION share/assay PATTERN __pycache__ EXCLUDE PATTERN *_test.py EXCLUDE
-        PATTERN *Test.java EXCLUDE)
+        PATTERN *Test.java EXCLUDE PATTERN conformance EXCLUDE)
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/assay)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/libraries ${PROJECT_BINARY_DIR}/share/assay/libraries SYMBOLIC)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/shipped ${PROJECT_BINARY_DIR}/share/assay/targets SYMBOLIC)

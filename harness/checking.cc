@@ -121,6 +121,11 @@ Result<void> options_fit_transactions(const History& history, const Conventions&
   return {};
 }
 
+ReadFor reader_of(WorkloadProgram* program) {
+  if (program == nullptr) return ReadFor::kBuiltInModel;
+  return program->traits().sees_results ? ReadFor::kProgramWithWholeCalls : ReadFor::kProgram;
+}
+
 Result<History> read_as_asked(const std::string& path, const Conventions& conventions,
                               uint64_t memory_bytes) {
   if (conventions.has_no_operations) return History();
@@ -129,7 +134,8 @@ Result<History> read_as_asked(const std::string& path, const Conventions& conven
                              .independent = conventions.independent,
                              .order = conventions.order.value_or(EventOrder::kLines),
                              .renumbers = conventions.order == EventOrder::kLines,
-                             .renames = conventions.renames});
+                             .renames = conventions.renames,
+                             .read_for = reader_of(conventions.program)});
 }
 
 Budget memory_and_jobs(const CheckLimits& limits) {

@@ -73,7 +73,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
 
   // A workload program that cannot draw should cost no cluster.
   if (Rng rng(plan.seed); plan.own_workload)
-    if (auto drawn = plan.own_workload->design().draw({}, 1, rng); !drawn) return failed(drawn.error(), console);
+    if (auto drawn = plan.own_workload->design().draw({{}, 1, rng}); !drawn) return failed(drawn.error(), console);
 
   SpaceReserve for_verdict(folder->path(), 512 << 10);  // in case the disk fills during the run
   LiveRun live(plan, *folder, console);

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 
-#include "checkers/history/formatting.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/intents.h"
 #include "workloads/keyed_run.h"
@@ -11,11 +11,56 @@
 namespace assay {
 namespace {
 
+// Each is drawn for one worker, from what that worker has seen.
+class DependentOperations final : public Generator {
+ public:
+  DependentOperations(const OwnWorkloadDesign& design, Symbol key, Rng rng)
+      : design_(design), key_(key), rng_(rng) {}
+
+  Next next(const Context& context) override {
+    const Worker worker = context.idlest();
+    if (worker == kNoWorker) return Next::pending();
+    Client& client = clients_[worker];
+    if (!client.drawn) {
+      const auto drawn = design_.draw({key_, ++index_, rng_, client.earlier});
+      client.drawn = drawn ? drawn->front() : design_.look(key_);
+    }
+    client.drawn->process = context.workers->process(worker);
+    client.drawn->time = context.now;
+    return Next::ready(*client.drawn, worker);
+  }
+  void taken(const Context&, const Next& next) override {
+    Client& client = clients_[next.worker];
+    client.open = std::exchange(client.drawn, std::nullopt);
+  }
+  void update(const Context&, Worker worker, const Op& completion) override {
+    constexpr size_t kEarlierMax = 100;
+    Client& client = clients_[worker];
+    const std::optional<Op> open = std::exchange(client.open, std::nullopt);
+    if (!open || completion.type == OpType::kFail) return;
+    if (client.earlier.size() == kEarlierMax) client.earlier.erase(client.earlier.begin());
+    client.earlier.push_back({*open, completion});
+  }
+
+ private:
+  struct Client {
+    std::optional<Op> drawn, open;
+    std::vector<CompletedCall> earlier;
+  };
+  const OwnWorkloadDesign& design_;
+  const Symbol key_;
+  Rng rng_;
+  int64_t index_ = 0;
+  std::map<Worker, Client> clients_;
+};
+
 Gen drawn_operations(const OwnWorkloadDesign& design, Symbol key, Rng rng) {
+  if (design.program && design.program->traits().sees_earlier)
+    return std::make_unique<DependentOperations>(design, key, rng);
   return gen::each([&design, key, rng, left = std::deque<Op>(), index = int64_t{1}](
                        const Context&, Worker) mutable {
     if (left.empty()) {
-      const auto drawn = design.draw(key, index, rng);
+      const auto drawn = design.draw({key, index, rng});
       if (!drawn) return design.look(key);  // the program's failure ends the run
       left.assign(drawn->begin(), drawn->end());
     }
@@ -24,31 +69,6 @@ Gen drawn_operations(const OwnWorkloadDesign& design, Symbol key, Rng rng) {
     ++index;
     return op;
   });
-}
-
-Result<std::vector<Op>> draw_from(WorkloadProgram& program, const std::vector<OwnCall>& calls,
-                                  int64_t index, Rng& rng) {
-  constexpr int kBatch = 100;
-  const auto answer = program.ask("draw", {{Symbol("seed"), rng.between(0, INT32_MAX)},
-                                           {Symbol("first"), index},
-                                           {Symbol("count"), kBatch}});
-  if (!answer) return answer.error();
-  const Value& drawn = (*answer)["operations"];
-  if (!drawn.is_array() || drawn.as_array().size() != kBatch)
-    return program.fail_with_answer(fmt::format(R"({} "operations")", kBatch), *answer);
-  std::vector<Op> ops;
-  for (const Value& pair : drawn.as_array()) {
-    const auto call = std::ranges::find_if(calls, [&](const OwnCall& one) {
-      return pair.is_array() && pair.as_array().size() == 2 && pair.as_array()[0] == Value(one.f);
-    });
-    if (call == calls.end())
-      return program.fail_with_answer(R"([f, value] with an f from the workload's "ops")", pair);
-    const Value& value = pair.as_array()[1];
-    if (call->f == f::cas && !(value.is_array() && value.as_array().size() == 2))
-      return program.fail_with_answer("[old, new] as the value of a cas", value);
-    ops.push_back(call->with(value));
-  }
-  return ops;
 }
 
 }  // namespace
@@ -84,20 +104,6 @@ Result<std::unique_ptr<WorkloadRun>> OwnWorkload::start(const WorkloadOptions& o
   return KeyedRun::start(
       *this, options, [this](Symbol key, Rng rng) { return drawn_operations(design_, key, rng); },
       {.whole = design_.keeps_keys, .last_look = last_look, .reads_every_key = true});
-}
-
-OwnWorkloadDesign program_workload(const std::string& name, const std::vector<OwnCall>& calls,
-                                   const std::shared_ptr<WorkloadProgram>& program) {
-  OwnWorkloadDesign design{
-      .name = name,
-      .summary = "a workload program",
-      .draw = [program, calls](Symbol, int64_t index,
-                               Rng& rng) { return draw_from(*program, calls, index, rng); },
-      .look = [observer = *std::ranges::find(calls, false, &OwnCall::changes)](
-                  Symbol) { return observer.with(); },
-      .program = program};
-  for (const OwnCall& call : calls) design.ops.push_back(call.f);
-  return design;
 }
 
 }  // namespace assay

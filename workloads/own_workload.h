@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 
 #include "checkers/history/own_calls.h"
 #include "checkers/program/workload_program.h"
@@ -9,11 +10,22 @@
 
 namespace assay {
 
+struct CompletedCall {
+  Op invocation, completion;
+};
+
+struct DrawRequest {
+  Symbol key;
+  int64_t index;  // among the key's operations; the first has 1
+  Rng& rng;
+  std::span<const CompletedCall> earlier = {};  // of the client that will send it, on this key
+};
+
 struct OwnWorkloadDesign {
   std::string name, summary;
   std::vector<Symbol> ops;  // that clients get
-  // Some of a key's operations, from the one with this index on; the first has 1.
-  std::function<Result<std::vector<Op>>(Symbol key, int64_t index, Rng& rng)> draw;
+  // Some of a key's operations, from the requested one on. Only one, if it depends on `earlier`.
+  std::function<Result<std::vector<Op>>(const DrawRequest&)> draw;
   std::function<Op(Symbol key)> look;  // for final reads and probes
   bool keeps_keys = false;             // instead of retiring them
   bool reads_show_changes = false;     // so its check notices a lost write and a stale read

@@ -11,8 +11,8 @@ OwnWorkloadDesign changes_and_reads(OwnWorkloadDesign design, OwnCall change, Sy
   const OwnCall read{.f = observer, .changes = false, .recorded_as = f::read};
   design.ops = {change.f, read.f};
   design.reads_show_changes = true;
-  design.draw = [=](Symbol, int64_t index, Rng& rng) {
-    return std::vector{rng.chance(1, 3) ? read.with() : change.with(argument(index, rng))};
+  design.draw = [=](const DrawRequest& at) {
+    return std::vector{at.rng.chance(1, 3) ? read.with() : change.with(argument(at.index, at.rng))};
   };
   design.look = [read](Symbol) { return read.with(); };
   return design;
@@ -68,7 +68,7 @@ std::vector<OwnWorkloadDesign> stock_workloads(Replicas replicas) {
       {.name = "unique-ids",
        .summary = "generate IDs",
        .ops = {f::generate},
-       .draw = [](Symbol, int64_t, Rng&) { return std::vector{OwnCall{f::generate}.with()}; },
+       .draw = [](const DrawRequest&) { return std::vector{OwnCall{f::generate}.with()}; },
        .look = [](Symbol) { return OwnCall{f::generate}.with(); },
        .keeps_keys = true,
        .checker = "unique-ids",
@@ -76,8 +76,7 @@ std::vector<OwnWorkloadDesign> stock_workloads(Replicas replicas) {
       {.name = "long-fork",
        .summary = "write registers once, and read several in a transaction",
        .ops = {f::register_txn},
-       .draw = [](Symbol key, int64_t index,
-                  Rng&) { return std::vector{long_fork_step(key, index)}; },
+       .draw = [](const DrawRequest& at) { return std::vector{long_fork_step(at.key, at.index)}; },
        .look = [](Symbol key) { return long_fork_step(key, 0); },
        .checker = "long-fork",
        .header = {{model, "long-fork"}}}};

@@ -7,6 +7,7 @@
 
 #include "checkers/history/history_store.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/packed_records.h"
 #include "checkers/history/txn_steps.h"
 
@@ -607,7 +608,7 @@ Result<void> HistoryBuilder::Pairing::add_client(const Op& line) {
                        quoted(line.key));
   finish(open, line);
   if (line.type == OpType::kOk && repeats_its_argument(f) && !line.value.is_null() &&
-      !answers_its_argument(open)) {
+      !answers_its_argument(open) && !has_only_own_calls(store.header.raw)) {
     return input_error("expected the value that process " + process_name(line.process) +
                        " invoked " + quoted(f) + " with, found " + line.value.to_json());
   }

@@ -13,8 +13,8 @@
 // in bytes), what was expected and what was found, and Fault::kInput. A last line that is cut off
 // is dropped with the warning "torn_tail: …"; any other damage is an error.
 //
-// Of jsonl. Stricter than JSON: no two members of one name; integers fit 64 bits with sign (a
-// double would lose digits and make two values one); doubles are finite; at most 128 levels of
+// Of jsonl. Stricter than JSON: no two members of one name; integers stay exact, up to 308
+// digits; doubles are finite; at most 128 levels of
 // nesting. Laxer than the format, for the histories of others: blank lines and CRLF are skipped,
 // the last newline may be missing, fields may come in any order, null is as good as absent, a key
 // may be an integer (its digits are its name), ":nemesis" is the nemesis. Files without a header may
@@ -40,6 +40,14 @@ std::vector<std::string> history_format_names();
 
 enum class EventOrder : uint8_t { kLines, kTime };
 
+// Whose operations a file holds. For a program, no name is changed, no result is replaced and no key
+// is guessed.
+enum class ReadFor : uint8_t {
+  kBuiltInModel,
+  kProgram,               // gets the "Value" of Porcupine's Input and Output, if they have no more
+  kProgramWithWholeCalls  // always gets all of both
+};
+
 struct ReadOptions {
   // Parse every line with the JSON library instead of the scanner for the canonical field order.
   // Slower, same result: the fuzzer compares the two.
@@ -56,6 +64,7 @@ struct ReadOptions {
   // An index that does not increase is replaced by the next number. Otherwise it is an error.
   bool renumbers = false;
   std::vector<std::pair<std::string, std::string>> renames = {};  // of operations: the file's, ours
+  ReadFor read_for = ReadFor::kBuiltInModel;
 };
 
 // path "-" is standard input. Streams: memory is that of the history, not of the file.

@@ -3,6 +3,9 @@
 #include <utility>
 #include <algorithm>
 
+#include "checkers/history/formatting.h"
+#include "checkers/history/large_integer.h"
+
 namespace assay {
 namespace {
 
@@ -32,7 +35,7 @@ std::optional<bool> tells(const Op& op) {
 }  // namespace
 
 Symbol key_named(const Value& key) {
-  return key.is_string() ? key.as_symbol() : Symbol(key.to_json());
+  return key.is_string() && !is_large_integer(key) ? key.as_symbol() : Symbol(key.to_json());
 }
 
 std::optional<bool> IndependentKeys::told_by(const Op& op) {
@@ -49,6 +52,10 @@ std::optional<bool> IndependentKeys::told_by(const Op& op) {
 Result<void> IndependentKeys::add(Op op, Place place) {
   if (decided_) return pass(std::move(op), place);
   const std::optional<bool> told = told_by(op);
+  if (told == true && !guesses_)
+    return collector_.error(place, fmt::format("expected --independent yes or no for a model program, found "
+                                               "the value {:.60}, which may be Jepsen's [key value]",
+                                               op.value.to_json()));
   waiting_bytes_ += sizeof(Waiting) + op.value.heap_bytes() + op.extra.heap_bytes();
   waiting_.push_back({std::move(op), place});
   if (told) {

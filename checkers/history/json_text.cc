@@ -161,23 +161,31 @@ void append_pretty(std::string& out, const Value& value, size_t indent) {
   out += object ? "}" : "]";
 }
 
-}  // namespace
+enum class Document : uint8_t { kData, kSettings };
 
-Result<Value> parse_json(std::string_view text, const std::string& name) {
+Result<Value> parse_document(std::string_view text, const std::string& name, Document kind) {
   constexpr size_t kDocumentDepthMax = 200;  // a Value is destroyed recursively
   const size_t mark = text.starts_with("\xef\xbb\xbf") ? 3 : 0;
   Value value;
-  const auto error = parse_json(text.substr(mark), value, nullptr, kDocumentDepthMax);
+  const auto error = kind == Document::kSettings
+                         ? parse_settings_json(text.substr(mark), value, kDocumentDepthMax)
+                         : parse_json(text.substr(mark), value, nullptr, kDocumentDepthMax);
   if (!error) return value;
   return input_error(name + ":" + position(text, mark + error->column - 1) +
                      (error->syntax ? ": not JSON: " : ": ") + error->message());
+}
+
+}  // namespace
+
+Result<Value> parse_json(std::string_view text, const std::string& name) {
+  return parse_document(text, name, Document::kData);
 }
 
 Result<Value> parse_config(std::string_view text, const std::string& name) {
   const std::string plain = without_comments(text);
   const size_t first = plain.find_first_not_of(" \t\r\n\xef\xbb\xbf");
   if (first == plain.npos) return input_error(name + ":1:1: expected JSON, found an empty file");
-  Result<Value> config = parse_json(plain, name);
+  Result<Value> config = parse_document(plain, name, Document::kSettings);
   if (!config && starts_like_yaml(std::string_view(plain).substr(first)))
     return input_error(name + ":" + position(text, first) + ": expected JSON, which may have comments, found YAML");
   if (!config || !(*config)["$schema"].is_string()) return config;

@@ -35,6 +35,15 @@ TEST(JsonText, AByteOrderMarkIsSkipped) {
   EXPECT_EQ(parsed("\xef\xbb\xbf[1]\r\n").to_json(), "[1]");
 }
 
+TEST(JsonText, LargeIntegersAreDataButNoSettings) {
+  const std::string text = "[18446744073709551615,-123456789012345678901234567890]";
+  EXPECT_EQ(parsed(text).to_json(), text);
+  EXPECT_NE(parsed("18446744073709551615"), parsed("18446744073709551614"));
+  EXPECT_NE(parsed("18446744073709551615"), Value("18446744073709551615"));
+  EXPECT_EQ(parse_config(text, "x.json").error().message,
+            "x.json:1:2: expected a signed 64-bit integer, found 18446744073709551615");
+}
+
 struct Bad {
   const char* text;
   const char* message;
@@ -45,10 +54,6 @@ TEST(JsonText, AnErrorSaysWhereAndWhat) {
       {"", "x.json:1:1: not JSON: "},
       {"{\n  \"a\": 1,\n  \"b\": }", "x.json:3:8: not JSON: "},
       {"{\"a\": 1} x", "x.json:1:10: not JSON: "},
-      {"[1,\n 18446744073709551615]",
-       "x.json:2:2: expected a signed 64-bit integer, found 18446744073709551615"},
-      {"[123456789012345678901234567890]",
-       "x.json:1:2: expected a signed 64-bit integer, found 123456789012345678901234567890"},
       {"{\"a\": 1,\n \"a\": 2}", "x.json:2:2: expected unique keys, found a second \"a\""},
       {"{\"a\": 1e999}", "x.json:1:"},
       {"\"\xff\"", "x.json:1:"},

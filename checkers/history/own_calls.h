@@ -43,6 +43,9 @@ inline std::optional<bool> declares_change(const Value& invoke_extra) {
   return effect.is_string() ? std::optional(effect.as_text() != "observes") : std::nullopt;
 }
 
+// An extra field of an invocation: whatever its name, its result is the client's.
+inline constexpr const char* kKeepsResult = "keeps_result";
+
 // Members of a history's header: the names of the workloads that the target lists, and the run's
 // own as {"name", "checker"}. Without "checker", a program checks it.
 inline constexpr const char* kListedWorkloads = "listed_workloads";
@@ -50,6 +53,14 @@ inline constexpr const char* kOwnWorkload = "own_workload";
 
 inline bool needs_workload_program(const Value& header) {
   return header[kOwnWorkload].is_object() && header[kOwnWorkload]["checker"].is_null();
+}
+
+// A member that the readers add to the header if a program is to check the history.
+inline constexpr const char* kReadForProgram = "read_for_program";
+
+// No operation has its built-in meaning.
+inline bool has_only_own_calls(const Value& header) {
+  return needs_workload_program(header) || header.bool_or(kReadForProgram, false);
 }
 
 }  // namespace assay

@@ -177,14 +177,16 @@ Result<History> sorted_by_time(const History& history) {
 }
 
 History starting_at_zero(const History& history) {
-  Nanos earliest = kNever;
+  Nanos earliest = kNever, latest;
   history.for_each_line([&](const Op& line) {
     if (line.time.count >= 0) earliest = std::min(earliest, line.time);
+    if (line.time < kReturnsLast) latest = std::max(latest, line.time);
   });
   HistoryBuilder builder;
   copy_description(history, builder);
   Position position = 0;
   history.for_each_line([&](Op line) {
+    if (line.time == kReturnsLast) line.time = std::max(earliest, latest + Nanos{1});
     if (line.time.count >= 0) line.time -= earliest;
     const auto added = builder.add(line, history.place_of(position++));
     ASSAY_CHECK(added.ok(), "%s", added.ok() ? "" : added.error().message.c_str());

@@ -13,7 +13,10 @@ namespace assay {
 // An input error if a client operation lacks a time or ends before it starts.
 Result<History> sorted_by_time(const History& history);
 
-// The same lines with the earliest time subtracted from all times.
+inline constexpr Nanos kReturnsLast{INT64_MAX - 1};
+
+// The same lines with the earliest time subtracted from all times. kReturnsLast becomes the time
+// just after all others.
 History starting_at_zero(const History& history);
 
 }  // namespace assay

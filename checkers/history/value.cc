@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "checkers/history/error.h"
+#include "checkers/history/large_integer.h"
 #include "checkers/history/utf8.h"
 
 namespace assay {
@@ -239,6 +240,7 @@ size_t Value::heap_bytes() const {
 
 void append_json_string(std::string& out, std::string_view text) {
   static constexpr char kHex[] = "0123456789abcdef";
+  if (const auto digits = large_integer_digits(text)) return void(out += *digits);
   out += '"';
   size_t plain = 0;  // start of what was not yet appended
   size_t i = 0;

@@ -331,10 +331,13 @@ class LayeredSweep {
       expand_all();
     }
   }
+  // Derived may prepare the expansion of the frontier from `first` on, up to the index it returns.
+  uint32_t announce_from(uint32_t /*first*/) { return kNoEntry; }
   void expand_all() {
     const uint32_t limit = narrow_ ? std::max(256u, 4 * beam_) : UINT32_MAX;
-    uint32_t expanded = 0;
+    uint32_t expanded = 0, announced = 0;
     for (uint32_t i = 0; i < frontier_.count && !out_of_budget_; ++i) {
+      if (i == announced) announced = self().announce_from(i);
       if (frontier_.redundant[i]) continue;
       if (expanded++ == limit) {
         truncated_ = true;

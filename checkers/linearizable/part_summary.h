@@ -9,7 +9,6 @@
 
 namespace assay::linearizable {
 
-// `groups` are the parts, largest first.
 template <typename Group, typename PartResult>
 void count_parts(const History& history, const std::vector<Group>& groups,
                  const std::vector<PartResult>& results, Verdict& verdict) {
@@ -21,12 +20,14 @@ void count_parts(const History& history, const std::vector<Group>& groups,
     unknown += static_cast<int64_t>(result.unknown);
     counters.add(result.found.counters);
   }
+  size_t largest = 0;
+  for (const Group& group : groups) largest = std::max(largest, group.ids.size());
   verdict.counts = {{"keys", groups.size()},
                     {"operations", history.size()},
                     {"ok", outcomes[static_cast<int>(OpType::kOk)]},
                     {"fail", outcomes[static_cast<int>(OpType::kFail)]},
                     {"info", outcomes[static_cast<int>(OpType::kInfo)]},
-                    {"largest key", groups.empty() ? 0 : groups[0].ids.size()},
+                    {"largest key", largest},
                     {"events", events},
                     {"events searched", counters.events},
                     {"configurations", counters.nodes},

@@ -1,164 +1,104 @@
 #include "checkers/program/program_model.h"
 
-#include <algorithm>
-
-#include "checkers/check_model.h"
-#include "checkers/facts.h"
 #include "checkers/history/claims.h"
-#include "checkers/history/formatting.h"
-#include "checkers/history/history_io.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 
-namespace assay {
+namespace assay::own_workload {
 namespace {
 
-const Value* member_if_present(const Value& object, std::string_view name) {
-  if (!object.is_object()) return nullptr;
-  for (const auto& [member, value] : object.as_object())
-    if (member.text() == name) return &value;
-  return nullptr;
-}
+class ProgramStates final : public ModelStates {
+ public:
+  ProgramStates(StepTable& table, Observers mode) : table_(table), mode_(mode) {}
+
+  StateId initial(const ModelPart&) override { return 0; }
+  StateId step(StateId state, const ModelOp& op) override {
+    const uint32_t call = ProgramModel::call_of(op);
+    const StateId next = table_.step(state, call);
+    if (mode_ == Observers::kKeepState && table_.calls()[call].observes && next != state &&
+        next != kNoState)
+      throw Abandon::kObserverChanges;
+    return next;
+  }
+  bool steps_in_batches() const override { return true; }
+  void announce(StateId state, const ModelOp& op) override {
+    table_.announce(state, ProgramModel::call_of(op));
+  }
+  bool lost(StateId, const ModelOp&) const override { return false; }
+  std::string describe(StateId state) const override { return table_.show(state).state; }
+
+  // The states outlive a search, and the table and the program have memory limits of their own.
+  size_t size() const override { return 0; }
+  size_t bytes() const override { return 0; }
+  void keep(const std::vector<StateId>&) override {
+    ASSAY_CHECK(false, "a search cannot renumber the states of a program");
+  }
+
+ private:
+  StepTable& table_;
+  const Observers mode_;
+};
 
 }  // namespace
 
-size_t ProgramModel::QuestionHash::operator()(const Question& question) const {
-  return mix_hash(mix_hash(question.state.hash() + question.f.id()) ^ question.value.hash());
-}
-
-ProgramModel::ProgramModel(WorkloadProgram& program, const Value& description,
-                           const History& history)
-    : program_(program),
-      initial_(description["initial"]),
-      searches_observers_(claimed::linearizable_reads(history.header())) {
-  if (const Value& names = description["observers"]; names.is_array())
-    for (const Value& name : names.as_array())
-      if (name.is_string()) observers_.insert(name.as_symbol());
+std::set<Symbol> observers_of(const History& history, const ProgramTraits& traits) {
+  std::set<Symbol> names = traits.observers;
   for (size_t id = 0; id < history.size(); ++id)
-    if (declares_change(history[id].invoke_extra()) == false) observers_.insert(history[id].f());
+    if (declares_change(history[id].invoke_extra()) == false) names.insert(history[id].f());
+  return names;
 }
 
-Verdict ProgramModel::check(const History& history, const Budget& budget) {
-  budget_ = budget;
-  budget_.jobs = 1;
-  budget_.on_phase = [this](CheckPhase phase) { explains_ = phase == CheckPhase::kRefuted; };
-  try {
-    Verdict verdict = check_model(history, *this, budget_);
-    std::erase_if(verdict.facts, [](const auto& one) {
-      return one.first == fact::kConvention || one.first == fact::kNotClaimed;
-    });
-    if (!claimed::linearizable_reads(history.header()))
-      verdict.facts.emplace_back(
-          fact::kNotClaimed,
-          "linearizable reads: of the observers, the model checks only the final ones");
-    for (Verdict& key : verdict.children)
-      if (key.witness) name_allowed_results(history, *key.witness);
-    return verdict;
-  } catch (const Abandon why) {
-    if (why != Abandon::kBranches)
-      return {.safety = Safety::kUnknown,
-              .reason = fmt::format("not decided within the {}",
-                                    why == Abandon::kOutOfMemory ? "memory limit" : "time budget")};
-    searches_observers_ = false;
-    return check(history, budget);
+bool is_final(const Operation& operation) {
+  return phase_of(operation) == "final" || operation.invoke_extra().bool_or("final?", false) ||
+         operation.return_extra().bool_or("final?", false);
+}
+
+uint32_t ProgramModel::call_of(const Operation& operation) const {
+  ProgramCall call{.f = operation.f(),
+                   .value = operation.argument(),
+                   .observes = observers_.contains(operation.f())};
+  Value(call.f).append_json(call.json += R"({"f":)");
+  call.value.append_json(call.json += R"(,"value":)");
+  if (operation.type() == OpType::kOk)
+    call.result.emplace(operation.result()).append_json(call.json += R"(,"result":)");
+  // Without these, more calls are equal, which makes the search faster.
+  if (table_.program().traits().sees_results) {
+    append_json_string(call.json += R"(,"key":)", operation.key().text());
+    Value(operation.process().id).append_json(call.json += R"(,"process":)");
   }
+  call.json += '}';
+  return table_.number_of(std::move(call));
 }
 
-void ProgramModel::name_allowed_results(const History& history, Witness& witness) const {
-  if (!witness.order) return;
-  const LastOrder& order = *witness.order;
-  const auto state = parse_value(order.steps.empty() ? order.start : order.steps.back().state);
-  if (!state || !order.breaks) return;  // several states, or a long one
-  const Operation op = history[*order.breaks];
-  std::vector<std::string> results;
-  for (const Outcome& outcome : outcomes_of({*state, op.argument(), op.f()}))
-    results.push_back(outcome.result ? outcome.result->to_json() : "anything");
-  witness.lines.push_back(fmt::format(
-      "In the state {}, the model's {} {:.300}.", state->to_json(), op.f().text(),
-      results.empty() ? "cannot succeed" : fmt::format("returns {}", fmt::join(results, " or "))));
-}
-
-void ProgramModel::confirm_answers(size_t count) const {
-  for (const auto& [question, outcomes] : cache_) {
-    if (count-- == 0 || program_.failure() || budget_.exhausted()) return;
-    const auto again = ask(question);
-    if (again && !std::ranges::is_permutation(*again, outcomes))
-      program_.fail(fmt::format(
-          "is not deterministic: it gave two answers for {} {:.80} in the state {:.200}",
-          question.f.text(), question.value.to_json(), question.state.to_json()));
-  }
-}
-
+// In a prefix of the history, a call that succeeds later is optional but keeps its result, because
+// a model may be unprepared for unknown outcomes.
 CallRole ProgramModel::role(const HistoryHeader& header, const Operation& operation,
                             ModelOp& op) const {
-  if (!observers_.contains(op.f)) return Model::role(header, operation, op);
-  const bool is_current =
-      searches_observers_ || claimed::linearizable_reads(header) || phase_of(operation) == "final";
-  return op.type == OpType::kOk && is_current ? CallRole::kMust : CallRole::kLeftOut;
+  if (op.type == OpType::kFail) return CallRole::kLeftOut;
+  if (observers_.contains(op.f) && (operation.type() != OpType::kOk ||
+                                    (mode_ != Observers::kKeepState &&
+                                     !claimed::linearizable_reads(header) && !is_final(operation))))
+    return CallRole::kLeftOut;
+  const CallRole role = op.type == OpType::kOk ? CallRole::kMust : CallRole::kMay;
+  op = {.f = op.f, .argument = int64_t{call_of(operation)}};
+  return role;
 }
 
 CallEffect ProgramModel::effect(const ModelOp& op) const {
-  return searches_observers_ && observers_.contains(op.f) ? CallEffect::kObserves
-                                                          : CallEffect::kChanges;
+  return mode_ == Observers::kKeepState && observers_.contains(op.f) ? CallEffect::kObserves
+                                                                     : CallEffect::kChanges;
 }
 
-std::optional<Value::Array> ProgramModel::step(const Value::Array& states,
-                                               const ModelOp& op) const {
-  Value::Array next;
-  for (const Value& state : states)
-    for (const Outcome& outcome : outcomes_of({state, op.argument, op.f}))
-      if (op.type != OpType::kOk || !outcome.result || *outcome.result == op.result)
-        next.push_back(outcome.state);
-  if (next.empty()) return std::nullopt;
-  std::ranges::sort(next, {}, &Value::hash);
-  next.erase(std::unique(next.begin(), next.end()), next.end());
-  if (next.size() > 1 && searches_observers_) throw Abandon::kBranches;
-  return next;
+// For other models, a result that equals the argument only repeats it.
+std::string ProgramModel::did(const Operation& operation) const {
+  const bool is_omitted =
+      operation.type() == OpType::kOk && operation.result() == operation.argument();
+  return Model::did(operation) +
+         (is_omitted ? " and received " + operation.result().to_json() : "");
 }
 
-std::string ProgramModel::describe(const Value::Array& states) const {
-  constexpr size_t kShownMax = 200;
-  std::set<std::string> texts;
-  for (const Value& state : states) texts.insert(state.to_json());
-  const std::string text = fmt::to_string(fmt::join(texts, " or "));
-  return text.size() <= kShownMax ? text : fmt::format("{:.{}}...", text, kShownMax);
+std::unique_ptr<ModelStates> ProgramModel::states() const {
+  return std::make_unique<ProgramStates>(table_, mode_);
 }
 
-Result<std::vector<ProgramModel::Outcome>> ProgramModel::ask(const Question& question) const {
-  constexpr const char* kForm = R"({"outcomes": [{"state": ..., "result": ...}, ...]})";
-  const auto answer = program_.ask("step", {{Symbol("f"), question.f},
-                                            {Symbol("value"), question.value},
-                                            {Symbol("state"), question.state}});
-  if (!answer) return answer.error();
-  if (!(*answer)["outcomes"].is_array()) return program_.fail_with_answer(kForm, *answer);
-  std::vector<Outcome> outcomes;
-  for (const Value& outcome : (*answer)["outcomes"].as_array()) {
-    const Value *state = member_if_present(outcome, "state"),
-                *result = member_if_present(outcome, "result");
-    if (state == nullptr) return program_.fail_with_answer(kForm, *answer);
-    if (observers_.contains(question.f) && *state != question.state)
-      return program_.fail_with_answer(fmt::format("the observer {} to keep the state {:.200}",
-                                                   question.f.text(), question.state.to_json()),
-                                       *state);
-    outcomes.push_back({*state, result != nullptr ? std::optional(*result) : std::nullopt});
-  }
-  return outcomes;
-}
-
-const std::vector<ProgramModel::Outcome>& ProgramModel::outcomes_of(
-    const Question& question) const {
-  constexpr uint64_t kEntryBytes = 128;
-  if (const auto known = cache_.find(question); known != cache_.end()) return known->second;
-  // The search for a witness has its own limits, and must not cost the verdict.
-  if (!explains_ && budget_.exhausted()) throw Abandon::kOutOfTime;
-  if (!explains_ && cache_bytes_ > budget_.memory_bytes / 4) throw Abandon::kOutOfMemory;
-  auto outcomes = ask(question);
-  if (!outcomes) throw Abandon::kFailed;
-  cache_bytes_ += kEntryBytes;
-  for (const Outcome& outcome : *outcomes)
-    cache_bytes_ +=
-        sizeof outcome + outcome.state.heap_bytes() + outcome.result.value_or(Value()).heap_bytes();
-  return cache_.emplace(question, std::move(*outcomes)).first->second;
-}
-
-}  // namespace assay
+}  // namespace assay::own_workload

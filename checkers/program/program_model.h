@@ -1,70 +1,46 @@
-// The `step` of a workload program as a Model. Unlike other models it caches, so only one thread
-// may use it.
+// The model of a workload program, as the search sees it. Unlike other models it has a cache, so
+// only one thread may use it.
 #pragma once
 
-#include <cstdint>
-#include <optional>
 #include <set>
-#include <unordered_map>
 
-#include "checkers/checker.h"
 #include "checkers/model.h"
-#include "checkers/program/workload_program.h"
+#include "checkers/program/step_table.h"
 
-namespace assay {
+namespace assay::own_workload {
 
-// A state here is the set of the program's states that the results so far allow.
-class ProgramModel final : ModelOf<Value::Array> {
+// The search is faster for observers, but takes them to leave the state as it is. They do not if
+// they rule out some of several states, or if the model learns from them.
+enum class Observers : uint8_t { kKeepState, kMayChangeState };
+
+// Those that the program names, and those that the history does.
+std::set<Symbol> observers_of(const History& history, const ProgramTraits& traits);
+// It belongs to the reads after the last fault, by Assay's mark or Jepsen's.
+bool is_final(const Operation& operation);
+
+class ProgramModel final : public Model {
  public:
-  // `description` is the program's answer to "describe". The history names the observers.
-  ProgramModel(WorkloadProgram& program, const Value& description, const History& history);
+  // Both references must outlive it.
+  ProgramModel(StepTable& table, const std::set<Symbol>& observers, Observers mode)
+      : table_(table), observers_(observers), mode_(mode) {}
 
-  // Unknown if the program fails.
-  Verdict check(const History& history, const Budget& budget);
-  // Repeats up to `count` questions. The program fails if an answer differs.
-  void confirm_answers(size_t count) const;
-
- private:
-  struct Question {
-    Value state, value;
-    Symbol f;
-    friend bool operator==(const Question&, const Question&) = default;
-  };
-  struct QuestionHash {
-    size_t operator()(const Question& question) const;
-  };
-  struct Outcome {
-    Value state;
-    std::optional<Value> result;  // none: any
-    friend bool operator==(const Outcome&, const Outcome&) = default;
-  };
-  // Thrown through the search, which has no other way to be abandoned.
-  enum class Abandon : uint8_t { kFailed, kOutOfMemory, kOutOfTime, kBranches };
+  StepTable& table() const { return table_; }
+  // role() replaces the argument by the call's number in the table.
+  static uint32_t call_of(const ModelOp& op) { return static_cast<uint32_t>(op.argument.as_int()); }
+  uint32_t call_of(const Operation& operation) const;
 
   std::string_view name() const override { return "workload program"; }
   std::vector<ModelCall> calls() const override { return {}; }
   CallRole role(const HistoryHeader& header, const Operation& operation,
                 ModelOp& op) const override;
   CallEffect effect(const ModelOp& op) const override;
-  bool tells(const ModelOp&) const override { return true; }
-  Value::Array initial(const ModelPart&) const override { return {initial_}; }
-  std::optional<Value::Array> step(const Value::Array& states, const ModelOp& op) const override;
-  std::string describe(const Value::Array& states) const override;
+  std::string did(const Operation& operation) const override;
+  std::unique_ptr<ModelStates> states() const override;
 
-  Result<std::vector<Outcome>> ask(const Question& question) const;
-  const std::vector<Outcome>& outcomes_of(const Question& question) const;
-  void name_allowed_results(const History& history, Witness& witness) const;
-
-  WorkloadProgram& program_;
-  const Value initial_;
-  std::set<Symbol> observers_;
-  // The search is faster for observers, but takes them to leave the state as it is, and drops them
-  // if reads are stale. Among several states an observer rules some out.
-  bool searches_observers_;
-  Budget budget_;
-  mutable bool explains_ = false;  // the verdict is known
-  mutable std::unordered_map<Question, std::vector<Outcome>, QuestionHash> cache_;
-  mutable uint64_t cache_bytes_ = 0;
+ private:
+  StepTable& table_;
+  const std::set<Symbol>& observers_;
+  const Observers mode_;
 };
 
-}  // namespace assay
+}  // namespace assay::own_workload

@@ -7,8 +7,8 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
-#include "checkers/linearizable/register/key_history.h"
 #include "checkers/program/alterations.h"
+#include "checkers/program/model_check.h"
 #include "checkers/program/program_model.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -16,54 +16,61 @@
 namespace assay::own_workload {
 namespace {
 
-Value as_program_sees(const Operation& op) {
+Value as_program_sees(const Operation& op, const ProgramTraits& traits) {
   Value::Object members{{Symbol("id"), static_cast<int64_t>(op.id())},
                         {Symbol("process"), op.process().id},
                         {Symbol("f"), op.f()},
                         {Symbol("value"), op.argument()},
                         {Symbol("type"), to_string(op.type())},
                         {Symbol("result"), op.type() == OpType::kOk ? op.result() : Value()},
-                        {Symbol("final"), phase_of(op) == "final"},
+                        {Symbol("final"), is_final(op)},
                         {Symbol("start"), static_cast<int64_t>(op.invoke_position())}};
   if (op.type() != OpType::kInfo)
     members.emplace_back(Symbol("end"), static_cast<int64_t>(op.return_position()));
+  if (traits.shares_keys) members.emplace_back(Symbol("key"), op.key());
   return Value::object(std::move(members));
 }
 
 class ProgramCheck {
  public:
-  ProgramCheck(WorkloadProgram& program, Value description, const History& history,
-               const Budget& budget)
-      : program_(program),
-        description_(std::move(description)),
-        history_(history),
-        budget_(budget),
-        model_(program, description_, history) {}
+  ProgramCheck(const History& history, const Budget& budget)
+      : program_(*budget.program), traits_(program_.traits()), history_(history), budget_(budget) {
+    program_.limit_memory(program_memory(budget));
+  }
 
   Verdict run() {
-    if (!has("step") && !has("check")) program_.fail("has neither a step nor a check");
-    Verdict verdict = decide(history_, budget_);
-    model_.confirm_answers(verdict.safety == Safety::kInvalid ? 100'000 : 2'000);
-    if (verdict.safety == Safety::kValid && !program_.failure()) require_a_rejection(verdict);
+    budget_.on_phase(CheckPhase::kDeciding);
+    if (!traits_.has_model && !traits_.has_check) program_.fail("has neither a step nor a check");
+    auto [verdict, has_rejection] = decide(history_, budget_, {});
+    if (verdict.safety == Safety::kValid && !has_rejection && !program_.failure())
+      require_a_rejection(verdict);
     return verdict;
   }
 
  private:
-  bool has(const char* method) const { return description_.bool_or(method, false); }
-
-  Verdict decide(const History& history, const Budget& budget) {
-    Verdict checked = has("check") ? check_keys(history) : Verdict();
-    return has("step") && checked.safety == Safety::kValid ? model_.check(history, budget)
-                                                           : checked;
+  ModelCheck decide(const History& history, const Budget& budget,
+                    const ModelCheckOptions& options) {
+    Verdict checked = traits_.has_check ? check_keys(history) : Verdict();
+    if (!traits_.has_model || checked.safety != Safety::kValid) return {std::move(checked)};
+    return check_program_model(history, budget, options);
   }
 
   Verdict check_keys(const History& history) {
     Verdict verdict;
     Findings findings(history, verdict, "history");
-    const auto keys = linearizable::group_by_key(history);
-    for (const linearizable::KeyGroup& key : keys) {
+    const auto keys = keys_of(history, traits_);
+    for (const linearizable::PartGroup& key : keys) {
       if (program_.failure() || is_out_of_time(budget_, verdict)) break;
-      if (auto finding = check_key(history, key)) findings.add(key.key, std::move(*finding));
+      try {
+        if (auto finding = check_key(history, key)) {
+          findings.add(key.part.names[0], std::move(*finding));
+          if (&history == &history_) budget_.on_phase(CheckPhase::kRefuted);
+        }
+      } catch (const Abandon) {  // a failure of the program voids the verdict anyway
+        verdict.add({.name = linearizable::part_name(key.part),
+                     .safety = Safety::kUnknown,
+                     .reason = "not decided within the memory limit"});
+      }
     }
     findings.conclude();
     if (verdict.reason.empty())
@@ -71,25 +78,27 @@ class ProgramCheck {
     return verdict;
   }
 
-  std::optional<Finding> check_key(const History& history, const linearizable::KeyGroup& key) {
+  std::optional<Finding> check_key(const History& history, const linearizable::PartGroup& key) {
     Value::Array ops;
-    for (const uint32_t id : key.ids) ops.push_back(as_program_sees(history[id]));
+    for (const uint32_t id : key.ids) ops.push_back(as_program_sees(history[id], traits_));
     const Value::Object request{{Symbol("history"), Value::array(std::move(ops))}};
-    const auto answer = program_.ask("check", request), again = program_.ask("check", request);
-    if (!answer || !again) return std::nullopt;
-    const Value &text = (*answer)["violation"], &witness = (*answer)["witness"];
-    if (text.is_null() != (*again)["violation"].is_null())
+    const auto ask = [&] {
+      return answer_or_abandon(program_.ask("check", request, WorkloadProgram::Effort::kLarge));
+    };
+    const Value answer = ask(), again = ask();
+    const Value &text = answer["violation"], &witness = answer["witness"];
+    if (text.is_null() != again["violation"].is_null())
       program_.fail(
           fmt::format("is not deterministic: its check both passed and failed on the key {:?}",
-                      key.key.text()));
-    if (*answer == Value::object({{Symbol("violation"), Value()}})) return std::nullopt;
+                      key.part.names[0].text()));
+    if (answer == Value::object({{Symbol("violation"), Value()}})) return std::nullopt;
     const auto is_of_key = [&](const Value& id) {
       return id.is_int() && std::ranges::count(key.ids, id.as_int()) > 0;
     };
     if (!text.is_string() || !witness.is_array() ||
         !std::ranges::all_of(witness.as_array(), is_of_key)) {
       program_.fail_with_answer(
-          R"({"violation": null} or {"violation": text, "witness": [id, ...]})", *answer);
+          R"({"violation": null} or {"violation": text, "witness": [id, ...]})", answer);
       return std::nullopt;
     }
     std::set<uint32_t> ids;
@@ -103,13 +112,20 @@ class ProgramCheck {
   void require_a_rejection(Verdict& verdict) {
     Budget silent = budget_;
     silent.explains = false;
-    bool rejected = false;
-    rejects_an_alteration(history_, [&](const History& altered) {
-      // A program may throw at a result that no store returns, which is no acceptance either.
-      rejected = decide(altered, silent).safety == Safety::kInvalid || program_.failure();
-      program_.forget_failure();
-      return rejected || budget_.exhausted();
-    });
+    silent.on_phase = [](CheckPhase) {};
+    bool rejected = false, undecided = true;
+    // One alteration that is hard to refute must not take the time of the easy ones.
+    for (const int turns : {1, INT_MAX}) {
+      if (rejected || !std::exchange(undecided, false)) break;
+      rejects_an_alteration(history_, [&](const History& altered) {
+        const Safety safety = decide(altered, silent, {.turns_max = turns}).verdict.safety;
+        undecided = undecided || safety == Safety::kUnknown;
+        // A program may throw at a result that no store returns, which is no acceptance either.
+        rejected = safety == Safety::kInvalid || program_.failure();
+        program_.forget_failure();
+        return rejected || budget_.exhausted();
+      });
+    }
     if (!rejected && !is_out_of_time(budget_, verdict))
       nothing_judged("the workload program also accepts this history with altered results",
                      "a result that the program could reject",
@@ -117,10 +133,9 @@ class ProgramCheck {
   }
 
   WorkloadProgram& program_;
-  const Value description_;
+  const ProgramTraits& traits_;
   const History& history_;
   const Budget& budget_;
-  ProgramModel model_;
 };
 
 Verdict check_with_program(const History& history, const Budget& budget) {
@@ -131,9 +146,7 @@ Verdict check_with_program(const History& history, const Budget& budget) {
                 "history names",
             .facts = {
                 {std::string(fact::kRemedy), "name the program: `assay check --model ./PROGRAM`"}}};
-  const auto description = budget.program->ask("describe");
-  Verdict verdict =
-      description ? ProgramCheck(*budget.program, *description, history, budget).run() : Verdict();
+  Verdict verdict = ProgramCheck(history, budget).run();
   if (const auto& failure = budget.program->failure())
     return {.safety = Safety::kUnknown, .reason = failure->message};
   return verdict;
@@ -166,6 +179,19 @@ class WorkloadChecker : public Checker {
     Verdict verdict{.name = "workload", .reason = part.reason};
     verdict.add(std::move(part));
     return verdict;
+  }
+  // A program's `check` is about whole histories, so only its model can refute a prefix.
+  bool refutes(const History& prefix, const Budget& budget) const override {
+    if (budget.program == nullptr || !budget.program->traits().has_model ||
+        budget.program->traits().shares_keys)
+      return false;
+    // An open call may still return something that an unknown outcome does not stand for.
+    ModelCheckOptions options;
+    for (size_t id = 0; id < prefix.size() && options.end == kOpen; ++id)
+      if (prefix[id].return_position() == kOpen) options.end = prefix[id].invoke_position();
+    Budget silent = budget;
+    silent.explains = false;
+    return check_program_model(prefix, silent, options).verdict.safety == Safety::kInvalid;
   }
 
  private:

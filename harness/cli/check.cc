@@ -65,7 +65,7 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
 // Its command; empty unless --model is a path.
 Result<std::vector<std::string>> model_program(const CheckArgs& args) {
   const std::string path = args.model.value_or("");
-  if (path.find('/') == std::string::npos && !path.ends_with(".py")) return std::vector<std::string>();
+  if (!names_model_program(path)) return std::vector<std::string>();
   if (args.initial || args.failed_cas || args.null_read || args.proof)
     return input_error("--model: expected a built-in model with --initial, --failed-cas, --null-read or --proof, found a program");
   return model_command(path);
@@ -161,7 +161,7 @@ Result<void> write_whole(OutputFile& file, const std::string& text) {
 
 // The page says how it comes again, where there is no run that could.
 std::string page_of(const CheckArgs& args, const Checked& checked, RunInfo info) {
-  if (info.rerun.empty() && args.path != "-") info.rerun = "assay check " + args.path;
+  if (info.rerun.empty() && args.path != "-") info.rerun = "assay " + shell_line(args.arguments);
   return html_report(Report(checked.history, checked.verdict, info));
 }
 
@@ -255,7 +255,10 @@ int check_verb(const CheckArgs& args) {
                                           args.path, runs.size())));
     return check_store(args, runs, *conventions, *command, *limits);
   }
-  const auto program = command->empty() ? nullptr : piped_program(*command);
+  PipedProgramOptions piped;
+  if (args.voice.verbosity > 0)
+    piped.on_output = [](std::string_view line) { std::fprintf(stderr, "model: %s\n", report::printable(line).c_str()); };
+  const auto program = command->empty() ? nullptr : piped_program(*command, piped);
   conventions->program = program.get();
   std::string file;
   auto folder = folder_of(args.path, file);

@@ -8,6 +8,7 @@
 #include "harness/cli/verbs.h"
 #include "nemesis/nemesis.h"
 #include "targets/adapters/exec/placeholders.h"
+#include "targets/adapters/exec/program_connector.h"
 #include "targets/adapters/image/image.h"
 #include "targets/adapters/image/image_source.h"
 #include "workloads/workload.h"
@@ -75,7 +76,7 @@ StarterProgram client_program(ClientLanguage language) {
   if (language == ClientLanguage::kGo)
     return {{"client.go", "assay/assay.go"}, R"(["{bin}/client"])", "go build"};
   if (language == ClientLanguage::kJava) {
-    // JVMs in different PID namespaces clash over /tmp/hsperfdata, and warn on standard output.
+    // JVMs in different PID namespaces clash over /tmp/hsperfdata.
     return {{"Client.java", "assay/Assay.java"},
             R"(["java", "-XX:-UsePerfData", "-cp", "{bin}/client.jar", "Client"])",
             "javac -d classes Client.java assay/Assay.java && jar cf client.jar -C classes ."};
@@ -85,11 +86,20 @@ StarterProgram client_program(ClientLanguage language) {
 
 StarterProgram workload_program(ClientLanguage language) {
   if (language == ClientLanguage::kGo) {
-    return {{"workload/getset.go", "assay/workload.go"},
+    return {{"workload/getset.go", "assay/workload.go", "assay/call.go", "assay/states.go",
+             "assay/search.go"},
             R"(["{bin}/getset"])",
             "go build -o getset ./workload"};
   }
-  return {{"getset.py", "assay_workload.py"}, R"(["python3", "{bin}/getset.py"])", ""};
+  if (language == ClientLanguage::kJava) {
+    return {{"GetSet.java", "assay/Workload.java", "assay/Call.java", "assay/States.java",
+             "assay/Search.java"},
+            R"(["java", "-XX:-UsePerfData", "-jar", "{bin}/getset.jar"])",
+            "javac -d classes GetSet.java assay/*.java && jar cfe getset.jar GetSet -C classes ."};
+  }
+  return {{"getset.py", "assay_workload.py", "assay_states.py"},
+          R"(["python3", "{bin}/getset.py"])",
+          ""};
 }
 
 std::vector<StarterProgram> starter_programs(const InitOptions& options) {
@@ -144,6 +154,27 @@ std::string build_steps(const std::string& folder, const InitOptions& options) {
   return steps;
 }
 
+void print_dependency(ClientLanguage language) {
+  const std::string libraries = exec::share_folder() + "/libraries";
+  fmt::print("\nThe library here is a copy. To get its fixes, depend on the package instead:\n");
+  if (language == ClientLanguage::kGo) {
+    fmt::print(
+        "  go mod edit -require {0}@v0.0.0 -replace {0}={1}\n"
+        "Then delete assay/, and import \"{0}/go\" in place of \"client/assay\".\n",
+        "assay.invalid/libraries", libraries);
+  } else if (language == ClientLanguage::kJava) {
+    fmt::print(
+        "  cp -r {}/java assay-java && mvn -f assay-java install\n"
+        "Then delete assay/, and add the dependency assay:assay-client:{}.\n",
+        libraries, ASSAY_VERSION);
+  } else {
+    fmt::print(
+        "  cp -r {}/python assay-python && pip install ./assay-python\n"
+        "Then delete assay_*.py. Without the package, Assay supplies its own version.\n",
+        libraries);
+  }
+}
+
 }  // namespace
 
 int init_verb(const std::string& folder, const InitOptions& options) {
@@ -178,6 +209,7 @@ int init_verb(const std::string& folder, const InitOptions& options) {
       return fail(environment_error("cannot write " + to.string()));
     fmt::print("wrote {}\n", to.string());
   }
+  print_dependency(options.language);
   if (image) {
     print_image_steps(*image, path / files[0].first, files[1].first, build_steps(path, options));
     return kExitValid;

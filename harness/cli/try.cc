@@ -45,9 +45,8 @@ int try_verb(TryArgs args) {
   }
   if (args.voice.json) std::printf("%s\n", trial_json(result).to_json().c_str());
   if (result.interrupted) return kExitInterrupted;
-  const bool only_workloads = lists_workload(*plan->target, basic_workload_of(*plan->target));
   console.say(result.conforms() ? std::string(plan->target->name()) +
-                                      (only_workloads ? " conforms without faults; its use of fail and info was not tried"
+                                      (result.lacks_probe ? " conforms without faults; its use of fail and info was not tried"
                                                       : " conforms: its client reports outcomes correctly")
                                 : std::string(plan->target->name()) +
                                       " does not conform: fix the problems above before relying on a verdict");

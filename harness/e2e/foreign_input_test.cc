@@ -46,6 +46,8 @@ TEST(ForeignInput, EachKindOfFileGetsItsResult) {
   const InputCase cases[] = {
       {"edn-unclosed-midfile.edn", 254, ":7:1: expected ']'"},
       {"txt-damaged-line.txt", 1, "Stale read"},
+      {"empty-value-column.csv", 254, "only empty or null"},
+      {"record-result-built-in.csv", 1, "41"},
       {"value-field-missing.jsonl", 254, R"(found "val")"},
       {"unsorted-false-valid.jsonl", 2, "--order time"},
       {"unsorted-false-valid.jsonl", 1, "Stale read", {"--order", "time"}},

@@ -335,6 +335,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/doctor.cc", {"clock"}},                                 // a prerequisite
       {"harness/plan/notes.cc", {"membership"}},                        // a topic in a sentence
       {"checkers/cluster/minority_silence.cc", {"partition"}},          // a noun that is counted
+      {"checkers/program/step_source.cc", {"reset"}},                   // a member of a request
       // Members of a description.
       {"targets/adapters/exec/described_groups.cc", {"membership"}},
       {"targets/adapters/exec/description.cc", {"membership"}},

@@ -102,6 +102,45 @@ TEST_F(OwnWorkloads, TheStartersProgramPasses) {
                   "--nemesis", "none", "--time-limit", "1s"});
 }
 
+TEST_F(OwnWorkloads, AProgramFollowsTokensAndEndsTheLoadAtItsViolation) {
+  write("client.py", R"(import os, socket
+from assay_client import *
+print("a banner", flush=True)
+class C(Session):
+    def connect(self):
+        self.redis = socket.create_connection((self.host, self.port), self.time_left()).makefile("rwb", 0)
+    def perform(self, request):
+        os.write(1, b'{"id": 1, "type": "noise"}')
+        self.redis.write(f"INCRBY {request['key']} {int(request['f'] == 'cas')}\r\n".encode())
+        return {"value": 2**64 + int(self.redis.readline()[1:])}
+serve(C))");
+  write("model.py", R"(from assay_workload import *
+class W(Workload):
+    initial = 2**64
+    def next_after(self, random, index, earlier):
+        return random.choice(["cas", "get"]), earlier[-1].result if earlier else None
+    def next_states(self, state, call):
+        state += call.f == "cas"
+        if (call.value or 0) <= state and call.returned(state): yield state
+serve(W))");
+  write(
+      "own.json",
+      R"({"name": "own", "nodes_max": 1, "ops": [], "claims": {"read": "linearizable"}, "scratch": [],
+    "start": ["redis-server", "--port", "{client_port}", "--protected-mode", "no"],
+    "client": {"command": ["python3", "{bin}/client.py"], "concurrent": true},
+    "workloads": {"tokens": {"command": ["python3", "{bin}/model.py"], "ops": {"cas": "changes", "get": "observes"}}}})");
+  EXPECT_THAT(expect_exit(0, {"try", "./own.json"}),
+              testing::HasSubstr("breaks before the response: cas"));
+  expect_exit(0, {"run", "--target=./own.json", "--rate=200", "--fail-fast", "--nemesis=pause",
+                  "--time-limit=2s"});
+  EXPECT_THAT(
+      expect_exit(0, {"convert", "results/runs/latest/history.jsonl", "--to", "edn", "-o", "-"}),
+      testing::ContainsRegex(":invoke[^\n]*:value 184467440737095516"));
+  // Without --fail-fast, this would outlast the test.
+  expect_exit(1, {"run", "--target=./own.json", "--rate=200", "--fail-fast", "--nemesis=kill",
+                  "--nemesis-interval=1s", "--time-limit=9m"});
+}
+
 TEST_F(OwnWorkloads, AMistakeInTheDescriptionIsAnInputError) {
   for (const std::string workloads :
        {R"("x": {})", R"("long-fork": {})",

@@ -16,9 +16,9 @@ class WorkloadExamples : public testing::Test {
   void SetUp() override { ASSAY_SKIP_IF(prerequisites::missing_mounts()); }
 
   void expect_exit(int code, const std::string& name, const std::string& options) const {
-    std::vector<std::string> arguments = {"run",
-                                          "--target=" + examples_ + name + "/" + name + ".json",
-                                          "--nodes=3", "--seed=1", "--out=" + scratch_.path()};
+    std::vector<std::string> arguments = {
+        "run", "--target=" + examples_ + name + "/" + name + ".json",
+        "--nodes=" + std::to_string(nodes_), "--seed=1", "--out=" + scratch_.path()};
     std::istringstream words(options);
     for (std::string word; words >> word;) arguments.push_back(word);
     const Ended ended = run(assay(arguments));
@@ -26,6 +26,7 @@ class WorkloadExamples : public testing::Test {
   }
 
   const std::string examples_ = source_dir() + "/targets/adapters/examples/workloads/";
+  int nodes_ = 3;
   ScratchFolder scratch_;
 };
 
@@ -42,6 +43,14 @@ TEST_F(WorkloadExamples, ALockNeedsFencing) {
       "--nemesis-interval 6s";
   expect_exit(1, "etcd-lock", pauses);
   expect_exit(0, "etcd-lock", pauses + " --set etcd-lock.fence=yes");
+}
+
+TEST_F(WorkloadExamples, APutNeedsTheCurrentETag) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("minio"));
+  nodes_ = 1;
+  expect_exit(0, "s3-etags", "--rate 100 --nemesis pause,kill --time-limit 15s");
+  expect_exit(1, "s3-etags",
+              "--rate 100 --nemesis none --fail-fast --set s3-etags.header=X-Ignored");
 }
 
 TEST_F(WorkloadExamples, SequentialNodesAreAQueue) {

@@ -64,6 +64,8 @@ class WorkloadPrograms : public testing::Test {
     ASSERT_EQ(built.code, 0) << built.err;
     for (const auto& program :
          {piped_program({"python3", adapters + "/examples/workloads/register.py"}),
+          piped_program(
+              {"python3", source_dir() + "/harness/e2e/testdata/models/released/register.py"}),
           piped_program({scratch_.path() + "/model"})}) {
       std::map<Safety, int> seen;
       for (int seed = 1; seed <= seeds; ++seed) {
@@ -166,7 +168,8 @@ TEST_F(WorkloadPrograms, EachRunOfAFolderHasItsOwnProgram) {
 }
 
 TEST_F(WorkloadPrograms, OneThatHangsFails) {
-  const auto answer = piped_program({"sleep", "600"}, assay::milliseconds(50))->ask("describe");
+  const auto answer =
+      piped_program({"sleep", "600"}, {.timeout = assay::milliseconds(50)})->ask("describe");
   ASSERT_FALSE(answer.ok());
   EXPECT_THAT(answer.error().message, testing::HasSubstr("no answer within"));
 }

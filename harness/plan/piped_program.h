@@ -2,6 +2,7 @@
 // all requests, and the process dies with that thread.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -11,11 +12,16 @@
 
 namespace assay {
 
-// `timeout` is for one answer; that to a whole key's history may take six times as long.
-std::shared_ptr<WorkloadProgram> piped_program(std::vector<std::string> argv,
-                                               Nanos timeout = seconds(10));
+struct PipedProgramOptions {
+  Nanos timeout = seconds(10);  // of a small request; a large one may take six times as long
+  std::function<void(std::string_view line)> on_output;  // what it prints; called from any thread
+};
 
-// The command for the file of a --model: an executable, or a Python script.
+std::shared_ptr<WorkloadProgram> piped_program(std::vector<std::string> argv,
+                                               PipedProgramOptions options = {});
+
+bool names_model_program(const std::string& model);  // and not a built-in model
+// The command for the file of a --model: an executable, a Python script or a jar.
 Result<std::vector<std::string>> model_command(const std::string& path);
 
 }  // namespace assay

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/vocabulary.h"
+#include "checkers/program/workload_program.h"
 
 namespace assay {
 
@@ -101,12 +102,14 @@ const Checker* Follower::refuting(const std::vector<Op>& lines, size_t count) {
   for (size_t i = 0; i < count; ++i) {
     if (!builder.add(lines[i])) return nullptr;  // it is for the check of the whole to say so
   }
+  if (options_.program) options_.program->traits();  // its start is not the key's time
   Budget budget;
   budget.exhausted = [this, until = clock_() + options_.key_max] {
     if (clock_() > until) too_long_ = true;
     return too_long_ || stopping_();
   };
   budget.memory_bytes = 1ull << 28;
+  budget.program = options_.program.get();
   return refuting_checker(builder.build(), budget);
 }
 

@@ -36,6 +36,7 @@ struct FollowerOptions {
   size_t lines_max = 200'000;         // of all keys; some 250 bytes each
   Nanos key_max = milliseconds(100);  // for one look at one key
   size_t excerpt_lines_max = 20'000;
+  std::shared_ptr<WorkloadProgram> program = {};  // the follower's own
 };
 
 class Follower {

@@ -31,7 +31,10 @@ class ProcessMonitors final : public Monitors {
     if (!plan_.spec.fail_fast) return;
     auto header = parse_header(*parse_value(header_line(plan_.header())));
     ASSAY_CHECK(header.ok(), "invalid history header: %s", header.error().message.c_str());
-    fail_fast_ = std::make_unique<FailFast>(std::move(*header), loop_, on_proof_);
+    FailFastOptions options;
+    if (const WorkloadProgram* program = plan_.workload_program())
+      options.follower.program = program->another();
+    fail_fast_ = std::make_unique<FailFast>(std::move(*header), loop_, on_proof_, options);
     recorder_.follow([this](const Op& line) { fail_fast_->take(line); });
   }
 

@@ -18,6 +18,8 @@ constexpr Nanos kMemberTimeout = seconds(25);
 void Steps::answer_lost() {
   const std::string name = "the connection breaks before the response";
   if (!plan_.starts_nodes) return add(name, Grade::kNotTried, "Assay does not control the server");
+  if (own_probe_)
+    return lose_each_response(name + ": " + std::string(own_probe_->change.f.text()), own_probe_->change.f);
   for (const Symbol what : {f::write, f::cas}) {
     if (!serves(what) || !serves(f::write)) continue;
     lose_each_response(name + ": " + std::string(what.text()), what);
@@ -34,28 +36,28 @@ void Steps::lose_each_response(const std::string& step, Symbol what) {
     const std::string key = "try-lost-" + std::string(what.text()) + std::to_string(passed);
     const bool is_txn = is_multi_step(what);
     const Value argument = is_txn ? Value::array({write_step(what, key, 2)}) : what == f::cas ? Value::pair(1, 2) : Value(2);
-    if (!is_txn) ask_until_ok(client_, op_of(f::write, key, 1));
+    if (!is_txn) prepare_key(key);
     relay_ = std::make_unique<Relay>(loop_.context(), node().address, node().client_port);
     const NodeInfo behind = behind_relay();
     auto client = client_to(behind);
     if (!client) return;
-    Asked warm_up = begin(*client, op_of(f::read, key));
+    Asked warm_up = begin(*client, look_at(key));
     if (finish(warm_up, client, kPatience).type != OpType::kOk)  // an interpreter starts
       return add(step, Grade::kNotTried, "the client does not work through a proxy on 127.0.0.1");
     if (!client) client = client_to(behind);
     if (!client) return;
     relay_->lose_next_answer(passed);
-    Asked waiting = begin(*client, op_of(what, is_txn ? "" : key, argument));
+    Asked waiting = begin(*client, own_probe_ ? change_of(key) : op_of(what, is_txn ? "" : key, argument));
     const Op done = finish(waiting, client);
     if (lied(step, asked(done, argument))) return;
     if (!relay_->lost_one()) break;
-    if (what == f::write && last && !last->took_effect) reads_before_writing_ = true;
+    if (what == change_of(key).f && last && !last->took_effect) reads_before_writing_ = true;
     last = LostResponse{.done = done, .timed_out = waiting.ours, .connections = relay_->askers()};
     if (is_txn) {
       const Value seen = ask_until_ok(client_, op_of(what, "", Value::array({read_step(key)}))).value.as_array()[0].as_array()[2];
       last->took_effect = !seen.is_null() && seen != Value::array({});
     } else {
-      last->took_effect = shows(client_, key, 2, patience_of_reads());
+      last->took_effect = shows_change(key, patience_of_reads());
     }
     if (last->took_effect && done.type != OpType::kOk) break;
   }
@@ -90,18 +92,18 @@ void Steps::judge_lost(const std::string& step, const LostResponse& lost) {
 
 void Steps::stands_still() {
   const std::string name = "the server is paused until the request times out";
-  if (!cluster_ || !serves(f::write))
+  if (!cluster_ || !can_change())
     return add(name, Grade::kNotTried, "requires writes and a server that Assay controls");
-  ask_until_ok(client_, op_of(f::write, "try-still", 1));
+  prepare_key("try-still");
   if (!client_) client_ = client_to(node());
   if (!client_ || !use(&NodeCluster::pause)) return;
-  Asked waiting = begin(*client_, op_of(f::write, "try-still", 2));
+  Asked waiting = begin(*client_, change_of("try-still"));
   const Op done = finish(waiting, client_);
   if (!use(&NodeCluster::resume)) return;
   note_error(name, done, waiting.ours);
   if (lied(name, asked(done, 2))) return;
   if (done.type == OpType::kFail) {
-    const bool lie = shows(client_, "try-still", 2, kEcho);
+    const bool lie = shows_change("try-still", kEcho);
     if (!lie && reads_before_writing_) return add(name, Grade::kFine, words(done) + ": no change was sent");
     return add(name, Grade::kWrong,
                words(done) + (lie ? "; but a later read finds the value, so the write took effect"
@@ -117,12 +119,12 @@ void Steps::stands_still() {
 
 void Steps::killed_in_the_middle() {
   const std::string name = "the server is killed in the middle of a write";
-  if (!cluster_ || !serves(f::write))
+  if (!cluster_ || !can_change())
     return add(name, Grade::kNotTried, "requires writes and a server that Assay controls");
-  ask_until_ok(client_, op_of(f::write, "try-killed", 1));
+  prepare_key("try-killed");
   if (!client_) client_ = client_to(node());
   if (!client_ || !use(&NodeCluster::pause)) return;
-  Asked waiting = begin(*client_, op_of(f::write, "try-killed", 2));
+  Asked waiting = begin(*client_, change_of("try-killed"));
   await([&] { return waiting.done->has_value(); }, plan_.spec.op_timeout / 4);
   if (!use(&NodeCluster::kill)) return;
   down_ = true;
@@ -144,23 +146,22 @@ void Steps::connection_refused() {
   if (!cluster_) return add(name, Grade::kNotTried, "Assay does not control the server");
   if (!use(&NodeCluster::kill)) return;
   down_ = true;
-  for (const Symbol what : {f::write, f::read}) {
-    if (!serves(what)) continue;
-    const std::string step = name + ": " + std::string(what.text());
+  for (const Op& op : {change_of("try-refused"), look_at("try-refused")}) {
+    if (!own_probe_ && !serves(op.f)) continue;
+    const std::string step = name + ": " + std::string(op.f.text());
     client_ = client_to(node());
     if (!client_) return;
-    const Value argument = what == f::write ? Value(2) : Value();
     // Its connection may be an old one, which breaks first: the outcome of that is unknown.
     Asked waiting;
     Op done;
     for (int attempt = 0; attempt < 3 && done.type != OpType::kFail; ++attempt) {
       if (!client_) client_ = client_to(node());
       if (!client_) return;
-      waiting = begin(*client_, op_of(what, "try-refused", argument));
+      waiting = begin(*client_, op);
       done = finish(waiting, client_);
     }
     note_error(step, done, waiting.ours);
-    if (lied(step, asked(done, argument))) continue;
+    if (lied(step, asked(done, op.value))) continue;
     if (done.type == OpType::kOk && plan_.target->claims().routing) {
       add(step, Grade::kNotTried, kRoutedAround);
     } else if (done.type == OpType::kOk) {
@@ -185,18 +186,19 @@ void Steps::started_again() {
   down_ = false;
   if (!use(&NodeCluster::start)) return;
   const Nanos patience = std::max(kPatience, plan_.target->claims().recovery_time);
-  const Op write = ask_until_ok(client_, op_of(f::write, "try-again", 1), patience);
+  const Op write = ask_until_ok(client_, change_of("try-again"), patience);
   if (write.type != OpType::kOk)
     return add(name, Grade::kWrong,
                "no write succeeded within " + format_duration(patience) + ": " + words(write),
                "see node.log in " + folder_.node_path(node().name));
   if (plan_.target->claims().durable == Durability::kNone)
     return add(name, Grade::kFine, "ok (durability is not claimed)");
-  if (shows(client_, "try-kept", 1, kPatience))
+  const std::string kept = own_probe_ ? own_probe_->changed_key : "try-kept";
+  if (own_probe_ ? shows_change(kept, kPatience) : shows(client_, kept, 1, kPatience))
     return add(name, Grade::kFine, "ok, and the earlier write survived");
   add(name, Grade::kWrong,
       "a write acknowledged before the kill now reads as " +
-          words(ask(client_, op_of(f::read, "try-kept"))),
+          words(ask(client_, look_at(kept))),
       "keep the data directory across restarts, or claim durable: none");
 }
 
@@ -288,7 +290,7 @@ void Steps::membership() {
     }
     changed.push_back(plan_.layout.nodes[member].name);
   }
-  if (succeeded(name, ask_until_ok(client_, op_of(f::read, "try-kept"))))
+  if (succeeded(name, ask_until_ok(client_, look_at("try-kept"))))
     add(name, Grade::kFine, assay::listed(changed) + (changed.size() == 1 ? " was" : " were") + " removed and added again");
 }
 

@@ -50,6 +50,14 @@ class Steps : public Rig {
   // Records a wrong step unless the operation is ok.
   bool succeeded(const std::string& name, const Op& done);
   void expect(const std::string& name, const Value& wanted, const Value& found, const std::string& fix);
+  // The change that faults interrupt (probe_steps.cc).
+  void choose_own_probe();
+  bool finds_own_probe(const std::string& workload);
+  bool can_change() const { return own_probe_ || serves(f::write); }
+  void prepare_key(const std::string& key);
+  Op change_of(const std::string& key) const;
+  Op look_at(const std::string& key) const;
+  bool shows_change(const std::string& key, Nanos span);
   // What it answers under faults (fault_steps.cc).
   void answer_lost();
   void stands_still();
@@ -85,6 +93,12 @@ class Steps : public Rig {
   void report_crash(const Crash& crash);
   void give_up() { hopeless_ = true; }
 
+  struct OwnProbe {
+    Op change;
+    Value unchanged;  // what a look at a new key returns
+    std::string changed_key;
+  };
+  std::optional<OwnProbe> own_probe_;  // for a store without reads and writes
   Console& console_;
   Value asked_value_;
   bool hopeless_ = false;

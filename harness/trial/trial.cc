@@ -45,7 +45,8 @@ void Steps::try_all() {
       {"status", &Steps::node_status},
       {"hash", &Steps::node_hash},
       {"concurrent sessions", &Steps::concurrent_sessions},
-      {"cost per operation", &Steps::client_cost},
+      {"cost per operation", &Steps::client_cost}};
+  const decltype(steps) with_faults = {
       {"the connection breaks before the response", &Steps::answer_lost},
       {"the server is paused", &Steps::stands_still},
       {"the server is killed", &Steps::killed_in_the_middle},
@@ -54,15 +55,18 @@ void Steps::try_all() {
       {"custom faults", &Steps::own_faults},
       {"membership commands", &Steps::membership},
       {"following the leader", &Steps::leadership}};
-  if (lists_workload(*plan_.target, basic_workload_of(*plan_.target))) {
-    steps = {{"workloads", &Steps::listed_workloads}, {"status", &Steps::node_status}, {"custom faults", &Steps::own_faults}};
-    add("outcomes under faults", Grade::kNotTried, R"(these steps need read and write in "ops")");
-  }
-  for (const auto& [name, step] : steps) {
-    if (stopped() || hopeless_) return;
-    step_ = name;
-    (this->*step)();
-  }
+  const auto run = [this](const decltype(steps)& some) {
+    for (const auto& [name, step] : some) {
+      if (stopped() || hopeless_) return;
+      step_ = name;
+      (this->*step)();
+    }
+  };
+  const bool has_only_own = lists_workload(*plan_.target, basic_workload_of(*plan_.target));
+  if (has_only_own)
+    steps = {{"workloads", &Steps::listed_workloads}, {"status", &Steps::node_status}, {"workloads", &Steps::choose_own_probe}};
+  run(steps);
+  has_only_own && !own_probe_ ? run({{"custom faults", &Steps::own_faults}}) : run(with_faults);
 }
 
 void Steps::report_crash(const Crash& crash) {
@@ -94,7 +98,7 @@ void Steps::note_error(const std::string& situation, const Op& completion, bool 
   result_.errors.push_back({situation, completion, guess});
 }
 bool Steps::lied(const std::string& name, const Op& op) {
-  const bool changed = op.f != f::read && op.value != asked_value_;
+  const bool changed = !own_probe_ && op.f != f::read && op.value != asked_value_;
   if (op.error && op.error->cls == kLied) {
     add(name, Grade::kWrong, op.error->text,
         "make the client program follow the client protocol (see the manual)");

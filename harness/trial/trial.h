@@ -40,6 +40,7 @@ struct TrialResult {
   std::vector<ObservedError> errors;
   std::optional<Error> failure;  // the harness's or the environment's: no statement
   bool interrupted = false;
+  bool lacks_probe = false;  // no operation suited the steps with faults
   bool conforms() const;
 };
 

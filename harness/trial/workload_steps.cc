@@ -27,23 +27,26 @@ std::optional<History> Steps::record_alone(const std::string& step) {
   const Symbol key(fmt::format("try-{}", workload.name()));
   std::unique_ptr<Client> client;
   if (!succeeded(step, ask_until_ok(client, workload.look_at(key)))) return std::nullopt;
-  std::vector<Op> ops;
-  for (Rng rng(plan_.seed); std::ssize(ops) < kOperations;) {
-    const auto drawn = workload.design().draw(key, std::ssize(ops) + 1, rng);
-    if (!drawn) return std::nullopt;
-    ops.insert(ops.end(), drawn->begin(), drawn->end());
-  }
-  put_extra(ops.emplace_back(workload.look_at(key)), "phase", "final");
-  put_extra(ops.back(), "final?", true);
   Value::Object header = workload.header().as_object();
   header.emplace_back(Symbol("claims"), claims_to_header(plan_.target->claims()));
   HistoryBuilder builder;
   builder.set_header(*parse_header(*parse_value(header_line(Value::object(std::move(header))))));
-  for (Op& op : ops) {
-    if (&op == &ops.back() && !plan_.target->claims().linearizable_reads())
-      await([] { return false; }, kEcho);
+  std::deque<Op> left;
+  std::vector<CompletedCall> earlier;
+  for (Rng rng(plan_.seed); std::ssize(earlier) <= kOperations; left.pop_front()) {
+    if (std::ssize(earlier) == kOperations) {
+      put_extra(left.emplace_front(workload.look_at(key)), "phase", "final");
+      put_extra(left.front(), "final?", true);
+      if (!plan_.target->claims().linearizable_reads()) await([] { return false; }, kEcho);
+    } else if (left.empty()) {
+      const auto drawn = workload.design().draw({key, std::ssize(earlier) + 1, rng, earlier});
+      if (!drawn) return std::nullopt;
+      left.assign(drawn->begin(), drawn->end());
+    }
+    Op& op = left.front();
     op.key = key;
     const Op done = ask(client, op);
+    earlier.push_back({op, done});
     if (!demand::was_decided(done) && !succeeded(step, done)) return std::nullopt;
     for (const Op& line : {op, done}) {
       if (const auto added = builder.add(line); !added) {
@@ -72,8 +75,7 @@ void Steps::try_workload(const std::string& step) {
     return add(step, Grade::kWrong,
                fmt::format("{}: {}", to_string(verdict.safety), verdict.reason),
                "make the workload compare what the store returns");
-  add(step, Grade::kWrong,
-      witness->lines.front() + (witness->order ? " " + witness->lines.back() : ""),
+  add(step, Grade::kWrong, witness->lines.front(),
       "there was one client and no fault, so correct the client or the workload");
 }
 

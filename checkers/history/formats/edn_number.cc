@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "checkers/history/formats/edn_parser.h"
+#include "checkers/history/large_integer.h"
 
 namespace assay {
 namespace {
@@ -12,7 +13,7 @@ bool only_digits(std::string_view text) {
          std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
 }
 
-// digits in that base, with a sign; a string where 64 bits do not hold it.
+// digits in that base, with a sign; a string if it is neither decimal nor within 64 bits.
 std::optional<Value> edn_integer(bool is_negative, std::string_view digits, int base) {
   uint64_t number = 0;
   const auto [end, failure] =
@@ -22,7 +23,9 @@ std::optional<Value> edn_integer(bool is_negative, std::string_view digits, int 
   if (failure == std::errc() && number <= most)
     return Value(static_cast<int64_t>(is_negative ? 0 - number : number));
   std::string text(is_negative ? "-" : "");
-  if (base != 10) text += std::to_string(base) + "r";
+  if (failure == std::errc()) return large_integer(text + std::to_string(number));
+  if (base == 10) return large_integer(text.append(digits.substr(digits.find_first_not_of('0'))));
+  text += std::to_string(base) + "r";
   return Value(text.append(digits));
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "checkers/history/formats/edn_text.h"
+#include "checkers/history/large_integer.h"
 
 namespace assay {
 namespace {
@@ -12,7 +13,7 @@ char closer_of(bool is_list, bool is_vector) { return is_list ? ')' : is_vector 
 
 // The key's text: of anything but a text its JSON.
 Symbol key_of(const Value& key) {
-  return key.is_string() ? key.as_symbol() : Symbol(key.to_json());
+  return key.is_string() && !is_large_integer(key) ? key.as_symbol() : Symbol(key.to_json());
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "checkers/history/formats/edn_text.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
+#include "checkers/history/own_calls.h"
 
 namespace assay {
 namespace {
@@ -131,6 +132,7 @@ bool is_porcupine_kv(const History& history) {
 }
 
 void assume_empty_strings(History& history) {
+  if (has_only_own_calls(history.header().raw)) return;
   history.mutable_header() = *parse_header(*parse_value(
       R"({"format":"assay-history","version":1,"time_unit":"ns","initial":""})"));
 }

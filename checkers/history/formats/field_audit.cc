@@ -89,6 +89,7 @@ std::optional<std::string> KeyTypes::note(const Op& op, bool numeric) {
 
 std::optional<std::string> FieldAudit::note(const Op& op, const LineSpelling& spelling,
                                             Place place) {
+  has_only_nulls_ = has_only_nulls_ && op.value.is_null();
   spells_out_null_ = spells_out_null_ || (spelling.has_value && op.value.is_null());
   if (op.extra.is_object()) {
     if (auto wrong = op.time.count < 0 ? note_time(op) : std::nullopt) return wrong;
@@ -105,6 +106,8 @@ std::optional<std::string> FieldAudit::note(const Op& op, const LineSpelling& sp
 
 std::optional<std::string> FieldAudit::note_value(const Op& op, bool has_value, Place place,
                                                   Values& values) {
+  if (!audits_values_) return std::nullopt;
+  if (!values.first) values.first = place;
   values.any = values.any || has_value;
   if (!op.value.is_null()) return std::nullopt;
   Symbol other;
@@ -163,7 +166,11 @@ std::optional<std::string> FieldAudit::note_outcome(const Op& op) {
 
 std::optional<FieldAudit::Problem> FieldAudit::finish() const {
   if (!writes_.any && writes_.first_without) return writes_.first_without;
-  return reads_.any ? std::nullopt : reads_.first_without;
+  if (!reads_.any && reads_.first_without) return reads_.first_without;
+  if (has_only_nulls_ && writes_.any && reads_.first)
+    return Problem{*writes_.first,
+                   "expected a value in some operation, found only empty or null ones"};
+  return std::nullopt;
 }
 
 }  // namespace assay

@@ -42,11 +42,13 @@ class FieldAudit {
   // For each line of a client, in file order.
   std::optional<std::string> note(const Op& op, const LineSpelling& spelling, Place place);
   std::optional<Problem> finish() const;
+  void ignore_values() { audits_values_ = false; }  // the names of operations tell nothing
 
  private:
   struct Values {
     bool any = false;  // some line has the field
     std::optional<Problem> first_without;
+    std::optional<Place> first;
   };
   std::optional<std::string> note_value(const Op& op, bool has_value, Place place, Values& values);
   std::optional<std::string> note_key(const Op& op);
@@ -56,6 +58,8 @@ class FieldAudit {
   KeyTypes key_types_;
   Values reads_, writes_;
   bool spells_out_null_ = false;
+  bool audits_values_ = true;
+  bool has_only_nulls_ = true;
   std::unordered_map<Symbol, Value> first_keys_, last_times_, first_flags_;  // by field name
 };
 

@@ -11,6 +11,8 @@
 #include "checkers/history/formats/timestamp.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/independent_keys.h"
+#include "checkers/history/large_integer.h"
+#include "checkers/history/time_order.h"
 
 namespace assay {
 namespace {
@@ -146,19 +148,48 @@ std::optional<JsonError> lift_nested(Value::Object& members) {
   return std::nullopt;
 }
 
+bool has_only_plain_nested_fields(const Value::Object& members) {
+  for (const Names names : {Names(kArgumentNames), Names(kResultNames)}) {
+    const auto nested = find_field(members, names);
+    if (nested == members.end() || !nested->second.is_object()) continue;
+    for (const auto& [field, value] : nested->second.as_object()) {
+      const std::string name = plain_word(field.text());
+      if (name != "value" && name != "key" && name != "status" && !is_named(name, kFunctionNames))
+        return false;
+    }
+  }
+  return true;
+}
+
+// Copies the name and the key out of Input, which stays as it is.
+void copy_name_and_key(Value::Object& members) {
+  const Value input = find_field(members, kArgumentNames)->second;
+  members.emplace_back(Symbol("f"), find_field(input.as_object(), kFunctionNames)->second);
+  for (const auto& [field, value] : input.as_object())
+    if (plain_word(field.text()) == "key" && member_named(members, "key") == nullptr)
+      members.emplace_back(Symbol("key"), value);
+}
+
+bool has_result_of_its_own(const Value& f) {
+  return f.is_string() && (is_read_name(f.as_symbol()) || f == Value("generate") ||
+                           f == Value("dequeue") || f == Value("drain"));
+}
+
 // Splits a record with call and return times into the members of its two lines.
 class WholeOperation {
  public:
-  explicit WholeOperation(Value::Object members) : rest_(std::move(members)) {}
+  WholeOperation(Value::Object members, ReadFor reader)
+      : rest_(std::move(members)), reader_(reader) {}
 
   // Without a process of its own, it gets `number`, so that it is in no other operation's session.
   std::optional<JsonError> split(int64_t number, Value::Object& invocation,
                                  Value::Object& completion) {
     const Value call = take_field(rest_, kCallNames).value_or(Value());
     Value returned = take_field(rest_, kReturnNames).value_or(Value());
-    if (means_never(returned)) returned = Value();
+    if (means_never(returned))
+      returned = returns_last(returned) ? Value(kReturnsLast.count) : Value();
     const Value process = take_field(rest_, kProcessNames).value_or(number);
-    const Value f = plain_word(take_field(rest_, kFunctionNames).value_or(Value()));
+    const Value f = take_name();
     if (f.is_null()) return JsonError{1, R"(the operation's name as "f")", field_names(rest_)};
     std::erase_if(rest_, [](const auto& member) {
       return member.first.text() == "index" || member.first.text() == "time";
@@ -187,6 +218,22 @@ class WholeOperation {
   bool is_assumed_ok() const { return is_assumed_ok_; }
 
  private:
+  // Porcupine passes the output of such a call to the model like any other.
+  bool returns_last(const Value& time) const {
+    const auto output = find_field(rest_, kResultNames);
+    return reader_ == ReadFor::kProgramWithWholeCalls && time == Value(INT64_MAX) &&
+           output != rest_.end() && !output->second.is_null();
+  }
+
+  Value take_name() {
+    const Value name = take_field(rest_, kFunctionNames).value_or(Value());
+    if (reader_ == ReadFor::kBuiltInModel) return plain_word(name);
+    if (!name.is_null()) return key_named(name);
+    // Only a structure can say which operation it is.
+    const auto input = find_field(rest_, kArgumentNames);
+    return input != rest_.end() && input->second.is_object() ? "call" : name;
+  }
+
   std::optional<JsonError> take_outcome(const Value& returned, const Value& error) {
     const auto field = find_field(rest_, kOutcomeNames);
     const Value name = field == rest_.end() ? Value("type") : Value(field->first);
@@ -215,7 +262,12 @@ class WholeOperation {
     const std::optional<Value> value = take_field(rest_, "value");
     argument_ = take_field(rest_, kArgumentNames);
     result_ = take_field(rest_, kResultNames);
-    if (f.is_string() && is_read_name(f.as_symbol())) {
+    if (reader_ != ReadFor::kBuiltInModel) {  // "value" stands for what has no field of its own
+      if (!argument_) argument_ = value;
+      if (!result_) result_ = value;
+      return std::nullopt;
+    }
+    if (has_result_of_its_own(f)) {
       if (!result_ || (result_->is_null() && value)) result_ = value;
       return std::nullopt;
     }
@@ -249,6 +301,7 @@ class WholeOperation {
   }
 
   Value::Object rest_;
+  ReadFor reader_;
   Value type_;
   bool is_assumed_ok_ = false;
   std::optional<Value> argument_, result_;
@@ -293,8 +346,7 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
   respell_fields(members);
   const bool is_whole = is_whole_operation(members);
   if (is_whole && has_nested_input(members)) {
-    has_nested_fields_ = true;
-    if (auto wrong = lift_nested(members)) return wrong;
+    if (auto wrong = read_nested(members)) return wrong;
   }
   for (auto& [field, value] : members) {
     if (options_.renames.empty()) break;
@@ -309,11 +361,22 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
   }
   has_return_field_ = has_return_field_ || find_field(members, kReturnNames) != members.end();
   Value::Object invocation, completion;
-  WholeOperation whole(std::move(members));
+  WholeOperation whole(std::move(members), options_.read_for);
   if (auto wrong = whole.split(whole_operations_++, invocation, completion)) return wrong;
   if (auto wrong = read_line(std::move(invocation), columns, lines.emplace_back())) return wrong;
   lines.emplace_back().spelling.is_assumed_ok = whole.is_assumed_ok();
   return read_line(std::move(completion), columns, lines.back());
+}
+
+// The first record decides, so that a model gets all calls in one shape.
+std::optional<JsonError> ForeignFields::read_nested(Value::Object& members) {
+  if (!std::exchange(has_nested_fields_, true))
+    keeps_nested_whole_ =
+        options_.read_for == ReadFor::kProgramWithWholeCalls ||
+        (options_.read_for == ReadFor::kProgram && !has_only_plain_nested_fields(members));
+  if (!keeps_nested_whole_) return lift_nested(members);
+  copy_name_and_key(members);
+  return std::nullopt;
 }
 
 std::optional<JsonError> ForeignFields::read_line(Value::Object members, const JsonColumns& columns,
@@ -346,7 +409,8 @@ std::optional<JsonError> ForeignFields::read_line(Value::Object members, const J
       value = process_number(value);
     } else if (name == "error" && !(value.is_object() && value["class"].is_string())) {
       value = edn_error_of(value);
-    } else if ((name == "node" || name == "key") && !value.is_string()) {
+    } else if ((name == "node" || name == "key") &&
+               (!value.is_string() || is_large_integer(value))) {
       if (name == "key") line.spelling.numeric_key = true;
       value = value.normalized().to_json();
     } else if (name == "time" && !read_time(value, line.spelling)) {
@@ -399,6 +463,9 @@ bool ForeignFields::respell(Op& op) {
 }
 
 Symbol ForeignFields::operation_name(Symbol f) {
+  // The colon of a keyword is no part of its name.
+  if (options_.read_for != ReadFor::kBuiltInModel)
+    return f.text().starts_with(':') ? Symbol(f.text().substr(1)) : f;
   for (const auto& [spelled, name] : operation_names_)
     if (spelled == f) return name;
   const std::string word = plain_word(f.text());

@@ -49,6 +49,7 @@ class ForeignFields {
   std::string process_legend() const;
 
  private:
+  std::optional<JsonError> read_nested(Value::Object& members);
   std::optional<JsonError> read_line(Value::Object members, const JsonColumns& columns,
                                      ForeignLine& line);
   bool read_time(Value& time, LineSpelling& spelling);  // makes it an integer
@@ -67,6 +68,7 @@ class ForeignFields {
   bool has_timestamps_ = false;
   bool has_return_field_ = false;
   bool has_nested_fields_ = false;
+  bool keeps_nested_whole_ = false;
   bool omits_f_ = false, omits_process_ = false;
 };
 bool is_time_field(std::string_view name);

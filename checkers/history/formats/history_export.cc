@@ -5,6 +5,7 @@
 #include "checkers/history/formats/compressed.h"
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_readers.h"
+#include "checkers/history/large_integer.h"
 
 namespace assay {
 namespace {
@@ -47,7 +48,7 @@ void append_edn_word(std::string& out, std::string_view text) {
 void append_edn(std::string& out, const Value& value) {
   if (value.is_null()) {
     out += "nil";
-  } else if (value.is_string()) {
+  } else if (value.is_string() && !is_large_integer(value)) {
     append_edn_string(out, value.as_text());
   } else if (value.is_array()) {
     out += '[';

@@ -7,6 +7,8 @@
 #include <unordered_set>
 #include <utility>
 
+#include "checkers/history/large_integer.h"
+
 namespace assay {
 namespace {
 
@@ -61,6 +63,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
       : text_(text), result_(result), columns_(columns), depth_max_(depth_max) {}
 
   size_t* read() { return &read_; }
+  void refuse_large_integers() { refuses_large_ = true; }
   JsonError take_error() { return std::move(error_); }
 
   bool null() override { return put(Value()); }
@@ -189,7 +192,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   }
 
   bool too_large(const std::string& digits) {
-    return fail("a signed 64-bit integer", digits);
+    return refuses_large_ ? fail("a signed 64-bit integer", digits) : put(large_integer(digits));
   }
 
   bool fail(std::string expected, std::string found) {
@@ -213,6 +216,7 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
   size_t depth_max_;
   size_t read_ = 0;
   size_t last_end_ = 0;
+  bool refuses_large_ = false;
   std::vector<Frame> stack_;
   JsonError error_;
 };
@@ -225,10 +229,8 @@ size_t JsonColumns::of(std::string_view parent, std::string_view name) const {
   return 1;
 }
 
-std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns,
-                                    size_t depth_max) {
+static std::optional<JsonError> parse_with(Handler& handler, std::string_view text) {
   if (text.starts_with("\xef\xbb\xbf")) return JsonError{1, "JSON", "a byte order mark", false};
-  Handler handler(text, value, columns, depth_max);
   const CountingIterator begin(text.data(), handler.read());
   const CountingIterator end(text.data() + text.size(), handler.read());
   // The library takes a NUL for the end of the text.
@@ -239,6 +241,18 @@ std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonCol
   }
   if (nul != text.npos) return JsonError{nul + 1, "JSON", "a NUL byte", false};
   return std::nullopt;
+}
+
+std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns,
+                                    size_t depth_max) {
+  Handler handler(text, value, columns, depth_max);
+  return parse_with(handler, text);
+}
+
+std::optional<JsonError> parse_settings_json(std::string_view text, Value& value, size_t depth_max) {
+  Handler handler(text, value, nullptr, depth_max);
+  handler.refuse_large_integers();
+  return parse_with(handler, text);
 }
 
 }  // namespace assay

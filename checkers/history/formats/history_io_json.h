@@ -1,5 +1,5 @@
 // One line of JSON to a Value with the JSON library, strictly: what the library lets pass (two
-// members of one name, numbers that lose digits, any depth, NUL as an end) is an error too, and
+// members of one name, any depth, NUL as an end) is an error too, and
 // every error knows its column. Private to checkers/history.
 #pragma once
 
@@ -40,5 +40,7 @@ struct JsonColumns {
 // Parses the whole text into value. columns may be null.
 std::optional<JsonError> parse_json(std::string_view text, Value& value, JsonColumns* columns,
                                     size_t depth_max = kDepthMax);
+// The same, but refuses integers beyond 64 bits (large_integer.h), which no setting can be.
+std::optional<JsonError> parse_settings_json(std::string_view text, Value& value, size_t depth_max);
 
 }  // namespace assay

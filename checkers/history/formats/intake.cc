@@ -6,8 +6,10 @@
 #include "checkers/history/formats/claim_audit.h"
 #include "checkers/history/formats/history_io_fields.h"
 #include "checkers/history/formats/history_readers.h"
+#include "checkers/history/formats/value_fields.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/header_member.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/time_order.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/history/unfinished.h"
@@ -57,6 +59,15 @@ Intake::Intake(const std::string& name, const ReadOptions& options, HistoryOrigi
       keys_(collector_, options.independent),
       fields_(options) {
   if (options.order == EventOrder::kTime) collector_.allow_decreasing_times();
+  if (!is_for_program()) return;
+  collector_.assume_header(marked({}));
+  keys_.refuse_to_guess();
+  audit_.ignore_values();
+}
+
+HistoryHeader Intake::marked(HistoryHeader header) const {
+  if (is_for_program()) set_header_member(header, kReadForProgram, true);
+  return header;
 }
 
 void Intake::trust_spelling() {
@@ -71,7 +82,7 @@ Result<void> Intake::set_header(const Value& object, const JsonColumns& columns,
   HistoryHeader header;
   if (const auto wrong = read_header(object, columns, header))
     return collector_.error(place(wrong->column), wrong->message());
-  collector_.set_header(std::move(header));
+  collector_.set_header(marked(std::move(header)));
   for (std::string& warning : audit_claims(object)) collector_.warn(std::move(warning));
   has_content_ = true;
   trust_spelling();
@@ -116,7 +127,7 @@ Result<void> Intake::add(Op& op, const LineSpelling& spelling, Place place) {
       return {};
     if (const auto wrong = elle_.complete(op, spelling.has_process))
       return collector_.error(place, *wrong);
-    if (op.f != f::txn) name_transaction(op);
+    if (op.f != f::txn && !is_for_program()) name_transaction(op);
     if (const auto wrong = audit_.note(op, spelling, place)) return collector_.error(place, *wrong);
     if (elle_.lacks_invocations()) {
       Op invocation = ElleForms::invocation_of(op);
@@ -214,7 +225,12 @@ Result<History> Intake::finish(const Result<void>& read, Place end, const char* 
   if (fields_.has_nested_fields() && is_porcupine_kv(*history)) assume_empty_strings(*history);
   elle_.describe(history->mutable_header());
   describe_ending(history->mutable_header());
-  if (time_unit_ns_ > 1 || fields_.has_timestamps()) history = starting_at_zero(*history);
+  history->mutable_header() = marked(history->header());
+  if (is_for_program() && !trusted_) history = with_values_from_other_fields(std::move(*history));
+  if (!history) return history;
+  if (time_unit_ns_ > 1 || fields_.has_timestamps() ||
+      (is_for_program() && shape_ == Shape::kOperations))
+    history = starting_at_zero(*history);
   if (sorts) return sorted_by_time(*history);
   return history;
 }

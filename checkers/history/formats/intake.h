@@ -52,6 +52,8 @@ class Intake {
     Place place;
   };
   Result<void> expect_shape(Shape shape, Place place);
+  bool is_for_program() const { return options_.read_for != ReadFor::kBuiltInModel; }
+  HistoryHeader marked(HistoryHeader header) const;
   void name_transaction(Op& op);
   Result<void> hold_or_pass(Op& op, const LineSpelling& spelling, Place place);
   void number(Op& op);

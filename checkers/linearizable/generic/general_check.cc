@@ -7,6 +7,7 @@
 #include "checkers/linearizable/direct/direct.h"
 #include "checkers/linearizable/generic/general_story.h"
 #include "checkers/linearizable/explain/last_order.h"
+#include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/linearizable.h"
 #include "checkers/linearizable/parallel.h"
 #include "checkers/linearizable/part_summary.h"
@@ -97,15 +98,6 @@ class Parts {
   std::vector<PartResult> results;
 };
 
-std::string named_part(const assay::Model& model, const ModelPart& part) {
-  const std::string name = part_name(part);
-  return name.empty() ? std::string(model.name()) : name;
-}
-std::string on_part(const ModelPart& part) {
-  const std::string name = part_name(part);
-  return name.empty() ? "" : " on " + name;
-}
-
 GeneralCore core_of(const History& history, const assay::Model& model, const PartGroup& group,
                     const PartResult& result, const ShrinkLimits& limits) {
   if (!result.witness.empty()) return {.ops = result.witness, .last = result.last, .cause = result.cause};
@@ -185,11 +177,27 @@ void add_invalid_parts(const History& history, const assay::Model& model, const 
   }
 }
 
-void conclude_valid(const History& history, const Parts& parts, Verdict& verdict) {
-  const bool observed = std::any_of(parts.results.begin(), parts.results.end(),
-                                    [](const PartResult& result) { return result.observed; });
+}  // namespace
+
+std::string named_part(const assay::Model& model, const ModelPart& part) {
+  const std::string name = part_name(part);
+  return name.empty() ? std::string(model.name()) : name;
+}
+std::string on_part(const ModelPart& part) {
+  const std::string name = part_name(part);
+  return name.empty() ? "" : " on " + name;
+}
+
+Verdict invalid_part(const History& history, const assay::Model& model, const PartGroup& group,
+                     const SearchResult& found, const ShrinkLimits& limits) {
+  PartResult result;
+  result.found = found;
+  return tell_part(history, model, group, result, limits);
+}
+
+void conclude_valid(const History& history, size_t parts, bool observed, Verdict& verdict) {
   if (observed) {
-    verdict.reason = one_order_sentence(history.size(), parts.groups.size());
+    verdict.reason = one_order_sentence(history.size(), parts);
     return;
   }
   verdict.reason = history.size() == 0 ? "the history has no client operations"
@@ -199,7 +207,6 @@ void conclude_valid(const History& history, const Parts& parts, Verdict& verdict
   verdict.facts.emplace_back(fact::kMissing, "successful reads");
 }
 
-}  // namespace
 }  // namespace assay::linearizable
 
 namespace assay {
@@ -222,7 +229,8 @@ Verdict check_model(const History& history, const Model& model, const Budget& bu
     verdict.add(
         unknown_part(history, model, parts.groups[unknown[i]], parts.results[unknown[i]]));
   }
-  if (invalid.empty() && unknown.empty()) conclude_valid(history, parts, verdict);
+  if (invalid.empty() && unknown.empty())
+    conclude_valid(history, parts.groups.size(), std::ranges::any_of(parts.results, &PartResult::observed), verdict);
   return verdict;
 }
 

@@ -23,6 +23,10 @@ class StepCache {
     if (entry.key != key) entry = {key, step()};
     return entry.next;
   }
+  bool has(StateId state, uint32_t cls) const {
+    const uint64_t key = uint64_t{state} << 32 | cls;
+    return entries_[mix_hash(key) & (entries_.size() - 1)].key == key;
+  }
   void clear() { std::fill(entries_.begin(), entries_.end(), Entry{}); }
 
  private:
@@ -70,6 +74,33 @@ class GeneralSweep
     return cache_.get(s, cls, [&] {
       return states_->step(s == kUnseen ? initial_ : s, problem_.classes[cls].op);
     });
+  }
+
+  // --- Steps in batches.
+  void announce(StateId s, uint32_t cls) {
+    if (!cache_.has(s, cls)) states_->announce(s, problem_.classes[cls].op);
+  }
+  // First the changes, and then the observers in the states that those lead to.
+  uint32_t announce_from(uint32_t first) {
+    if (!in_batches_) return kNoEntry;
+    const uint32_t end = std::min(frontier_.count, first + 256);
+    const auto for_each_change = [&](const auto& fn) {
+      for (uint32_t i = first; i < end; ++i) {
+        if (frontier_.redundant[i]) continue;
+        const uint64_t* c = frontier_.at(i);
+        for_each_unplaced(freeable_.data(), c, [&](uint32_t slot) { fn(c, problem_.ops[slots_[slot]].cls); });
+        for (uint32_t lane = 0; lane < lanes_.size() && this->spent_[i] < this->optional_max_; ++lane)
+          if (lanes_[lane].cls != kNoEntry && available(c, lane)) fn(c, lanes_[lane].cls);
+      }
+    };
+    for_each_change([&](const uint64_t* c, uint32_t cls) { announce(state(c), cls); });
+    for_each_change([&](const uint64_t* c, uint32_t cls) {
+      for_each_due(observers_.data(), c, [&](uint32_t slot) {
+        if (const StateId next = step(state(c), cls); next != kNoState)
+          announce(next, problem_.ops[slots_[slot]].cls);
+      });
+    });
+    return end;
   }
 
   // --- Operations under way.
@@ -194,6 +225,8 @@ class GeneralSweep
   size_t more_bytes() const { return states_->bytes(); }
   uint32_t contradiction() const { return kNoEvent; }
   void called(uint32_t op, uint32_t slot) {
+    if (in_batches_ && problem_.ops[op].observes)
+      for (uint32_t i = 0; i < layer_->count; ++i) announce(state(layer_->at(i)), problem_.ops[op].cls);
     for (uint32_t i = 0; i < layer_->count; ++i) {
       uint64_t* c = layer_->at(i);
       if (state(c) == kUnseen) {
@@ -380,6 +413,7 @@ class GeneralSweep
   StepCache cache_;
   StateId initial_;
   const bool overwrites_;
+  const bool in_batches_ = !overwrites_ && states_->steps_in_batches();
   std::vector<uint64_t> resets_;
   size_t collect_at_ = collect_least();
 };

@@ -56,8 +56,10 @@ TEST_F(SimulatedSuite, ACalibrationThatFindsTooFewBugsFails) {
   EXPECT_THAT(ended.err, testing::HasSubstr("--min-found: expected at least 1, found 0"));
 }
 
-TEST_F(SimulatedSuite, CalibrationFindsEveryBugInSimulatedCode) {
-  const Ended ended = command("calibrate --backend sim --seed 1 --jobs 1 --json");
+// On one core it would outlast the timeout.
+using Alone = SimulationTest;
+TEST_F(Alone, CalibrationFindsEveryBugInSimulatedCode) {
+  const Ended ended = command("calibrate --backend sim --seed 1 --json");
   ASSERT_EQ(ended.code, 0) << ended.out;
   const Value card = ended.json();
   EXPECT_GT(card["bugs"].as_array().size(), 60U);

@@ -123,7 +123,8 @@ void ClientPool::launch(const std::shared_ptr<Starting>& starting) {
   if (!starting->done && !options_.tries_replacements) return end({});
   loop_.at(loop_.now() + options_.patience, [end, patience = options_.patience] {
     end(environment_error("the client program did not answer its first request within " +
-                          format_duration(patience)));
+                          format_duration(patience) +
+                          "; what it printed is in the node's client.log"));
   });
   starting->client->invoke(options_.first_request, [end](const Op& answer) {
     static const Symbol ended("client-ended"), lied("client-lied");

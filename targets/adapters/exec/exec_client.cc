@@ -47,6 +47,7 @@ Result<std::shared_ptr<ClientProgram>> ClientProgram::start(Loop& loop, ExecClie
     return environment_error(
         "this target uses sockets and cannot run in virtual time");
   }
+  options.program.is_client = true;
   const std::shared_ptr<ClientProgram> self(new ClientProgram(loop, std::move(options)));
   // A completion may destroy the last session, so each event holds a reference.
   const std::weak_ptr<ClientProgram> weak = self;

@@ -84,7 +84,7 @@ TEST_F(ExecClientTest, WhoeverBreaksTheProtocolLeavesAnUnknownOperation) {
     const char* cls;
     const char* text;
   } rows[] = {
-      {"garbage", "client-lied", "wrote a line that is not JSON: \"Traceback"},
+      {"garbage", "client-lied", "wrote a line that is not JSON: \"{'id'"},
       {"other-id", "client-lied", "answered to request 999, which is not pending"},
       {"unknown-type", "client-lied", "\"type\" is not a valid type (ok, fail or info): \"\\\"maybe\\\"\""},
       {"no-value", "client-lied", "returned an ok read without a value"},
@@ -105,6 +105,12 @@ TEST_F(ExecClientTest, WhoeverBreaksTheProtocolLeavesAnUnknownOperation) {
     EXPECT_THAT(done.error->text, HasSubstr(row.text)) << row.mode;
     EXPECT_FALSE(client->usable()) << row.mode;
   }
+}
+
+TEST_F(ExecClientTest, OnStandardOutputOtherLinesMayOnlyPrecedeTheFirstResponse) {
+  const auto client = in_mode("banner");
+  EXPECT_EQ(read(*client).type, OpType::kOk);
+  EXPECT_THAT(read(*client).error.value().text, HasSubstr("not JSON: \"starting"));
 }
 
 TEST_F(ExecClientTest, ASecondAnswerBreaksItAfterTheFirstOneCounted) {

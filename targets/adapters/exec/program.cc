@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -16,6 +17,7 @@
 #include <optional>
 #include <utility>
 
+#include "targets/adapters/exec/response_pipe.h"
 #include "targets/agent/process/send_signal.h"
 
 namespace assay::exec {
@@ -62,21 +64,71 @@ void reap(pid_t more = -1) {
   std::erase_if(left, [](pid_t pid) { return reaped(pid).has_value(); });
 }
 
+// Also a malformed one, which should be reported at once.
+bool resembles_response(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of(" \t\r\xef\xbb\xbf"), line.size()));
+  const auto has = [&](const std::string& word) {
+    return line.find('"' + word + '"') != line.npos || line.find('\'' + word + '\'') != line.npos;
+  };
+  return line.starts_with('{') && (has("id") || has("ok")) && (has("type") || has("error") || has("event") || has("value"));
+}
+
 }  // namespace
 
 // Shared with handlers that may outlive the Program.
 struct Program::State : std::enable_shared_from_this<Program::State> {
   State(asio::io_context& io, Loop& loop, Events events)
-      : loop(loop), events(std::move(events)), in(io), out(io), err(io) {}
+      : loop(loop), events(std::move(events)), in(io), out(io), err(io), responses(io) {}
 
   void read_lines() {
     out.async_read_some(asio::buffer(out_buffer),
                         [self = shared_from_this()](const error_code& error, size_t n) {
                           if (self->closed) return;
+                          const std::string_view bytes(self->out_buffer.data(), n);
+                          if (self->uses_pipe()) {
+                            if (!error) self->take_complaint(bytes, &State::read_lines);
+                            return;
+                          }
                           if (error) return self->output_ended(kLooks);
-                          self->take({self->out_buffer.data(), n});
+                          self->take(bytes);
                           if (!self->closed) self->read_lines();
                         });
+  }
+
+  // Looks at the pipe itself, because handlers do not run in the order of the program's writes.
+  bool uses_pipe() {
+    pollfd wanted{.fd = responses.native_handle(), .events = POLLIN};
+    if (channel == ResponseChannel::kNotKnown && ::poll(&wanted, 1, 0) > 0 && (wanted.revents & POLLIN) != 0) {
+      channel = ResponseChannel::kPipe;
+      if (!partial.empty()) complain(std::exchange(partial, {}));
+      read_responses();
+    }
+    return channel == ResponseChannel::kPipe;
+  }
+
+  void await_pipe() {
+    responses.async_wait(Stream::wait_read, [self = shared_from_this()](const error_code&) {
+      if (!self->closed) self->uses_pipe();
+    });
+  }
+
+  void read_responses() {
+    responses.async_read_some(asio::buffer(response_buffer),
+                              [self = shared_from_this()](const error_code& error, size_t n) {
+                                if (self->closed) return;
+                                if (error) return self->output_ended(kLooks);
+                                self->take({self->response_buffer.data(), n});
+                                if (!self->closed) self->read_responses();
+                              });
+  }
+
+  void take_line(std::string_view line) {
+    if (channel == ResponseChannel::kPipe && line.empty()) return;
+    if (channel == ResponseChannel::kNotKnown) {
+      if (!resembles_response(line)) return complain(std::string(line) + "\n");
+      channel = ResponseChannel::kStandardOutput;
+    }
+    events.on_line(line);
   }
 
   void take(std::string_view bytes) {
@@ -91,11 +143,11 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
       }
       bytes.remove_prefix(newline + 1);
       if (partial.empty()) {
-        events.on_line(part);
+        take_line(part);
       } else {
         partial += part;
         const std::string line = std::exchange(partial, {});
-        events.on_line(line);
+        take_line(line);
       }
       if (closed) return;
     }
@@ -133,6 +185,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
     in.close(ignored);
     out.close(ignored);
     err.close(ignored);
+    responses.close(ignored);
     if (pid > 0) send_signal(pid, SIGKILL, SignalScope::kGroup);  // its group: also after it has ended itself
     if (pid > 0 && !gone) reap(pid);
   }
@@ -143,14 +196,18 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
     err.async_read_some(asio::buffer(err_buffer),
                         [self = shared_from_this()](const error_code& error, size_t n) {
                           if (self->closed || error) return;
-                          self->complain({self->err_buffer.data(), n});
-                          self->complained += n;
-                          if (self->complained < kFreeComplaints) return self->read_complaints();
-                          self->complained = 0;
-                          self->loop.at(self->loop.now() + kPatience, [self] {
-                            if (!self->closed) self->read_complaints();
-                          });
+                          self->take_complaint({self->err_buffer.data(), n}, &State::read_complaints);
                         });
+  }
+
+  void take_complaint(std::string_view text, void (State::*read_more)()) {
+    complain(text);
+    complained += text.size();
+    if (complained < kFreeComplaints) return (this->*read_more)();
+    complained = 0;
+    loop.at(loop.now() + kPatience, [self = shared_from_this(), read_more] {
+      if (!self->closed) ((*self).*read_more)();
+    });
   }
 
   void read_available_complaints() {
@@ -217,7 +274,8 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
 
   Loop& loop;
   Events events;
-  Stream in, out, err;
+  Stream in, out, err, responses;
+  ResponseChannel channel = ResponseChannel::kStandardOutput;
   std::shared_ptr<Complaints> complaints;
   pid_t pid = -1;
   bool gone = false;  // reaped
@@ -228,7 +286,7 @@ struct Program::State : std::enable_shared_from_this<Program::State> {
   std::string last_complaint;
   bool line_ended = false;
   size_t complained = 0;  // since the last pause
-  std::array<char, 16'384> out_buffer;
+  std::array<char, 16'384> out_buffer, response_buffer;
   std::array<char, 16'384> err_buffer;
 };
 
@@ -246,12 +304,13 @@ Result<std::unique_ptr<Program>> Program::start(asio::io_context& io, Loop& loop
                                                 Events events) {
   signal(SIGPIPE, SIG_IGN);
   reap();
-  Ends in, out, err;
-  if (!in.open() || !out.open() || !err.open())
+  Ends in, out, err, responses;
+  if (!in.open() || !out.open() || !err.open() || (spec.is_client && !responses.open()))
     return environment_error(std::string("cannot create a pipe: ") + strerror(errno));
   spec.child.in = in.read;
   spec.child.out = out.write;
   spec.child.err = err.write;
+  if (spec.is_client) offer_response_pipe(responses.write, spec.child);
   const auto pid = agent::spawn(spec.child);
   if (!pid) return pid.error();
   auto state = std::make_shared<State>(io, loop, std::move(events));
@@ -262,9 +321,14 @@ Result<std::unique_ptr<Program>> Program::start(asio::io_context& io, Loop& loop
   if (!error) state->in.non_blocking(true, error);
   if (!error) state->out.assign(Ends::give(out.read), error);
   if (!error) state->err.assign(Ends::give(err.read), error);
+  if (!error && spec.is_client) state->responses.assign(Ends::give(responses.read), error);
   if (error) {
     state->close();
     return environment_error("cannot use a pipe: " + error.message());
+  }
+  if (spec.is_client) {
+    state->channel = ResponseChannel::kNotKnown;
+    state->await_pipe();
   }
   state->read_lines();
   state->read_complaints();

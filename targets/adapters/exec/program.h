@@ -32,6 +32,7 @@ struct Complaints {
 struct ProgramSpec {
   agent::ChildSpec child;  // its descriptors are set by start()
   std::shared_ptr<Complaints> complaints;
+  bool is_client = false;  // so only its responses are lines, and other output is a complaint
 };
 
 class Program {

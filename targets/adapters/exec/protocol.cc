@@ -6,6 +6,7 @@
 
 #include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/history_io.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/routing.h"
@@ -94,7 +95,7 @@ const Json* find(const Json& object, const char* name) {
 // Reads the members of an answer; keeps the first thing that is wrong.
 class AnswerReader {
  public:
-  explicit AnswerReader(const Json& json) : json_(json) {}
+  AnswerReader(const Json& json, std::string_view line) : json_(json), line_(line) {}
 
   Result<Answer> read() {
     Answer answer;
@@ -125,7 +126,9 @@ class AnswerReader {
     const Json* json = find(json_, name);
     if (json == nullptr) return std::nullopt;
     auto value = value_of(*json);
-    if (!value) expected(name, "value of at most 64 bits and 128 levels", *json);
+    if (!value)  // the JSON library has rounded a large integer
+      if (const auto exact = parse_value(line_)) value = (*exact)[name];
+    if (!value) expected(name, "value of at most 128 levels", *json);
     return value;
   }
 
@@ -177,6 +180,7 @@ class AnswerReader {
   }
 
   const Json& json_;
+  const std::string_view line_;
   std::string wrong_;
 };
 
@@ -235,7 +239,7 @@ Result<Answer> parse_answer(std::string_view line) {
   const Json json = Json::parse(line, nullptr, false);
   if (json.is_discarded()) return lie("wrote a line that is not JSON: " + shown(line));
   if (!json.is_object()) return lie("wrote a line that is not a JSON object: " + shown(line));
-  return AnswerReader(json).read();
+  return AnswerReader(json, line).read();
 }
 
 // [[key, ..., token], ...]
@@ -310,7 +314,9 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
   static const Symbol unknown("unknown");
   const bool has_code = answer.error && !answer.error->code.empty();
   if (!answer.type && !has_code) return lie("wrote a response with neither a type nor an error code");
-  if (answer.value && answer.type != OpType::kFail && forgets(op, *answer.value)) {
+  const bool is_own = declares_change(op.extra).has_value();
+  const bool keeps_result = op.extra.bool_or(kKeepsResult, false) || (is_own && op.f == f::write && answer.value);
+  if (answer.value && answer.type != OpType::kFail && !keeps_result && forgets(op, *answer.value)) {
     return lie("answered the " + std::string(op.f.text()) + " of " +
                op.value.to_json().substr(0, kShownMax) + " with the value " +
                answer.value->to_json().substr(0, kShownMax) +
@@ -325,7 +331,7 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
                              op.f.text(), op.f == f::list_txn ? "list" : "value",
                              answer.value ? shown(std::string_view(answer.value->to_json())) : "no value"));
     Op done = complete(op, OpType::kOk);
-    if ((answer.value || declares_change(op.extra).has_value()) && !is_change(op.f)) done.value = answer.value.value_or(Value());
+    if (keeps_result || ((answer.value || is_own) && !is_change(op.f))) done.value = answer.value.value_or(Value());
     done.revision = answer.revision;
     done.at = answer.at;
     Result<Op> whole = with_results(std::move(done), answer);

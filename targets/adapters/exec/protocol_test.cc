@@ -173,7 +173,6 @@ TEST(ExecProtocol, LiesAreNamed) {
       {R"({"id":7,"error":{"class":"timeout"}})", "neither a type nor an error code"},
       {R"({"id":7,"type":"ok"})", "an ok read without a value"},
       {R"({"id":7,"type":"ok","value":1,"error":{}})", "ok response with an error"},
-      {R"({"id":7,"type":"ok","value":18446744073709551615})", "\"value\" is not a valid value of"},
       {R"({"id":7,"type":"ok","value":1,"revision":1.5})", "\"revision\" is not a valid whole number"},
       {R"({"id":7,"type":"fail","error":"text"})", "\"error\" is not a valid object"},
       {R"({"id":7,"type":"fail","error":{"class":3}})", "\"class\" is not a valid string"},

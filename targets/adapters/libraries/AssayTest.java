@@ -2,6 +2,7 @@ import static assay.Assay.members;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import assay.Assay;
+import java.util.AbstractList;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -27,8 +28,19 @@ public final class AssayTest {
       case "wrapped-timeout":
         throw new RuntimeException(new TimeoutException());
       case "info":
-        request.setShard(request.key());
         throw new Assay.Info("unknown", "");
+      case "lazy":
+        return members("value", new AbstractList<Object>() {
+          @Override
+          public int size() {
+            return 1;
+          }
+
+          @Override
+          public Object get(int index) {
+            throw new IllegalStateException("the connection is lost");
+          }
+        });
       case "not-json":
         return members("value", Double.NaN);
       default:

@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Drives the starter's client in each language against a scripted store."""
+"""One conformance test for all languages: the starter's programs, and those in conformance/."""
+import collections
+import dataclasses
+import enum
 import functools
 import http.client
 import json
@@ -8,6 +11,7 @@ import random
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -32,7 +36,13 @@ def ask(command, requests):
     lines = "".join(json.dumps(request) + "\n" for request in requests).encode()
     done = subprocess.run(command, input=lines, stdout=subprocess.PIPE, env=ENVIRONMENT, timeout=60,
                           check=True)
-    return [json.loads(line) for line in done.stdout.splitlines()]
+    return [json.loads(line) for line in done.stdout.splitlines() if line]
+
+
+def ask_with_pipe(command, requests, offered="$(readlink /proc/self/fd/4)"):
+    """As Assay runs it. Its standard output goes nowhere."""
+    script = f'exec 4>&1 >/dev/null; ASSAY_RESPONSES={offered} exec "$@"'
+    return ask(["sh", "-c", script, "sh", *command], requests)
 
 
 class ClientCases:
@@ -134,72 +144,148 @@ class ClientCases:
         self.assertEqual(self.client.wait(30), 1)
 
 
-class WorkloadCases:
-    def test_the_workload_draws_and_models_getset(self):
+LARGE = 2**70 + 1
+NEVER = 2**31 - 1
+
+
+def calls(*members):
+    return {"ask": "calls", "reset": True,
+            "calls": [{"key": "k", "process": 3, "value": None, **call} for call in members]}
+
+
+def read(total, process=3):
+    return {"f": "read", "result": [total, process, "k", {"time": 1.5}]}
+
+
+def states_in(answer):
+    return [[] if s == -1 else s if isinstance(s, list) else [s] for s in answer["states"]]
+
+
+class LibraryCases:
+    def ask_model(self, *requests):
+        return ask_with_pipe([*self.conformance, "workload"], requests)
+
+    def test_a_client_may_print_and_has_events_conflicts_and_shards(self):
+        request = {"id": 1, "f": "watch", "key": "shard2", "address": "h:1", "timeout_ms": 1}
+        error = {"class": "conflict", "text": "stale", "current": "3", "key": "a"}
+        self.assertEqual(ask_with_pipe(self.conformance, [request]), [
+            {"id": 1, "event": {"progress": 1}},
+            {"id": 1, "type": "fail", "at": 4, "error": error, "shard": "shard2"}])
+        self.assertEqual(ask_with_pipe(self.conformance, [request], "another-pipe"), [])
+
+    def test_the_starter_draws_and_models_getset(self):
         draw = {"ask": "draw", "seed": 5, "first": 1, "count": 20}
-        described, drawn, again, getset, read = ask(self.workload, [
-            {"ask": "describe"}, draw, draw,
-            {"ask": "step", "state": None, "f": "getset", "value": 7},
-            {"ask": "step", "state": 7, "f": "read", "value": None}])
-        self.assertEqual((described["initial"], described["step"]), (None, True))
+        drawn, again, _, steps = ask(self.workload, [
+            draw, draw,
+            calls({"f": "getset", "value": 7, "result": None}, {"f": "read", "result": 7}),
+            {"ask": "steps", "steps": [0, 0, 0, 1, 1, 1, 1, 0]}])
         self.assertEqual({f for f, _ in drawn["operations"]}, {"getset", "read"})
         self.assertEqual(drawn, again)
-        self.assertEqual(getset, {"outcomes": [{"state": 7, "result": None}]})
-        self.assertEqual(read, {"outcomes": [{"state": 7, "result": 7}]})
+        self.assertEqual(states_in(steps), [[1], [], [1], []])
+
+    def test_a_workload_describes_itself_draws_from_results_and_checks(self):
+        op = {"id": 9, "process": 1, "f": "add", "key": "k7", "value": 1, "type": "info",
+              "result": None, "start": 0, "final": True}
+        described, drawn, broken, kept = self.ask_model(
+            {"ask": "describe"},
+            {"ask": "draw", "seed": 1, "first": 8, "count": 1,
+             "earlier": calls({"f": "read", "result": LARGE}, {"f": "add"})["calls"]},
+            {"ask": "check", "history": [op]}, {"ask": "check", "history": []})
+        features = "step check handles search sees_results sees_earlier shared_keys".split()
+        self.assertEqual(described, {"observers": ["read"], **dict.fromkeys(features, True)})
+        self.assertEqual(drawn, {"operations": [["add", [8, LARGE, True]]]})
+        self.assertEqual((broken, kept), ({"violation": "k7", "witness": [9]}, {"violation": None}))
+
+    def test_a_model_sees_the_exact_call_and_says_what_it_expected(self):
+        _, steps, shown = self.ask_model(
+            calls({"f": "add", "value": LARGE}, read(LARGE), read(LARGE - 1), read(0, 4),
+                  read(False), read(0.0), {"f": "read"}, {"f": "read", "result": None}),
+            {"ask": "steps", "steps": [0, 0, 0, 0, 1, 1, 1, 2, 0, 3, 0, 4, 0, 5, 0, 6, 0, 7]},
+            {"ask": "show", "state": 0, "call": 1})
+        self.assertEqual(states_in(steps), [[0, 1], [0, 1], [1], [], [], [], [0], [0], []])
+        self.assertEqual(shown, {"state": "[0]", "results": ['[0,3,"k",{"time":ANY}]']})
+
+    def test_the_search_resumes_and_respects_real_time(self):
+        _, begun, found, none = self.ask_model(
+            calls({"f": "add", "value": 5}, read(0), read(5)),
+            {"ask": "search", "nodes": 1, "operations": [0, 0, NEVER, 1, 1, 2, 2, 3, 4]},
+            {"ask": "search", "nodes": 99},
+            {"ask": "search", "nodes": 99, "operations": [2, 0, 1, 0, 2, 3]})
+        self.assertEqual((begun, none), ({"more": True}, {"more": False}))
+        self.assertEqual(found, {"order": [1, 0, 0, 1, 2, 1], "rejected": True})
 
 
-class Python(ClientCases, WorkloadCases, unittest.TestCase):
+@dataclasses.dataclass
+class Point:
+    x: object
+
+
+Color = enum.Enum("Color", "RED BLUE")
+ABSENT = object()
+
+
+class Python(ClientCases, LibraryCases, unittest.TestCase):
     command = ["python3", STARTER / "client.py"]
     workload = ["python3", STARTER / "getset.py"]
+    conformance = ["python3", HERE / "conformance/program_test.py"]
+
+    def test_states_come_back_as_they_were_and_equal_ones_are_one(self):
+        sys.path.append(str(HERE / "python"))
+        from assay_states import States
+
+        def examples(keys):
+            return [None, 1, True, 1.5, "1", b"1", [1], [True], (1,), {1: 1}, {1: True}, {"1": 1},
+                    set(keys), dict.fromkeys(keys), Point({*keys}), Point(1), bytearray(b"2"),
+                    collections.Counter(keys), collections.deque([1, 2]), collections.deque([2, 1]),
+                    collections.defaultdict(lambda: 0, a=1), Color.RED, Color.BLUE, [ABSENT],
+                    collections.OrderedDict(a=1, b=1), collections.OrderedDict(b=1, a=1)]
+
+        states = States()
+        for keys in ([0, 8], [8, 0]):
+            for number, state in enumerate(examples(keys)):
+                self.assertEqual(states.number_of(state), number, state)
+                copy = states.copy_of(number)
+                self.assertEqual((copy, type(copy)), (state, type(state)))
+                for changed in (state, copy):
+                    getattr(changed, "clear", list)()
 
 
-GO_WITH_SHARDS = """package main
-import ("client/assay"; "context"; "io")
-type conn struct{}
-func (conn) Close() error { return nil }
-func (conn) Perform(_ context.Context, request *assay.Request) (assay.Members, error) {
-    request.SetShard(request.Key)
-    return nil, io.EOF
-}
-func main() { assay.Serve(func(context.Context, string) (assay.Conn, error) { return conn{}, nil })}
-"""
-
-
-class Go(ClientCases, WorkloadCases, unittest.TestCase):
+class Go(ClientCases, LibraryCases, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         module = Path(tempfile.mkdtemp())
         cls.addClassCleanup(shutil.rmtree, module)
         shutil.copytree(HERE / "go", module / "assay")
         shutil.copytree(STARTER / "go", module, dirs_exist_ok=True)
-        (module / "shards").mkdir()
-        (module / "shards/main.go").write_text(GO_WITH_SHARDS)
+        shutil.copytree(HERE / "conformance", module / "conformance")
         (module / "go.mod").write_text("module client\n\ngo 1.19\n")
         env = {"HOME": str(module), **os.environ, "GOPROXY": "off", "CGO_ENABLED": "0"}
-        for command in (["go", "vet", "./..."], ["go", "build", "-o", "bin/", "./..."]):
-            subprocess.run(command, cwd=module, env=env, check=True)
+        subprocess.run(["go", "build", "-o", "bin/", "./..."], cwd=module, env=env, check=True)
         cls.command, cls.workload = [module / "bin/client"], [module / "bin/workload"]
-        cls.with_shards = [module / "bin/shards"]
+        cls.conformance = [module / "bin/conformance"]
 
-    def test_a_failure_names_its_shard(self):
-        response, = ask(self.with_shards, [{"id": 1, "f": "write", "key": "shard2"}])
-        self.assertEqual((response["type"], response["shard"]), ("info", "shard2"))
+    def test_a_step_that_changes_its_state_ends_the_program(self):
+        command, first = [*self.conformance, "porcupine", "model"], calls({"f": "add"})
+        self.assertEqual(ask(command, [first]), [{}])
+        with self.assertRaises(subprocess.CalledProcessError):
+            ask(command, [first, {"ask": "steps", "steps": [0, 0]}])
 
 
 @functools.cache
 def java():
     classes = tempfile.mkdtemp()
     unittest.addModuleCleanup(shutil.rmtree, classes)
-    sources = [HERE / "java/Assay.java", HERE / "AssayTest.java", STARTER / "java/Client.java"]
+    sources = [*HERE.rglob("*.java"), *STARTER.rglob("*.java")]
     subprocess.run(["javac", "--release", "11", "-Xlint:all", "-Werror", "-d", classes, *sources],
                    env=ENVIRONMENT, check=True)
     return ["java", "-XX:-UsePerfData", "-cp", classes]
 
 
-class Java(ClientCases, unittest.TestCase):
+class Java(ClientCases, LibraryCases, unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.command = [*java(), "Client"]
+        cls.workload, cls.conformance = [*java(), "GetSet"], [*java(), "Conformance"]
 
 
 def random_value(rng, depth=0):
@@ -261,8 +347,8 @@ class JavaLibrary(unittest.TestCase):
         self.assertEqual([(other["type"], other["error"]["class"]) for other in others],
                          [("info", "timeout"), ("info", "unknown")])
 
-    def test_a_failure_names_its_shard(self):
-        self.assertEqual(self.ask({"f": "info", "key": "shard2"})[0]["shard"], "shard2")
+    def test_a_lazy_result_that_loses_its_connection_is_unknown(self):
+        self.assertEqual(self.ask({"f": "lazy"})[0]["type"], "info")
 
     def test_a_result_that_is_not_json_ends_the_program(self):
         self.assertRaises(subprocess.CalledProcessError, self.ask, {"f": "not-json"})

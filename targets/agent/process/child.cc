@@ -59,7 +59,7 @@ struct Prepared {
 
 // Runs in the child. Says on `report` (closed by a successful exec) why it could not go on.
 [[noreturn]] void become(const Prepared& child) {
-  constexpr int kReport = 3;
+  constexpr int kReport = 3, kExtra = 4;
   const auto give_up = [&](int report) {
     const int error = errno;
     if (write(report, &error, sizeof error) < 0) _exit(126);
@@ -78,8 +78,10 @@ struct Prepared {
   for (int fd = 0; fd < 3; ++fd) {
     if (dup2(wanted[fd] < 0 ? child.nothing : wanted[fd], fd) < 0) give_up(child.report);
   }
+  const int extra = child.spec.extra < 0 ? -1 : fcntl(child.spec.extra, F_DUPFD, kExtra + 1);
   if (child.report != kReport && dup3(child.report, kReport, O_CLOEXEC) < 0) give_up(child.report);
-  close_from(kReport + 1);
+  if (extra >= 0 && dup2(extra, kExtra) < 0) give_up(kReport);
+  close_from((extra < 0 ? kReport : kExtra) + 1);
   if (!child.spec.cwd.empty() && chdir(child.spec.cwd.c_str()) != 0) give_up(kReport);
   if (child.spec.body) {
     close(kReport);

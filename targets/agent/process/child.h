@@ -1,6 +1,6 @@
 // Starting a process in a session of its own, as the agent and the driver do it.
 //
-// The child has only the three descriptors that are given, no blocked or ignored signal, and is
+// The child has only the descriptors that are given, no blocked or ignored signal, and is
 // killed by the kernel when the thread that called spawn ends (PDEATHSIG): call it from a thread
 // that lives as long as the program, the main thread.
 #pragma once
@@ -34,6 +34,7 @@ struct ChildSpec {
   FileView view;  // spawn() cannot enter its image: see ImageRoots
   // Runs in the child while it has the caller's descriptors. False, with errno, makes spawn() fail.
   std::function<bool()> prepare;
+  int extra = -1;  // becomes descriptor 4
 };
 
 // Returns after the program has been executed, or says why it could not be. Unless same_job, the

@@ -257,7 +257,9 @@ int misbehave(const std::string& mode) {
     if (mode == "answer") {
       std::cout << ok << std::endl;
     } else if (mode == "garbage") {
-      std::cout << "Traceback (most recent call last):" << std::endl;
+      std::cout << "{'id': " + id + ", 'type': 'ok'}" << std::endl;
+    } else if (mode == "banner") {
+      std::cout << "starting\n{\"level\":\"info\"}\n" + ok << std::endl;
     } else if (mode == "double") {
       std::cout << ok + "\n" + ok << std::endl;
     } else if (mode == "other-id") {

@@ -96,10 +96,9 @@ func Info(class, text string) *Outcome { return &Outcome{Type: "info", Class: cl
 // Code leaves the meaning to the description's "errors".
 func Code(code, text string) *Outcome { return &Outcome{Code: code, Text: text} }
 
-// Serve answers requests until the input ends. From here on, os.Stdout goes to client.log.
+// Serve answers requests until the input ends. What the program prints goes to client.log.
 func Serve(connect Connect) {
-	out := &output{file: os.Stdout}
-	os.Stdout = os.Stderr
+	out := &output{file: openResponses()}
 	inboxes := map[int64]chan *Request{}
 	var sessions sync.WaitGroup
 	for input := json.NewDecoder(bufio.NewReader(os.Stdin)); ; {
@@ -195,6 +194,21 @@ func (s *session) failure(err error, outcome *Outcome) Members {
 		response["type"] = outcome.Type
 	}
 	return response
+}
+
+// Keeps descriptor 1 from being closed as garbage.
+var standardOutput = os.Stdout
+
+// Assay offers a pipe, because any library may write to standard output.
+func openResponses() *os.File {
+	os.Stdout = os.Stderr
+	if name, err := os.Readlink("/proc/self/fd/4"); err != nil || name != os.Getenv("ASSAY_RESPONSES") {
+		return standardOutput
+	}
+	pipe := os.NewFile(4, "responses")
+	_, err := pipe.WriteString("\n")
+	check(err)
+	return pipe
 }
 
 type output struct {

@@ -3,24 +3,58 @@ package assay
 import (
 	"bufio"
 	"encoding/json"
+	"errors"
 	"io"
 	"math"
 	"math/rand"
 	"os"
+	"runtime/debug"
 )
 
-// Workload is a workload program (docs/own-workloads.md). It needs Next, and Step, Check or both.
-// State, the state of one key, must survive encoding as JSON.
+// Workload is a workload program (docs/own-workloads.md). It needs Next or NextAfter, and a model
+// (Step or NextStates), Check or both. State is that of one key.
 type Workload[State any] struct {
 	Initial State
 	// Observers speeds up `assay check` of a history that Assay did not record.
 	Observers []string
 	// Next draws the name and value of an operation. index counts those of a key, from 1.
 	Next func(random *rand.Rand, index int) (string, any)
-	// Step returns every outcome that an operation may have; none if it cannot succeed.
+	// Step returns every outcome that an operation may have; none if it cannot succeed. It gets a
+	// copy of the state, which must survive encoding as JSON.
 	Step func(state State, f string, value json.RawMessage) []Step[State]
 	// Check gets the operations of one key in order of invocation, and returns nil if they are right.
 	Check func(history []Op) *Violation
+
+	// NextAfter also gets the earlier calls of its client on the key, except those that failed.
+	NextAfter func(random *rand.Rand, index int, earlier []*Call) (string, any)
+	// NextStates returns the states that a call may lead to; none if it cannot have had its result.
+	// A state may be any value, and must not be changed.
+	NextStates func(state State, call *Call) []State
+	// SharedKeys gives all keys one state.
+	SharedKeys bool
+
+	// The rest is optional, and for NextStates.
+
+	// Decode runs once for each call, and sets its Input and Output.
+	Decode func(call *Call) (input, output any)
+	// Equal compares states of equal Hash. By default both go by the contents.
+	Equal func(a, b State) bool
+	Hash  func(state State) uint64
+	// Describe words a state for a witness.
+	Describe func(state State) string
+}
+
+// Porcupine makes a workload of a porcupine.Model's Init, Step and Equal, which may be nil. decode
+// gives a call the types that step expects. Keys take the place of Partition.
+func Porcupine(init func() any, step func(state, input, output any) (bool, any),
+	equal func(a, b any) bool, decode func(call *Call) (input, output any)) Workload[any] {
+	return Workload[any]{Initial: init(), Equal: equal, Decode: decode,
+		NextStates: func(state any, call *Call) []any {
+			if fits, next := step(state, call.Input, call.Output); fits {
+				return []any{next}
+			}
+			return nil
+		}}
 }
 
 // Step is one outcome of an operation.
@@ -36,8 +70,9 @@ type Op struct {
 	F             string
 	Type          string // "ok", "fail", or "info" if the outcome is unknown
 	Value, Result json.RawMessage
-	Start, End    int64 // End is math.MaxInt64 for an unknown outcome
-	Final         bool  // it belongs to the reads after the last fault
+	Start, End    int64  // End is math.MaxInt64 for an unknown outcome
+	Final         bool   // it belongs to the reads after the last fault
+	Key           string // only if the keys are shared
 }
 
 // Violation is a sentence, and the operations that show it.
@@ -49,27 +84,64 @@ type Violation struct {
 // As decodes a value or a result, and ends the program if it has another type.
 func As[T any](text json.RawMessage) T {
 	var value T
+	if text == nil {
+		check(errors.New("expected a result, found an unknown outcome: test Call.Unknown first"))
+	}
 	check(json.Unmarshal(text, &value))
 	return value
 }
 
-type question[State any] struct {
-	Ask, F       string
-	Seed         int64
-	First, Count int
-	State        State
-	Value        json.RawMessage
-	History      []Op
+type question struct {
+	Ask                        string
+	Seed                       int64
+	First, Count, Nodes, State int
+	Call                       *int
+	Reset                      bool
+	Calls, Earlier             []*Call
+	Steps, Operations          integers
+	History                    []Op
+}
+
+// They are never negative, and so many that reflection would take most of the time.
+type integers []int
+
+func (all *integers) UnmarshalJSON(text []byte) error {
+	*all = make([]int, 0, len(text)/3)
+	number, inside := 0, false
+	for _, c := range text {
+		if c >= '0' && c <= '9' {
+			number, inside = 10*number+int(c-'0'), true
+		} else if inside {
+			*all, number, inside = append(*all, number), 0, false
+		}
+	}
+	return nil
 }
 
 // Serve answers requests until the input ends. From here on, os.Stdout goes to standard error.
 func (w Workload[State]) Serve() {
-	input, output := json.NewDecoder(bufio.NewReader(os.Stdin)), json.NewEncoder(os.Stdout)
-	os.Stdout = os.Stderr
-	answers := map[string]func(question[State]) Members{
-		"describe": w.describe, "draw": w.draw, "step": w.step, "check": w.check}
+	input, output := json.NewDecoder(bufio.NewReader(os.Stdin)), json.NewEncoder(openResponses())
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(300) // a search keeps most of what it allocates
+	}
+	model := w.model()
+	var current *search
+	answers := map[string]func(question) Members{
+		"describe": w.describe, "draw": w.draw, "check": w.check,
+		"steps": func(asked question) Members { return steps(model, asked.Steps) },
+		"show":  func(asked question) Members { return model.show(asked.State, asked.Call) },
+		"calls": func(asked question) Members {
+			model.addCalls(asked.Calls, asked.Reset)
+			return Members{}
+		},
+		"search": func(asked question) Members {
+			if asked.Operations != nil {
+				current = newSearch(model, asked.Operations)
+			}
+			return current.run(asked.Nodes)
+		}}
 	for {
-		var asked question[State]
+		var asked question
 		err := input.Decode(&asked)
 		if err == io.EOF {
 			return
@@ -79,31 +151,60 @@ func (w Workload[State]) Serve() {
 	}
 }
 
-func (w Workload[State]) describe(question[State]) Members {
-	return Members{"initial": w.Initial, "observers": w.Observers, "step": w.Step != nil, "check": w.Check != nil}
+func (w Workload[State]) describe(question) Members {
+	return Members{"step": w.Step != nil || w.NextStates != nil, "check": w.Check != nil,
+		"handles": true, "search": true, "sees_results": w.NextStates != nil,
+		"sees_earlier": w.NextAfter != nil, "observers": w.Observers, "shared_keys": w.SharedKeys}
 }
 
-func (w Workload[State]) draw(asked question[State]) Members {
+func (w Workload[State]) draw(asked question) Members {
 	random, operations := rand.New(rand.NewSource(asked.Seed)), make([][2]any, asked.Count)
 	for i := range operations {
-		operations[i][0], operations[i][1] = w.Next(random, asked.First+i)
+		if w.NextAfter != nil {
+			operations[i][0], operations[i][1] = w.NextAfter(random, asked.First+i, asked.Earlier)
+		} else {
+			operations[i][0], operations[i][1] = w.Next(random, asked.First+i)
+		}
 	}
 	return Members{"operations": operations}
 }
 
-func (w Workload[State]) step(asked question[State]) Members {
-	outcomes := []Members{}
-	for _, step := range w.Step(asked.State, asked.F, asked.Value) {
-		outcome := Members{"state": step.State}
-		if !step.AnyResult {
-			outcome["result"] = step.Result
-		}
-		outcomes = append(outcomes, outcome)
+// The states of Step are kept as the JSON of what it will get.
+func (w Workload[State]) model() numberedModel {
+	if w.NextStates != nil {
+		return newStates(w)
 	}
-	return Members{"outcomes": outcomes}
+	text := func(state State) string { return string(encoded(As[State](encoded(state)))) }
+	return newStates(Workload[string]{
+		Initial:  text(w.Initial),
+		Describe: func(state string) string { return state },
+		NextStates: func(state string, call *Call) (next []string) {
+			for _, step := range w.Step(As[State]([]byte(state)), call.F, call.Value) {
+				if step.AnyResult || call.Returned(step.Result) {
+					next = append(next, text(step.State))
+				}
+			}
+			return next
+		}})
 }
 
-func (w Workload[State]) check(asked question[State]) Members {
+func steps(model numberedModel, pairs []int) Members {
+	answers := make([]any, len(pairs)/2)
+	for i := range answers {
+		switch next := model.step(pairs[2*i], pairs[2*i+1], nil); len(next) {
+		case 0:
+			answers[i] = -1
+		case 1:
+			answers[i] = next[0]
+		default:
+			answers[i] = next
+		}
+		model.requireUnchanged(pairs[2*i])
+	}
+	return Members{"states": answers}
+}
+
+func (w Workload[State]) check(asked question) Members {
 	for i, op := range asked.History {
 		if op.Type == "info" {
 			asked.History[i].End = math.MaxInt64

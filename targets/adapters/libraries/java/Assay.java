@@ -12,6 +12,8 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,10 +32,11 @@ import java.util.regex.Pattern;
  *
  * <p>Pass {@link #serve} a function that connects to a node. Each session has its own connection
  * and thread, so an operation may block. A value is null, a Boolean, Long (BigInteger beyond 64
- * bits), Double, String, List, or Map with String keys.
+ * bits), Double, String, List, or Map with String keys. Clojure's keywords are written as their
+ * names.
  */
 public final class Assay {
-  private static final OutputStream OUTPUT = new FileOutputStream(FileDescriptor.out);
+  private static OutputStream output = new FileOutputStream(FileDescriptor.out);
 
   private Assay() {}
 
@@ -119,17 +122,14 @@ public final class Assay {
     }
 
     private void respond(Map<String, Object> response) {
+      writeLine(lineOf(response));
+    }
+
+    private String lineOf(Map<String, Object> response) {
       response.put("id", get("id"));
       if (shard != null && !response.containsKey("event"))
         response.put("shard", shard);
-      byte[] line = encode(response).concat("\n").getBytes(UTF_8);
-      synchronized (OUTPUT) {
-        try {
-          OUTPUT.write(line);
-        } catch (IOException error) {
-          throw new UncheckedIOException(error);
-        }
-      }
+      return encode(response);
     }
   }
 
@@ -193,7 +193,7 @@ public final class Assay {
   public static Map<String, Object> members(Object... namesAndValues) {
     Map<String, Object> members = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
-      members.put((String) namesAndValues[i], namesAndValues[i + 1]);
+      members.put(nameOf(namesAndValues[i]), namesAndValues[i + 1]);
     }
     return members;
   }
@@ -219,20 +219,46 @@ public final class Assay {
     return new Parser(text).document();
   }
 
-  /** Answers requests, and exits at the end of the input. System.out then goes to client.log. */
+  /** Answers requests, and exits at the end of the input. What is printed goes to client.log. */
   public static void serve(Connector connector) {
+    serveLines(input -> dispatch(connector, input));
+  }
+
+  interface LineServer {
+    void serve(BufferedReader input) throws IOException;
+  }
+
+  static void serveLines(LineServer server) {
     System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8));
     System.setOut(System.err);
     try {
-      dispatch(connector);
+      openResponses();
+      server.serve(new BufferedReader(new InputStreamReader(System.in, UTF_8)));
     } catch (Throwable bug) {
       crash(bug);
     }
     System.exit(0); // a driver's threads would keep the JVM alive
   }
 
-  private static void dispatch(Connector connector) throws IOException {
-    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+  // Assay offers a pipe, because Clojure and loggers keep the standard output that they first saw.
+  private static void openResponses() throws IOException {
+    Path pipe = Path.of("/proc/self/fd/4");
+    if (Files.isWritable(pipe)
+        && Files.readSymbolicLink(pipe).toString().equals(System.getenv("ASSAY_RESPONSES"))) {
+      output = new FileOutputStream(pipe.toFile());
+      writeLine("");
+    }
+  }
+
+  static synchronized void writeLine(String line) {
+    try {
+      output.write(line.concat("\n").getBytes(UTF_8));
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+
+  private static void dispatch(Connector connector, BufferedReader input) throws IOException {
     Map<Long, Session> sessions = new HashMap<>();
     Phaser running = new Phaser(1);
     for (String line = input.readLine(); line != null; line = input.readLine()) {
@@ -295,19 +321,22 @@ public final class Assay {
 
     private void handle(Request request) throws Exception {
       Map<String, Object> response = members("type", "ok");
+      String line;
       try {
         if (connection == null)
           connection = connector.connect(request);
-        Map<String, ?> result = connection.perform(request);
+        Map<?, ?> result = connection.perform(request);
         if (result != null)
-          response.putAll(result);
+          result.forEach((name, value) -> response.put(nameOf(name), value));
+        line = request.lineOf(response); // a lazy sequence may call the store only now
       } catch (Exception error) {
         if (isBug(error))
           throw error;
         response.clear();
         response.putAll(outcomeOf(error).response);
+        line = request.lineOf(response);
       }
-      request.respond(response);
+      writeLine(line);
       if ("info".equals(response.get("type")))
         disconnect();
     }
@@ -342,18 +371,33 @@ public final class Assay {
   private static final String ESCAPED = "\"\\\b\f\n\r\t/";
   private static final String ESCAPES = "\"\\bfnrt/";
 
+  private static boolean isKeyword(Object value) {
+    return value != null && value.getClass().getName().equals("clojure.lang.Keyword");
+  }
+
+  static String nameOf(Object key) {
+    if (isKeyword(key))
+      return key.toString().substring(1);
+    if (key instanceof String || key instanceof Number)
+      return key.toString();
+    throw new IllegalArgumentException(
+        "expected a string, number or keyword as a name, found " + key);
+  }
+
   private static void writeValue(Object value, StringBuilder text) {
     if (value == null || value instanceof Boolean) {
       text.append(value);
     } else if (value instanceof Number && NUMBER.matcher(value.toString()).matches()) {
       text.append(value);
-    } else if (value instanceof String) {
-      writeString((String) value, text);
+    } else if (value instanceof String || isKeyword(value)) {
+      writeString(nameOf(value), text);
     } else if (value instanceof Map) {
       String separator = "";
       text.append('{');
-      for (Map.Entry<?, ?> member : new TreeMap<Object, Object>((Map<?, ?>) value).entrySet()) {
-        writeString((String) member.getKey(), text.append(separator));
+      Map<String, Object> sorted = new TreeMap<>();
+      ((Map<?, ?>) value).forEach((name, member) -> sorted.put(nameOf(name), member));
+      for (Map.Entry<String, ?> member : sorted.entrySet()) {
+        writeString(member.getKey(), text.append(separator));
         writeValue(member.getValue(), text.append(':'));
         separator = ",";
       }

@@ -11,7 +11,7 @@ import threading
 import time
 import traceback
 from contextlib import suppress
-from typing import Any, Callable
+from typing import Any, Callable, TextIO
 
 Json = dict[str, Any]
 
@@ -179,9 +179,21 @@ def _run_session(new_session: Callable[[], Session], inbox: _Inbox) -> None:
         os._exit(1)
 
 
+def _open_responses() -> TextIO:
+    """Assay offers a pipe, because any library may write to standard output."""
+    output, sys.stdout = _output, sys.stderr
+    with suppress(OSError):
+        if os.readlink("/proc/self/fd/4") == os.environ.pop("ASSAY_RESPONSES", None):
+            output = open(4, "w", closefd=False)
+            os.set_inheritable(4, False)
+            print(file=output, flush=True)
+    return output
+
+
 def serve(new_session: Callable[[], Session]) -> None:
-    """Answers requests until the input ends. From here on, print() goes to client.log."""
-    sys.stdout = sys.stderr
+    """Answers requests until the input ends. What the program prints goes to client.log."""
+    global _output
+    _output = _open_responses()
     inboxes: dict[int, _Inbox] = {}
     for line in sys.stdin.buffer:
         request = json.loads(line)

@@ -1,0 +1,148 @@
+// What a model program gets of users' files, and how its keys share the limits.
+#include <gmock/gmock.h>
+
+#include <filesystem>
+#include <fstream>
+#include <regex>
+
+#include "checkers/history/formatting.h"
+#include "harness/e2e/program.h"
+
+namespace assay::e2e {
+namespace {
+
+class ModelInputs : public testing::Test {
+ protected:
+  std::string expect_exit(int code, const std::string& members, const std::string& history,
+                          std::vector<std::string> options = {}) const {
+    const std::string model = scratch_.path() + "/model.py";
+    std::ofstream(model) << "from assay_workload import *\nprint('a banner')\nclass W(Workload):\n "
+                         << members << "\nserve(W)\n";
+    std::filesystem::permissions(model, std::filesystem::perms::owner_all);  // but it has no #!
+    std::ofstream(scratch_.path() + "/history") << history << '\n';
+    options.insert(options.begin(), {"check", scratch_.path() + "/history", "--model", model});
+    const Ended ended = run(assay(std::move(options)));
+    EXPECT_EQ(ended.code, code) << history.substr(0, 300) << ended.out << ended.err;
+    return std::regex_replace(ended.out + ended.err, std::regex("\n +"), " ");
+  }
+
+  // A record that starts after all earlier ones.
+  std::string call(const char* key, const char* f, const Value& input, const Value& output,
+                   int span = 1) {
+    time_ += 2;
+    return fmt::format(R"({{"key":"{}","f":"{}","input":{},"output":{},"call":{},"return":{}}})",
+                       key, f, input.to_json(), output.to_json(), time_, time_ + span) +
+           "\n";
+  }
+  // No order of its pushes explains it.
+  std::string hard_key() {
+    std::string history;
+    for (int i = 0; i < 14; ++i) history += call("hard", "push", i, {}, 100);
+    time_ += 100;
+    return history + call("hard", "pop", {}, -1);
+  }
+
+  static constexpr const char* kQueue = R"(initial = []
+ def step(self, s, f, v): return (s + [v], None) if f == 'push' else (s[1:], (s or [None])[0]))";
+  ScratchFolder scratch_;
+  int time_ = 0;
+};
+
+TEST_F(ModelInputs, NamesArgumentsAndResultsArriveUntouched) {
+  const std::pair<const char*, const char*> rows[] = {
+      {R"({"op":"cas","input":[0,1],"output":false,"call":1,"return":2})", "cas||[0, 1]|False"},
+      {R"({"op":"Put","input":5,"output":"OK","call":1,"return":2})", "Put||5|'OK'"},
+      {R"({"op":"write","input":5,"output":null,"call":1,"return":2})", "write||5|None"},
+      {R"({"Input":{"Op":1,"Key":"k","Version":0},"Output":{"Err":"No"},"Call":1,"Return":2})",
+       "1|k|{'Op': 1, 'Key': 'k', 'Version': 0}|{'Err': 'No'}"},
+      {R"({"Input":{},"Output":7,"Call":1,"Return":9223372036854775807})", "call||{}|7"},
+      {R"({"Input":{"Type":2},"Output":3,"Call":1,"Return":2})", "call||{'Type': 2}|3"},
+      {"op,input,output,call,return\nadd,1,18446744073709551617,1,2",
+       "add||1|18446744073709551617"},
+      {R"({"process":0,"type":"invoke","f":"Get","value":[["r",1,null]]}
+          {"process":0,"type":"ok","f":"Get","value":-99999999999999999999})",
+       "Get||[['r', 1, None]]|-99999999999999999999"},
+      {R"({"process":0,"type":"invoke","f":"incr","value":2}
+          {"process":0,"type":"ok","f":"incr","value":2,"result":4})",
+       "incr||2|4"},
+      {R"({:process 0 :type :invoke :f :append :key "k" :value "a"}
+          {:process 0 :type :ok :f :append :key "k" :value 18446744073709551617N})",
+       "append|k|'a'|18446744073709551617"}};
+  for (const auto& [history, seen] : rows)
+    EXPECT_THAT(expect_exit(1,
+                            "def next_states(self, s, c): print(c.f, c.key, repr(c.value), "
+                            "repr(c.result), sep='|')",
+                            history),
+                testing::HasSubstr(seen));
+}
+
+TEST_F(ModelInputs, AMissingNameIsRefused) {
+  EXPECT_THAT(expect_exit(254, kQueue, "input,output,call,return\n1,,1,2"),
+              testing::HasSubstr("the operation's name"));
+}
+
+TEST_F(ModelInputs, AKeyIsNeverGuessed) {
+  const char* history = R"({:process 0 :type :invoke :f :read :value ["a" nil]}
+                           {:process 0 :type :ok :f :read :value ["a" 1] :final? true})";
+  const char* model =
+      "def check(self, h):\n  if h[0].final and h[0].result != 1: raise Violation('x')";
+  EXPECT_THAT(expect_exit(254, model, history), testing::HasSubstr("--independent"));
+  expect_exit(0, model, history, {"--independent", "yes"});
+  expect_exit(1, model, history, {"--independent", "no"});
+}
+
+TEST_F(ModelInputs, StatesStayNativeAndKeysCanShareOne) {
+  const std::string model = R"(initial = {}
+ def step(self, s, f, v):
+  if (v, v) in s: return s, False
+  s[v, v] = {v}
+  yield s, True)";
+  const std::string first = call("a", "book", 1, true);
+  expect_exit(0, model, first + call("a", "book", 1, false));
+  EXPECT_THAT(
+      expect_exit(1, model, first + call("a", "book", 1, 0)),
+      testing::HasSubstr("In the state {(1, 1): {1}}, the model's book returns false, not 0"));
+  expect_exit(0, model, first + call("b", "book", 1, true));
+  expect_exit(1, "shared_keys = True\n " + model, first + call("b", "book", 1, true));
+}
+
+TEST_F(ModelInputs, AModelSeesNoUnknownOutcomeThatTheHistoryLacks) {
+  const char* tokens =
+      "initial = 0\n def next_states(self, s, c):\n  if c.result > s: yield c.result";
+  std::string history = call("a", "acquire", {}, 9, 100);
+  history += call("a", "acquire", {}, 5);
+  expect_exit(0, tokens, history);
+  EXPECT_THAT(expect_exit(1, tokens, history + call("a", "acquire", {}, 4)),
+              testing::HasSubstr("In the state 5, the model's acquire cannot return 4"));
+}
+
+TEST_F(ModelInputs, AHardKeyHidesNoViolation) {
+  const std::string before = call("easy", "pop", {}, 7), hard = hard_key(),
+                    after = call("easy", "pop", {}, 7);
+  for (const std::string& history : {before + hard, hard + after})
+    EXPECT_THAT(expect_exit(1, kQueue, history, {"--jobs", "1"}),
+                testing::HasSubstr("returns null, not 7"));
+}
+
+TEST_F(ModelInputs, TheMemoryLimitCountsTheProgram) {
+  const char* wasteful = R"(kept = []
+ def step(self, s, f, v):
+  if f == 'push' and len(self.kept) < 500: self.kept.append(b'x' * 2**22)
+  return (s, v), None)";
+  const std::string hard = hard_key();
+  EXPECT_THAT(expect_exit(2, wasteful, hard, {"--memory", "300M"}),
+              testing::ContainsRegex("memory limit.* on hard"));
+  expect_exit(1, wasteful, hard + call("easy", "pop", {}, 7), {"--memory", "300M"});
+}
+
+TEST_F(ModelInputs, AProposedOrderIsVerified) {
+  std::string history = call("a", "pop", {}, 1);
+  history += call("a", "push", 1, {});
+  expect_exit(1, kQueue, history);
+  for (const char* order : {"[1, 1, 0, 0]", "[]", "[0, 0, 1, 1]", "[7, 0]"})
+    expect_exit(255, fmt::format("Search.run = lambda *_: {{'order': {}}}\n {}", order, kQueue),
+                history);
+}
+
+}  // namespace
+}  // namespace assay::e2e

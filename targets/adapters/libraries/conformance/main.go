@@ -1,0 +1,72 @@
+// What libraries_test.py asks of each language: a client, or with an argument a workload.
+package main
+
+import (
+	"context"
+	"math/big"
+	"math/rand"
+	"os"
+
+	"client/assay"
+)
+
+var early = os.Stdout
+
+type noisy struct{}
+
+func (noisy) Close() error { return nil }
+
+func (noisy) Perform(_ context.Context, request *assay.Request) (assay.Members, error) {
+	early.WriteString("noise")
+	request.SetShard(request.Key)
+	request.Emit(assay.Members{"progress": 1})
+	conflict := assay.Fail("conflict", "stale")
+	conflict.At, conflict.Current, conflict.Key = 4, "3", "a"
+	return nil, conflict
+}
+
+func nextAfter(_ *rand.Rand, index int, earlier []*assay.Call) (string, any) {
+	return "add", []any{index, earlier[0].Result, earlier[1].Unknown()}
+}
+
+func nextStates(sum *big.Int, call *assay.Call) []*big.Int {
+	early.WriteString("noise")
+	if call.F == "add" {
+		return []*big.Int{sum, new(big.Int).Add(sum, assay.As[*big.Int](call.Value))}
+	}
+	if call.Returned([]any{sum, call.Process, call.Key, assay.Members{"time": assay.Any}}) {
+		return []*big.Int{sum}
+	}
+	return nil
+}
+
+func check(history []assay.Op) *assay.Violation {
+	for _, op := range history {
+		if op.Final && op.End > 1<<62 {
+			return &assay.Violation{Text: op.Key, Witness: []assay.Op{op}}
+		}
+	}
+	return nil
+}
+
+// A Porcupine model with a common mistake.
+func changesItsState() assay.Workload[any] {
+	return assay.Porcupine(func() any { return map[any]bool{} },
+		func(state, input, _ any) (bool, any) {
+			state.(map[any]bool)[input] = true
+			return true, state
+		}, nil, func(call *assay.Call) (any, any) { return call.F, nil })
+}
+
+func main() {
+	switch len(os.Args) {
+	case 1:
+		assay.Serve(func(context.Context, string) (assay.Conn, error) { return noisy{}, nil })
+	case 2:
+		assay.Workload[*big.Int]{Initial: new(big.Int), Observers: []string{"read"}, SharedKeys: true,
+			NextAfter: nextAfter, NextStates: nextStates, Check: check,
+			Describe: func(sum *big.Int) string { return "[" + sum.String() + "]" }}.Serve()
+	default:
+		changesItsState().Serve()
+	}
+}

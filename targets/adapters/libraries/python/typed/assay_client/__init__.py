@@ -1,0 +1,1 @@
+../../assay_client.py
