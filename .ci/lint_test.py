@@ -47,6 +47,8 @@ class LintTest(unittest.TestCase):
                  ("typed.py", "x: int = ''\n", "Incompatible types"),
                  ("page.js", "let x;\n", "no-unused-vars"),
                  ("typed.js", "document.title = 1;\n", "TS2322"),
+                 ("main.go", "package main\n\nfunc f(x int) { x = x }\n", "self-assignment"),
+                 ("Raw.java", "class Raw {\n  java.util.List x;\n}\n", "rawtypes"),
                  ("tool.rb", "x = 1\n", "tool.rb: no linter")]
         for name, text, _ in cases:
             self.write(name, text)
