@@ -29,6 +29,7 @@ class LintTest(unittest.TestCase):
                        cwd=self.repo, check=True, capture_output=True)
 
     def write(self, name: str, text: str) -> None:
+        (self.repo / name).parent.mkdir(exist_ok=True)
         (self.repo / name).write_text(text)
 
     def lint(self, code: int, *files: str) -> str:
@@ -47,7 +48,7 @@ class LintTest(unittest.TestCase):
                  ("typed.py", "x: int = ''\n", "Incompatible types"),
                  ("page.js", "let x;\n", "no-unused-vars"),
                  ("typed.js", "document.title = 1;\n", "TS2322"),
-                 ("main.go", "package main\n\nfunc f(x int) { x = x }\n", "self-assignment"),
+                 ("go/main.go", "package main\n\nfunc f(x int) { x = x }\n", "self-assignment"),
                  ("Raw.java", "class Raw {\n  java.util.List x;\n}\n", "rawtypes"),
                  ("tool.rb", "x = 1\n", "tool.rb: no linter")]
         for name, text, _ in cases:
