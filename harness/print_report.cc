@@ -1,5 +1,6 @@
 #include "harness/print_report.h"
 
+#include "checkers/cluster/incidents.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 #include "results/report/run_failures.h"
@@ -32,6 +33,8 @@ std::string next_command(const Report& report, const ReportLinks& links) {
     case Outcome::kInterrupted:
       return "assay rerun " + folder;
     default:
+      if (incidents_in(report.verdict).client_failures > 0)
+        return "assay try " + shell_word(std::string(report.info.spec.text_or("target", "")));
       return explain;  // the remedy depends on the cause, and the report lists it
   }
 }

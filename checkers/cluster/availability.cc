@@ -100,7 +100,8 @@ class ProgressCheck {
       const auto of_kind = [kind = Symbol(name)](const ClientRequest& one) {
         return one.kind == kind;
       };
-      report_outages(std::string(name) + where, service(of_kind), writes, Asked::kEveryNode);
+      report_outages(std::string(name) + where, service(of_kind), writes, Asked::kEveryNode,
+                     has_claim_rules(header_) ? Symbol(name) : Symbol());
     }
     for (const Outage& one : all.outages(reads, kNever))
       longest_ = std::max(longest_, one.gap.length());
@@ -124,7 +125,7 @@ class ProgressCheck {
 
   // Redirects, and failures beside other requests that succeed, may all have missed the leader.
   void report_outages(std::string_view what, const ServiceGaps& service,
-                      const std::vector<OwedSpan>& spans, Asked asked) {
+                      const std::vector<OwedSpan>& spans, Asked asked, Symbol kind = {}) {
     for (const auto& [gap, ended, on_every_node] : service.outages(spans, gap_max_)) {
       if (gap.length() <= gap_max_ || verdict_.progress == Progress::kBlocked) return;
       if ((asked == Asked::kEveryNode && !on_every_node) || is_reported(gap)) continue;
@@ -138,7 +139,7 @@ class ProgressCheck {
           starting ? "had been restarted" : "was healthy",
           ended ? "the outage lasted" : "still unavailable after", format_duration(gap.length()),
           gap.idle > Nanos{} ? " with requests" : "", format_duration(gap_max_));
-      report_shortfall(history_, {text, gap.begin, gap.end}, verdict_);
+      report_shortfall(history_, {text, gap.begin, gap.end, {}, kind}, verdict_);
     }
   }
 

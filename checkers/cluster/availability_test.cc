@@ -167,6 +167,19 @@ TEST(Excuses, DoNotIncludeTheLoadOfTheRunsOwnNodes) {
   EXPECT_EQ(with_own(1900).word(), kBlocked);
 }
 
+TEST(Excuses, AClientExplainsTimeoutsOnlyWhileItRestarts) {
+  const auto word = [](int64_t exits_until, const char* error) {
+    Script script = failing(5, 20, kAll, {"read", "write", "cas"}, error);
+    for (int64_t at = 5000; at < exits_until * 1000; at += 1000)
+      for (const std::string& node : kAll)
+        script.op(at, at + 1, "cas", node, "fail", "error=client-ended");
+    return checked(script).word();
+  };
+  EXPECT_EQ(word(20, "timeout"), kUnknown);
+  EXPECT_EQ(word(7, "timeout"), kBlocked);
+  EXPECT_EQ(word(20, "unavailable"), kBlocked) << "the store itself said so";
+}
+
 TEST(Excuses, NameBrokenClientsAndTcp) {
   const Verdict broken = checked(failing(5, 13, kAll, {"read", "write", "cas"}, "client-ended"));
   EXPECT_EQ(broken.word(), kUnknown);

@@ -1,12 +1,15 @@
 #include "checkers/cluster/shortfall.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 
 namespace assay {
 namespace {
@@ -24,14 +27,30 @@ std::string explaining_trouble(const History& history, Nanos from, Nanos to) {
   }
 }
 
-// What the client programs said, if every error in that time was their own.
-std::string broken_clients(const History& history, Nanos from, Nanos to) {
+// What the client programs said, if every error of that kind of request was their own. While a
+// program starts again, its node's requests get no answer either.
+std::string broken_clients(const History& history, Nanos from, Nanos to, Symbol kind) {
+  static const Symbol timeout("timeout"), refused("refused");
+  std::map<std::string_view, std::set<Nanos>> failures;  // by node
+  if (has_claim_rules(history.header()))
+    for (size_t id = 0; id < history.size(); ++id)
+      if (const Operation op = history[id]; is_client_failure(op))
+        failures[op.node().text()].insert(op.return_time());
+  const Nanos restart = gap_max_of(history.header()) / 2;
+  const auto waited_for_program = [&](const Operation& op) {
+    const std::set<Nanos>& times = failures[op.node().text()];
+    const auto failure = times.lower_bound(op.invoke_time() - restart);
+    return (op.error_class() == timeout || op.error_class() == refused) && failure != times.end() &&
+           *failure <= op.return_time();
+  };
   std::string said;
   for (size_t id = 0; id < history.size(); ++id) {
     const ClientRequest request = client_request(history[id]);
     if (request.end < from || request.end > to || request.outcome != RequestOutcome::kFailed)
       continue;
+    if (!kind.empty() && request.kind != kind) continue;
     const Operation op = history[id];
+    if (waited_for_program(op)) continue;
     if (!is_client_failure(op)) return "";
     if (said.empty()) said = op.error_text();
     if (said.empty()) said = "client programs violated the client protocol";
@@ -55,10 +74,10 @@ void set_aside(Excuse excuse, Verdict& verdict) {
 }  // namespace
 
 void report_shortfall(const History& history, const Shortfall& shortfall, Verdict& verdict) {
-  const auto& [what, begin, end, nodes] = shortfall;
+  const auto& [what, begin, end, nodes, kind] = shortfall;
   if (const std::string trouble = explaining_trouble(history, begin, end); !trouble.empty())
     return set_aside({ExcuseCause::kHost, what, trouble}, verdict);
-  if (const std::string said = broken_clients(history, begin, end); !said.empty())
+  if (const std::string said = broken_clients(history, begin, end, kind); !said.empty())
     return set_aside({ExcuseCause::kClient, what, said}, verdict);
   worsen_progress(Progress::kBlocked, what, verdict);
   const Anomaly anomaly{.begin = begin, .end = std::min(end, begin + gap_max_of(history.header()))};

@@ -101,6 +101,7 @@ struct Design {
   bool deletes = false;
   int64_t value_bytes_max = 0;
   ItemFlaw item_flaw = ItemFlaw::kNone;
+  bool broken_client = false;  // it exits at a cas, and at times misses a request as it restarts
   NonVoters non_voters = {};
   bool changes_members = false;  // and loses some requests for that
   bool rejoins = false;          // a removed node that still runs comes back by itself

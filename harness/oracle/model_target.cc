@@ -33,8 +33,8 @@ class ModelProcess final : public sim::Process, raft::Daemon {
 
 class ModelClient final : public Client {
  public:
-  ModelClient(Loop& loop, ModelCluster& store, int node)
-      : loop_(loop), store_(store), node_(node) {}
+  ModelClient(Loop& loop, ModelCluster& store, int node, int* exits)
+      : loop_(loop), store_(store), node_(node), exits_(exits) {}
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     const Reply reply = [=, this, &loop = loop_, alive = std::weak_ptr(alive_)](const Op& answer) {
@@ -42,6 +42,10 @@ class ModelClient final : public Client {
         if (!alive.expired()) done(store_.deliver(node_, op, answer));
       });
     };
+    if (exits_ != nullptr && op.f == f::cas) {
+      if (++*exits_ % 8 != 0) reply(complete(op, OpType::kInfo, {.cls = Symbol("client-ended")}));
+      return;
+    }
     loop_.at(loop_.now() + kClientLatency, [op, reply, &store = store_, node = node_] {
       sim::Machine* machine = store.ready_machine(node);
       if (machine == nullptr) return reply(refusal(op, "refused"));
@@ -53,6 +57,7 @@ class ModelClient final : public Client {
   Loop& loop_;
   ModelCluster& store_;
   const int node_;
+  int* const exits_;  // of broken clients; null if they work
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
 };
 
@@ -96,8 +101,9 @@ class ModelTarget final : public Target, public Daemons, public Membership, publ
 
   void open_client(Loop& loop, const NodeInfo& node,
                    Callback<std::unique_ptr<Client>> done) override {
-    loop.post([&loop, &store = *store_on(loop), index = node.index, done] {
-      done(std::unique_ptr<Client>(std::make_unique<ModelClient>(loop, store, index)));
+    loop.post([&loop, &store = *store_on(loop), index = node.index, done,
+               exits = design_.broken_client ? &client_exits_ : nullptr] {
+      done(std::unique_ptr<Client>(std::make_unique<ModelClient>(loop, store, index, exits)));
     });
   }
   void status(Loop& loop, const NodeInfo& node, Callback<Value> done) override {
@@ -195,6 +201,7 @@ class ModelTarget final : public Target, public Daemons, public Membership, publ
   const Design design_;
   Truth& truth_;
   const uint64_t seed_;
+  int client_exits_ = 0;
   mutable std::shared_ptr<ModelCluster> store_;
 };
 

@@ -181,6 +181,23 @@ TEST(VerdictOracle, ChangingClustersAgreeWithTheModel) {
   compare_with_model(draw_changing_design, first, last);
 }
 
+TEST(VerdictOracle, ABrokenClientNeitherBlamesNorPassesAStore) {
+  for (uint64_t seed = 1; seed <= 4; ++seed) {
+    const Design design{.shape = Shape::kQuorum,
+                        .data = Data::kKeys,
+                        .durability = Durability::kSync,
+                        .broken_client = true};
+    Truth truth;
+    const auto certificate = certify_model(
+        design, seed, truth,
+        {.cases = {R"({"name": "calm", "workload": "register", "nemesis": "none", "rate": 300})"}});
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    EXPECT_EQ(std::ranges::find(certificate->cells, "calm", &CertificateCell::id)->status(),
+              Status::kUnknown);
+    EXPECT_EQ(certificate->verdict(), Status::kUnknown) << certificate->assessment.actual.reason;
+  }
+}
+
 TEST(VerdictOracle, EpisodesBlameNoCorrectStoreAndHideNoFlaw) {
   const auto [first, last] = seeds_to_run(60);
   Property correct{"episodes pass a correct store"},

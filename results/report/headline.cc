@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/incidents.h"
 #include "checkers/facts.h"
 #include "results/report/crashes.h"
 #include "results/report/markup.h"
@@ -235,6 +236,11 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
   for (const auto& [f, outcomes] : digest.by_f)
     if (word == Word::kVacuous && outcomes.ok == 0 && outcomes.total() >= kTriesThatTell && info.spec.is_object())
       evidence.remedies = {"no " + std::string(f.text()) + " succeeded: see the errors, and test the client with `assay try`"};
+  if (const int64_t ended = incidents_in(verdict).client_failures; ended > 0 && word != Word::kValid && word != Word::kInvalid) {
+    if (word != Word::kBlocked) evidence.remedies.clear();
+    evidence.remedies.insert(evidence.remedies.begin(), "the client program failed in " + counted(ended, "operation", "operations") +
+                                                            ": read `nodes/*/client.log`, and test it with `assay try`");
+  }
   if (info.interrupted) evidence.remedies.clear();
   return evidence;
 }
