@@ -77,7 +77,8 @@ std::string failures_text(const FailureSummary& summary) {
 
 // Users' text cannot close the fence, because it never starts a line.
 std::string failures_markdown(const FailureSummary& summary) {
-  return summary.empty() ? "" : fmt::format("\n```\n{}```\n\n", failures_text(summary));
+  return summary.empty() ? ""
+                         : fmt::format("\n{}\n", report::markdown_block(failures_text(summary)));
 }
 
 Value failures_to_value(const FailureSummary& summary) {

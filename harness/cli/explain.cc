@@ -85,21 +85,24 @@ std::string explain_experiment(const Experiment& experiment) {
 std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
   const auto history = read_history(folder.history_path());
   if (!history)
-    return fmt::format("  no context: {}\n\n", report::log_safe(report::printable(history.error().message)));
+    return fmt::format("  no context: {}\n\n", report::printable(history.error().message));
   RunInfo info;
   report::read_witness_log(folder.path(), *history, verdict, info);
   std::string text;
   for (const auto& [name, row] : report::witness_context_rows(Report(*history, verdict, info)))
-    text += fmt::format("  {}: {}\n", name, report::log_safe(report::printable(row)));
+    text += fmt::format("  {}: {}\n", name, report::printable(row));
   return text.empty() ? text : text + "\n";
 }
 
 std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
   const Verdict* worst = verdict.worst();
-  std::string text = fmt::format("{}: {}\n\n", to_string(verdict.word()), worst->reason);
-  if (worst->witness) text += fmt::format("  {}\n\n", fmt::join(worst->witness->lines, "\n  "));
+  std::string text = fmt::format("{}: {}\n\n", to_string(verdict.word()), report::printable(worst->reason));
+  if (worst->witness) {
+    for (const std::string& line : worst->witness->lines) text += "  " + report::printable(line) + "\n";
+    text += "\n";
+  }
   if (worst->witness || verdict.word() == Word::kBlocked) text += witness_context(folder, verdict);
-  return text + explain_term(to_string(verdict.word()));
+  return report::log_safe(text) + explain_term(to_string(verdict.word()));
 }
 
 std::string topic_list() {

@@ -13,6 +13,7 @@
 #include "checkers/history/formats/compressed.h"
 #include "harness/plan/upgrade.h"
 #include "harness/run/value_sizes.h"
+#include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
 namespace {
@@ -120,7 +121,7 @@ RunInfo describe(const Plan& plan, const RunFolder& folder, const std::string& c
   info.replaced_defaults = replaced_defaults(plan);
   info.seed = plan.seed;
   info.folder = folder.path();
-  info.rerun = "assay rerun " + folder.path();
+  info.rerun = "assay rerun " + shell_word(folder.path());
   return info;
 }
 

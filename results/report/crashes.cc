@@ -140,7 +140,7 @@ std::string crashes_markdown(const std::vector<NodeCrash>& crashes, const RunInf
     out += fmt::format("\n### {}\n\n", markdown_text(crash.title));
     for (const std::string& fault : crash.faults)
       out += fmt::format("- {}\n", markdown_text(fault));
-    out += fmt::format("\nLast log lines:\n\n```\n{}```\n", last_log_lines(crash, info));
+    out += fmt::format("\nLast log lines:\n\n{}", markdown_block(last_log_lines(crash, info)));
   }
   std::string links;
   for (const NodeLog& log : info.crash_logs)

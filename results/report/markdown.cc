@@ -20,23 +20,10 @@ std::string plain(std::string_view text) {
   return report::markdown_text(report::shortened(text, kMarkdownTextMax));
 }
 
-// The same, but what stands in backquotes stays code.
-std::string plain_with_code(const std::string& text) {
-  std::string out;
-  size_t at = 0;
-  for (size_t open; (open = text.find('`', at)) != std::string::npos;) {
-    const size_t close = text.find('`', open + 1);
-    if (close == std::string::npos) break;
-    out += plain(text.substr(at, open - at)) + text.substr(open, close + 1 - open);
-    at = close + 1;
-  }
-  return out + plain(text.substr(at));
-}
-
 void put_list(std::string& out, std::string_view title, const std::vector<std::string>& lines) {
   if (lines.empty()) return;
   out.append("\n**").append(title).append("**\n\n");
-  for (const std::string& line : lines) out += "- " + plain_with_code(line) + "\n";
+  for (const std::string& line : lines) out += "- " + report::markdown_prose(report::shortened(line, kMarkdownTextMax)) + "\n";
 }
 
 void put_witness(std::string& out, const Report& report) {
@@ -153,10 +140,10 @@ std::string markdown_report(const Report& report) {
     put_list(out, "What was not tested", evidence.not_tested);
   }
   put_list(out, "Conventions", evidence.conventions);
-  if (!report.info.rerun.empty()) out += "\nRun it again:\n\n```\n" + report.info.rerun + "\n```\n";
+  if (!report.info.rerun.empty()) out += "\nRun it again:\n\n" + report::markdown_block(report.info.rerun);
   if (const std::string script = report::episode_script_text(report); !script.empty())
-    out += "\nThe episode, for a spec:\n\n```\n" + script + "\n```\n";
-  if (!report.info.folder.empty()) out += "\nRun folder: `" + report.info.folder + "`\n";
+    out += "\nThe episode, for a spec:\n\n" + report::markdown_block(script);
+  if (!report.info.folder.empty()) out += "\nRun folder: " + report::markdown_code(report.info.folder) + "\n";
   return out;
 }
 

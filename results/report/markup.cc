@@ -165,6 +165,38 @@ std::string markdown_text(std::string_view text) {
   return out;
 }
 
+std::string markdown_prose(std::string_view text) {
+  std::string out;
+  for (size_t open; (open = text.find('`')) != text.npos;) {
+    const size_t close = text.find('`', open + 1);
+    if (close == text.npos) break;
+    out += markdown_text(text.substr(0, open));
+    // Adjacent backquotes would open a span of another kind.
+    out += close == open + 1 || out.ends_with('`') ? markdown_text(text.substr(open, close + 1 - open))
+                                                   : markdown_code(text.substr(open + 1, close - open - 1));
+    text.remove_prefix(close + 1);
+  }
+  return out + markdown_text(text);
+}
+
+static std::string fence_around(std::string_view text, size_t length) {
+  size_t run = 0;
+  for (const char c : text) {
+    run = c == '`' ? run + 1 : 0;
+    length = std::max(length, run + 1);
+  }
+  return std::string(length, '`');
+}
+
+std::string markdown_code(std::string_view text) {
+  const std::string fence = fence_around(text, 1);
+  return text.empty() ? "" : fmt::format("{0}{1}{2}{1}{0}", fence, fence.size() > 1 ? " " : "", printable(text));
+}
+
+std::string markdown_block(std::string_view text) {
+  return fmt::format("{0}\n{1}{2}{0}\n", fence_around(text, 3), log_safe(text), text.ends_with('\n') ? "" : "\n");
+}
+
 std::string shortened(std::string_view text, size_t max) {
   size_t characters = 0;
   size_t cut = 0;  // where the text ends if it has to be cut

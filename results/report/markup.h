@@ -24,6 +24,11 @@ std::string json_for_logs(std::string_view json);
 
 // For Markdown: not taken for markup, on one line.
 std::string markdown_text(std::string_view text);
+// The same, but what stands in backquotes stays code.
+std::string markdown_prose(std::string_view text);
+// A code span, and a fenced block of lines, which the text cannot end.
+std::string markdown_code(std::string_view text);
+std::string markdown_block(std::string_view text);
 
 // At most `max` characters (code points), the last one "…" when something was cut off.
 std::string shortened(std::string_view text, size_t max);

@@ -74,5 +74,13 @@ TEST(Markup, LogSafeTextHasNoCommandsAndKeepsOurColors) {
   EXPECT_EQ(json_for_logs("\"##[a\x7f\xc2\x9b\xc2\xa0\""), "\"\\u0023#[a\\u007f\\u009b\xc2\xa0\"");
 }
 
+TEST(Markup, TextCannotLeaveMarkdownCode) {
+  EXPECT_EQ(markdown_prose("use `--rate` or <b>"), "use `--rate` or \\<b\\>");
+  EXPECT_EQ(markdown_prose("`a\n\n# <b>`"), "`a  # <b>`");
+  EXPECT_EQ(markdown_prose("```<b>`"), "\\`\\`\\`\\<b\\>\\`");
+  EXPECT_EQ(markdown_code("a`<b>"), "`` a`<b> ``");
+  EXPECT_EQ(markdown_block("a\n```\n<b>"), "````\na\n```\n<b>\n````\n");
+}
+
 }  // namespace
 }  // namespace assay::report
