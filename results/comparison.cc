@@ -313,9 +313,12 @@ std::string ComparedTarget::date() const {
 
 bool TargetComparison::is_untested(size_t target) const {
   const std::string_view valid = to_string(Status::kValid);
-  return targets[target].verdict == valid && std::ranges::none_of(guarantees, [&](const auto& row) {
-           return row.cells[target].verdict == valid;
-         });
+  const auto any_is = [&](std::string_view verdict) {
+    return std::ranges::any_of(
+        guarantees, [&](const auto& row) { return row.cells[target].verdict == verdict; });
+  };
+  return targets[target].verdict == valid &&
+         (!any_is(valid) || any_is(ComparedGuarantee::Cell().verdict));
 }
 
 TargetComparison make_comparison(std::vector<ComparedTarget> targets,

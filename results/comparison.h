@@ -69,7 +69,7 @@ struct TargetComparison {
   std::vector<ComparedGuarantee> guarantees;
   std::vector<ComparedFigure> figures;
 
-  // Its runs are valid, but tested no guarantee under its required faults.
+  // Its runs are valid, but did not test every guarantee under its required faults.
   bool is_untested(size_t target) const;
 };
 

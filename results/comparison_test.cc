@@ -162,5 +162,14 @@ TEST(ComparisonForms, ThePageEscapesTextLinksWitnessesAndShadesFaults) {
     EXPECT_THAT(page, HasSubstr(part));
 }
 
+TEST(ComparisonForms, ValidNeedsEveryClaimedGuarantee) {
+  for (const std::string other : {"valid", "not claimed", "not tested"}) {
+    const TargetComparison comparison{
+        .targets = {{.verdict = "valid"}},
+        .guarantees = {{.cells = {{.verdict = "valid"}}}, {.cells = {{.verdict = other}}}}};
+    EXPECT_EQ(comparison.is_untested(0), other == "not tested");
+  }
+}
+
 }  // namespace
 }  // namespace assay::comparison_test

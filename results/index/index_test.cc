@@ -146,7 +146,7 @@ TEST_F(IndexScan, FoldsAShardIntoItsMergeAndNoOther) {
   EXPECT_THAT(index.certificates[0].shards, ElementsAre("one"));
   EXPECT_EQ(index.certificates[1].state, EntryState::kUnfinished);
   EXPECT_EQ(index.certificates[2].state, EntryState::kInvalid);
-  EXPECT_THAT(index_html(index), HasSubstr(R"(merge of 1 shard: <a href="one/certificate.html")"));
+  EXPECT_THAT(index_html(index), HasSubstr(R"(merge of 1 slice: <a href="one/certificate.html")"));
 }
 
 TEST_F(IndexScan, KeepsSimulatedLatenciesApartAndLabelsThem) {
@@ -171,6 +171,27 @@ TEST(IndexPage, TrendsFollowVersionsInTimeAndMeasureOnlyValidRuns) {
   EXPECT_EQ(version_trends(index).at("s").at(1).version, "a");
   EXPECT_THAT(trends_html(index), HasSubstr("3 valid, 1 invalid"));
   EXPECT_THAT(trends_html(index), HasSubstr("200 us (100 us to 300 us)"));
+}
+
+TEST(IndexPage, BeginsWithTheLastNightAndSaysWhatIsGone) {
+  ResultIndex index{.runs = {{.state = EntryState::kInvalid,
+                              .started = "2026-01-01T02:00:00Z",
+                              .store = "s",
+                              .fingerprints = {"stale-read"}}},
+                    .certificates = {{.state = EntryState::kVacuous,
+                                      .reason = "older",
+                                      .started = "2026-01-02T02:00:00Z",
+                                      .store = "s"}}};
+  EXPECT_THAT(index_html(index), Not(HasSubstr("not seen since")))
+      << "a vacuous night shows nothing";
+  index.certificates.push_back({.state = EntryState::kValid,
+                                .reason = "newest",
+                                .started = "2026-01-03T02:00:00Z",
+                                .store = "s"});
+  const std::string page = index_html(index);
+  EXPECT_THAT(page, HasSubstr("not seen since<br>2026-01-01</span><br>in 1 certificate"));
+  EXPECT_LT(page.find(">newest<"), page.find("<h2>"));
+  EXPECT_GT(page.find(">older<"), page.find("<h2>"));
 }
 
 TEST(IndexPage, StoredTextStaysText) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <set>
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/time.h"
@@ -22,7 +23,7 @@ constexpr std::string_view kIndexStyle = R"css(
 .status { white-space: nowrap; font-weight: 650; color: var(--bad); } .status.settled { font-weight: 400; color: var(--soft); }
 .trends svg { display: block; margin-top: 4px; }
 .trends rect { fill: var(--tone, var(--follower)); } .trends line { stroke: var(--ink); }
-.listing a { white-space: nowrap; } .listing input, .listing select { margin-right: 8px; }
+.latest .word { font-size: 18px; } .listing a, .latest a { white-space: nowrap; } .listing input, .listing select { margin-right: 8px; }
 .listing th button { padding: 0; border: 0; background: none; color: inherit; font: inherit; cursor: pointer; }
 th[aria-sort=ascending]::after { content: " \2191"; } th[aria-sort=descending]::after { content: " \2193"; }
 )css";
@@ -92,7 +93,7 @@ std::string test_td(const IndexEntry& entry) {
   std::string html = report::escape(entry.test);
   if (!entry.shards.empty())
     html +=
-        fmt::format(", merge of {}:", report::counted(std::ssize(entry.shards), "shard", "shards"));
+        fmt::format(", merge of {}:", report::counted(std::ssize(entry.shards), "slice", "slices"));
   for (const std::string& shard : entry.shards)
     html += fmt::format(R"( <a href="{}/certificate.html" title="{}">{}</a>)", url_path(shard),
                         report::escape(shard), &shard - entry.shards.data() + 1);
@@ -117,14 +118,19 @@ std::string listing_html(std::string_view title, const std::vector<std::string_v
   return html + "</tbody></table></section>\n";
 }
 
+// Whether it tested the run's store to a verdict, and did not find that failure.
+bool is_without(const IndexEntry& night, const IndexEntry& run, const std::string& fingerprint) {
+  return night.store_label() == run.store_label() && night.state <= EntryState::kBlocked &&
+         !night.is_shard && !night.statuses.contains(fingerprint);
+}
+
 // The version of the last whole certificate before the failure's first run. A rare failure may have
 // been there all the same.
 std::string last_good(const ResultIndex& index, const IndexEntry& first, const std::string& name) {
   std::string version;
   for (const IndexEntry& night : index.certificates)
-    if (night.store_label() == first.store_label() && night.started <= first.started &&
-        night.state <= EntryState::kBlocked && !night.is_shard && night.version != first.version &&
-        !night.statuses.contains(name))
+    if (is_without(night, first, name) && night.started <= first.started &&
+        night.version != first.version)
       version = night.version;
   return version;
 }
@@ -143,10 +149,21 @@ std::string failures_listing(const ResultIndex& index) {
       for (const IndexEntry* one : group)
         if (one->statuses.contains(name)) triaged = one;
       const auto witness = run.witnesses.find(name);
-      rows.push_back(text_td(name) + fmt::format("<td>{}</td>", status_html(*triaged, name)) +
-                     verdict_td(run) + text_td(run.store_label()) + number_td(std::ssize(group)) +
-                     link_td(first) + text_td(last_good(index, first, name)) +
-                     text_td(first.version) + link_td(run) +
+      const int64_t nights =
+          std::ranges::count_if(index.certificates, [&](const IndexEntry& night) {
+            return night.started > run.started && is_without(night, run, name);
+          });
+      const std::string state =
+          nights == 0
+              ? fmt::format("<td>{}</td>{}", status_html(*triaged, name), verdict_td(run))
+              : fmt::format(
+                    R"(<td><span class="status settled">not seen since<br>{}</span><br>in {}</td><td>was {}</td>)",
+                    report::escape(run.started.substr(0, run.started.find('T'))),
+                    report::counted(nights, "certificate", "certificates"), state_name(run.state));
+      rows.push_back(text_td(name) + state + text_td(run.store_label()) +
+                     number_td(std::ssize(group)) + link_td(first) +
+                     text_td(last_good(index, first, name)) + text_td(first.version) +
+                     link_td(run) +
                      reason_td({.reason = witness == run.witnesses.end() ? "" : witness->second}));
     }
   }
@@ -156,23 +173,41 @@ std::string failures_listing(const ResultIndex& index) {
                       rows);
 }
 
+std::string failures_td(const IndexEntry& entry) {
+  std::vector<std::string> names;
+  names.reserve(entry.statuses.size());
+  for (const auto& [name, status] : entry.statuses) names.push_back(name);
+  return fingerprints_td(entry, names);
+}
+
 std::string certificates_listing(const ResultIndex& index) {
   std::vector<std::string> rows;
   rows.reserve(index.certificates.size());
   for (const IndexEntry& entry : index.certificates) {
-    std::vector<std::string> names;
-    names.reserve(entry.statuses.size());
-    for (const auto& [name, status] : entry.statuses) names.push_back(name);
     rows.push_back(identity_tds(entry) +
                    (entry.apart_from_known && !entry.is_shard
                         ? verdict_td({.state = entry.apart_from_known.value_or(entry.state)})
                         : text_td("")) +
-                   fingerprints_td(entry, names) + reason_td(entry));
+                   failures_td(entry) + reason_td(entry));
   }
   return listing_html("Certificates",
                       {"started", "verdict", "store", "version", "profile", "seed",
                        "apart from known", "failures", "reason"},
                       rows);
+}
+
+// The newest certificate of each store, the newest of all first.
+std::string latest_html(const ResultIndex& index) {
+  std::set<std::string> stores;
+  std::string html;
+  for (auto night = index.certificates.rbegin(); night != index.certificates.rend(); ++night) {
+    if (night->store.empty() || !stores.insert(night->store_label()).second) continue;
+    html += fmt::format("<tr>{}{}{}{}{}{}</tr>\n", verdict_td(*night),
+                        text_td(night->store_label()), text_td(night->version), link_td(*night),
+                        failures_td(*night), reason_td(*night));
+  }
+  return html.empty() ? "<h1>Runs</h1>"
+                      : R"(<h1>Latest results</h1><table class="latest">)" + html + "</table>";
 }
 
 std::string runs_listing(const ResultIndex& index) {
@@ -213,12 +248,12 @@ std::string index_html(const ResultIndex& index) {
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <style>{}{}</style>
 <noscript><style>tr[hidden] {{ display: table-row; }}</style></noscript>
-</head><body><h1>{}</h1>
+</head><body>{}<p class="reason">{}</p>
 {}{}{}{}<script>{}</script></body></html>
 )html",
-                     report::html_style(), kIndexStyle, index_summary(index),
-                     failures_listing(index), trends_html(index) + coverage_html(index),
-                     certificates_listing(index), runs_listing(index),
+                     report::html_style(), kIndexStyle, latest_html(index), index_summary(index),
+                     failures_listing(index), certificates_listing(index),
+                     trends_html(index) + coverage_html(index), runs_listing(index),
                      index_scripts().front().second);
 }
 

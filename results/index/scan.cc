@@ -159,7 +159,7 @@ Result<void> read_suite(IndexEntry& entry, SuiteLinks& links) {
   entry.test = document->text_or("profile", "");
   const std::string_view shard = document->text_or("shard", "");
   entry.is_shard = !shard.empty();
-  if (entry.is_shard) entry.test += fmt::format(", shard {}", shard);
+  if (entry.is_shard) entry.test += fmt::format(", slice {}", shard);
   links = read_suite_links(*document, entry);
   entry.state = finished ? state_named(document->text_or("word", "")) : EntryState::kUnfinished;
   entry.reason =

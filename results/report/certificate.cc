@@ -41,6 +41,10 @@ std::string section(const char* title, const std::string& content) {
   return content.empty() ? "" : "<h2>" + std::string(title) + "</h2>\n" + content + "\n";
 }
 
+std::string folded_table(const std::string& title, const char* style, const std::string& rows) {
+  return element("details", "", element("summary", "", title) + element("table", style, rows));
+}
+
 std::string lines_html(const std::vector<std::string>& lines) {
   std::string items;
   for (const std::string& line : lines) items += "<li>" + text_html(line) + "</li>";
@@ -78,17 +82,21 @@ std::string notices_html(const Certificate& certificate) {
 }
 
 std::string guarantees_html(const Certificate& certificate) {
-  std::string rows;
+  std::string claimed, others;
+  int64_t not_claimed = 0;
   for (const GuaranteeResult& row : certificate.assessment.actual.guarantees) {
     std::string note = text_html(row_note(row), 220);
     if (row.status >= Status::kUnknown) note = run_link(row.test_case, row.run_folder) + ": " + note;
     if (const auto expected = certificate.expected.find(row.guarantee); expected != certificate.expected.end())
       note += fmt::format(" (expected for this design: {})", to_string(expected->second));
+    not_claimed += row.status == Status::kNotClaimed;
+    std::string& rows = row.status == Status::kNotClaimed ? others : claimed;
     rows += element("tr", row.status == Status::kNotClaimed ? "absent" : "",
                     cell(badge(row.status)) + cell(escape(row_label(row))) +
                         element("td", row.status > Status::kNotClaimed ? "" : "reason", note)) + "\n";
   }
-  return element("table", "clauses", rows);
+  return element("table", "clauses", claimed) +
+         (others.empty() ? "" : folded_table(counted(not_claimed, "guarantee is", "guarantees are") + " not claimed", "clauses", others));
 }
 
 std::string failures_html(const Certificate& certificate) {
@@ -125,16 +133,19 @@ std::string definitions_html(const Certificate& certificate) {
 }
 
 std::string cells_html(const Certificate& certificate) {
-  std::string rows =
+  std::string cases, controls;
+  const std::string head =
       "<tr><th>test case</th><th>verdict</th><th>target</th><th>workload</th><th>faults</th><th>ok</th><th>fail</th>"
       "<th>info</th><th>note</th></tr>\n";
   for (const auto& [title, run] : attempt_rows(certificate.cells)) {
+    std::string& rows = run.control_for ? controls : cases;
     rows += "<tr>" + cell(run_link(title, run.run_folder)) + element("td", "verdict", escape(attempt_verdict(run))) +
             cell(escape(run.target)) + cell(escape(run.workload)) + cell(escape(run.faults)) + number_cell(grouped(run.ok)) +
             number_cell(grouped(run.fail)) + number_cell(grouped(run.info)) +
             element("td", "note", text_html(attempt_note(run))) + "</tr>\n";
   }
-  return element("table", "", rows);
+  return element("table", "", head + cases) +
+         (controls.empty() ? "" : folded_table("Negative controls: stores with known flaws, which these checks must detect", "", head + controls));
 }
 
 std::string spaces_html(const Certificate& certificate) {

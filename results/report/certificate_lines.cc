@@ -154,7 +154,7 @@ std::string suite_text(const Certificate& certificate) {
   for (const CertificateCell& cell : certificate.cells)
     took_ms = std::max(took_ms, cell.elapsed_ms);
   return fmt::format("{}{}, seed {}, started {}, took {}", certificate.profile,
-                     certificate.shard.empty() ? "" : ", shard " + certificate.shard,
+                     certificate.shard.empty() ? "" : ", slice " + certificate.shard,
                      certificate.seed, time_in_name(certificate.started),
                      format_duration(milliseconds(took_ms)));
 }

@@ -48,7 +48,7 @@ TEST(CertificateReport, SumsEachSpaceOverTheTestCasesAndListsWhatIsLeft) {
     EXPECT_THAT(page, Not(HasSubstr("\x1b")));
   }
   EXPECT_EQ(json["unmapped_roles"], Value::array({"small-batches"}));
-  EXPECT_THAT(details(read), HasSubstr("role small-batches (the target maps no option"));
+  EXPECT_THAT(details(read), HasSubstr("tuning small-batches (the target maps no option"));
   EXPECT_THAT(details(read), HasSubstr("not covered: <i>left"));
   EXPECT_THAT(certificate_html(read), HasSubstr("<li>&lt;i&gt;left"));
   EXPECT_THAT(certificate_markdown(read),
@@ -161,6 +161,16 @@ TEST(CertificateFile, TheFirstRulesCountARunOnlyThroughItsClauses) {
   made.rules = CertificateRules::kClausesOnly;
   assess_certificate(made, {});
   EXPECT_EQ(made.verdict(), Status::kValid);
+}
+
+TEST(CertificateReport, FoldsWhatIsNotClaimedAndTheControls) {
+  Certificate certificate = sample::certificate();
+  certificate.assessment.actual.guarantees.front().status = Status::kNotClaimed;
+  const std::string page = certificate_html(certificate);
+  for (const char* text : {"NOT CLAIMED", ">control.local-reads<"}) {
+    const size_t at = page.find(text);
+    EXPECT_LT(page.find("</details>", at), page.find("<details", at)) << text;
+  }
 }
 
 }  // namespace

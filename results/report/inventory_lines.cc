@@ -12,7 +12,8 @@ namespace {
 using NamesByKind = std::map<ItemKind, std::vector<std::string>>;
 
 std::string kind_word(ItemKind kind, size_t count) {
-  return fmt::format("{}{}", to_string(kind), count == 1 ? "" : "s");
+  return fmt::format("{}{}", kind == ItemKind::kRole ? "tuning" : to_string(kind),
+                     count == 1 ? "" : "s");
 }
 
 // "faults pause, kill; 7 situations"
@@ -56,7 +57,7 @@ std::string tested_summary(const Inventory& inventory) {
 std::vector<std::string> tested_lines(const Inventory& inventory) {
   std::vector<std::string> lines;
   for (const auto& [kind, names] : tested_names(inventory))
-    lines.push_back(fmt::format("{}s: {}", to_string(kind), fmt::join(names, ", ")));
+    lines.push_back(fmt::format("{}: {}", kind_word(kind, 0), fmt::join(names, ", ")));
   return lines;
 }
 

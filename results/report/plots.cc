@@ -123,7 +123,7 @@ void draw_quantile(Svg& svg, const Timeline& timeline, double q, std::string_vie
 std::string throughput_plot(const Report& report, const Timeline& timeline, double width) {
   constexpr double kHeight = 120;
   Plot plot = begin_plot(report, width, kHeight);
-  draw_stacked_rate(plot.svg, timeline.all, timeline.column_seconds(), plot.area);
+  draw_stacked_rate(plot.svg, timeline, plot.area);
   const double legend =
       draw_legend(plot.svg, {{"s-ok", "ok"}, {"s-fail", "fail"}, {"s-info", "info (indeterminate)"}},
                   {kPlotLeft, kTop + kHeight + kPlotAxisRow}, plot.area.width);

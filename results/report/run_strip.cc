@@ -174,7 +174,7 @@ std::string run_strip(const Report& report, const Timeline& timeline, double wid
   draw_fault_rows(svg, report, axis, y);
   draw_lanes(svg, report, axis, lanes_top, lane);
   const Box operations{kStripLeft, operations_top, axis.x_to() - kStripLeft, kOperations};
-  draw_stacked_rate(svg, timeline.all, timeline.column_seconds(), operations);
+  draw_stacked_rate(svg, timeline, operations);
   svg.text({kStripLeft - 8, operations_top + kOperations - 4}, "ops/s", "label end");
   draw_phases(svg, report, axis, 0, bottom);
   draw_witness_mark(svg, report, axis, y, bottom);

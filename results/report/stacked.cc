@@ -53,14 +53,16 @@ double round_up(double x) {
 
 }  // namespace
 
-void draw_stacked_rate(Svg& svg, const std::vector<Outcomes>& columns, double column_seconds,
-                       const Box& area) {
-  int64_t most = 0;
-  for (const Outcomes& c : columns) most = std::max(most, c.total());
+void draw_stacked_rate(Svg& svg, const Timeline& timeline, const Box& area) {
+  const std::vector<Outcomes>& columns = timeline.all;
+  const double column_seconds = timeline.column_seconds();
+  const int64_t most = timeline.load_peak;
   svg.line({area.x, area.y + area.height}, {area.x + area.width, area.y + area.height}, "base");
   if (most == 0) return;
   const double top = round_up(static_cast<double>(most) / column_seconds);
-  draw_columns(svg, columns, area, [&](const Outcomes&) { return 1 / (top * column_seconds); });
+  draw_columns(svg, columns, area, [&](const Outcomes& c) {
+    return 1 / std::max<double>(top * column_seconds, c.total());
+  });
   svg.line({area.x, area.y}, {area.x + area.width, area.y}, "grid");
   svg.text({area.x - 8, area.y + 9},
            top >= 10 ? grouped(static_cast<int64_t>(std::llround(top))) : fixed(top, 1),

@@ -5,6 +5,7 @@
 #include <span>
 #include <string_view>
 
+#include "checkers/history/api_call.h"
 #include "checkers/history/formatting.h"
 #include "results/report/html_sections.h"
 #include "results/report/markup.h"
@@ -299,8 +300,10 @@ std::string text_summary(const Report& report, const TextOptions& options) {
   // A witness's sentences mostly retell its operations or the crashes, unless they explain a cycle.
   const bool has_operations = !report.witness_operations.empty();
   const bool by_operations = has_operations && report.witness.verdict->witness->cycle.empty();
-  put_headline(report, page, by_operations || (!has_operations && !report.crashes.empty()) ? 0 : 5);
-  if (outcome == Outcome::kInvalid && by_operations) put_witness(report, page, 5);
+  // An API call is too long for its row, and the sentences have the step that went wrong.
+  const bool by_rows = by_operations && (report.headline.lines.empty() || !is_api_call(report.witness_operations.back().f()));
+  put_headline(report, page, by_rows || (!has_operations && !report.crashes.empty()) ? 0 : 5);
+  if (outcome == Outcome::kInvalid && by_rows) put_witness(report, page, 5);
   put_outage(report, page, 6);
   put_first_crash(report, page);
   put_short_scope(report, page);

@@ -19,6 +19,7 @@ Timeline timeline_of(const History& history, const Digest& digest, size_t column
     timeline.by_f.emplace_back(f, LatencyDistribution());
   }
   if (!digest.timed) return timeline;
+  std::vector<int64_t> load(columns);
   const double scale = static_cast<double>(columns) / static_cast<double>(timeline.end.count);
   for (size_t id = 0; id < history.size(); ++id) {
     const Operation operation = history[id];
@@ -29,6 +30,8 @@ Timeline timeline_of(const History& history, const Digest& digest, size_t column
     const size_t column = std::min(columns - 1, static_cast<size_t>(at));
     const OpType type = operation.type();
     timeline.all[column].count(type);
+    if (phase_of(operation) != "final")
+      timeline.load_peak = std::max(timeline.load_peak, ++load[column]);
     if (const auto node = nodes.find(operation.node()); node != nodes.end()) {
       timeline.by_node[node->second][column].count(type);
     }

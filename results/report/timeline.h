@@ -19,6 +19,7 @@ struct Timeline {
   std::vector<std::vector<Outcomes>> by_node;  // in the order of Digest::nodes, per column
   std::vector<LatencyDistribution> latency;    // per column, of ok operations
   std::vector<std::pair<Symbol, LatencyDistribution>> by_f;  // of ok operations, order of Digest::by_f
+  int64_t load_peak = 0;  // the most operations in a column, apart from the final reads
 
   double column_seconds() const { return to_seconds(end) / static_cast<double>(all.size()); }
 };

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/history/test_history.h"
+#include "checkers/testing/run_script.h"
 #include "results/report/sample_run.h"
 
 namespace assay::report {
@@ -45,6 +47,16 @@ TEST(Digest, CountsWhatTheHistoryHolds) {
   EXPECT_EQ(fault_text({"kill", 3, 3, 2, 3}), "kill 3 (2 took effect)");
   EXPECT_EQ(fault_text({"kill", 3, 3, 3, 3}), "kill 3 (all took effect)");
   EXPECT_EQ(fault_text({"kill"}), "kill 0 (never injected)");
+}
+
+TEST(Timeline, TheFinalReadsDoNotSetTheScale) {
+  run_script::Script script;
+  script.op(100, 101, "read", "n1", "ok");
+  for (int i = 0; i < 5; ++i) script.op(900, 901, "read", "n1", "ok", "phase=final");
+  const History history = history_of(script.text());
+  const Timeline timeline = timeline_of(history, digest_of(history), 2);
+  EXPECT_EQ(timeline.all[1].total(), 5);
+  EXPECT_EQ(timeline.load_peak, 1);
 }
 
 }  // namespace
