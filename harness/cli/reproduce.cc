@@ -4,6 +4,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/cli/rerun.h"
+#include "harness/cli/tested_build.h"
 #include "harness/plan/describe.h"
 #include "results/assessment/triage.h"
 #include "results/files.h"
@@ -14,12 +15,34 @@ namespace {
 
 constexpr int kExitSkip = 125;  // `git bisect run` tries another commit; above 127 it stops
 
-Result<RecurrenceOptions> recurrence_options(const RerunArgs& args, const StoredRun& run) {
+Result<TestSpec> spec_for_this_build(const RerunArgs& args, const StoredRun& run,
+                                     Console& console) {
+  TestSpec checked;
+  if (auto read = read_spec(run.folder.spec_path(), checked); !read) return read.error();
+  for (const auto& [option, value] : args.changes)
+    if (auto set = set_option(checked, option, value); !set) return set.error();
+  auto spec = spec_to_repeat(run.folder, args.changes);
+  const auto plan = spec ? make_plan(*spec) : spec.error();
+  // An older commit may lack the description or a setting, which must not end a bisection.
+  if (!plan)
+    return environment_error(
+        report::printable("this build cannot repeat the run: " + plan.error().message));
+  if (auto here = expect_this_checkout(*plan); !here) {
+    if (args.changes.empty()) return here.error();
+    console.error(report::printable("warning: " + here.error().message));
+  }
+  if (auto printed = print_build_under_test(run.folder, *plan, console); !printed)
+    return printed.error();
+  return spec;
+}
+
+Result<RecurrenceOptions> recurrence_options(const RerunArgs& args, const StoredRun& run,
+                                             Console& console) {
   const auto failure = run.finding(args.fingerprint);
   if (!failure) return failure.error();
   const auto known = read_known_failures(args.known_failures, std::time(nullptr));
   if (!known) return known.error();
-  auto spec = spec_to_repeat(run.folder, args.changes);
+  auto spec = spec_for_this_build(args, run, console);
   if (!spec) return spec.error();
   spec->expect.clear();
   spec->set.erase("sim.trace");
@@ -49,7 +72,7 @@ Value rate_document(const std::string& fingerprint, FailureRate rate, Value::Obj
 Result<int> reproduce(const RerunArgs& args, Console& console) {
   const auto run = open_stored_run(args.run);
   if (!run) return run.error();
-  auto options = recurrence_options(args, *run);
+  auto options = recurrence_options(args, *run, console);
   if (!options) return options.error();
   const std::string& name = options->fingerprint;
   const std::string folder =

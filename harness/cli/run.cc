@@ -1,6 +1,7 @@
 #include <filesystem>
 
 #include "harness/cli/rerun.h"
+#include "harness/cli/tested_build.h"
 #include "harness/cli/run_plan.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"
@@ -69,25 +70,6 @@ int run_verb(RunArgs args) {
   return run_series(series, console).worst;
 }
 
-// What of this machine and program is other than it was.
-static void warn_of_changes(const RunInfo& then, const Plan& plan, const RunFolder& folder,
-                            Console& console) {
-  const RunInfo now = describe(plan, folder, "", 0);
-  if (now.assay_version != then.assay_version) {
-    console.note("warning: this is Assay " + now.assay_version + ", but the original run used " +
-                 then.assay_version);
-  }
-  if (now.host.to_json() != then.host.to_json()) {
-    console.note("warning: the host has changed: now " + now.host.to_json() + ", originally " + then.host.to_json());
-  }
-  for (const Binary& before : then.binaries) {
-    for (const Binary& binary : now.binaries) {
-      if (binary.name == before.name && binary.hash != before.hash)
-        console.note("warning: " + binary.name + " has changed since the original run");
-    }
-  }
-}
-
 int rerun_verb(const RerunArgs& args) {
   Console console(options_of(args.voice));
   const auto run = open_stored_run(args.run);
@@ -100,11 +82,8 @@ int rerun_verb(const RerunArgs& args) {
   if (!args.out.empty()) spec.out = args.out;
   auto plan = make_plan(spec);
   if (!plan) return fail(plan.error());
-  auto spec_json = folder->read_spec();
-  if (!spec_json) return fail(spec_json.error());
-  RunInfo then;
-  take_spec(*spec_json, then);
-  warn_of_changes(then, *plan, *folder, console);
+  if (auto printed = print_build_under_test(*folder, *plan, console); !printed) return fail(printed.error());
+  if (auto here = expect_this_checkout(*plan); !here) console.note("warning: " + here.error().message);
   if (args.times.value_or(1) == 1) return run_pipeline(*plan, args.command_line, console);
 
   auto verdict = folder->read_verdict();

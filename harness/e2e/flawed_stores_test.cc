@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <sstream>
 
 #include "harness/e2e/program.h"
@@ -91,6 +92,37 @@ const FlawedCase kSlowFlaws[] = {
 std::string flaw_name(const testing::TestParamInfo<FlawedCase>& test) { return test.param.name; }
 INSTANTIATE_TEST_SUITE_P(Quick, FlawedStores, testing::ValuesIn(kQuickFlaws), flaw_name);
 INSTANTIATE_TEST_SUITE_P(Slow, FlawedStores, testing::ValuesIn(kSlowFlaws), flaw_name);
+
+TEST(Bisecting, TestsNoOtherCheckoutAndSkipsABuildWithoutASetting) {
+  const ScratchFolder scratch;
+  for (const char* tree : {"/first", "/second"})
+    std::filesystem::copy(source_dir() + "/harness/e2e/testdata/flawed", scratch.path() + tree);
+  const auto expect = [&](const char* tree, const std::string& command, int code,
+                          const char* text) {
+    std::istringstream words(command);
+    Launch launch = assay({std::istream_iterator<std::string>(words), {}});
+    launch.folder = scratch.path() + tree;
+    const Ended ended = run(launch);
+    EXPECT_EQ(ended.code, code) << command;
+    EXPECT_THAT(ended.out + ended.err, testing::HasSubstr(text));
+  };
+  expect("/first",
+         kRunFlawed + "--target=./s.json --time-limit=3s --nemesis=none --set=s.flaw=race", 1,
+         "INVALID");
+  const std::string rerun = "rerun --reproduce --times=1 --jobs=1 ../first/results/runs/latest";
+  expect("/second", rerun, 254, "has its own ./s.json: expected --target");
+  expect("/second", rerun + " --target=./s.json", 1,
+         "second/s.json; changed since the original run: none");
+  expect("/first", rerun + " --set=s.newer=1", 125, "s.newer");
+  expect("/first", rerun + " --set=malformed", 254, "--set");
+}
+
+TEST(Planning, AStoreWithGroupsNamesItsMissingServer) {
+  const Ended ended = run(assay(
+      {"certify", "--target=valkey-cluster", "--plan", "--set=valkey-cluster.program=absent"}));
+  EXPECT_EQ(ended.code, 255);
+  EXPECT_THAT(ended.err, testing::HasSubstr("absent not found in PATH"));
+}
 
 }  // namespace
 }  // namespace assay::e2e
