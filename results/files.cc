@@ -188,6 +188,16 @@ Result<FolderLock> FolderLock::take(const std::string& folder) {
   return environment_error("cannot lock " + folder + ": " + cause(errno));
 }
 
+Result<FolderLock> FolderLock::wait_for_file(const std::string& path) {
+  FolderLock lock(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666));
+  // Only NFS needs the right to write, which a job that ran as root may have left to itself.
+  if (lock.fd_ < 0 && errno == EACCES) lock.fd_ = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (lock.fd_ < 0) return cannot_write(path, errno);
+  while (::flock(lock.fd_, LOCK_EX) != 0)
+    if (errno != EINTR) return environment_error("cannot lock " + path + ": " + cause(errno));
+  return lock;
+}
+
 FolderLock::FolderLock(FolderLock&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
 
 FolderLock& FolderLock::operator=(FolderLock&& other) noexcept {

@@ -55,6 +55,7 @@ class SpaceReserve {
 class FolderLock {
  public:
   static Result<FolderLock> take(const std::string& folder);
+  static Result<FolderLock> wait_for_file(const std::string& path);  // which it creates
   FolderLock() = default;
   FolderLock(FolderLock&& other) noexcept;
   FolderLock& operator=(FolderLock&& other) noexcept;

@@ -132,6 +132,23 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   return request;
 }
 
+std::vector<std::string> unstored_arguments(const CertifyArgs& args) {
+  std::vector<std::string> words;
+  const auto add = [&](const char* option, const std::string& value) {
+    if (!value.empty()) words.insert(words.end(), {option, value});
+  };
+  add("--executor", args.slurm ? "slurm" : "");
+  for (const std::string& option : args.sbatch_options) words.push_back("--sbatch-option=" + option);
+  add("--known-failures", args.known_failures);
+  add("--state", args.state);
+  add("--keep-valid", args.keep_valid.value_or(""));
+  add("--jobs", args.jobs > 0 ? std::to_string(args.jobs) : "");
+  add("--bin-dir", args.bin_dir);
+  if (args.compress) words.emplace_back("--compress");
+  if (args.fail_fast) words.emplace_back("--fail-fast");
+  return words;
+}
+
 // Leaves out the settings that belong to the other targets.
 std::map<std::string, std::string> settings_for(const std::string& target, const std::vector<std::string>& targets,
                                                 std::map<std::string, std::string> settings) {
@@ -195,7 +212,7 @@ int certify_verb(const CertifyArgs& args) {
   if (!request) return fail(request.error());
   Console console({.json = args.voice.json, .verbosity = args.voice.verbosity, .color = args.voice.color});
   CertifyOptions options{.request = *request, .out = args.out, .resume = args.resume, .jobs = args.jobs,
-                         .fail_fast = args.fail_fast};
+                         .fail_fast = args.fail_fast, .unstored_arguments = unstored_arguments(args)};
   const auto failures = read_known_failures(args.known_failures, std::time(nullptr));
   if (!failures) return fail(failures.error());
   options.known_failures = *failures;
@@ -205,7 +222,7 @@ int certify_verb(const CertifyArgs& args) {
     options.resume = *folder;
   }
   if (request->shards > 1 && !args.seed && !args.plan)
-    console.error(fmt::format("warning: `assay merge` needs the same --seed in every shard; this one has {}", request->seed));
+    console.error(fmt::format("warning: `assay merge` needs the same --seed in every slice; this one has {}", request->seed));
   if (auto taken = take_executor(args, options); !taken) return fail(taken.error());
   if (auto taken = take_times(args, options); !taken) return fail(taken.error());
   options.storage.compress = args.compress;

@@ -93,9 +93,8 @@ Result<void> add_to_state(const ShrinkArgs& args, const StoredRun& run,
   if (const auto suite = run.suite_folder())
     if (const auto request = read_request(*suite)) given.set = request->settings;
   for (const auto& [option, value] : args.changes) (void)set_option(given, option, value);
-  NightState state = read_night_state(args.state, console);
-  state.remember(fingerprint, spec, given.set);
-  return write_night_state(args.state, state);
+  const auto remember = [&](NightState& state) { state.remember(fingerprint, spec, given.set); };
+  return update_night_state(args.state, remember, console);
 }
 
 }  // namespace

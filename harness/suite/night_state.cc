@@ -149,12 +149,18 @@ NightState read_night_state(const std::string& path, Console& console) {
   return {};
 }
 
-Result<void> write_night_state(const std::string& path, const NightState& state) {
+Result<void> update_night_state(const std::string& path,
+                                const std::function<void(NightState&)>& change, Console& console) {
+  if (auto made = make_folders(std::filesystem::absolute(path).parent_path()); !made) return made;
+  const auto lock = FolderLock::wait_for_file(path + ".lock");
+  if (!lock) return lock.error();
+  std::error_code ignored;
+  NightState state = read_night_state(std::filesystem::exists(path, ignored) ? path : "", console);
+  change(state);
   const auto failure_value = [](const NightState::Failure& failure) {
     return Value::object({{Symbol("fingerprint"), failure.fingerprint},
                           {Symbol("spec"), spec_to_value(failure.spec)}});
   };
-  if (auto made = make_folders(std::filesystem::absolute(path).parent_path()); !made) return made;
   return write_file(path,
                     pretty_json(Value::object(
                         {{Symbol("format"), "assay-state"},

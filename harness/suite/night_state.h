@@ -1,6 +1,7 @@
 // What earlier nights covered and found. It steers a suite, and is never evidence.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
@@ -33,6 +34,8 @@ struct NightState {
 // Empty for an empty path. A missing or damaged file gets a warning, and a damaged one is kept as
 // PATH.damaged.
 NightState read_night_state(const std::string& path, Console& console);
-Result<void> write_night_state(const std::string& path, const NightState& state);
+// Reads, changes and writes it under a lock on PATH.lock, because other jobs may share the file.
+Result<void> update_night_state(const std::string& path,
+                                const std::function<void(NightState&)>& change, Console& console);
 
 }  // namespace assay

@@ -60,7 +60,7 @@ TEST_F(FirstCommands, ACertificateIsFoundAsTheLatestOrAsTheOnlyOneInAFolder) {
   EXPECT_EQ(resumed.code, code);
   EXPECT_THAT(resumed.err, HasSubstr("seed 1, folder"));
   EXPECT_THAT(command("certify --backend sim --profile p.json --shard 1/2").err,
-              HasSubstr("the same --seed in every shard"));
+              HasSubstr("the same --seed in every slice"));
 }
 
 TEST_F(FirstCommands, AQuietRunSaysThatAKnownFailureHasExpired) {

@@ -1,6 +1,8 @@
 // From a red night to a confirmed fix, in the simulator.
 #include <filesystem>
 #include <fstream>
+#include <future>
+#include <regex>
 
 #include "checkers/history/formatting.h"
 #include "harness/e2e/sim/testing_simulation.h"
@@ -120,6 +122,42 @@ TEST_F(Nights, TwoPlantedBugsShowSideBySide) {
                                    .to_json();
   EXPECT_THAT(failures, testing::AllOf(HasSubstr("watch/bookmarkable"), HasSubstr("lost-update")));
   night(254, "b", "--set sim.bug=read-before-apply+");
+}
+
+TEST_F(Nights, TwoJobsThatShareAStateKeepBothTheirFailures) {
+  auto other = std::async(std::launch::async, [&] {
+    night(1, "a", "--case watch --state s.json --set sim.bug=watch-progress-ahead");
+  });
+  night(1, "b", std::string("--case churn --state s.json") + kBug);
+  other.get();
+  EXPECT_THAT(text_of_file(path("s.json")),
+              testing::AllOf(HasSubstr("\"stale-read\""), HasSubstr("\"watch/")));
+}
+
+TEST_F(Nights, TheCommandThatResumesRepeatsWhatIsNotStored) {
+  write("known.json", "[]");
+  const Ended ended = night(4, "a", "--max-time 1ms --known-failures known.json --compress");
+  EXPECT_THAT(ended.err,
+              HasSubstr(folder("a") + " --known-failures known.json --jobs 1 --compress\n"));
+}
+
+TEST_F(Nights, ExplainPrintsAWitnessAsText) {
+  expect_exit(1, std::string("run --backend sim --seed 1 --rate 100 --time-limit 8s") + kBug);
+  const std::string file = "results/runs/latest/verdict.json";
+  write(file, std::regex_replace(text_of_file(path(file)), std::regex(" read "),
+                                 R"(\n::error::\u001b[2J)"));
+  const std::string text = expect_exit(0, "explain latest").out;
+  EXPECT_THAT(text, HasSubstr(" ::error:: [2J"));
+  EXPECT_EQ(text.find('\033'), std::string::npos);
+}
+
+TEST_F(Nights, AWrongAnswerIsPrintedBesideTheExpectedOne) {
+  EXPECT_THAT(
+      expect_exit(1,
+                  "run --backend sim --nodes 3 --rate 200 --time-limit 10s --seed 1 --workload api "
+                  "--set sim.bug=range-count-stops-at-limit")
+          .out,
+      testing::ContainsRegex("Call under .*Expected: .*Actual: "));
 }
 
 }  // namespace

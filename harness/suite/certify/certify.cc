@@ -46,7 +46,12 @@ std::string first_finding(const Certificate& certificate, const std::string& fol
   return text + "  " + report::printable(run_folder) + "/report.html\n";
 }
 
-void print_certificate(const Certificate& certificate, const std::string& folder, Console& console) {
+std::string resume_command(const std::string& folder, std::vector<std::string> arguments = {}) {
+  arguments.insert(arguments.begin(), {"assay", "certify", "--resume", folder});
+  return shell_line(arguments);
+}
+
+void print_certificate(const Certificate& certificate, const std::string& folder, const std::string& resume, Console& console) {
   // The exit code follows this note, and not the verdict.
   const std::string note = report::printable(report::known_failures_note(certificate));
   if (console.brief())
@@ -55,7 +60,7 @@ void print_certificate(const Certificate& certificate, const std::string& folder
                        (note.empty() ? "" : ". " + note));
   std::string next = "assay verify " + shell_word(folder);
   if (std::ranges::count(certificate.cells, Status::kNotRun, &CertificateCell::status) > 0)
-    next = "assay certify --resume " + shell_word(folder);
+    next = resume;
   if (const CertificateCell* problem = first_problem(certificate))
     next = is_violation(problem->status()) && !problem->control_for ? "assay shrink " + shell_word(folder)
                                                                     : "assay rerun " + shell_word(folder + "/" + problem->run_folder);
@@ -64,10 +69,10 @@ void print_certificate(const Certificate& certificate, const std::string& folder
 }
 
 // The state only steers, so failing to store it changes no exit code.
-void update_state(const std::string& file, NightState state, const std::string& folder, Certificate& night, Console& console) {
+void update_state(const std::string& file, const std::string& folder, Certificate& night, Console& console) {
   if (file.empty()) return;
-  night.nights = state.add(night, folder);
-  if (const auto written = write_night_state(file, state); !written) console.error("warning: " + written.error().message);
+  const auto add = [&](NightState& state) { night.nights = state.add(night, folder); };
+  if (const auto written = update_night_state(file, add, console); !written) console.error("warning: " + written.error().message);
 }
 
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
@@ -111,18 +116,21 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
   certificate.code_coverage = count_functions(read_code_coverage(folder->path));
-  if (request.shards == 1) update_state(options.state, earlier, folder->path, certificate, console);
+  if (request.shards == 1) update_state(options.state, folder->path, certificate, console);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));
   if (result->end == SuiteEnd::kStopped || result->end == SuiteEnd::kInterrupted)
     if (const std::string finding = first_finding(certificate, folder->path); !finding.empty() && !console.brief()) console.say(finding);
-  print_certificate(certificate, folder->path, console);
+  std::string resume = resume_command(folder->path, options.unstored_arguments);
+  // A suite that this limit has ended is resumed to get past it.
+  if (result->end == SuiteEnd::kInterrupted && options.max_time != kNever)
+    resume += fmt::format(" --max-time {}s", std::max<int64_t>(1, to_ms(options.max_time) / 1000));
+  print_certificate(certificate, folder->path, resume, console);
   if (console.json()) std::fputs(pretty_json(certificate_to_value(certificate)).c_str(), stdout);
   if (made) *made = certificate;
   ExitCode code = exit_code(certificate.assessment.apart_from_known.verdict);
   if (result->end == SuiteEnd::kInterrupted) {
-    console.error(fmt::format("interrupted: continue with `assay certify --resume {}{}`", folder->path,
-                              options.slurm ? " --executor slurm" : ""));
+    console.error(fmt::format("interrupted: continue with `{}`", resume));
     if (!is_violation(certificate.assessment.apart_from_known.verdict)) code = kExitInterrupted;
   }
   if (result->disk_filled) return worse(code, kExitHarness);
@@ -146,7 +154,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     one->bin_dir.clear();
     if (request && shared_by_shards(*request) != shared_by_shards(*one))
       return failed(input_error(fmt::format("{}: its suite options differ from those of {}{}", folder, folders.front(),
-                                            one->seed == request->seed ? "" : "; give every shard the same --seed")), console);
+                                            one->seed == request->seed ? "" : "; give every slice the same --seed")), console);
     auto part = read_certificate(folder + "/certificate.json");
     if (!part) return failed(part.error(), console);
     if (request && (part->binaries != versions.binaries || part->assay_version != versions.assay_version))
@@ -175,7 +183,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
       }
     }
   }
-  if (!request) return failed(input_error("merge: expected the folders of shards"), console);
+  if (!request) return failed(input_error("merge: expected the folders of slices"), console);
   budget.stop = std::ranges::max_element(stops, {}, [](const auto& shard) { return shard.second.cause; })->second;
   request->bin_dir = own_folder();
   auto suite = make_suite(*request, 0);
@@ -195,12 +203,12 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
   for (const std::string& folder : folders) add_coverage(coverage, read_code_coverage(folder));
   certificate.code_coverage = count_functions(coverage);
   if (auto written = write_code_coverage(to, coverage); !written) return failed(written.error(), console);
-  update_state(state_file, read_night_state(state_file, console), to, certificate, console);
+  update_state(state_file, to, certificate, console);
   if (auto written = write_request(to, *request); !written) return failed(written.error(), console);
   for (const CertificateCell& cell : certificate.cells)
     if (auto kept = append_record(to, cell); !kept) return failed(kept.error(), console);
   if (auto written = write_certificate(to, certificate); !written) return failed(written.error(), console);
-  print_certificate(certificate, to, console);
+  print_certificate(certificate, to, resume_command(to), console);
   return with_requirements(exit_code(certificate.assessment.apart_from_known.verdict), all_met(certificate.requirements));
 }
 
