@@ -64,7 +64,7 @@ TEST(ShippedPlans, OfTheDescriptions) {
     std::filesystem::copy(entry.path(), copy.path());
     std::string text = std::regex_replace(*read_file(file), std::regex(R"("path": "[^"]*")"),
                                           R"("path": "/bin/sh")");
-    text = std::regex_replace(text, std::regex(R"("version_min": "[^"]*",)"), "");
+    text = std::regex_replace(text, std::regex(R"re("(version_min|imports)": "[^"]*",)re"), "");
     ASSERT_TRUE(write_file(file, text).ok());
     const Value layouts = (*parse_config(text, file))["layouts"];
     if (layouts.is_null()) {

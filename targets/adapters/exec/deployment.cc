@@ -128,7 +128,7 @@ bool Deployment::is_in_image(const RequiredFile& file) const {
 Result<void> Deployment::check_required(Where where) const {
   for (const RequiredFile& file : required_) {
     if (file.where != where) continue;
-    const std::string path = local_path(file.path);
+    const std::string path = local_path(file);
     if (image_ && is_in_image(file) ? !image_->has(file.path, d_->env)
                                     : !has_slash(path) || access(path.c_str(), F_OK) != 0)
       return environment_error(fmt::format("{}: {}", d_->name, not_found(file)));
@@ -282,7 +282,7 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
     add_files_named_in(filled_here(file.text), of_nodes);
   }
   for (const RequiredFile& file : required_)
-    add_files_named_in(local_path(file.path), file.where == Where::kNode ? of_nodes : files);
+    add_files_named_in(local_path(file), file.where == Where::kNode ? of_nodes : files);
   if (image_) {
     of_nodes.clear();  // those paths are the image's
     files.insert(image_->image().identity);

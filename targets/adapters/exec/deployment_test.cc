@@ -70,6 +70,26 @@ TEST_F(DeploymentTest, AMissingProgramComesWithItsHintWhereTheNodeRuns) {
   EXPECT_THAT(there.error().message, testing::EndsWith("not found in PATH: build it"));
 }
 
+TEST_F(DeploymentTest, ADriverIsFoundByImportingIt) {
+  auto made = make(
+      R"("start": ["{path:p}"], "requires": {"p": {"path": "/bin/false", "imports": "json"}})");
+  ASSERT_TRUE(made) << made.error().message;
+  EXPECT_TRUE((*made)->installation().place(NodePlacement::kThisMachine));
+  EXPECT_THAT((*made)->daemons()->daemon(layout_, layout_.nodes[0])->argv[0],
+              testing::EndsWith("/python3"));
+
+  made = make(
+      R"("start": ["s"], "requires": {"p": {"path": "python3", "imports": "absent", "hint": "pip"}})");
+  const auto here = (*made)->installation().place(NodePlacement::kThisMachine);
+  ASSERT_FALSE(here);
+  EXPECT_EQ(here.error().message, "s: the Python module absent was not found: pip");
+  ASSERT_TRUE((*made)->installation().place(NodePlacement::kHosts));
+  const auto there =
+      agent::run_tool((*made)->node_commands().preparations(layout_, layout_.nodes[0]).at(0).argv);
+  ASSERT_FALSE(there);
+  EXPECT_THAT(there.error().message, testing::EndsWith("was not found: pip"));
+}
+
 // Tests and listings make every shipped target, also those whose packages are not installed.
 TEST_F(DeploymentTest, NoRequiredFileIsSoughtBeforeTheTargetIsPlaced) {
   for (const std::string where : {"node", "driver", "upload"}) {

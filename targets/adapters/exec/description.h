@@ -61,6 +61,7 @@ struct RequiredFile {
   std::string path;  // without a slash: a program in PATH
   std::string hint;  // how to get it
   Where where = Where::kNode;
+  std::string imports = {};  // the file is a Python interpreter, which needs this module
 };
 
 struct Description {

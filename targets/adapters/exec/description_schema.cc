@@ -8,9 +8,9 @@ constexpr const char* kNodeMembers = R"json(
     "image": {"description": "an OCI layout, a docker save archive, a registry reference or a root directory, in which the nodes' commands run", "type": "string"},
     "args": {"description": "arguments for the image's entry point", "type": "array", "items": {"type": "string"}},
     "data": {"description": "directories of the image that hold data", "type": "array", "maxItems": 16, "items": {"type": "string"}},
-    "start": {"$ref": "#/$defs/command"},
+    "start": {"description": "runs one node in the foreground", "$ref": "#/$defs/command"},
     "daemons": {"description": "further servers of each node, which start and stop with it", "type": "object", "additionalProperties": {"$ref": "#/$defs/command"}},
-    "user": {"type": "string"},
+    "user": {"description": "the account of the servers and the node's commands", "type": "string"},
     "files": {
       "description": "files to write into the node's folder: their lines, or a template file",
       "type": "object",
@@ -18,7 +18,7 @@ constexpr const char* kNodeMembers = R"json(
         "type": ["array", "object"],
         "items": {"type": "string"},
         "required": ["template"],
-        "properties": {"template": {"type": "string"}},
+        "properties": {"template": {"description": "a file beside the description", "type": "string"}},
         "additionalProperties": false
       }
     },
@@ -29,27 +29,29 @@ constexpr const char* kNodeMembers = R"json(
         "type": "object",
         "required": ["path"],
         "properties": {
-          "path": {"type": "string"},
+          "path": {"description": "a file, or a program in PATH; * in a directory's name stands for the highest version", "type": "string"},
+          "imports": {"description": "path is a Python interpreter that needs this module; if it lacks it, python3 from PATH is tried", "type": "string"},
           "hint": {"description": "how to get it", "type": "string"},
-          "where": {"enum": ["node", "driver", "upload"]}
+          "where": {"description": "where it must exist: on each node (default), on the machine that runs Assay, or there to be copied to the hosts", "enum": ["node", "driver", "upload"]}
         },
         "additionalProperties": false
       }
     },
     "scratch": {"description": "glob patterns of files outside {folder}/data that hold no data", "type": "array", "items": {"type": "string"}},
-    "bootstrap": {"$ref": "#/$defs/command"},
-    "store_version": {"$ref": "#/$defs/command"},
+    "bootstrap": {"description": "runs on the first node once all are started, until it exits 0", "$ref": "#/$defs/command"},
+    "store_version": {"description": "prints the store's version, for certificates", "$ref": "#/$defs/command"},
     "version_min": {"description": "the oldest version that works, as store_version prints it", "type": "string"},
-    "env": {"type": "object", "additionalProperties": {"type": "string"}},
-    "install": {"$ref": "#/$defs/command"},
-    "wipe": {"$ref": "#/$defs/command"},
-    "stop": {"$ref": "#/$defs/command"},
+    "env": {"description": "the server's environment", "type": "object", "additionalProperties": {"type": "string"}},
+    "install": {"description": "runs on each node before its first start, after files are written", "$ref": "#/$defs/command"},
+    "wipe": {"description": "runs on each node before its first start, to remove old data", "$ref": "#/$defs/command"},
+    "stop": {"description": "stops the server at the end of the run", "$ref": "#/$defs/command"},
     "ready": {
+      "description": "how to tell that a node has started",
       "type": "object",
       "properties": {
-        "tcp": {"type": "boolean"},
-        "command": {"$ref": "#/$defs/command"},
-        "within": {"$ref": "#/$defs/duration"}
+        "tcp": {"description": "its client port must be open", "type": "boolean"},
+        "command": {"description": "must exit 0", "$ref": "#/$defs/command"},
+        "within": {"description": "how long a start may take", "$ref": "#/$defs/duration"}
       },
       "additionalProperties": false
     },
@@ -58,13 +60,13 @@ constexpr const char* kNodeMembers = R"json(
       "type": "object",
       "required": ["list", "remove"],
       "properties": {
-        "list": {"$ref": "#/$defs/command"},
-        "remove": {"$ref": "#/$defs/command"},
-        "add": {"$ref": "#/$defs/command"},
-        "start": {"$ref": "#/$defs/command"},
+        "list": {"description": "prints the members, one per line", "$ref": "#/$defs/command"},
+        "remove": {"description": "removes the node {member:...}", "$ref": "#/$defs/command"},
+        "add": {"description": "adds the node {member:...}", "$ref": "#/$defs/command"},
+        "start": {"description": "starts a node that has lost its data; default: the usual start", "$ref": "#/$defs/command"},
         "out_max": {"description": "how many nodes may be out at once", "type": "integer", "minimum": 1, "maximum": 64},
-        "order": {"enum": ["add-first", "start-first"]},
-        "within": {"$ref": "#/$defs/duration"}
+        "order": {"description": "whether a node is added before it starts (default) or after", "enum": ["add-first", "start-first"]},
+        "within": {"description": "the time limit of each command; default 10s", "$ref": "#/$defs/duration"}
       },
       "additionalProperties": false
     },
@@ -74,14 +76,14 @@ constexpr const char* kNodeMembers = R"json(
       "required": ["restart_on"],
       "properties": {
         "restart_on": {"description": "exit codes", "type": "array", "items": {"type": "integer", "minimum": 0, "maximum": 255}},
-        "delay": {"$ref": "#/$defs/duration"}
+        "delay": {"description": "the time before the restart; default 200ms, at most 5s", "$ref": "#/$defs/duration"}
       },
       "additionalProperties": false
     },
-    "logs": {"type": "array", "items": {"type": "string"}},
-    "binaries": {"type": "array", "items": {"type": "string"}},
-    "status": {"anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
-    "diagnose": {"$ref": "#/$defs/command"})json";
+    "logs": {"description": "log files to collect", "type": "array", "items": {"type": "string"}},
+    "binaries": {"description": "files to hash besides those that the description refers to", "type": "array", "items": {"type": "string"}},
+    "status": {"description": "what reports a node's role: the client, or a command", "anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
+    "diagnose": {"description": "runs on each live node at the end; its output goes to diagnose.log", "$ref": "#/$defs/command"})json";
 
 // What a layout may set.
 static std::string cluster_members() {
@@ -89,7 +91,7 @@ static std::string cluster_members() {
     "nodes_max": {"description": "the largest cluster that it can form", "type": "integer", "minimum": 1},
     "ports": {"description": "names for {port:NAME}", "type": "array", "maxItems": 16, "items": {"type": "string"}},
     "groups": {
-      "description": "kinds of node, such as shards and routers; a group's members replace those at the top",
+      "description": "kinds of node, such as shards and routers; a group may also replace the members from image to diagnose",
       "type": "object",
       "additionalProperties": {
         "type": "object",
@@ -117,31 +119,32 @@ static std::string cluster_members() {
         "items": {"type": "string"},
         "required": ["command"],
         "properties": {
-          "summary": {"type": "string"},
-          "command": {"$ref": "#/$defs/command"},
-          "verify": {"$ref": "#/$defs/command"},
-          "group": {"description": "the only kind of group on whose nodes it runs", "type": "string"},
-          "victims": {"$ref": "#/$defs/victims"},
-          "within": {"$ref": "#/$defs/duration"}
+          "summary": {"description": "what it does, in a few words", "type": "string"},
+          "command": {"description": "exits 0 once the action is done; its last line of output appears in the report", "$ref": "#/$defs/command"},
+          "verify": {"description": "must also exit 0, if the command's exit code is not proof enough; it is repeated for five seconds", "$ref": "#/$defs/command"},
+          "group": {"description": "the only kind of group on whose nodes it runs; default: every data group", "type": "string"},
+          "victims": {"description": "the nodes on which it runs; default one; leader needs at least two nodes", "$ref": "#/$defs/victims"},
+          "within": {"description": "the time limit of each command; default 10s, at most 5m", "$ref": "#/$defs/duration"}
         },
         "additionalProperties": false
       }
     },
     "moments": {"description": "parts of log lines at which to inject faults, besides those that are learnt", "type": "array", "maxItems": 64, "items": {"type": "string"}},
     "faults": {
+      "description": "custom faults, which last until they are ended",
       "type": "object",
       "additionalProperties": {
         "type": "object",
         "anyOf": [{"required": ["begin", "verify"]}, {"required": ["daemon", "signal"]}],
         "properties": {
-          "summary": {"type": "string"},
-          "begin": {"$ref": "#/$defs/command"},
-          "end": {"$ref": "#/$defs/command"},
-          "verify": {"$ref": "#/$defs/command"},
+          "summary": {"description": "what it does, in a few words", "type": "string"},
+          "begin": {"description": "starts the fault", "$ref": "#/$defs/command"},
+          "end": {"description": "ends it, and succeeds even if it is not active", "$ref": "#/$defs/command"},
+          "verify": {"description": "exits 0 if it is active, and 1 if not", "$ref": "#/$defs/command"},
           "daemon": {"description": "instead of commands, the one server of a node to signal: start, or a member of daemons", "type": "string"},
-          "signal": {"enum": ["KILL", "STOP"]},
-          "group": {"description": "the only kind of group that it strikes", "type": "string"},
-          "victims": {"$ref": "#/$defs/victims"},
+          "signal": {"description": "what that server gets, but not its children; the heal starts or resumes it", "enum": ["KILL", "STOP"]},
+          "group": {"description": "the only kind of group that it strikes; default: every data group", "type": "string"},
+          "victims": {"description": "the selectors to draw from where --nemesis names none", "$ref": "#/$defs/victims"},
           "effect": {"description": "what it does to the store; it then counts as that kind of fault, and the traits below follow from it",
                      "enum": ["other", "partition", "pause", "crash", "power-loss", "delay", "packet-loss", "connection-reset", "messages", "cpu",
                               "memory", "clock", "disk-error", "disk-full", "disk-delay", "corruption", "membership", "upgrade", "restart"]},
@@ -150,7 +153,7 @@ static std::string cluster_members() {
           "degrades": {"description": "it can leave a leader alive but unable to work", "type": "boolean"},
           "silent": {"description": "clients need not notice it", "type": "boolean"},
           "flaps": {"description": "its victims keep restarting while it lasts", "type": "boolean"},
-          "within": {"$ref": "#/$defs/duration"}
+          "within": {"description": "the time limit of each command; default 10s", "$ref": "#/$defs/duration"}
         },
         "additionalProperties": false
       }
@@ -163,14 +166,14 @@ std::string_view description_schema() {
   "title": "target description: how to run a store on nodes, and the guarantees it claims",
   "type": "object",
   "properties": {
-    "$schema": {"type": "string"},
-    "format": {"const": "assay-target"},
-    "version": {"const": 1},
-    "name": {"type": "string"},
-    "summary": {"type": "string"},)json" +
+    "$schema": {"description": "for editors; `assay schema target` prints the schema", "type": "string"},
+    "format": {"description": "the kind of file", "const": "assay-target"},
+    "version": {"description": "the version of this format", "const": 1},
+    "name": {"description": "the store's name in reports and in --set", "type": "string"},
+    "summary": {"description": "what the store is, in a few words", "type": "string"},)json" +
                                     cluster_members() + R"json(,
     "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
-    "findings": {"type": "object", "additionalProperties": {"type": "string"}},
+    "findings": {"description": "for a part of a log line, what it means, such as panic or fatal", "type": "object", "additionalProperties": {"type": "string"}},
     "harmless": {"description": "parts of log lines that are never findings", "type": "array", "items": {"type": "string"}},
     "client": {
       "description": "the command of a client program; or an object with that command, or with a protocol and its options",
@@ -178,7 +181,7 @@ std::string_view description_schema() {
       "minItems": 1,
       "items": {"type": "string"},
       "properties": {
-        "command": {"$ref": "#/$defs/command"},
+        "command": {"description": "starts the client program", "$ref": "#/$defs/command"},
         "concurrent": {"description": "one program serves all sessions of a node", "type": "boolean"},
         "protocol": {"description": "etcd-grpc, etcd-json, resp, postgres, mysql or zookeeper", "type": "string"}
       },
@@ -190,13 +193,14 @@ std::string_view description_schema() {
       "additionalProperties": {
         "type": "object",
         "properties": {
-          "command": {"$ref": "#/$defs/command"},
-          "ops": {"type": "object", "additionalProperties": {"enum": ["changes", "observes"]}}
+          "command": {"description": "starts the workload program", "$ref": "#/$defs/command"},
+          "ops": {"description": "for each of its operations, whether it changes or observes", "type": "object", "additionalProperties": {"enum": ["changes", "observes"]}}
         },
         "additionalProperties": false
       }
     },
     "ops": {
+      "description": "the operations that the client supports",
       "type": "array",
       "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
                          "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke",
@@ -204,15 +208,17 @@ std::string_view description_schema() {
                          "read-set", "increment", "read-counter", "transfer", "read-balances", "generate"]}
     },
     "errors": {
+      "description": "what the store's error codes mean",
       "type": "object",
       "additionalProperties": {
         "type": "object",
         "required": ["definite"],
-        "properties": {"definite": {"type": "boolean"}, "class": {"type": "string"}},
+        "properties": {"definite": {"description": "the operation did not take effect, and never will", "type": "boolean"}, "class": {"description": "the kind of error, such as unavailable or not-leader", "type": "string"}},
         "additionalProperties": false
       }
     },
     "claims": {
+      "description": "what the store promises",
       "type": "object",
       "required": ["read"],
       "properties": )json" + claim_schemas(ClaimSource::kDescription) +
@@ -220,15 +226,16 @@ std::string_view description_schema() {
       "additionalProperties": false
     },
     "options": {
+      "description": "settings for --set, which {option:NAME} stands for",
       "type": "object",
       "additionalProperties": {
         "type": "object",
         "required": ["default"],
         "properties": {
-          "default": {"type": "string"},
+          "default": {"description": "its value without --set", "type": "string"},
           "values": {"description": "the only values allowed", "type": "array", "minItems": 1, "items": {"type": "string"}},
-          "summary": {"type": "string"},
-          "roles": {"description": "for each role of `assay list roles` that the option serves, its values; the seed picks one", "type": "object",
+          "summary": {"description": "what it sets, in a few words", "type": "string"},
+          "roles": {"description": "for each tuning of `assay list roles` that the option serves, its values; the seed picks one", "type": "object",
                     "additionalProperties": {"type": "array", "minItems": 1, "items": {"type": "string"}}},
           "stress": {"description": "short for roles.stress: values that force rare paths", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "claims": {
@@ -241,13 +248,13 @@ std::string_view description_schema() {
               "additionalProperties": false
             }
           },
-          "canary": {"type": "boolean"}
+          "canary": {"description": "other values than the default add a bug, as for a negative control", "type": "boolean"}
         },
         "additionalProperties": false
       }
     },
     "layouts": {
-      "description": "ways to deploy the store, which the option layout chooses among; their members replace those at the top",
+      "description": "ways to deploy the store, which the option layout chooses among; each may replace the members from image to faults",
       "type": "object",
       "additionalProperties": {
         "type": "object",

@@ -17,6 +17,7 @@ RequiredFile read_required_file(DescriptionReader& in, const std::string& name, 
   in.word(name, {"requires", name}, true);
   RequiredFile file{name, in.text_with_placeholders(json["path"], {"requires", name, "path"}),
                     std::string(json.text_or("hint", ""))};
+  file.imports = json.text_or("imports", "");
   if (json["where"] == Value("driver")) file.where = RequiredFile::Where::kDriver;
   if (json["where"] == Value("upload")) file.where = RequiredFile::Where::kUpload;
   return file;

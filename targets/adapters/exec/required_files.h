@@ -18,6 +18,12 @@ std::string path_on(const NodeInfo& node, const RequiredFile& file);
 // For an SSH host: fails with the hint if the file is missing, and makes path_on() lead to it.
 CommandSpec locate_on_host(const NodeInfo& node, const RequiredFile& file);
 
+// `python` if it can import the module, or else python3 from PATH if that can. Empty if neither.
+std::string python_with(const std::string& module, const std::string& python);
+
+// Where it is on this machine.
+std::string local_path(const RequiredFile& file);
+
 std::string not_found(const RequiredFile& file);
 
 }  // namespace assay::exec

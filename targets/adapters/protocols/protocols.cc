@@ -8,6 +8,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/program_connector.h"
+#include "targets/adapters/exec/required_files.h"
 
 namespace assay {
 namespace {
@@ -20,9 +21,12 @@ struct ScriptChoice {
   std::vector<std::string> values;
 };
 
+constexpr const char* kSystemPython = "/usr/bin/python3";
+
 // A protocol whose client is a Python script of the shipped targets.
 struct ScriptProtocol {
   std::string name;
+  std::string driver;  // a Python module
   std::vector<Symbol> ops;
   std::vector<std::string> command;   // the script, relative to the shipped targets, and its start
   std::vector<ScriptChoice> choices;  // follow in this order
@@ -41,6 +45,10 @@ Result<std::unique_ptr<exec::Connector>> script_connector(const ScriptProtocol& 
   SettingsReader reader(context.owner, context.options);
   const std::string file = exec::share_folder() + "/targets/" + script.command.front();
   std::vector<std::string> argv{reader.text("python"), file};
+  // Without the driver, the script says how to get it.
+  if (argv[0] == kSystemPython)
+    if (std::string python = exec::python_with(script.driver, argv[0]); !python.empty())
+      argv[0] = std::move(python);
   argv.insert(argv.end(), script.command.begin() + 1, script.command.end());
   for (const ScriptChoice& choice : script.choices)
     argv.push_back(reader.one_of(choice.name, choice.values));
@@ -82,13 +90,14 @@ exec::ClientProtocol script_protocol(const ScriptProtocol& script) {
   protocol.options.insert(protocol.options.end(), script.identifiers.begin(),
                           script.identifiers.end());
   if (!script.error_code.empty()) protocol.options.push_back({kDefiniteAtCommit, "default"});
-  protocol.options.push_back({"python", "/usr/bin/python3"});
+  protocol.options.push_back({"python", kSystemPython});
   protocol.make = [script](const auto& context) { return script_connector(script, context); };
   return protocol;
 }
 
 ScriptProtocol postgres_script() {
   return {.name = "postgres",
+          .driver = "psycopg2",
           .ops = with_stock_calls(
               {f::read, f::write, f::cas, f::delete_, f::list_txn, f::register_txn}),
           .command = {"sql_client.py", "postgres"},
@@ -105,6 +114,7 @@ ScriptProtocol postgres_script() {
 ScriptProtocol mysql_script() {
   ScriptProtocol script = postgres_script();
   script.name = "mysql";
+  script.driver = "MySQLdb";
   script.command.back() = "mariadb";
   script.identifiers.front().fallback = "assay";
   script.error_code = "[13-9][0-9]{3}";  // 2000 to 2999 come from the client library
@@ -123,6 +133,7 @@ const std::vector<exec::ClientProtocol>& exec::client_protocols() {
       script_protocol(postgres_script()),
       script_protocol(mysql_script()),
       script_protocol({.name = "zookeeper",
+                       .driver = "kazoo",
                        .ops = {f::read, f::write, f::cas, f::delete_, f::list, f::txn},
                        .command = {"zookeeper/client.py"},
                        .choices = {{"reads", {"quorum", "sync", "local"}},
