@@ -69,8 +69,7 @@ RequirementResults check_worst_samples(
 
 Result<Requirement> parse_requirement(const std::string& text) {
   const auto expected = [&](const std::string& what) {
-    return input_error(
-        fmt::format("--require: expected {}, found {}", what, Value(text).to_json()));
+    return input_error(fmt::format("expected {}, found {}", what, Value(text).to_json()));
   };
   std::string rest = text;
   std::erase(rest, ' ');

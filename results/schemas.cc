@@ -2,11 +2,12 @@
 #include "results/schema.h"
 
 #include "results/comparison.h"
+#include "results/spec/run_options.h"
 
 namespace assay {
 namespace {
 
-constexpr std::string_view kSpec = R"json({
+constexpr std::string_view kSpecHead = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
   "title": "spec.json: test specification; in a run folder, the effective settings and run metadata",
   "type": "object",
@@ -14,51 +15,11 @@ constexpr std::string_view kSpec = R"json({
     "$schema": {"type": "string"},
     "format": {"const": "assay-spec"},
     "version": {"const": 1},
-    "target": {"type": "string"},
-    "workload": {"type": "string"},
-    "nemesis": {"$ref": "#/$defs/names"},
-    "nodes": {"type": "integer", "minimum": 1},
-    "time_limit": {"$ref": "#/$defs/duration"},
-    "rate": {"anyOf": [{"type": "number", "minimum": 0}, {"const": "max"}]},
-    "concurrency": {"anyOf": [{"type": "integer", "minimum": 1}, {"type": "string"}]},
-    "keys": {"type": "integer", "minimum": 0},
-    "ops_per_key": {"type": ["integer", "string"]},
-    "op_timeout": {"$ref": "#/$defs/duration"},
-    "recovery_time": {"$ref": "#/$defs/duration"},
-    "nemesis_interval": {"$ref": "#/$defs/duration"},
-    "fault_duration": {"$ref": "#/$defs/duration"},
-    "seed": {"type": "integer"},
-    "out": {"type": "string"},
-    "deadline": {"$ref": "#/$defs/duration"},
-    "set": {"type": "object"},
-    "expect": {"anyOf": [{"$ref": "#/$defs/word"}, {"type": "string"},
-                         {"type": "object", "additionalProperties": {"$ref": "#/$defs/word"}}]},
-    "net": {"enum": ["private", "host", "loopback"]},
-    "hosts": {"type": "string"},
-    "base_port": {"type": "integer", "minimum": 1},
-    "leave_running": {"type": "boolean"},
-    "keep_data": {"type": "boolean"},
-    "compress": {"type": "boolean"},
-    "contract": {"enum": ["strong", "weak"]},
-    "backend": {"enum": ["process", "sim"]},
-    "swarm": {"type": "boolean"},
-    "stress": {"type": "boolean"},
-    "code_coverage": {"type": "boolean"},
-    "vary_values": {"type": "boolean"},
-    "value_bytes": {"type": "integer", "minimum": 0},
-    "roles": {"type": "string"},
-    "all_partitions": {"type": "boolean"},
+)json";
+
+// The run options come between.
+constexpr std::string_view kSpecTail = R"json(
     "covered": {"title": "crash points, fault pairs, log moments and stalled functions that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
-    "sequences": {"type": "string"},
-    "episodes": {"type": "string"},
-    "max_faults": {"type": "integer", "minimum": 1},
-    "idle_rate": {"type": "integer", "minimum": 10},
-    "overtime": {"$ref": "#/$defs/duration"},
-    "measure": {"type": "boolean"},
-    "require": {"$ref": "#/$defs/names"},
-    "min_faults": {"type": "integer", "minimum": 0},
-    "fail_fast": {"type": "boolean"},
-    "bin_dir": {"type": "string"},
     "script": {"type": "array", "items": {"type": "object"}},
     "thresholds": {"type": "object", "additionalProperties": {"type": "number"}},
     "run": {"$ref": "#/$defs/run"}
@@ -684,8 +645,9 @@ constexpr std::string_view kRequest = R"json({
 }  // namespace
 
 const std::vector<Schema>& all_schemas() {
+  static const std::string spec = std::string(kSpecHead).append(run_option_schemas()).append(kSpecTail);
   static const std::vector<Schema> schemas = {
-      {"spec", "spec.json: test specification and run metadata", kSpec},
+      {"spec", "spec.json: test specification and run metadata", spec},
       {"verdict", "verdict.json: the verdict tree", kVerdict},
       {"proof", "a line of `assay check --proof` output", kProof},
       {"index", "a line of index.jsonl: one finished run", kIndex},

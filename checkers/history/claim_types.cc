@@ -155,7 +155,7 @@ Syntax Damages::syntax() {
     "required": ["files", "kinds"],
     "properties": {{
       "files": {{"description": "a glob pattern, relative to {{folder}}/data", "type": "string"}},
-      "kinds": {{"type": "array", "items": {{{}}}}},
+      "kinds": {{"description": "what may happen to them", "type": "array", "items": {{{}}}}},
       "log": {{"description": "false: the files are written once, as snapshots are, so their last write may be damaged too", "type": "boolean"}}
     }},
     "additionalProperties": false}})",

@@ -9,12 +9,14 @@
 #include "harness/cli/describe_command.h"
 #include "harness/cli/help.h"
 #include "harness/cli/init.h"
+#include "harness/cli/reference.h"
 #include "harness/cli/repeated_options.h"
 #include "harness/cli/rerun.h"
 #include "harness/cli/shrink.h"
 #include "harness/cli/spec_flags.h"
 #include "harness/cli/verbs.h"
 #include "results/report/markup.h"
+#include "results/spec/run_options.h"
 
 namespace assay {
 namespace {
@@ -57,10 +59,15 @@ void add_voice(CLI::App& app, Voice& voice, bool& quiet, bool& verbose, bool& no
   app.add_flag("--no-color", no_color, "disable colored output");
 }
 
+// A run option that the command keeps as text.
+template <typename Text>
+CLI::Option* add_run_option(CLI::App& app, std::string_view name, Text& text) {
+  const RunOption& option = *find_run_option(name);
+  return app.add_option("--" + option.name, text, option.help)->type_name(option.form.placeholder);
+}
+
 CLI::Option* add_require(CLI::App& app, std::vector<std::string>& requirements) {
-  return app.add_option("--require", requirements, "a limit such as 'p99<50ms' or 'write-gap<2s@kill'; exit 5 on a miss (repeatable)")
-      ->type_name("LIMIT")
-      ->allow_extra_args(false);
+  return add_run_option(app, "require", requirements)->allow_extra_args(false);
 }
 
 template <typename Backend>
@@ -116,7 +123,7 @@ void add_gate(CLI::App& app, VerifyArgs& args) {
                                        "act as a release gate: exit 5 unless the suite ran to its end, met its requirements "
                                        "and has this verdict. Every other option but --model implies --expect valid")
       ->check(CLI::IsMember({"valid", "invalid", "blocked", "unknown", "vacuous"}));
-  app.add_option("--profile", gate.profile, "exit 5 unless it is of this profile, and of all its shards")
+  app.add_option("--profile", gate.profile, "exit 5 unless it is of this profile, and of all its slices")
       ->type_name("NAME")->check(not_empty());
   app.add_option("--program", gate.programs, "exit 5 unless this file is a certified program; repeatable")
       ->type_name("FILE")->allow_extra_args(false)->check(not_empty());
@@ -276,8 +283,7 @@ class Cli {
                [this] { return run(); });
     sub->add_option("SPEC", spec_path_, "a spec file (JSON); options override it");
     add_spec_flags(*sub, flags_);
-    sub->add_option("--seed", seed_,
-                    "random seed (default: random, printed first)");
+    add_run_option(*sub, "seed", seed_);
     sub->add_option("--seeds", seeds_, "run once for each seed from A to B")->type_name("A..B");
     sub->add_option("--jobs", run_.jobs, "number of parallel runs (requires --seeds)")->check(CLI::Range(1, 64));
     sub->add_option("--name", run_.name, "name the run folder after this instead of the target, workload and faults")
@@ -339,9 +345,7 @@ class Cli {
         ->type_name("TARGET.OPTION=VALUE");
     sub->add_option("--net", try_net_, "network mode: private (default) or host")
         ->check(CLI::IsMember({"private", "host"}));
-    sub->add_option("--op-timeout", try_timeout_,
-                    "operation timeout, after which the outcome is indeterminate (default 1s)")
-        ->type_name("TIME");
+    add_run_option(*sub, "op-timeout", try_timeout_);
     sub->add_option("--out", try_.spec.out, "directory for logs (default results/tries)")
         ->type_name("DIR");
     try_.spec.out = "results/tries";
@@ -374,7 +378,7 @@ class Cli {
                     "the nine flawed designs"))
         ->delimiter(',');
     suite_option(sub->add_option("--profile", certify_.profile,
-                    "quick (default; 5 minutes), release (30 minutes), nightly, simulation (default with --backend sim), "
+                    "quick (default; 5 minutes), release (30 minutes or more), nightly, simulation (default with --backend sim), "
                     "or a JSON file"))
         ->type_name("PROFILE")
         ->check(not_empty());
@@ -393,10 +397,9 @@ class Cli {
                     "disk space for valid runs, such as 2G or 0; the oldest are pruned (default: no limit)")
         ->type_name("SIZE");
     sub->add_flag("--fail-fast", certify_.fail_fast, "stop at the first invalid or blocked test case");
-    suite_option(sub->add_option("--contract", certify_.contract,
-                    "guarantees to check: strong (default), or weak for convergence and monotonic reads"))
+    suite_option(add_run_option(*sub, "contract", certify_.contract))
         ->check(CLI::IsMember({"strong", "weak"}));
-    suite_option(sub->add_option("--shard", certify_.shard, "run shard I of N"))
+    suite_option(sub->add_option("--shard", certify_.shard, "run slice I of N of the suite; `assay merge` joins the slices"))
         ->type_name("I/N")
         ->check(not_empty());
     sub->add_option("--max-time", certify_.max_time, "hard limit for any profile: run what the guarantees need, then what fits")
@@ -407,18 +410,15 @@ class Cli {
         ->check(not_empty());
     suite_option(sub->add_option("--nodes", certify_.nodes, "size of the cluster (default: the profile's)"))
         ->check(CLI::Range(1, 64));
-    suite_option(sub->add_option("--net", certify_.net, "network mode: private (default), host or loopback"))->type_name("NET");
-    suite_option(sub->add_option("--hosts", certify_.hosts, "run the nodes on the SSH hosts in this JSON file "
-                                                            "(see `assay explain hosts`)"))
-        ->type_name("FILE")
-        ->check(not_empty());
+    suite_option(add_run_option(*sub, "net", certify_.net));
+    suite_option(add_run_option(*sub, "hosts", certify_.hosts))->check(not_empty());
     suite_option(add_require(*sub, certify_.requirements));
     suite_option(sub->add_option("--allow-untested", certify_.allow_untested,
                                  "accept that the machine or the deployment rules out partition, pause, kill or power-loss"))
         ->type_name("FAULT,...");
     suite_option(sub->add_option("--set", certify_.settings, "set a target option (repeatable)"))
         ->type_name("TARGET.OPTION=VALUE");
-    suite_option(sub->add_option("--seed", seed_, "random seed (default: random, printed first)"));
+    suite_option(add_run_option(*sub, "seed", seed_));
     sub->add_option("--jobs", certify_.jobs, "number of parallel runs (default: by the machine's load)")
         ->check(CLI::Range(1, 64));
     suite_option(add_out(*sub, certify_.out, "directory for certificates (default results/certificates)"));
@@ -438,12 +438,12 @@ class Cli {
         ->type_name("DIR")
         ->check(not_empty());
     auto* resume = sub->add_option("--resume", certify_.resume,
-                                   "resume the suite in this folder, or the latest, with its original options")
+                                   "resume the suite in this folder, or the latest; it keeps the options that decide what is tested")
                        ->type_name("DIR")
                        ->check(not_empty());
     for (CLI::Option* option : of_the_suite) resume->excludes(option);
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
-    CLI::App* merge = define("merge", "merge the certificates of shards into one", [this] { return merge_verb(merge_); });
+    CLI::App* merge = define("merge", "merge the certificates of a suite's slices into one", [this] { return merge_verb(merge_); });
     merge->add_option("DIR", merge_.folders, "folders written by `assay certify --shard`")
         ->required()
         ->check(not_empty());
@@ -451,7 +451,7 @@ class Cli {
         ->required()
         ->type_name("DIR")
         ->check(not_empty());
-    add_state(*merge, merge_.state, "add what the shards covered and found to this file");
+    add_state(*merge, merge_.state, "add what the slices covered and found to this file");
     add_known_failures(*merge, merge_.known_failures);
   }
 
@@ -482,18 +482,13 @@ class Cli {
   }
 
   void define_compare() {
-    static constexpr SpecFlag kRunFlags[] = {
-        {"time-limit", "TIME", "duration of each run's load (default 3s)"},
-        {"rate", "N", "operations per second in the fixed-rate scenarios (default 1000)"},
-        {"concurrency", "N", "number of clients (default 64)"},
-        {"workload", "NAME", "client workload (default register)"},
-        {"nodes", "N", "size of the cluster (default 3)"},
-        {"op-timeout", "TIME", "operation timeout (default 1s)"},
-        {"recovery-time", "TIME", "longest outage allowed while a majority is healthy (default: each target's own)"},
-        {"seed", "N", "random seed (default: random, printed first)"},
-        {"net", "private|host|loopback", "network mode (default private)"},
-        {"hosts", "FILE", "run the nodes on the SSH hosts in this JSON file (see `assay explain hosts`)"},
-        {"bin-dir", "DIR", "directory of assay-agent and the bundled stores (default: that of this program)"}};
+    // Run options, with their help where it differs.
+    static constexpr std::pair<const char*, const char*> kRunFlags[] = {
+        {"time-limit", "duration of each run's load (default 3s)"},
+        {"rate", "operations per second in the fixed-rate scenarios (default 1000)"},
+        {"concurrency", "number of clients (default 64)"},
+        {"nodes", "size of the cluster (default 3)"},
+        {"workload", {}}, {"op-timeout", {}}, {"recovery-time", {}}, {"seed", {}}, {"net", {}}, {"hosts", {}}, {"bin-dir", {}}};
     CLI::App* sub = define("compare", "compare the correctness, speed and recovery of stores",
                            [this] { return compare_verb(compare_, voice_); });
     sub->add_option("TARGET", compare_.targets,
@@ -518,10 +513,13 @@ class Cli {
         ->expected(1)
         ->allow_extra_args(false)
         ->take_all();
-    for (const SpecFlag& flag : kRunFlags)
+    for (const auto& [name, help] : kRunFlags) {
+      const RunOption& option = *find_run_option(name);
       sub->add_option_function<std::string>(
-             std::string("--") + flag.name, [this, &flag](const std::string& value) { compare_.run_options[flag.name] = value; }, flag.help)
-          ->type_name(flag.value);
+             "--" + option.name, [this, &option](const std::string& value) { compare_.run_options[option.name] = value; },
+             help != nullptr ? help : option.help)
+          ->type_name(option.form.placeholder);
+    }
     add_out(*sub, compare_.out, "directory for results (default results/comparisons)");
     add_voice(*sub, voice_, quiet_, verbose_, no_color_);
   }
@@ -539,7 +537,7 @@ class Cli {
         sub->add_option("--bug", bugs_, "a planted bug, or none for the correct store (repeatable; default: all of these)")
             ->type_name("NAME")
             ->delimiter(','),
-        sub->add_option("--seed", seed_, "random seed (default: random, printed first)"),
+        add_run_option(*sub, "seed", seed_),
         sub->add_option("--time-limit", calibrate_.time_limit, "time budget per bug, for release or nightly")
             ->type_name("TIME"),
         sub->add_option("--out", calibrate_.out, "directory for results (default results/calibrations)")->type_name("DIR")};
@@ -708,7 +706,7 @@ class Cli {
   void define_list() {
     CLI::App* sub = define("list", "list targets, workloads, faults, checkers and more", [this] { return list_verb(list_); });
     sub->add_option("WHAT", list_.what,
-                    "targets, workloads, faults (or nemeses), sequences, roles, checkers, models, experiments, clauses, bugs or runs")
+                    "targets, workloads, faults (or nemeses), sequences, roles (the tunings), checkers, models, experiments, clauses, bugs or runs")
         ->required()
         ->check(CLI::IsMember({"targets", "workloads", "faults", "nemeses", "sequences", "roles", "checkers", "models",
                                "experiments", "clauses", "bugs", "runs"}));
@@ -778,7 +776,14 @@ class Cli {
         ->required();
     define("version", "print the version and commit", [] { return version_verb(); });
     define("man", "print the manual page in roff format",
-           [this] { return print_document(man_page(describe(), ASSAY_VERSION)); });
+           [this] {
+             if (topic_.empty()) return print_document(man_page(describe(), ASSAY_VERSION));
+             const auto written = write_reference(describe(), topic_);
+             return written ? int{kExitValid} : fail(written.error());
+           })
+        ->add_option("--reference", topic_, "instead, write the reference of commands, descriptions, faults and workloads here, in Markdown")
+        ->type_name("DIR")
+        ->check(not_empty());
     define("completion", "print a shell completion script",
            [this] { return print_document(bash_completion(describe())); })
         ->add_option("SHELL", topic_, "shell to generate the script for")

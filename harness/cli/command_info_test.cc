@@ -97,7 +97,7 @@ TEST(ManPage, DocumentsCommandsArgumentsAndGroupedOptions) {
   for (const CommandInfo& command : describe_command_line().commands)
     EXPECT_THAT(page, HasSubstr(".SS \"assay " + command.name));
   EXPECT_THAT(page, HasSubstr("assay shell [OPTIONS] RUN NODE [CMD...]"));
-  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard\\fR \\fII/N\\fR\nrun shard I of N\n"));
+  EXPECT_THAT(page, HasSubstr("\\fB\\-\\-shard\\fR \\fII/N\\fR\nrun slice I of N"));
   EXPECT_THAT(page, HasSubstr("\\fB\\-\\-junit\\fR\n"));
 }
 

@@ -472,6 +472,15 @@ const std::vector<GlossaryEntry>& glossary() {
        "resubmitted at most twice. --jobs limits the submitted tasks (default 64).\n"},
       {"shard",
        {},
+       "A group of nodes that holds a part of a store's keys. The option --shard selects a "
+       "slice.\n"},
+      {"group", {}, "The nodes of one kind in a description, such as a shard or the routers.\n"},
+      {"tuning",
+       {},
+       "A purpose for which a store's options have other values, such as frequent-snapshots.\n"
+       "`assay list roles` lists the tunings, and --roles applies them.\n"},
+      {"slice",
+       {},
        "One of N parts of a suite, run with `assay certify --shard I/N`. `assay merge`\n"
        "combines the parts.\n"},
       {"test-case", {"cell"}, "One combination of target, workload, faults and seed in a suite.\n"},

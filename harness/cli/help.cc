@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "checkers/history/formatting.h"
+#include "results/spec/run_options.h"
 
 namespace assay {
 namespace {
@@ -40,7 +41,7 @@ constexpr CommandGuide kCommandGuides[] = {
     {"lab", CommandGroup::kSetUp, "assay lab up --nodes 3 -o hosts.json"},
     {"clean", CommandGroup::kSetUp, "assay clean --hosts hosts.json"},
     {"completion", CommandGroup::kSetUp, "assay completion bash > assay.bash"},
-    {"merge", CommandGroup::kAdvanced, "assay merge shards/* -o certificate"},
+    {"merge", CommandGroup::kAdvanced, "assay merge slices/* -o certificate"},
     {"calibrate", CommandGroup::kAdvanced, "assay calibrate --backend sim --min-found 60"},
     {"experiment", CommandGroup::kAdvanced, "assay experiment --all"},
     {"convert", CommandGroup::kAdvanced, "assay convert history.edn -o history.jsonl"},
@@ -48,6 +49,51 @@ constexpr CommandGuide kCommandGuides[] = {
     {"man", CommandGroup::kAdvanced, "assay man > assay.1"},
     {"version", CommandGroup::kAdvanced, "assay version"},
 };
+
+constexpr std::pair<OptionTopic, const char*> kTopicTitles[] = {
+    {OptionTopic::kCluster, "Store"},
+    {OptionTopic::kRuns, "What to run"},
+    {OptionTopic::kLoad, "Load"},
+    {OptionTopic::kFaults, "Faults"},
+    {OptionTopic::kTime, "Time limits"},
+    {OptionTopic::kVerdict, "Verdict and exit code"},
+    {OptionTopic::kMachines, "Where it runs"},
+    {OptionTopic::kOutput, "Output"}};
+
+OptionTopic topic_of(const OptionInfo& option) {
+  using enum OptionTopic;
+  // Those that are no run options, unless they are about the output.
+  constexpr std::pair<std::string_view, OptionTopic> kOthers[] = {{"profile", kRuns},
+                                                                  {"case", kRuns},
+                                                                  {"shard", kRuns},
+                                                                  {"plan", kRuns},
+                                                                  {"resume", kRuns},
+                                                                  {"state", kRuns},
+                                                                  {"seeds", kRuns},
+                                                                  {"stop-on", kRuns},
+                                                                  {"max-time", kTime},
+                                                                  {"known-failures", kVerdict},
+                                                                  {"allow-untested", kVerdict},
+                                                                  {"jobs", kMachines},
+                                                                  {"executor", kMachines},
+                                                                  {"sbatch-option", kMachines},
+                                                                  {"probe", kMachines}};
+  const std::string name = option.flags.front().substr(2);
+  if (const RunOption* of_runs = find_run_option(name)) return of_runs->topic;
+  for (const auto& [other, topic] : kOthers)
+    if (other == name) return topic;
+  return kOutput;
+}
+
+std::string option_lines(const CommandInfo& command) {
+  constexpr size_t kIndent = 30;
+  std::string text;
+  for (const auto& [title, rows] : option_sections(command)) {
+    text += fmt::format("\n{}:\n", title);
+    for (const auto& [label, help] : rows) text += labelled_paragraph("  " + label, help, kIndent);
+  }
+  return text;
+}
 
 std::string option_label(const OptionInfo& option) {
   constexpr size_t kChoicesWidthMax = 48;
@@ -58,18 +104,30 @@ std::string option_label(const OptionInfo& option) {
   return label + " " + (shown ? choices : option.value);
 }
 
-std::string option_lines(const CommandInfo& command, bool positional) {
-  constexpr size_t kIndent = 30;
-  std::string text;
-  for (const OptionInfo& option : command.options) {
-    if (option.flags.empty() != positional) continue;
-    const char* need = option.required && !positional ? " (required)" : "";
-    text += labelled_paragraph("  " + option_label(option), option.help + need, kIndent);
-  }
-  return text.empty() ? "" : (positional ? "\nArguments:\n" : "\nOptions:\n") + text;
-}
-
 }  // namespace
+
+std::vector<OptionSection> option_sections(const CommandInfo& command) {
+  constexpr size_t kUngroupedMax = 30;
+  std::vector<OptionSection> sections;
+  const auto add = [&](const char* title, const auto& belongs) {
+    OptionSection section{title};
+    for (const OptionInfo& option : command.options) {
+      const char* need = option.required && !option.flags.empty() ? " (required)" : "";
+      if (belongs(option)) section.rows.emplace_back(option_label(option), option.help + need);
+    }
+    if (!section.rows.empty()) sections.push_back(std::move(section));
+  };
+  add("Arguments", [](const OptionInfo& option) { return option.flags.empty(); });
+  if (command.options.size() <= kUngroupedMax) {
+    add("Options", [](const OptionInfo& option) { return !option.flags.empty(); });
+    return sections;
+  }
+  for (const auto& [topic, title] : kTopicTitles)
+    add(title, [wanted = topic](const OptionInfo& option) {
+      return !option.flags.empty() && topic_of(option) == wanted;
+    });
+  return sections;
+}
 
 std::string labelled_paragraph(std::string_view label, std::string_view text, size_t indent) {
   constexpr size_t kWidth = 100;
@@ -110,14 +168,13 @@ std::string program_help(const CommandInfo& program) {
   return fmt::format(
       "{}{}\nExample:\n  assay certify --target raft\n\n`assay help COMMAND` shows a command's "
       "options.\n{}\n",
-      text, option_lines(program, false), program.exit_status);
+      text, option_lines(program), program.exit_status);
 }
 
 std::string command_help(const CommandInfo& command) {
-  return fmt::format("{}\nUsage: assay {}\n{}{}\nExample:\n  {}\n",
+  return fmt::format("{}\nUsage: assay {}\n{}\nExample:\n  {}\n",
                      labelled_paragraph("", command.help, 0), usage_of(command),
-                     option_lines(command, true), option_lines(command, false),
-                     example_of(command.name));
+                     option_lines(command), example_of(command.name));
 }
 
 std::string usage_of(const CommandInfo& command) {

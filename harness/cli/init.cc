@@ -155,6 +155,10 @@ std::string build_steps(const std::string& folder, const InitOptions& options) {
 }
 
 void print_dependency(ClientLanguage language) {
+  if (language == ClientLanguage::kPython)
+    return fmt::print(
+        "\nThe library here is a copy. If you delete assay_*.py, Assay supplies its own "
+        "version.\n");
   const std::string libraries = exec::share_folder() + "/libraries";
   fmt::print("\nThe library here is a copy. To get its fixes, depend on the package instead:\n");
   if (language == ClientLanguage::kGo) {
@@ -162,16 +166,11 @@ void print_dependency(ClientLanguage language) {
         "  go mod edit -require {0}@v0.0.0 -replace {0}={1}\n"
         "Then delete assay/, and import \"{0}/go\" in place of \"client/assay\".\n",
         "assay.invalid/libraries", libraries);
-  } else if (language == ClientLanguage::kJava) {
+  } else {
     fmt::print(
         "  cp -r {}/java assay-java && mvn -f assay-java install\n"
         "Then delete assay/, and add the dependency assay:assay-client:{}.\n",
         libraries, ASSAY_VERSION);
-  } else {
-    fmt::print(
-        "  cp -r {}/python assay-python && pip install ./assay-python\n"
-        "Then delete assay_*.py. Without the package, Assay supplies its own version.\n",
-        libraries);
   }
 }
 

@@ -187,6 +187,7 @@ Table with_headings(Table table) {
   for (std::string& column : table[0]) {
     if (column == "what") column = "description";
     if (column == "shapes and victims") column = "modes and node selectors";
+    if (column == "role") column = "tuning";
     if (column == "stands for") column = "what it shows";
   }
   return table;

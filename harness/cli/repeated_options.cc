@@ -5,31 +5,17 @@
 
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
+#include "results/spec/run_options.h"
 
 namespace assay {
-namespace {
-
-bool is_list_of_names(std::string_view option, std::string_view value) {
-  if (option == "nemesis" || option == "roles" || option == "episodes") return value != "none";
-  return option == "sequences" && value != "none" && value != "all";
-}
-
-// Two values of an option compete if they have the same subject.
-std::string_view subject_of(std::string_view option, std::string_view value) {
-  if (option == "require") return value;
-  if (option == "set") return value.substr(0, value.find('='));
-  if (option == "expect") return value.substr(std::min(value.find(':'), value.size()));
-  return {};
-}
-
-}  // namespace
 
 MergedOption merge_repeated(std::string_view name, const std::vector<std::string>& values) {
+  const OptionForm& form = find_run_option(name)->form;
   MergedOption merged;
   std::vector<std::string> replaced;
   const auto rival_of = [&](const std::string& value) {
     return std::ranges::find_if(merged.values, [&](const std::string& other) {
-      return subject_of(name, other) == subject_of(name, value);
+      return form.subject == nullptr || form.subject(other) == form.subject(value);
     });
   };
   for (const std::string& value : values) {
@@ -38,7 +24,7 @@ MergedOption merge_repeated(std::string_view name, const std::vector<std::string
       merged.values.push_back(value);
     } else if (*earlier == value) {
       continue;
-    } else if (is_list_of_names(name, *earlier) && is_list_of_names(name, value)) {
+    } else if (form.is_list != nullptr && form.is_list(*earlier) && form.is_list(value)) {
       *earlier += (earlier->ends_with(',') ? "" : ",") + value;
     } else {
       replaced.push_back(*earlier);

@@ -10,12 +10,6 @@
 
 namespace assay {
 
-struct SpecFlag {
-  const char* name;   // an alias may follow after a comma
-  const char* value;  // the placeholder in the help; empty for a switch
-  const char* help;
-};
-
 // Kept as text until the spec file has been read, which the flags override.
 struct GivenFlag {
   std::vector<std::string> values;

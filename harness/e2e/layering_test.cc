@@ -318,13 +318,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/api/guarded_transactions.cc", {"reset"}},
       // The option --rate.
       {"harness/cli/cli.cc", {"rate"}},
-      {"harness/cli/spec_flags.cc", {"rate"}},
-      {"harness/plan/spec.cc", {"rate"}},
       {"harness/suite/compare/finished_runs.cc", {"rate"}},
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
       {"results/performance.cc", {"rate"}},
       {"results/report/comparison_html.cc", {"rate"}},
-      {"results/schemas.cc", {"rate"}},
       // A stall of the driver's host.
       {"checkers/history/vocabulary.cc", {"stall"}},
       {"harness/oracle/flawed_store.cc", {"stall"}},

@@ -7,6 +7,7 @@
 
 #include "checkers/history/json_text.h"
 #include "results/schema.h"
+#include "results/spec/run_options.h"
 
 namespace assay {
 namespace {
@@ -149,10 +150,7 @@ TEST(Spec, TheSchemaNamesExactlyWhatIsRead) {
     EXPECT_EQ(in_schema.erase(no_option), 1u) << no_option;
   }
   std::set<std::string> read;
-  for (std::string name : option_names()) {
-    std::replace(name.begin(), name.end(), '-', '_');
-    read.insert(name);
-  }
+  for (const RunOption& option : run_options()) read.insert(option.key);
   EXPECT_EQ(in_schema, read);
 }
 

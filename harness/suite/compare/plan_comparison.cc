@@ -34,7 +34,8 @@ Result<CertifyRequest> shared_compare_request(const CompareOptions& options) {
   for (const auto& [option, value] : options.run_options)
     if (auto set = set_option(given, option, value); !set) return set.error();
   for (const std::string& text : options.requirements) {
-    if (auto parsed = parse_requirement(text); !parsed) return parsed.error();
+    if (auto parsed = parse_requirement(text); !parsed)
+      return input_error("--require: " + parsed.error().message);
     given.require.push_back(text);
   }
   auto profile = load_profile(options.profile.value_or("compare"));
