@@ -1,7 +1,7 @@
 #include "checkers/history/stalls.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 #include "checkers/history/formatting.h"
 
@@ -42,22 +42,6 @@ std::string stall_site(const ThreadStall& stall) {
 std::string stall_line(const ThreadStall& stall) {
   return fmt::format("assay: thread stalled in {} for {}ms{}{}", stall.function, to_ms(stall.span),
                      stall.is_rare ? ", " : "", stall.is_rare ? kRareStallWords : "");
-}
-
-// Load alone finds most races in busy code, and a longer stall lets more happen.
-std::vector<RecordedStall> stalls_before(const History& history, Nanos time) {
-  constexpr Nanos kSoon = milliseconds(100);
-  time = std::min(time, history.end_time());
-  std::vector<RecordedStall> stalls = thread_stalls(history);
-  std::erase_if(stalls, [time](const RecordedStall& stall) { return stall.time > time; });
-  std::ranges::stable_sort(stalls, {}, [&](const RecordedStall& stall) {
-    const Nanos since = std::max(Nanos{}, time - stall.time - stall.span) + kSoon;
-    return since / (to_ms(std::min(stall.span, kSoon) + kSoon) * (stall.is_rare ? 4 : 1));
-  });
-  std::set<std::string> named;
-  std::erase_if(stalls,
-                [&](const RecordedStall& stall) { return !named.insert(stall.function).second; });
-  return stalls;
 }
 
 std::vector<FaultInterval> with_actual_stalls(const History& history,

@@ -25,9 +25,6 @@ std::string stall_site(const ThreadStall& stall);  // "main.flush+0x4c"
 // For the node's log, where the steps of an episode can wait for it.
 std::string stall_line(const ThreadStall& stall);
 
-// The stalls that had begun by `time`, one for each function, the likeliest cause first.
-std::vector<RecordedStall> stalls_before(const History& history, Nanos time);
-
 // Replaces each fault that stalls threads by the times at which it did so.
 std::vector<FaultInterval> with_actual_stalls(const History& history,
                                               const std::vector<FaultInterval>& faults);

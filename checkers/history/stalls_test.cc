@@ -32,12 +32,5 @@ TEST(Stalls, ExcuseSlownessOnlyWhileTheyLast) {
   EXPECT_EQ(bounds, (std::vector<int64_t>{0, 2000, 2605, 20'000, 21'000, 30'000}));
 }
 
-TEST(Stalls, InRareCodeAreNamedFirstAndLaterOnesNotAtAll) {
-  std::vector<std::string> sites;
-  for (const RecordedStall& stall : stalls_before(history_with_stalls(), seconds(3)))
-    sites.push_back(stall_site(stall));
-  EXPECT_EQ(sites, (std::vector<std::string>{"snapshot+0x4c", "read"}));
-}
-
 }  // namespace
 }  // namespace assay

@@ -212,7 +212,7 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
     rows.emplace_back(kEpisodeRow, episode.sentence);
   if (report.verdict.word() >= Word::kBlocked) {
     constexpr size_t kStallsShown = 5;
-    const auto stalls = stalls_before(report.history, anomaly_time(report.history, report.verdict));
+    const auto stalls = suspect_stalls(report.history, report.verdict);
     for (const RecordedStall& stall :
          std::span(stalls).first(std::min(stalls.size(), kStallsShown)))
       rows.emplace_back(

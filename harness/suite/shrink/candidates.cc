@@ -213,7 +213,7 @@ std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdi
   std::vector<SuspectEpisode> suspects;
   for (auto episode = by_end.rbegin(); episode != by_end.rend() && suspects.size() < 2; ++episode)
     if (!episode->second.faults.empty()) suspects.push_back(episode->second);
-  for (const RecordedStall& stall : stalls_before(history, anomaly))
+  for (const RecordedStall& stall : suspect_stalls(history, verdict))
     for (SuspectEpisode& suspect : suspects) suspect.stalled.push_back(stall.function);
   return suspects;
 }
