@@ -7,6 +7,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
+#include "checkers/history/json_text.h"
 #include "checkers/models/registry.h"
 #include "harness/cli/glossary.h"
 #include "harness/cli/stored_run.h"
@@ -16,9 +17,11 @@
 #include "nemesis/schedule/sequences.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
+#include "results/json_lists.h"
 #include "results/report/markup.h"
 #include "results/report/witness_context.h"
 #include "results/store.h"
+#include "targets/adapters/exec/description.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"
 
@@ -108,7 +111,7 @@ std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
 std::string topic_list() {
   std::string text;
   for (const GlossaryEntry& entry : glossary()) text += fmt::format("{}\n", entry.name);
-  return text + "or any name from `assay list`, an option such as rate, or a run folder\n";
+  return text + "or any name from `assay list`, an option such as rate, a member or claim of descriptions, or a run folder\n";
 }
 
 }  // namespace
@@ -145,6 +148,18 @@ std::string explain_term(std::string_view topic) {
     if (matches(model->name())) add("model", model->name(), model->summary());
   for (const Experiment& experiment : all_experiments())
     if (matches(experiment.name)) meanings.push_back(explain_experiment(experiment));
+  static const Value members = (*parse_json(exec::description_schema(), "schema"))["properties"];
+  const auto add_members = [&](const Value& schemas, const std::string& prefix) {
+    for (const auto& [name, schema] : schemas.as_object()) {
+      const std::string path = prefix + std::string(name.text());
+      const Value& values = schema["enum"];
+      if (matches(path) || matches(name.text()) || std::ranges::count(items_in(values), Value(topic)) > 0)
+        add("in a description", path,
+            fmt::format("{}{}", schema.text_or("description", ""), values.is_null() ? "" : "; one of " + values.to_json()));
+    }
+  };
+  add_members(members, "");
+  add_members(members["claims"]["properties"], "claims.");
   return fmt::format("{}", fmt::join(meanings, "\n"));
 }
 

@@ -86,5 +86,10 @@ TEST(Explain, UnknownTopicsAndPathsHaveNoMeaning) {
     EXPECT_EQ(explain_term(topic), "") << topic;
 }
 
+TEST(Explain, KnowsTheMembersAndClaimsOfDescriptions) {
+  for (const char* topic : {"claims.read", "stale", "failover", "ready"})
+    EXPECT_NE(explain_term(topic).find("(in a description): "), std::string::npos) << topic;
+}
+
 }  // namespace
 }  // namespace assay

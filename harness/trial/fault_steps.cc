@@ -298,7 +298,7 @@ void Steps::leadership() {
   if (!redirected_) return;
   add("following the leader", Grade::kFine,
       "not-leader led to " + node().name +
-          (plan_.target->claims().leader_only ? "" : "; claim leader_only, so that the load follows the leader too"));
+          (plan_.target->claims().leader_only ? "" : "; if followers refuse reads too, claim leader_only, so that the load follows the leader too"));
 }
 
 }  // namespace assay::trial
