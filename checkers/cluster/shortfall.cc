@@ -44,18 +44,22 @@ std::string broken_clients(const History& history, Nanos from, Nanos to, Symbol 
            *failure <= op.return_time();
   };
   std::string said;
+  bool waited = false;
   for (size_t id = 0; id < history.size(); ++id) {
     const ClientRequest request = client_request(history[id]);
     if (request.end < from || request.end > to || request.outcome != RequestOutcome::kFailed)
       continue;
     if (!kind.empty() && request.kind != kind) continue;
     const Operation op = history[id];
-    if (waited_for_program(op)) continue;
+    if (waited_for_program(op)) {
+      waited = true;
+      continue;
+    }
     if (!is_client_failure(op)) return "";
     if (said.empty()) said = op.error_text();
     if (said.empty()) said = "client programs violated the client protocol";
   }
-  return said;
+  return said.empty() && waited ? "client programs kept exiting and starting again" : said;
 }
 
 void worsen_progress(Progress progress, const std::string& reason, Verdict& verdict) {
