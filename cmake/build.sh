@@ -22,7 +22,7 @@ if [ -n "$home" ] && ! [ "$home" -ef "$root" ]; then
 fi
 if [ ! -f "$build/build.ninja" ] || [ "$root/packages.txt" -nt "$build/build.ninja" ]; then
   echo "assay: building (the first build takes many minutes: see docs/install.md)" >&2
-  (cd "$root" && cmake --preset release) >"$log" 2>&1 || { tail -n 20 "$log" >&2; fail "configuration failed (see $log)"; }
+  (cd "$root" && cmake --preset release) >"$log" 2>&1 || { tail -n 20 "$log" >&2; fail "configuration failed (see $log); the Containerfile needs nothing of this system"; }
 fi
 rm -f "$build/.built"
 (cd "$root" && cmake --build "$build" --target "$@" 2>&1 9>&- && touch "$build/.built") | tee "$log" | {

@@ -13,7 +13,7 @@ install(TARGETS assay assay-agent assay-raft assay-naive)
 install(TARGETS assay-raft-planted OPTIONAL)
 install(FILES ${generated}/assay.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${generated}/assay.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME assay)
-install(FILES README.md CONTRIBUTING.md Containerfile LICENSE TYPE DOC)
+install(FILES README.md CHANGELOG.md CONTRIBUTING.md Containerfile LICENSE TYPE DOC)
 install(DIRECTORY results/published DESTINATION ${CMAKE_INSTALL_DOCDIR}/results)
 install(DIRECTORY docs TYPE DOC)
 set(shared ${CMAKE_INSTALL_DATADIR}/assay)
@@ -25,6 +25,9 @@ install(DIRECTORY targets/adapters/shipped/ DESTINATION share/assay/targets
         USE_SOURCE_PERMISSIONS PATTERN __pycache__ EXCLUDE)
 install(DIRECTORY targets/adapters/libraries DESTINATION share/assay PATTERN __pycache__ EXCLUDE PATTERN *_test.py EXCLUDE
         PATTERN *Test.java EXCLUDE PATTERN conformance EXCLUDE)
+# The manual and the examples link to each other by their paths in the repository.
+install(DIRECTORY targets/adapters/examples targets/adapters/shipped DESTINATION ${CMAKE_INSTALL_DOCDIR}/targets/adapters
+        PATTERN __pycache__ EXCLUDE)
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/assay)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/libraries ${PROJECT_BINARY_DIR}/share/assay/libraries SYMBOLIC)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/shipped ${PROJECT_BINARY_DIR}/share/assay/targets SYMBOLIC)
@@ -32,7 +35,7 @@ install(PROGRAMS checkers/verify_proof.py DESTINATION ${shared})
 # Parts of these are linked into the programs.
 file(GLOB notices /usr/share/doc/lib*/copyright /usr/share/doc/nlohmann*/copyright /usr/share/doc/zlib*/copyright)
 foreach(notice ${notices})
-  if(notice MATCHES "/(lib(absl|boost[0-9.]+|c-ares|c6|cli11|fmt|fuse3|grpc|hiredis|protobuf|re2|ssh2-1|ssl|stdc\\+\\+-[0-9]+|zstd)|nlohmann-json3|zlib1g)-dev/")
+  if(notice MATCHES "/(lib(absl|boost[0-9.]+|c-ares|c6|capstone|cli11|elf|fmt|fuse3|grpc|hiredis|iberty|protobuf|re2|ssh2-1|ssl|stdc\\+\\+-[0-9]+|zstd)|nlohmann-json3|zlib1g)-dev/")
     install(FILES ${notice} DESTINATION ${CMAKE_INSTALL_DOCDIR}/licenses RENAME ${CMAKE_MATCH_1})
   endif()
 endforeach()

@@ -33,6 +33,7 @@ target_include_directories(code_readers SYSTEM INTERFACE ${CAPSTONE_INCLUDE} ${E
 foreach(name capstone iberty elf z zstd)
   find_library(${name}_ARCHIVE NAMES lib${name}.a ${name} REQUIRED)
   target_link_libraries(code_readers INTERFACE ${${name}_ARCHIVE})
+  list(APPEND reader_archives ${${name}_ARCHIVE})
 endforeach()
 # etcd's gRPC API. Only the C library of gRPC is used, whose CMake config is in the C++ package.
 find_package(Protobuf REQUIRED)
@@ -64,6 +65,17 @@ assay_dependency(crypto OpenSSL::Crypto)
 assay_dependency(grpc_client grpc protobuf::libprotobuf)
 assay_dependency(ssh2 libssh2)
 assay_dependency(tls OpenSSL::SSL)
+
+# Some systems have no archives of the C library, or of those that the agent needs.
+if(ASSAY_STATIC AND NOT ASSAY_SANITIZE)
+  try_compile(links_statically SOURCE_FROM_CONTENT static.cc "int main() { throw 0; }" NO_CACHE
+              LINK_OPTIONS -static LINK_LIBRARIES ${FUSE3_ARCHIVE} ${reader_archives} OUTPUT_VARIABLE output)
+  if(NOT links_statically)
+    string(REGEX MATCH "[^\n]*/ld[^\n]*" reason "${output}")
+    message(FATAL_ERROR "Cannot link statically: ${reason}\nInstall the static libraries, or run "
+                        "`cmake --preset release -DASSAY_STATIC=OFF`. SSH hosts then need the same shared libraries.")
+  endif()
+endif()
 
 find_package(GTest)
 find_package(benchmark)
