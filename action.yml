@@ -33,7 +33,7 @@ runs:
   using: composite
   steps:
     - if: inputs.state != ''
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: .assay-state.json
         key: assay-${{ inputs.state }}-state-${{ github.run_id }}-${{ github.run_attempt }}
@@ -52,12 +52,12 @@ runs:
         INPUT_PACKAGES: ${{ inputs.packages }}
         INPUT_STATE: ${{ inputs.state }}
     - if: always() && inputs.state != ''
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: .assay-state.json
         key: assay-${{ inputs.state }}-state-${{ github.run_id }}-${{ github.run_attempt }}
     - if: always() && steps.certify.outputs.folder != ''
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v6
       with:
         name: ${{ inputs.artifact }}
         path: |

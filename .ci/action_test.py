@@ -10,7 +10,8 @@ MOCKS = {
     "curl": 'cp "$4" "$3"',
     "dpkg": "echo amd64",
     "sudo": 'for word in "$@"; do case $word in *.deb) cat "$word" ;; esac; done\n'
-            '[ "$1" != --preserve-env ] || env >"$HOME/kept"',
+            'case $1 in --preserve-env=*)\n'
+            '  env | grep -E "^($(echo "${1#*=}" | tr , "|"))=" >"$HOME/kept" ;; esac',
 }
 
 

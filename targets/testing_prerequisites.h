@@ -81,6 +81,7 @@ inline std::string missing_program(const std::string& name) {
   for (std::string folder; std::getline(folders, folder, ':');) {
     if (::access((std::filesystem::path(folder) / name).c_str(), X_OK) == 0) return "";
   }
+  if (std::getenv("ASSAY_NO_SKIP") != nullptr) ADD_FAILURE() << "ASSAY_NO_SKIP: missing " << name;
   return "requires the program " + name;
 }
 

@@ -9,6 +9,7 @@ on:
 
 env:
   DEBIAN_FRONTEND: noninteractive
+  ASSAY_NO_SKIP: "1"  # a test fails if a program that it needs is missing
 
 jobs:
   test:
@@ -16,25 +17,30 @@ jobs:
     container:
       image: debian:12
       options: --privileged
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
         with:
           fetch-depth: 0  # the lint gate compares with its baseline commit
       - run: chown -R root .  # git reads only a clone that belongs to its user
+      - uses: mamba-org/setup-micromamba@v2  # for the servers that Debian lacks
+        with: {init-shell: none, post-cleanup: none}
       - run: .ci/run
 
   package:
-    runs-on: ubuntu-latest
+    strategy:
+      matrix:
+        system: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.system }}
     container: debian:12
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: chown -R root . && ./assay package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
-          name: package
+          name: package-${{ runner.arch }}
           path: build/packages
 
   action:
@@ -42,13 +48,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        system: [ubuntu-22.04, ubuntu-24.04]
+        system: [ubuntu-latest, ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.system }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v7
         with:
-          name: package
+          name: package-${{ runner.arch }}
       - run: mv assay_*.deb assay.deb
       - uses: ./
         with:
@@ -63,13 +69,15 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
-          name: package
+          pattern: package-*
+      - run: cat package-*/SHA256SUMS >SHA256SUMS && mv package-*/assay* .
       # These files exist only if the tag names the version in CMakeLists.txt.
       - run: >-
           gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes SHA256SUMS
           "assay_${GITHUB_REF_NAME#v}_amd64.deb" "assay-${GITHUB_REF_NAME#v}-linux-x86_64.tar.gz"
+          "assay_${GITHUB_REF_NAME#v}_arm64.deb" "assay-${GITHUB_REF_NAME#v}-linux-aarch64.tar.gz"
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
@@ -87,9 +95,22 @@ jobs:
         preset: [asan, tsan]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: ./assay deps
       - run: harness/e2e/sanitized.sh ${{ matrix.preset }}
+
+  image:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04, ubuntu-24.04-arm]
+        base: ["debian:13-slim", "debian:sid-slim"]
+    runs-on: ${{ matrix.system }}
+    steps:
+      - uses: actions/checkout@v5
+      - run: docker build -f Containerfile --build-arg BASE=${{ matrix.base }} -t assay .
+      - run: docker run --rm --privileged -v "$PWD:/work" assay certify --target raft
 
   nightly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -101,13 +122,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [tests, series, hosts, certify, calibrate, fuzz, systems, verdicts]
+        group: [tests, series, hosts, certify, calibrate, fuzz, systems, verdicts, findings]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none, post-cleanup: none}
       - run: harness/e2e/nightly.sh ${{ matrix.group }}
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: runs-${{ matrix.group }}
           path: |

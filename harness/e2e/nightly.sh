@@ -27,7 +27,7 @@ print(counts)
 sys.exit(series["exit_code"] not in (0, 4) or counts.get("valid", 0) <= 9 * counts.get("vacuous", 0))'
 }
 
-[ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems verdicts
+[ $# -gt 0 ] || set -- tests series hosts certify calibrate fuzz systems verdicts findings
 ./assay deps && ./assay build || exit 255
 for group in "$@"; do
   case $group in
@@ -84,6 +84,11 @@ for group in "$@"; do
       done
       part gokv-bugs harness/e2e/outside_stores.sh gokv-bugs 1
       ;;
+    findings)
+      for finding in rabbitmq-new-queue etcd-failed-sync nats-slow-log-repair etcd-divergence etcd-early-expiry; do
+        part "$finding" harness/e2e/outside_stores.sh "$finding" 1 2 3 4 5
+      done
+      ;;
     calibrate)
       # A little below the figure in the README: the rarest bugs depend on the seed and the machine.
       part calibrate ./assay calibrate --min-found 66
@@ -101,7 +106,7 @@ for group in "$@"; do
       part cgroup-v2 harness/e2e/cgroup_v2_vm.sh $bin/assay-static "$kernel"
       ;;
     *)
-      echo "nightly.sh: expected tests, series, hosts, certify, calibrate, fuzz, systems or verdicts, found $group" >&2
+      echo "nightly.sh: expected tests, series, hosts, certify, calibrate, fuzz, systems, verdicts or findings, found $group" >&2
       exit 254
       ;;
   esac

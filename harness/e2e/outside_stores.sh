@@ -2,8 +2,10 @@
 # outside_stores.sh STORE SEED...: whole quick certificates whose results are known, so that a false
 # alarm or a missed bug exits 1. STORE is a target that must be valid, or one of these:
 #   etcd       Debian sid's release, which must be valid apart from its documented findings
-#   gokv       testdata/gokv without bugs
+#   gokv       testdata/gokv without bugs, which must be valid apart from a bug of its library
 #   gokv-bugs  each of its bugs, which must be found
+# Or it is a finding of the README, which Debian sid's release must show with one of the seeds:
+#   etcd-failed-sync, etcd-divergence, etcd-early-expiry, nats-slow-log-repair, rabbitmq-new-queue
 # ASSAY_MAX_TIME is passed on as --max-time; 1h leaves no test case out.
 set -u
 cd "$(dirname "$0")/../.." || exit 255
@@ -12,6 +14,8 @@ store=$1
 shift
 data=$PWD/harness/e2e/testdata
 work=$PWD/build/outside
+etcd=etcd.program=$work/etcd/usr/bin/etcd
+spec=targets/adapters/examples/findings/$store.json
 mkdir -p "$work" || exit 255
 
 build_gokv() (
@@ -25,20 +29,44 @@ build_gokv() (
   GO111MODULE=off GOPATH=/usr/share/gocode go build -buildvcs=false -o "$work/gokv/gokv-server" .
 )
 
+mirror() { apt-get indextargets --format "\$(REPO_URI)" 'Label: Debian' | head -n 1; }
+
 # With package lists of its own, so that the system's stay as they are.
-unpack_etcd() (
+unpack_sid() ( # STORE
   set -e
-  mkdir -p "$work/etcd/lists/partial"
-  cd "$work/etcd"
-  mirror=$(apt-get indextargets --format "\$(REPO_URI)" 'Label: Debian' | head -n 1)
-  echo "deb $mirror sid main" >sid.list
+  package=$1-server
+  mkdir -p "$work/$1/lists/partial"
+  cd "$work/$1"
+  echo "deb $(mirror) sid main" >sid.list
   set -- -qq -o "Dir::Etc::SourceList=$PWD/sid.list" -o Dir::Etc::SourceParts=- \
     -o "Dir::State::Lists=$PWD/lists" -o "Dir::Cache=$PWD"
-  rm -f etcd-server_*.deb
+  rm -f "$package"_*.deb
   apt-get "$@" update
-  apt-get "$@" download etcd-server
-  dpkg-deb --extract etcd-server_*.deb .
+  apt-get "$@" download "$package"
+  dpkg-deb --extract "$package"_*.deb .
 )
+
+# Erlang needs a whole root directory.
+bootstrap_rabbitmq() (
+  set -e
+  ./assay deps rabbitmq-sid
+  [ ! -d "$work/rabbitmq" ] || exit 0
+  rm -rf "$work/rabbitmq.new"
+  mmdebstrap --variant=apt --include=rabbitmq-server sid "$work/rabbitmq.new" "$(mirror)"
+  mv "$work/rabbitmq.new" "$work/rabbitmq"
+)
+
+# Ends the script once a run has the fingerprint.
+look_for() { # FINGERPRINT OPTION...
+  wanted=$1
+  shift
+  ./assay run "$@" --seed "$seed" --nodes 3 --json | python3 -c '
+import json, sys
+found = json.load(sys.stdin).get("fingerprints", [])
+print("== expected", sys.argv[1], "found", found)
+sys.exit(not any(sys.argv[1] in name for name in found))' "$wanted" && exit 0
+  status=1
+}
 
 status=0
 expect() { # EXIT_CODE OPTION...
@@ -52,14 +80,16 @@ expect() { # EXIT_CODE OPTION...
 
 case $store in
   gokv*) build_gokv ;;
-  etcd) unpack_etcd ;;
+  etcd*) unpack_sid etcd ;;
+  nats-*) ./assay deps nats && unpack_sid nats ;;
+  rabbitmq-*) bootstrap_rabbitmq ;;
 esac
 prepared=$?
 [ "$prepared" = 0 ] || exit 255
 
 for seed in "$@"; do
   case $store in
-    gokv) expect 0 --target "$work/gokv/gokv.json" ;;
+    gokv) expect 0 --target "$work/gokv/gokv.json" --known-failures "$data/gokv/known.json" ;;
     gokv-bugs)
       for bug in no-barrier lost-as-refused checkpoint-gap cache-kept pool-after-timeout \
         restore-merges delete-absent restore-versions snapshot-live restore-long-line \
@@ -68,9 +98,17 @@ for seed in "$@"; do
       done
       ;;
     etcd)
-      expect 0 --target etcd --set "etcd.program=$work/etcd/usr/bin/etcd" \
+      expect 0 --target etcd --set "$etcd" \
         --profile "$data/etcd/profile.json" --known-failures "$data/etcd/known.json"
       ;;
+    etcd-failed-sync) look_for tocommit "$spec" --set "$etcd" ;;
+    etcd-divergence) look_for api/revision --target etcd --set "$etcd" --workload api --nemesis none --time-limit 10s ;;
+    etcd-early-expiry)
+      look_for lease/early-expiry --target etcd --set "$etcd" --workload lease --nemesis pause:leader \
+        --fault-duration 3s --nemesis-interval 4s
+      ;;
+    nats-slow-log-repair) look_for unavailable "$spec" --set "nats.server=$work/nats/usr/sbin/nats-server" ;;
+    rabbitmq-new-queue) look_for queue/lost "$spec" --set "rabbitmq.image=$work/rabbitmq" ;;
     *) expect 0 --target "$store" ;;
   esac
 done

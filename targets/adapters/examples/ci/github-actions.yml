@@ -14,78 +14,80 @@ env:
   BUILD: make dist  # puts the store, its client and its description into dist/
   STORE: dist/store.json
   STORE_PACKAGES: python3  # what the store and its client need; for an image, add skopeo and umoci
+  STORE_VARIABLES: CI,JAVA_HOME  # the variables that they need, which sudo would drop
   KNOWN_FAILURES: known-failures.json
   ASSAY_DEB_URL: ${{ vars.ASSAY_DEB_URL }}
 
 jobs:
-  # Built once: shards merge only if they tested identical programs.
+  # Built once: slices merge only if they tested identical programs.
   build:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - run: sh -c "$BUILD"
       - run: curl -fsSL -o assay.deb "${ASSAY_DEB_URL:?set this repository variable}"
       # Artifacts keep neither file modes nor symbolic links; tar does.
       - run: tar -cf build.tar assay.deb dist "$KNOWN_FAILURES"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: build
           path: build.tar
 
-  shard:
+  slice:
     needs: build
     runs-on: ubuntu-latest
     timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4]
+        slice: [1, 2, 3, 4]
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: build
       - run: tar -xf build.tar
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: assay-state.json
           key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-state-
       - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
-      # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+      # All slices need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
       - name: Certify
         run: >
-          sudo assay certify --target "$STORE" --profile nightly --time-limit 1h
-          --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+          sudo --preserve-env="$STORE_VARIABLES" env "PATH=$PATH" "DOCKER_CONFIG=$HOME/.docker"
+          assay certify --target "$STORE" --profile nightly --time-limit 1h
+          --seed "$GITHUB_RUN_NUMBER" --shard ${{ matrix.slice }}/${{ strategy.job-total }}
           --state assay-state.json --label "$GITHUB_SHA"
-          --compress --keep-valid 100M --out nightly/shard-${{ matrix.shard }} || test $? -le 4
+          --compress --keep-valid 100M --out nightly/slice-${{ matrix.slice }} || test $? -le 4
       - if: always()
-        run: sudo tar -cf shard-${{ matrix.shard }}.tar nightly
+        run: sudo tar -cf slice-${{ matrix.slice }}.tar nightly
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
-          name: shard-${{ matrix.shard }}
-          path: shard-${{ matrix.shard }}.tar
+          name: slice-${{ matrix.slice }}
+          path: slice-${{ matrix.slice }}.tar
           overwrite: true
 
   merge:
-    needs: [build, shard]
+    needs: [build, slice]
     if: ${{ !cancelled() && needs.build.result == 'success' }}
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
-          pattern: "{build,shard-*}"
+          pattern: "{build,slice-*}"
           merge-multiple: true
       - run: for archive in ./*.tar; do tar -xf "$archive"; done
       - run: sudo apt-get update && echo "$STORE_PACKAGES" | xargs sudo apt-get install -y ./assay.deb
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: assay-state.json
           key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-state-
-      - run: assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged
+      - run: assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged
       - if: always()
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@v5
         with:
           path: assay-state.json
           key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
@@ -93,10 +95,10 @@ jobs:
         run: assay index nightly
       - if: always()
         run: cat nightly/merged/summary.md >> "$GITHUB_STEP_SUMMARY"
-      # The merged certificate refers to the shards' folders, so they stay together.
+      # The merged certificate refers to the slices' folders, so they stay together.
       # The JUnit report is merged/junit.xml.
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: nightly
           path: |

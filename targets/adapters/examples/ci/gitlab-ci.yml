@@ -15,7 +15,7 @@
     - apt-get update
     - apt-get install -y ./assay.deb $STORE_PACKAGES
 
-# Built once: shards merge only if they tested identical programs.
+# Built once: slices merge only if they tested identical programs.
 assay-build:
   extends: .assay
   before_script:
@@ -28,19 +28,20 @@ assay-build:
     paths: [assay.deb, dist]
     expire_in: 1 week
 
-assay-shard:
+assay-slice:
   extends: .assay
   needs: [assay-build]
   parallel: 4
   timeout: 90 minutes
   cache: {key: assay-state, paths: [assay-state.json], policy: pull}
   script:
-    # All shards need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+    # All slices need the same seed. Exit codes up to 4 are verdicts, which the merge job reports.
+    # Its artifact holds all slices, and a self-managed GitLab allows 100 MB by default.
     - >
       assay certify --target "$STORE" --profile nightly --time-limit 1h
       --seed "$CI_PIPELINE_IID" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL"
       --state assay-state.json --label "$CI_COMMIT_SHORT_SHA"
-      --compress --keep-valid 100M --out "nightly/shard-$CI_NODE_INDEX" || test $? -le 4
+      --compress --keep-valid 10M --out "nightly/slice-$CI_NODE_INDEX" || test $? -le 4
   artifacts:
     when: always
     paths: [nightly]
@@ -48,14 +49,14 @@ assay-shard:
 
 assay-merge:
   extends: .assay
-  needs: [assay-build, assay-shard]
+  needs: [assay-build, assay-slice]
   when: always
   cache: {key: assay-state, paths: [assay-state.json], when: always}
   script:
-    - assay merge nightly/shard-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged || code=$?
+    - assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged || code=$?
     - assay index nightly
     - exit "${code:-0}"
-  # The merged certificate refers to the shards' folders, so they stay together.
+  # The merged certificate refers to the slices' folders, so they stay together.
   artifacts:
     when: always
     paths: [nightly]
