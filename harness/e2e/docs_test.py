@@ -10,7 +10,7 @@ from urllib.parse import unquote
 
 SOURCE = Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
-REPORTS, FINDINGS = "docs/reports", "docs/stores/findings.md"
+REPORTS, FINDINGS = "targets/adapters/examples/findings", "docs/stores/findings.md"
 
 FENCED = re.compile(r"^[ \t]*(`{3,}|~{3,}).*?^[ \t]*\1", re.MULTILINE | re.DOTALL)
 CODE_SPAN = re.compile(r"(`+)(?:(?!\n\n).)+?\1", re.DOTALL)
@@ -98,7 +98,7 @@ def missing_named_pages(root):
 
 def unlisted_pages(root):
     problems = []
-    for page in sorted((root / "docs").rglob("*.md")):
+    for page in sorted([*(root / "docs").rglob("*.md"), *(root / REPORTS).glob("*.md")]):
         index = FINDINGS if page.parent == root / REPORTS else INDEX
         if page not in {root / index, *(file for _, _, file, _ in relative_links(root / index))}:
             problems.append(f"{page.relative_to(root)}: not linked from {index}")

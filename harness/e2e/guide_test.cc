@@ -1,8 +1,12 @@
-// The guides' commands work as they are printed: every line of a ```sh block that starts with
-// ./assay or assay is run; "# exit N" at its end says which exit code it has, else 0.
+// The guides' commands work as they are printed: every line of a ```sh block is run. "# exit N" at
+// its end says which exit code it has, else 0. The last line of a ```text block that follows must
+// be in its output, apart from numbers. The default tests stop before a line that "# takes
+// minutes".
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <regex>
 #include <sstream>
 
 #include "checkers/testing/testing_paths.h"
@@ -17,26 +21,25 @@ namespace fs = std::filesystem;
 struct Command {
   std::string line;
   int code = 0;
+  std::string shown;
 };
 
-bool is_run_here(std::string line) {
-  if (line.starts_with("./")) line.erase(0, 2);
-  line = line.substr(0, line.find(" #"));
-  line.erase(line.find_last_not_of(' ') + 1);
-  for (const std::string verb : {"build", "deps", "lint", "package", "test"}) {
-    if (line.starts_with("assay " + verb)) return false;
-  }
-  // Alone.TheQuickProfileCertifiesRaft runs the whole certify.
-  return line.starts_with("assay ") && line != "assay certify --target raft";
+enum class GuidePart : uint8_t { kQuick, kWhole };
+
+std::string without_numbers(const std::string& text) {
+  return std::regex_replace(text, std::regex("[0-9 \n]+"), " ");
 }
 
 std::vector<Command> commands_of(const std::string& guide) {
   std::vector<Command> commands;
-  bool in_block = false;
+  std::string block;
   std::istringstream lines(text_of_file(source_dir() + "/" + guide));
   for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("```")) in_block = line == "```sh";
-    if (!in_block || !is_run_here(line)) continue;
+    if (line.starts_with("```")) block = line.substr(3);
+    if (line.starts_with("```")) continue;
+    if (block == "text" && !commands.empty()) commands.back().shown = line;
+    if (block != "sh") continue;
+    for (std::string more; line.ends_with('\\') && std::getline(lines, more);) line += "\n" + more;
     Command command{line};
     const size_t mark = line.find("# exit ");
     if (mark != std::string::npos) command.code = std::stoi(line.substr(mark + 7));
@@ -45,28 +48,40 @@ std::vector<Command> commands_of(const std::string& guide) {
   return commands;
 }
 
-void expect_commands_work(const std::string& guide, size_t at_least) {
+void expect_commands_work(const std::string& guide, size_t at_least,
+                          GuidePart part = GuidePart::kQuick) {
   const auto commands = commands_of(guide);
   ASSERT_GE(commands.size(), at_least) << guide;
   ScratchFolder scratch;
   fs::create_symlink(bin_dir() + "/assay", scratch.path() + "/assay");
   fs::create_symlink(source_dir() + "/targets", scratch.path() + "/targets");
   for (const Command& command : commands) {
+    if (part == GuidePart::kQuick && command.line.ends_with("# takes minutes")) return;
     const Launch launch{.argv = {"/bin/sh", "-c", "PATH=$PWD:$PATH; " + command.line},
                         .folder = scratch.path()};
-    const Ended ended = e2e::run(launch);
+    const Ended ended = e2e::run(launch, std::chrono::seconds(480));
     EXPECT_EQ(ended.code, command.code) << command.line << "\n" << ended.out << ended.err;
+    EXPECT_THAT(without_numbers(ended.out + ended.err),
+                testing::HasSubstr(without_numbers(command.shown)))
+        << command.line;
   }
 }
 
 TEST(Guide, TheCommandsOfTheReadmeWorkAsPrinted) { expect_commands_work("README.md", 2); }
 
-TEST(Guide, TheCommandsOfTheTutorialWorkAsPrinted) { expect_commands_work("docs/tutorial.md", 4); }
+TEST(Guide, LeadsFromInitToAFixedBug) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3") + prerequisites::missing_fuse());
+  expect_commands_work("docs/guide.md", 10);
+}
 
-TEST(Guide, TheCommandsOfYourStoreInFifteenMinutesWorkAsPrinted) {
-  ASSAY_SKIP_IF(prerequisites::missing_program("python3"));
-  ASSAY_SKIP_IF(prerequisites::missing_program("etcd"));
-  expect_commands_work("docs/your-store.md", 4);
+TEST(Alone, TheGuideEndsWithACertificate) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3") + prerequisites::missing_fuse());
+  expect_commands_work("docs/guide.md", 10, GuidePart::kWhole);
+}
+
+TEST(Guide, TheExamplesOfDescriptionsWorkAsPrinted) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3") + prerequisites::missing_program("etcd"));
+  expect_commands_work("docs/reference/descriptions.md", 3);
 }
 
 }  // namespace
