@@ -15,8 +15,8 @@ status=0
 for fuzzer in "$build"/bin/*_fuzz; do
   name=$(basename "$fuzzer")
   mkdir -p "$build/corpus/$name"
-  seeds=$(find "$root/checkers" "$root/targets" -type d -path "*/testdata/$name")
-  words=$(find "$root/checkers" "$root/targets" -type f -path "*/testdata/$name.dict" -exec printf -- '-dict=%s' {} \;)
+  seeds=$(find "$root/checkers" "$root/nemesis" "$root/targets" -type d -path "*/testdata/$name")
+  words=$(find "$root/checkers" "$root/nemesis" "$root/targets" -type f -path "*/testdata/$name.dict" -exec printf -- '-dict=%s' {} \;)
   # shellcheck disable=SC2086
   if (cd "$build" && "$fuzzer" -max_total_time="$seconds" -timeout=20 -rss_limit_mb=2048 -print_final_stats=0 $words "corpus/$name" $seeds) >"$build/$name.log" 2>&1; then
     grep -E '^Done|^#.*DONE' "$build/$name.log" | tail -n 1 | sed "s/^/$name: /"
