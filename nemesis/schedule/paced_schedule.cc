@@ -15,6 +15,7 @@ namespace {
 constexpr int kOwedTriesMax = 3;
 constexpr int kDealTriesMax = 3;  // of a partition that does not take effect
 constexpr int kAimsMax = 5;       // at the leader; up to four minorities cover a cluster
+constexpr int kOwedDrawsMax = 6;  // each attempt may need a rehearsal
 
 class PacedSchedule final : public Generator {
  public:
@@ -74,6 +75,10 @@ class PacedSchedule final : public Generator {
   }
 
   void update(const Context& context, Worker worker, const Op& completion) override {
+    if (draws_owed_ > 0 && !context.workers->is_client(worker) &&
+        options_.episodes.partners.contains(started_fault(completion.f)) &&
+        completion.value.bool_or("installed", false))
+      draws_owed_ = 0;
     owner_of(context, worker).update(context, worker, completion);
   }
 
@@ -176,7 +181,10 @@ class PacedSchedule final : public Generator {
         completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
     const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
     if (has_time || completed_ + owed < min_faults) return begin_next();
-    if (owed > 0) begin_owed(*std::ranges::find_if(kinds_, is_owed));
+    if (owed > 0) return begin_owed(*std::ranges::find_if(kinds_, is_owed));
+    if (draws_owed_ == 0) return;
+    --draws_owed_;
+    begin_drawn();
   }
 
   const Topology& topology() const { return shared_.cluster.topology(); }
@@ -197,6 +205,10 @@ class PacedSchedule final : public Generator {
     const bool has_cards = options_.single_faults || !options_.sequences.empty();
     if (options_.episodes.empty() || (has_cards && completed_ % 2 == 1))
       return begin_card(deck_.draw());
+    begin_drawn();
+  }
+
+  void begin_drawn() {
     const DrawnEpisode drawn = generator_.draw();
     is_drawn_ = true;
     options_.announce(drawn.name, episodes_to_value({drawn.script}));
@@ -299,6 +311,8 @@ class PacedSchedule final : public Generator {
   LogMoments moments_;
   EpisodeGenerator generator_;
   bool is_drawn_ = false;  // the current episode is the generator's
+  // Until a partner has been injected, without which the run is vacuous.
+  int draws_owed_ = options_.episodes.partners.empty() ? 0 : kOwedDrawsMax;
   std::vector<FaultKind> kinds_;
   std::vector<Undealt> undealt_;  // the last one is next, or is being dealt
   Nanos origin_ = kNever;

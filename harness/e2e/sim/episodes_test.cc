@@ -43,6 +43,18 @@ TEST_F(SimulatedEpisodes, AnActionIsInterruptedAtLearntLinesAndTheSeedRepeatsIt)
   EXPECT_TRUE(observed(Symbol(kEpisodeBegin)) == first);
 }
 
+TEST_F(SimulatedEpisodes, TheRunGoesOnUntilAFaultHasMetAnother) {
+  for (const char* options : {"--seed 1", "--seed 2", "--seed 1 --sequences none"}) {
+    const Ended ended = simulate(
+        std::string("--nodes 3 --time-limit 1s --nemesis transfer,kill --episodes transfer+kill ") +
+        options);
+    EXPECT_EQ(ended.code, 0) << options << ended.out << ended.err;
+    EXPECT_EQ(starts_of("kill").size(), 1u) << options;
+  }
+  const Ended scripted = run_steps(R"({"nemesis": "kill", "node": "n1"})", "--time-limit 500ms");
+  EXPECT_EQ(starts_of("kill").size(), 1u) << scripted.out;
+}
+
 TEST_F(SimulatedEpisodes, TheCorrectStoreSurvivesThem) {
   const Ended ended =
       command("run --backend sim " + generated_ +
