@@ -4,17 +4,14 @@ set_source_files_properties(history/formatting.cc PROPERTIES SKIP_UNITY_BUILD_IN
 assay_module(checkers
              FOLDERS . api cluster invariants messaging models program txn versions linearizable linearizable/direct
                      linearizable/explain linearizable/generic linearizable/register
-             DEPS checkers_history)
+             DEPS checkers_history
+             # These search millions of states.
+             OPTIMIZED linearizable/register/search_test.cc linearizable/register/unique_test.cc
+                       linearizable/generic/general_search_test.cc linearizable/direct/direct_test.cc
+                       txn/oracle_test.cc versions/versioned_brute_force_test.cc versions/watch_brute_force_test.cc)
 
 # The only file that knows where this build is, so that ccache can share all others between clones.
 add_library(testing_paths STATIC EXCLUDE_FROM_ALL testing/testing_paths.cc)
 target_compile_definitions(testing_paths PRIVATE ASSAY_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
                            ASSAY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 add_library(replay_main STATIC EXCLUDE_FROM_ALL testing/replay_main.cc)
-
-# Unlike other tests, these search millions of states.
-set_source_files_properties(
-  linearizable/register/search_test.cc linearizable/register/unique_test.cc
-  linearizable/generic/general_search_test.cc linearizable/direct/direct_test.cc txn/oracle_test.cc
-  versions/versioned_brute_force_test.cc versions/watch_brute_force_test.cc
-  PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)

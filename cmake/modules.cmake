@@ -31,12 +31,13 @@ endfunction()
 # NAME_test and NAME_bench, and a fuzzer per x_fuzz.cc.
 #   DEPS         the arrows of docs/internals/architecture.md
 #   TEST_DEPS    further libraries, and TEST_NEEDS programs, for tests and benchmarks
+#   OPTIMIZED    the test files that run for longer than it takes to optimize them
 #   PLANTED      its tests and benchmarks get the store with planted bugs (targets/CMakeLists.txt)
 #   SERIAL       its tests start clusters and run one at a time, except that those which match the
 #   SECOND_LANE  GoogleTest filter queue separately, and the suite Alone has the machine to itself
 #   ALONE        only the latter
 function(assay_module name)
-  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL;ALONE;PLANTED" "SECOND_LANE" "FOLDERS;DEPS;TEST_DEPS;TEST_NEEDS")
+  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL;ALONE;PLANTED" "SECOND_LANE" "FOLDERS;DEPS;TEST_DEPS;TEST_NEEDS;OPTIMIZED")
   assay_sources(sources LIBRARY ${M_FOLDERS})
   if(sources)
     add_library(${name} STATIC)
@@ -59,6 +60,7 @@ function(assay_module name)
   elseif(ASSAY_PROGRAMS)
     assay_sources(tests TEST ${M_FOLDERS})
     if(tests AND GTest_FOUND)
+      list(REMOVE_ITEM tests ${M_OPTIMIZED})
       assay_module_executable(${name}_test tests "GTest::gmock;GTest::gtest_main" ${tests})
       assay_module_tests()
     endif()
@@ -100,6 +102,17 @@ function(assay_module_tests)
   # Optimizing a test takes longer than running it (docs/internals/benchmarks.md).
   target_compile_options(${name}_test PRIVATE -O0)
   assay_precompiled(${name}_test test_headers)
+  # The linker keeps the first copy of an inline function, and takes these objects before the tests'
+  # own. Otherwise the library too would run the unoptimized copies.
+  if(sources)
+    target_sources(${name}_test PRIVATE $<TARGET_OBJECTS:${name}>)
+  endif()
+  if(M_OPTIMIZED)
+    add_library(${name}_optimized_tests OBJECT ${M_OPTIMIZED})
+    set_target_properties(${name}_optimized_tests PROPERTIES UNITY_BUILD OFF ASSAY_PLANTED ${M_PLANTED})
+    target_link_libraries(${name}_optimized_tests PRIVATE ${name} ${M_TEST_DEPS} GTest::gmock)
+    target_sources(${name}_test PRIVATE $<TARGET_OBJECTS:${name}_optimized_tests>)
+  endif()
   set(discover ${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
   set(properties TIMEOUT 600 LABELS ${name})
   set(filter "*")

@@ -28,9 +28,7 @@ assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDER
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)
 assay_module(harness_e2e_sim PLANTED ALONE FOLDERS e2e/sim DEPS harness_e2e TEST_NEEDS assay)
 # It defines the functions of targets/registry.cc, so its only target is the model store.
-assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness)
-# Otherwise the whole program would use its unoptimized copies of inline functions.
-set_source_files_properties(oracle/oracle_test.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
+assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness OPTIMIZED oracle/oracle_test.cc)
 
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
 assay_script_test(TheLibrariesInstallWithTheirTools 600 ${libraries}/packages_test.py $<TARGET_FILE:assay>)
