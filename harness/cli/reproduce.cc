@@ -15,6 +15,15 @@ namespace {
 
 constexpr int kExitSkip = 125;  // `git bisect run` tries another commit; above 127 it stops
 
+// With only those options of the command line that choose the build.
+bool can_repeat_as_stored(const StoredRun& run, SpecChanges changes) {
+  std::erase_if(changes, [](const auto& change) {
+    return change.first != "target" && change.first != "bin-dir";
+  });
+  const auto spec = spec_to_repeat(run.folder, changes);
+  return spec && make_plan(*spec);
+}
+
 Result<TestSpec> spec_for_this_build(const RerunArgs& args, const StoredRun& run,
                                      Console& console) {
   TestSpec checked;
@@ -23,6 +32,7 @@ Result<TestSpec> spec_for_this_build(const RerunArgs& args, const StoredRun& run
     if (auto set = set_option(checked, option, value); !set) return set.error();
   auto spec = spec_to_repeat(run.folder, args.changes);
   const auto plan = spec ? make_plan(*spec) : spec.error();
+  if (!plan && can_repeat_as_stored(run, args.changes)) return plan.error();
   // An older commit may lack the description or a setting, which must not end a bisection.
   if (!plan)
     return environment_error(

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <fstream>
+#include <regex>
 #include <sstream>
 
 #include "harness/e2e/program.h"
@@ -113,8 +115,13 @@ TEST(Bisecting, TestsNoOtherCheckoutAndSkipsABuildWithoutASetting) {
   expect("/second", rerun, 254, "has its own ./s.json: expected --target");
   expect("/second", rerun + " --target=./s.json", 1,
          "second/s.json; changed since the original run: none");
-  expect("/first", rerun + " --set=s.newer=1", 125, "s.newer");
+  expect("/first", rerun + " --set=s.mistyped=1", 254, "s.mistyped");
   expect("/first", rerun + " --set=malformed", 254, "--set");
+  const std::string older = scratch.path() + "/second/s.json";
+  const std::string text =
+      std::regex_replace(text_of_file(older), std::regex(R"(\bflaw\b)"), "bug");
+  std::ofstream(older) << text;
+  expect("/second", rerun + " --target=./s.json", 125, "s.flaw");
 }
 
 TEST(Planning, AStoreWithGroupsNamesItsMissingServer) {
