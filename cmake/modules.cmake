@@ -177,6 +177,9 @@ endfunction()
 
 # assay_script_test(NAME TIMEOUT command...)
 function(assay_script_test name timeout)
+  if(ASSAY_FUZZ)  # it has none of the programs that a command may name
+    return()
+  endif()
   add_test(NAME ${name} COMMAND ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS scripts TIMEOUT ${timeout})
 endfunction()

@@ -33,4 +33,8 @@ assay_module(harness_oracle PLANTED FOLDERS oracle DEPS harness OPTIMIZED oracle
 assay_script_test(EveryLinkInTheManualResolves 120 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/docs_test.py)
 assay_script_test(TheLibrariesInstallWithTheirTools 600 ${libraries}/packages_test.py $<TARGET_FILE:assay>)
 assay_script_test(RankingCasesRefusesAnUnknownBug 60 ${CMAKE_CURRENT_SOURCE_DIR}/suite/calibrate/rank_cases_test.py $<TARGET_FILE:assay>)
+foreach(preset dev asan fuzz)
+  assay_script_test(PresetConfigures.${preset} 300 ${CMAKE_COMMAND} --fresh -S ${PROJECT_SOURCE_DIR} --preset ${preset}
+                    -B ${CMAKE_CURRENT_BINARY_DIR}/presets/${preset})
+endforeach()
 assay_script_test(FuzzersFindNothingInFiveSeconds 1800 ${CMAKE_CURRENT_SOURCE_DIR}/e2e/fuzz.sh ${PROJECT_SOURCE_DIR} 5)
