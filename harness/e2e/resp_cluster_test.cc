@@ -23,7 +23,7 @@ class RespCluster : public testing::Test {
     std::ofstream(scratch_.path() + "/variant.json") << text;
     Launch launch =
         assay({"run", "--target", "./variant.json", "--workload", "churn", "--nemesis", "none",
-               "--time-limit", "1s", "--rate", "200", "--set",
+               "--time-limit", "5s", "--seed", "1", "--rate", "200", "--set",
                "valkey-cluster.program=redis-server", "--set", "valkey-cluster.cli=redis-cli"});
     launch.folder = scratch_.path();
     return e2e::run(launch);

@@ -41,7 +41,8 @@ TEST_F(WorkloadExamples, ALockNeedsFencing) {
   const std::string pauses =
       "--rate 200 --concurrency 40 --op-timeout 8s --nemesis pause:one --fault-duration 4s "
       "--nemesis-interval 6s";
-  expect_exit(1, "etcd-lock", pauses);
+  // Not every pause catches a client between its read and its write.
+  expect_exit(1, "etcd-lock", pauses + " --time-limit 90s");
   expect_exit(0, "etcd-lock", pauses + " --set etcd-lock.fence=yes");
 }
 

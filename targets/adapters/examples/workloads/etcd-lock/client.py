@@ -6,7 +6,7 @@ The pause must outlast the lease, and the client must wait for the pause to end:
 
     assay run --target ./etcd-lock.json --workload locked-list --nodes 3 --rate 200 \
         --concurrency 40 --op-timeout 8s --nemesis pause:one --fault-duration 4s \
-        --nemesis-interval 6s
+        --nemesis-interval 6s --time-limit 90s
 """
 import json
 import sys
