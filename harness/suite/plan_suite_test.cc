@@ -352,9 +352,10 @@ TEST_F(PlanSuiteTest, NightlyAddsEpisodesAfterItsFirstRoundAndFixedTimingHasNoPa
 TEST_F(PlanSuiteTest, QuickRequiresEachActionAndTheSequencesOfPlainReads) {
   request_.settings = {{"upgrade.v", "2"}};
   EXPECT_THAT(required_names(plan_store(rich_store_ + membership_)),
-              testing::IsSupersetOf({"cover.backup", "cover.clock", "cover.restart",
-                                     "cover.upgrade", "cover.paused-leader-resumes",
-                                     "cover.membership", "failovers.plain", "workload.own"}));
+              testing::IsSupersetOf({"cover.backup", "cover.backup+power-loss", "cover.clock",
+                                     "cover.restart", "cover.restart+power-loss", "cover.upgrade",
+                                     "cover.paused-leader-resumes", "cover.membership",
+                                     "failovers.plain", "workload.own"}));
 }
 
 TEST_F(PlanSuiteTest, EachShardGetsACaseThatIsRepeatedIfItMissesAnItem) {

@@ -9,6 +9,7 @@
 #include "harness/plan/roles.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/suite/purpose.h"
+#include "nemesis/schedule/episode_generator.h"
 #include "nemesis/selection.h"
 #include "workloads/churn.h"
 
@@ -220,10 +221,19 @@ class InventoryTaker {
   void add_interruptions(const Nemesis& fault) {
     if (const InventoryItem alone = item_for(fault); !alone.declared || alone.is_ruled_out())
       return;
-    for (const Nemesis* other : interrupters_of(fault))
-      add({.id = {ItemKind::kSituation, pair_name(fault.kind(), other->kind())},
-           .needs = item_for(*other).needs},
-          item_for(*other).reason, recipe_for(fault));
+    const auto add_pair = [&](const Nemesis& other, Recipe recipe) {
+      add({.id = {ItemKind::kSituation, pair_name(fault.kind(), other.kind())},
+           .needs = item_for(other).needs},
+          item_for(other).reason, std::move(recipe));
+    };
+    for (const Nemesis* other : interrupters_of(fault)) add_pair(*other, recipe_for(fault));
+    if (!is_procedure(fault)) return;
+    // In a case of its own, so that a store which fails at every power loss has its actions tested.
+    const Nemesis& power_loss = standard_nemesis(FaultEffect::kPowerLoss);
+    const std::string pair = pair_name(fault.kind(), power_loss.kind());
+    add_pair(power_loss, {.name = pair,
+                          .faults = {spec_of(fault), spec_of(power_loss)},
+                          .set_up = [pair](TestSpec& spec) { spec.episodes = {pair}; }});
   }
 
   void add_faults() {

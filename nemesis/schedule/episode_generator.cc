@@ -17,15 +17,10 @@ constexpr int64_t kHighRate =
     2000;  // then a follower can miss more than any store keeps in its log
 
 // When the second fault meets the first.
-enum class Overlap : uint8_t { kStarting, kInForce, kLostReplies, kRecovering };
+enum class Overlap : uint8_t { kStarting, kInForce, kLostReplies, kRecovering, kFinished };
 
 bool has_effect(const EpisodeFault& fault, std::initializer_list<FaultEffect> effects) {
   return std::ranges::count(effects, fault.effect()) > 0;
-}
-// The store takes part in its start, which another fault can therefore interrupt or block.
-bool is_procedure(const EpisodeFault& fault) {
-  using enum FaultEffect;
-  return !fault.nemesis->lasts() || has_effect(fault, {kMembership, kUpgrade, kRestart});
 }
 // Nobody knows whether its victim runs, or can be started.
 bool is_erratic(const EpisodeFault& fault) {
@@ -84,6 +79,7 @@ class EpisodeWriter {
 
   EpisodeScript write() {
     if (a_.effect() == FaultEffect::kThreadStall) return under_stalls();
+    if (overlap_ == Overlap::kFinished) return power_loss_afterwards();
     if (const EpisodeFault* slow = third(only_slows);
         slow != nullptr && choices_.chance("background", 1, 5))
       script_.push_back(begin(*slow, in_group(NodeRole::kOne)));
@@ -136,14 +132,17 @@ class EpisodeWriter {
 
   Overlap choose_overlap() const {
     using enum Overlap;
+    if (is_procedure(*a_.nemesis) && b_.effect() == FaultEffect::kPowerLoss && crashes_victim(b_) &&
+        (state_ == PairState::kUntried || choices_.chance(about_first("finishes"), 1, 3)))
+      return kFinished;
     if (!a_.nemesis->lasts()) return kStarting;
     if (plain_) return leaves_victim_behind(a_) ? kRecovering : kInForce;
     // A slow store may have time for no second attempt.
-    if (state_ == PairState::kUntried && is_procedure(a_) &&
+    if (state_ == PairState::kUntried && is_procedure(*a_.nemesis) &&
         has_effect(b_, {FaultEffect::kCrash, FaultEffect::kPartition}))
       return kStarting;
     std::vector<Overlap> overlaps;
-    if (is_procedure(a_)) overlaps.push_back(kStarting);
+    if (is_procedure(*a_.nemesis)) overlaps.push_back(kStarting);
     if (leaves_victim_behind(a_))
       overlaps.insert(overlaps.end(), rate_ >= kHighRate ? 6 : 1, kRecovering);
     if (a_.strikes_links() && takes_any_node(a_) && routers() != nullptr)
@@ -153,7 +152,7 @@ class EpisodeWriter {
   }
 
   EpisodeStep begin(const EpisodeFault& fault, const std::string& node) const {
-    EpisodeStep step{.fault = fault.kind(), .async = is_procedure(fault)};
+    EpisodeStep step{.fault = fault.kind(), .async = is_procedure(*fault.nemesis)};
     if (takes_any_node(fault)) {
       step.node = node;
     } else {
@@ -169,15 +168,19 @@ class EpisodeWriter {
     return step;
   }
 
-  // A follower falls behind without an outage, and a leader's faults disturb the most. Without a
-  // failover, only the primary's actions matter to clients.
+  // Without a failover, only the primary's actions matter to clients.
+  bool only_leader_acts() const {
+    return topology().has_groups() || !claimed::failover(shared_.header.raw);
+  }
+
+  // A follower falls behind without an outage, and a leader's faults disturb the most.
   EpisodeStep first_step() const {
+    if (overlap_ == Overlap::kFinished) return begin(a_, in_group(NodeRole::kLeader));
     NodeRole role = NodeRole::kFollower;
-    if (overlap_ == Overlap::kStarting
-            ? topology().has_groups() || !claimed::failover(shared_.header.raw) ||
-                  a_.nemesis->lasts() || choices_.chance(about_first("leads"), 1, 2)
-            : overlap_ != Overlap::kRecovering && !plain_ &&
-                  choices_.chance(about_first("leads"), 4, 5))
+    if (overlap_ == Overlap::kStarting ? only_leader_acts() || a_.nemesis->lasts() ||
+                                             choices_.chance(about_first("leads"), 1, 2)
+                                       : overlap_ != Overlap::kRecovering && !plain_ &&
+                                             choices_.chance(about_first("leads"), 4, 5))
       role = NodeRole::kLeader;
     EpisodeStep step = begin(a_, in_group(role));
     step.async = overlap_ == Overlap::kStarting;
@@ -195,7 +198,7 @@ class EpisodeWriter {
     using enum NodeRole;
     EpisodeStep stalls = begin(a_, selector_text(kAll));
     const bool interrupts = state_ == PairState::kTried && leaves_victim_behind(b_) &&
-                            !is_procedure(b_) && takes_any_node(b_) &&
+                            !is_procedure(*b_.nemesis) && takes_any_node(b_) &&
                             choices_.chance("interrupts a stall", 1, 3);
     stalls.set = interrupts && !a_.variants.empty() ? a_.variants.front() : FaultSettings();
     const NodeRole role =
@@ -222,6 +225,25 @@ class EpisodeWriter {
       script_.push_back({.verb = kReads, .node = second.node});
     script_.insert(script_.end(), {{kAwaitServed}, {kEnd, second.fault}});
     if (b_.nemesis->lasts()) script_.push_back({kAwaitServed});
+    return script_;
+  }
+
+  // A procedure may leave files unsynced, or reopen a log without syncing from then on. One good
+  // copy would hide that, so every node goes through it, and all lose power after more writes.
+  EpisodeScript power_loss_afterwards() {
+    // A membership change or a custom fault may destroy a copy, and must not reach them all.
+    const bool on_each = takes_any_node(a_) && (a_.effect() == FaultEffect::kRestart ||
+                                                (a_.nemesis->is_action() && !only_leader_acts()));
+    first_.async = false;
+    for (int i = 0; i < (on_each ? group_.size : 1); ++i) {
+      if (on_each) first_.node = topology().nodes()[group_.first + i].text();
+      script_.insert(script_.end(), {first_, {kEnd, first_.fault}, {kAwaitServed}});
+    }
+    const std::string all = selector_text(NodeRole::kAll);
+    script_.insert(script_.end(),
+                   {{.verb = kAwaitWrites, .count = kFewWrites},
+                    begin(b_, std::ranges::count(b_.shapes, all) > 0 ? all : first_victim()),
+                    {kEnd, b_.kind()}});
     return script_;
   }
 
@@ -370,6 +392,12 @@ class EpisodeWriter {
 };
 
 }  // namespace
+
+bool is_procedure(const Nemesis& nemesis) {
+  using enum FaultEffect;
+  const FaultEffect effect = nemesis.traits().effect;
+  return !nemesis.lasts() || effect == kMembership || effect == kUpgrade || effect == kRestart;
+}
 
 size_t FairChoices::below(const std::string& question, size_t count) {
   std::vector<size_t> all(count);

@@ -14,6 +14,9 @@
 
 namespace assay {
 
+// The store takes part in its start, which another fault can therefore interrupt or block.
+bool is_procedure(const Nemesis& nemesis);
+
 struct DrawnEpisode {
   std::string name;  // of its pair, or of the fault that it shows alone
   EpisodeScript script;

@@ -25,7 +25,7 @@ std::vector<NodeGroup> shards_behind_routers() {
 
 // Of all built-in faults and an action, each pair several times.
 std::vector<DrawnEpisode> draw_all_pairs(const Cluster& cluster, size_t& pairs) {
-  const auto action = own_nemesis({.kind = "migrate", .lasts = false});
+  const auto action = own_nemesis({.kind = "migrate", .lasts = false, .is_action = true});
   std::vector<const Nemesis*> nemeses = all_nemeses();
   nemeses.push_back(action.get());
   EpisodePlan plan;
@@ -83,6 +83,34 @@ TEST(EpisodeGenerator, DrawsVariantsLostRepliesAndAShutdownDuringARecovery) {
                            R"("call":"read")", R"("from":"leaders","to":"n8")",
                            R"("fault":"kill","async":true},{"nemesis":"begin","fault":"restart")"})
     EXPECT_NE(all.find(part), std::string::npos) << part;
+}
+
+TEST(EpisodeGenerator, APowerLossFirstFollowsAProcedureOnEveryNodeAndLaterInterruptsIt) {
+  size_t pairs = 0;
+  const auto drawn = draw_all_pairs(FakeCluster(3), pairs);
+  for (const char* name : {"restart+power-loss", "migrate+power-loss"}) {
+    std::string victims;
+    for (const EpisodeStep& step : std::ranges::find(drawn, name, &DrawnEpisode::name)->script) {
+      EXPECT_FALSE(step.async) << name;
+      if (step.verb == StepVerb::kBegin) victims += step.node + " ";
+    }
+    EXPECT_EQ(victims, "n1 n2 n3 all ") << name;
+    EXPECT_TRUE(std::ranges::any_of(drawn, [&](const DrawnEpisode& one) {
+      return one.name == name && std::ranges::any_of(one.script, &EpisodeStep::async);
+    })) << name;
+  }
+}
+
+TEST(EpisodeGenerator, NoEpisodeReplacesTwoMembers) {
+  size_t pairs = 0;
+  for (const DrawnEpisode& one : draw_all_pairs(FakeCluster(3), pairs))
+    EXPECT_LE(std::ranges::count_if(one.script,
+                                    [](const EpisodeStep& step) {
+                                      return step.verb == StepVerb::kBegin &&
+                                             step.fault == "membership";
+                                    }),
+              1)
+        << one.name;
 }
 
 TEST(RoleHolders, ARoleKeepsItsNodeWhenTheLeaderChanges) {

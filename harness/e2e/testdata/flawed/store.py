@@ -17,6 +17,8 @@ stall        after 150 requests it serves nothing for 8 s
 amnesia      a restart deletes all keys, whatever the files hold
 stop-wipes   SIGTERM deletes all keys
 backup-wipes so does a backup, which the file "backup" asks for
+stop-unsyncs the process that starts after a SIGTERM does not sync
+backup-unsyncs a backup turns syncing off
 loud-stop    correct, but logs a fatal line at SIGTERM and takes 3 s to exit
 once         the other flaws show only in a certificate's first run, as a rare bug would
 duplicate    a log stores its 20th record twice
@@ -51,6 +53,9 @@ if "bad-block" in flaws:
     old_keys = {key for key in old_keys if hashlib.md5(key.encode()).digest()[0] < 26}
     flaws.append("unreadable")
 journal = open(folder + "/data/journal", "a", buffering=1) if "outside" in flaws else None
+if "stop-unsyncs" in flaws and os.path.exists(folder + "/stopped"):
+    os.remove(folder + "/stopped")
+    db.execute("PRAGMA synchronous = OFF")
 if "amnesia" in flaws:
     db.execute("DELETE FROM data")
 if "forget" in flaws:
@@ -93,6 +98,8 @@ def stop(*_: Any) -> None:
     with lock:
         if "stop-wipes" in flaws:
             db.execute("DELETE FROM data")
+        if "stop-unsyncs" in flaws:
+            open(folder + "/stopped", "w").close()
         if "loud-stop" in flaws and not restarts:
             print("FATAL: terminating connections", flush=True)
             time.sleep(3)
@@ -107,6 +114,8 @@ def execute(command: Any) -> Any:
     key, requests = command["key"], requests + 1
     if "backup-wipes" in flaws and os.path.exists(folder + "/backup"):
         db.execute("DELETE FROM data")
+    if "backup-unsyncs" in flaws and os.path.exists(folder + "/backup"):
+        db.execute("PRAGMA synchronous = OFF")
     if requests == 1 and "spin" in flaws:
         for _ in range(40):
             background(spin)
