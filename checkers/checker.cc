@@ -5,7 +5,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/episode_context.h"
 #include "checkers/facts.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/root_cause.h"

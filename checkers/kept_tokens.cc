@@ -4,7 +4,7 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {

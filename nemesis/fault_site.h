@@ -10,7 +10,8 @@
 namespace assay {
 
 struct FaultSite {
-  Claims claims;
+  std::vector<DamageClaim> damage;         // as in Claims
+  Durability durable = Durability::kSync;  // the same
   bool proxies = false;  // links pass through proxies, which forward ordered bytes
   // The types of the store's messages; absent outside the simulator.
   std::optional<std::vector<std::string_view>> message_types;

@@ -1,5 +1,7 @@
 #include "nemesis/nemesis.h"
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 
 std::string Nemesis::beyond(const Claims& claims, const FaultSettings& /*settings*/) const {

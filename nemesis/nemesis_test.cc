@@ -140,7 +140,7 @@ NemesisOptions options_for(uint64_t seed, Nanos end) {
   options.interval = seconds(5);
   options.duration = milliseconds(2500);
   options.end = end;
-  options.site.claims.damage = {{"log", {Damage::kFlip}}};
+  options.site.damage = {{"log", {Damage::kFlip}}};
   return options;
 }
 

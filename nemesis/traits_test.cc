@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/history.h"
 #include "nemesis/fault_site.h"
 #include "nemesis/faults/own.h"
@@ -69,7 +70,7 @@ FaultSettings adapted(const Nemesis& nemesis, const FaultSite& site, FaultSettin
 }
 
 TEST(FaultOptions, AdaptToTheSite) {
-  const FaultSite no_sync{.claims = {.durable = Durability::kProcess}};
+  const FaultSite no_sync{.durable = Durability::kProcess};
   EXPECT_EQ(adapted(disk_error_nemesis(), {}, {}), FaultSettings{});
   EXPECT_EQ(adapted(disk_error_nemesis(), no_sync, {}).at("call"), "write");
   EXPECT_EQ(adapted(disk_error_nemesis(), no_sync, {{"call", "read"}}).at("call"), "read");

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
 #include "results/run_info.h"
@@ -270,13 +270,14 @@ std::string ComparedTarget::protocol() const {
 std::string ComparedTarget::claims() const {
   const Value& header = first_header(*this);
   if (!header["claims"].is_object()) return "not recorded";
-  const Claims claims = claims_in_header(header);
+  const std::string isolation = claimed::isolation(header);
+  const Durability durable = claimed::durable(header);
   return fmt::format(
-      "{} reads{}{}{}", choice_name(claims.read),
-      claims.guarded_write ? ", conditional writes" : "",
-      claims.isolation.empty() ? "" : fmt::format(", {} transactions", claims.isolation),
-      claims.durable == Durability::kSync      ? ", survives power loss"
-      : claims.durable == Durability::kProcess ? ", survives crashes"
+      "{} reads{}{}{}", choice_name(claimed::read(header)),
+      claimed::guarded_write(header) ? ", conditional writes" : "",
+      isolation.empty() ? "" : fmt::format(", {} transactions", isolation),
+      durable == Durability::kSync      ? ", survives power loss"
+      : durable == Durability::kProcess ? ", survives crashes"
                                                : "");
 }
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {

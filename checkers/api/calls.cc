@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "checkers/cluster/demand.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/serving_node.h"

@@ -13,7 +13,7 @@
 #include "checkers/cluster/service_gaps.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/registry.h"

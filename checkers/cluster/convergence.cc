@@ -17,7 +17,7 @@
 #include "checkers/cluster/shortfall.h"
 #include "checkers/final_reads.h"
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/topology.h"

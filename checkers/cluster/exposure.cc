@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "checkers/facts.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/topology.h"

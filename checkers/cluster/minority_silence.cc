@@ -30,7 +30,7 @@
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/no_op_writes.h"
 #include "checkers/history/api_call.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/routing.h"

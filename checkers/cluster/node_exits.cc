@@ -12,7 +12,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/incidents.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"

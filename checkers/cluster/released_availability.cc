@@ -29,7 +29,7 @@
 #include "checkers/cluster/write_stalls.h"
 #include "checkers/facts.h"
 #include "checkers/history/backoff.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"

@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {

@@ -3,10 +3,16 @@
 #include <algorithm>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/history.h"
 
 namespace assay {
 namespace {
+
+const Claims& default_claims() {
+  static const Claims claims;
+  return claims;
+}
 
 std::string header_claim_name(std::string_view name) {
   std::string dashed(name);
@@ -55,6 +61,11 @@ std::string Claims::code_patterns() const {
   return patterns;
 }
 
+bool ClaimInfo::accepts(const Value& json) const {
+  Claims ignored;
+  return syntax.expected.empty() || set(ignored, json);
+}
+
 std::span<const ClaimInfo> all_claims() {
   static const ClaimInfo all[] = {
 #define ASSAY_CLAIM(name, type, fallback, source, record, text)                                \
@@ -91,19 +102,26 @@ Claims claims_in_header(const Value& header) {
   return claims;
 }
 
-// Initialized early, since a user of the library may check a history before main().
-namespace claimed {
-// NOLINTBEGIN(bugprone-macro-parentheses): `name` is being declared
-#define ASSAY_CLAIM(name, type, fallback, source, record, text)                              \
-  [[gnu::init_priority(200)]] const ClaimReader<claim_type::type, ClaimRecord::record> name{ \
-      header_claim_name(#name), fallback};
+template <ClaimName kName>
+constexpr auto kClaimMember = nullptr;
+
+template <ClaimName kName, typename ClaimType, bool kIsRecorded>
+const HeaderClaim<ClaimType>& header_claim() {
+  static const HeaderClaim<ClaimType> claim{header_claim_name(kName.text),
+                                            default_claims().*kClaimMember<kName>};
+  return claim;
+}
+
+#define ASSAY_CLAIM(name, type, fallback, source, record, text) \
+  template <> \
+  constexpr auto kClaimMember<#name> = &Claims::name; \
+  template const HeaderClaim<claim_type::type>& \
+  header_claim<#name, claim_type::type, is_among_header_claims(ClaimRecord::record)>();
 #include "checkers/history/claims.def"
 #undef ASSAY_CLAIM
-// NOLINTEND(bugprone-macro-parentheses)
 
-bool linearizable_reads(const HistoryHeader& header) {
+bool claimed::linearizable_reads(const HistoryHeader& header) {
   return read(header.raw) == ReadLevel::kLinearizable;
 }
-}  // namespace claimed
 
 }  // namespace assay

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 

@@ -1,6 +1,6 @@
 #include "checkers/history/cluster_view.h"
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {

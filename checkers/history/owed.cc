@@ -4,7 +4,7 @@
 #include <set>
 
 #include "checkers/history/backoff.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/stalls.h"
 

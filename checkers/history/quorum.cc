@@ -5,7 +5,7 @@
 #include <functional>
 #include <set>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/cluster_view.h"
 #include "checkers/history/rules.h"
 

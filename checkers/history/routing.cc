@@ -2,7 +2,7 @@
 
 #include <unordered_map>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {

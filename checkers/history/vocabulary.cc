@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/symbols_in.h"
 #include "checkers/history/unfinished.h"
 

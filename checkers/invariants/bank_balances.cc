@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/independent_keys.h"

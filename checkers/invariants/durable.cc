@@ -21,7 +21,7 @@
 #include "checkers/attempts.h"
 #include "checkers/findings.h"
 #include "checkers/final_reads.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/serving_node.h"

@@ -27,7 +27,7 @@
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
 #include "checkers/history/backoff.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/owed.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"

@@ -11,7 +11,7 @@
 #include <algorithm>
 
 #include "checkers/anomalies.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/unfinished.h"

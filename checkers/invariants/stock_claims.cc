@@ -5,7 +5,7 @@
 #include <unordered_set>
 
 #include "checkers/anomalies.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/rules.h"

@@ -7,7 +7,7 @@
 #include "checkers/check_model.h"
 #include "checkers/facts.h"
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/linearizable/explain/conviction.h"
 #include "checkers/key_events.h"

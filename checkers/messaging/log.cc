@@ -14,7 +14,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/unfinished.h"
 #include "checkers/history/vocabulary.h"

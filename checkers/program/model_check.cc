@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/parallel.h"
 #include "checkers/linearizable/part_summary.h"

@@ -1,6 +1,6 @@
 #include "checkers/program/program_model.h"
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 

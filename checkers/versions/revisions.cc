@@ -23,7 +23,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/routing.h"
 #include "checkers/history/rules.h"

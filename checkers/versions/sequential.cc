@@ -7,7 +7,7 @@
 #include <map>
 
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

@@ -19,7 +19,7 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/routing.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

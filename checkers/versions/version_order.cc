@@ -28,7 +28,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/findings.h"
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"

@@ -4,7 +4,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 

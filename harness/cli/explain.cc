@@ -21,7 +21,7 @@
 #include "results/report/markup.h"
 #include "results/report/witness_context.h"
 #include "results/store.h"
-#include "targets/adapters/exec/description.h"
+#include "targets/adapters/exec/description_schema.h"
 #include "targets/api/target.h"
 #include "workloads/workload.h"
 

@@ -1,6 +1,6 @@
 #include "harness/cli/reference.h"
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claim_info.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "harness/cli/help.h"
@@ -8,7 +8,7 @@
 #include "results/files.h"
 #include "results/json_lists.h"
 #include "results/report/markup.h"
-#include "targets/adapters/exec/description.h"
+#include "targets/adapters/exec/description_schema.h"
 #include "workloads/own_workload.h"
 #include "workloads/workload.h"
 

@@ -6,7 +6,7 @@
 #include "harness/build_commit.h"
 #include "harness/cli/verbs.h"
 #include "harness/suite/profile.h"
-#include "targets/adapters/exec/description.h"
+#include "targets/adapters/exec/description_schema.h"
 #include "targets/backends/process/ssh/hosts.h"
 
 namespace assay {

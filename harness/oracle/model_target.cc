@@ -1,5 +1,6 @@
 #include "harness/oracle/model_target.h"
 
+#include "checkers/history/claims.h"
 #include "harness/oracle/model_cluster.h"
 
 namespace assay {

@@ -1,5 +1,6 @@
 #include "harness/plan/capabilities.h"
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "nemesis/faults/clock.h"
 #include "nemesis/networks.h"
@@ -102,7 +103,9 @@ Reach reach_in(const Plan& plan, const Nemesis& nemesis) {
 }
 
 FaultSite fault_site(const Plan& plan) {
-  FaultSite site{.claims = plan.target->claims(),
+  const Claims claims = plan.target->claims();
+  FaultSite site{.damage = claims.damage,
+                 .durable = claims.durable,
                  .proxies = plan.has_proxies(),
                  .simulated = plan.is_simulated()};
   if (plan.is_simulated()) site.message_types = simulated_program(plan).message_types();

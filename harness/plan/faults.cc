@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/episodes.h"
@@ -129,6 +130,7 @@ Result<void> check_shape(const Plan& plan, const Nemesis& nemesis, const std::st
 Result<void> plan_faults(Plan& plan, bool chosen) {
   const Powers powers = powers_of(plan);
   const FaultSite site = fault_site(plan);
+  const Claims claims = plan.target->claims();
   if (has_scripted_episodes(plan.spec)) {
     plan.spec.nemesis = faults_of_scripted(plan.spec);
     chosen = true;
@@ -139,7 +141,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
   }
   for (OwnFault& own : plan.target->custom_faults().faults())
     plan.own_faults.push_back(own_nemesis(std::move(own)));
-  for (const auto& [kind, messages] : site.claims.excused_assertions)
+  for (const auto& [kind, messages] : claims.excused_assertions)
     if (find_nemesis(kind, plan.own_faults) == nullptr)
       return unknown_name("fault in claims.excused_assertions", kind, known_fault_names(plan));
   std::vector<FaultSpec> used;
@@ -147,7 +149,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     auto fault = look_up_fault(plan, asked);
     if (!fault) return fault.error();
     if (auto fits = fault->nemesis->fits(site, fault->settings); !fits) return fits;
-    if (!chosen && !plan.in_process && !fault->nemesis->beyond(site.claims, {}).empty()) {
+    if (!chosen && !plan.in_process && !fault->nemesis->beyond(claims, {}).empty()) {
       plan.not_tested.push_back(
           fmt::format("{0}: the target {1} does not claim to keep its data (use --nemesis {0} to "
                       "test it anyway)",
@@ -163,7 +165,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
     if (chosen) return input_error("the nemesis \"" + asked.kind + "\" is not possible: " + why);
     plan.not_tested.push_back(asked.kind + ": " + why);
   }
-  if (auto checked = check_one_file_system(plan, site.claims); !checked) return checked;
+  if (auto checked = check_one_file_system(plan, claims); !checked) return checked;
   plan.spec.nemesis = used;
   for (const auto& [path, value] : plan.spec.set) {
     const std::string kind = path.substr(0, path.find('.'));

@@ -3,6 +3,7 @@
 
 #include <fstream>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/formats/claim_audit.h"
 #include "harness/plan/plan.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/spaces.h"
 #include "harness/plan/episodes.h"

@@ -5,6 +5,7 @@
 #include <random>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "harness/plan/piped_program.h"
 #include "harness/plan/settings.h"

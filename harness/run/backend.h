@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 
+#include "checkers/history/claims.h"
 #include "harness/console.h"
 #include "harness/plan/plan.h"
 #include "harness/run/follower.h"

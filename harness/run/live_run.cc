@@ -4,6 +4,7 @@
 #include <set>
 #include <thread>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/cluster/recovery_time.h"
 #include "harness/plan/recovery.h"

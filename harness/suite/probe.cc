@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "harness/plan/plan.h"
 #include "harness/run/examine.h"

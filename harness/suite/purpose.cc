@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"

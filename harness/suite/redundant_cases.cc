@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 namespace {
 

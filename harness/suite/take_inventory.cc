@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/option_role.h"
 #include "harness/plan/episodes.h"

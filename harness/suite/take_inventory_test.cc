@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "checkers/history/claim_info.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/rng.h"
 #include "harness/suite/certify/certify.h"
@@ -11,6 +12,7 @@
 #include "harness/suite/testing_property.h"
 #include "results/temp_folder.h"
 #include "targets/adapters/exec/description.h"
+#include "targets/adapters/exec/description_schema.h"
 
 namespace assay {
 namespace {

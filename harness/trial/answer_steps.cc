@@ -1,3 +1,4 @@
+#include "checkers/history/claims.h"
 #include "harness/trial/steps.h"
 
 namespace assay::trial {

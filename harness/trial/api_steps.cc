@@ -1,5 +1,6 @@
 // Tries API calls and leases on a healthy cluster.
 #include "checkers/api/mismatch.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "harness/trial/steps.h"
 #include "targets/api/api_features.h"

@@ -1,3 +1,4 @@
+#include "checkers/history/claims.h"
 #include "checkers/history/txn_steps.h"
 #include "checkers/words.h"
 #include "harness/plan/capabilities.h"

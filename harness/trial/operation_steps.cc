@@ -1,4 +1,5 @@
 // Tries the optional operations of the client protocol on a healthy cluster.
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/txn_steps.h"

@@ -1,5 +1,6 @@
 // The workloads that a description lists, each with one client and no faults.
 #include "checkers/cluster/demand.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/registry.h"

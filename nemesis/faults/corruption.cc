@@ -1,5 +1,6 @@
 // A file of a node is damaged on disk, and the node restarts. A store may refuse to start; it must
 // not go on without the damaged data. The heal restores the file, as from a backup.
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/faults/node_fault.h"
@@ -22,14 +23,14 @@ struct DamageCard {
 std::vector<DamageCard> damage_cards(const SettingsReader& settings, const FaultSite& site) {
   const std::optional<Damage> wanted = parse_damage(settings.text("damage"));
   if (const std::string files = settings.text("files"); !files.empty()) {
-    const auto claim = std::ranges::find(site.claims.damage, files, &DamageClaim::files);
-    const bool claimed_log = claim == site.claims.damage.end() || claim->log;
+    const auto claim = std::ranges::find(site.damage, files, &DamageClaim::files);
+    const bool claimed_log = claim == site.damage.end() || claim->log;
     const std::string log = settings.text("log");
     return {
         {wanted.value_or(Damage::kFlip), files, log == kAnyClaimed ? claimed_log : log == "true"}};
   }
   std::vector<DamageCard> cards;
-  for (const DamageClaim& claim : site.claims.damage) {
+  for (const DamageClaim& claim : site.damage) {
     if (settings.text("log") == (claim.log ? "false" : "true")) continue;
     for (const Damage kind : claim.kinds)
       if (kind == wanted.value_or(kind) &&
@@ -152,12 +153,12 @@ class CorruptionNemesis : public NodeFaultNemesis {
     const auto is_simulated = [](const DamageCard& one) {
       return one.log && one.kind == Damage::kFlip;
     };
-    if (site.simulated && !site.claims.damage.empty() &&
+    if (site.simulated && !site.damage.empty() &&
         (cards.empty() || !is_simulated(cards.front())))
       return input_error(
           "corruption: expected --backend process, because the simulator only "
           "flips bits in logs, found --backend sim");
-    if (!cards.empty() || site.claims.damage.empty()) return {};
+    if (!cards.empty() || site.damage.empty()) return {};
     return input_error(
         fmt::format("corruption.damage: expected a kind that the target claims to survive, or "
                     "corruption.files, "
@@ -166,7 +167,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
   }
 
   std::vector<FaultSettings> variants(const FaultSite& site) const override {
-    if (site.simulated || std::ranges::none_of(site.claims.damage, &DamageClaim::log)) return {};
+    if (site.simulated || std::ranges::none_of(site.damage, &DamageClaim::log)) return {};
     return {{{"age", kOlderFile}}};
   }
 
@@ -185,7 +186,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
   std::vector<NodeFault> prepared(const FaultSettings& settings,
                                   const Claims& target) const override {
     // Only the simulator needs to know the files this early.
-    const auto cards = damage_cards(read_settings(settings), {.claims = target, .simulated = true});
+    const auto cards = damage_cards(read_settings(settings), {.damage = target.damage, .simulated = true});
     return {{.kind = std::string(kCorruptionFault),
              .settings = {{"files", cards.empty() ? "" : cards.front().files},
                           {"filesystem", "fuse"}}}};

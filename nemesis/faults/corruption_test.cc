@@ -10,9 +10,9 @@ namespace {
 TEST(Corruption, AVariantAimsOneFaultAtAnOlderLog) {
   const Nemesis& nemesis = corruption_nemesis();
   NemesisOptions options{Rng(1)};
-  options.site.claims.damage = {{"snap", {Damage::kFlip}, false}};
+  options.site.damage = {{"snap", {Damage::kFlip}, false}};
   EXPECT_TRUE(nemesis.variants(options.site).empty());
-  options.site.claims.damage.push_back({"wal", {Damage::kFlip, Damage::kZero}, true});
+  options.site.damage.push_back({"wal", {Damage::kFlip, Damage::kZero}, true});
   EXPECT_EQ(nemesis.variants(options.site).at(0).at("age"), "older");
 
   FakeCluster cluster(3);

@@ -2,6 +2,7 @@
 // others while it recovers. The agent names the points, and the deck chooses among them.
 #include <numeric>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/spaces.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/faults/crash_point_deck.h"

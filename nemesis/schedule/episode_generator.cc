@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "checkers/history/claimed.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/stalls.h"
 #include "nemesis/schedule/log_moments.h"

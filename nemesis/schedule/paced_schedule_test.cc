@@ -38,7 +38,7 @@ class PacedRun {
     for (const std::string& kind : kinds) {
       NemesisOptions given(Rng(1));
       given.duration = kNever;
-      given.site.claims.damage = {{"log", {Damage::kFlip}, true}};
+      given.site.damage = {{"log", {Damage::kFlip}, true}};
       const Worker lane = 2 * nodes + static_cast<int>(runs_.size());
       const Nemesis* nemesis = find_nemesis(kind);
       if (nemesis == nullptr) {

@@ -4,6 +4,7 @@
 
 #include "checkers/cluster/item_id.h"
 #include "checkers/history/api_call.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"

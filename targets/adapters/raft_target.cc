@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstring>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/bundled_target.h"

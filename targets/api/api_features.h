@@ -2,6 +2,7 @@
 #pragma once
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
 #include "targets/api/target.h"
 
 namespace assay {

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claim_info.h"
 #include "checkers/history/error.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/op.h"

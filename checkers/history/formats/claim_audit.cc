@@ -3,7 +3,7 @@
 #include <cctype>
 #include <optional>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claim_info.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/topology.h"
 
@@ -33,25 +33,20 @@ std::string_view claim_meant_by(std::string_view name) {
   return claim != nullptr && claim->is_header_claim() ? claim->header_name : std::string_view();
 }
 
-bool claim_accepts(const ClaimInfo& claim, const Value& value) {
-  Claims ignored;
-  return claim.syntax.expected.empty() || claim.set(ignored, value);
-}
-
 std::optional<std::string> audit_claim(Symbol name, const Value& value) {
   if (const std::string_view meant = claim_meant_by(name.text());
       meant.empty() || meant != name.text())
     return fmt::format("the unknown claim {:.60} is ignored{}", Value(name).to_json(),
                        meant.empty() ? "" : fmt::format(R"(; did you mean "{}"?)", meant));
   const ClaimInfo* claim = claim_resembling(name.text());
-  if (claim == nullptr || value.is_null() || claim_accepts(*claim, value)) return std::nullopt;
+  if (claim == nullptr || value.is_null() || claim->accepts(value)) return std::nullopt;
   return fmt::format("claims.{}: expected {}, found {:.60}", claim->header_name,
                      claim->syntax.expected, value.to_json());
 }
 
 // Of a member of the header itself, where users may also keep their own data.
 bool is_misplaced_claim(std::string_view name, const Value& value) {
-  if (const ClaimInfo* claim = claim_resembling(name)) return claim_accepts(*claim, value);
+  if (const ClaimInfo* claim = claim_resembling(name)) return claim->accepts(value);
   return claim_stem(name) == "queue" || (name != "claims" && claim_stem(name) == "claim");
 }
 

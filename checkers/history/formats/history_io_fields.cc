@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <initializer_list>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 
 namespace assay {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 
-#include "checkers/history/claims.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/register/judge.h"
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/kv/kv_client.h"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/kv/kv_client.h"

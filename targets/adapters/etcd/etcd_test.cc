@@ -9,6 +9,8 @@
 #include <fstream>
 #include <set>
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 namespace {
 

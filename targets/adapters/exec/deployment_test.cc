@@ -3,6 +3,7 @@
 
 #include <fstream>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/testing_paths.h"

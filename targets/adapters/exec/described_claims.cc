@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
 

@@ -8,6 +8,7 @@
 #include "checkers/history/json_text.h"
 #include "targets/adapters/exec/described_groups.h"
 #include "targets/adapters/exec/description_reader.h"
+#include "targets/adapters/exec/description_schema.h"
 
 namespace assay::exec {
 namespace {

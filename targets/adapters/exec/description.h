@@ -19,6 +19,7 @@
 #include <string_view>
 #include <vector>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/fault_traits.h"
 #include "targets/adapters/exec/client_protocol.h"
 #include "targets/adapters/exec/daemon_group.h"
@@ -139,8 +140,5 @@ struct Description {
 // Input errors name the place: "mystore.json:3:14: claims.read: expected …, found …".
 Result<Description> parse_description(std::string_view text, const std::string& file);
 Result<Description> read_description(const std::string& file);
-
-// The JSON Schema by which a description is judged.
-std::string_view description_schema();
 
 }  // namespace assay::exec

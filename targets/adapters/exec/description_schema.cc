@@ -1,5 +1,6 @@
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/description.h"
+#include "targets/adapters/exec/description_schema.h"
 
 namespace assay::exec {
 

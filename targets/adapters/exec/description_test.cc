@@ -5,6 +5,7 @@
 
 #include "checkers/history/option_role.h"
 #include "checkers/history/json_text.h"
+#include "targets/adapters/exec/description_schema.h"
 
 namespace assay::exec {
 namespace {

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
 #include "checkers/history/json_text.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/described_groups.h"

@@ -1,6 +1,7 @@
 // Reads a description's claims and options.
 #include <algorithm>
 
+#include "checkers/history/claim_info.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/option_role.h"

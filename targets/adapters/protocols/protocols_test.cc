@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/vocabulary.h"
+#include "targets/adapters/exec/description_schema.h"
 #include "targets/adapters/exec/exec_target.h"
 
 namespace assay {

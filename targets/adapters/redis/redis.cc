@@ -1,5 +1,6 @@
 #include "targets/adapters/redis/redis.h"
 
+#include "checkers/history/claims.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/log_findings.h"

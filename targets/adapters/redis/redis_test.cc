@@ -8,6 +8,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/history/claims.h"
+
 namespace assay {
 namespace {
 

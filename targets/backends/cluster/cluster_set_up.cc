@@ -1,4 +1,5 @@
 // The first start of a cluster.
+#include "checkers/history/claims.h"
 #include "targets/backends/cluster/cluster_state.h"
 
 namespace assay {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/claims.h"
 #include "targets/backends/process/scripted_agent.h"
 #include "targets/backends/cluster/node_cluster.h"
 #include "targets/api/virtual_loop.h"
