@@ -112,6 +112,9 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   Verdict run{.name = "run"};
   if (const std::string why = ended_early(history); !why.empty()) {
     run.add({.name = "end", .safety = Safety::kUnknown, .reason = why});
+    const auto deadline = parse_duration(history.header().raw["spec"].text_or("deadline", ""));
+    if (deadline && history.end_time() >= *deadline)
+      run.children.back().facts.emplace_back(fact::kRemedy, "a longer `--deadline`, or a shorter `--time-limit`");
     if (history.header().raw[kUnfinished].is_string()) {
       run.children.back().facts.emplace_back(fact::kRemedy, "see the end of the test's log, and run it again");
       if (history.size() == 0) return run;

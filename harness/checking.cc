@@ -146,13 +146,18 @@ Budget memory_and_jobs(const CheckLimits& limits) {
   return budget;
 }
 
-std::function<bool()> exhausted_from(Clock::time_point start, const CheckLimits& limits) {
-  return [start, &limits] {
-    return since(start) >= limits.time || (limits.interrupted && limits.interrupted->load());
+std::function<bool()> exhausted_from(Clock::time_point start, Nanos time, const CheckLimits& limits) {
+  return [start, time, &limits] {
+    return since(start) >= time || (limits.interrupted && limits.interrupted->load());
   };
 }
 
 }  // namespace
+
+// At the default rate, a check may take as long as its run.
+Nanos CheckLimits::time_for(int64_t operations) const {
+  return time_grows ? std::max(time, milliseconds(operations)) : time;
+}
 
 uint64_t most_of_memory() {
   const auto pages = static_cast<uint64_t>(::sysconf(_SC_PHYS_PAGES));
@@ -196,10 +201,11 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   }
   checked.history = std::move(*history);
   checked.read_time = since(start);
-  if (limits.has_read) limits.has_read();
+  const Nanos time = limits.time_for(static_cast<int64_t>(checked.history.size()));
+  if (limits.has_read) limits.has_read(time);
 
   const auto read = Clock::now();
-  budget.exhausted = exhausted_from(limits.time_includes_reading ? start : read, limits);
+  budget.exhausted = exhausted_from(limits.time_includes_reading ? start : read, time, limits);
   const bool order_in_doubt = checked.history.times_decrease() && !conventions.order;
   const bool model_in_doubt = conventions.initial_is_unknown || !conventions.original.foreign_model.empty();
   Clock::time_point deciding;

@@ -43,12 +43,15 @@ struct Conventions {
 
 struct CheckLimits {
   Nanos time = seconds(60);
+  bool time_grows = true;  // `time` is then only the minimum: see time_for()
   bool time_includes_reading = false;
   uint64_t memory_bytes = 0;  // 0: 80 % of RAM
   int jobs = 0;               // 0: as many as CPUs
   const std::atomic<bool>* interrupted = nullptr;
-  std::function<void()> has_read;  // called between reading and checking
+  std::function<void(Nanos)> has_read;  // called before checking, with the time allowed for it
   std::function<void()> refuted;   // called once the history is known to be invalid
+
+  Nanos time_for(int64_t operations) const;
 };
 
 struct Checked {

@@ -20,8 +20,8 @@ namespace {
 Judged judge(const Plan& plan, const RunFolder& folder, const Recorded& recorded,
              const std::atomic<bool>* interrupted) {
   CheckLimits limits;
+  if (recorded.interrupted) limits = {.time = seconds(2), .time_grows = false};
   limits.interrupted = interrupted;
-  if (recorded.interrupted) limits.time = seconds(2);
   auto checked = check_file(folder.history_path(), {.program = plan.workload_program()}, limits);
   Judged judged;
   if (recorded.failure) judged.failure = recorded.failure->message;

@@ -81,6 +81,7 @@ Result<CheckLimits> limits_of(const CheckArgs& args, const SignalFlag& signalled
     if (const auto in_seconds = parse_duration(*args.budget + "s"); is_number && in_seconds) time = in_seconds;
     if (!time) return input_error("--budget: " + time.error().message);
     limits.time = *time;
+    limits.time_grows = false;
     limits.time_includes_reading = true;
   }
   if (args.read.memory) {
@@ -286,11 +287,11 @@ int check_verb(const CheckArgs& args) {
   limits->refuted = [&] { refuted = true; };
   const auto at_limit = [&](Limit limit) { return report_limit(args, expectations, limit, refuted); };
   auto watchdog = enforce(*limits, *outputs, at_limit);
-  limits->has_read = [&] {
+  limits->has_read = [&](Nanos allowed) {
     while_reading.reset();
     if (limits->time_includes_reading) return;
     CheckLimits from_now = *limits;
-    from_now.time = limits->time * 2;  // the default leaves time for the reports of a long history
+    from_now.time = allowed * 2;  // the default leaves time for the reports of a long history
     from_now.time_includes_reading = true;
     watchdog.reset();
     watchdog = enforce(from_now, *outputs, at_limit);

@@ -314,8 +314,11 @@ class Cli {
     } else if (run_.stop_on || run_.jobs != 1) {
       return fail(input_error("--jobs and --stop-on require --seeds"));
     }
-    const auto is_net = [](const std::string& flag) { return flag.starts_with("--net="); };
-    run_.net_chosen = !spec_path_.empty() || std::ranges::any_of(run_.forwarded, is_net);
+    const auto has_flag = [&](const char* prefix) {
+      return std::ranges::any_of(run_.forwarded, [&](const std::string& flag) { return flag.starts_with(prefix); });
+    };
+    run_.net_chosen = !spec_path_.empty() || has_flag("--net=");
+    run_.spec.deadline_is_flag = has_flag("--deadline=");
     run_.voice = voice_;
     run_.command_line = joined(argc_, argv_);
     return run_verb(std::move(run_));
@@ -657,7 +660,7 @@ class Cli {
         ->type_name("VERDICT[:CHECKER]");
     sub->add_option("--jobs", check_.jobs, "number of threads (default: one per CPU)")->check(CLI::Range(1, 1024));
     sub->add_option("--budget", check_.budget,
-                    "time limit for the whole command, after which the verdict is unknown (default: 60s after reading)")
+                    "time limit for the whole command, after which the verdict is unknown (default: after reading, 1ms per operation and at least 60s)")
         ->type_name("TIME");
     auto* html = sub->add_flag("--html", check_.html, "also write an HTML report with a diagram of the "
                                                       "witness (requires -o)");

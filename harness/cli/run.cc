@@ -4,6 +4,7 @@
 #include "harness/cli/tested_build.h"
 #include "harness/cli/run_plan.h"
 #include "harness/cli/verbs.h"
+#include "harness/plan/deadline.h"
 #include "harness/plan/describe.h"
 #include "harness/pipeline.h"
 #include "harness/suite/series.h"
@@ -50,6 +51,7 @@ int run_verb(RunArgs args) {
       args.forwarded.emplace_back("--net=loopback");
     }
   }
+  if (const std::string warning = deadline_warning(plan->spec); !warning.empty()) console.note(warning);
   if (args.plan) {
     print_run_plan(*plan, console);
     return kExitValid;

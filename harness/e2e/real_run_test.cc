@@ -475,6 +475,7 @@ TEST_F(RealRun, PastItsDeadlineARunIsSavedAndUnknown) {
   EXPECT_EQ(ended.code, 2) << ended.out << ended.err;
   EXPECT_NE(ended.json().text_or("reason", "").find("deadline"), std::string_view::npos)
       << ended.out;
+  EXPECT_NE(text_of_file(latest("verdict.json")).find("a longer `--deadline`"), std::string::npos);
   expect_nothing_left();
 }
 

@@ -42,9 +42,6 @@ Result<void> plan_backend(Plan& plan) {
     if (given)
       return input_error(fmt::format("{}: expected --backend process, found --backend sim", flag));
   plan.spec.code_coverage = false;  // a certificate's real run must repeat here too
-  // Hours of simulated time are cheap, and the default deadline is meant for real ones.
-  if (spec.deadline == TestSpec{}.deadline)
-    plan.spec.deadline = std::max(spec.deadline, spec.time_limit + spec.deadline / 2);
   auto settings = sim::read_settings(spec.set);
   if (!settings) return settings.error();
   plan.simulation = *settings;

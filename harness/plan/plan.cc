@@ -10,6 +10,7 @@
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/capabilities.h"
+#include "harness/plan/deadline.h"
 #include "harness/plan/faults.h"
 #include "harness/plan/nodes.h"
 #include "harness/plan/notes.h"
@@ -223,7 +224,8 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
 
   if (auto scaled = scale_fault_settings(plan.spec, time_scale(plan.target->claims())); !scaled)
     return scaled.error();
-  plan_recovery(plan);
+  const RecoveryTimes recovery = recovery_times(plan);
+  plan.spec.deadline = deadline_of(plan.spec, recovery.stated > Nanos{} ? recovery.outage_limit : Nanos{});
   if (auto planned = plan_backend(plan); !planned) return planned.error();
   if (auto planned = plan_nodes(plan); !planned) return planned.error();
   plan.client_nodes = plan.layout.topology().client_nodes();

@@ -377,6 +377,13 @@ TEST(Plan, AStatedRecoveryTimeSetsTheAllowedGapAndFitsBeforeTheDeadline) {
   EXPECT_EQ(make_plan(spec_of({{"recovery-time", "15m"}, {"deadline", "1m"}}))->spec.deadline, seconds(60));
 }
 
+TEST(Plan, TheDefaultDeadlineFollowsTheTimeLimit) {
+  EXPECT_EQ(make_plan(spec_of({{"time-limit", "30s"}}))->spec.deadline, seconds(600));
+  EXPECT_EQ(make_plan(spec_of({{"time-limit", "12m"}}))->spec.deadline, seconds(29 * 60));
+  EXPECT_GT(make_plan(spec_of({{"time-limit", "8h"}, {"recovery-time", "15m"}}))->spec.deadline, seconds(17 * 3600));
+  EXPECT_EQ(make_plan(spec_of({{"time-limit", "12m"}, {"deadline", "13m"}}))->spec.deadline, seconds(13 * 60));
+}
+
 TEST(Plan, AllowsLongerGapsWithLongerTimeouts) {
   TestSpec spec = spec_of({{"op-timeout", "10s"}});
   const auto gap = [&] { return make_plan(spec)->header()["thresholds"].int_or("gap_ms_max", 0); };

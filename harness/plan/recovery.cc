@@ -26,13 +26,4 @@ RecoveryTimes recovery_times(const Plan& plan) {
   return times;
 }
 
-void plan_recovery(Plan& plan) {
-  const RecoveryTimes times = recovery_times(plan);
-  if (times.stated == Nanos{} || plan.spec.deadline != TestSpec{}.deadline) return;
-  // Faults begin until half of the deadline. One outage under the last of them, the wait for
-  // every node after its heal, and the final recovery must fit into the other half.
-  if (const Nanos needed = times.outage_limit * 8; needed > plan.spec.deadline)
-    plan.spec.deadline = needed + plan.spec.time_limit;
-}
-
 }  // namespace assay

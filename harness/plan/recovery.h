@@ -17,7 +17,4 @@ struct RecoveryTimes {
 
 RecoveryTimes recovery_times(const Plan& plan);
 
-// Moves a default deadline so that a stated recovery time fits in.
-void plan_recovery(Plan& plan);
-
 }  // namespace assay

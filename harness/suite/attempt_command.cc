@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "harness/checking.h"
 #include "harness/render.h"
 #include "harness/suite/executor.h"
 #include "results/files.h"
@@ -78,8 +79,15 @@ Result<AttemptCommand> AttemptCommand::run(const TestCase& test_case, const RunA
   return AttemptCommand{std::move(arguments), test_case, attempt};
 }
 
+Nanos recheck_budget(const RunAttempt& attempt) {
+  int64_t operations = 0;
+  for (const char* outcome : {"ok", "fail", "info"})
+    operations += attempt.printed["operations"].int_or(outcome, 0);
+  return std::max(kRecheckBudget, CheckLimits{}.time_for(operations) * 2);
+}
+
 AttemptCommand AttemptCommand::recheck(const TestCase& test_case, const RunAttempt& attempt) {
-  const std::string budget = fmt::format("--budget={}ms", to_ms(kRecheckBudget));
+  const std::string budget = fmt::format("--budget={}ms", to_ms(recheck_budget(attempt)));
   return {{"check", attempt.run_folder, budget, "--json", "-q"}, test_case, attempt};
 }
 

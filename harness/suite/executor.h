@@ -9,15 +9,17 @@
 
 namespace assay {
 
-// The checker budget for a history that the run's own check left undecided.
+// The checker budget for a history that the run's own check left undecided: twice what that check
+// had, and at least kRecheckBudget.
 inline constexpr Nanos kRecheckBudget = seconds(600);
+Nanos recheck_budget(const RunAttempt& attempt);
 
 class Executor {
  public:
   virtual ~Executor() = default;
   // Starts a run. wait() returns `attempt` with the result filled in.
   virtual Result<void> start(const TestCase& test_case, const RunAttempt& attempt) = 0;
-  // Starts checking a finished attempt again with kRecheckBudget. wait() returns it updated.
+  // Starts checking a finished attempt again with recheck_budget(). wait() returns it updated.
   virtual Result<void> recheck(const TestCase& test_case, const RunAttempt& attempt) = 0;
   // Blocks until an attempt finishes. May return early with nothing, for example on a signal.
   virtual std::optional<RunAttempt> wait() = 0;

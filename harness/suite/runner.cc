@@ -5,6 +5,7 @@
 #include <map>
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/deadline.h"
 #include "harness/suite/machine_load.h"
 #include "nemesis/nemesis.h"
 #include "results/files.h"
@@ -113,7 +114,7 @@ class SuiteRunner {
     TestCase longer = test_case;
     const int factor = std::min(attempt.number, options_.attempts_max);
     longer.spec.time_limit = longer.spec.time_limit * factor;
-    longer.spec.deadline = longer.spec.deadline * factor;
+    if (factor > 1) longer.spec.deadline = deadline_of(test_case.spec) * factor;
     longer.spec.min_faults *= factor;
     if (attempt.number > 1) longer.spec.idle_rate = 0;  // it may be why the evidence was too thin
     schedule_.retry(attempt.test_case, factor, executor_.now());
@@ -122,7 +123,7 @@ class SuiteRunner {
 
   void recheck(const TestCase& test_case, const RunAttempt& attempt) {
     console_.note(fmt::format("{}: undecided, checking its history again for up to {}",
-                              test_case.id, format_duration(kRecheckBudget)));
+                              test_case.id, format_duration(recheck_budget(attempt))));
     track(executor_.recheck(test_case, attempt), test_case, attempt);
   }
 

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/deadline.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/attempt_command.h"
 
@@ -35,11 +36,11 @@ class SlurmExecutor : public Executor {
   Result<void> start(const TestCase& test_case, const RunAttempt& attempt) override {
     auto command = AttemptCommand::run(test_case, attempt, folder_);
     if (!command) return command.error();
-    return enqueue(std::move(*command), test_case.spec.deadline);
+    return enqueue(std::move(*command), deadline_of(test_case.spec));
   }
 
   Result<void> recheck(const TestCase& test_case, const RunAttempt& attempt) override {
-    return enqueue(AttemptCommand::recheck(test_case, attempt), kRecheckBudget);
+    return enqueue(AttemptCommand::recheck(test_case, attempt), recheck_budget(attempt));
   }
 
   // Returns all finished attempts before it polls, so that their successors form one array.

@@ -36,6 +36,8 @@ struct TestSpec {
 #include "results/spec/run_options.def"
 #undef ASSAY_RUN_OPTION
   int concurrency_per_node = 0;  // of "--concurrency 4n"
+  // Every stored spec has a deadline, so only the command line can insist on the default's value.
+  bool deadline_is_flag = false;
 
   // Only files set these.
   std::map<std::string, int64_t> thresholds;  // of the checker non-vacuity

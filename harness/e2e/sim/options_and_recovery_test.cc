@@ -8,6 +8,7 @@ namespace {
 using testing::HasSubstr;
 using RepeatedFlags = SimulationTest;
 using RecoveryTime = SimulationTest;
+using Deadlines = SimulationTest;
 using PacedDelays = SimulationTest;
 
 constexpr const char* kSmall = "--nodes 3 --rate 100 --time 3s --seed 1";
@@ -41,6 +42,17 @@ TEST_F(RecoveryTime, DecidesTheVerdictAndTheOutageIsMeasuredToItsEnd) {
   EXPECT_THAT(strict.out,
               testing::ContainsRegex(R"(the outage lasted [789][.0-9]* s .allowed: 3 s)"));
   EXPECT_EQ(allowing("30s").code, 0);
+}
+
+TEST_F(Deadlines, OnlyAGivenOneCutsALongRunShortAndIsNamed) {
+  const std::string run = "run --backend sim --nodes 1 --nemesis none --rate 5 --time 12m --seed 1";
+  const Ended whole = command(run);
+  EXPECT_EQ(whole.code, 0) << whole.out << whole.err;
+  EXPECT_THAT(whole.err, testing::Not(HasSubstr("--deadline")));
+  const Ended cut = command(run + " --deadline 10m");
+  EXPECT_EQ(cut.code, 2) << cut.out << cut.err;
+  EXPECT_THAT(cut.err, HasSubstr("is not longer than --time-limit"));
+  EXPECT_THAT(cut.out, testing::AllOf(HasSubstr("--deadline"), testing::Not(HasSubstr("--budget"))));
 }
 
 // One sequence slows every link, and the other only two, too briefly for the majority to serve.
