@@ -35,6 +35,9 @@ foreach(name capstone iberty elf z zstd)
   target_link_libraries(code_readers INTERFACE ${${name}_ARCHIVE})
   list(APPEND reader_archives ${${name}_ARCHIVE})
 endforeach()
+# Last, so that a complete libelf keeps its own.
+add_library(libelf_helpers STATIC cmake/libelf_helpers.cc)
+target_link_libraries(code_readers INTERFACE libelf_helpers)
 # etcd's gRPC API. Only the C library of gRPC is used, whose CMake config is in the C++ package.
 find_package(Protobuf REQUIRED)
 find_path(GRPC_INCLUDE grpc/grpc.h REQUIRED)
@@ -66,15 +69,22 @@ assay_dependency(grpc_client grpc protobuf::libprotobuf)
 assay_dependency(ssh2 libssh2)
 assay_dependency(tls OpenSSL::SSL)
 
-# Some systems have no archives of the C library, or of those that the agent needs.
+# Some systems lack archives that the agent needs, or have incomplete ones. The linker looks only at
+# the members that are used, so the trial asks for a function of each.
+set(trial_options fuse_session_mount cs_open cplus_demangle elf_begin elf_strptr elf_end inflate ZSTD_decompress)
+list(TRANSFORM trial_options PREPEND -Wl,-u,)
+set(remedy "")
 if(ASSAY_STATIC AND NOT ASSAY_SANITIZE)
-  try_compile(links_statically SOURCE_FROM_CONTENT static.cc "int main() { throw 0; }" NO_CACHE
-              LINK_OPTIONS -static LINK_LIBRARIES ${FUSE3_ARCHIVE} ${reader_archives} OUTPUT_VARIABLE output)
-  if(NOT links_statically)
-    string(REGEX MATCH "[^\n]*/ld[^\n]*" reason "${output}")
-    message(FATAL_ERROR "Cannot link statically: ${reason}\nInstall the static libraries, or run "
-                        "`cmake --preset release -DASSAY_STATIC=OFF`. SSH hosts then need the same shared libraries.")
-  endif()
+  list(APPEND trial_options -static)
+  string(CONCAT remedy "\nInstall the static libraries, or run `cmake --preset release -DASSAY_STATIC=OFF`. "
+                       "SSH hosts then need the same shared libraries.")
+endif()
+try_compile(agent_links SOURCES ${PROJECT_SOURCE_DIR}/cmake/libelf_helpers.cc
+            SOURCE_FROM_CONTENT trial.cc "int main() { throw 0; }" NO_CACHE
+            LINK_OPTIONS ${trial_options} LINK_LIBRARIES fuse3 ${reader_archives} Threads::Threads OUTPUT_VARIABLE output)
+if(NOT agent_links)
+  string(REGEX MATCH "[^\n]*(undefined|cannot find|attempted static|error:)[^\n]*" reason "${output}")
+  message(FATAL_ERROR "Cannot link the agent's libraries: ${reason}${remedy}")
 endif()
 
 find_package(GTest)

@@ -30,6 +30,10 @@ assay_program(assay-naive stores/naive/server/main.cc STATIC DEPS targets_stores
 assay_module(targets_agent FOLDERS agent agent/code agent/disk agent/net agent/process agent/trace
              DEPS targets_encoding fuse3 code_readers ${json} TEST_NEEDS assay-agent trace-rehearsal)
 assay_program(trace-rehearsal agent/trace/rehearsal/main.cc EXTRA DEPS Threads::Threads)
+if(ASSAY_SANITIZE AND TARGET trace-rehearsal)  # the tracer lets go of a program that checks for leaks
+  target_compile_options(trace-rehearsal PRIVATE -fno-sanitize=all)
+  target_link_options(trace-rehearsal PRIVATE -fno-sanitize=all)
+endif()
 assay_program(assay-agent agent/main.cc STATIC DEPS targets_agent)
 
 assay_module(targets_backends_process

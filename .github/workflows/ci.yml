@@ -24,7 +24,7 @@ jobs:
         with:
           fetch-depth: 0  # the lint gate compares with its baseline commit
       - run: chown -R root .  # git reads only a clone that belongs to its user
-      - uses: mamba-org/setup-micromamba@v2  # for the servers that Debian lacks
+      - uses: mamba-org/setup-micromamba@v3  # for the servers that Debian lacks
         with: {init-shell: none, post-cleanup: none}
       - run: .ci/run
 
@@ -126,7 +126,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v5
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none, post-cleanup: none}
       - run: harness/e2e/nightly.sh ${{ matrix.group }}
       - if: always()

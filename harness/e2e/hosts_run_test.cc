@@ -123,7 +123,7 @@ class HostsRun : public testing::Test {
     std::istringstream pids(said_by({"/usr/sbin/ip", "netns", "pids", lab_.nodes[node].net_namespace}));
     for (pid_t pid; pids >> pid;) {
       const std::string line = text_of_file("/proc/" + std::to_string(pid) + "/cmdline");
-      if (line.starts_with("sshd: ") && line.find("@notty") != std::string::npos) return pid;
+      if (line.starts_with("sshd") && line.find("@notty") != std::string::npos) return pid;
     }
     return -1;
   }
