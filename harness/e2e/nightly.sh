@@ -39,7 +39,7 @@ for group in "$@"; do
       part versions tests checkers_test '*VersionedBruteForce*:*WatchBruteForce*'
       part benches cmake --build build/release --target benches
       part mutants python3 harness/e2e/mutants.py . 200000
-      part kill-matrix tests harness_e2e_test '*KillMatrix*'
+      part kill-matrix tests harness_e2e_system_test '*KillMatrix*'
       ASSAY_KILL_MOMENTS=20 part hosts tests harness_e2e_test '*HostsRun*'
       ;;
     series)
