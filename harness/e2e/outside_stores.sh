@@ -3,7 +3,7 @@
 # alarm or a missed bug exits 1. STORE is a target that must be valid, or one of these:
 #   etcd       Debian sid's release, which must be valid apart from its documented findings
 #   gokv       testdata/gokv without bugs, which must be valid apart from a bug of its library
-#   gokv-bugs  each of its bugs, which must be found
+#   gokv-bugs  each of its bugs, which must be found with one of the seeds
 # Or it is a finding of the README, which Debian sid's release must show with one of the seeds:
 #   etcd-failed-sync, etcd-divergence, etcd-early-expiry, nats-slow-log-repair, rabbitmq-new-queue
 # ASSAY_MAX_TIME is passed on as --max-time; 1h leaves no test case out.
@@ -69,13 +69,15 @@ sys.exit(not any(sys.argv[1] in name for name in found))' "$wanted" && exit 0
 }
 
 status=0
-expect() { # EXIT_CODE OPTION...
-  wanted=$1
-  shift
+certify() { # OPTION...
   ./assay certify --seed "$seed" ${ASSAY_MAX_TIME:+"--max-time=$ASSAY_MAX_TIME"} "$@"
   found=$?
-  echo "== seed $seed, $*: expected exit code $wanted, found $found"
-  [ "$found" = "$wanted" ] || status=1
+  echo "== seed $seed, $*: exit code $found"
+}
+
+expect_valid() {
+  certify "$@"
+  [ "$found" = 0 ] || status=1
 }
 
 case $store in
@@ -87,18 +89,24 @@ esac
 prepared=$?
 [ "$prepared" = 0 ] || exit 255
 
+if [ "$store" = gokv-bugs ]; then
+  for bug in no-barrier lost-as-refused checkpoint-gap cache-kept pool-after-timeout \
+    restore-merges delete-absent restore-versions snapshot-live restore-long-line \
+    forward-retry bootstrap-wipes; do
+    for seed in "$@"; do
+      certify --target "$work/gokv/gokv.json" --set "gokv.bug=$bug" --fail-fast
+      [ "$found" = 0 ] || break
+    done
+    [ "$found" = 1 ] || status=1
+  done
+  exit $status
+fi
+
 for seed in "$@"; do
   case $store in
-    gokv) expect 0 --target "$work/gokv/gokv.json" --known-failures "$data/gokv/known.json" ;;
-    gokv-bugs)
-      for bug in no-barrier lost-as-refused checkpoint-gap cache-kept pool-after-timeout \
-        restore-merges delete-absent restore-versions snapshot-live restore-long-line \
-        forward-retry bootstrap-wipes; do
-        expect 1 --target "$work/gokv/gokv.json" --set "gokv.bug=$bug" --fail-fast
-      done
-      ;;
+    gokv) expect_valid --target "$work/gokv/gokv.json" --known-failures "$data/gokv/known.json" ;;
     etcd)
-      expect 0 --target etcd --set "$etcd" \
+      expect_valid --target etcd --set "$etcd" \
         --profile "$data/etcd/profile.json" --known-failures "$data/etcd/known.json"
       ;;
     etcd-failed-sync) look_for tocommit "$spec" --set "$etcd" ;;
@@ -109,7 +117,7 @@ for seed in "$@"; do
       ;;
     nats-slow-log-repair) look_for unavailable "$spec" --set "nats.server=$work/nats/usr/sbin/nats-server" ;;
     rabbitmq-new-queue) look_for queue/lost "$spec" --set "rabbitmq.image=$work/rabbitmq" ;;
-    *) expect 0 --target "$store" ;;
+    *) expect_valid --target "$store" ;;
   esac
 done
 exit $status

@@ -169,7 +169,7 @@ INSTANTIATE_TEST_SUITE_P(
     testing::Values(
         Canary{"LocalReads",
                {"--set", "raft.local-reads=true", "--nodes", "3", "--nemesis", "partition",
-                "--sequences", "leader-isolated", "--time-limit", "3s", "--min-faults", "3"}},
+                "--sequences", "leader-isolated", "--time-limit", "120s", "--fail-fast"}},
         Canary{"EarlyAck", until_detected("raft.early-ack=true", "partition", "leader-isolated")},
         Canary{"BufferedAck", until_detected("raft.buffered-ack=true", "kill", "cluster-restart")},
         Canary{"UnsyncedAck",

@@ -4,6 +4,7 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
+#include "harness/e2e/system/testing_races.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -70,37 +71,40 @@ class EtcdFindings : public EtcdFaults {
              .out.starts_with("etcd Version: 3.4.23"))
       GTEST_SKIP() << "requires etcd 3.4.23, which has all of these bugs";
   }
-  void expect_finding(const std::string& spec, const std::string& symptom) const {
-    const Ended ended =
-        e2e::run(assay({"run", kFindingSpecs + spec, "--seed", "1", "--out", scratch_.path()}));
+  // The rates are those of the findings' reports.
+  void expect_finding(const std::string& spec, RaceRate rate, const std::string& symptom) const {
+    const Ended ended = run_until_race(rate, [&](const std::string& seed) {
+      return e2e::run(
+          assay({"run", kFindingSpecs + spec, "--seed", seed, "--out", scratch_.path()}));
+    });
     EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
     EXPECT_THAT(of_run("verdict.json"), testing::ContainsRegex(symptom));
   }
 };
 
 TEST_F(EtcdFindings, AWatchFromACompactedDeletionLosesIt) {
-  expect_finding("etcd-compacted-deletion.json", "missing: revision [0-9]+ delete");
+  expect_finding("etcd-compacted-deletion.json", {5, 5}, "missing: revision [0-9]+ delete");
 }
 
 TEST_F(EtcdFindings, ARequestedProgressNotificationOvertakesEvents) {
-  expect_finding("etcd-progress-request.json", "premature progress notification");
+  expect_finding("etcd-progress-request.json", {5, 5}, "premature progress notification");
 }
 
 TEST_F(EtcdFindings, ASnapshotRepeatsWatchEvents) {
-  expect_finding("etcd-watch-snapshot.json", "duplicate watch event");
+  expect_finding("etcd-watch-snapshot.json", {1, 1}, "duplicate watch event");
 }
 
 TEST_F(EtcdFindings, LateAcknowledgementsReleaseAStaleRead) {
-  expect_finding("etcd-late-acknowledgements.json", "stale read");
+  expect_finding("etcd-late-acknowledgements.json", {5, 5}, "stale read");
 }
 
 TEST_F(EtcdFindings, AnEarlyPowerLossKeepsAMemberFromStarting) {
   ASSAY_SKIP_IF(prerequisites::missing_fuse());
-  expect_finding("etcd-unsynced-directories.json", "has already been bootstrapped");
+  expect_finding("etcd-unsynced-directories.json", {5, 5}, "has already been bootstrapped");
 }
 
 TEST_F(EtcdFindings, AFailedSyncLeavesAHoleInTheLog) {
-  expect_finding("etcd-failed-sync.json", "is out of range");
+  expect_finding("etcd-failed-sync.json", {1, 1}, "is out of range");
 }
 
 }  // namespace

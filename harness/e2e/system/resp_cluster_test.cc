@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
+#include "harness/e2e/system/testing_races.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -21,9 +22,16 @@ class RespCluster : public testing::Test {
     text.insert(text.find(R"("cluster-enabled yes")"), configuration + ", ");
     text.insert(text.find(R"("cluster": true)"), R"("reads": ")" + reads + "\", ");
     std::ofstream(scratch_.path() + "/variant.json") << text;
+    // A short run may happen to have too few deletes.
+    return run_until_race(
+        {1, 1}, [this](const std::string& seed) { return run_variant(seed); },
+        [](const Ended& ended) { return ended.code == kExitVacuous; });
+  }
+
+  Ended run_variant(const std::string& seed) const {
     Launch launch =
         assay({"run", "--target", "./variant.json", "--workload", "churn", "--nemesis", "none",
-               "--time-limit", "5s", "--seed", "1", "--rate", "200", "--set",
+               "--time-limit", "5s", "--seed", seed, "--rate", "200", "--set",
                "valkey-cluster.program=redis-server", "--set", "valkey-cluster.cli=redis-cli"});
     launch.folder = scratch_.path();
     return e2e::run(launch);

@@ -3,6 +3,7 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
+#include "harness/e2e/system/testing_races.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -10,6 +11,7 @@ namespace {
 
 struct ShippedFinding {
   const char *spec, *fingerprint_regex;
+  RaceRate rate;  // as in its report
 };
 
 struct ShippedStore {
@@ -34,12 +36,14 @@ class ShippedStores : public testing::TestWithParam<ShippedStore> {
 TEST_P(ShippedStores, ConformAndShowTheirFindings) {
   const Ended tried = command({"try", GetParam().name});
   EXPECT_EQ(tried.code, 0) << tried.out << tried.err;
-  for (const auto& [finding, fingerprint] : GetParam().findings) {
-    const Ended ended =
-        command({"run", source_dir() + "/targets/adapters/examples/findings/" + finding + ".json",
-                 "--seed", "1"});
-    EXPECT_EQ(ended.code, 1) << finding << ": " << ended.out << ended.err;
-    EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(fingerprint)) << finding;
+  for (const ShippedFinding& finding : GetParam().findings) {
+    const std::string spec =
+        source_dir() + "/targets/adapters/examples/findings/" + finding.spec + ".json";
+    const Ended ended = run_until_race(finding.rate, [&](const std::string& seed) {
+      return command({"run", spec, "--seed", seed});
+    });
+    EXPECT_EQ(ended.code, 1) << spec << ": " << ended.out << ended.err;
+    EXPECT_THAT(ended.out + ended.err, testing::ContainsRegex(finding.fingerprint_regex)) << spec;
   }
 }
 
@@ -80,22 +84,24 @@ TEST(ShippedLayouts, AMemberOfOneShardIsReplaced) {
 INSTANTIATE_TEST_SUITE_P(
     All, ShippedStores,
     testing::Values(
-        ShippedStore{"nats",
-                     "nats-server",
-                     {{"nats-power-loss", "log/lost"}, {"nats-damaged-block", "log/lost"}}},
-        ShippedStore{"dqlite", "assay-dqlite", {{"dqlite-stale-read", "stale-read"}}},
+        ShippedStore{
+            "nats",
+            "nats-server",
+            {{"nats-power-loss", "log/lost", {1, 1}}, {"nats-damaged-block", "log/lost", {3, 3}}}},
+        ShippedStore{"dqlite", "assay-dqlite", {{"dqlite-stale-read", "stale-read", {1, 1}}}},
         ShippedStore{"mongodb", "mongod", {}}, ShippedStore{"rabbitmq", "rabbitmq-server", {}},
         ShippedStore{"patroni",
                      "patroni",
-                     {{"patroni-asynchronous-failover", "isolation/incompatible-order"}}},
+                     {{"patroni-asynchronous-failover", "isolation/incompatible-order", {1, 1}}}},
         ShippedStore{"galera",
                      "wsrep_sst_rsync",
-                     {{"galera-lost-update", "isolation/lost-update"},
-                      {"galera-unsynced-state-transfer", "\\(crash: "}}},
-        ShippedStore{"zookeeper",
-                     "java",
-                     {{"zookeeper-first-snapshot", "crash: .*No snapshot found"},
-                      {"zookeeper-zeroed-log", "INVALID \\([^)]*(lost-write|stale-read)"}}}),
+                     {{"galera-lost-update", "isolation/lost-update", {3, 3}},
+                      {"galera-unsynced-state-transfer", "\\(crash: ", {1, 2}}}},
+        ShippedStore{
+            "zookeeper",
+            "java",
+            {{"zookeeper-first-snapshot", "crash: .*No snapshot found", {5, 5}},
+             {"zookeeper-zeroed-log", "INVALID \\([^)]*(lost-write|stale-read)", {3, 3}}}}),
     [](const auto& test) { return test.param.name; });
 
 }  // namespace

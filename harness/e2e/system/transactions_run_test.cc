@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "harness/e2e/program.h"
+#include "harness/e2e/system/testing_races.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -13,9 +14,9 @@ namespace {
 class TransactionsRun : public testing::Test {
  protected:
   Ended run_of(const std::string& target, const std::string& workload,
-               std::vector<std::string> arguments) const {
+               std::vector<std::string> arguments, const std::string& seed = "1") const {
     arguments.insert(arguments.begin(), {"run", "--target", target, "--workload", workload,
-                                         "--seed", "1", "--json", "--out", scratch_.path()});
+                                         "--seed", seed, "--json", "--out", scratch_.path()});
     return e2e::run(assay(std::move(arguments)));
   }
 
@@ -109,7 +110,9 @@ TEST_F(SqlRun, PostgresLosesCommitsOnlyIfTheyAreAsynchronous) {
   const Ended synchronous = run_of("postgres", "list-append", arguments);
   EXPECT_EQ(synchronous.code, 0) << synchronous.out << synchronous.err;
   arguments.insert(arguments.end(), {"--fail-fast", "--set", "postgres.synchronous-commit=off"});
-  const Ended asynchronous = run_of("postgres", "list-append", arguments);
+  const Ended asynchronous = run_until_race({1, 1}, [&](const std::string& seed) {
+    return run_of("postgres", "list-append", arguments, seed);
+  });
   EXPECT_EQ(asynchronous.code, 1) << asynchronous.out << asynchronous.err;
 }
 

@@ -6,6 +6,7 @@
 
 #include "checkers/testing/testing_paths.h"
 #include "harness/e2e/program.h"
+#include "harness/e2e/system/testing_races.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {
@@ -15,14 +16,23 @@ class WorkloadExamples : public testing::Test {
  protected:
   void SetUp() override { ASSAY_SKIP_IF(prerequisites::missing_mounts()); }
 
-  void expect_exit(int code, const std::string& name, const std::string& options) const {
+  Ended run_example(const std::string& name, const std::string& options,
+                    const std::string& seed) const {
     std::vector<std::string> arguments = {
         "run", "--target=" + examples_ + name + "/" + name + ".json",
-        "--nodes=" + std::to_string(nodes_), "--seed=1", "--out=" + scratch_.path()};
+        "--nodes=" + std::to_string(nodes_), "--seed=" + seed, "--out=" + scratch_.path()};
     std::istringstream words(options);
     for (std::string word; words >> word;) arguments.push_back(word);
-    const Ended ended = run(assay(arguments));
+    return run(assay(arguments));
+  }
+  void expect_exit(int code, const std::string& name, const std::string& options) const {
+    const Ended ended = run_example(name, options, "1");
     EXPECT_EQ(ended.code, code) << ended.out << ended.err;
+  }
+  void expect_race(RaceRate rate, const std::string& name, const std::string& options) const {
+    const Ended ended = run_until_race(
+        rate, [&](const std::string& seed) { return run_example(name, options, seed); });
+    EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   }
 
   const std::string examples_ = source_dir() + "/targets/adapters/examples/workloads/";
@@ -33,7 +43,7 @@ class WorkloadExamples : public testing::Test {
 TEST_F(WorkloadExamples, ASortedSetDoesNotSurviveAFailover) {
   ASSAY_SKIP_IF(prerequisites::missing_program("redis-server"));
   expect_exit(0, "sorted-set", "--rate 100 --nemesis none --time-limit 3s");
-  expect_exit(1, "sorted-set", "--rate 100 --nemesis partition:leader --time-limit 10s");
+  expect_race({1, 1}, "sorted-set", "--rate 100 --nemesis partition:leader --time-limit 10s");
 }
 
 TEST_F(WorkloadExamples, ALockNeedsFencing) {
@@ -42,7 +52,7 @@ TEST_F(WorkloadExamples, ALockNeedsFencing) {
       "--rate 200 --concurrency 40 --op-timeout 8s --nemesis pause:one --fault-duration 4s "
       "--nemesis-interval 6s";
   // Not every pause catches a client between its read and its write.
-  expect_exit(1, "etcd-lock", pauses + " --time-limit 90s");
+  expect_race({1, 1}, "etcd-lock", pauses + " --fail-fast");
   expect_exit(0, "etcd-lock", pauses + " --set etcd-lock.fence=yes");
 }
 
