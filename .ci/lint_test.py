@@ -14,7 +14,7 @@ BAD_HEADER = "#pragma once\ninline int* none() { return 0; }\n"
 class LintTest(unittest.TestCase):
     def setUp(self) -> None:
         self.scratch = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.repo = self.scratch / "repo"
+        self.repo = self.scratch / "my repo"
         shutil.copytree(ROOT / ".ci", self.repo / ".ci")
         for config in (".clang-format", ".clang-tidy"):
             shutil.copy(ROOT / config, self.repo)
@@ -42,6 +42,8 @@ class LintTest(unittest.TestCase):
     def test_rejects_bad_new_files(self) -> None:
         cases = [("format.cc", "int  x;\n", "clang-format-violations"),
                  ("warning.cc", "void f() { int x; }\n", "unused-variable"),
+                 ("lost.cc", '#include "absent.h"\n', "file not found"),
+                 ("use.cc", "[[deprecated]] int f();\nint x = f();\n", "deprecated-declarations"),
                  ("alone.h", BAD_HEADER, "modernize-use-nullptr"),
                  ("script", "#!/bin/sh\nls $1\n", "SC2086"),
                  ("style_test.py", "import os\n", "F401"),
@@ -72,6 +74,12 @@ class LintTest(unittest.TestCase):
         self.write("new.h", BAD_HEADER)
         self.assertIn("new.h:2", self.lint(1))
         self.lint(1)  # a failure is never cached as a pass
+
+    def test_rechecks_a_cached_file_when_the_checks_change(self) -> None:
+        self.write("new.cc", "typedef int Number;\n")
+        self.lint(0)
+        self.write(".clang-tidy", "Checks: '-*,modernize-use-using'\n")
+        self.assertIn("modernize-use-using", self.lint(1))
 
     def test_checks_only_the_named_files(self) -> None:
         self.write("bad.h", BAD_HEADER)

@@ -23,7 +23,7 @@ struct RecordedEpisode {
   const Observation* begin;
   Nanos end = kNever;
   Position end_position = kOpen;
-  std::vector<ToldFault> faults = {};
+  std::vector<ToldFault> faults;
 };
 
 // What follows the victims' names; empty if the effect says too little.

@@ -21,7 +21,7 @@ struct Alternative {
 // What the operation found, if it is a successful read, cas or transaction.
 std::optional<Value> observed_by(const Operation& op) {
   if (op.type() != OpType::kOk) return std::nullopt;
-  const Value result = op.result();
+  Value result = op.result();
   if (op.f() == f::read || op.f().text() == "get") return result;
   if (op.f() == f::cas && op.argument().is_array()) return op.argument().as_array()[0];
   if (op.f() != f::txn || !result.is_array()) return std::nullopt;

@@ -272,13 +272,12 @@ std::string ComparedTarget::claims() const {
   if (!header["claims"].is_object()) return "not recorded";
   const std::string isolation = claimed::isolation(header);
   const Durability durable = claimed::durable(header);
-  return fmt::format(
-      "{} reads{}{}{}", choice_name(claimed::read(header)),
-      claimed::guarded_write(header) ? ", conditional writes" : "",
-      isolation.empty() ? "" : fmt::format(", {} transactions", isolation),
-      durable == Durability::kSync      ? ", survives power loss"
-      : durable == Durability::kProcess ? ", survives crashes"
-                                               : "");
+  return fmt::format("{} reads{}{}{}", choice_name(claimed::read(header)),
+                     claimed::guarded_write(header) ? ", conditional writes" : "",
+                     isolation.empty() ? "" : fmt::format(", {} transactions", isolation),
+                     durable == Durability::kSync      ? ", survives power loss"
+                     : durable == Durability::kProcess ? ", survives crashes"
+                                                       : "");
 }
 
 std::string ComparedTarget::version() const {

@@ -17,9 +17,9 @@ struct KnownFailure {
   std::string expires;  // the last day on which it applies, "2027-01-31" in UTC; empty: never
   bool expired = false;
   // Patterns of fingerprints. The secondary ones apply only in a run that shows one of the others.
-  std::vector<std::string> symptoms = {}, secondary = {};
+  std::vector<std::string> symptoms, secondary;
   // Limits, unless empty: test cases, and kinds of fault of which one must come before the finding.
-  std::vector<std::string> cases = {}, faults = {};
+  std::vector<std::string> cases, faults;
 };
 
 // As in the file, on one line.

@@ -18,7 +18,7 @@ struct DrawRequest {
   Symbol key;
   int64_t index;  // among the key's operations; the first has 1
   Rng& rng;
-  std::span<const CompletedCall> earlier = {};  // of the client that will send it, on this key
+  std::span<const CompletedCall> earlier;  // of the client that will send it, on this key
 };
 
 struct OwnWorkloadDesign {
@@ -29,9 +29,9 @@ struct OwnWorkloadDesign {
   std::function<Op(Symbol key)> look;  // for final reads and probes
   bool keeps_keys = false;             // instead of retiring them
   bool reads_show_changes = false;     // so its check notices a lost write and a stale read
-  std::string checker = {};            // empty: the program checks
-  Value::Object header = {};           // what that checker needs
-  std::shared_ptr<WorkloadProgram> program = {};
+  std::string checker;                 // empty: the program checks
+  Value::Object header;                // what that checker needs
+  std::shared_ptr<WorkloadProgram> program;
 };
 
 class OwnWorkload final : public Workload {

@@ -26,6 +26,13 @@ jobs:
       - run: chown -R root .  # git reads only a clone that belongs to its user
       - uses: mamba-org/setup-micromamba@v3  # for the servers that Debian lacks
         with: {init-shell: none, post-cleanup: none}
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/assay-lint
+          key: build-${{ github.sha }}
+          restore-keys: build-
       - run: .ci/run
 
   package:

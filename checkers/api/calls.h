@@ -9,6 +9,8 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/watch_value.h"
 
+// `= {}` spares users of this installed header a warning about missing initializers.
+// NOLINTBEGIN(readability-redundant-member-init)
 namespace assay::api {
 
 // An api-read or api-write.
@@ -88,3 +90,4 @@ std::string describe(const Operation& op);
 std::string abridged(const Value& value);
 
 }  // namespace assay::api
+// NOLINTEND(readability-redundant-member-init)

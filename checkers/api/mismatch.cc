@@ -10,7 +10,7 @@ namespace {
 
 struct Difference {
   std::string what;
-  std::optional<Symbol> key = {};
+  std::optional<Symbol> key;
 };
 
 std::optional<Difference> difference_of_entries(const std::vector<ApiEntry>& expected,

@@ -22,8 +22,8 @@ struct ClientRequest {
   bool writes = false;
   bool declined = false;  // served, but not ok
   int shard = -1;         // its group, where the history tells
-  Symbol key = {};
-  std::optional<AuditWrite> audit = {};
+  Symbol key;
+  std::optional<AuditWrite> audit;
 };
 
 // The client program exited or broke the protocol, which says nothing about the store.

@@ -12,8 +12,8 @@ namespace assay {
 struct Shortfall {
   std::string what;  // a sentence
   Nanos begin, end;
-  std::vector<std::string> nodes = {};  // empty: it is about the whole store
-  Symbol kind = {};                     // of request; empty: all
+  std::vector<std::string> nodes;  // empty: it is about the whole store
+  Symbol kind;                     // of request; empty: all
 };
 
 // BLOCKED, or UNKNOWN with an excuse if a recorded cause outside the store explains all of it.

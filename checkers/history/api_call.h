@@ -16,6 +16,8 @@
 
 #include "checkers/history/history.h"
 
+// `= {}` spares users of this installed header a warning about missing initializers.
+// NOLINTBEGIN(readability-redundant-member-init)
 namespace assay {
 
 namespace f {
@@ -173,3 +175,4 @@ Value with_scope(const Value& wish, const WatchScope& scope);
 std::optional<WatchScope> watch_scope_in(const Value& wish);
 
 }  // namespace assay
+// NOLINTEND(readability-redundant-member-init)

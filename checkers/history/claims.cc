@@ -113,9 +113,9 @@ const HeaderClaim<ClaimType>& header_claim() {
 }
 
 #define ASSAY_CLAIM(name, type, fallback, source, record, text) \
-  template <> \
-  constexpr auto kClaimMember<#name> = &Claims::name; \
-  template const HeaderClaim<claim_type::type>& \
+  template <>                                                   \
+  constexpr auto kClaimMember<#name> = &Claims::name;           \
+  template const HeaderClaim<claim_type::type>&                 \
   header_claim<#name, claim_type::type, is_among_header_claims(ClaimRecord::record)>();
 #include "checkers/history/claims.def"
 #undef ASSAY_CLAIM

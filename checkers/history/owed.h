@@ -17,7 +17,7 @@ struct ClusterTimeline {
   std::vector<FaultInterval> backoffs;  // of TCP, after a heal
   ClusterView view;
   Nanos end;
-  VoterLog voters = {};
+  VoterLog voters;
 };
 ClusterTimeline cluster_timeline(const History& history);
 
@@ -29,7 +29,7 @@ struct OwedSpan {
   std::vector<Symbol> quorum;  // the healthy nodes
   // The previous span ends where this one begins, and the leaders are in both quorums.
   bool keeps_leader = false;
-  std::vector<VoterRange> voters = {};
+  std::vector<VoterRange> voters;
 };
 
 // In order of time. The topology is the header's, or that of one shard (Topology::serving).

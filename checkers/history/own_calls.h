@@ -26,7 +26,7 @@ struct OwnCall {
   bool changes = true;
   // The name in histories, where a checker of Jepsen's workloads expects another. The extra field
   // "call" then holds the one that clients get.
-  Symbol recorded_as = {};
+  Symbol recorded_as;
 
   Op with(Value value = {}) const {
     Value::Object extra{{Symbol("call_effect"), changes ? "changes" : "observes"}};

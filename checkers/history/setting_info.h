@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+// `= {}` spares users of this installed header a warning about missing initializers.
+// NOLINTBEGIN(readability-redundant-member-init)
 namespace assay {
 
 enum class OptionRole : uint8_t;  // option_role.h
@@ -25,3 +27,4 @@ struct SettingInfo {
 };
 
 }  // namespace assay
+// NOLINTEND(readability-redundant-member-init)

@@ -77,6 +77,7 @@ Outcome Analysis::decide_alone(ConsistencyModel model) {
 
 std::vector<Anomaly> Analysis::anomalies() {
   std::vector<Anomaly> anomalies;
+  anomalies.reserve(evidence_.anomalies.size());
   for (const auto& [kind, sighting] : evidence_.anomalies)
     anomalies.push_back(anomaly_of(kind, sighting));
   for (const ConsistencyModel model : all_consistency_models()) {

@@ -174,6 +174,7 @@ class VersionSearch {
       return graph_.is_before(view_.commit(a->writer), view_.commit(b->writer));
     };
     std::vector<const Version*> sorted;
+    sorted.reserve(order.versions.size());
     for (const Version& version : order.versions) sorted.push_back(&version);
     std::ranges::sort(sorted, commits_before);
     for (size_t i = 1; i < sorted.size(); ++i) {

@@ -10,7 +10,7 @@ namespace assay {
 
 struct OptionSection {
   std::string title;
-  std::vector<std::pair<std::string, std::string>> rows = {};  // "--nodes N" and its help
+  std::vector<std::pair<std::string, std::string>> rows;  // "--nodes N" and its help
 };
 // A command with many options has them by topic.
 std::vector<OptionSection> option_sections(const CommandInfo& command);

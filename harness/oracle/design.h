@@ -107,7 +107,7 @@ struct Design {
   bool rejoins = false;          // a removed node that still runs comes back by itself
   bool no_op_keeps_token = false;
   bool exits_on_purpose = false;  // when a node has lost its leader
-  std::string sides = {};         // of a long partition in a first test case: "n1+n4/n2+n3"
+  std::string sides;              // of a long partition in a first test case: "n1+n4/n2+n3"
 
   int replicas() const { return shape == Shape::kOneNode ? 1 : kVoters + non_voters.count; }
   int nodes() const { return shards * replicas() + routers; }

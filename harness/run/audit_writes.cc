@@ -97,8 +97,8 @@ class AuditWriter final : public Generator {
 
   struct Step {
     Symbol f, key;
-    std::optional<AuditWrite> purpose = {};
-    std::optional<Worker> worker = {};  // else the nodes take turns until one serves
+    std::optional<AuditWrite> purpose;
+    std::optional<Worker> worker;  // else the nodes take turns until one serves
   };
 
   void plan() {

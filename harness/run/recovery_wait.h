@@ -19,8 +19,8 @@ struct RecoveryWait {
   const ClusterView* view = nullptr;  // must outlive the generators
   // False if waiting is pointless, such as for a node that has crashed.
   std::function<bool()> can_recover = [] { return true; };
-  bool leader_only = false;  // it has recovered once one node serves and all others refuse
-  Topology topology = Topology();
+  bool leader_only = false;        // it has recovered once one node serves and all others refuse
+  Topology topology = Topology();  // NOLINT(readability-redundant-member-init): explicit
 };
 
 // The load, until every node and shard has served every kind of operation that it is asked for.

@@ -22,7 +22,7 @@ struct ProfileCase {
   bool needs_first_fault = false;        // else it runs with the faults that are possible
   bool each_listed_workload = false;     // one test case per Target::workloads
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
-  std::string regression_of = {};        // the store whose published bug it was written for
+  std::string regression_of;             // the store whose published bug it was written for
   // One test case for each, which kEachFault in its episodes then names.
   bool each_fault = false;  // together with all other faults
   bool each_action = false;
@@ -47,12 +47,12 @@ struct Profile {
   std::optional<Nanos> target_time;  // only required test cases may end later
   int legacy_seeds = 0;              // seeds per round of a legacy profile
   // What generated test cases start from. Without it, a profile runs only its own cases.
-  std::optional<ProfileCase> cover = {};
+  std::optional<ProfileCase> cover;
   // By the user's "without". What only they would test is excluded, and not generated again.
-  std::vector<ProfileCase> removed_cases = {};
-  std::set<std::string> without_generated = {};
+  std::vector<ProfileCase> removed_cases;
+  std::set<std::string> without_generated;
   // The workloads that it names and Assay lacks, each with the error if the target lacks it too.
-  std::map<std::string, Error> own_workloads = {};
+  std::map<std::string, Error> own_workloads;
   bool later_episodes = false;  // after the first round, the faults of every case also meet
 
   bool is_legacy() const { return legacy_seeds > 0; }

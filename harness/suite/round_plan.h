@@ -23,9 +23,9 @@ class RoundPlan {
  public:
   struct Options {
     RoundTime time;
-    bool owes_evidence = true;                           // only the first round does
-    ScheduleOptions schedule;                            // without its deadline and margin
-    std::map<std::string, int64_t> earlier_nights = {};  // that ran each test case
+    bool owes_evidence = true;                      // only the first round does
+    ScheduleOptions schedule;                       // without its deadline and margin
+    std::map<std::string, int64_t> earlier_nights;  // that ran each test case
   };
   // The references must outlive it.
   RoundPlan(Suite suite, const Options& options, const RecordSet& records,

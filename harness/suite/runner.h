@@ -47,10 +47,10 @@ struct SuiteOptions {
   // Whether another attempt is wanted. The retry policy has the last word.
   std::function<bool(const RunAttempt&)> lacks_evidence = is_inconclusive;
   // Whether all of its violations are known failures.
-  std::function<bool(const RunAttempt&)> is_known = {};
+  std::function<bool(const RunAttempt&)> is_known;
   // When resuming: a test case's last attempt. After a harness failure the case runs again.
   std::function<std::optional<RunAttempt>(size_t index)> previous;
-  std::string label = {};  // "round 2/4": begins each progress line
+  std::string label;  // "round 2/4": begins each progress line
   Jobs jobs;
   // Its owner may add test cases as results come. Null: `size` of them start by index.
   Schedule* schedule = nullptr;

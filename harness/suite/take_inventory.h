@@ -14,14 +14,14 @@ namespace assay {
 struct Recipe {
   std::string name;
   std::vector<FaultSpec> faults;
-  std::string workload = {};  // empty: any
+  std::string workload;  // empty: any
   std::function<void(TestSpec&)> set_up = [](TestSpec&) {};
   bool always = false;  // the case is required even if others cover its item
 };
 
 struct Testable {
   InventoryItem item;
-  std::optional<Recipe> recipe = {};  // empty: it gets no test case of its own
+  std::optional<Recipe> recipe;  // empty: it gets no test case of its own
 };
 
 std::vector<Testable> take_inventory(const CaseFitter& fitter, const Obligations& obligations);

@@ -153,8 +153,7 @@ class CorruptionNemesis : public NodeFaultNemesis {
     const auto is_simulated = [](const DamageCard& one) {
       return one.log && one.kind == Damage::kFlip;
     };
-    if (site.simulated && !site.damage.empty() &&
-        (cards.empty() || !is_simulated(cards.front())))
+    if (site.simulated && !site.damage.empty() && (cards.empty() || !is_simulated(cards.front())))
       return input_error(
           "corruption: expected --backend process, because the simulator only "
           "flips bits in logs, found --backend sim");
@@ -186,7 +185,8 @@ class CorruptionNemesis : public NodeFaultNemesis {
   std::vector<NodeFault> prepared(const FaultSettings& settings,
                                   const Claims& target) const override {
     // Only the simulator needs to know the files this early.
-    const auto cards = damage_cards(read_settings(settings), {.damage = target.damage, .simulated = true});
+    const auto cards =
+        damage_cards(read_settings(settings), {.damage = target.damage, .simulated = true});
     return {{.kind = std::string(kCorruptionFault),
              .settings = {{"files", cards.empty() ? "" : cards.front().files},
                           {"filesystem", "fuse"}}}};

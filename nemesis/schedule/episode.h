@@ -38,14 +38,13 @@ struct EpisodeContext {
   Nanos failover = {};    // the longest observed time from a fault to the next acknowledged write
   Nanos load_end = {};    // at the time limit
   Nanos cutoff = kNever;  // from then on, one write ends a wait for many
-  std::set<std::string> silent_kinds = {};  // clients need not notice them
+  std::set<std::string> silent_kinds;  // clients need not notice them
   HistoryHeader header = {};
-  const ClusterView* view = nullptr;  // may be null
-  std::map<std::string, LeaderCoverage, std::less<>> coverage =
-      {};  // of kinds that must hit the leader
+  const ClusterView* view = nullptr;                            // may be null
+  std::map<std::string, LeaderCoverage, std::less<>> coverage;  // of kinds that must hit the leader
   LogMoments* moments = nullptr;
-  std::set<std::string> actions = {};           // the kinds that do not last
-  std::map<std::string, Nanos> durations = {};  // by kind: of its latest undisturbed start
+  std::set<std::string> actions;           // the kinds that do not last
+  std::map<std::string, Nanos> durations;  // by kind: of its latest undisturbed start
 };
 
 struct EpisodeResult {

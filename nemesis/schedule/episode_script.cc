@@ -16,8 +16,8 @@ constexpr int kStepWritesMax = 1'000'000;
 struct VerbForm {
   StepVerb verb;
   std::string_view member, word;
-  std::vector<std::string_view> members = {};  // further ones
-  std::string_view required = {};
+  std::vector<std::string_view> members;  // further ones
+  std::string_view required;
 };
 
 const std::vector<VerbForm>& verb_forms() {

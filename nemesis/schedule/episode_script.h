@@ -11,8 +11,8 @@ namespace assay {
 // A kind of fault, as one run has it.
 struct EpisodeFault {
   const Nemesis* nemesis = nullptr;
-  std::vector<std::string> shapes = {};      // to draw from
-  std::vector<FaultSettings> variants = {};  // as in Nemesis
+  std::vector<std::string> shapes;      // to draw from
+  std::vector<FaultSettings> variants;  // as in Nemesis
   Reach reach = nemesis != nullptr ? nemesis->reach() : Reach();
 
   std::string kind() const { return std::string(nemesis->kind()); }
@@ -41,13 +41,13 @@ enum class StepVerb : uint8_t {
 
 struct EpisodeStep {
   StepVerb verb = StepVerb::kBegin;
-  std::string fault = {};
-  std::string node = {};  // this and the next three are selectors (node_roles.h)
-  std::string from = {}, to = {};
-  std::string by = {};
-  std::string log = {};    // the step waits until one of `by` logs this
-  std::string shape = {};  // instead of nodes, as in --nemesis
-  FaultSettings set = {};
+  std::string fault;
+  std::string node;  // this and the next three are selectors (node_roles.h)
+  std::string from, to;
+  std::string by;
+  std::string log;    // the step waits until one of `by` logs this
+  std::string shape;  // instead of nodes, as in --nemesis
+  FaultSettings set;
   Nanos after = {};
   Nanos span = {};  // "for"
   int count = 0;

@@ -46,7 +46,7 @@ struct PacedOptions {
   // After each episode; the name is that of its sequence, partition card or fault kind.
   std::function<void(std::string_view name, const EpisodeResult&)> report =
       [](std::string_view, const EpisodeResult&) {};
-  Value header = {};                  // of the history: the claims and the faults' traits
+  Value header;                       // of the history: the claims and the faults' traits
   const ClusterView* view = nullptr;  // must outlive the generator; may be null
   EpisodePlan episodes = {};          // they take turns with the sequences and single faults
   LogControl* logs = nullptr;         // of the cluster; may be null

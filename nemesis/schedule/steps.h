@@ -46,7 +46,7 @@ enum class Condition : uint8_t {
 // If the condition does not come true in time, the rest of the sequence is skipped.
 struct Await {
   Condition condition;
-  NodeSet nodes = {};
+  NodeSet nodes;
   int count = 1;
   bool optional = false;  // then the sequence goes on
 };
@@ -91,7 +91,7 @@ struct SequenceMeans {
   std::set<std::string, std::less<>> faults;  // kinds whose victims the user left open
   bool compacts = false;                      // the workload does
   bool tolerates_send_only = false;           // as in Claims
-  std::vector<CustomFaultMeans> custom = {};  // those among `faults`
+  std::vector<CustomFaultMeans> custom;       // those among `faults`
   Reach membership = {};                      // the groups whose members can change
   bool members_change = true;                 // in this one
 

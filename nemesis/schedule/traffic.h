@@ -26,7 +26,7 @@ struct TrafficOptions {
   int nodes = 0;
   std::vector<int> node_of_worker;  // for every client worker
   int64_t idle_rate = 0;            // replaces `rate` while nothing happens; 0: it never does
-  Topology topology = Topology();
+  Topology topology = Topology();   // NOLINT(readability-redundant-member-init): explicit
   // The read that would show an acknowledged change, if there is one.
   std::function<std::optional<Op>(const Op& change)> probe = probe_of;
 };

@@ -33,7 +33,7 @@ struct AnomalyKind {
   std::string_view fingerprint, released;
   GuaranteeSet violates;
   // It may be a symptom of violating these too; only ordered revisions would tell.
-  GuaranteeSet suspects = {};
+  GuaranteeSet suspects;
   unsigned explained_by = kNoDamage;
   unsigned causes = kNoDamage;
   VariantSuffix suffix = VariantSuffix::kNone;

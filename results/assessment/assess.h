@@ -56,15 +56,15 @@ struct Conclusion {
 struct RunExcuse {
   std::string test_case, run_folder;
   Excuse excuse;
-  std::string fingerprint = {};  // of a finding that became a portability warning
+  std::string fingerprint;  // of a finding that became a portability warning
 };
 
 struct Assessment {
   Conclusion actual;
   Conclusion apart_from_known;  // decides the exit code and JUnit
   FailureSummary failures;
-  std::vector<RunExcuse> excuses;         // in the order of their causes
-  std::vector<std::string> skipped = {};  // test cases; see counted_in_suite()
+  std::vector<RunExcuse> excuses;    // in the order of their causes
+  std::vector<std::string> skipped;  // test cases; see counted_in_suite()
 };
 
 Assessment assess(const Obligations& obligations, std::span<const RunEvidence> runs,

@@ -34,7 +34,7 @@ struct RunEvidence {
   // for a run that exercised too little.
   std::map<std::string, std::string> checks;
   std::vector<FaultTally> faults;
-  ItemSet exercised = {};
+  ItemSet exercised;
   PowerLosses power_losses;
   Incidents incidents;
   std::vector<RunFinding> findings;

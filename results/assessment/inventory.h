@@ -16,9 +16,9 @@ struct InventoryItem {
   ItemId id;
   bool declared = false;  // by the description or a setting, or called for by a claim
   ItemStatus status = ItemStatus::kNotReached;
-  std::string reason = {};  // why it is not tested
-  std::string needs = {};   // what the description would have to declare to make it possible
-  bool asked = false;       // a test case or a guarantee had to do without it
+  std::string reason;  // why it is not tested
+  std::string needs;   // what the description would have to declare to make it possible
+  bool asked = false;  // a test case or a guarantee had to do without it
 
   bool is_ruled_out() const { return status >= ItemStatus::kImpossible; }
   // Then the guarantee's own rules decide its status, and what that means for the verdict.

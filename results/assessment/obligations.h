@@ -15,12 +15,12 @@ namespace assay {
 
 struct Obligation {
   Guarantee guarantee = Guarantee::kSingleHistory;
-  std::string not_claimed;               // why; empty: it is claimed
-  std::string level;                     // "serializable"; empty where there is only one
-  std::set<std::string> checks;          // paths in a verdict; any of them exercises it
-  std::vector<FaultEffect> faults;       // each must take effect in a run that exercises it
-  std::string untestable = {};           // why no check can exercise it, although it is claimed
-  std::vector<std::string> shards = {};  // responses must name each of them
+  std::string not_claimed;          // why; empty: it is claimed
+  std::string level;                // "serializable"; empty where there is only one
+  std::set<std::string> checks;     // paths in a verdict; any of them exercises it
+  std::vector<FaultEffect> faults;  // each must take effect in a run that exercises it
+  std::string untestable;           // why no check can exercise it, although it is claimed
+  std::vector<std::string> shards;  // responses must name each of them
 
   bool is_claimed() const { return not_claimed.empty(); }
 };

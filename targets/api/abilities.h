@@ -86,9 +86,9 @@ class Installation {
 // The groups that a fault can strike.
 struct Reach {
   GroupType last_type = GroupType::kData;
-  std::string kind = {};                 // if not empty, only the groups of this kind
-  std::vector<std::string> groups = {};  // if not empty, only those of these names
-  bool in_turn = false;                  // it upgrades each of `groups` wholly before the next
+  std::string kind;                 // if not empty, only the groups of this kind
+  std::vector<std::string> groups;  // if not empty, only those of these names
+  bool in_turn = false;             // it upgrades each of `groups` wholly before the next
 
   bool covers(const NodeGroup& group) const {
     return group.type <= last_type && (kind.empty() || group.kind == kind) &&
@@ -120,7 +120,7 @@ struct FaultCommands {
   bool may_exit = true;   // false: an exit meanwhile is a crash
   // Instead of the commands of an action: requests from the driver. Gives the evidence that the
   // action happened, or why it did not.
-  std::function<void(Loop&, Callback<std::string>)> request = {};
+  std::function<void(Loop&, Callback<std::string>)> request;
 };
 
 class CustomFaults {

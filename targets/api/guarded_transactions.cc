@@ -90,7 +90,7 @@ class GuardedTransactionClient final : public Client {
       }
       Value::Array list = is_list ? as_elements(cell.value) : Value::Array();
       list.push_back(parts[2]);
-      cell.value = is_list ? Value::array(std::move(list)) : parts[2];
+      cell.value = is_list ? Value::array(std::move(list)) : Value(parts[2]);
       cell.is_written = true;
     }
   }

@@ -43,10 +43,10 @@ struct Route {
 // Where a run's nodes are, and what they can do; what targets configure themselves from.
 struct Layout {
   std::vector<NodeInfo> nodes;
-  std::string bin_dir;                 // programs of ours, on this machine
-  std::vector<Route> routes;           // links that are not here are direct
-  std::vector<NodeGroup> groups = {};  // may be empty
-  std::set<int> removed = {};  // nodes that are no members now; set only for a node that joins
+  std::string bin_dir;            // programs of ours, on this machine
+  std::vector<Route> routes;      // links that are not here are direct
+  std::vector<NodeGroup> groups;  // may be empty
+  std::set<int> removed;          // nodes that are no members now; set only for a node that joins
 
   Topology topology() const {
     std::vector<std::string> names;

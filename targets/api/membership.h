@@ -22,7 +22,7 @@ struct Contact {
 // Node indexes. A store may leave out the members that do not vote.
 struct MemberList {
   std::set<int> voters;
-  std::set<int> non_voters = {};
+  std::set<int> non_voters;
 
   bool contains(int node) const { return voters.contains(node) || non_voters.contains(node); }
   bool operator==(const MemberList&) const = default;

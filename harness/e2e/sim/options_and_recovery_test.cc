@@ -52,7 +52,8 @@ TEST_F(Deadlines, OnlyAGivenOneCutsALongRunShortAndIsNamed) {
   const Ended cut = command(run + " --deadline 10m");
   EXPECT_EQ(cut.code, 2) << cut.out << cut.err;
   EXPECT_THAT(cut.err, HasSubstr("is not longer than --time-limit"));
-  EXPECT_THAT(cut.out, testing::AllOf(HasSubstr("--deadline"), testing::Not(HasSubstr("--budget"))));
+  EXPECT_THAT(cut.out,
+              testing::AllOf(HasSubstr("--deadline"), testing::Not(HasSubstr("--budget"))));
 }
 
 // One sequence slows every link, and the other only two, too briefly for the majority to serve.

@@ -19,7 +19,7 @@ struct RecheckedRun {
   std::optional<History> history;  // none: it was pruned, and the verdict is the stored one
   // `verdict`, but with the stored result of each checker that a limit may have cut short, then or
   // now. How far a checker gets depends on the machine.
-  std::optional<Verdict> within_limits = {};
+  std::optional<Verdict> within_limits;
   bool lacks_program = false;  // so the result of its workload program is the stored one
 };
 

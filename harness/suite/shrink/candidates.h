@@ -14,8 +14,8 @@ namespace assay {
 struct SuspectEpisode {
   std::string sequence;           // empty: a single fault, or the run ended before it was recorded
   std::vector<FaultSpec> faults;  // one per kind, with the shape that it last had
-  EpisodeScript script = {};      // if it was generated or scripted
-  std::vector<std::string> stalled = {};  // functions, the likeliest cause first
+  EpisodeScript script;           // if it was generated or scripted
+  std::vector<std::string> stalled;  // functions, the likeliest cause first
 };
 
 // Generated episodes depend on what the store logged and how long it took, so on real processes a

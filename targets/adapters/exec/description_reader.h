@@ -14,14 +14,14 @@ inline constexpr Nanos kCommandTimeMax = seconds(300);
 struct DescriptionReader {
   std::string_view source;
   const std::string& file;
-  TargetInfo::Settings settings = {}, paths = {};
-  std::vector<std::string> ports = {};
-  std::vector<NodeGroup> groups = {};
-  std::string group_kind = {};  // whose part is being read
+  TargetInfo::Settings settings, paths;
+  std::vector<std::string> ports;
+  std::vector<NodeGroup> groups;
+  std::string group_kind;  // whose part is being read
   Value group = {};
-  std::string layout_name = {};  // likewise
+  std::string layout_name;  // likewise
   Value layout = {};
-  std::optional<Error> error = {};
+  std::optional<Error> error;
 
   void wrong(JsonPath path, const std::string& message, bool of_name = false);
   void word(std::string_view text, const JsonPath& path, bool of_name);

@@ -23,8 +23,8 @@ struct InstrumentedFile {
   };
 
   ProgramCode code;
-  std::map<uint64_t, Site> sites = {};  // by address
-  bool has_run = false;                 // with breakpoints
+  std::map<uint64_t, Site> sites;  // by address
+  bool has_run = false;            // with breakpoints
 };
 
 class CodeSites final : public Instrument {

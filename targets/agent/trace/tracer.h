@@ -24,8 +24,8 @@ struct InstrumentedFile;
 // What one exec has loaded, and where. The processes that are forked from it share it.
 struct LoadedImage {
   std::string auxv;
-  std::optional<char> entry_byte = {};                // under a breakpoint at the entry point
-  std::map<InstrumentedFile*, uint64_t> biases = {};  // to add to each file's addresses
+  std::optional<char> entry_byte;                // under a breakpoint at the entry point
+  std::map<InstrumentedFile*, uint64_t> biases;  // to add to each file's addresses
   uint64_t clock_stubs = 0;
 
   uint64_t aux_value(uint64_t type) const;  // as getauxval(3)
@@ -34,7 +34,7 @@ struct LoadedImage {
 struct TracedProcess {
   pid_t pid = 0;
   bool is_daemon = false;  // the agent started it
-  Fd memory = Fd();
+  Fd memory = Fd();        // NOLINT(readability-redundant-member-init): explicit
   std::shared_ptr<LoadedImage> image = std::make_shared<LoadedImage>();
 
   std::string proc_file(const std::string& name) const;
@@ -93,8 +93,8 @@ class Tracer {
     pid_t process = 0;  // 0: it is not followed
     Nanos held_until = {};
     HoldCause cause = HoldCause::kSync;
-    std::optional<Resumption> stopped = {};
-    std::optional<Instrument::ChangedArgument> undo = {};
+    std::optional<Resumption> stopped;
+    std::optional<Instrument::ChangedArgument> undo;
   };
 
   Thread& thread_of(pid_t id);
