@@ -64,12 +64,11 @@ class InstallTest(unittest.TestCase):
         self.root = Path(tempfile.mkdtemp(prefix="assay-install-"))
         self.addCleanup(shutil.rmtree, self.root)
         for folder in ("bin", "usr/sbin", "var/lib/dpkg", "etc/rc2.d", "src/cmake",
-                       "src/harness/e2e", "etc/systemd/system/multi-user.target.wants"):
+                       "etc/systemd/system/multi-user.target.wants"):
             (self.root / folder).mkdir(parents=True)
         for name, text in MOCKS.items():
             self.script(f"bin/{name}", text)
-        self.script("src/harness/e2e/run_tests.sh", "echo tests ran")
-        for file in ("assay", "cmake/install_packages.sh"):
+        for file in ("assay", "cmake/install_packages.sh", "cmake/progress.sh"):
             shutil.copy(SOURCE / file, self.root / "src" / file)
         (self.root / "src/packages.txt").write_text("[test]\nstore\n[conda-kubernetes]\nk8s\n")
         self.env = {"DPKG_ROOT": str(self.root), "PATH": f"{self.root}/bin:/usr/bin:/bin"}
@@ -86,9 +85,9 @@ class InstallTest(unittest.TestCase):
         links = (path for path in (self.root / "etc").rglob("*") if path.is_symlink())
         return sorted(link.name for link in links if not link.name.startswith("K"))
 
-    def start(self, command="deps"):
-        return subprocess.Popen([self.root / "src/assay", command], env=self.env, text=True,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+    def start(self, *arguments):
+        return subprocess.Popen([self.root / "src/assay", "deps", *arguments], env=self.env,
+                                text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                 start_new_session=True,
                                 preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
@@ -194,9 +193,21 @@ class InstallTest(unittest.TestCase):
     def test_the_tests_run_without_kube_apiserver(self):
         if shutil.which("kube-apiserver", path="/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin"):
             self.skipTest("kube-apiserver is installed")
-        output = self.finish(self.start("test"), 0)
-        self.assertIn("skipping the tests that need kube-apiserver: micromamba could not", output)
-        self.assertIn("tests ran", output)
+        output = self.finish(self.start("--groups", "target-kubernetes"), 0)
+        self.assertIn("continuing without kube-apiserver: micromamba could not", output)
+
+    def test_only_the_named_groups_are_installed(self):
+        (self.root / "src/packages.txt").write_text("[test]\nstore\n[lab]\nhelper\n")
+        self.assertIn("found tset", self.finish(self.start("--groups", "tset"), 254))
+        self.finish(self.start("--groups", "test"), 0)
+        self.assertTrue((self.root / "apt-calls").read_text().endswith("satisfy store\n"))
+
+    def test_a_long_installation_reports_progress(self):
+        self.env["ASSAY_PROGRESS_SECONDS"] = "0.05"
+        process, _ = self.start_and_hold()
+        self.assertTrue(any("still installing" in line for line in process.stdout))
+        (self.root / "hold").unlink()
+        self.finish(process, 0)
 
 
 if __name__ == "__main__":

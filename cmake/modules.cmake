@@ -1,5 +1,7 @@
 # The functions that each folder's CMakeLists.txt uses. No source file is listed anywhere.
 include(GoogleTest)
+include(cmake/test_labels.cmake)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${test_labels_file})
 
 # assay_sources(OUT KIND folder...): the files of these folders that are of one kind: LIBRARY,
 # TEST (x_test.cc), BENCH (x_bench.cc) or FUZZ (x_fuzz.cc). A main.cc belongs to assay_program.
@@ -36,8 +38,9 @@ endfunction()
 #   SERIAL       its tests start clusters and run one at a time, except that those which match the
 #   SECOND_LANE  GoogleTest filter queue separately, and the suite Alone has the machine to itself
 #   ALONE        only the latter
+#   SECOND_TIER  none of its tests is in the first tier, which therefore does not build them
 function(assay_module name)
-  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL;ALONE;PLANTED" "SECOND_LANE" "FOLDERS;DEPS;TEST_DEPS;TEST_NEEDS;OPTIMIZED")
+  cmake_parse_arguments(PARSE_ARGV 1 M "SERIAL;ALONE;PLANTED;SECOND_TIER" "SECOND_LANE" "FOLDERS;DEPS;TEST_DEPS;TEST_NEEDS;OPTIMIZED")
   assay_sources(sources LIBRARY ${M_FOLDERS})
   if(sources)
     add_library(${name} STATIC)
@@ -61,7 +64,11 @@ function(assay_module name)
     assay_sources(tests TEST ${M_FOLDERS})
     if(tests AND GTest_FOUND)
       list(REMOVE_ITEM tests ${M_OPTIMIZED})
-      assay_module_executable(${name}_test tests "GTest::gmock;GTest::gtest_main" ${tests})
+      set(tier tier1)
+      if(M_SECOND_TIER)
+        set(tier tier2)
+      endif()
+      assay_module_executable(${name}_test ${tier} "GTest::gmock;GTest::gtest_main" ${tests})
       assay_module_tests()
     endif()
     foreach(source ${fuzzers})
@@ -94,7 +101,7 @@ function(assay_module_replay source)
   add_executable(${fuzzer} ${source})
   target_compile_options(${fuzzer} PRIVATE -O0)
   target_link_libraries(${fuzzer} PRIVATE ${name} replay_main)
-  add_dependencies(tests ${fuzzer})
+  add_dependencies(tier1 ${fuzzer})
   assay_script_test(FuzzSeeds.${fuzzer} 120 ${fuzzer} ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/testdata/${fuzzer})
 endfunction()
 
@@ -114,19 +121,25 @@ function(assay_module_tests)
     target_sources(${name}_test PRIVATE $<TARGET_OBJECTS:${name}_optimized_tests>)
   endif()
   set(discover ${name}_test NO_PRETTY_VALUES DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
-  set(properties TIMEOUT 600 LABELS ${name})
+  set(properties TIMEOUT 600)
   set(filter "*")
   if(M_SECOND_LANE OR M_ALONE)
     set(filter "-Alone.*:${M_SECOND_LANE}")
-    gtest_discover_tests(${discover} TEST_FILTER Alone.* PROPERTIES ${properties} RUN_SERIAL ON)
+    gtest_discover_tests(${discover} TEST_FILTER Alone.* TEST_LIST ${name}_alone PROPERTIES ${properties} RUN_SERIAL ON)
   endif()
   if(M_SECOND_LANE)
-    gtest_discover_tests(${discover} TEST_FILTER ${M_SECOND_LANE} PROPERTIES ${properties} RESOURCE_LOCK second_cluster COST 100)
+    gtest_discover_tests(${discover} TEST_FILTER ${M_SECOND_LANE} TEST_LIST ${name}_second
+                         PROPERTIES ${properties} RESOURCE_LOCK second_cluster COST 100)
   endif()
   if(M_SERIAL)
     list(APPEND properties RESOURCE_LOCK cluster COST 100)  # first, and all else beside them
   endif()
-  gtest_discover_tests(${discover} TEST_FILTER ${filter} PROPERTIES ${properties})
+  gtest_discover_tests(${discover} TEST_FILTER ${filter} TEST_LIST ${name}_others PROPERTIES ${properties})
+  file(CONFIGURE OUTPUT ${name}_labels.cmake @ONLY CONTENT [[
+include("@PROJECT_SOURCE_DIR@/cmake/test_labels.cmake")
+assay_label_tests(@name@ @tier@ ${@name@_alone} ${@name@_second} ${@name@_others})
+]])
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/${name}_labels.cmake)
 endfunction()
 
 # assay_program(NAME MAIN [DEPS library...] ...). STATIC ones run on nodes that have no libraries.
@@ -181,5 +194,6 @@ function(assay_script_test name timeout)
     return()
   endif()
   add_test(NAME ${name} COMMAND ${ARGN})
-  set_tests_properties(${name} PROPERTIES LABELS scripts TIMEOUT ${timeout})
+  set_tests_properties(${name} PROPERTIES TIMEOUT ${timeout})
+  assay_label_tests(scripts tier1 ${name})
 endfunction()

@@ -26,7 +26,7 @@ set(mostly_waiting SlurmRun RedisRun SecuredEtcd ExecRun ZooKeeperRun SqlRun Etc
 list(JOIN mostly_waiting ".*:" mostly_waiting)
 assay_module(harness_e2e PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e
              DEPS harness_cli testing_paths TEST_NEEDS programs exec-rehearsal)
-assay_module(harness_e2e_system PLANTED SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e/system
+assay_module(harness_e2e_system PLANTED SECOND_TIER SERIAL SECOND_LANE "${mostly_waiting}.*" FOLDERS e2e/system
              DEPS harness_e2e TEST_NEEDS programs exec-rehearsal)
 assay_module(harness_e2e_sim PLANTED ALONE FOLDERS e2e/sim DEPS harness_e2e TEST_NEEDS assay)
 # It defines the functions of targets/registry.cc, so its only target is the model store.

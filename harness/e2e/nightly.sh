@@ -82,11 +82,13 @@ for group in "$@"; do
         part "correct-$store" harness/e2e/outside_stores.sh "$store" 1 2
         part "correct-$store-in-full" env ASSAY_MAX_TIME=1h harness/e2e/outside_stores.sh "$store" 3
       done
-      part gokv-bugs harness/e2e/outside_stores.sh gokv-bugs 1
+      part gokv-bugs harness/e2e/outside_stores.sh gokv-bugs $(seq 9)
       ;;
     findings)
       for finding in rabbitmq-new-queue etcd-failed-sync nats-slow-log-repair etcd-divergence etcd-early-expiry; do
-        part "$finding" harness/e2e/outside_stores.sh "$finding" 1 2 3 4 5
+        # It ends at the first find. The rarest shows in 3 of 5 runs, which needs 11 by the rule of
+        # system/testing_races.h.
+        part "$finding" harness/e2e/outside_stores.sh "$finding" $(seq 11)
       done
       ;;
     calibrate)
@@ -99,10 +101,11 @@ for group in "$@"; do
     systems)
       kernel=$root/build/kernel
       mkdir -p "$kernel" && ./assay package &&
-        apt-get install -y --no-install-recommends debootstrap qemu-system-x86 busybox-static kmod cpio &&
+        apt-get install -y --no-install-recommends qemu-system-x86 busybox-static kmod cpio &&
         (cd "$kernel" && apt-get download "$(apt-cache depends linux-image-amd64 | awk '/Depends/ { print $2 }')" &&
           dpkg-deb --extract linux-image-*.deb .) || exit 255
-      part packages cmake/portability_test.sh build/packages bullseye bookworm trixie
+      for release in bullseye bookworm trixie; do part "packages-$release" cmake/try_debian.sh $release build/packages; done
+      part trixie cmake/try_debian.sh trixie
       part cgroup-v2 harness/e2e/cgroup_v2_vm.sh $bin/assay-static "$kernel"
       ;;
     *)
