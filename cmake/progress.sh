@@ -22,11 +22,11 @@ with_progress() {
 estimate() { # PROGRAM ARGUMENT...
   estimate_program=$1
   shift
-  awk -v cores="$(nproc)" -v unit_cost=4 '
+  awk -v cores="$(nproc)" -v unit_cost=5 '
     function source_cost(file,   line, bytes) {
       while ((getline line <file) > 0) bytes += length(line) + 1
       close(file)
-      return bytes / (file ~ /_test\.cc$/ ? 4000 : 2500)
+      return bytes / 4000
     }
     function rough(seconds) {
       return seconds < 45 ? "under a minute" : "about " int(seconds / 60 + 0.5) " min"
@@ -66,7 +66,7 @@ build_progress() {
     FILENAME == steps { cost[$2] = $1; total += $1; units++; next }
     $2 == "Building" && $NF in cost { done += cost[$NF]; built++ }
     END {
-      if (elapsed == 0 && total < 15) exit
+      if (elapsed == 0 && total < 10) exit
       if (built == units) { print "linking"; exit }
       # The model counts as two minutes of observation, so that the first units do not decide.
       slowness = (elapsed + 120) / (done / cores + 120)

@@ -1,3 +1,5 @@
+# First, because Ninja keeps this order, and would end with this large unit on one core.
+assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
              FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
@@ -11,7 +13,6 @@ add_custom_target(build_commit BYPRODUCTS ${commit_source} WORKING_DIRECTORY ${P
 target_sources(harness PRIVATE ${commit_source})
 add_dependencies(harness build_commit)
 
-assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
 set(starter ${PROJECT_SOURCE_DIR}/targets/adapters/examples/starter)
 set(libraries ${PROJECT_SOURCE_DIR}/targets/adapters/libraries)
 assay_embed(harness_cli harness/cli/init.h starter_files ${starter}/starter.json ${starter}/*.py ${starter}/go/*.go

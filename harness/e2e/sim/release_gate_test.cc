@@ -171,7 +171,7 @@ TEST_F(Gate, ACheckThatALimitCutShortStillVerifies) {
     std::filesystem::remove_all(path("c"));
     certify(bug.empty() ? 0 : 1, bug);
     replace_verdicts([](const std::string& run) {
-      return check_file(run + "/history.jsonl", {}, {.time = {}})->verdict;
+      return check_file(run + "/history.jsonl", {}, {.time = {}, .time_grows = false})->verdict;
     });
     EXPECT_THAT(expect_exit(0, "verify c"), HasSubstr("a limit cut a check short"));
     EXPECT_THAT(gate(5, bug), HasSubstr(bug.empty() ? "found unknown" : "found invalid"));

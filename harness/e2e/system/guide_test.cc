@@ -1,6 +1,6 @@
 // The guides' commands work as they are printed: every line of a ```sh block is run. "# exit N" at
 // its end says which exit code it has, else 0. The last line of a ```text block that follows must
-// be in its output, apart from numbers. The default tests stop before a line that "# takes
+// be in its output, apart from numbers. The tests of CI stop before a line that "# takes
 // minutes".
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
