@@ -97,11 +97,13 @@ INSTANTIATE_TEST_SUITE_P(
                      "wsrep_sst_rsync",
                      {{"galera-lost-update", "isolation/lost-update", {3, 3}},
                       {"galera-unsynced-state-transfer", "\\(crash: ", {1, 2}}}},
-        ShippedStore{
-            "zookeeper",
-            "java",
-            {{"zookeeper-first-snapshot", "crash: .*No snapshot found", {5, 5}},
-             {"zookeeper-zeroed-log", "INVALID \\([^)]*(lost-write|stale-read)", {3, 3}}}}),
+        ShippedStore{"zookeeper",
+                     "java",
+                     {{"zookeeper-first-snapshot", "crash: .*No snapshot found", {5, 5}},
+                      // A read or a cas may be the first to meet the lost write.
+                      {"zookeeper-zeroed-log",
+                       "INVALID \\([^)]*(lost-write|stale-read|non-linearizable/cas)",
+                       {3, 3}}}}),
     [](const auto& test) { return test.param.name; });
 
 }  // namespace

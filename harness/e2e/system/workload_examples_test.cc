@@ -52,7 +52,7 @@ TEST_F(WorkloadExamples, ALockNeedsFencing) {
       "--rate 200 --concurrency 40 --op-timeout 8s --nemesis pause:one --fault-duration 4s "
       "--nemesis-interval 6s";
   // Not every pause catches a client between its read and its write.
-  expect_race({1, 1}, "etcd-lock", pauses + " --fail-fast");
+  expect_race({4, 6}, "etcd-lock", pauses + " --fail-fast");
   expect_exit(0, "etcd-lock", pauses + " --set etcd-lock.fence=yes");
 }
 
