@@ -28,8 +28,9 @@ const std::vector<GlossaryEntry>& glossary() {
        {"undecided"},
        "UNKNOWN (exit 2): the check ran out of time or memory, the run was cut short, or a\n"
        "host stall made progress impossible to assess. This is not a pass.\n"
-       "Next: `assay check RUN --budget 10m --memory 16G`, a lower --ops-per-key, or a less\n"
-       "busy host.\n"},
+       "Next: for the check, `assay check RUN --budget 10m --memory 16G` or a lower\n"
+       "--ops-per-key; for a run that was cut short, a longer --deadline; else a less busy "
+       "host.\n"},
       {"blocked",
        {},
        "BLOCKED (exit 3): no safety violation was found, but the store made no progress\n"

@@ -60,6 +60,7 @@ void print_run_plan(const Plan& plan, Console& console) {
   const std::set<std::string> checks = purpose_of(plan).checks;
   put("checkers", {checks.begin(), checks.end()});
   put("outage", {"at most " + format_duration(recovery_times(plan).gap_max)});
+  put("deadline", {format_duration(spec.deadline)});
   for (const std::string& sentence : plan.not_claimed) put("not claimed", {sentence});
   for (const std::string& sentence : plan.not_tested) put("not tested", {sentence});
   put("seed", {std::to_string(plan.seed)});

@@ -55,6 +55,12 @@ print_skips() {
 
 started=$(date +%s)
 "$root/assay" deps --groups build run test || exit
+for argument in "$@"; do # older releases of ctest ignore a mistyped option
+  case $argument in --*)
+    ctest --help | grep -qF -e "${argument%%=*}" ||
+      echo "assay: warning: expected --tier, --all, --budget or an option of ctest, found $argument" >&2 ;;
+  esac
+done
 if [ "$tiers" = 1 ]; then
   "$root/cmake/build.sh" "$root" programs tier1 || exit 255
   [ -x "$build/bin/checkers_test" ] || { echo "assay: no unit tests were built: install GoogleTest" >&2; exit 255; }
