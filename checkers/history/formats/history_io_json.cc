@@ -115,7 +115,10 @@ class Handler : public nlohmann::json_sax<nlohmann::json> {
 
   bool parse_error(size_t position, const std::string& last_token,
                    const nlohmann::json::exception& exception) override {
-    const std::string_view detail = after(exception.what(), " - ");
+    const std::string_view detail =
+        after(exception.what(), ": ").starts_with("attempting to parse an empty input")  // since 3.11.3
+            ? "unexpected end of input; expected '[', '{', or a literal"
+            : after(exception.what(), " - ");
     const std::string_view unexpected =
         detail.starts_with("unexpected ") ? after(detail, "unexpected ") : std::string_view();
     error_.syntax = true;

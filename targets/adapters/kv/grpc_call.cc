@@ -113,6 +113,7 @@ class GrpcService : public boost::asio::io_context::service {
   }
 
   void shutdown() override {
+    if (!poller.joinable()) return;  // Boost 1.83 calls this twice
     for (grpc_call* call : calls) grpc_call_cancel(call, nullptr);
     channels.clear();
     grpc_completion_queue_shutdown(queue);
