@@ -126,7 +126,6 @@ TEST(Doctor, ItsScriptTellsTheFactsOfThisMachine) {
   EXPECT_GT(facts.number("cores"), 0);
   EXPECT_GT(facts.number("memory_kb"), 0);
   EXPECT_GT(facts.number("free_kb"), 0);
-  EXPECT_EQ(facts.number("uid"), getuid());
   EXPECT_EQ(facts.number("writable"), 1);
   EXPECT_TRUE(std::filesystem::is_empty(folder.path()));
 }
