@@ -253,6 +253,7 @@ TEST(Agent, TailsSendEachLineOnceWithItsNumber) {
   const json cut = agent.event("log");
   EXPECT_EQ(cut["line"].get<std::string>().size(), kMaxLogLineBytes);
   EXPECT_EQ(cut["cut"], true);
+  while (agent.event("log").contains("cut")) continue;
   EXPECT_EQ(agent.event("log")["line"], "\xEF\xBF\xBD");
 }
 

@@ -61,11 +61,13 @@
 //   fetch   path offset [max]                     -> data (base64), size, eof
 //   list    path                                  -> entries [{path, bytes, type}], cut
 //   mkdir, rm  path                               inside the agent's data folder only; rm is deep
-//   tail    name path [offset]                    log lines come as events from now on
+//   tail    name path [offset]                    log lines come as events from now on; the path
+//                                                 may be a glob pattern
 //   untail  name
 //   trap    name pattern hold_ms                  stops the daemon at the next such line, which is "held"
 //   cover   [files]                               before a daemon's first start: notes which functions run
 //   coverage                                      -> packages, a CodeCoverage (code_events.h)
+//   code                                          -> files: the names of all that the daemons ran
 //   fsync   path [bytes]                          writes and syncs a file in that folder -> ns
 //   net     link name address                     own network: renames the link that was moved
 //                                                 here, gives it the address, brings all up
@@ -84,6 +86,7 @@
 //   {"event":"no-space","why":…}                  the real disk is full; repeated while it is
 //   {"event":"unpaused","daemon":…,"why":…}       a pause did not hold
 //   {"event":"log","tail":…,"seq":…,"line":…[,"cut":true]}   seq counts from 1 in each tail
+//       At its end, an empty line may have "missing": [neighbor …], or "unread": true
 //   {"event":"bad-line","why":…}                  a line that is no request, or too long
 //   {"event":"self-heal","why":…,…}               the last line of an agent whose driver is gone
 #pragma once
@@ -106,7 +109,7 @@ inline constexpr Nanos kUndoPatience = seconds(2);    // the same, when asked fo
 inline constexpr size_t kMaxRequestBytes = 1 << 20;  // a longer line is dropped and answered so
 inline constexpr size_t kMaxOutputBytes = 1 << 20;   // of a command's stdout, and of its stderr
 inline constexpr size_t kFetchChunkBytes = 256 << 10;
-inline constexpr size_t kMaxLogLineBytes = 16 << 10;  // the rest of a longer log line is left out
+inline constexpr size_t kMaxLogLineBytes = 16 << 10;  // a longer log line is sent in pieces
 inline constexpr size_t kMaxListEntries = 10'000;
 
 // Every process of a run carries these two; the label of the rules is made of them.

@@ -125,7 +125,7 @@ void Agent::dispatch(Request request, const Responder& responder) {
       {"close", &Agent::do_close},     {"prepare", &Agent::do_prepare}, {"fault", &Agent::do_fault},
       {"unfault", &Agent::do_unfault}, {"look", &Agent::do_look},       {"break", &Agent::do_break},
       {"mend", &Agent::do_mend},       {"backoff", &Agent::do_backoff}, {"trap", &Agent::do_trap},
-      {"cover", &Agent::do_cover},     {"coverage", &Agent::do_coverage},
+      {"cover", &Agent::do_cover},     {"coverage", &Agent::do_coverage}, {"code", &Agent::do_code},
   };
   const std::string word = request.at("do");
   const auto it = handlers.find(word);
@@ -175,11 +175,14 @@ void Agent::do_undo(Request, const Responder& responder) {
 }
 
 void Agent::do_start(Request request, const Responder& responder) {
-  const auto child = child_for(request, request.at("name"));
+  const std::string fresh_log = request.value("fresh_log", "");
+  auto child = child_for(request, request.at("name"));
   if (!child) return responder.fail(child.error().message);
+  const bool is_relayed = request.value("view", FileView()).image.empty() &&
+                          daemons_.output().give_terminal(fresh_log, request.at("argv"), *child);
   if (daemons_.leader(request.at("name")) == 0) {
     for (const auto& fault : faults_) fault->will_start();
-    tails_->renew(request.value("fresh_log", ""));
+    is_relayed ? tails_->allow_long_lines(fresh_log) : tails_->renew(fresh_log);
   }
   daemons_.start(request.at("name"), *child, request.value("log", ""), responder);
 }
@@ -422,6 +425,12 @@ void Agent::do_coverage(Request, const Responder& responder) {
     if (!packages) return responder.fail(packages.error().message);
     if (packages->is_null()) return responder.fail("the store has too many functions");
     packages->is_string() ? responder.fail(*packages) : responder.ok({{"packages", *packages}});
+  });
+}
+
+void Agent::do_code(Request, const Responder& responder) {
+  tracer_.ask({{"do", "files"}}, [responder](const Result<json>& files) {
+    files && files->is_array() ? responder.ok({{"files", *files}}) : responder.fail("not every process was traced");
   });
 }
 

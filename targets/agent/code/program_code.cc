@@ -32,6 +32,20 @@ class ElfReader {
     return count;
   }
 
+  bool has_leak_sanitizer() const {
+    bool found = false;
+    each_section([&](const GElf_Shdr& header, Elf_Scn* section) {
+      if (header.sh_type != SHT_SYMTAB && header.sh_type != SHT_DYNSYM) return;
+      Elf_Data* data = elf_getdata(section, nullptr);
+      GElf_Sym symbol;
+      for (int i = 0; !found && gelf_getsym(data, i, &symbol) != nullptr; ++i) {
+        const std::string_view name = text_at(header.sh_link, symbol.st_name);
+        found = name == "__asan_init" || name == "__lsan_init";
+      }
+    });
+    return found;
+  }
+
   void read() {
     read_segments();
     size_t names = 0;
@@ -128,7 +142,6 @@ class ElfReader {
     GElf_Sym symbol;
     for (int i = 0; gelf_getsym(data, i, &symbol) != nullptr; ++i) {
       const std::string_view name = text_at(header.sh_link, symbol.st_name);
-      code_.checks_leaks |= name == "__asan_init" || name == "__lsan_init";
       if (GELF_ST_TYPE(symbol.st_info) != STT_FUNC || symbol.st_shndx == SHN_UNDEF) continue;
       if (name == "__libc_start_main" && header.sh_type == SHT_SYMTAB) c_library_ = symbol.st_value;
       if (code_.callees.emplace(symbol.st_value, name).second)
@@ -167,6 +180,14 @@ std::string_view ProgramCode::bytes_at(uint64_t address) const {
   if (next == segments.begin()) return {};
   const auto& [begin, bytes] = *std::prev(next);
   return bytes.substr(std::min<uint64_t>(address - begin, bytes.size()));
+}
+
+bool checks_leaks(const std::string& path) {
+  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  elf_version(EV_CURRENT);
+  const std::shared_ptr<Elf> elf(elf_begin(file.get(), ELF_C_READ_MMAP, nullptr), elf_end);
+  ProgramCode unused;
+  return ElfReader(elf.get(), path, unused).has_leak_sanitizer();
 }
 
 Result<ProgramCode> read_program_code(const std::string& path, const std::string& name,

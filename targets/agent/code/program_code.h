@@ -22,7 +22,6 @@ struct ProgramCode {
   // The symbols of all functions, and of the slots through which it calls other files.
   std::map<uint64_t, std::string_view> callees;
   std::map<uint64_t, std::string_view> segments;  // the loaded bytes, by address
-  bool checks_leaks = false;                      // LeakSanitizer needs ptrace for itself
   std::shared_ptr<void> file;                     // keeps the views valid
 
   std::string_view bytes_at(uint64_t address) const;  // up to the end of the segment
@@ -31,5 +30,8 @@ struct ProgramCode {
 // An error says why the file has no functions to instrument, and calls it `name`.
 Result<ProgramCode> read_program_code(const std::string& path, const std::string& name,
                                       size_t symbols_max = SIZE_MAX);
+
+// Whether the program has LeakSanitizer, which needs ptrace for itself.
+bool checks_leaks(const std::string& path);
 
 }  // namespace assay::agent

@@ -49,6 +49,7 @@ class Daemons {
   void wake_all();
   // SIGKILL to every group that is left, whatever the self-test switches say; how many there were.
   int kill_all();
+  OutputRelay& output() { return output_; }
 
  private:
   struct Daemon {

@@ -8,6 +8,7 @@
 #include "checkers/history/error.h"
 #include "targets/agent/fd.h"
 #include "targets/agent/poll_loop.h"
+#include "targets/agent/process/child.h"
 
 namespace assay::agent {
 
@@ -20,6 +21,12 @@ class OutputRelay {
 
   // The end to write to. It is relayed until all its copies are closed.
   Result<Fd> open(const std::string& log_path);
+  // If a variable of the child names `log_path`, and a file of `command` reads that variable, it
+  // gets a terminal that is relayed there. C's streams flush each line to a terminal, so a kill
+  // loses none. A Go program keeps the file: it does not buffer, and gives up if it cannot
+  // truncate.
+  bool give_terminal(const std::string& log_path, const std::vector<std::string>& command,
+                     ChildSpec& child);
   // Appends what has been written so far.
   void flush();
 
@@ -28,9 +35,11 @@ class OutputRelay {
     Fd pipe, file;
   };
   void relay(int pipe);
+  Fd open_terminal(const std::string& log_path);
 
   PollLoop& loop_;
-  std::map<int, Stream> streams_;  // by pipe
+  std::map<int, Stream> streams_;        // by pipe
+  std::map<std::string, Fd> terminals_;  // by log; invalid if it needs none
 };
 
 }  // namespace assay::agent

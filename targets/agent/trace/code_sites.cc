@@ -123,21 +123,23 @@ InstrumentedFile* CodeSites::load(const std::string& path, const std::string& na
 InstrumentedFile* CodeSites::program_of(const TracedProcess& process) {
   const std::string name = file_name_of(executable_of(process));
   const std::string command = text_in(process.proc_file("cmdline"));
-  const bool is_wanted =
-      file_patterns_.empty()
-          ? process.is_daemon
-          : matches_any(file_patterns_, name) ||
-                matches_any(file_patterns_, file_name_of(command.substr(0, command.find('\0'))));
+  const std::string link = file_name_of(command.substr(0, command.find('\0')));
+  file_names_.insert(link);
+  const bool is_wanted = file_patterns_.empty() ? process.is_daemon
+                                                : matches_any(file_patterns_, name) ||
+                                                      matches_any(file_patterns_, link);
   return is_wanted ? load(process.proc_file("exe"), name) : nullptr;
 }
 
 // At the entry point the libraries are loaded, and none of them will be unloaded.
 bool CodeSites::executed(TracedProcess& process) {
-  const InstrumentedFile* program = program_of(process);
-  if (program != nullptr && program->code.checks_leaks && !policy_) {
+  if (!policy_ && (process.is_daemon || !file_patterns_.empty()) &&
+      checks_leaks(process.proc_file("exe"))) {
     obstacle_ = "the store is built with LeakSanitizer, which does not work in a traced process";
+    saw_all_files_ = false;
     return false;
   }
+  const InstrumentedFile* program = program_of(process);
   if (program == nullptr && file_patterns_.empty()) return process.is_daemon;
   const uint64_t entry = process.image->aux_value(AT_ENTRY);
   if (const std::string byte = process.read(entry, 1);
@@ -150,6 +152,7 @@ void CodeSites::instrument(TracedProcess& process) {
   const std::string program = executable_of(process);
   for (const auto& [path, begin] : mapped_files(process)) {
     const std::string name = file_name_of(path);
+    file_names_.insert(name);
     InstrumentedFile* file = path == program ? program_of(process)
                              : matches_any(file_patterns_, name)
                                  ? load(process.proc_file("root") + path, name)

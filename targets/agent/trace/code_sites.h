@@ -42,6 +42,10 @@ class CodeSites final : public Instrument {
   std::string describe() const;                               // what can stall, or why nothing can
   void set_rested_breakpoints();                              // as far as the policy allows
   CodeCoverage coverage() const;
+  // Of all programs and libraries that have run; null if some ran untraced.
+  const std::set<std::string>* file_names() const {
+    return saw_all_files_ ? &file_names_ : nullptr;
+  }
 
   bool executed(TracedProcess& process) override;
   std::optional<Hit> trapped(TracedProcess& process, uint64_t address) override;
@@ -65,6 +69,8 @@ class CodeSites final : public Instrument {
   // By device, inode and time of change; null if it has no functions.
   std::map<std::tuple<uint64_t, uint64_t, int64_t>, std::unique_ptr<InstrumentedFile>> files_;
   std::string obstacle_;
+  std::set<std::string> file_names_;
+  bool saw_all_files_ = true;
 };
 
 }  // namespace assay::agent

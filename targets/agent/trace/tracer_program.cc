@@ -77,6 +77,8 @@ class TracerProgram {
       const CodeCoverage coverage = sites_.coverage();
       return coverage.empty() ? Json(sites_.describe()) : Json(coverage);
     }
+    if (verb == "files")
+      return sites_.file_names() != nullptr ? Json(*sites_.file_names()) : Json(sites_.describe());
     if (verb == "stall") {
       sites_.note_covered(command.at("covered"));
       sites_.policy().begin(loop_.now(), nanoseconds(command.at("min")),

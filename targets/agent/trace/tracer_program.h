@@ -6,6 +6,7 @@
 //   {"do":"stall","min","max","seed","covered"}  -> what can stall
 //   {"do":"unstall"}                             -> the number of stalls since
 //   {"do":"coverage"}                            -> a CodeCoverage, or why there is none
+//   {"do":"files"}                               -> the names of the files that ran, likewise
 //   {"do":"clock","offset"}                  the first one comes before the first process
 // Unasked, it sends {"stall"}, {"clock": the offset that a process has read} and {"broke": why}.
 // Times are in nanoseconds.
