@@ -2,7 +2,7 @@ assay_module(checkers_history FOLDERS history history/formats
              DEPS nlohmann_json::nlohmann_json assay::compression)
 set_source_files_properties(history/formatting.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON)
 assay_module(checkers
-             FOLDERS . api cluster invariants messaging models program txn versions linearizable linearizable/direct
+             FOLDERS . api cluster invariants messaging models planted program txn versions linearizable linearizable/direct
                      linearizable/explain linearizable/generic linearizable/register
              DEPS checkers_history
              # These search millions of states.

@@ -4,6 +4,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/episode_context.h"
+#include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/history/claimed.h"
 #include "checkers/history/unfinished.h"
@@ -137,6 +138,7 @@ Result<Verdict> check_history(const History& history, const std::vector<std::str
   for (Verdict& verdict : verdicts) run.add(std::move(verdict));
   locate_anomalies(history, run);
   note_episodes(history, run);
+  account_for_facts(history, run);
   if (claimed::read(history.header().raw) == ReadLevel::kSequential && !run.find("sequential"))
     run.facts.emplace_back(fact::kNotTested, "sequential reads: their order was not checked");
   if (!selection->unchecked.empty()) {

@@ -18,6 +18,7 @@
 #include "checkers/excuse.h"
 #include "checkers/history/fault_effect.h"
 #include "checkers/history/history.h"
+#include "checkers/history/unchecked.h"
 
 namespace assay {
 
@@ -92,6 +93,7 @@ struct Verdict {
   std::vector<Excuse> excuses = {};
   // What the run tested, as ids of a certificate's inventory; of the checker that has `faults`.
   std::vector<std::string> exercised = {};
+  std::vector<Unchecked> unchecked = {};  // of the run and its checkers, not of their parts
 
   Word word() const;  // invalid, else blocked, else unknown (of either), else vacuous, else valid
   // Adds a child and takes over its safety and progress where they are worse, with its reason.

@@ -3,8 +3,10 @@
 #include <algorithm>
 
 #include "checkers/anomalies.h"
+#include "checkers/fact_table.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/kept_tokens.h"
+#include "checkers/words.h"
 
 namespace assay {
 namespace {
@@ -85,6 +87,12 @@ void nothing_judged(std::string reason, std::string missing, std::string remedy,
   verdict.reason = std::move(reason);
   verdict.facts.emplace_back(fact::kMissing, std::move(missing));
   verdict.facts.emplace_back(fact::kRemedy, std::move(remedy));
+}
+
+void note_unchecked_lists(size_t lists, Verdict& verdict) {
+  if (lists == 0) return;
+  leave_unchecked({FactKind::kAnswer, "keys absent from " + counted(lists, "list", "lists") + ": too many keys to check",
+                   static_cast<int64_t>(lists)}, verdict);
 }
 
 std::string author_text(const Operation& operation) {

@@ -61,6 +61,9 @@ bool each_key(const KeyEvents& events, const Budget& budget, Verdict& verdict, c
 // A verdict that nothing could be judged for lack of `missing`.
 void nothing_judged(std::string reason, std::string missing, std::string remedy, Verdict& verdict);
 
+// For KeyEvents::lists_without_absence().
+void note_unchecked_lists(size_t lists, Verdict& verdict);
+
 struct ValueHasher {
   size_t operator()(const Value& value) const { return value.hash(); }
 };

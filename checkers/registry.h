@@ -25,6 +25,7 @@
   X(field_ownership)      \
   X(durable)              \
   X(dirty_reads)          \
+  X(fresh_reads)          \
   X(reconcile)            \
   X(object_count)         \
   X(lock)                 \
@@ -40,6 +41,7 @@
   X(readable)             \
   X(member_agreement)     \
   X(node_exits)           \
+  X(actions)              \
   X(exposure)             \
   X(coverage)             \
   X(watch)

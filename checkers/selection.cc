@@ -4,8 +4,10 @@
 #include <map>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/key_events.h"
@@ -46,6 +48,8 @@ Result<std::vector<std::string>> extra_checker_names(const HistoryHeader& header
   if (list.is_null()) {
     // Older versions recorded a script's watches without naming their checker.
     if (header.workload == "script" && shares_revisions(header)) names.emplace_back("watch");
+    if (has_evidence_rules(header) && claimed::read.stated(header.raw))
+      names.emplace_back("fresh-reads");
     return names;
   }
   const auto is_name = [](const Value& name) { return name.is_string(); };
@@ -69,7 +73,7 @@ bool checks_results_of(const CheckerSelection& selection, const HistoryHeader& h
   // The weak contract asks of watches only that their values were written.
   if (operation == f::watch) return runs(shares_revisions(header) ? "watch" : "dirty-reads");
   if (is_multi_step(operation)) return runs("isolation");
-  if (runs("linearizable")) return true;
+  if (runs("linearizable") || runs("fresh-reads")) return true;
   return has_key_events(operation) &&
          (runs("version-order") || runs("dirty-reads") || runs("snapshot-reads"));
 }

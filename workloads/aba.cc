@@ -55,9 +55,8 @@ class Aba final : public IntentWorkload {
     return "ABA: values are restored and keys recreated while writers hold stale version tokens";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::delete_}; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"revisions", "update-chain", "conflicts", "dirty-reads",
-                                "version-order", "one-history", "linearizable"});
+  std::vector<std::string> invariants() const override {
+    return {"revisions", "update-chain", "conflicts", "linearizable"};
   }
   // Deletes are few, and most of them compete.
   Value header() const override {

@@ -258,7 +258,7 @@ class ApiWorkload final : public Workload {
   std::vector<Symbol> ops() const override {
     return {f::api_read, f::api_write, f::watch, f::compact};
   }
-  std::vector<std::string> checkers() const override { return with_usual_checkers({"api"}); }
+  std::vector<std::string> invariants() const override { return {"api"}; }
   Value header() const override { return Value::object({}); }
   std::vector<SettingInfo> options() const override {
     return {{"compact", "true", "compact the store now and then (use false on a shared cluster)"},

@@ -67,9 +67,7 @@ class Bank final : public IntentWorkload {
     return "transfers between accounts in conditional transactions; the total must not change";
   }
   std::vector<Symbol> ops() const override { return {f::list, f::txn}; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"bank", "revisions", "dirty-reads", "reconcile", "version-order", "one-history"});
-  }
+  std::vector<std::string> invariants() const override { return {"bank", "reconcile"}; }
   Value header() const override {
     return Value::object({{Symbol("total"), Value(kAccounts * kEach)}});
   }

@@ -88,7 +88,9 @@ class CasVersioned final : public Workload {
   }
   std::vector<Symbol> ops() const override { return {f::read, f::cas}; }
   bool guarded() const override { return true; }
-  std::vector<std::string> checkers() const override { return register_checkers(); }
+  std::vector<std::string> invariants() const override {
+    return {"linearizable", "update-chain", "conflicts"};
+  }
   Value header() const override { return cas_register_header(); }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     auto last_value = std::make_shared<int64_t>(0);

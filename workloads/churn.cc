@@ -259,7 +259,7 @@ class Churn final : public Workload {
     return "writes, compare-and-set and deletes on hot and cold keys; old keys are read again";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas, f::delete_}; }
-  std::vector<std::string> checkers() const override { return register_checkers(); }
+  std::vector<std::string> invariants() const override { return {"linearizable"}; }
   bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {

@@ -96,9 +96,7 @@ class Controller final : public Workload {
   }
   std::vector<Symbol> ops() const override { return {f::list, f::read, f::write, f::txn}; }
   bool guarded() const override { return true; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"object-count", "revisions", "dirty-reads", "version-order", "one-history"});
-  }
+  std::vector<std::string> invariants() const override { return {"object-count"}; }
   Value header() const override {
     return Value::object(
         {{Symbol("thresholds"), Value::object({{Symbol("ok_per_f"), Value(3)},

@@ -53,9 +53,8 @@ class FieldOwnership final : public IntentWorkload {
   std::string_view summary() const override {
     return "each writer updates its own field of a shared object with a conditional write";
   }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"field-ownership", "update-chain", "conflicts", "reconcile",
-                                "revisions", "dirty-reads", "version-order", "one-history", "linearizable"});
+  std::vector<std::string> invariants() const override {
+    return {"field-ownership", "update-chain", "conflicts", "reconcile", "linearizable"};
   }
 
  protected:

@@ -17,9 +17,8 @@ class IntentWorkload : public Workload {
   bool guarded() const override { return true; }
   // The defaults suit a register that is changed by conditional writes.
   std::vector<Symbol> ops() const override { return {f::read, f::write}; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"durable", "update-chain", "conflicts", "reconcile", "revisions",
-                                "dirty-reads", "version-order", "one-history", "linearizable"});
+  std::vector<std::string> invariants() const override {
+    return {"durable", "update-chain", "conflicts", "reconcile", "linearizable"};
   }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override;

@@ -167,17 +167,6 @@ Value cas_register_header() {
                         {Symbol("null_read"), Value("value")}});
 }
 
-std::vector<std::string> with_usual_checkers(std::vector<std::string> first) {
-  for (const char* usual : {"stats", "non-vacuity", "availability", "readable", "minority-silence",
-                            "member-agreement", "convergence", "node-exits", "exposure"})
-    first.emplace_back(usual);
-  return first;
-}
-
-std::vector<std::string> register_checkers() {
-  return with_usual_checkers({"linearizable", "version-order", "one-history", "update-chain", "conflicts"});
-}
-
 Result<std::unique_ptr<WorkloadRun>> KeyedRun::start(const Workload& workload,
                                                      const WorkloadOptions& options,
                                                      gen::ConcurrentKeys::KeyGenerator make,

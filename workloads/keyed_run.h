@@ -72,9 +72,5 @@ Gen final_reads_of(const WorkloadOptions& options, std::function<std::vector<Sym
 
 // Header members of a workload that is judged as a cas-register per key, null at first.
 Value cas_register_header();
-// The checkers that judge it.
-std::vector<std::string> register_checkers();
-// These, and those that judge every run of a cluster.
-std::vector<std::string> with_usual_checkers(std::vector<std::string> first);
 
 }  // namespace assay

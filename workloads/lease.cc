@@ -175,7 +175,7 @@ class LeaseWorkload final : public Workload {
   std::vector<Symbol> ops() const override {
     return {f::lease_grant, f::lease_renew, f::lease_revoke, f::api_read, f::api_write};
   }
-  std::vector<std::string> checkers() const override { return with_usual_checkers({"lease"}); }
+  std::vector<std::string> invariants() const override { return {"lease"}; }
   // Leases follow the clock, so a higher rate makes no more of them.
   Value header() const override {
     return Value::object({{Symbol("thresholds"), Value::object({{Symbol("ok_per_f"), 3}})}});

@@ -264,9 +264,8 @@ class Lock final : public Workload {
     return {f::read, f::write};
   }
   bool guarded() const override { return true; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers(
-        {"lock", "update-chain", "conflicts", "revisions", "dirty-reads", "version-order", "one-history"});
+  std::vector<std::string> invariants() const override {
+    return {"lock", "update-chain", "conflicts"};
   }
   // A lock that nobody takes from its holder is to be told soon that it is stuck.
   Value header() const override {

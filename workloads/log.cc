@@ -175,7 +175,7 @@ class LogWorkload final : public Workload {
     return "append records to logs, and poll them from offsets";
   }
   std::vector<Symbol> ops() const override { return {f::log_append, f::log_poll}; }
-  std::vector<std::string> checkers() const override { return with_usual_checkers({"log"}); }
+  std::vector<std::string> invariants() const override { return {"log"}; }
   Value header() const override { return Value::object({}); }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (auto fit = check_fixed_keys(options); !fit) return fit.error();

@@ -79,14 +79,6 @@ Op OwnWorkload::look_at(Symbol key) const {
   return op;
 }
 
-// An operation that changes nothing this time needs no quorum, and results need not be comparable.
-std::vector<std::string> OwnWorkload::checkers() const {
-  std::vector<std::string> names = with_usual_checkers({"workload"});
-  std::erase(names, "minority-silence");
-  std::erase(names, "convergence");
-  return names;
-}
-
 Value OwnWorkload::header() const {
   Value::Object own{{Symbol("name"), design_.name}}, members = design_.header;
   if (!design_.checker.empty()) own.emplace_back(Symbol("checker"), design_.checker);

@@ -44,7 +44,8 @@ class OwnWorkload final : public Workload {
   std::string_view name() const override { return design_.name; }
   std::string_view summary() const override { return design_.summary; }
   std::vector<Symbol> ops() const override { return design_.ops; }
-  std::vector<std::string> checkers() const override;
+  std::vector<std::string> invariants() const override { return {"workload"}; }
+  bool has_own_calls() const override { return true; }
   Value header() const override;
   bool contends(const std::map<std::string, std::string>&) const override { return false; }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override;

@@ -163,7 +163,7 @@ class QueueWorkload final : public Workload {
     return "enqueue, dequeue and acknowledge messages, then drain the queue";
   }
   std::vector<Symbol> ops() const override { return {f::enqueue, f::dequeue, f::ack}; }
-  std::vector<std::string> checkers() const override { return with_usual_checkers({"queue"}); }
+  std::vector<std::string> invariants() const override { return {"queue"}; }
   Value header() const override { return Value::object({}); }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     if (auto fit = check_fixed_keys(options); !fit) return fit.error();

@@ -31,9 +31,8 @@ class RefUpdate final : public IntentWorkload {
   std::string_view summary() const override {
     return "Git-style pushes: read a ref, then move it to a child commit with a conditional write";
   }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"update-chain", "conflicts", "reconcile", "revisions",
-                                "dirty-reads", "durable", "version-order", "one-history", "linearizable"});
+  std::vector<std::string> invariants() const override {
+    return {"update-chain", "conflicts", "reconcile", "durable", "linearizable"};
   }
 
  protected:

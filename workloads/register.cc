@@ -69,7 +69,7 @@ class Register final : public Workload {
     return "reads, writes and compare-and-set of values 0-4 over many keys";
   }
   std::vector<Symbol> ops() const override { return {f::read, f::write, f::cas}; }
-  std::vector<std::string> checkers() const override { return register_checkers(); }
+  std::vector<std::string> invariants() const override { return {"linearizable"}; }
   bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {

@@ -1,5 +1,7 @@
 #include "workloads/registry.h"
 
+#include "checkers/fact_table.h"
+
 namespace assay {
 
 const std::vector<const Workload*>& all_workloads() {
@@ -25,6 +27,10 @@ const Workload& basic_workload(std::span<const Symbol> served) {
   const Symbol look = first_look(served, {}).f;
   if (look == f::read) return register_workload();
   return look == f::log_poll ? log_workload() : queue_workload();
+}
+
+std::vector<std::string> Workload::checkers() const {
+  return checkers_for({.ops = ops(), .own_calls = has_own_calls(), .guarded = guarded()}, invariants()).required;
 }
 
 }  // namespace assay

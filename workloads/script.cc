@@ -194,7 +194,9 @@ class ScriptWorkload final : public Workload {
   }
   std::vector<Symbol> ops() const override { return {}; }
   bool follows_script() const override { return true; }
-  std::vector<std::string> checkers() const override { return register_checkers(); }
+  std::vector<std::string> invariants() const override {
+    return {"linearizable", "update-chain", "conflicts"};
+  }
   // A script shows what it was written for in a few operations, of which some are meant to fail;
   // that it ran is seen in its final reads.
   Value header() const override {

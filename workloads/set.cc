@@ -37,9 +37,7 @@ class Set final : public Workload {
   }
   std::vector<Symbol> ops() const override { return {f::list, f::write}; }
   bool guarded() const override { return true; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"durable", "revisions", "dirty-reads", "version-order", "one-history"});
-  }
+  std::vector<std::string> invariants() const override { return {"durable"}; }
   Value header() const override { return set_header(); }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     const auto elements = std::make_shared<Numbers>();

@@ -125,12 +125,7 @@ class Transactions final : public Workload {
   std::string_view name() const override { return name_; }
   std::string_view summary() const override { return summary_; }
   std::vector<Symbol> ops() const override { return {what_}; }
-  std::vector<std::string> checkers() const override {
-    std::vector<std::string> names = with_usual_checkers({"isolation"});
-    std::erase(names, "minority-silence");  // an isolation level says nothing about quorums
-    std::erase(names, "convergence");
-    return names;
-  }
+  std::vector<std::string> invariants() const override { return {"isolation"}; }
   Value header() const override { return Value::object({{Symbol("model"), name_}}); }
   std::vector<SettingInfo> options() const override {
     return {{"max-steps", "4", "most reads and writes in one transaction"},

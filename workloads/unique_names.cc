@@ -54,9 +54,8 @@ class UniqueNames final : public IntentWorkload {
     return "claim a name by creating its key, release it with a conditional delete";
   }
   std::vector<Symbol> ops() const override { return {f::list, f::read, f::write, f::delete_}; }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"unique-names", "update-chain", "conflicts", "revisions",
-                                "dirty-reads", "version-order", "one-history"});
+  std::vector<std::string> invariants() const override {
+    return {"unique-names", "update-chain", "conflicts"};
   }
   Value header() const override { return Value::object({}); }
 

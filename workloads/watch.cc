@@ -451,9 +451,7 @@ class WatchWorkload final : public Workload {
   std::vector<Symbol> ops() const override {
     return {f::write, f::delete_, f::txn, f::list, f::watch, f::compact};
   }
-  std::vector<std::string> checkers() const override {
-    return with_usual_checkers({"watch", "revisions"});
-  }
+  std::vector<std::string> invariants() const override { return {"watch", "revisions"}; }
   Value header() const override { return Value::object({}); }
   std::vector<SettingInfo> options() const override {
     return {{"compact", "true", "compact the store periodically (use false on a shared cluster)"},

@@ -12,6 +12,7 @@
 #include "checkers/api/calls.h"
 #include "checkers/findings.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 
@@ -86,6 +87,31 @@ class LeaseHistory {
 
   bool was_granted() const { return !promises_.empty(); }
   bool has_expired() const { return !ended_.empty() && revocations_.empty(); }
+
+  std::optional<LeaseFlaw> check_entries() {
+    for (const Call* read : reads_) {
+      const ApiGet& get = *read->request.as<ApiGet>();
+      for (const ApiEntry& entry : read->answer.entries) {
+        const std::vector<const Call*>& puts = puts_[entry.key.text()];
+        const Call* settled = settled_put(puts, read->op);
+        const auto explains = [&](const Call* put) {
+          return (settled == nullptr || put == settled) &&
+                 put->op.invoke_position() < read->op.return_position() &&
+                 (get.keys_only || put->request.as<ApiPut>()->value == entry.value);
+        };
+        const bool is_single =
+            std::ranges::count(read->answer.entries, entry.key, &ApiEntry::key) == 1;
+        if (!is_single || std::ranges::none_of(puts, explains))
+          return LeaseFlaw{
+              api_variant::kKeys,
+              {read->op},
+              fmt::format("Wrong entry: {} has the key {:?} {}", describe(read->op),
+                          entry.key.text(),
+                          is_single ? "with a value that no current put explains" : "twice")};
+      }
+    }
+    return std::nullopt;
+  }
 
   std::optional<LeaseFlaw> check(const Disturbances& disturbances) {
     for (const Call* read : reads_)
@@ -258,7 +284,8 @@ class LeaseChecker final : public Checker {
                      .reason = "not decided within the time budget"});
         break;
       }
-      const auto flaw = lease.check(disturbances);
+      auto flaw = lease.check(disturbances);
+      if (!flaw && has_evidence_rules(history.header())) flaw = lease.check_entries();
       expired += lease.has_expired();
       if (flaw && ++found[flaw->variant] <= kListedLeases)
         verdict.add(verdict_of(history, *flaw, prefix));

@@ -41,10 +41,18 @@ std::string finding(const std::string& script) {
   const Verdict verdict = testing_verdicts::judged_by(
       lease_checker(),
       at(0, "lease-grant", R"({"ttl_ms":500})", "ok", R"({"id":"7","ttl_ms":1000})") +
-          put(10, "a") + put(20, "b") + script);
+          put(10, "a") + put(20, "b") + script,
+      R"({"token":"orderable","workload":"lease"})");
   const Verdict& worst = *verdict.worst();
   return worst.anomalies.empty() ? std::string(to_string(verdict.word()))
                                  : worst.anomalies.front().variant;
+}
+
+TEST(LeaseChecker, AReadHasEachKeyOnceAndWithItsValue) {
+  EXPECT_EQ(finding(sees(100, "abb")), "keys");
+  EXPECT_EQ(finding(at(100, "api-read", R"({"op":"get","key":"","open":true})", "ok",
+                       R"({"entries":[["a","x"],["b",""]]})")),
+            "keys");
 }
 
 TEST(LeaseChecker, ALeaseLastsAsLongAsPromised) {

@@ -6,14 +6,17 @@
 
 #include "checkers/cluster/audit.h"
 #include "checkers/cluster/count_names.h"
+#include "checkers/cluster/error_streaks.h"
 #include "checkers/cluster/host_trouble.h"
 #include "checkers/cluster/incidents.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/released_availability.h"
 #include "checkers/cluster/service_gaps.h"
 #include "checkers/cluster/shortfall.h"
+#include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/history/claimed.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
 #include "checkers/registry.h"
@@ -42,8 +45,10 @@ class ProgressCheck {
       if (topology_[group].shard > 0) check_shard(group);
     check_outages(topology_, kWholeStore);
     note_longest_gaps();
+    note_action_gaps();
     audit_operations();
     audit_final_reads();
+    if (has_evidence_rules(header_)) audit_error_rates();
     if (has_claim_rules(header_)) count_errors(history_, requests_, audit_begin_, verdict_);
     verdict_.facts.emplace_back("threshold gap_ms_max", std::to_string(to_ms(gap_max_)));
     if (verdict_.progress > Progress::kOk) return std::move(verdict_);
@@ -109,6 +114,89 @@ class ProgressCheck {
       longest_for_writes_ = std::max(longest_for_writes_, one.gap.length());
     note_gap_not_owed("operation" + where, all, needed, OwedService::kReads);
     note_gap_not_owed("write" + where, storing, needed, OwedService::kWrites);
+    measure_actions(all, needed);
+    measure_actions(storing, needed);
+  }
+
+  // While no fault is in force.
+  void measure_actions(const ServiceGaps& gaps, const Topology& needed) {
+    ClusterTimeline others = timeline_;
+    if (std::erase_if(others.faults, [this](const FaultInterval& one) {
+          return traits_of(header_, one.kind).action.has_value();
+        }) == 0)
+      return;
+    const std::vector<OwedSpan> healthy = owed(header_, needed, others, OwedService::kWrites);
+    std::map<std::string, std::vector<OwedSpan>> spans;
+    for (const FaultInterval& action : timeline_.faults) {
+      if (!traits_of(header_, action.kind).action) continue;
+      for (const OwedSpan& span : healthy)
+        if (span.begin < action.healed_at && action.asked < span.end &&
+            span.quorum.size() == header_.nodes.size())
+          spans[action.kind].push_back({std::max(span.begin, action.asked),
+                                        std::min(span.end, action.healed_at), span.quorum});
+    }
+    for (const auto& [kind, during] : spans)
+      for (const Outage& one : gaps.outages(during, kNever))
+        action_gaps_[kind] = std::max(action_gaps_[kind], one.gap.length());
+  }
+
+  void note_action_gaps() {
+    for (const auto& [kind, gap] : action_gaps_) {
+      verdict_.counts.emplace_back(fmt::format("longest gap during {} ms", kind), to_ms(gap));
+      if (gap > longest_)
+        seen_.push_back(fmt::format("a gap of {} during {}", format_duration(gap), kind));
+      if (gap <= gap_max_) continue;
+      const std::string text =
+          fmt::format("{} stopped the store for {}", kind, format_duration(gap));
+      const std::optional<bool> online =
+          traits_of(header_, kind).action.value_or(ActionTraits{}).online;
+      if (online == false)
+        verdict_.facts.emplace_back(fact::kNotClaimed,
+                                    "progress during an offline action: " + text);
+      if (!online.has_value())
+        leave_unchecked(
+            {FactKind::kGap,
+             fmt::format("{}: set actions.{}.online to true if it must not, else to false", text,
+                         kind)},
+            verdict_);
+    }
+  }
+
+  // Promptly, so that the load is no explanation for later errors.
+  bool was_served_before_faults(std::string_view name) const {
+    constexpr int kRequestsMin = 5;
+    if (timeline_.faults.empty()) return false;
+    int asked = 0, served = 0;
+    for (const ClientRequest& one : requests_) {
+      if (one.begin >= timeline_.faults.front().asked) break;
+      if (std::ranges::count(ErrorStreaks::classes_of(one), name) == 0) continue;
+      ++asked;
+      served += one.outcome == RequestOutcome::kServed &&
+                one.end - one.begin <= timing_of(header_).op_timeout / 4;
+    }
+    return asked >= kRequestsMin && served * 4 >= asked * 3;
+  }
+
+  void audit_error_rates() {
+    ErrorStreaks streaks;
+    for (size_t id = 0; id < requests_.size(); ++id)
+      if (const ClientRequest& one = requests_[id]; one.begin >= audit_begin_ &&
+                                                    one.begin < timeline_.end &&
+                                                    !is_client_failure(history_[id]))
+        streaks.add(one);
+    for (const auto& [service, streak] : streaks.all())
+      if (streak.is_certain() &&
+          streak.end - std::max(streak.begin, timeline_.view.progress_by(streak.end)) >
+              audit_time_ &&
+          was_served_before_faults(service.second))
+        report_node(
+            Symbol(service.first),
+            fmt::format(
+                "{} did not recover: it failed {}% of its {} requests for {} after the last heal, "
+                "and few before the first fault",
+                name_of(Symbol(service.first)), 100 * streak.errors / streak.requests,
+                service.second, format_duration(streak.end - streak.begin)),
+            streak.begin, streak.end);
   }
 
   bool is_reported(const demand::Gap& gap) const { return is_among(reported_, gap); }
@@ -131,8 +219,12 @@ class ProgressCheck {
       if ((asked == Asked::kEveryNode && !on_every_node) || is_reported(gap)) continue;
       reported_.push_back(gap);
       const Nanos inside = gap.begin + Nanos{1};
-      const bool starting = healthy_quorum(header_, service.topology(), timeline_.faults, inside,
-                                           inside, timeline_.view.leaders_at(inside))
+      std::vector<FaultInterval> faults = timeline_.faults;
+      std::erase_if(faults, [this](const FaultInterval& one) {
+        return traits_of(header_, one.kind).is_online();
+      });
+      const bool starting = healthy_quorum(header_, service.topology(), faults, inside, inside,
+                                           timeline_.view.leaders_at(inside))
                                 .empty();
       const std::string text = fmt::format(
           "{} although a majority {}: {} {}{} (allowed: {})", gap_text(what, gap),
@@ -227,6 +319,7 @@ class ProgressCheck {
       } else if (!one.node.empty() || verdict_.progress != Progress::kBlocked) {
         report_node(one.node, fmt::format("{} (allowed: {})", text, format_duration(audit_time_)),
                     one.begin, one.end);
+        if (one.served_elsewhere) advise_on_slow_return(history_, one.node, verdict_);
       }
     }
   }
@@ -285,6 +378,7 @@ class ProgressCheck {
   Nanos longest_, longest_for_writes_;  // gaps
   Verdict verdict_{.name = "availability"};
   std::vector<std::string> seen_;
+  std::map<std::string, Nanos> action_gaps_;
   std::vector<demand::Gap> reported_, not_owed_;
 };
 

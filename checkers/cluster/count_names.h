@@ -15,6 +15,9 @@ inline constexpr std::string_view kErrorsAfterRecovery = "errors after the recov
 inline constexpr std::string_view kClientFailures = "operations ended by the client program";
 // Of the checker `node-exits`; the name of a custom fault follows.
 inline constexpr std::string_view kExitsDuring = "exits during ";
+// Of the checker `actions`; the action's name follows. A fact of that name quotes the last call.
+inline constexpr std::string_view kFailedCallsOf = "failed calls of ";
+
 // Of the checker `stats`.
 inline std::string median_us(std::string_view operation) {
   return std::string(operation) + " median us";

@@ -11,6 +11,7 @@
 #include <map>
 
 #include "checkers/cluster/crash_points.h"
+#include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
@@ -147,6 +148,10 @@ class Coverage final : public Checker {
       verdict.safety = Safety::kVacuous;
       verdict.reason = fmt::format("faults stopped because the store did not recover from {}",
                                    episodes.back().text_or("name", "one"));
+      const size_t facts = verdict.facts.size();
+      for (const std::string& node : history.header().nodes)
+        advise_on_slow_return(history, Symbol(node), verdict);
+      if (verdict.facts.size() > facts) verdict.reason += " in time";
     }
     add_episode_times(episodes, "failover", verdict);
     add_episode_times(episodes, "recovery", verdict);

@@ -51,6 +51,10 @@ Incidents incidents_in(const Verdict& run) {
       if (name == count_name::kClientFailures) seen.client_failures = count;
       if (name.starts_with(count_name::kExitsDuring))
         seen.exits[name.substr(count_name::kExitsDuring.size())] = count;
+      if (!name.starts_with(count_name::kFailedCallsOf)) continue;
+      for (const auto& [fact, text] : checker.facts)
+        if (fact == name)
+          seen.failed_actions[name.substr(count_name::kFailedCallsOf.size())] = {count, text};
     }
   }
   return seen;

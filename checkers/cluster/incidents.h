@@ -16,6 +16,8 @@ struct Incidents {
   int64_t requests = 0, errors = 0;
   int64_t client_failures = 0;           // operations that a broken client program ended
   std::map<std::string, int64_t> exits;  // of servers, by the custom fault that allowed them
+  std::map<std::string, std::pair<int64_t, std::string>>
+      failed_actions;  // calls, and what the last said
 
   friend bool operator==(const Incidents&, const Incidents&) = default;
 };

@@ -12,8 +12,10 @@
 #include <optional>
 #include <unordered_map>
 
+#include "checkers/cluster/compared_replicas.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
+#include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/history/rules.h"
 #include "checkers/history/topology.h"
@@ -250,6 +252,16 @@ std::optional<Verdict> check_elections(const std::vector<GroupReports>& groups) 
   return worst_of_groups(groups, [](const GroupReports& group) { return check_elections(group.samples); });
 }
 
+// Hashes in the status are compared as the members converge.
+void note_uncompared(const GroupReports& group, const ClusterView& view, Verdict& verdict) {
+  if (std::ranges::any_of(group.samples, [](const StatusSample& one) { return !one.chain.empty(); })) return;
+  for (const Symbol node : uncompared_replicas(group.chains))
+    if (view.replicates(node))
+      leave_unchecked({FactKind::kHash, "the hash of " + std::string(node.text()) +
+                                            " was never at the position of the others: the log must stand still without clients"},
+                      verdict);
+}
+
 class MemberAgreement : public Checker {
  public:
   std::string_view name() const override { return "member-agreement"; }
@@ -285,6 +297,8 @@ class MemberAgreement : public Checker {
       verdict.facts.emplace_back(fact::kNotTested,
                                  "log agreement: members report no chain hash");
     }
+    const ClusterView view(history);
+    for (const GroupReports& group : groups) note_uncompared(group, view, verdict);
     if (auto child = check_elections(groups)) verdict.add(std::move(*child));
     if (auto child = worst_of_groups(groups, converged)) verdict.add(std::move(*child));
     if (verdict.reason.empty() && !verdict.children.empty()) {

@@ -7,14 +7,19 @@
 #include "checkers/cluster/node_exits.h"
 
 #include <algorithm>
-#include <array>
+#include <csignal>
+#include <map>
 
 #include "checkers/anomalies.h"
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/cluster/incidents.h"
+#include "checkers/fact_table.h"
+#include "checkers/facts.h"
 #include "checkers/history/claimed.h"
 #include "checkers/history/fault_traits.h"
+#include "checkers/history/finding_kinds.h"
 #include "checkers/history/rules.h"
+#include "checkers/history/unmatched_name.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
@@ -22,15 +27,12 @@
 namespace assay {
 namespace {
 
-constexpr std::array<std::string_view, 5> kGrave = {"panic", "assertion", "corruption", "data loss",
-                                                    "sanitizer"};
 constexpr size_t kLinesMax = 10;
 constexpr Nanos kAround = seconds(2);
 constexpr Nanos kShutdown = seconds(30);
-constexpr std::string_view kFatalError = "fatal";
 
 bool is_grave(std::string_view finding) {
-  return std::find(kGrave.begin(), kGrave.end(), finding) != kGrave.end();
+  return std::ranges::count(kGraveFindings, finding) > 0;
 }
 
 std::string how(const NodeExit& exit) {
@@ -118,6 +120,36 @@ bool accompanies_exit(const History& history, const LogLine& log) {
   });
 }
 
+bool is_in_shutdown(const History& history, const std::vector<FaultInterval>& faults, const NodeExit& exit) {
+  const std::vector<PhaseChange> phases = phase_changes(history);
+  return (!phases.empty() && phases.back().phase == "end" && phases.back().begin <= exit.time) ||
+         std::ranges::any_of(faults, [&](const FaultInterval& fault) {
+           return fault.effect == FaultEffect::kRestart && std::ranges::count(fault.victims, exit.node) > 0 &&
+                  fault.asked <= exit.time && exit.time <= fault.begin;
+         });
+}
+
+// A fault may entitle a node to stop, but few programs mean to stop with these signals.
+void note_unchecked_exits(const History& history, Verdict& verdict) {
+  for (const auto& [line, position] : history.observations()) {
+    if (line.f.text() == kAssertionsLine) verdict.facts.emplace_back(
+        fact::kCouldHaveBeenCaught, counted(line.value.int_or("count", 0), "assertion of the store was", "assertions of the store were") + " evaluated");
+    if (line.f != f::exit || !line.value.bool_or("expected", false) || line.value["allowed_by"].is_string()) continue;
+    if (const int64_t signal = line.value.int_or("signal", 0); signal == SIGSEGV || signal == SIGILL || signal == SIGFPE || signal == SIGTRAP)
+      leave_unchecked({FactKind::kExit, std::string(line.value.text_or("node", "")) + " was allowed to stop, but died of signal " +
+                                            std::to_string(signal) + " at " + format_point(line.time)}, verdict);
+  }
+}
+
+void note_unknown_findings(const std::vector<LogLine>& logs, Verdict& verdict) {
+  const std::vector<std::string> kinds = finding_kinds();
+  std::map<std::string_view, const LogLine*> unknown;
+  for (const LogLine& log : logs)
+    if (!log.finding.empty() && std::ranges::count(kinds, log.finding) == 0) unknown.emplace(log.finding, &log);
+  for (const auto& [word, log] : unknown)
+    leave_unchecked({FactKind::kSource, unmatched_name("findings", word, "kind of finding", kinds) + "; " + said(*log)}, verdict);
+}
+
 class NodeExits : public Checker {
  public:
   std::string_view name() const override { return "node-exits"; }
@@ -149,6 +181,7 @@ class NodeExits : public Checker {
       ++crashes;
       std::string line = std::string(exit.node.text()) + " exited unexpectedly at " +
                          format_point(exit.time) + " (" + how(exit) + ")";
+      if (is_in_shutdown(history, faults, exit)) line += " in an orderly shutdown";
       if (const size_t restarts = std::ranges::count_if(exits, [&](const NodeExit& other) {
             return other.planned && other.node == exit.node && other.code == exit.code && exit.signal == 0;
           }))
@@ -177,6 +210,10 @@ class NodeExits : public Checker {
     const int64_t planned = std::ranges::count_if(exits, &NodeExit::planned);
     if (planned > 0) verdict.counts.emplace_back("exits planned", planned);
     count_allowed_exits(history, verdict);
+    if (has_evidence_rules(history.header())) {
+      note_unchecked_exits(history, verdict);
+      note_unknown_findings(logs, verdict);
+    }
     if (witness.lines.empty() && !unproven.empty()) {
       verdict.safety = Safety::kUnknown;
       verdict.reason = "possibly caused by the harness failure: " + unproven.front();

@@ -30,11 +30,12 @@ inline Nanos gap_max_of(const HistoryHeader& header) {
 
 // How long the final audit may see no progress. One node may take longer than the store, because
 // it has to catch up, and few stores show the progress of a snapshot.
-inline Nanos audit_time(Nanos gap_max, Nanos op_timeout) {
-  return std::max(gap_max, kDefaultGapMax) + seconds(5) + op_timeout;
+inline Nanos audit_time(Nanos gap_max, Nanos op_timeout, Nanos rejoin_time = {}) {
+  return std::max(std::max(gap_max, kDefaultGapMax) + seconds(5), rejoin_time) + op_timeout;
 }
 inline Nanos audit_time_of(const HistoryHeader& header) {
-  return audit_time(gap_max_of(header), timing_of(header).op_timeout);
+  return audit_time(gap_max_of(header), timing_of(header).op_timeout,
+                    {header.raw["timing"].int_or("rejoin_time", 0)});
 }
 
 // A run waits this long for an outage to end, in order to measure it.

@@ -8,6 +8,7 @@
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/requests.h"
 #include "checkers/facts.h"
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/rules.h"
 
@@ -111,6 +112,30 @@ void report_unmet(const History& history, const ClusterTimeline& timeline, Short
     if (shortfall.end - backoff.healed_at <= allowed)
       return set_aside(backoff_excuse(shortfall.what, backoff), verdict);
   report_shortfall(history, shortfall, verdict);
+}
+
+void advise_on_slow_return(const History& history, Symbol node, Verdict& verdict) {
+  std::vector<FaultInterval> faults = fault_intervals(history);
+  std::erase_if(faults, [&](const FaultInterval& fault) {
+    const FaultTraits traits = traits_of(history.header(), fault.kind);
+    return !fault.healed || std::ranges::count(fault.victims, node) == 0 ||
+           (!traits.action && traits.durability == DurabilityNeeded::kNone);
+  });
+  if (faults.empty()) return;
+  const FaultInterval& last = faults.back();
+  Nanos served = kNever, asked = last.end;
+  for (size_t id = 0; id < history.size() && served == kNever; ++id) {
+    const Operation op = history[id];
+    if (op.node() != node || op.invoke_time() < last.end) continue;
+    asked = op.invoke_time();
+    if (op.type() == OpType::kOk) served = asked;
+  }
+  if (asked - last.end <= audit_time_of(history.header())) return;
+  verdict.facts.emplace_back(fact::kRemedy,
+                             fmt::format("{} served nothing for {}{} after {}; if one node may "
+                                         "take that long, say so in `claims.rejoin_time`",
+                                         node.text(), served == kNever ? "at least " : "",
+                                         format_duration(asked - last.end), last.kind));
 }
 
 Excuse backoff_excuse(const std::string& observation, const FaultInterval& backoff) {

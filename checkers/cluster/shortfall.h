@@ -24,6 +24,10 @@ void report_shortfall(const History& history, const Shortfall& shortfall, Verdic
 void report_unmet(const History& history, const ClusterTimeline& timeline, Shortfall shortfall,
                   Nanos allowed, Verdict& verdict);
 
+// For a node that was slow to serve after its last restart or action: names that, the time that it
+// took, and the claim that allows it. Adds nothing for any other node.
+void advise_on_slow_return(const History& history, Symbol node, Verdict& verdict);
+
 Excuse backoff_excuse(const std::string& observation, const FaultInterval& backoff);
 
 }  // namespace assay

@@ -8,7 +8,8 @@
 namespace assay {
 
 std::span<const std::string_view> choice_names(ReadLevel) {
-  static constexpr std::string_view kNames[] = {"linearizable", "sequential", "stale"};
+  static constexpr std::string_view kNames[] = {"linearizable", "sequential", "stale",
+                                                "read-after-write"};
   return kNames;
 }
 

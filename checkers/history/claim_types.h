@@ -18,7 +18,10 @@ namespace assay {
 
 enum class ApiFeature : uint8_t;  // api_call.h
 
-enum class ReadLevel : uint8_t { kLinearizable, kSequential, kStale };
+enum class ReadLevel : uint8_t { kLinearizable, kSequential, kStale, kReadAfterWrite };
+inline bool sees_acknowledged_writes(std::optional<ReadLevel> level) {
+  return level == ReadLevel::kLinearizable || level == ReadLevel::kReadAfterWrite;
+}
 using Durability = DurabilityNeeded;
 enum class ClockSkew : uint8_t { kLibfaketime, kHook, kNone, kAuto };
 enum class LockLevel : uint8_t { kFenced, kExclusive };

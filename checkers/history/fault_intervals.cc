@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "checkers/history/action_calls.h"
 #include "checkers/history/answered_pauses.h"
 #include "checkers/history/fault_traits.h"
 #include "checkers/history/rules.h"
@@ -145,6 +146,12 @@ std::vector<FaultInterval> fault_intervals(const History& history) {
       std::erase_if(open, [&](size_t i) { return faults[i].healed; });
     }
   }
+  // An action that runs once may be interrupted, and be completed only by the final audit.
+  for (const ActionCall& call : action_calls(history))
+    if (const auto first = std::ranges::find(faults, call.kind, &FaultInterval::kind);
+        call.in_audit && call.is_done() && first != faults.end() &&
+        traits_of(history.header(), call.kind).runs_once())
+      first->installed = first->bit = true;
   if (is_audited_run(history.header())) discount_answered_pauses(history, faults);
   VoterLog(history, faults).annotate(faults);
   return faults;

@@ -95,13 +95,25 @@ bool is_reserved_action_name(std::string_view kind) {
 }
 
 Value traits_to_value(const FaultTraits& traits) {
-  return Value::object(
+  Value::Object members(
       {{Symbol("effect"), Value(to_string(traits.effect))},
        {Symbol("needs_durable"), Value(choice_name(traits.durability))},
        {Symbol("may_stop"), Value(kMayStopNames[static_cast<size_t>(traits.may_stop)])},
        {Symbol("degrades"), Value(traits.degrades)},
        {Symbol("silent"), Value(traits.silent)},
        {Symbol("flaps"), Value(traits.flaps)}});
+  if (const auto& action = traits.action) {
+    Value::Object stated{{Symbol("rebuilds"), action->rebuilds}};
+    if (action->once.has_value()) stated.emplace_back(Symbol("once"), traits.runs_once());
+    if (action->online.has_value()) stated.emplace_back(Symbol("online"), traits.is_online());
+    members.emplace_back(Symbol("action"), Value::object(std::move(stated)));
+  }
+  return Value::object(std::move(members));
+}
+
+ActionTraits action_traits_from_value(const Value& value) {
+  return {claim_type::Flag::parse(value["once"]), claim_type::Flag::parse(value["online"]),
+          value.bool_or("rebuilds", false)};
 }
 
 FaultTraits traits_from_value(const Value& value) {
@@ -113,6 +125,7 @@ FaultTraits traits_from_value(const Value& value) {
   traits.degrades = value.bool_or("degrades", traits.degrades);
   traits.silent = value.bool_or("silent", traits.silent);
   traits.flaps = value.bool_or("flaps", traits.flaps);
+  if (value["action"].is_object()) traits.action = action_traits_from_value(value["action"]);
   return traits;
 }
 

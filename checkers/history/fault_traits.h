@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "checkers/history/fault_effect.h"
@@ -29,6 +30,15 @@ enum class MayStop : uint8_t {
   kWithCorruption,  // a report of corrupt data, or a panic
 };
 
+// What a store declares about one of its actions. No value means that it does not say.
+struct ActionTraits {
+  std::optional<bool> once = std::nullopt;    // it works once in a cluster's life
+  std::optional<bool> online = std::nullopt;  // the store keeps serving meanwhile
+  bool rebuilds = false;                      // it discards its node's copy of the data
+
+  friend bool operator==(const ActionTraits&, const ActionTraits&) = default;
+};
+
 struct FaultTraits {
   FaultEffect effect = FaultEffect::kOther;
   DurabilityNeeded durability = DurabilityNeeded::kNone;
@@ -36,6 +46,13 @@ struct FaultTraits {
   bool degrades = false;  // can leave a leader sending heartbeats but unable to work
   bool silent = false;    // clients need not notice it
   bool flaps = false;     // its victims keep restarting while it lasts
+  // Of what an operator does to a healthy store: it does not last, and a node that exits has
+  // crashed.
+  std::optional<ActionTraits> action = std::nullopt;
+
+  bool runs_once() const { return action && action->once == true; }
+  bool is_online() const { return action && action->online == true; }
+  bool rebuilds() const { return action && action->rebuilds; }
 
   friend bool operator==(const FaultTraits&, const FaultTraits&) = default;
 };
@@ -55,5 +72,6 @@ bool is_reserved_fault_name(std::string_view kind);
 // An unknown value, which a later release may have written, counts as absent.
 Value traits_to_value(const FaultTraits& traits);
 FaultTraits traits_from_value(const Value& value);
+ActionTraits action_traits_from_value(const Value& value);
 
 }  // namespace assay

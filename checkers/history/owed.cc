@@ -24,6 +24,13 @@ bool states_recovery_time(const HistoryHeader& header) {
 std::vector<FaultInterval> impairments(const HistoryHeader& header,
                                        const ClusterTimeline& timeline) {
   std::vector<FaultInterval> all = timeline.faults;
+  // A node that is being rebuilt is missing, but need not disturb the others.
+  std::erase_if(all, [&](const FaultInterval& fault) {
+    const FaultTraits traits = traits_of(header, fault.kind);
+    return traits.is_online() && !traits.rebuilds();
+  });
+  for (FaultInterval& fault : all)
+    if (traits_of(header, fault.kind).is_online()) fault.effect = FaultEffect::kPause;
   for (FaultInterval& fault : all) {
     const bool restarts =
         fault.effect == FaultEffect::kCrash || fault.effect == FaultEffect::kPowerLoss;

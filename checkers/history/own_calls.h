@@ -14,10 +14,28 @@ inline const Symbol read_set{"read-set"}, increment{"increment"}, read_counter{"
 inline const Symbol transfer{"transfer"}, read_balances{"read-balances"}, generate{"generate"};
 }  // namespace f
 
-// These operations and those of the stock workloads.
+// What descriptions and the client protocol know of the calls of the stock workloads.
+struct StockCall {
+  std::string_view name;
+  bool returns_value = false;  // and takes no argument
+  bool on_cas = false;         // targets/api/stock_calls.cc can build it from read and cas
+};
+inline constexpr StockCall kStockCalls[] = {
+    {"add", false, true},         {"read-set", true, true},  {"increment", false, true},
+    {"read-counter", true, true}, {"transfer", false, true}, {"read-balances", true, true},
+    {"generate", true, true}};
+
+// All flags are false for any other operation.
+inline StockCall stock_call(Symbol op) {
+  for (const StockCall& call : kStockCalls)
+    if (call.name == op.text()) return call;
+  return {op.text()};
+}
+
+// These operations, and the stock calls that every built-in client serves.
 inline std::vector<Symbol> with_stock_calls(std::vector<Symbol> ops) {
-  ops.insert(ops.end(), {f::add, f::read_set, f::increment, f::read_counter, f::transfer,
-                         f::read_balances, f::generate});
+  for (const StockCall& call : kStockCalls)
+    if (call.on_cas) ops.emplace_back(call.name);
   return ops;
 }
 

@@ -13,6 +13,8 @@ inline constexpr int64_t kAuditRules = 4;
 // Since these, the audit covers shards, stock workloads heed the claims, an isolated node's
 // writes are compared with each other, and any side of a partition may owe answers.
 inline constexpr int64_t kClaimRules = 5;
+// Since these, every recorded fact is checked or counted as unchecked (checkers/fact_table.h).
+inline constexpr int64_t kEvidenceRules = 6;
 
 inline bool is_audited_run(const HistoryHeader& header) {
   return header.raw.int_or("rules", 0) >= kAuditRules;
@@ -26,6 +28,12 @@ inline bool is_released_run(const HistoryHeader& header) {
 // A history from elsewhere has no verdict to keep, so it gets today's rules.
 inline bool has_claim_rules(const HistoryHeader& header) {
   return !header.raw["spec"].is_object() || header.raw.int_or("rules", 0) >= kClaimRules;
+}
+
+// A history without a workload is held only to its model.
+inline bool has_evidence_rules(const HistoryHeader& header) {
+  return header.raw["spec"].is_object() ? header.raw.int_or("rules", 0) >= kEvidenceRules
+                                        : !header.workload.empty();
 }
 
 }  // namespace assay

@@ -32,6 +32,7 @@
 //                                                                 came early
 //   proof   {"checker","key","index","at"}  --fail-fast: the lines up to this index, of this time, are
 //                                           proven invalid, and the load ends here
+//   action, unchecked                   see action_calls.h and unchecked.h
 // In a simulation also:
 //   invariant  {"name","node","text"}   the first of the store's invariants that was violated
 //   role       {"node","role","term"}   with sim.trace: a node's role or term changed
@@ -212,7 +213,7 @@ struct Timing {
 Timing timing_of(const HistoryHeader& header);
 
 // What the target claims of its reads: "linearizable", also where the header says nothing,
-// "sequential" or "stale". What stands in the header comes as it is.
+// "sequential", "read-after-write" or "stale". What stands in the header comes as it is.
 std::string_view read_claim(const HistoryHeader& header);
 // Whether it claims that each of them asks a majority: claims.quorum-reads.
 bool claims_quorum_reads(const HistoryHeader& header);
@@ -224,7 +225,7 @@ bool shares_revisions(const HistoryHeader& header);
 inline constexpr std::string_view kThresholds[] = {
     "ok_per_f",      "conflicts_percent", "faults_bitten", "ok_under_fault",
     "ok_after_heal", "final_ok",          "gap_ms_max",    "attempts_max",
-    "lock_ms_max"};
+    "lock_ms_max",   "pairs_reached"};
 // One of them: the header's, else the fallback.
 int64_t threshold_of(const HistoryHeader& header, std::string_view name, int64_t fallback);
 

@@ -7,6 +7,7 @@
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/independent_keys.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/stock_claims.h"
 
@@ -76,6 +77,30 @@ class Books {
     return finding;
   }
 
+  // A stale read may lack any transfer, so only the bounds hold.
+  std::optional<Finding> check_stale(const Operation& read) {
+    for (; begun_ < transfers_.size() &&
+           transfers_[begun_].op.invoke_position() < read.return_position();
+         ++begun_) {
+      bounds_[transfers_[begun_].from].low -= transfers_[begun_].amount;
+      bounds_[transfers_[begun_].to].high += transfers_[begun_].amount;
+    }
+    const Value result = read.result();
+    if (!result.is_object()) return std::nullopt;
+    for (const auto& [name, balance] : result.as_object()) {
+      Account& account = bounds_[name.text()];
+      account.read = balance.is_int() ? balance.as_int() : 0;
+      if (!account.fits())
+        return Finding{.anomaly = "wrong balance",
+                       .headline = fmt::format(
+                           "{} read {:.80}, but the transfers allow account {} only {} to {}",
+                           who(read), result.to_json(), name.text(), account.low, account.high),
+                       .operations = {static_cast<uint32_t>(read.id())},
+                       .assumes_failures = any_failed_};
+    }
+    return std::nullopt;
+  }
+
  private:
   void advance_to(const Operation& read) {
     while (begun_ < transfers_.size() &&
@@ -117,6 +142,7 @@ class Books {
 
   std::vector<Transfer> transfers_, unsettled_;  // by invocation
   size_t begun_ = 0;
+  Accounts bounds_;
   std::map<std::string_view, __int128> settled_;
   std::optional<uint32_t> last_settled_;
   bool any_failed_ = false;
@@ -136,12 +162,19 @@ CurrentBalances current_balances(const History& history) {
   // A read of several accounts is a transaction, whose snapshot may be old.
   const auto isolation = parse_consistency_model(claimed::isolation(header.raw));
   const bool is_current = !isolation || isolation->implies({IsolationLevel::kSnapshot});
-  return level == ReadLevel::kLinearizable && is_current ? CurrentBalances::kEveryRead
-                                                         : CurrentBalances::kSomeFinalRead;
+  return sees_acknowledged_writes(level) && is_current ? CurrentBalances::kEveryRead
+                                                       : CurrentBalances::kSomeFinalRead;
 }
 
 std::optional<Finding> wrong_balances(const History& history, const linearizable::KeyGroup& key,
                                       CurrentBalances current) {
+  if (current != CurrentBalances::kUnknownStart && current != CurrentBalances::kEveryRead &&
+      has_evidence_rules(history.header())) {
+    bank_balances::Books books(history, key);
+    for (const uint32_t id : key.ids)
+      if (is_observation(history, history[id]))
+        if (auto found = books.check_stale(history[id])) return found;
+  }
   if (current < CurrentBalances::kSomeFinalRead) return std::nullopt;
   const bool every_read = current == CurrentBalances::kEveryRead;
   bank_balances::Books books(history, key);

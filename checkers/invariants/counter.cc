@@ -5,6 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/invariants/stock_claims.h"
 #include "checkers/registry.h"
 
 namespace assay::counter {
@@ -88,6 +89,7 @@ size_t check_key(const History& history, const linearizable::KeyGroup& key,
         .operations = witness_of(history, key, read),
         .assumes_failures = any_failed};
   }
+  if (!violation) violation = read_against_claims(history, key);
   return reads;
 }
 

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/invariants/stock_claims.h"
 #include "checkers/words.h"
@@ -125,7 +126,7 @@ size_t check_final_sums(const History& history, const linearizable::KeyGroup& ke
     if (fits == false) violation = wrong_final_sum(read, value, adds);
     checked += adds.any_effect || violation ? 1 : 0;
   }
-  if (!violation) violation = session_regression(history, key);
+  if (!violation) violation = read_against_claims(history, key);
   return checked;
 }
 
@@ -138,7 +139,8 @@ Verdict check_eventual_counter(const History& history, const Budget& budget) {
                       "each final read has a possible sum", [&](const auto& key, auto& violation) {
                         return check_final_sums(history, key, budget, tally, violation);
                       });
-  if (tally.earlier > 0)
+  if (tally.earlier > 0 &&
+      !(stock_read_level(history.header()) && has_evidence_rules(history.header())))
     verdict.facts.emplace_back(
         fact::kNotTested, counted(tally.earlier, "read is", "reads are") +
                               " not marked final and may be stale; `--model counter` checks them");

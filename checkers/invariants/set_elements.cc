@@ -232,7 +232,7 @@ class SetElements : public Checker {
     Verdict verdict =
         check_invariant("set-elements", history, model, budget, "no element was lost or invented",
                         [&](const auto& key, auto& violation) {
-                          violation = session_regression(history, key);
+                          violation = read_against_claims(history, key);
                           return KeyElements(history, key, model).check(totals, violation);
                         });
     add_totals(totals, model, verdict);

@@ -11,9 +11,9 @@ namespace assay {
 // The claim `read`. Nothing for a history of another tool, or one under earlier rules.
 std::optional<ReadLevel> stock_read_level(const HistoryHeader& header);
 
-// For a set or counter that only grows, under sequential reads: the first read that lacks
-// something which its own process had read or added.
-std::optional<Finding> session_regression(const History& history,
-                                          const linearizable::KeyGroup& key);
+// For a set or counter that only grows: a read that has what no add can have put there, or lacks
+// what that claim makes visible to it.
+std::optional<Finding> read_against_claims(const History& history,
+                                           const linearizable::KeyGroup& key);
 
 }  // namespace assay

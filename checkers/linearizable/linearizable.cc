@@ -356,10 +356,7 @@ class Linearizable : public Checker {
                                "a list reads each key under its prefix, a txn writes each of its keys");
     verdict.facts.emplace_back(fact::kNotTested,
                                "atomicity of list and txn: each key is checked separately");
-    if (told.lists_without_absence > 0)
-      verdict.facts.emplace_back(fact::kNotTested,
-                                 "keys absent from " + counted(told.lists_without_absence, "list", "lists") +
-                                     ": too many keys to check");
+    if (judges_reads(history)) note_unchecked_lists(told.lists_without_absence, verdict);
     return verdict;
   }
 };

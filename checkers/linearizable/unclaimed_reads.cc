@@ -91,6 +91,7 @@ void add_claims(std::string_view claim, const UnclaimedReads& reads, Verdict& ve
           (reads.judged == 0 ? "no read succeeded"
                              : number + (reads.judged == 1 ? " read is" : " reads are") +
                                    (claim == "sequential" ? " left to the checker `sequential`"
+                                    : claim == "read-after-write" ? " left to the checker `fresh-reads`"
                                                           : " checked only for unwritten values")));
   verdict.facts.emplace_back(fact::kConvention,
                              "reads are " + std::string(claim) +

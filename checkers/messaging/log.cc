@@ -299,13 +299,23 @@ class LogCheck {
     }
   }
 
+  // From when on a poll must find it.
+  Position visible_from(uint32_t record, bool linearizable) const {
+    if (linearizable) return facts_[record].known;
+    const uint32_t append = log_.records[record].append;
+    return append != kNoOperation && history_[append].type() == OpType::kOk
+               ? history_[append].return_position()
+               : kOpen;
+  }
+
   void check_empty_polls() {
-    if (!claimed::linearizable_reads(history_.header())) return;
+    if (!sees_acknowledged_writes(claimed::read(history_.header().raw))) return;
+    const bool linearizable = claimed::linearizable_reads(history_.header());
     std::vector<uint32_t> earliest(order_.size());  // of the records from each rank on
     for (size_t rank = order_.size(); rank-- > 0;) {
       earliest[rank] = order_[rank].record;
-      if (rank + 1 < order_.size() &&
-          facts_[earliest[rank + 1]].known < facts_[earliest[rank]].known)
+      if (rank + 1 < order_.size() && visible_from(earliest[rank + 1], linearizable) <
+                                          visible_from(earliest[rank], linearizable))
         earliest[rank] = earliest[rank + 1];
     }
     for (const Poll& poll : log_.polls) {
@@ -313,7 +323,7 @@ class LogCheck {
       const auto next = std::ranges::lower_bound(order_, poll.from, {}, &Placement::offset);
       if (next == order_.end()) continue;
       const uint32_t record = earliest[next - order_.begin()];
-      if (facts_[record].known > history_[poll.id].invoke_position()) continue;
+      if (visible_from(record, linearizable) > history_[poll.id].invoke_position()) continue;
       const std::string nothing = fmt::format("{} later found nothing from offset {} on",
                                               who(history_[poll.id]), poll.from);
       if (is_unreachable(record)) {

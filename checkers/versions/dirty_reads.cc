@@ -5,6 +5,8 @@
 //   nobody's  … shows a value that nobody tried to write to that key, nor was there initially
 //   too early … had the value before anybody tried to write it
 //
+// A list that has a key twice, or one outside its prefix, shows a state that never was either.
+//
 // Exact for values that are written once; of one that several writes carry, one that may have
 // happened excuses all. Where keys are changed by operations that this checker does not read (add,
 // append, …) it does not apply. Source: Adya's G1a, Weak Consistency, 1999.
@@ -13,6 +15,8 @@
 #include <unordered_map>
 
 #include "checkers/findings.h"
+#include "checkers/history/own_calls.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/linearizable/interner.h"
 #include "checkers/linearizable/register/key_history.h"
@@ -171,6 +175,23 @@ KeyEvents suspect_keys(const History& history, const Budget& budget, int64_t& se
   return {keys.empty() ? kEmpty : history, keys};
 }
 
+void check_rows(const History& history, Findings& findings) {
+  for (uint32_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    if (op.f() != f::list || op.type() != OpType::kOk) continue;
+    std::unordered_set<Symbol> keys;
+    for (const Value rows = op.result(); const Value& row : rows.as_array()) {
+      const Symbol key = row.as_array()[0].as_symbol();
+      const bool is_new = keys.insert(key).second;
+      if (is_new && key.text().starts_with(op.key().text())) continue;
+      return findings.add(key, {.anomaly = is_new ? "row outside the range" : "duplicate row",
+                                .headline = who(op) + " listed " + Value(op.key()).to_json() + " and got " +
+                                            Value(key).to_json() + (is_new ? "" : " twice"),
+                                .operations = {id}});
+    }
+  }
+}
+
 class DirtyReads : public Checker {
  public:
   std::string_view name() const override { return "dirty-reads"; }
@@ -179,6 +200,8 @@ class DirtyReads : public Checker {
   }
   bool applies(const History& history) const override {
     if (changes_in_other_words(history)) return false;
+    if (const Value& header = history.header().raw; header[kOwnWorkload].is_object())
+      return !needs_workload_program(header);
     bool writes = false, reads = false;
     for (size_t id = 0; id < history.size() && !(writes && reads); ++id) {
       const Symbol f = history[id].f();
@@ -219,6 +242,7 @@ class DirtyReads : public Checker {
       seen += static_cast<int64_t>(events.size());
       if (auto found = Key(history, none).judge(events[0])) findings.add(name, std::move(*found));
     }
+    if (has_evidence_rules(history.header())) check_rows(history, findings);
     findings.conclude();
     verdict.counts = {{"values seen", seen}, {"failed writes", failed}};
     if (seen == 0)

@@ -30,6 +30,7 @@
 #include "checkers/findings.h"
 #include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/root_cause.h"
@@ -179,6 +180,10 @@ class Key {
     return std::nullopt;
   }
   Finding late(const Placed& old, const Placed& newer) const {
+    // Nothing deleted the key, so the answer without it is the wrong one.
+    if (newer.absent && !old.absent && !has_delete_ && old.event->did == Did::kRead)
+      return {"missing key", sentence(newer) + ", though no client had deleted it, and later " + sentence(old),
+              {*newer.event, *old.event}, {}, {}, false, anomaly_variant::kRead};
     const Operation reader = history_[old.event->id], before = history_[newer.event->id];
     const std::string gap =
         reader.invoke_time().count < 0
@@ -320,9 +325,7 @@ class VersionOrder : public Checker {
     if (!claimed::linearizable_reads(history.header()))
       verdict.facts.emplace_back(fact::kNotClaimed,
                                  "linearizable reads: the revisions of reads are not checked");
-    if (const size_t lists = events.lists_without_absence())
-      verdict.facts.emplace_back(fact::kNotTested, "keys absent from " + counted(lists, "list", "lists") +
-                                                       ": too many keys to check");
+    if (!has_evidence_rules(history.header())) note_unchecked_lists(events.lists_without_absence(), verdict);
     conclude(states, verdict);
     return verdict;
   }

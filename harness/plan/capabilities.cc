@@ -77,7 +77,7 @@ Powers powers_of(const Plan& plan) {
              "--set corruption.files=GLOB)");
   if (plan.layout.nodes.size() == 1)
     for (const OwnFault& fault : plan.target->custom_faults().faults())
-      if (fault.is_action && fault.victims == std::vector<std::string>{"leader"})
+      if (fault.is_action() && fault.victims == std::vector<std::string>{"leader"})
         powers.absent[fault.kind] = "an action on the leader needs at least two nodes";
   add_network_powers(fault_network(plan), plan.layout.nodes.size(), powers);
   return powers;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/recovery_time.h"
+#include "checkers/fact_table.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/episode_lines.h"
@@ -28,26 +29,17 @@ Value list_of(const auto& items) {
   return Value::array(std::move(array));
 }
 
-// Checkers that hold for any workload under the target's claims, and that the workload does not
-// name itself (checkers/selection.h). Those of an application's invariant (bank, lock, ...) hold
-// only for their own workloads.
 std::vector<std::string> extra_checkers(const Plan& plan) {
-  if (plan.own_workload || std::ranges::any_of(plan.load->ops(), is_multi_step) ||
-      std::ranges::any_of(plan.load->ops(), is_api_call) ||
-      std::ranges::any_of(plan.load->ops(), is_message_call))
-    return {};  // they know single keys only
-  std::vector<std::string> extra = {"version-order", "one-history", "update-chain",
-                                    "conflicts",     "dirty-reads", "watch"};
   const Claims claims = plan.target->claims();
-  if (claims.guarded_write) extra.emplace_back("revisions");
-  if (claims.read == ReadLevel::kSequential) extra.emplace_back("sequential");
-  // durable takes arrays for append-only lists, and a script may write any value.
-  if (plan.spec.script.is_null() || has_scripted_episodes(plan.spec)) extra.emplace_back("durable");
-  const std::vector<std::string> named = plan.checkers();
-  std::erase_if(extra, [&](const std::string& checker) {
-    return std::find(named.begin(), named.end(), checker) != named.end() ||
-           (plan.spec.weak_contract && !of_weak_contract(checker));
-  });
+  const FactScope scope{
+      .ops = plan.load->ops(),
+      .own_calls = plan.workload->has_own_calls(),
+      .guarded = plan.workload->guarded(),
+      .any_values = !plan.spec.script.is_null() && !has_scripted_episodes(plan.spec),
+      .read = claims.read,
+      .has_tokens = claims.guarded_write};
+  std::vector<std::string> extra = checkers_for(scope, plan.workload->invariants()).extra;
+  if (plan.spec.weak_contract) std::erase_if(extra, std::not_fn(of_weak_contract));
   return extra;
 }
 
@@ -85,7 +77,7 @@ Value::Object recorded_traits(const Plan& plan) {
 bool of_weak_contract(std::string_view checker) {
   static const std::vector<std::string_view> asked = {
       "snapshot-reads", "convergence",  "dirty-reads", "stats",
-      "non-vacuity",    "availability", "node-exits"};
+      "non-vacuity",    "availability", "node-exits",  "actions"};
   return std::find(asked.begin(), asked.end(), checker) != asked.end();
 }
 
@@ -106,7 +98,7 @@ Value Plan::header() const {
   };
   put("target", target->name());
   put("workload", spec.workload);
-  put("rules", kClaimRules);
+  put("rules", kEvidenceRules);
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
   put("checkers", list_of(checked_by));
@@ -187,6 +179,7 @@ Value Plan::header() const {
   time("election_timeout_min", claims.election_timeout_min);
   time("op_timeout", spec.op_timeout);
   if (recovery.stated > Nanos{}) time("recovery_time", recovery.stated);
+  if (claims.rejoin_time > Nanos{}) time("rejoin_time", claims.rejoin_time);
   time("lead_in", lead_in);
   time("load", spec.time_limit);
   put("timing", Value::object(std::move(timing)));

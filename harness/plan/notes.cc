@@ -79,17 +79,6 @@ void note_what_is_not_tested(Plan& plan) {
     plan.not_tested.emplace_back("membership: the members do not change");
 }
 
-void note_unordered_reads(Plan& plan) {
-  const std::vector<std::string> named = plan.workload->checkers();
-  if (plan.own_workload || plan.target->claims().orderable ||
-      std::ranges::count(named, "isolation") > 0 ||
-      std::ranges::any_of(plan.load->ops(), is_message_call) ||
-      std::find(named.begin(), named.end(), "linearizable") != named.end())
-    return;
-  plan.not_tested.emplace_back(
-      "stale reads: this workload detects them by revision, and the target's tokens have no order");
-}
-
 }  // namespace
 
 // What the target serves and nothing would ask for. A script may delete.
@@ -114,7 +103,6 @@ void note_what_nobody_asks_for(Plan& plan) {
 void note_limits(Plan& plan) {
   note_what_is_not_claimed(plan);
   note_what_is_not_tested(plan);
-  note_unordered_reads(plan);
   if (plan.stock_calls == StockCalls::kOnCompareAndSet)
     plan.not_tested.emplace_back(
         "the store's own calls for this workload: it is built on read and cas");

@@ -201,6 +201,7 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
   auto info = loaded != nullptr ? *loaded : load_target(spec.target);
   if (!info) return info.error();
   plan.spec = with_role_settings(plan.spec, plan.seed, *info);
+  plan.warnings = info->warnings;
   plan.unmapped_roles = unmapped_roles(spec, *info);
   if (spec.swarm) plan.spec = draw_swarm(plan.spec, plan.seed, *info);
   if (auto chosen = choose_workload(plan, *info); !chosen) return chosen.error();
@@ -225,7 +226,7 @@ Result<Plan> plan_target(const TestSpec& spec, const TargetInfo* loaded) {
   if (auto scaled = scale_fault_settings(plan.spec, time_scale(plan.target->claims())); !scaled)
     return scaled.error();
   const RecoveryTimes recovery = recovery_times(plan);
-  plan.spec.deadline = deadline_of(plan.spec, recovery.stated > Nanos{} ? recovery.outage_limit : Nanos{});
+  plan.spec.deadline = deadline_of(plan.spec, std::max(recovery.stated > Nanos{} ? recovery.outage_limit : Nanos{}, plan.target->claims().rejoin_time));
   if (auto planned = plan_backend(plan); !planned) return planned.error();
   if (auto planned = plan_nodes(plan); !planned) return planned.error();
   plan.client_nodes = plan.layout.topology().client_nodes();

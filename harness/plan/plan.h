@@ -58,6 +58,7 @@ struct Plan {
   Nanos duration;
   std::vector<std::string> not_claimed;  // sentences: what is not asked of the target
   std::vector<std::string> not_tested;   // sentences: powers that are absent, …
+  std::vector<std::string> warnings;     // as in TargetInfo
 
   // The workload's workers and the probes, and the index of the node that each is pinned to.
   int clients() const { return first_write_probe() + measuring.write_probes; }

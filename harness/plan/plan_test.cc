@@ -363,7 +363,7 @@ TEST(Plan, AddsTheGeneralCheckersThatTheContractAsksFor) {
   TestSpec spec = spec_of({{"workload", "script"}, {"nemesis", "none"}});
   spec.script = *parse_value(R"([{"on":"n1","f":"read","key":"k"}])");
   const auto extra = [&] { return make_plan(spec)->header()["extra_checkers"].to_json(); };
-  EXPECT_EQ(extra(), R"(["dirty-reads","watch","revisions"])");
+  EXPECT_EQ(extra(), R"(["revisions","dirty-reads","watch","fresh-reads"])");
   spec.weak_contract = true;
   EXPECT_EQ(extra(), R"(["dirty-reads"])");
 }

@@ -22,7 +22,8 @@ RecoveryTimes recovery_times(const Plan& plan) {
   }
   times.outage_limit = outage_limit(std::max(times.gap_max, times.stated));
   times.latest = spec.deadline - std::min(spec.deadline / 2, seconds(60));
-  times.audit = {audit_time(times.gap_max, spec.op_timeout) + seconds(1), times.latest};
+  times.audit = {audit_time(times.gap_max, spec.op_timeout, claims.rejoin_time) + seconds(1),
+                 times.latest};
   return times;
 }
 

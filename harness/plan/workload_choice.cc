@@ -15,8 +15,9 @@ namespace {
 constexpr const char* kOnTokens = "-on-tokens";
 
 std::optional<OwnWorkloadDesign> find_stock_workload(const Target& target, std::string_view name) {
-  for (OwnWorkloadDesign& design : stock_workloads(
-           target.claims().linearizable_reads() ? Replicas::kCurrent : Replicas::kLagging))
+  for (OwnWorkloadDesign& design :
+       stock_workloads(sees_acknowledged_writes(target.claims().read) ? Replicas::kCurrent
+                                                                      : Replicas::kLagging))
     if (design.name == name) return std::move(design);
   return std::nullopt;
 }

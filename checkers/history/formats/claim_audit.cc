@@ -6,29 +6,22 @@
 #include "checkers/history/claim_info.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/topology.h"
+#include "checkers/history/unmatched_name.h"
 
 namespace assay {
 namespace {
 
-// Without case, separators and a plural's s. Descriptions write _ where a header has -.
-std::string claim_stem(std::string_view name) {
-  std::string stem;
-  for (const unsigned char c : name)
-    if (std::isalnum(c) != 0) stem += static_cast<char>(std::tolower(c));
-  if (stem.ends_with('s')) stem.pop_back();
-  return stem;
-}
-
+// Descriptions write _ where a header has -.
 const ClaimInfo* claim_resembling(std::string_view name) {
-  const std::string stem = claim_stem(name);
+  const std::string stem = name_stem(name);
   for (const ClaimInfo& claim : all_claims())
-    if (claim.record != ClaimRecord::kNever && claim_stem(claim.name) == stem) return &claim;
+    if (claim.record != ClaimRecord::kNever && name_stem(claim.name) == stem) return &claim;
   return nullptr;
 }
 
 // The member of "claims" that `name` resembles, if any.
 std::string_view claim_meant_by(std::string_view name) {
-  if (claim_stem(name) == "queue") return "queue";
+  if (name_stem(name) == "queue") return "queue";
   const ClaimInfo* claim = claim_resembling(name);
   return claim != nullptr && claim->is_header_claim() ? claim->header_name : std::string_view();
 }
@@ -47,7 +40,7 @@ std::optional<std::string> audit_claim(Symbol name, const Value& value) {
 // Of a member of the header itself, where users may also keep their own data.
 bool is_misplaced_claim(std::string_view name, const Value& value) {
   if (const ClaimInfo* claim = claim_resembling(name)) return claim->accepts(value);
-  return claim_stem(name) == "queue" || (name != "claims" && claim_stem(name) == "claim");
+  return name_stem(name) == "queue" || (name != "claims" && name_stem(name) == "claim");
 }
 
 }  // namespace

@@ -1,0 +1,33 @@
+// Changes one fact of a valid history so that it certainly breaks a claim. Whether the checkers
+// notice shows what they can see through this description and this client.
+//
+// The code that plants uses nothing of the checkers but the history, and plants only what is
+// certain.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "checkers/history/history.h"
+#include "checkers/history/rng.h"
+#include "checkers/planted/planted_kind.h"
+
+namespace assay {
+
+struct Budget;
+
+struct PlantedError {
+  PlantedKind kind = PlantedKind::kStaleRead;
+  std::map<Position, Op> lines;  // in place of the history's
+};
+
+// At most one of each kind.
+std::vector<PlantedError> plant_errors(const History& history, Rng rng);
+Result<History> with_error(const History& history, const PlantedError& error);
+
+// Whether the checkers that the header names find a violation; nothing if they cannot decide.
+std::optional<bool> is_detected(const History& history, const PlantedError& error,
+                                const Budget& budget);
+
+}  // namespace assay
