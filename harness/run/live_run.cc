@@ -5,10 +5,13 @@
 #include <thread>
 
 #include "checkers/history/claims.h"
+#include "checkers/history/finding_kinds.h"
 #include "checkers/history/stalls.h"
+#include "checkers/history/unmatched_name.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/recovery.h"
 #include "harness/plan/workload_choice.h"
+#include "harness/run/action_audit.h"
 #include "harness/run/backend.h"
 #include "harness/run/fault_lanes.h"
 #include "harness/run/node_logs.h"
@@ -18,6 +21,7 @@
 #include "harness/run/story.h"
 #include "harness/run/value_sizes.h"
 #include "results/code_coverage.h"
+#include "targets/agent/code/function_name.h"
 
 namespace assay {
 namespace {
@@ -217,6 +221,7 @@ class LiveRun::Impl {
       if (crashed_.empty() && !recorded_.proof)
         limit = std::max(limit, audit.end(phase_began_, observer_->view().progress_by(loop_.now())));
       if (!observer_->converged() && loop_.now() < limit && !is_aborted()) return false;
+      has_diverged_ = !observer_->converged();
       compare_chains(is_aborted() ? 0 : kChainLength);
       return true;
     });
@@ -225,11 +230,15 @@ class LiveRun::Impl {
   void compare_chains(int64_t length) {
     if (state_ == RunState::kTearingDown) return;
     observer_->record_chains(length, [this] {
-      if (!plan_.spec.leave_running || !cluster_ || is_aborted()) return tear_down();
-      end_history();
-      move_to(RunState::kChecking);
-      backend_->stop();
+      cluster_ ? action_audit_.run(*cluster_, [this] { finish(); }) : finish();
     });
+  }
+
+  void finish() {
+    if (!plan_.spec.leave_running || !cluster_ || is_aborted()) return tear_down();
+    end_history();
+    move_to(RunState::kChecking);
+    backend_->stop();
   }
 
   // Whoever judges the history later must know whether it is whole.
@@ -252,10 +261,23 @@ class LiveRun::Impl {
     if (!cluster_) return backend_->stop();
     loop_.at(loop_.now() + kPartingMax, [this] { *hurry_ = true; });
     cluster_->close(hurry_, [this] {
+      note_sources();
       save_coverage();
       if (auto saved = backend_->save_results(); !saved) fail(saved.error());
       backend_->stop();
     });
+  }
+
+  void note_sources() {
+    if (!assertions_.empty())
+      recorder_.observe(Symbol(kAssertionsLine), Value::object({{Symbol("count"), std::ssize(assertions_)}}));
+    if (!code_files_ || code_files_->empty()) return;
+    for (const Claims claims = plan_.target->claims(); const std::string& path : claims.code) {
+      const std::string pattern = path.substr(path.rfind('/') + 1);
+      if (std::ranges::none_of(*code_files_, [&](const std::string& file) { return agent::matches_any(pattern, file); }))
+        observer_->note_unchecked({FactKind::kSource, unmatched_name("claims.code", pattern, "file that a node started with",
+                                                                    {code_files_->begin(), code_files_->end()})});
+    }
   }
 
   void save_coverage() {
@@ -369,6 +391,17 @@ class LiveRun::Impl {
               logs_->write(node, loop_.now(), failed.headline + " " + failed.details);
               observer_->note_failed_assertion(node, failed.headline);
             },
+        .assertion_seen = [this](const std::string& message) { assertions_.insert(message); },
+        .acted = [this](const ActionCall& call) { recorder_.observe(Symbol(kActionLine), action_call_to_value(action_audit_.note(call))); },
+        .source_unread =
+            [this](int node, const std::string& why) {
+              observer_->note_unchecked({FactKind::kSource, plan_.layout.nodes[node].name + ": " + why});
+            },
+        .ran_code =
+            [this](const Result<std::set<std::string>>& files) {
+              if (!files) code_files_.reset();
+              if (files && code_files_) code_files_->insert(files->begin(), files->end());
+            },
         .covered =
             [this](int node, const Result<CodeCoverage>& more) {
               if (more) return add_coverage(coverage_, *more);
@@ -412,6 +445,10 @@ class LiveRun::Impl {
       backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
   Recorded recorded_;
   CodeCoverage coverage_;
+  std::set<std::string> assertions_;
+  std::optional<std::set<std::string>> code_files_{std::in_place};  // none: not all are known
+  bool has_diverged_ = false;
+  ActionAudit action_audit_{loop_, plan_, [this] { return is_aborted() || has_diverged_ || !crashed_.empty() || recorded_.proof; }};
   RunState state_ = RunState::kStarting;
   Nanos load_due_end_ = kNever;
   Nanos phase_began_;

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/compared_replicas.h"
 #include "checkers/history/episode_lines.h"
+#include "checkers/history/finding_kinds.h"
 #include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/schedule/episode.h"
@@ -47,8 +49,7 @@ Observer::Observer(Loop& loop, Recorder& recorder, Target& target, const Layout&
     : loop_(loop),
       recorder_(recorder),
       target_(target),
-      topology_(layout.topology()),
-      findings_left_(kFindingsMax) {
+      topology_(layout.topology()) {
   for (const NodeInfo& node : layout.nodes) nodes_.push_back({node, false, Value()});
 }
 
@@ -204,8 +205,14 @@ void Observer::end_stalls() {
 }
 
 void Observer::record_finding(int node, std::string_view line, std::string_view finding) {
-  if (finding.empty() || findings_left_ == 0) return;
-  --findings_left_;
+  if (finding.empty()) return;
+  int& count = findings_[std::string(finding)];
+  if (count == kFindingsMax) {
+    if (finding != kNoteFinding)
+      note_unchecked({FactKind::kSource, "the logs have more lines of the kind " + std::string(finding) + " than a history keeps"});
+    return;
+  }
+  ++count;
   recorder_.observe(f::log, object({{"node", nodes_[node].info.name},
                                     {"line", Value(line.substr(0, 500))},
                                     {"finding", Value(finding)}}));
@@ -236,19 +243,57 @@ void Observer::note_phase(std::string_view phase, std::string_view why) {
   recorder_.observe(f::phase, object({{"phase", Value(phase)}, {"why", Value(why)}}));
 }
 
+void Observer::note_unchecked(const Unchecked& facts) {
+  if (unchecked_.insert(facts.text).second) recorder_.observe(Symbol(kUncheckedLine), unchecked_to_value(facts));
+}
+
+struct Observer::ChainRounds {
+  int64_t count = 0;
+  std::function<void()> done;
+  Nanos limit;
+  int left = 6;
+  size_t open = 0;
+  std::map<int, std::vector<ChainLine>> lines;  // by group
+  std::map<int, std::string> errors;            // of the nodes that have given no hash
+};
+
 void Observer::record_chains(int64_t count, std::function<void()> done) {
-  auto left = std::make_shared<size_t>(nodes_.size());
   if (nodes_.empty()) return loop_.post(std::move(done));
+  ask_for_chains(std::make_shared<ChainRounds>(ChainRounds{count, std::move(done), loop_.now() + seconds(3)}));
+}
+
+void Observer::ask_for_chains(const std::shared_ptr<ChainRounds>& rounds) {
+  rounds->open = nodes_.size();
   for (const Watched& node : nodes_) {
-    target_.chain(loop_, node.info, count,
-                  [this, alive = alive_, left, done, name = node.info.name](Result<Value> hashes) {
-                    if (!*alive) return;
-                    if (hashes && hashes->is_object()) {
-                      recorder_.observe(f::chain, with_node(name, *hashes));
-                    }
-                    if (--*left == 0) done();
-                  });
+    target_.chain(loop_, node.info, rounds->count, [this, alive = alive_, rounds, &node](Result<Value> hashes) {
+      if (!*alive) return;
+      const Symbol name(node.info.name);
+      if (hashes && hashes->is_object()) recorder_.observe(f::chain, with_node(node.info.name, *hashes));
+      // A hash in the status is compared anyway, and a node that is down is another checker's matter.
+      if (node.status.is_object() && node.status["chain"].is_null() && view_.replicates(name)) {
+        std::vector<ChainLine>& lines = rounds->lines[topology_.group_of(name)];
+        if (hashes && (*hashes)["hashes"].is_array())
+          lines.push_back({name, hashes->int_or("from", 0), std::vector<Symbol>((*hashes)["hashes"].as_array().size())});
+        rounds->errors.erase(node.info.index);
+        if (!hashes && std::ranges::count(lines, name, &ChainLine::node) == 0)
+          rounds->errors[node.info.index] = hashes.error().message;
+      }
+      if (--rounds->open == 0) end_chain_round(rounds);
+    });
   }
+}
+
+void Observer::end_chain_round(const std::shared_ptr<ChainRounds>& rounds) {
+  const auto is_compared = [](const auto& group) { return uncompared_replicas(group.second).empty(); };
+  if (rounds->count == 0 || !running_ || (rounds->errors.empty() && std::ranges::all_of(rounds->lines, is_compared)))
+    return rounds->done();
+  if (--rounds->left > 0 && loop_.now() < rounds->limit)
+    return loop_.at(loop_.now() + milliseconds(100), [this, alive = alive_, rounds] {
+      if (*alive) ask_for_chains(rounds);
+    });
+  for (const auto& [node, error] : rounds->errors)
+    note_unchecked({FactKind::kHash, nodes_[node].info.name + " gave no hash: " + error.substr(0, 200)});
+  rounds->done();
 }
 
 }  // namespace assay

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "checkers/history/cluster_view.h"
+#include "checkers/history/unchecked.h"
 #include "harness/run/follower.h"
 #include "harness/run/recorder.h"
 #include "targets/api/target.h"
@@ -55,6 +56,7 @@ class Observer {
   // A line of a node's log. Kept in the history only when the target finds something in it.
   void note_log(int node, std::string_view line);
   void note_failed_assertion(int node, std::string_view line);
+  void note_unchecked(const Unchecked& facts);  // each text once
   // The node is not asked meanwhile. A status request may stop all its threads until the stalled
   // one goes on, as reading Go's memory statistics does, and that would make the stall a pause.
   void note_stall(int node, const ThreadStall& stall);
@@ -65,10 +67,14 @@ class Observer {
   void note_proof(const ProvenAnomaly& proof);
 
   // Asks every node for its hashes over the last `count` applied entries, and records them.
+  // It asks again, a few times, until all can be compared.
   void record_chains(int64_t count, std::function<void()> done);
 
  private:
   struct Watched;
+  struct ChainRounds;
+  void ask_for_chains(const std::shared_ptr<ChainRounds>& rounds);
+  void end_chain_round(const std::shared_ptr<ChainRounds>& rounds);
   void sample();
   void ask(Watched& node);
   void record_exit(int node, const Value& how);
@@ -83,7 +89,8 @@ class Observer {
   ClusterView view_{topology_};
   std::vector<std::function<bool()>> watchers_;
   Nanos interval_{};
-  int findings_left_;
+  std::map<std::string, int> findings_;  // by kind
+  std::set<std::string> unchecked_;
   bool running_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

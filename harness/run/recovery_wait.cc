@@ -5,6 +5,7 @@
 #include <set>
 
 #include "checkers/cluster/audit.h"
+#include "checkers/cluster/error_streaks.h"
 #include "checkers/history/routing.h"
 
 namespace assay {
@@ -45,6 +46,7 @@ class UntilRecovered final : public Generator {
     ClientRequest request = client_request(done, open.mapped().begin, context.now);
     request.shard = shard_of(done);
     ledger_.add(request);
+    streaks_.add(request);
     if (request.declined) declined_.insert(request.kind);
     Node& node = nodes_[request.node];
     node.ok += done.type == OpType::kOk;
@@ -98,6 +100,9 @@ class UntilRecovered final : public Generator {
         return true;
       settled &= !persists && now >= one.end + kRetryWithin;
     }
+    for (const auto& [service, streak] : streaks_.all())
+      settled &= !streak.is_suspect() || now >= streak.end + kRetryWithin ||
+                 streak.end - std::max(streak.begin, progress) >= wait_.audit.timeout;
     for (const auto& [worker, request] : open_)
       settled &= request.kind == f::watch || ledger_.has_answered(request.node, request.kind);
     // Failed comparisons do not show that a successful one is possible.
@@ -119,6 +124,7 @@ class UntilRecovered final : public Generator {
   const RecoveryWait wait_;
   Gen load_;
   AuditLedger ledger_;
+  ErrorStreaks streaks_;
   Nanos began_ = kNever, next_look_;
   std::map<Worker, ClientRequest> open_;
   std::map<Symbol, Node> nodes_;  // those that were asked

@@ -33,13 +33,13 @@ double waited(const char* error, Nanos back, bool can_recover = true, bool leade
 
 TEST(FinalRecovery, LastsUntilEveryNodeAnswersOrTheLimit) {
   EXPECT_NEAR(waited("unavailable", {}), 0.6, 0.1);
-  EXPECT_NEAR(waited("unavailable", seconds(12)), 12, 0.1);
+  EXPECT_NEAR(waited("unavailable", seconds(12)), 12.2, 0.1);  // one answer could be a trickle
   EXPECT_NEAR(waited("unavailable", kNever), 15, 0.1);
 }
 
 TEST(FinalRecovery, RestsOnceForANodeThatKeepsRefusing) {
-  EXPECT_NEAR(waited("unavailable", milliseconds(4200)), 5.5, 0.1);
-  EXPECT_NEAR(waited("unavailable", seconds(9)), 9, 0.1);
+  EXPECT_NEAR(waited("unavailable", milliseconds(4200)), 5.7, 0.1);
+  EXPECT_NEAR(waited("unavailable", seconds(9)), 9.2, 0.1);
 }
 
 TEST(FinalRecovery, IsNotExtendedForAFollowerOrACrashedNode) {

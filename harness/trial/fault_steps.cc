@@ -240,7 +240,7 @@ void Steps::action(const OwnFault& action) {
 
 void Steps::own_faults() {
   for (const OwnFault& fault : plan_.target->custom_faults().faults()) {
-    if (fault.is_action) {
+    if (fault.is_action()) {
       action(fault);
       continue;
     }

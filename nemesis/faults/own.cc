@@ -20,10 +20,10 @@ class Own : public Nemesis {
   }
   Reach reach() const override { return fault_.reach; }
   bool lasts() const override { return fault_.lasts; }
-  bool is_action() const override { return fault_.is_action; }
+  bool is_action() const override { return fault_.is_action(); }
   bool takes_nodes() const override { return true; }
   bool available(const Powers& powers) const override {
-    return powers.run && !(fault_.is_action && powers.absent.contains(fault_.kind));
+    return powers.run && !(fault_.is_action() && powers.absent.contains(fault_.kind));
   }
   std::unique_ptr<NemesisRun> start(Cluster& cluster,
                                     const NemesisOptions& options) const override {

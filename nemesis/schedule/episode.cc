@@ -117,7 +117,17 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
       shared_.durations[std::string(kind)] = context.now - start_invoked_;
     // An action may fail when it is disturbed.
     result_.reached &=
-        in_force_.back().bit || (!is_alone && shared_.actions.contains(std::string(kind)));
+        in_force_.back().bit || (!is_alone && shared_.actions.contains(std::string(kind)) &&
+                                 !shared_.spent.contains(std::string(kind)));
+    if (in_force_.back().bit) {
+      shared_.spent.erase(std::string(kind));
+      if (traits_of(shared_.header, kind).runs_once()) shared_.spent.emplace(kind);
+    }
+    shared_.failures[std::string(kind)] += !in_force_.back().bit;
+    kinds_started_.emplace(kind);
+    const bool failed_alone =
+        kinds_started_.size() == 1 && starts_open_ == 1 && !in_force_.back().bit;
+    result_.failed_alone = failed_alone ? kind : "";
     result_.took_effect |= in_force_.back().bit;
     if (is_owed_under(shared_.header, {in_force_.back()})) result_.left_majority.emplace(kind);
     const auto coverage = shared_.coverage.find(kind);
@@ -391,7 +401,8 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   if (await.condition == Condition::kHealed) return kNever;  // the operations have their own limits
   if (await.condition == Condition::kRecovered && (!all_serve() || has_lagging_node())) {
     const Nanos progress = shared_.view != nullptr ? shared_.view->progress_by(now) : Nanos{};
-    const ProgressWait wait{unavailable * 2, shared_.outage.latest};
+    const ProgressWait wait{std::max(unavailable * 2, shared_.outage.rejoin_time + unavailable),
+                            shared_.outage.latest};
     return std::max({began + wait.timeout, wait.end(began, progress), shared_.load_end});
   }
   // A silent majority is given long enough to prove a liveness bug. Under partial connectivity

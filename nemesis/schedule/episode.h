@@ -22,6 +22,7 @@ struct OutageHold {
   bool must_fail_over = false;  // then until the stall limit has passed
   Nanos limit = {};             // and once in a run up to this long, to measure the outage
   Nanos latest = kNever;        // but not past this time
+  Nanos rejoin_time = {};       // that one node may take to serve again
 };
 
 // What the episodes of one run share.
@@ -44,12 +45,15 @@ struct EpisodeContext {
   std::map<std::string, LeaderCoverage, std::less<>> coverage;  // of kinds that must hit the leader
   LogMoments* moments = nullptr;
   std::set<std::string> actions;           // the kinds that do not last
+  std::set<std::string> spent;             // those of them that fail alone, or run once and have
   std::map<std::string, Nanos> durations;  // by kind: of its latest undisturbed start
+  std::map<std::string, int> failures;     // by kind: its starts without effect
 };
 
 struct EpisodeResult {
   bool reached = true;       // every fault took effect, and every awaited condition came true
   bool took_effect = false;  // one of its faults did
+  std::string failed_alone;  // the episode's only kind of fault, if its last start failed
   bool recovered = true;
   std::optional<Nanos> failover;  // from a fault that stopped the leader to the next write
   Nanos recovery;                 // from the start of the last heal until all nodes served
@@ -124,6 +128,7 @@ class Episode final : public Generator {
   bool owed_ = true;     // it owes answers, wherever the leader was
   bool slowed_ = false;  // every link is delayed, or threads stall
   int faults_started_ = 0;
+  std::set<std::string> kinds_started_;
   Nanos start_invoked_;  // of the latest fault
   int starts_open_ = 0;
   int stops_open_ = 0;

@@ -65,7 +65,8 @@ class EpisodeWriter {
 
   // Whether the first fault has to run alone, to show how long it takes and what is logged.
   bool needs_rehearsal() const {
-    return !plan_.partners.contains(a_.kind()) && !shared_.moments->has_watched(cause()) &&
+    return !plan_.partners.contains(a_.kind()) && !a_.nemesis->traits().runs_once() &&
+           !shared_.moments->has_watched(cause()) &&
            (overlap_ == Overlap::kStarting || overlap_ == Overlap::kRecovering);
   }
 
@@ -73,6 +74,11 @@ class EpisodeWriter {
     first_.async = false;
     // First the lines of the episode before have to pass.
     const EpisodeStep rest{.verb = kAwaitTime, .span = shared_.tick};
+    // A second success shows that it can be repeated, so that it must also work after a fault.
+    if (const auto action = a_.nemesis->traits().action;
+        action && !action->once.has_value() && !action->rebuilds)
+      return {rest,           {kBurst}, first_, {kNormalLoad}, rest, {kEnd, first_.fault},
+              {kAwaitServed}, first_,   rest};
     if (!a_.nemesis->lasts()) return {rest, {kBurst}, first_, {kNormalLoad}, rest};
     if (overlap_ == Overlap::kStarting) return {rest, first_};
     return {first_, {kAwaitServed}, fall_behind(), {kEnd, first_.fault}};
@@ -232,9 +238,13 @@ class EpisodeWriter {
   // A procedure may leave files unsynced, or reopen a log without syncing from then on. One good
   // copy would hide that, so every node goes through it, and all lose power after more writes.
   EpisodeScript power_loss_afterwards() {
-    // A membership change or a custom fault may destroy a copy, and must not reach them all.
-    const bool on_each = takes_any_node(a_) && (a_.effect() == FaultEffect::kRestart ||
-                                                (a_.nemesis->is_action() && !only_leader_acts()));
+    // A membership change, a rebuild or a custom fault may destroy a copy, and must not reach them
+    // all.
+    const FaultTraits traits = a_.nemesis->traits();
+    const bool on_each =
+        takes_any_node(a_) &&
+        (a_.effect() == FaultEffect::kRestart ||
+         (traits.action && !traits.rebuilds() && !traits.runs_once() && !only_leader_acts()));
     first_.async = false;
     for (int i = 0; i < (on_each ? group_.size : 1); ++i) {
       if (on_each) first_.node = topology().nodes()[group_.first + i].text();
@@ -282,8 +292,21 @@ class EpisodeWriter {
     return overlap_ == Overlap::kInForce && (stops_victim(a_) || is_erratic(a_));
   }
 
+  // No rehearsal can measure an action that runs once, so each call gets twice as long as the one
+  // before.
+  EpisodeStep later_than_before() const {
+    const auto failures = shared_.failures.find(first_.fault);
+    const Nanos least =
+        milliseconds(20 << std::min(failures == shared_.failures.end() ? 0 : failures->second,
+                                    kInterruptionsMax));
+    EpisodeStep step = begin(b_, first_victim());
+    step.after = least + up_to(least / 2);
+    return step;
+  }
+
   // While a fault is in force, its lines have passed by the time that it is verified.
   EpisodeStep second_step() {
+    if (a_.nemesis->traits().runs_once() && b_.reach.covers(group_)) return later_than_before();
     std::optional<LogMoment> line;
     if (overlap_ == Overlap::kStarting || overlap_ == Overlap::kRecovering)
       if (!plain_ && choices_.chance(about_first("logs"), 3, 4))

@@ -14,6 +14,9 @@
 
 namespace assay {
 
+// Of an action that runs once. The last comes after about five seconds.
+inline constexpr int kInterruptionsMax = 9;
+
 // The store takes part in its start, which another fault can therefore interrupt or block.
 bool is_procedure(const Nemesis& nemesis);
 

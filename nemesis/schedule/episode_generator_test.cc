@@ -25,7 +25,8 @@ std::vector<NodeGroup> shards_behind_routers() {
 
 // Of all built-in faults and an action, each pair several times.
 std::vector<DrawnEpisode> draw_all_pairs(const Cluster& cluster, size_t& pairs) {
-  const auto action = own_nemesis({.kind = "migrate", .lasts = false, .is_action = true});
+  const auto action = own_nemesis(
+      {.kind = "migrate", .lasts = false, .traits = {.action = ActionTraits{.once = false}}});
   std::vector<const Nemesis*> nemeses = all_nemeses();
   nemeses.push_back(action.get());
   EpisodePlan plan;

@@ -37,7 +37,8 @@ struct EpisodePlan {
 // Whether a store that survives each of two faults must also survive both.
 inline bool may_meet(const EpisodeFault& a, const EpisodeFault& b) {
   const auto destroys_a_copy = [](const EpisodeFault& fault) {
-    return fault.effect() == FaultEffect::kCorruption || fault.effect() == FaultEffect::kMembership;
+    return fault.effect() == FaultEffect::kCorruption ||
+           fault.effect() == FaultEffect::kMembership || fault.nemesis->traits().rebuilds();
   };
   return a.nemesis != b.nemesis && !(destroys_a_copy(a) && destroys_a_copy(b));
 }

@@ -155,7 +155,11 @@ class PacedSchedule final : public Generator {
     result.new_moments = moments_.take_new();
     options_.report(name_, result);
     for (FaultKind& kind : kinds_) {
+      if (result.failed_alone == kind.fault->kind) shared_.spent.insert(result.failed_alone);
       if (result.exercised.contains(kind.fault->kind)) kind.tries_owed = 0;
+      if (shared_.spent.contains(kind.fault->kind) &&
+          traits_of(shared_.header, kind.fault->kind).runs_once())
+        kind.tries_owed = kind.aims_left = 0;
       kind.noticed |= result.noticed.contains(kind.fault->kind);
       kind.left_majority |= result.left_majority.contains(kind.fault->kind);
       if (kind.aims_left > 0 && shared_.coverage.at(kind.fault->kind).spared().empty())
@@ -180,11 +184,34 @@ class PacedSchedule final : public Generator {
     const Nanos usual =
         completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
     const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
-    if (has_time || completed_ + owed < min_faults) return begin_next();
+    if ((has_time || completed_ + owed < min_faults || interrupts_again()) &&
+        !all_pairs_are_spent())
+      return begin_next();
     if (owed > 0) return begin_owed(*std::ranges::find_if(kinds_, is_owed));
     if (draws_owed_ == 0) return;
     --draws_owed_;
     begin_drawn();
+  }
+
+  bool interrupts_again() const {
+    const auto is_unfinished = [this](const FaultPair& pair) {
+      const EpisodeFault& first = options_.episodes.faults[pair.first];
+      return first.nemesis->traits().runs_once() && !shared_.spent.contains(first.kind());
+    };
+    return completed_ < kInterruptionsMax &&
+           std::ranges::any_of(options_.episodes.pairs, is_unfinished);
+  }
+
+  // Any further episode of an action that runs once needs a new cluster.
+  bool all_pairs_are_spent() const {
+    const EpisodePlan& plan = options_.episodes;
+    const auto is_spent = [&](size_t fault) {
+      return plan.faults[fault].nemesis->traits().runs_once() &&
+             shared_.spent.contains(plan.faults[fault].kind());
+    };
+    return !plan.pairs.empty() && std::ranges::all_of(plan.pairs, [&](const FaultPair& pair) {
+      return is_spent(pair.first) || is_spent(pair.second);
+    });
   }
 
   const Topology& topology() const { return shared_.cluster.topology(); }

@@ -12,9 +12,8 @@ inline OwnFault operator_action(std::string kind, std::string summary, std::stri
   return {.kind = std::move(kind),
           .summary = std::move(summary),
           .lasts = false,
-          .traits = {.may_stop = MayStop::kNever},
-          .victims = {std::move(victim)},
-          .is_action = true};
+          .traits = {.may_stop = MayStop::kNever, .action = ActionTraits{.once = false}},
+          .victims = {std::move(victim)}};
 }
 
 }  // namespace assay

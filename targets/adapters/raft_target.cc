@@ -7,6 +7,7 @@
 #include "checkers/history/option_role.h"
 #include "checkers/history/rng.h"
 #include "targets/adapters/bundled_target.h"
+#include "targets/adapters/operator_action.h"
 #include "targets/adapters/raft_transfer.h"
 #include "targets/stores/kv/service/validate.h"
 
@@ -79,12 +80,7 @@ class RaftTarget : public BundledTarget, CustomFaults {
   KvClientOptions client_options() const override { return policy_.client; }
 
   std::vector<OwnFault> faults() const override {
-    return {{.kind = "transfer",
-             .summary = "the leader hands its leadership to a follower",
-             .lasts = false,
-             .traits = {.effect = FaultEffect::kOther, .may_stop = MayStop::kNever},
-             .victims = {"leader"},
-             .is_action = true}};
+    return {operator_action("transfer", "the leader hands its leadership to a follower", "leader")};
   }
   FaultCommands fault_commands(const std::string& /*kind*/, const Layout& layout,
                                const NodeInfo& node) const override {

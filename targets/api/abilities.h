@@ -105,8 +105,8 @@ struct OwnFault {
   Reach reach = {};
   // The selectors to draw from where --nemesis names none.
   std::vector<std::string> victims = {"one", "minority", "majority", "leader", "all"};
-  // What an operator does to a healthy store: it does not last, and a node that exits has crashed.
-  bool is_action = false;
+
+  bool is_action() const { return traits.action.has_value(); }
 };
 
 // `verify` exits 0 if the fault is in effect (or was, if it does not last), 1 if it is not, and
@@ -121,6 +121,7 @@ struct FaultCommands {
   // Instead of the commands of an action: requests from the driver. Gives the evidence that the
   // action happened, or why it did not.
   std::function<void(Loop&, Callback<std::string>)> request;
+  bool is_action = false;  // so `verify` is repeated for as long as a command may take
 };
 
 class CustomFaults {

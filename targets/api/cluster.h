@@ -17,6 +17,8 @@
 
 namespace assay {
 
+enum class ActionOutcome : uint8_t;  // checkers/history/action_calls.h
+
 // A link that works again, but on which TCP sends nothing until its next retransmission.
 struct Backoff {
   std::string from;  // node names
@@ -33,6 +35,7 @@ struct Effect {
   std::map<std::string, int64_t> passed = {};  // as in FaultReport
   std::string point = {};
   std::vector<DiskLoss> disks = {};
+  ActionOutcome outcome = {};  // of the commands of an action
 };
 
 // A directed cut: packets from `from` to `to` are lost at `to`.

@@ -165,6 +165,9 @@ struct FileContent {
   bool cut = false;  // the file goes on after what was asked for
 };
 
+// Why a tail has not sent all that it was meant to.
+enum class TailEnd : uint8_t { kNone, kMissing, kUnread };
+
 struct TailedLine {
   Nanos at{};        // on the driver's clock, when the line arrived
   uint64_t seq = 0;  // 1, 2, 3 … in each tail: a gap would be a lost line
@@ -172,6 +175,8 @@ struct TailedLine {
   bool cut = false;  // the line was longer than 16 kB
   bool held = false;  // the daemon was stopped at this line: see DaemonHost::set_trap
   bool is_stall = false;  // Assay's line about a ThreadStall, and not the store's
+  TailEnd end = TailEnd::kNone;  // in place of a line
+  std::vector<std::string> neighbors = {};  // of a missing file
 };
 
 // What happens on a node without having been asked for. Called on the Loop.
@@ -301,6 +306,8 @@ class Node : public DaemonHost {
   // Before the daemon's first start. `files` are patterns as in Claims::code, joined by |.
   virtual void record_coverage(const std::string& files, Done<void> done) = 0;
   virtual void fetch_coverage(Done<CodeCoverage> done) = 0;
+  // The names of the programs and libraries that the daemons ran meanwhile.
+  virtual void fetch_code_files(Done<std::set<std::string>> done) = 0;
 
   // A command that undoes something. From now on the agent runs it when it ends, also when the
   // driver is gone, before it stops the daemons, unless the name is forgotten (and unless it is

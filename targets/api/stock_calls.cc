@@ -89,7 +89,7 @@ class StockClient final : public Client {
     done.error = answer.error;
     done.extra = answer.extra;
     if (answer.type == OpType::kOk &&
-        (call_.f == f::generate || declares_change(call_.extra) == false))
+        (stock_call(call_.f).returns_value || declares_change(call_.extra) == false))
       done.value = result;
     std::exchange(done_, nullptr)(std::move(done));
   }
@@ -110,7 +110,8 @@ std::optional<StockCalls> way_to_serve(const Target& target, const std::vector<S
            (is_multi_step(op) && needs_guarded_transactions(target));
   };
   if (std::ranges::all_of(calls, serves)) return StockCalls::kServed;
-  if (serves(f::read) && serves(f::cas) && std::ranges::none_of(calls, is_multi_step))
+  if (serves(f::read) && serves(f::cas) &&
+      std::ranges::all_of(calls, [](Symbol op) { return stock_call(op).on_cas; }))
     return StockCalls::kOnCompareAndSet;
   return std::nullopt;
 }

@@ -166,6 +166,7 @@ struct TargetInfo {
   std::string base = {};        // with a fixed workload: the target that serves the others
   std::string group = {};       // a name that selects it and others for `certify --target`
   ExpectedVerdicts expected = {};
+  std::vector<std::string> warnings = {};  // of names in its description that match nothing
 };
 
 // The targets, in the order in which they are shown (targets/registry.cc).

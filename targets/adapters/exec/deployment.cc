@@ -289,7 +289,7 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   }
   for (const DescribedFault& fault : d_->faults)
     for (const Command* command : {&fault.begin, &fault.end, &fault.verify})
-      if (!image_ || !fault.is_action) add(*command, of_nodes);
+      if (!image_ || !fault.is_action()) add(*command, of_nodes);
   // The server is named even if it is missing, so that the run records that.
   const std::string server = d_->start.empty() || image_ ? "" : filled_here(d_->start[0]);
   if (server.starts_with('/') && !server.starts_with(kNoFolder) &&

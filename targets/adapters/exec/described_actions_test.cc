@@ -32,7 +32,7 @@ TEST_F(DescribedActions, OneCommandIsEnoughAndExcusesNoExit) {
   ASSERT_NO_FATAL_FAILURE(load(R"("user": "db", "actions": {"compact": ["ctl", "{node}"]},
     "faults": {"backup": {"begin": ["a"], "verify": ["b"]}})"));
   const OwnFault action = target_->custom_faults().faults().at(1);
-  EXPECT_TRUE(action.is_action);
+  EXPECT_TRUE(action.is_action());
   EXPECT_FALSE(action.lasts);
   EXPECT_EQ(action.traits.may_stop, MayStop::kNever);
   EXPECT_THAT(action.victims, testing::ElementsAre("one"));
@@ -42,7 +42,7 @@ TEST_F(DescribedActions, OneCommandIsEnoughAndExcusesNoExit) {
   EXPECT_TRUE(commands.verify.argv.empty());
   EXPECT_FALSE(commands.may_exit);
 
-  EXPECT_FALSE(target_->custom_faults().faults().at(0).is_action);
+  EXPECT_FALSE(target_->custom_faults().faults().at(0).is_action());
   EXPECT_TRUE(commands_on_n2("backup").may_exit);
   EXPECT_EQ(commands_on_n2("backup").begin.user, "");
 }

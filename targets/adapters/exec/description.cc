@@ -43,8 +43,7 @@ Result<Description> read_part(DescriptionReader& in, const Value& json) {
     in.wrong({"ready"}, "expected a \"command\" when \"tcp\" is false, found none");
   d.logs = in.command(json, {"logs"});
   d.binaries = in.command(json, {"binaries"});
-  for (const auto& [text, meaning] : json_members(json["findings"]))
-    d.findings.emplace_back(text.text(), meaning.as_text());
+  read_findings(json, d);
   read_harmless_lines(in, json, d);
   read_supervisor(in, json, d);
   read_client(in, json, d);

@@ -124,6 +124,7 @@ struct Description {
   std::vector<SettingInfo> options;
   std::vector<DescribedFault> faults;  // and actions
   std::vector<std::string> moments;
+  std::vector<std::string> warnings;  // as in TargetInfo
   std::optional<MembershipCommands> membership;
 
   // With groups, each part is the description as the nodes of one kind of group see it.

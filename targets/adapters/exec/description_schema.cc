@@ -1,3 +1,4 @@
+#include "checkers/history/own_calls.h"
 #include "targets/adapters/exec/described_claims.h"
 #include "targets/adapters/exec/description.h"
 #include "targets/adapters/exec/description_schema.h"
@@ -81,7 +82,7 @@ constexpr const char* kNodeMembers = R"json(
       },
       "additionalProperties": false
     },
-    "logs": {"description": "log files to collect", "type": "array", "items": {"type": "string"}},
+    "logs": {"description": "log files to collect and search for findings, absolute or relative to the node's folder; * stands for any part of a name", "type": "array", "items": {"type": "string"}},
     "binaries": {"description": "files to hash besides those that the description refers to", "type": "array", "items": {"type": "string"}},
     "status": {"description": "what reports a node's role: the client, or a command", "anyOf": [{"enum": ["client", "none"]}, {"$ref": "#/$defs/command"}]},
     "diagnose": {"description": "runs on each live node at the end; its output goes to diagnose.log", "$ref": "#/$defs/command"})json";
@@ -122,7 +123,10 @@ static std::string cluster_members() {
         "properties": {
           "summary": {"description": "what it does, in a few words", "type": "string"},
           "command": {"description": "exits 0 once the action is done; its last line of output appears in the report", "$ref": "#/$defs/command"},
-          "verify": {"description": "must also exit 0, if the command's exit code is not proof enough; it is repeated for five seconds", "$ref": "#/$defs/command"},
+          "verify": {"description": "must also exit 0, if the command's exit code is not proof enough; it is repeated for up to the time of within, and a failure without a fault is a violation", "$ref": "#/$defs/command"},
+          "once": {"description": "true: it works once in a cluster's life, as a migration does; false: it must work again after every fault", "type": "boolean"},
+          "online": {"description": "true: the store must keep serving while it runs; false: the store may stop meanwhile", "type": "boolean"},
+          "rebuilds": {"description": "it discards its node's copy of the data, so no episode destroys another copy meanwhile", "type": "boolean"},
           "group": {"description": "the only kind of group on whose nodes it runs; default: every data group", "type": "string"},
           "victims": {"description": "the nodes on which it runs; default one; leader needs at least two nodes", "$ref": "#/$defs/victims"},
           "within": {"description": "the time limit of each command; default 10s, at most 5m", "$ref": "#/$defs/duration"}
@@ -161,6 +165,12 @@ static std::string cluster_members() {
     })json";
 }
 
+static std::string stock_call_names() {
+  std::string names;
+  for (const StockCall& call : kStockCalls) names += ", " + Value(call.name).to_json();
+  return names;
+}
+
 std::string_view description_schema() {
   static const std::string schema = R"json({
   "$schema": "https://json-schema.org/draft/2020-12/schema",
@@ -174,7 +184,7 @@ std::string_view description_schema() {
     "summary": {"description": "what the store is, in a few words", "type": "string"},)json" +
                                     cluster_members() + R"json(,
     "endpoints": {"description": "client addresses of a cluster that runs already, separated by commas", "type": "string"},
-    "findings": {"description": "for a part of a log line, what it means, such as panic or fatal", "type": "object", "additionalProperties": {"type": "string"}},
+    "findings": {"description": "for a part of a log line, what it means: panic, assertion, corruption, data loss, sanitizer, fatal or note", "type": "object", "additionalProperties": {"type": "string"}},
     "harmless": {"description": "parts of log lines that are never findings", "type": "array", "items": {"type": "string"}},
     "client": {
       "description": "the command of a client program; or an object with that command, or with a protocol and its options",
@@ -203,10 +213,9 @@ std::string_view description_schema() {
     "ops": {
       "description": "the operations that the client supports",
       "type": "array",
-      "items": {"enum": ["read", "write", "cas", "delete", "add", "append", "list", "txn", "watch", "compact", "hash",
+      "items": {"enum": ["read", "write", "cas", "delete", "append", "list", "txn", "watch", "compact", "hash",
                          "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke",
-                         "log-append", "log-poll", "enqueue", "dequeue", "ack",
-                         "read-set", "increment", "read-counter", "transfer", "read-balances", "generate"]}
+                         "log-append", "log-poll", "enqueue", "dequeue", "ack")json" + stock_call_names() + R"json(]}
     },
     "errors": {
       "description": "what the store's error codes mean",

@@ -209,7 +209,7 @@ TEST(ExecDescription, MistakesAreNamedWithLineAndColumn) {
       {R"("name": "my store")", "s.json:2:10: name: ", "expected letters, digits"},
       {R"("claims": {})", "s.json:2:12: claims: ", "expected a member \"read\", found none"},
       {R"("claims": {"read": "fresh"})",
-       "s.json:2:21: claims.read: ", "expected linearizable, sequential or stale, found \"fresh\""},
+       "s.json:2:21: claims.read: ", "expected linearizable, sequential, stale or read-after-write, found \"fresh\""},
       {R"("claims": {"read": "stale", "reads": 1})", "s.json:2:30: ", "unknown member \"reads\""},
       {R"("claims": {"read": "stale", "election_timeout_min": "1s"})",
        "s.json:2:", "expected a \"status\""},

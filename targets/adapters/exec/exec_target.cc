@@ -71,8 +71,8 @@ Op first_request(const Description& description) {
   for (const ListedWorkload& workload : description.workloads)
     for (const OwnCall& call : workload.calls)
       if (!call.changes) return {.f = call.f, .key = key};
-  for (const Symbol stock : {f::read_set, f::read_counter, f::read_balances, f::generate})
-    if (serves(stock)) return {.f = stock, .key = key};
+  for (const StockCall& stock : kStockCalls)
+    if (stock.returns_value && serves(Symbol(stock.name))) return {.f = Symbol(stock.name), .key = key};
   return usual;
 }
 
@@ -170,16 +170,20 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     ASSAY_CHECK(fault != d_->faults.end(), "no fault %s", kind.c_str());
     const auto make = [&](const Command& command) {
       if (command.empty()) return CommandSpec{};
-      if (fault->is_action || !fault->daemon.empty()) return command_about(nullptr, command, layout, node, fault->within);
+      if (fault->is_action() || !fault->daemon.empty()) return command_about(nullptr, command, layout, node, fault->within);
       return command_on_machine(command, layout, node, fault->within);  // it may need privileges
     };
     FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify), .restarts = !fault->daemon.empty()};
     made.may_exit = fault->may_exit;
+    made.is_action = fault->is_action();
     if (!fault->end.empty()) made.end = make(fault->end);
     return made;
   }
   std::vector<std::string> logs(const Layout& layout, const NodeInfo& node) const override {
-    return filled(d_->logs, layout, node);
+    std::vector<std::string> paths = filled(d_->logs, layout, node);
+    for (std::string& path : paths)
+      if (!path.empty()) path = (std::filesystem::path(node.folder) / path).lexically_normal();
+    return paths;
   }
 
   void begin(const Layout& layout, Nanos op_timeout, int clients) override {
@@ -443,6 +447,7 @@ TargetInfo exec_target(Description description) {
   info.name = shared->name;
   info.summary = shared->summary;
   info.options = shared->options;
+  info.warnings = shared->warnings;
   info.token_kinds = described_token_kinds(shared->options_json);
   if (!shared->endpoints.empty() && std::count(shared->ops.begin(), shared->ops.end(), f::compact) > 0)
     info.options.push_back({kAllowCompaction, "false",

@@ -76,7 +76,7 @@ TEST_F(ExecTargetTest, TheDaemonIsStartedAsDescribed) {
   EXPECT_EQ(preparations[0].argv[0], "rm");
   EXPECT_EQ(preparations[1].argv[0], "touch");
   EXPECT_EQ(made->node_commands().farewells(layout(), node_).size(), 1u);
-  EXPECT_THAT(made->daemons()->logs(layout(), node_), ElementsAre(node_.folder + "/audit"));
+  EXPECT_THAT(made->daemons()->logs(layout(), node_), ElementsAre(node_.folder + "audit"));
   const auto binaries = made->binaries(layout());
   EXPECT_THAT(binaries, Contains("/home/me/mystored"));
   EXPECT_THAT(binaries, Contains("/home/me/mystore.json"));

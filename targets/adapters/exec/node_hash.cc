@@ -30,12 +30,16 @@ void fetch_node_hash(Loop& loop, Connector& connector, const NodeInfo& node, Nan
                      Callback<Value> done) {
   const auto request = std::make_shared<HashRequest>(HashRequest{std::move(done), nullptr});
   loop.at(loop.now() + timeout, [request] { request->finish(environment_error("timeout")); });
-  connector.open_client(loop, node, [request](Result<std::unique_ptr<Client>> client) {
+  connector.open_client(loop, node, [request, &loop](Result<std::unique_ptr<Client>> client) {
     if (!request->done) return;
     if (!client) return request->finish(client.error());
     request->client = std::move(*client);
-    request->client->invoke({.f = kHashOp}, [weak = std::weak_ptr(request)](const Op& response) {
-      if (const auto waiting = weak.lock()) waiting->finish(chain_line_of(response));
+    // The sessions with the other nodes open meanwhile, which may itself advance the store's log.
+    loop.at(loop.now() + milliseconds(100), [request] {
+      if (!request->done) return;
+      request->client->invoke({.f = kHashOp}, [weak = std::weak_ptr(request)](const Op& response) {
+        if (const auto waiting = weak.lock()) waiting->finish(chain_line_of(response));
+      });
     });
   });
 }

@@ -304,7 +304,7 @@ static bool forgets(const Op& op, const Value& answered) {
   return op.f == f::cas ? answered.is_null() : op.f == f::write && answered != op.value;
 }
 static bool returns_value(Symbol f) {
-  return f == f::read || f == f::dequeue || f == f::generate || f == f::read_set || f == f::read_counter || f == f::read_balances;
+  return f == f::read || f == f::dequeue || stock_call(f).returns_value;
 }
 static bool is_change(Symbol f) {
   return f == f::write || f == f::cas || f == f::delete_ || f == f::enqueue || f == f::ack;

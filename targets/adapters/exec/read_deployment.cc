@@ -3,7 +3,9 @@
 #include <filesystem>
 #include <set>
 
+#include "checkers/history/finding_kinds.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/unmatched_name.h"
 #include "targets/adapters/exec/description_reader.h"
 #include "targets/adapters/store_version.h"
 
@@ -23,6 +25,20 @@ RequiredFile read_required_file(DescriptionReader& in, const std::string& name, 
   return file;
 }
 
+// A placeholder may span lines, so it is the line after the longest beginning that can be filled.
+int64_t first_wrong_line(DescriptionReader in, std::string_view text, const JsonPath& place) {
+  constexpr size_t kPlaceholderBytesMax = 4096;
+  size_t right = 0;
+  for (size_t end = text.find('\n'); end != std::string_view::npos;
+       end = text.find('\n', end + 1)) {
+    in.error.reset();
+    in.filled(Value(text.substr(right, end - right)), place);
+    if (!in.error) right = end + 1;
+    if (end > right + kPlaceholderBytesMax) break;
+  }
+  return 1 + std::ranges::count(text.substr(0, right), '\n');
+}
+
 ConfigFile read_config_file(DescriptionReader& in, const std::string& name, const Value& json,
                             const std::string& folder) {
   const fs::path path = fs::path(name).lexically_normal();
@@ -40,7 +56,11 @@ ConfigFile read_config_file(DescriptionReader& in, const std::string& name, cons
   const JsonPath place{"files", name, "template"};
   const auto text = file_text(file.source);
   if (!text) in.wrong(place, "expected a readable template, found none at " + file.source);
+  const bool was_right = !in.error;
   file.text = in.text_with_placeholders(Value(text.value_or("")), place);
+  if (was_right && in.error)
+    in.error->message +=
+        fmt::format(" (in {}:{})", file.source, first_wrong_line(in, file.text, place));
   return file;
 }
 
@@ -114,6 +134,16 @@ void read_supervisor(DescriptionReader& in, const Value& json, Description& d) {
     in.wrong({"supervisor", "delay"},
              fmt::format("expected at most {}, found {}", format_duration(kRestartDelayMax),
                          given["delay"].to_json()));
+}
+
+void read_findings(const Value& json, Description& d) {
+  const std::vector<std::string> kinds = finding_kinds();
+  for (const auto& [text, meaning] : json_members(json["findings"])) {
+    const auto kind = std::ranges::find(kinds, name_stem(meaning.as_text()), name_stem);
+    d.findings.emplace_back(text.text(), kind == kinds.end() ? meaning.as_text() : *kind);
+    if (kind == kinds.end())
+      d.warnings.push_back(unmatched_name("findings", meaning.as_text(), "kind of finding", kinds));
+  }
 }
 
 void read_harmless_lines(DescriptionReader& in, const Value& json, Description& d) {

@@ -28,7 +28,7 @@ void read_fault_victims(DescriptionReader& in, const Value& fault, DescribedFaul
   own.reach = {GroupType::kStateless, std::string(fault["group"].as_text())};
   if (own.reach.kind.empty() ||
       std::ranges::none_of(in.groups, [&](const auto& group) { return own.reach.covers(group); }))
-    in.wrong({own.is_action ? "actions" : "faults", own.kind, "group"},
+    in.wrong({own.is_action() ? "actions" : "faults", own.kind, "group"},
              fmt::format(R"(expected a member of "groups" that is not external, found {:.60})",
                          fault["group"].to_json()));
 }
@@ -89,6 +89,13 @@ DescribedFault read_action(DescriptionReader& in, const Value& json, const std::
   DescribedFault own{operator_action(kind, std::string(given.text_or("summary", "an action")))};
   own.may_exit = false;
   read_fault_victims(in, given, own);
+  own.traits.action = action_traits_from_value(given);
+  for (const std::string& victims : own.victims)
+    if (own.traits.rebuilds() &&
+        (victims == "all" || victims == "majority" || victims == "followers"))
+      in.wrong(
+          {"actions", kind, "victims"},
+          fmt::format(R"(expected at most a minority beside "rebuilds", found {:?})", victims));
   if (strikes_this_group(in, own)) {
     own.begin = in.command(json, given.is_array() ? place : JsonPath{"actions", kind, "command"});
     own.verify = in.command(json, {"actions", kind, "verify"});

@@ -51,6 +51,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     std::vector<std::pair<NodeFault, Nanos>> past;  // since its start; when each ended
     bool fell = false;                              // ended by itself under one of them
     bool asked = false;                             // the last end
+    bool shutting_down = false;                     // this process has been asked to end in order
     bool starting = false;
     bool start_is_doomed = false;  // its process has ended, so a later start must not join it
     bool records_coverage = false;
@@ -92,6 +93,7 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   std::vector<Member> members;
   std::map<int, MemberChanges> changes;  // of the groups whose members can change
   LogControl::Reader log_reader;
+  std::map<std::string, bool> has_succeeded;  // by action that has been called
   bool closing = false;
   bool set_up_failed = false;                  // so no node is awaited any longer
   Nanos faults_ended = kNever, restart_limit;  // NodeCluster::limit_restarts

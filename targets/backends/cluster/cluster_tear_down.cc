@@ -28,6 +28,7 @@ void ClusterState::see_off(int node, const Hurry& hurry, const std::function<voi
     Member& member = self->members[node];
     // A paused one cannot hear it.
     if (!member.running || member.paused) return end(0);
+    member.shutting_down = true;
     const Nanos grace = *hurry ? kHurriedGrace : kGrace;
     const auto farewells =
         *hurry ? std::vector<CommandSpec>{}
@@ -50,11 +51,15 @@ void ClusterState::see_off(int node, const Hurry& hurry, const std::function<voi
 
 void ClusterState::collect_coverage(int node, const std::function<void()>& done) {
   if (!members[node].records_coverage) return done();
-  agent(node).fetch_coverage(
-      [self = shared_from_this(), node, done](const Result<CodeCoverage>& coverage) {
-        self->options.hooks.covered(node, coverage);
-        done();
-      });
+  agent(node).fetch_coverage([self = shared_from_this(), node,
+                              done](const Result<CodeCoverage>& coverage) {
+    self->options.hooks.covered(node, coverage);
+    if (self->target.claims().code.empty()) return done();
+    self->agent(node).fetch_code_files([self, done](const Result<std::set<std::string>>& files) {
+      self->options.hooks.ran_code(files);
+      done();
+    });
+  });
 }
 
 Error ClusterState::left_behind(int node, const Error& why) const {

@@ -64,7 +64,7 @@ void ClusterState::spawn(int node, const Callback<void>& done) {
     member.restart = Restart::kNone;
     if (!pid) return done(environment_error(self->name(node) + ": " + pid.error().message));
     member.running = true;
-    member.fell = false;
+    member.fell = member.shutting_down = false;
     member.past.clear();
     member.past_own = {};
     ++member.starts;
@@ -114,6 +114,7 @@ void ClusterState::kill(int node, const Callback<Effect>& done, Nanos grace) {
     if (!report->was_running) return done(self->keep_down(node));
     self->confirm_down(node, self->name(node) + " exited with " + describe_end(report->end), done);
   };
+  member.shutting_down = grace > Nanos{};
   grace > Nanos{} ? member.hand->stop(member.daemon, grace, ended)
                   : member.hand->kill(member.daemon, ended);
 }

@@ -111,14 +111,35 @@ void ClusterState::begin_own(const std::string& kind, int node, const Callback<E
   }
   const FaultCommands commands =
       target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
+  FaultTraits traits;
+  for (const OwnFault& fault : target.custom_faults().faults())
+    if (fault.kind == kind) traits = fault.traits;
+  const bool is_repeat = traits.runs_once() && has_succeeded.contains(kind);
+  if (is_repeat && has_succeeded[kind])
+    return answer(done, Effect{false, false, kind + " runs only once"});
+  const auto ended = [self = shared_from_this(), kind, node, traits, begin = loop.now(),
+                      done](const Result<Effect>& seen) {
+    if (seen && traits.action && !self->closing) {
+      self->has_succeeded[kind] |= seen->bit;
+      self->options.hooks.acted(
+          {kind, Symbol(self->name(node)), seen->outcome, seen->evidence, begin, self->loop.now()});
+    }
+    done(seen);
+  };
   if (commands.request)
-    return commands.request(loop, [name = name(node), done](const Result<std::string>& seen) {
-      done(Effect{seen.ok(), seen.ok(), name + ": " + (seen ? *seen : seen.error().message)});
+    return commands.request(loop, [name = name(node), ended](const Result<std::string>& seen) {
+      ended(Effect{.installed = seen.ok(),
+                   .bit = seen.ok(),
+                   .evidence = name + ": " + (seen ? *seen : seen.error().message),
+                   .outcome = seen ? ActionOutcome::kDone : ActionOutcome::kFailed});
     });
   member.own_faults.insert(kind);
   if (commands.may_exit) member.allow_exit.insert(kind);
-  begin_own_fault(loop, agent(node), kind, commands, kOwnBegins,
-                  [self = shared_from_this(), done](const auto& seen) { done(seen); });
+  const auto was_interrupted = [this, &member, starts = member.starts] {
+    return closing || !member.running || member.starts != starts;
+  };
+  begin_own_fault(loop, agent(node), kind, commands, kOwnBegins, ended,
+                  {is_repeat, was_interrupted});
 }
 
 void ClusterState::end_own(const std::string& kind, int node, const Callback<Effect>& done) {

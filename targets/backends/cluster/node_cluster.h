@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "checkers/history/action_calls.h"
 #include "targets/api/cluster.h"
 #include "targets/backends/cluster/link_control.h"
 #include "targets/backends/cluster/sdk_output.h"
@@ -38,6 +39,12 @@ struct NodeClusterOptions {
     std::function<void(int node, Nanos offset)> clocked = [](int, Nanos) {};  // ahead by so much
     std::function<void(int node, const ThreadStall& stall)> stalled = [](int, const ThreadStall&) {};
     std::function<void(int node, const FailedAssertion& failed)> assertion_failed = [](int, const FailedAssertion&) {};
+    std::function<void(const std::string& message)> assertion_seen = [](const std::string&) {};
+    std::function<void(const ActionCall& call)> acted = [](const ActionCall&) {};
+    // A log or another source of findings was not found, or not read to its end.
+    std::function<void(int node, const std::string& why)> source_unread = [](int, const std::string&) {};
+    // With `code_coverage` and claims.code: the names of the files that a node's processes ran.
+    std::function<void(const Result<std::set<std::string>>& files)> ran_code = [](const auto&) {};
     // With `code_coverage`, once for each node.
     std::function<void(int node, const Result<CodeCoverage>& coverage)> covered = {};
     std::function<void(Error)> lost;  // an agent died, healed by itself; a delay did not hold, …

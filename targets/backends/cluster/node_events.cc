@@ -1,9 +1,17 @@
 // What the nodes report: exits, log lines, elections and the trouble of their agents.
 #include "checkers/history/stalls.h"
+#include "checkers/history/unmatched_name.h"
 #include "targets/backends/cluster/cluster_state.h"
 #include "targets/backends/cluster/sdk_output.h"
 
 namespace assay {
+
+// SIGTRAP is left out, because the tracer can cause it.
+static bool is_program_error(const ProcessEnd& end) {
+  const int signal = end.signal != 0 ? end.signal : end.code - 128;  // as shells exit
+  return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL ||
+         signal == SIGFPE || signal == SIGSYS;
+}
 
 void ClusterState::listen(int node) {
   NodeEvents events;
@@ -65,7 +73,8 @@ void ClusterState::note_exit(int node, ProcessEnd end, bool asked) {
   if (!struck && !asked && !closing && (falls || after_own))
     allowed_by = falls ? *member.allow_exit.begin() : member.past_own.kind;
   member.fell |= (falls || late) && !asked;
-  options.hooks.exited(node, end.code, end.signal, asked || falls || late || closing, allowed_by);
+  const bool as_asked = (asked || closing) && !(member.shutting_down && is_program_error(end));
+  options.hooks.exited(node, end.code, end.signal, as_asked || falls || late, allowed_by);
   // Nobody will end that fault any more. What becomes of the start shows as with any other.
   if (late && !asked) pick_up(node, {}, [](const auto&) {});
 }
@@ -73,9 +82,24 @@ void ClusterState::note_exit(int node, ProcessEnd end, bool asked) {
 void ClusterState::tail(int node, const std::string& path) {
   if (path.empty()) return;
   const std::weak_ptr<ClusterState> weak = weak_from_this();
-  members[node].hand->tail(path, [weak, node](const auto& line) {
+  members[node].hand->tail(path, [weak, node, path](const TailedLine& line) {
     const auto state = weak.lock();
     if (!state) return;
+    const auto& unread = state->options.hooks.source_unread;
+    if (line.end != TailEnd::kNone) {
+      const std::string name = path.substr(path.rfind('/') + 1);
+      if (line.end == TailEnd::kMissing && state->members[node].starts > 0)
+        unread(node,
+               std::ranges::count(line.neighbors, name) > 0
+                   ? "logs: " + name + " is no readable file; for a folder, write " + name + "/*"
+                   : unmatched_name("logs", name, "file", line.neighbors));
+      if (line.end == TailEnd::kUnread)
+        unread(node, "the log " + name + " was not read to its end");
+      return;
+    }
+    if (line.text.find("LeakSanitizer has encountered a fatal error") != std::string::npos)
+      unread(node,
+             "LeakSanitizer gave up, so leaks went unreported; it cannot work in a traced process");
     // An indented line, such as a stack frame, says less than the one that it continues.
     std::string& last = state->members[node].last_logged;
     const bool indented = line.text.starts_with('\t') || line.text.starts_with("  ");
@@ -94,8 +118,14 @@ void ClusterState::watch_assertions(int node, DaemonSpec& spec) {
   if (members[node].starts > 0) return;
   members[node].hand->tail(path, [weak = weak_from_this(), node](const TailedLine& line) {
     const auto state = weak.lock();
-    if (const auto failed = failed_assertion(line.text); failed && state)
-      state->options.hooks.assertion_failed(node, *failed);
+    if (!state) return;
+    const NodeClusterOptions::Hooks& hooks = state->options.hooks;
+    if (line.end == TailEnd::kUnread)
+      hooks.source_unread(node,
+                          "the SDK did not flush its assertions: name the program that has it in "
+                          "\"start\", and it writes to a terminal");
+    if (const auto message = evaluated_assertion(line.text)) hooks.assertion_seen(*message);
+    if (const auto failed = failed_assertion(line.text)) hooks.assertion_failed(node, *failed);
   });
 }
 

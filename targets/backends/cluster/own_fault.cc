@@ -3,6 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include "checkers/history/action_calls.h"
+
 namespace assay {
 namespace {
 
@@ -30,7 +32,9 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
         limit_(loop.now() + patience),
         done_(std::move(done)) {}
 
-  void begin() {
+  void begin(ActionState action) {
+    action_ = std::move(action);
+    effect_.outcome = ActionOutcome::kUnverified;
     if (!commands_.end) return run_begin();
     hand_.remedy(kind_, *commands_.end, [self = shared_from_this()](const Result<void>& promised) {
       promised ? self->run_begin() : self->fail(promised.error());
@@ -68,13 +72,14 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
     loop_.at(loop_.now() + kPause, [self = shared_from_this(), step] { ((*self).*step)(); });
   }
   void conclude(const std::string& evidence) {
+    if (effect_.bit) effect_.outcome = ActionOutcome::kDone;
     effect_.evidence = hand_.name() + (evidence.empty() ? "" : ": " + evidence);
     done_(effect_);
   }
 
   void run_begin() {
     run(commands_.begin, [](Attempt& self, const CommandOutput& ran, const std::string& why) {
-      if (!why.empty()) return self.conclude(why);
+      if (!why.empty()) return self.begin_failed(ran, why);
       self.effect_.installed = true;
       self.words_ = last_words(ran);
       if (self.commands_.verify.argv.empty()) {
@@ -85,9 +90,34 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
       self.verify_begun();
     });
   }
+  void begin_failed(const CommandOutput& ran, const std::string& why) {
+    if (ran.timed_out && commands_.is_action) {
+      effect_.outcome = ActionOutcome::kTimedOut;
+      return conclude(kind_ + " took longer than actions." + kind_ + ".within (" + format_duration(commands_.begin.deadline) + ")");
+    }
+    if (!action_.may_be_done) effect_.outcome = ActionOutcome::kFailed;
+    if (!action_.may_be_done || commands_.verify.argv.empty()) return conclude(why);
+    words_ = why;
+    run(commands_.verify, [](Attempt& self, const CommandOutput& verified, const std::string& denial) {
+      self.effect_.installed = self.effect_.bit = denial.empty();
+      if (is_answer(verified)) self.effect_.outcome = ActionOutcome::kFailed;
+      self.conclude(self.words_);
+    });
+  }
+
+  // Shells exit with 126 and above for a program that they cannot run, or that was killed.
+  static bool is_answer(const CommandOutput& ran) {
+    return !ran.timed_out && ran.end.signal == 0 && (ran.end.code < 126 || ran.end.code == 255);
+  }
+
+  bool may_still_finish() const {
+    return commands_.is_action && loop_.now() < limit_ - patience_ + commands_.verify.deadline && !action_.was_interrupted();
+  }
+
   void verify_begun() {
     run(commands_.verify, [](Attempt& self, const CommandOutput& ran, const std::string& why) {
-      if (!why.empty() && !self.is_late()) return self.later(&Attempt::verify_begun);
+      if (!why.empty() && (!self.is_late() || self.may_still_finish())) return self.later(&Attempt::verify_begun);
+      if (is_answer(ran)) self.effect_.outcome = ActionOutcome::kRefuted;
       self.effect_.bit = why.empty();
       const std::string verified = why.empty() ? last_words(ran) : "not in effect: " + why;
       const bool two = !self.words_.empty() && !verified.empty();
@@ -123,13 +153,14 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   const Callback<Effect> done_;
   Effect effect_;
   std::string words_;
+  ActionState action_;
 };
 
 }  // namespace
 
 void begin_own_fault(Loop& loop, Node& hand, const std::string& kind, const FaultCommands& commands,
-                     Nanos patience, Callback<Effect> done) {
-  std::make_shared<Attempt>(loop, hand, kind, commands, patience, std::move(done))->begin();
+                     Nanos patience, Callback<Effect> done, ActionState action) {
+  std::make_shared<Attempt>(loop, hand, kind, commands, patience, std::move(done))->begin(std::move(action));
 }
 
 void end_own_fault(Loop& loop, Node& hand, const std::string& kind, const FaultCommands& commands,

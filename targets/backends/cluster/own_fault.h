@@ -12,10 +12,16 @@
 
 namespace assay {
 
+struct ActionState {
+  bool may_be_done = false;  // it runs once and was tried before, so a refusal proves nothing
+  // If so, `verify` gets only `patience`: it may wait for work that has been lost.
+  std::function<bool()> was_interrupted = [] { return false; };
+};
+
 // installed: `begin` exited 0. bit: so did `verify`, within `patience` after it. Evidence: their
 // last words.
 void begin_own_fault(Loop& loop, Node& hand, const std::string& kind, const FaultCommands& commands,
-                     Nanos patience, Callback<Effect> done);
+                     Nanos patience, Callback<Effect> done, ActionState action = {});
 
 // installed: `end` exited 0 and `verify` 1 afterwards; both are tried again until `patience` is
 // over, because the daemon may be down or standing still meanwhile. bit: it was in force until now.

@@ -28,6 +28,11 @@ std::map<std::string, nlohmann::json> assertion_members(std::string_view line) {
 
 }  // namespace
 
+std::optional<std::string> evaluated_assertion(std::string_view line) {
+  auto members = assertion_members(line);
+  return members["hit"] == true ? std::optional(members["message"].dump()) : std::nullopt;
+}
+
 std::optional<FailedAssertion> failed_assertion(std::string_view line) {
   auto members = assertion_members(line);
   const nlohmann::json &type = members["assert_type"], &message = members["message"];

@@ -18,5 +18,7 @@ struct FailedAssertion {
 // The line may have been cut off. That a run did not reach an assertion, or never met a
 // `Sometimes`, is no failure.
 std::optional<FailedAssertion> failed_assertion(std::string_view line);
+// The message of an assertion that was reached, whether it held or not.
+std::optional<std::string> evaluated_assertion(std::string_view line);
 
 }  // namespace assay

@@ -190,6 +190,11 @@ std::function<void()> AgentLink::log_line(const Json& event) {
   if (it == tails_.end()) return {};
   TailedLine line{loop_.now(), event.at("seq"), event.at("line"), event.value("cut", false),
                   event.value("held", false)};
+  if (event.contains("missing")) {
+    line.end = TailEnd::kMissing;
+    line.neighbors = event["missing"];
+  }
+  if (event.contains("unread")) line.end = TailEnd::kUnread;
   return [on_line = it->second, line = std::move(line)] { on_line(line); };
 }
 

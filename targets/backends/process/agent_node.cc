@@ -268,6 +268,12 @@ void AgentNode::fetch_coverage(Done<CodeCoverage> done) {
              }));
 }
 
+void AgentNode::fetch_code_files(Done<std::set<std::string>> done) {
+  link_->ask("code", Json::object(), reading<std::set<std::string>>(std::move(done), [](const Json& reply) {
+               return reply.at("files").get<std::set<std::string>>();
+             }));
+}
+
 void AgentNode::break_links(const LinkFault& fault, const std::vector<std::string>& from,
                             Done<void> done) {
   link_->ask("break", {{"kind", fault.kind}, {"settings", fault.settings}, {"from", from}},

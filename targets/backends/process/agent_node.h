@@ -83,6 +83,7 @@ class AgentNode : public Node {
   void observe_daemons(Done<NodeObservation> done) override;
   void record_coverage(const std::string& files, Done<void> done) override;
   void fetch_coverage(Done<CodeCoverage> done) override;
+  void fetch_code_files(Done<std::set<std::string>> done) override;
   void run(const CommandSpec& command, Done<CommandOutput> done) override;
   void remedy(const std::string& name, const CommandSpec& command, Done<void> done) override;
   void forget(const std::string& name, Done<void> done) override;

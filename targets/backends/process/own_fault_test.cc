@@ -75,6 +75,7 @@ class FakeNode : public Node {
   void observe(Done<NodeObservation>) override {}
   void record_coverage(const std::string&, Done<void>) override {}
   void fetch_coverage(Done<CodeCoverage>) override {}
+  void fetch_code_files(Done<std::set<std::string>>) override {}
   void fetch(const std::string&, int64_t, int64_t, Done<FileContent>) override {}
   void list(const std::string&, Done<std::vector<FileEntry>>) override {}
   void make_folder(const std::string&, Done<void>) override {}
@@ -103,14 +104,14 @@ class FakeNode : public Node {
 
 class OwnFaultCommands : public testing::Test {
  protected:
-  Result<Effect> begin(bool lasts = true) { return ran(begin_own_fault, lasts); }
+  Result<Effect> begin(bool lasts = true) { return ran([](auto&&... all) { begin_own_fault(all...); }, lasts); }
   Result<Effect> end(bool lasts = true) { return ran(end_own_fault, lasts); }
 
   VirtualLoop loop;
   FakeNode node{loop};
 
  private:
-  Result<Effect> ran(decltype(begin_own_fault) fault, bool lasts) {
+  Result<Effect> ran(const std::function<decltype(end_own_fault)>& fault, bool lasts) {
     FaultCommands commands;
     commands.begin.argv = {"begin"};
     if (lasts) commands.end = CommandSpec{.argv = {"end"}};

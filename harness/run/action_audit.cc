@@ -1,0 +1,109 @@
+#include "harness/run/action_audit.h"
+
+#include <algorithm>
+
+#include "harness/plan/recovery.h"
+#include "nemesis/victims.h"
+
+namespace assay {
+
+ActionCall ActionAudit::note(ActionCall call) {
+  call.in_audit = cluster_ != nullptr;
+  return calls_.emplace_back(std::move(call));
+}
+
+void ActionAudit::run(Cluster& cluster, std::function<void()> done) {
+  cluster_ = &cluster;
+  done_ = std::move(done);
+  for (const auto& fault : plan_.own_faults) add_tasks(*fault);
+  next();
+}
+
+void ActionAudit::add_tasks(const Nemesis& action) {
+  const Topology& topology = cluster_->topology();
+  const FaultTraits traits = action.traits();
+  std::set<int> nodes;  // where its last call failed
+  int last = -1;
+  for (const ActionCall& call : calls_) {
+    if (call.kind != action.kind()) continue;
+    if (call.is_done() && traits.runs_once()) return;
+    nodes.insert(last = topology.index_of(call.node));
+    if (call.is_done()) nodes.erase(last);
+  }
+  if (last < 0) return;
+  if (nodes.empty()) nodes = {last};
+  if (traits.runs_once() || traits.rebuilds()) nodes = {*nodes.begin()};
+
+  std::string selector(action.deck().front());
+  for (const PlannedFault& planned : plan_.faults)
+    if (planned.nemesis == &action && !planned.shapes.empty()) selector = planned.shapes.front();
+  selector.erase(0, selector.find('.') + 1);  // the group
+  if (!is_about_leader(selector) && !listed_nodes(selector, cluster_->nodes())) selector.clear();
+  if (selector == "elected") selector = "leader";
+
+  for (int group = 0; group < topology.group_count(); ++group) {
+    Task task{.kind = std::string(action.kind()),
+              .group = group,
+              .selector = selector,
+              .is_declared = traits.action && traits.action->once.has_value()};
+    for (const int node : topology[group].nodes()) {
+      if (nodes.contains(node)) {
+        task.owed.insert(node);
+        task.turns.push_front(node);
+      } else if (!traits.runs_once() && !traits.rebuilds()) {
+        task.turns.push_back(node);
+      }
+    }
+    if (!task.owed.empty()) tasks_.push_back(std::move(task));
+  }
+}
+
+// A correct store may refuse an action until the lease of an interrupted call has expired, or until
+// it has warmed up. That is waited for wherever a failure could count against it.
+Nanos ActionAudit::patience_with(const Task& task) const {
+  constexpr Nanos kBeyondUsualLeases = seconds(70);
+  const auto successes = std::ranges::count_if(
+      calls_, [&](const ActionCall& call) { return call.kind == task.kind && call.is_done(); });
+  const bool worked_there = std::ranges::any_of(calls_, [&](const ActionCall& call) {
+    return call.kind == task.kind && call.is_done() &&
+           task.owed.contains(cluster_->topology().index_of(call.node));
+  });
+  const bool may_count = task.is_declared || (successes > 1 && (!task.succeeded || worked_there));
+  return std::max(recovery_times(plan_).audit.timeout, may_count ? kBeyondUsualLeases : Nanos{});
+}
+
+void ActionAudit::next() {
+  if (tasks_.empty() || is_over_()) return done_();
+  Task& task = tasks_.front();
+  task.began = std::min(task.began, loop_.now());
+  const int node = task.selector.empty()
+                       ? task.turns.front()
+                       : choose_victims(task.selector, *cluster_, rng_, task.group).front();
+  CustomFaultControl& control = *cluster_->custom_faults();
+  control.begin_own(
+      task.kind, node, [this, &control, kind = task.kind, node](const Result<Effect>& ran) {
+        control.end_own(kind, node,
+                        [this, node, succeeded = ran && ran->bit](const Result<Effect>&) {
+                          ended(node, succeeded);
+                        });
+      });
+}
+
+// Until it has succeeded somewhere, the other nodes take turns too: it may need a certain one.
+void ActionAudit::ended(int node, bool succeeded) {
+  constexpr Nanos kPause = milliseconds(500);  // also for a crash that the action causes
+  Task& task = tasks_.front();
+  task.succeeded |= succeeded;
+  if (succeeded)
+    std::erase_if(task.owed, [&](int owed) { return owed == node || !task.selector.empty(); });
+  std::rotate(task.turns.begin(), task.turns.begin() + 1, task.turns.end());
+  if (task.succeeded)
+    std::erase_if(task.turns, [&](int other) { return !task.owed.contains(other); });
+  const bool tried_all = ++task.tries >= task.turns.size() || !task.selector.empty();
+  const Nanos pause = kPause + (loop_.now() - task.began) / 10;
+  if (task.owed.empty() || (tried_all && loop_.now() >= task.began + patience_with(task)))
+    tasks_.pop_front();
+  loop_.at(loop_.now() + pause, [this] { next(); });
+}
+
+}  // namespace assay

@@ -1,0 +1,52 @@
+// Runs each action of a run once more, to see that no fault has broken it for good. This comes
+// after all other checks, because an action may repair what they look for. On the Loop's thread.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <set>
+
+#include "checkers/history/action_calls.h"
+#include "harness/plan/plan.h"
+
+namespace assay {
+
+class ActionAudit {
+ public:
+  ActionAudit(Loop& loop, const Plan& plan, std::function<bool()> is_over)
+      : loop_(loop), plan_(plan), is_over_(std::move(is_over)) {}
+
+  // Takes every call of the run, and returns it as the history should have it.
+  ActionCall note(ActionCall call);
+  void run(Cluster& cluster, std::function<void()> done);
+
+ private:
+  // One action in one group.
+  struct Task {
+    std::string kind;
+    int group = 0;
+    std::string selector;  // empty: any node will do
+    std::set<int> owed;    // then those on which it has to succeed
+    std::deque<int> turns;
+    Nanos began = kNever;
+    size_t tries = 0;
+    bool succeeded = false;
+    bool is_declared = false;  // with `once`
+  };
+
+  void add_tasks(const Nemesis& action);
+  Nanos patience_with(const Task& task) const;
+  void next();
+  void ended(int node, bool succeeded);
+
+  Loop& loop_;
+  const Plan& plan_;
+  const std::function<bool()> is_over_;
+  Rng rng_ = Rng(plan_.seed).stream("action audit");
+  Cluster* cluster_ = nullptr;
+  std::function<void()> done_;
+  std::vector<ActionCall> calls_;
+  std::deque<Task> tasks_;
+};
+
+}  // namespace assay
