@@ -62,6 +62,7 @@ std::string share_that_ran(const Certificate& certificate) {
 RunEvidence CertificateCell::full_evidence() const {
   RunEvidence full = evidence;
   full.name = id;
+  full.workload = workload;
   full.superseded = evidence.purpose.repeats_failure && evidence.completion != Status::kFailed;
   full.run_folder = run_folder;
   full.operations = ok;
@@ -72,11 +73,17 @@ RunEvidence CertificateCell::full_evidence() const {
 }
 
 void assess_certificate(Certificate& certificate, const KnownFailures& known) {
+  std::map<std::string, std::set<PlantedKind>> undetected;  // by workload
+  for (const CertificateCell& cell : certificate.cells)
+    for (const CertificateCell* attempt : cell.attempts())
+      for (const auto& [kind, detected] : attempt->planted)
+        if (!detected) undetected[cell.workload].insert(kind);
   std::vector<RunEvidence> runs;
   for (const CertificateCell& cell : certificate.cells) {
     for (const CertificateCell* attempt : cell.attempts()) {
       runs.push_back(attempt->full_evidence());
       runs.back().superseded |= attempt != &cell;
+      runs.back().undetected = undetected[cell.workload];
       if (certificate.rules == CertificateRules::kClausesOnly)
         count_through_clauses_only(runs.back());
     }

@@ -185,6 +185,9 @@ Value cell_to_value(const CertificateCell& cell) {
   if (!cell.spaces.empty()) put(members, "spaces", spaces_to_value(cell.spaces));
   if (!cell.growth.empty()) put(members, "growth", list_to_value(cell.growth));
   if (!cell.ext4_repeat_of.empty()) put(members, "ext4_repeat_of", Value(cell.ext4_repeat_of));
+  Members planted;
+  for (const auto& [kind, detected] : cell.planted) planted.emplace_back(Symbol(to_string(kind)), detected);
+  if (!planted.empty()) put(members, "planted", Value::object(std::move(planted)));
   put(members, "nodes", Value(cell.nodes));
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
   if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
@@ -218,6 +221,9 @@ CertificateCell cell_from_value(const Value& value) {
   cell.spaces = spaces_from_value(value["spaces"]);
   cell.growth = texts_in(value["growth"]);
   cell.ext4_repeat_of = text_in(value, "ext4_repeat_of");
+  for (size_t kind = 0; kind < std::size(kPlantedKindNames); ++kind)
+    if (const Value& detected = value["planted"][kPlantedKindNames[kind]]; detected.is_bool())
+      cell.planted[static_cast<PlantedKind>(kind)] = detected.as_bool();
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
   cell.requirements = requirements_from_value(value["requirements"]);
@@ -321,6 +327,8 @@ Value certificate_to_value(const Certificate& certificate) {
     put(members, "unmapped_roles", list_to_value(roles));
   put(members, "rules", Value(static_cast<int>(certificate.rules)));
   const Assessment& assessment = certificate.assessment;
+  if (const auto all = assessment.actual.reservations(); !all.empty()) put(members, "reservations", list_to_value(all));
+  if (!certificate.unmatched_names.empty()) put(members, "unmatched_names", list_to_value(certificate.unmatched_names));
   put(members, "failures", failures_to_value(assessment.failures));
   put(members, "excuses", list_to_value(assessment.excuses, [](const RunExcuse& one) {
         Members excuse = excuse_to_value(one.excuse).as_object();
@@ -378,7 +386,7 @@ Result<Certificate> certificate_from_value(const Value& value, const std::string
   certificate.budget = {milliseconds(budget.int_or("time_ms", 0)), texts_in(budget["left_out"]),
                         milliseconds(budget.int_or("needed_ms", 0)), stop_in(value["stop"])};
   Conclusion& conclusion = certificate.assessment.actual;
-  conclusion = {status_in(value["word"]), text_in(value, "sentence"), {}, certificate.inventory};
+  conclusion = {status_in(value["word"]), text_in(value, "sentence"), {}, certificate.inventory, texts_in(value["reservations"])};
   for (const Value& clause : items_in(value["clauses"])) {
     const auto guarantee = parse_guarantee(clause.text_or("id", ""));
     if (!guarantee) return input_error(name + ": expected the id of a guarantee, found " + clause["id"].to_json());

@@ -48,6 +48,7 @@ struct CertificateCell {
   bool rechecked = false;                   // with a larger budget
   std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
   RequirementResults requirements;
+  std::map<PlantedKind, bool> planted = {};  // in copies of its history: whether each was detected
 
   Status status() const { return evidence.outcome(); }
   RunEvidence full_evidence() const;
@@ -65,6 +66,7 @@ enum class CertificateRules {
   kObligations = 3,    // the claims decide what must be tested, and a finding's kind what it violates
   kAudit = 4,          // the same, over runs that end with the final audit (checkers/history/rules.h)
   kInventory = 5,      // all that the store declares must be tested, or be named
+  kEvidence = 6,       // unchecked facts and undetected planted errors are no evidence
 };
 
 // A test case of the first round, as the suite planned it.
@@ -99,7 +101,7 @@ struct NightlyCoverage {
 };
 
 struct Certificate {
-  CertificateRules rules = CertificateRules::kInventory;
+  CertificateRules rules = CertificateRules::kEvidence;
   std::string target;
   std::map<std::string, std::string> settings;
   std::string profile;   // quick, release, nightly, or the name of a file
@@ -125,6 +127,7 @@ struct Certificate {
   std::string label = {};           // of the build
   std::map<std::string, NightlyCoverage> nights = {};  // by space; not read back
   FunctionCounts code_coverage = {};                   // not read back
+  std::vector<std::string> unmatched_names = {};       // likewise
 
   Status verdict() const { return assessment.actual.verdict; }
 };

@@ -82,10 +82,16 @@ Value incidents_value(const Incidents& incidents) {
   if (incidents == Incidents{}) return {};
   Value::Object exits;
   for (const auto& [fault, count] : incidents.exits) exits.emplace_back(Symbol(fault), count);
-  return sparse_object({{"requests", incidents.requests},
-                        {"errors", incidents.errors},
-                        {"client_failures", incidents.client_failures},
-                        {"exits", Value::object(std::move(exits))}});
+  const auto failed_action = [](const auto& one) {
+    return sparse_object(
+        {{"action", one.first}, {"calls", one.second.first}, {"last", one.second.second}});
+  };
+  return sparse_object(
+      {{"requests", incidents.requests},
+       {"errors", incidents.errors},
+       {"client_failures", incidents.client_failures},
+       {"exits", Value::object(std::move(exits))},
+       {"failed_actions", list_to_value(incidents.failed_actions, failed_action)}});
 }
 
 Incidents incidents_from_value(const Value& value) {
@@ -94,6 +100,9 @@ Incidents incidents_from_value(const Value& value) {
   if (value["exits"].is_object())
     for (const auto& [fault, count] : value["exits"].as_object())
       if (count.is_int()) incidents.exits.emplace(fault.text(), count.as_int());
+  for (const Value& one : items_in(value["failed_actions"]))
+    incidents.failed_actions[text_member(one, "action")] = {one.int_or("calls", 0),
+                                                            text_member(one, "last")};
   return incidents;
 }
 
@@ -165,6 +174,7 @@ Value evidence_to_value(const RunEvidence& evidence) {
        {"incidents", incidents_value(evidence.incidents)},
        {"findings", list_to_value(evidence.findings, finding_value)},
        {"excuses", list_to_value(evidence.excuses, excuse_to_value)},
+       {"unchecked", list_to_value(evidence.unchecked, unchecked_to_value)},
        {"planned_checks", list_to_value(evidence.purpose.checks)},
        {"planned_faults", list_to_value(evidence.purpose.faults, effect_name)},
        {"beyond_claims", evidence.purpose.beyond_claims},
@@ -184,6 +194,8 @@ RunEvidence evidence_from_value(const Value& value) {
                   parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
                   value.bool_or("beyond_claims", false), value.bool_or("repeats_failure", false)}};
   evidence.excuses = excuses_from_value(value["excuses"]);
+  for (const Value& item : items_in(value["unchecked"]))
+    evidence.unchecked.push_back(unchecked_from_value(item));
   for (const Value& item : items_in(value["findings"]))
     evidence.findings.push_back(finding_in(item));
   return evidence;

@@ -142,6 +142,9 @@ constexpr std::string_view kVerdict = R"json({
         "excuses": {"title": "observations that a cause outside the store explains", "type": "array", "items": {
           "type": "object", "required": ["cause", "observation", "evidence"]
         }},
+        "unchecked": {"title": "recorded facts that no check covered", "type": "array", "items": {
+          "type": "object", "required": ["kind", "count", "text"]
+        }},
         "children": {"type": "array", "items": {"$ref": "#/$defs/node"}}
       }
     }
@@ -163,7 +166,7 @@ constexpr std::string_view kProof = R"json({
         "model": {"type": "string"},
         "failed_cas": {"enum": ["observe", "ignore"]},
         "null_read": {"enum": ["value", "unknown"]},
-        "reads": {"title": "read consistency that the target claims", "enum": ["linearizable", "sequential", "stale"]},
+        "reads": {"title": "read consistency that the target claims", "enum": ["linearizable", "sequential", "stale", "read-after-write"]},
         "only_key": {"title": "set by check --key: the proof covers only this key", "type": "string"}
       },
       "additionalProperties": false
@@ -259,7 +262,8 @@ constexpr std::string_view kHistoryHeader = R"json({
           "may_stop": {"type": "string"},
           "degrades": {"type": "boolean"},
           "silent": {"type": "boolean"},
-          "flaps": {"type": "boolean"}
+          "flaps": {"type": "boolean"},
+          "action": {"title": "of an action: once, online and rebuilds", "type": "object"}
         }
       }
     },
@@ -426,7 +430,9 @@ constexpr std::string_view kCertificate = R"json({
     "format": {"const": "assay-certificate"},
     "version": {"const": 1},
     "word": {"anyOf": [{"$ref": "#/$defs/word"}, {"const": "failed"}]},
-    "rules": {"enum": [1, 2, 3, 4, 5], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit; 5: it has an inventory"},
+    "rules": {"enum": [1, 2, 3, 4, 5, 6], "title": "2: the verdict is never better than the worst test case; 3: it follows from obligations and evidence; 4: its runs end with the final audit; 5: it has an inventory; 6: unchecked facts and undetected planted errors are no evidence"},
+    "reservations": {"title": "what `assay verify --strict` refuses", "$ref": "#/$defs/texts"},
+    "unmatched_names": {"title": "warnings about the description, the profile and the known failures", "$ref": "#/$defs/texts"},
     "inventory": {"title": "all that there is to test", "type": "object", "required": ["binding", "items"], "properties": {
       "binding": {"title": "a declared item that is not reached makes the certificate vacuous", "type": "boolean"},
       "items": {"type": "array", "items": {"type": "object", "required": ["id", "status"], "properties": {
@@ -540,6 +546,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "spaces": {"title": "per enumerated space, how often each known item was covered", "type": "object",
                "additionalProperties": {"type": "object", "additionalProperties": {"type": "integer", "minimum": 0, "maximum": 1000000000000}}},
     "ext4_repeat_of": {"title": "the test case whose failure this run tries to show on ext4", "type": "string"},
+    "planted": {"title": "by kind, whether an error that was planted in its history was detected", "type": "object", "additionalProperties": {"type": "boolean"}},
     "growth": {"title": "resources of nodes that kept growing", "type": "array", "items": {"type": "string"}},
     "nodes": {"type": "integer"},
     "elapsed_ms": {"type": "integer", "minimum": 0, "maximum": 1000000000000},

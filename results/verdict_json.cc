@@ -105,6 +105,7 @@ Value tree_value(const Verdict& verdict, const std::string& path, const History*
   if (!verdict.faults.empty()) put("faults", tallies_to_value(verdict.faults));
   if (!verdict.exercised.empty()) put("exercised", list_to_value(verdict.exercised));
   if (!verdict.excuses.empty()) put("excuses", list_to_value(verdict.excuses, excuse_to_value));
+  if (!verdict.unchecked.empty()) put("unchecked", list_to_value(verdict.unchecked, unchecked_to_value));
   Value::Array children;
   for (const Verdict& child : verdict.children) {
     // Paths are as Verdict::find takes them: from the root's children on.
@@ -166,6 +167,7 @@ Verdict tree_from(const Value& value) {  // of the schema's form
   verdict.faults = tallies_from_value(value["faults"]);
   verdict.exercised = texts_in(value["exercised"]);
   verdict.excuses = excuses_from_value(value["excuses"]);
+  for (const Value& item : items_in(value["unchecked"])) verdict.unchecked.push_back(unchecked_from_value(item));
   for (const Value& child : value["children"].as_array()) {
     verdict.children.push_back(tree_from(child));
   }

@@ -5,6 +5,7 @@
 
 #include "checkers/cluster/demand.h"
 #include "checkers/history/claimed.h"
+#include "checkers/history/fault_traits.h"
 
 namespace assay {
 namespace {
@@ -122,8 +123,17 @@ std::vector<WriteGap> measure_write_gaps(const History& history, Nanos load_end)
   bool single_leader = false;
   for (FaultInterval fault : faults) {
     fault.end = std::min(fault.end, load_end);
+    // An action is at work before its start completes, and takes no node out of the majority.
+    std::vector<FaultInterval> others;
+    const bool is_action = traits_of(history.header(), fault.kind).action.has_value();
+    if (is_action) {
+      fault.begin = fault.asked;
+      std::ranges::copy_if(faults, std::back_inserter(others),
+                           [&](const FaultInterval& one) { return one.kind != fault.kind; });
+    }
     if (!fault.bit || fault.begin >= fault.end || missed_its_leader(fault)) continue;
-    const auto majority = connected_majority(history.header(), faults, fault.begin, fault.end);
+    const auto majority =
+        connected_majority(history.header(), is_action ? others : faults, fault.begin, fault.end);
     const auto leaders = leaders_before(samples, fault.asked);
     single_leader |= leaders.size() == 1;
     // A second leader left over from an earlier fault would pass for an instant failover.

@@ -8,6 +8,7 @@
 #include "harness/plan/describe.h"
 #include "harness/pipeline.h"
 #include "harness/suite/series.h"
+#include "harness/suite/unmatched_names.h"
 #include "targets/backends/process/local/private_net.h"
 
 namespace assay {
@@ -52,6 +53,8 @@ int run_verb(RunArgs args) {
     }
   }
   if (const std::string warning = deadline_warning(plan->spec); !warning.empty()) console.note(warning);
+  for (const auto& warnings : {plan->warnings, unmatched_fingerprints(*known)})
+    for (const std::string& line : warnings) console.note("warning: " + line);
   if (args.plan) {
     print_run_plan(*plan, console);
     return kExitValid;

@@ -36,6 +36,7 @@ int try_verb(TryArgs args) {
   if (plan->starts_nodes && plan->in_private_net()) {
     if (auto entered = enter_private_world(run_id_of(*folder)); !entered) return fail(entered.error());
   }
+  for (const std::string& line : plan->warnings) console.say("warning: " + line);
   for (const std::string& line : plan->not_tested) console.say("not tested: " + line);
   const TrialResult result = run_trial(*plan, *folder, console);
   if (!result.steps.empty()) console.say(trial_text(result));

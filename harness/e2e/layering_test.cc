@@ -307,6 +307,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       // What a queue holds.
       {"checkers/messaging/queue.cc", {"messages"}},
       // A finding in a log.
+      {"checkers/history/finding_kinds.h", {"corruption"}},
       {"checkers/cluster/node_exits.cc", {"corruption", "restart"}},  // and a noun that is counted
       {"targets/adapters/bundled_target.cc", {"corruption"}},
       {"targets/adapters/etcd/etcd.cc", {"corruption"}},

@@ -129,6 +129,10 @@ Design draw_design(uint64_t seed) {
   if (auto& flaw = design.flaw;
       flaw && flaw->scope == FlawScope::kOneKind && flaw->effect != FlawEffect::kStall)
     flaw->spares_mismatches = design.data == kKeys && Rng(seed).stream("mismatches").chance(1, 2);
+  if (auto& flaw = design.flaw; flaw && flaw->effect == FlawEffect::kRefuse &&
+                                flaw->scope != FlawScope::kSomeKeys && !flaw->spares_mismatches &&
+                                flaw->trigger != FlawTrigger::kAlways)
+    flaw->trickles = Rng(seed).stream("trickle").chance(1, 2);
   if (draw_groups(Rng(seed).stream("groups"), design)) return design;
   if (design.replicas() == 1 || !design.shows_leader()) return design;
   if (rng.chance(1, 3)) design.schedule = Schedule::kFlappingNode;
@@ -216,6 +220,7 @@ std::string to_string(const Design& design) {
         flaw->node + 1,
         name_in(flaw->trigger, {"always", "after a restart", "after a failover", "in a partition"}),
         flaw->first_run_only ? ", in one run" : "");
+  if (design.flaw && design.flaw->trickles) text += ", nine times in ten";
   return text + (design.flaw && design.flaw->spares_mismatches ? ", if it would match" : "");
 }
 

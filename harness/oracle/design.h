@@ -40,6 +40,7 @@ struct Flaw {
   int node = 0;
   bool first_run_only = false;     // as a rare bug
   bool spares_mismatches = false;  // a compare-and-set that would not match is still answered
+  bool trickles = false;           // one request in ten is still served
 };
 
 // A flaw that shows only if one required item of the inventory is tested, and then for certain.

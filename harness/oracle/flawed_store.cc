@@ -22,6 +22,7 @@ FlawedStore::FlawedStore(const Design& design, Truth& truth, Loop& loop, Rng rng
       truth_(truth),
       loop_(loop),
       store_(design, loop, rng, first),
+      trickle_(rng.stream("trickle")),
       flaw_(design.flaw) {
   if (truth.runs > 1 && flaw_ && flaw_->first_run_only) flaw_.reset();
 }
@@ -115,6 +116,7 @@ void FlawedStore::request(int node, const Op& op, const Reply& reply) {
   if (flaw_->spares_mismatches && op.f == f::cas &&
       op.value.as_array()[0] != store_.committed_value({.f = f::read, .key = op.key}))
     return reply(refusal(op, "mismatch"));
+  if (flaw_->trickles && trickle_.chance(1, 10)) return store_.request(node, op, reply);
   if (has(kHang) || has(kRefuse)) note_failure(op);
   if (is_stalled()) note_stall(op);
   if (has(kHang)) return;
@@ -150,7 +152,8 @@ bool FlawedStore::writes_alone(int node, const Op& op) {
 // These flaws never end, so they outlast any recovery time.
 void FlawedStore::note_failure(const Op& op) {
   truth_.broken.insert(Guarantee::kAvailability);
-  if (flaw_->scope != FlawScope::kOneNode && is_lookup(op) && acknowledged_.contains(op.key))
+  if (flaw_->scope != FlawScope::kOneNode && !flaw_->trickles && is_lookup(op) &&
+      acknowledged_.contains(op.key))
     truth_.broken.insert(Guarantee::kCommitBeforeAck);
 }
 

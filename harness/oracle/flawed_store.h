@@ -56,6 +56,7 @@ class FlawedStore {
   Truth& truth_;
   Loop& loop_;
   Replication store_;
+  Rng trickle_;
   std::optional<Flaw> flaw_;  // of this run
   Nanos active_since_ = kNever;
   Nanos first_request_ = kNever;

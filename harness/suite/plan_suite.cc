@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/unmatched_name.h"
 #include "harness/plan/episodes.h"
 #include "harness/plan/items.h"
 #include "harness/suite/suite.h"
@@ -31,6 +32,7 @@ class SuitePlanner {
     note_uncovered_items();
     if (round == 0 && needs_controls())
       if (auto added = add_controls(); !added) return added.error();
+    note_names(testables);
     if (auto kept = keep_chosen_cases(); !kept) return kept.error();
     keep_shard();
     // The runs of an earlier release do not say what they tested.
@@ -51,6 +53,29 @@ class SuitePlanner {
     const auto chosen = std::find(kinds.begin(), kinds.end(), set->second);
     if (chosen != kinds.end()) std::rotate(kinds.begin(), chosen, chosen + 1);
     return kinds;
+  }
+
+  void note_names(const std::vector<Testable>& testables) {
+    for (const SuiteCell& cell : suite_.cells) suite_.case_names.push_back(cell.cell.id);
+    for (const Nemesis* fault : fitter_.faults()) suite_.fault_names.emplace_back(fault->kind());
+    std::vector<std::string> cases, stores{fitter_.info().name};
+    for (const SuiteCell& cell : suite_.cells) cases.push_back(cell.name);
+    for (const Fit& one : removed_)
+      if (one.cell) cases.push_back(one.cell->name);
+    for (const ProfileCase& entry : expanded(profile_.cases)) cases.push_back(entry.name);
+    for (const Testable& one : testables)
+      if (one.recipe) cases.push_back(kGeneratedPrefix + one.recipe->name);
+    for (const std::string& fault : suite_.fault_names) cases.push_back(kGeneratedPrefix + fault);
+    for (const TargetInfo& info : all_targets()) stores.push_back(info.name);
+
+    std::vector<std::string>& warnings = suite_.warnings = fitter_.info().warnings;
+    warnings.insert(warnings.end(), profile_.warnings.begin(), profile_.warnings.end());
+    for (const std::string& name : profile_.without_generated)
+      if (std::ranges::count(cases, name) == 0)
+        warnings.push_back(unmatched_name("without", name, "test case", cases));
+    for (const ProfileCase& entry : profile_.cases)
+      if (!entry.regression_of.empty() && std::ranges::count(stores, entry.regression_of) == 0)
+        warnings.push_back(unmatched_name("regression_of", entry.regression_of, "store", stores));
   }
 
   void note_untestable_faults() {
@@ -362,8 +387,9 @@ class SuitePlanner {
     keep_only(std::move(kept), "by --case");
     for (const std::string& name : chosen)
       if (std::ranges::count(suite_.cells, name, &SuiteCell::name) == 0)
-        return input_error(
-            fmt::format("--case: expected a test case that --plan -v lists, found {:?}", name));
+        return input_error(fmt::format(
+            "--case: expected a test case that --plan -v lists, found {:?}; the nearest is {:?}",
+            name, nearest_name(name, suite_.case_names)));
     return {};
   }
 

@@ -10,6 +10,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_schema.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/unmatched_name.h"
 #include "harness/suite/profile_merge.h"
 #include "results/files.h"
 #include "results/json_lists.h"
@@ -171,18 +172,41 @@ class ProfileReader {
     for (const std::string& left_out : texts_in(json["without"]))
       if (!inherited.contains(left_out.substr(0, left_out.find('.'))) &&
           !left_out.starts_with(kGeneratedPrefix))
-        return error_at({}, "without",
-                        fmt::format("without: expected a case of {}, found {:?}", name, left_out));
+        return error_at(
+            {}, "without",
+            fmt::format("without: expected a case of {}, found {:?}; the nearest is {:?}", name,
+                        left_out, nearest_name(left_out, {inherited.begin(), inherited.end()})));
     const auto base_json = parse_config(base->text, name);
     if (!base_json) return base_json.error();
     const Author author = names_a_profile_file(file_) ? Author::kUser : Author::kAssay;
     auto merged =
         ProfileReader(pretty_json(merge_profiles(*base_json, json, author)), file_).read();
+    if (merged && author == Author::kUser) {
+      merged->warnings = base->warnings;
+      warn_of_new_cases(json, {inherited.begin(), inherited.end()}, merged->warnings);
+    }
     if (merged)
       for (auto& [workload, error] : merged->own_workloads)
         error = (profile_.own_workloads.contains(workload) ? profile_ : *base)
                     .own_workloads.at(workload);
     return merged;
+  }
+
+  // A misspelled name adds a case instead of changing one. A case that is meant to be new says what
+  // it runs.
+  static void warn_of_new_cases(const Value& json, const std::vector<std::string>& inherited,
+                                std::vector<std::string>& warnings) {
+    for (const Value& entry : items_in(json["cases"])) {
+      const std::string_view name = entry["name"].as_text();
+      const bool has_load = !entry["workload"].is_null(),
+                 has_faults = !entry["nemesis"].is_null() || !entry["script"].is_null();
+      const bool is_whole = is_likely_typo(name, nearest_name(name, inherited))
+                                ? has_load && has_faults
+                                : has_load || has_faults;
+      if (!is_whole && std::ranges::count(inherited, name) == 0)
+        warnings.push_back(
+            unmatched_name("cases", name, "inherited case, so it is a new one", inherited));
+    }
   }
 
   Result<void> read_cover(const Value& json) {

@@ -6,10 +6,12 @@
 #include "checkers/words.h"
 #include "harness/suite/follow_ups.h"
 #include "harness/suite/machine_load.h"
+#include "harness/suite/planting.h"
 #include "harness/suite/priorities.h"
 #include "harness/suite/records.h"
 #include "harness/suite/round_plan.h"
 #include "harness/suite/steering.h"
+#include "harness/suite/unmatched_names.h"
 
 namespace assay {
 namespace {
@@ -71,6 +73,8 @@ class RoundRunner {
  private:
   void begin(const Suite& first_round) {
     result_.first_round = first_round;
+    for (const std::string& line : unmatched_names(first_round, options_.known_failures))
+      console_.note("warning: " + line);
     if (budget_ != kNever) result_.budget.time = budget_;
     Nanos work;
     for (const SuiteCell& cell : first_round.cells) work += cell.duration;
@@ -125,6 +129,8 @@ class RoundRunner {
       // The first anomaly may be a known one.
       if (!options_.known_failures.entries.empty()) test_case.spec.fail_fast = false;
       test_case.spec.compress |= options_.storage.compress;
+      // The inventory says which pairs were reached.
+      if (!test_case.spec.episodes.empty()) test_case.spec.thresholds.emplace("pairs_reached", 0);
       if (!cells[index].purpose.repeats_failure)
         steering_.aim(test_case.spec, round, recorded(cells[index].name));
       return test_case;
@@ -233,6 +239,7 @@ class RoundRunner {
     violated_ |= shows_violation(record);
     has_new_failure_ |= shows_violation(record, options_.known_failures);
     steering_.learn(record);
+    planting_.learn(record);
     records_.add(std::move(record));
   }
 
@@ -290,6 +297,7 @@ class RoundRunner {
     CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt,
                                        result_.first_round.obligations, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
+    planting_.plant_in(record);
     auto stored = append_record(options_.folder, record);
     if (stored && cell.cell.spec.code_coverage && !attempt.run_folder.empty())
       stored = move_code_coverage(attempt.run_folder, options_.folder);
@@ -315,6 +323,7 @@ class RoundRunner {
   FollowUps follow_ups_{request_, options_.known_failures, records_};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
   Steering steering_{options_.earlier};
+  Planting planting_{options_.folder};
   bool violated_ = false;
   bool has_new_failure_ = false;
   std::map<std::string, std::string> keys_;  // of the first and the current round, by test case

@@ -67,6 +67,8 @@ struct Suite {
   Inventory inventory;
   Obligations obligations;
   UntestableFaults untestable;
+  std::vector<std::string> warnings = {};  // of names in the description and profile that match nothing
+  std::vector<std::string> case_names = {}, fault_names = {};  // of all shards
 };
 
 // The cells of one round (rounds count from 0 and differ in their seeds), of the request's shard.

@@ -204,6 +204,7 @@ class InventoryTaker {
 
   Recipe recipe_for(const Nemesis& fault) const {
     Recipe recipe{std::string(fault.kind()), {spec_of(fault)}};
+    if (fault.traits().runs_once()) return recipe;
     for (const Nemesis* other : interrupters_of(fault))
       if (fitter_.obstacle_to(*other).empty()) recipe.faults.push_back(spec_of(*other));
     if (recipe.faults.size() == 1) return recipe;
@@ -227,14 +228,18 @@ class InventoryTaker {
            .needs = item_for(other).needs},
           item_for(other).reason, std::move(recipe));
     };
-    for (const Nemesis* other : interrupters_of(fault)) add_pair(*other, recipe_for(fault));
+    const auto on_new_cluster = [&](const Nemesis& other) {
+      const std::string pair = pair_name(fault.kind(), other.kind());
+      return Recipe{.name = pair,
+                    .faults = {spec_of(fault), spec_of(other)},
+                    .set_up = [pair](TestSpec& spec) { spec.episodes = {pair}; }};
+    };
+    for (const Nemesis* other : interrupters_of(fault))
+      add_pair(*other, fault.traits().runs_once() ? on_new_cluster(*other) : recipe_for(fault));
     if (!is_procedure(fault)) return;
     // In a case of its own, so that a store which fails at every power loss has its actions tested.
     const Nemesis& power_loss = standard_nemesis(FaultEffect::kPowerLoss);
-    const std::string pair = pair_name(fault.kind(), power_loss.kind());
-    add_pair(power_loss, {.name = pair,
-                          .faults = {spec_of(fault), spec_of(power_loss)},
-                          .set_up = [pair](TestSpec& spec) { spec.episodes = {pair}; }});
+    add_pair(power_loss, on_new_cluster(power_loss));
   }
 
   void add_faults() {

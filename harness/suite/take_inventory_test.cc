@@ -235,22 +235,13 @@ TEST_F(PlanningProperties, EveryMemberOfTheSchemaSaysWhatItAdds) {
       "stop",      "ready",         "logs",        "binaries", "diagnose", "ports",
       "endpoints", "findings",      "errors",      "layouts",  "moments",  "supervisor",
       "harmless",  "upgrade_order"};
-  const std::set<std::string_view> only_qualify_a_guarantee = {"quorum_reads",
-                                                               "compacts",
-                                                               "failover",
-                                                               "quorum_writes",
-                                                               "replica_reads",
-                                                               "recovery_time",
-                                                               "leader_only",
-                                                               "api",
-                                                               "fifo",
-                                                               "redelivery_time",
-                                                               "guaranteed_failover",
-                                                               "routing",
-                                                               "independent_shards",
-                                                               "no_op_keeps_token",
-                                                               "code",
-                                                               "excused_assertions"};
+  const std::set<std::string_view> only_qualify_a_guarantee = {
+      "quorum_reads",  "compacts",           "failover",
+      "quorum_writes", "replica_reads",      "recovery_time",
+      "rejoin_time",   "leader_only",        "api",
+      "fifo",          "redelivery_time",    "guaranteed_failover",
+      "routing",       "independent_shards", "no_op_keeps_token",
+      "code",          "excused_assertions"};
   DrawnStore everything{.read = "stale", .shape = R"("nodes_max": 1, "groups": {})"};
   while (everything.declared.size() < declarations().size())
     everything.declared.insert(everything.declared.size());

@@ -6,6 +6,7 @@
 #include "checkers/words.h"
 #include "results/assessment/guarantee_status.h"
 #include "results/assessment/incident_caveats.h"
+#include "results/assessment/reservations.h"
 
 namespace assay {
 namespace {
@@ -79,6 +80,7 @@ class Concluder {
       worsen(kVacuous, "declared, but not reached: ", items_that_are(ItemStatus::kNotReached));
     if (conclusion_.verdict == kValid) explain_valid();
     add_caveats();
+    add_reservations();
     return std::move(conclusion_);
   }
 
@@ -188,11 +190,21 @@ class Concluder {
     const size_t failures = std::ranges::count(runs_, Status::kFailed, &RunEvidence::outcome);
     if (failures > 0 && conclusion_.verdict != Status::kFailed)
       reason += "; the harness failed in " + counted(failures, "attempt", "attempts");
-    reason += incident_caveats(runs_);
+    reason += incident_caveats(runs_) + unchecked_caveat(runs_);
     std::vector<std::string> properties;
     for (const FaultEffect fault : untested_faults())
       properties.emplace_back(property_under(fault));
     if (!properties.empty()) reason += "; could not be tested here: " + listed(properties);
+  }
+
+  void add_reservations() {
+    conclusion_.unchecked = reservations_of_runs(runs_);
+    if (std::string rate = worst_error_rate(runs_); !rate.empty())
+      conclusion_.unchecked.push_back(std::move(rate));
+    for (const GuaranteeResult& row : conclusion_.guarantees)
+      if (row.status == Status::kNotTested)
+        conclusion_.untested.push_back(fmt::format(
+            "{} was not fully tested: {}", guarantee_label(row.guarantee, row.level), row.reason));
   }
 
   const RunList runs_;
@@ -263,8 +275,15 @@ bool can_explain_completion(const RunEvidence& run, const KnownFailures& known) 
 
 }  // namespace
 
+std::vector<std::string> Conclusion::reservations() const {
+  std::vector<std::string> all = untested;
+  all.insert(all.end(), unchecked.begin(), unchecked.end());
+  return all;
+}
+
 RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
   if (run.control_for) return run;
+  if (!run.findings.empty()) run.unchecked.clear();  // a failure leaves much undone
   const auto is_warning = [&](const RunFinding& finding) { return run.is_warning(finding); };
   // The run broke under a fault that the store need not survive, so it shows nothing else.
   if (std::erase_if(run.findings, is_warning) > 0) {

@@ -51,6 +51,10 @@ struct Conclusion {
   std::string reason;
   std::vector<GuaranteeResult> guarantees;  // as in the obligations
   Inventory inventory = {};                 // with the statuses that the runs give
+  // The reservations of a valid verdict: what the runs left open, and what the rows lack.
+  std::vector<std::string> unchecked = {}, untested = {};
+
+  std::vector<std::string> reservations() const;
 };
 
 struct RunExcuse {

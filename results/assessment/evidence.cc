@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "checkers/fact_table.h"
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/triage.h"
 
@@ -107,7 +108,8 @@ bool RunEvidence::is_warning(const RunFinding& finding) const {
 RunEvidence evidence_of(const Verdict& run) {
   RunEvidence evidence{.power_losses = power_losses(run),
                        .incidents = incidents_in(run),
-                       .findings = findings_of(run)};
+                       .findings = findings_of(run),
+                       .unchecked = unchecked_in(run)};
   take_completion(run, evidence);
   take_excuses(run, evidence);
   bool vacuous = run.safety == Safety::kVacuous;

@@ -12,6 +12,7 @@
 #include "checkers/cluster/incidents.h"
 #include "checkers/cluster/item_id.h"
 #include "checkers/cluster/power_losses.h"
+#include "checkers/planted/planted_kind.h"
 #include "results/assessment/findings.h"
 #include "results/assessment/obligations.h"
 #include "results/assessment/status.h"
@@ -39,6 +40,7 @@ struct RunEvidence {
   Incidents incidents;
   std::vector<RunFinding> findings;
   std::vector<Excuse> excuses;
+  std::vector<Unchecked> unchecked;
   RunPurpose purpose;
 
   std::string name;  // of the test case, or else the run's folder
@@ -48,6 +50,8 @@ struct RunEvidence {
   std::string token_kind;                // where the store has several
   std::string pair;                      // equal for runs that differ only in their token kind
   bool superseded = false;               // by a later attempt: only its findings count
+  std::string workload;
+  std::set<PlantedKind> undetected;  // in some history of its workload
 
   Status outcome() const;
   // Those of `exercised` that count: none, unless the run was decided.
@@ -61,7 +65,7 @@ struct RunEvidence {
   bool is_warning(const RunFinding& finding) const;
 };
 
-// Fills in the members up to `excuses`.
+// Fills in the members up to `unchecked`.
 RunEvidence evidence_of(const Verdict& run);
 
 // What one run says of one guarantee, whichever faults it had.

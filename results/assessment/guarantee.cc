@@ -16,7 +16,8 @@ const std::vector<GuaranteeInfo>& all_guarantees() {
     all.back().name = "isolation";
     all.push_back({Guarantee::kWeakerReads, "reads", "reads", "Reads have the claimed consistency",
                    "A read returns only values that were written, and with sequential reads no "
-                   "client sees the store go back."});
+                   "client sees the store go back. With read-after-write, it sees every write that "
+                   "was acknowledged before it began."});
     all.push_back({Guarantee::kAvailability, "availability", "availability",
                    "The store serves requests while a majority is healthy",
                    "After a fault, operations succeed again within the allowed recovery time."});

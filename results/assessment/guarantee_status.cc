@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
+#include "results/assessment/reservations.h"
 
 namespace assay {
 namespace {
@@ -42,6 +43,7 @@ class GuaranteeAssessor {
     }
     require_faults();
     require_shards(runs);
+    require_sight();
     return std::move(result_);
   }
 
@@ -64,10 +66,14 @@ class GuaranteeAssessor {
   }
 
   void count(const RunEvidence& run) {
-    ++result_.runs;
-    for (RequiredFaultResult& required : result_.faults)
-      required.runs += run.took_effect(required.fault) > 0;
-    result_.operations += run.operations;
+    if (const std::string why = blind_spot(run, obligation_.guarantee); why.empty()) {
+      ++result_.runs;
+      for (RequiredFaultResult& required : result_.faults)
+        required.runs += run.took_effect(required.fault) > 0;
+      result_.operations += run.operations;
+    } else if (blind_spot_.empty()) {
+      blind_spot_ = why;
+    }
     for (const FaultTally& fault : run.faults) {
       result_.faults_took_effect += fault.took_effect;
       result_.faults_healed += fault.healed;
@@ -171,6 +177,9 @@ class GuaranteeAssessor {
     std::string reason = planned ? "no run exercised " + what : "no test case covers " + what;
     if (planned && obligation_.guarantee == Guarantee::kConvergence)
       reason += "; if only the leader serves reads, say so with claims.replica_reads";
+    if (obligation_.guarantee == Guarantee::kSingleHistory &&
+        obligations_.claims(Guarantee::kWeakerReads) && !planned)
+      reason += "; that needs cas, ordered tokens, or at least claims.read: read-after-write";
     worsen(planned ? Status::kVacuous : Status::kNotTested, reason);
   }
 
@@ -220,6 +229,16 @@ class GuaranteeAssessor {
     worsen(Status::kNotTested, reason);
   }
 
+  // Runs with a blind spot keep a certificate from being vacuous, but make no guarantee valid.
+  void require_sight() {
+    const auto lacks_run = [](const RequiredFaultResult& required) {
+      return required.took_effect > 0 && required.runs == 0;
+    };
+    if (!blind_spot_.empty() &&
+        (result_.runs == 0 || std::ranges::any_of(result_.faults, lacks_run)))
+      accept_untested(blind_spot_);
+  }
+
   void require_shards(std::span<const RunEvidence> runs) {
     std::vector<std::string> unnamed = obligation_.shards;
     for (const RunEvidence& run : runs)
@@ -236,6 +255,7 @@ class GuaranteeAssessor {
   const Obligations& obligations_;
   const UntestableFaults& untestable_;
   GuaranteeResult result_;
+  std::string blind_spot_;
   bool exercised_ = false, planned_ = false;
   std::set<FaultEffect> planned_faults_;
   std::map<FaultEffect, std::vector<std::string>> spared_;  // in all runs, as in FaultTally

@@ -18,20 +18,28 @@ double high_error_rate(const Incidents& incidents) {
 
 }  // namespace
 
-std::string incident_caveats(std::span<const RunEvidence> runs) {
-  Incidents total;
+std::string worst_error_rate(std::span<const RunEvidence> runs) {
   double worst = 0;
   std::string text;
+  for (const RunEvidence& run : runs) {
+    const double rate = high_error_rate(run.incidents);
+    if (rate <= worst || run.control_for || run.superseded || run.purpose.beyond_claims) continue;
+    worst = rate;
+    text = fmt::format("{:.0f}% of the requests failed after the last heal in the test case {}",
+                       100 * rate, run.name);
+  }
+  return text;
+}
+
+std::string incident_caveats(std::span<const RunEvidence> runs) {
+  Incidents total;
   for (const RunEvidence& run : runs) {
     if (run.control_for) continue;
     total.client_failures += run.incidents.client_failures;
     for (const auto& [fault, count] : run.incidents.exits) total.exits[fault] += count;
-    const double rate = high_error_rate(run.incidents);
-    if (rate <= worst || run.superseded || run.purpose.beyond_claims) continue;
-    worst = rate;
-    text = fmt::format("; {:.0f}% of the requests failed after the last heal in the test case {}",
-                       100 * rate, run.name);
   }
+  std::string text = worst_error_rate(runs);
+  if (!text.empty()) text.insert(0, "; ");
   if (total.client_failures > 0)
     text += "; the client crashed or broke the protocol, which ended " +
             counted(total.client_failures, "operation", "operations");

@@ -10,5 +10,7 @@ namespace assay {
 
 // Clauses that each begin with "; ", or nothing.
 std::string incident_caveats(std::span<const RunEvidence> runs);
+// The first of them, without "; "; empty unless many requests failed after the last heal.
+std::string worst_error_rate(std::span<const RunEvidence> runs);
 
 }  // namespace assay

@@ -67,6 +67,7 @@ std::set<std::string> write_order_checks(const Claims& claims) {
   // Without either, `linearizable` accepts any order of writes.
   if (claims.linearizable_reads() || claims_op(claims, f::cas)) checks.emplace("linearizable");
   if (claims.read == ReadLevel::kSequential) checks.emplace("sequential");
+  if (claims.read == ReadLevel::kReadAfterWrite) checks.emplace("fresh-reads");
   if (has_own_transactions(claims) && has_real_time_transactions(claims))
     checks.emplace("isolation");
   if (claims_op(claims, f::api_write)) checks.emplace("api");
@@ -124,6 +125,8 @@ Obligation demands_of(Guarantee guarantee, const Claims& claims) {
     case Guarantee::kWeakerReads:
       if (claims.read == ReadLevel::kSequential)
         return needs({"sequential"}, {kPartition, kPause, kCrash}, choice_name(claims.read));
+      if (claims.read == ReadLevel::kReadAfterWrite)
+        return needs({"fresh-reads"}, {kPartition, kPause, kCrash}, choice_name(claims.read));
       return needs({"snapshot-reads", "dirty-reads"}, {kPartition, kPause, kCrash},
                    choice_name(claims.read));
     case Guarantee::kAvailability:

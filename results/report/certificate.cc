@@ -20,6 +20,8 @@ a { color: var(--leader); } .absent { --tone: var(--faint); } td .badge.absent {
 .clauses { font-size: 13px; } .clauses td { padding-top: 3px; padding-bottom: 3px; } td .badge { padding: 0 8px; }
 .clauses td:nth-child(2) { min-width: 21em; font-weight: 600; } .clauses td:nth-child(3) { width: 100%; }
 .clauses tr.absent td:nth-child(2) { font-weight: 400; color: var(--faint); }
+.reserved h1 .valid { --tone: var(--doubt); }
+.reserved h1 .valid::after { content: "with reservations"; font-size: 13px; }
 .tested { margin: 0 0 4px; font-size: 13px; overflow-wrap: anywhere; }
 .notice { margin: 0 0 8px; padding: 6px 10px; border-left: 3px solid var(--doubt); background: var(--panel); overflow-wrap: anywhere; }
 @media (max-width: 700px) { .clauses td:nth-child(2) { min-width: 0; } }
@@ -64,6 +66,7 @@ std::string notices_html(const Certificate& certificate) {
   std::string notices;
   const auto add = [&](const std::string& html) { notices += element("p", "notice", html) + "\n"; };
   if (const std::string note = known_failures_note(certificate); !note.empty()) add(text_html(note));
+  for (const std::string& line : warning_lines(certificate, 5)) add(text_html(capitalised(line), 400));
   size_t cases = 0;
   for (const CertificateCell& cell : certificate.cells) {
     const bool shown_elsewhere = !cell.control_for && (is_violation(cell.status()) || cell.evidence.purpose.beyond_claims);
@@ -218,7 +221,7 @@ std::string certificate_html(const Certificate& certificate) {
   return "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"/>"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"/>" +
          element("title", "", text_html(title)) +
-         element("style", "", std::string(html_style()).append(certificate_page::kPageStyle)) + "</head>\n<body>\n" +
+         element("style", "", std::string(html_style()).append(certificate_page::kPageStyle)) + (certificate.assessment.actual.reservations().empty() ? "</head>\n<body>\n" : "</head>\n<body class=\"reserved\">\n") +
          certificate_page::body_html(certificate) + "</body></html>\n";
 }
 

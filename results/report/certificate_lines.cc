@@ -159,6 +159,40 @@ std::string suite_text(const Certificate& certificate) {
                      format_duration(milliseconds(took_ms)));
 }
 
+static std::vector<std::string> detection_lines(const Certificate& certificate) {
+  int64_t planted = 0, detected = 0;
+  std::map<std::string, std::pair<int64_t, std::string>> failed;
+  for (const auto& [name, cell] : attempt_rows(certificate.cells)) {
+    planted += std::ssize(cell.planted);
+    for (const auto& [kind, was_detected] : cell.planted) detected += was_detected;
+    for (const auto& [action, calls] : cell.evidence.incidents.failed_actions)
+      failed[action] = {failed[action].first + calls.first,
+                        fmt::format("in {}, {}", name, calls.second)};
+  }
+  std::vector<std::string> lines;
+  if (planted > 0)
+    lines.push_back(
+        fmt::format("{} planted in copies of these histories, and {} detected",
+                    counted(planted, "error was", "errors were"),
+                    detected == planted ? "all were" : "only " + counted(detected, "was", "were")));
+  for (const auto& [action, calls] : failed)
+    lines.push_back(fmt::format("{} of {} failed; the last {}",
+                                counted(calls.first, "call", "calls"), action, calls.second));
+  return lines;
+}
+
+std::vector<std::string> warning_lines(const Certificate& certificate, size_t max) {
+  std::vector<std::string> lines;
+  for (const auto& [label, all] : {std::pair{"warning", &certificate.unmatched_names},
+                                   {"reservation", &certificate.assessment.actual.unchecked}}) {
+    for (size_t i = 0; i < std::min(max, all->size()); ++i)
+      lines.push_back(fmt::format("{}: {}", label, (*all)[i]));
+    if (all->size() > max)
+      lines.push_back(fmt::format("and {} more in summary.md", all->size() - max));
+  }
+  return lines;
+}
+
 std::vector<std::string> scope_lines(const Certificate& certificate) {
   const Inventory& inventory = certificate.assessment.actual.inventory;
   std::vector<std::string> lines = declared_gap_lines(inventory);
@@ -167,6 +201,7 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
   if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
     lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
                                 format_duration(budget.time), fmt::join(budget.left_out, ", ")));
+  std::ranges::move(detection_lines(certificate), std::back_inserter(lines));
   return lines;
 }
 

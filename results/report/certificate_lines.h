@@ -37,6 +37,8 @@ std::vector<SpaceLines> space_lines(const Certificate& certificate);
 // What every form begins with: what was tested, what was declared and not tested, and the test
 // cases that the budget left out.
 std::vector<std::string> scope_lines(const Certificate& certificate);
+// Names that match nothing, and what the runs left unchecked; at most `max` of each.
+std::vector<std::string> warning_lines(const Certificate& certificate, size_t max);
 std::vector<std::string> growth_lines(const Certificate& certificate);
 std::string excuse_line(const RunExcuse& excused);
 std::string settings_text(const std::map<std::string, std::string>& settings);

@@ -49,6 +49,8 @@ std::string guarantee_table(const Certificate& certificate, bool details) {
 
 std::string closing_lines(const Certificate& certificate, const std::string& folder) {
   std::string text;
+  for (const std::string& line : report::warning_lines(certificate, 5))
+    text += report::printable(line) + "\n";
   for (const std::string& line : report::power_loss_lines(certificate))
     text += report::printable(line) + "\n";
   for (const std::string& line : requirement_lines(certificate.requirements)) text += line + "\n";
@@ -159,6 +161,8 @@ std::string certificate_markdown(const Certificate& certificate) {
   text += fmt::format("- build: {}\n- profile: {}\n", safe(report::build_text(certificate)),
                       safe(report::suite_text(certificate)));
   for (const std::string& line : report::scope_lines(certificate)) text += "- " + safe(line) + "\n";
+  for (const std::string& line : report::warning_lines(certificate, SIZE_MAX))
+    text += "- " + safe(line) + "\n";
   text +=
       "\n| guarantee | verdict | required faults that took effect | note |\n|---|---|---|---|\n";
   for (const GuaranteeResult& row : assessment.actual.guarantees) {

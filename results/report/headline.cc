@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/incidents.h"
+#include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "results/report/crashes.h"
 #include "results/report/markup.h"
@@ -191,6 +192,8 @@ Headline headline_of(const Verdict& verdict, const RunInfo& info) {
              (verdict.reason.empty() ? "" : ", " + verdict.reason);
   }
   headline.sentence = sentence(capitalised(reason));
+  if (const auto open = unchecked_in(verdict); headline.outcome == Outcome::kValid && !open.empty())
+    headline.sentence += " " + sentence("Not checked: " + unchecked_summary(open));
   if (headline.outcome == Outcome::kInvalid) {
     for (const auto& [name, options] : verdict.facts) {
       if (name != fact::kValidWith) continue;
@@ -218,6 +221,10 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
   Evidence evidence;
   gather(verdict, evidence);
   gather_rests_on(verdict, find_witness(verdict), evidence);
+  for (const Unchecked& facts : unchecked_in(verdict)) {
+    add_once(evidence.unchecked, facts.text);
+    std::erase(evidence.not_tested, facts.text);
+  }
   if (evidence.could_have_been_caught.empty()) {
     say_what_happened(digest, evidence.could_have_been_caught);
   }

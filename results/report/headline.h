@@ -40,6 +40,7 @@ struct Evidence {
   std::vector<std::string> could_have_been_caught;
   std::vector<std::string> not_claimed;
   std::vector<std::string> not_tested;
+  std::vector<std::string> unchecked;  // recorded facts; not repeated in not_tested
   std::vector<std::string> missing;
   std::vector<std::string> remedies;
   std::vector<std::string> conventions;

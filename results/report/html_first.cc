@@ -147,7 +147,8 @@ std::string right_html(const Report& report) {
   std::string out;
   switch (report.headline.outcome) {
     case Outcome::kValid:
-      out = list_card("Isolation", evidence.isolation) +
+      out = list_card("What was recorded, but not checked", evidence.unchecked) +
+            list_card("Isolation", evidence.isolation) +
             list_card("Exposure: what this run could detect", evidence.could_have_been_caught) +
             list_card("What is not claimed", evidence.not_claimed) +
             list_card("What was not tested", evidence.not_tested) + rerun_card(report);
@@ -176,7 +177,8 @@ std::string right_html(const Report& report) {
 
 std::string headline_html(const Report& report) {
   const auto& headline = report.headline;
-  std::string out = "<header class=\"" + std::string(to_string(headline.outcome)) + "\"><h1>";
+  const bool is_reserved = headline.outcome == Outcome::kValid && !report.evidence.unchecked.empty();
+  std::string out = "<header class=\"" + std::string(to_string(is_reserved ? Outcome::kUnknown : headline.outcome)) + "\"><h1>";
   out += element("span", "badge",
                  "<svg width=\"22\" height=\"22\" viewBox=\"0 0 22 22\" aria-hidden=\"true\">" +
                      std::string(icon(headline.outcome)) + "</svg>" + headline.word);

@@ -141,6 +141,7 @@ std::string json_report(const Report& report, const Value::Object& more) {
   if (!report.headline.valid_with.empty()) out.put("valid_with", report.headline.valid_with);
   if (const auto& warnings = report.history.warnings(); !warnings.empty())
     out.put("warnings", Value::array({warnings.begin(), warnings.end()}));
+  if (const auto& open = report.evidence.unchecked; !open.empty()) out.put("unchecked", Value::array({open.begin(), open.end()}));
   out.put("operations", operations_value(report.digest));
   out.put("faults", faults_value(report.digest));
   out.put("read_ms", milliseconds_value(info.read_time));

@@ -137,6 +137,7 @@ std::string markdown_report(const Report& report) {
   }
   if (headline.outcome == Outcome::kValid) {
     put_list(out, "What is not claimed", evidence.not_claimed);
+    put_list(out, "What was recorded, but not checked", evidence.unchecked);
     put_list(out, "What was not tested", evidence.not_tested);
   }
   put_list(out, "Conventions", evidence.conventions);

@@ -127,9 +127,15 @@ class TextPage {
   std::string out_;
 };
 
+bool has_reservations(const Report& report) {
+  return report.headline.outcome == Outcome::kValid && !report.evidence.unchecked.empty();
+}
+
+Outcome tone_of(const Report& report) { return has_reservations(report) ? Outcome::kUnknown : report.headline.outcome; }
+
 void put_headline(const Report& report, TextPage& page, size_t lines_max) {
   const auto& headline = report.headline;
-  page.raw(page.colored(headline.outcome, headline.word) + ": ");
+  page.raw(page.colored(tone_of(report), headline.word) + ": ");
   page.wrapped(headline.sentence, headline.word.size() + 2);
   std::vector<std::string> lines = headline.lines;
   if (lines_max == 0) lines.clear();
@@ -275,6 +281,7 @@ std::string text_report(const Report& report, const TextOptions& options) {
     page.list("missing", evidence.missing);
     page.list("what to try", evidence.remedies);
   }
+  page.list("not checked", evidence.unchecked);
   if (valid) page.list("not claimed", evidence.not_claimed);
   if (valid) page.list("not tested", evidence.not_tested);
   page.list("conventions", evidence.conventions);
@@ -310,6 +317,7 @@ std::string text_summary(const Report& report, const TextOptions& options) {
   if (const std::string clauses = report::clauses_line(report); !clauses.empty()) page.row("clauses", clauses);
   if (!evidence.isolation.empty()) page.row("isolation", fmt::to_string(fmt::join(evidence.isolation, "; ")));
   if (outcome == Outcome::kValid) {
+    for (size_t i = 0; i < std::min<size_t>(evidence.unchecked.size(), 3); ++i) page.row(i == 0 ? "not checked" : "", evidence.unchecked[i]);
     page.short_list("not claimed", evidence.not_claimed, 1);
     page.short_list("not tested", evidence.not_tested, 2);
   } else if (outcome != Outcome::kInvalid) {
@@ -327,8 +335,9 @@ std::string text_summary(const Report& report, const TextOptions& options) {
 }
 
 std::string text_verdict(const Report& report, const TextOptions& options) {
-  std::string text = TextPage(options).colored(report.headline.outcome, report.headline.word);
+  std::string text = TextPage(options).colored(tone_of(report), report.headline.word);
   if (const std::string names = fingerprint(report.verdict); !names.empty()) text += " (" + printable(names) + ")";
+  if (has_reservations(report)) text += ", with reservations";
   if (is_known_failure(report.verdict, report.info)) text += ", a known failure";
   if (!report.info.expected.empty()) text += report.info.as_expected ? ", as expected" : ", not as expected";
   if (!all_met(report.requirements)) text += ", and a requirement was missed";
@@ -338,7 +347,7 @@ std::string text_verdict(const Report& report, const TextOptions& options) {
 std::string text_line(const Report& report, const TextOptions& options) {
   TextPage page(options);
   const auto& headline = report.headline;
-  std::string line = page.colored(headline.outcome, headline.word);
+  std::string line = page.colored(tone_of(report), headline.word);
   line.append(12 - std::min<size_t>(11, headline.word.size()), ' ');
   if (report.info.seed) line += "seed " + std::to_string(*report.info.seed) + "  ";
   line += report::outcomes_text(report.digest.all) + "  ";

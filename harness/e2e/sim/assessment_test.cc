@@ -196,7 +196,7 @@ TEST_F(Assessed, VerifyNoticesAnEditToAnyFile) {
        "clause H1: faults_bit: expected 9"},
       {"certificate.json", R"("host": ")", R"("host": "x)", "certificate.json: changed"},
       {"certificate.json", R"("not reached")", R"("tested")", "expected tested, found not reached"},
-      {"certificate.json", R"("rules": 5)", R"("rules": 2)", "certificate.json: changed"},
+      {"certificate.json", R"("rules": 6)", R"("rules": 2)", "certificate.json: changed"},
       {"certificate.html", R"(invalid">INVALID)", R"(valid">VALID)",
        "certificate.html: expected the verdict invalid"},
       {"certificate.html", R"(<td><span class="badge invalid">INVALID)",

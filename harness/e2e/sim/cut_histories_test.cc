@@ -164,6 +164,8 @@ TEST_F(CutHistories, ShowNoViolationToAnyModelOrChecker) {
        {"0 invoke write k 1\n0 ok write k 1 revision=2 at=2\n1 invoke read k\n1 ok read k 1 "
         "revision=2 at=2",
         R"({"checkers":["snapshot-reads"],"token":"orderable","claims":{"read":"stale"}})"},
+       {"observer info action {\"kind\":\"backup\",\"node\":\"n1\",\"outcome\":\"done\"}",
+        R"({"checkers":["actions"]})"},
        {"0 invoke generate null\n0 ok generate 1\n1 invoke generate null\n1 ok generate 2",
         R"({"checkers":["workload"],"model":"unique-ids","own_workload":{"name":"ids","checker":"unique-ids"}})"},
        {"0 invoke lease-grant p {\"ttl_ms\":500}\n0 ok lease-grant p {\"id\":\"7\",\"ttl_ms\":500}",

@@ -84,6 +84,35 @@ TEST_F(Gate, RefusesEachOptionThatItWasNotToldOf) {
     gate(254, bad);
 }
 
+TEST_F(Gate, IfStrictRefusesAPassWithAReservation) {
+  EXPECT_THAT(certify(0, ""), HasSubstr("and all were detected"));
+  gate(0, "--strict");
+  rewrite("c", [](Certificate& certificate) {
+    std::ranges::find(certificate.cells, "txn", &CertificateCell::id)
+        ->planted[PlantedKind::kDifferentHash] = false;
+  });
+  gate(0);
+  EXPECT_THAT(gate(5, "--strict"), HasSubstr("--strict: a planted different hash passed"));
+  expect_exit(0, "index c");
+  EXPECT_THAT(text_of_file(path("c/index.html")), HasSubstr("valid, with reservations"));
+
+  // No other workload has transactions.
+  rewrite("c", [](Certificate& certificate) {
+    std::ranges::find(certificate.cells, "txn", &CertificateCell::id)
+        ->planted[PlantedKind::kStaleRead] = false;
+  });
+  EXPECT_THAT(gate(5, "--strict"), testing::ContainsRegex("Isolation[^\n]* was not fully tested"));
+}
+
+TEST_F(Gate, ThePlanWarnsOfEachNameThatMatchesNothing) {
+  write("p.json", R"({"extends": "base.json", "without": ["cover.restrat"], "cases": [
+    {"name": "chrun", "rate": 50}, {"name": "old", "workload": "set", "regression_of": "rafd"}]})");
+  write("known.json", R"([{"fingerprint": "crahs: code 2", "reason": "x", "cases": ["wacth"]}])");
+  const std::string plan = certify(0, "--plan --known-failures known.json");
+  for (const std::string meant : {"cover.restart", "churn", "raft", "crash", "watch"})
+    EXPECT_THAT(plan, testing::ContainsRegex("nearest\\s+is\\s+\"" + meant + "\""));
+}
+
 TEST_F(Gate, RefusesAWaivedFault) {
   certify(4, "--nodes 1 --allow-untested partition --case churn");
   const std::string verify = "verify c --expect vacuous --backend sim --nodes 1";

@@ -24,6 +24,10 @@ const std::string kCertifyFlawed = "certify --target=./s.json ";
 const std::string kCertifyAction =
     "certify --target=./actions.json --profile=./short-cover.json --case=cover.";
 const std::string kRunFlawed = "run --nodes=3 --rate=150 ";
+const std::string kRunTask =
+    "run --nodes=1 --rate=150 --time-limit=3s --sequences=none --target=./tasks.json --nemesis=";
+const std::string kRunSources =
+    "run --nodes=1 --rate=150 --time-limit=3s --nemesis=none --target=./sources.json ";
 
 class FlawedStores : public testing::TestWithParam<FlawedCase> {};
 
@@ -45,6 +49,15 @@ const FlawedCase kQuickFlaws[] = {
     {"FailedAssertion",
      kRunFlawed + "--target=./s.json --time-limit=3s --nemesis=none --set=s.flaw=assert", 1,
      "assertion failed: the log is whole"},
+    {"UnflushedAssertion", kRunTask + "none --set=s.flaw=unflushed", 1,
+     "assertion failed: the log is whole"},
+    {"LossInANumberedLog", kRunSources + "--set=s.flaw=own-log", 1, "lost a record"},
+    {"NamesThatMatchNothing", kRunSources + "--code-coverage", 0,
+     "server-.*libsqlite4.*with reservations.*panik.*panic"},
+    {"CrashInShutdown", kRunTask + "restart --max-faults=1 --set=s.flaw=stop-segv", 1,
+     "orderly.*shutdown"},
+    {"ActionThatRunsOnce", kRunTask + "migrate,kill --episodes=migrate+kill", 0,
+     "Verdict: VALID[.]"},
     {"DetachedServer", kRunFlawed + "--target=./detached.json --time-limit=3s --nemesis=pause", 4,
      "pause: took effect 0"},
     {"BackupWipes", kCertifyAction + "backup --set=s.flaw=backup-wipes", 1,
@@ -55,6 +68,24 @@ const FlawedCase kQuickFlaws[] = {
 
 const FlawedCase kSlowFlaws[] = {
     {"None", kCertifyFlawed + "--profile=./tiny.json", 0, "guarantees held"},
+    {"StuckAction",
+     kRunTask + "compact,kill --episodes=compact+kill --min-faults=8 --set=s.flaw=stuck-task", 3,
+     "compact did not work again"},
+    {"StuckActionThatRunsOnce",
+     kRunTask + "migrate,kill --episodes=migrate+kill --set=s.flaw=stuck-task", 3,
+     "migrate did not work"},
+    {"InterruptedAction", kRunTask + "compact,kill --episodes=compact+kill --min-faults=8", 0,
+     "Verdict: VALID[.]"},
+    {"EmptyBackup", kRunTask + "empty-backup --max-faults=1", 1, "verify.*failed"},
+    {"ActionInTheBackground", kRunTask + "background --max-faults=1", 0, "Verdict: VALID[.]"},
+    {"ActionThatMayRunOnce", kRunTask + "format,kill --episodes=format", 4, "actions.format.once"},
+    {"SlowAction", kRunTask + "slow --max-faults=1", 4, "actions.slow.within"},
+    {"BlockingAction", kRunTask + "vacuum --max-faults=1", 0,
+     "vacuum stopped the store.*with reservations"},
+    {"GapOfABlockingAction", kRunTask + "vacuum --max-faults=1 --require=write-gap<2s", 5,
+     "MISSED"},
+    {"BlockingOnlineAction", kRunTask + "online-vacuum --max-faults=1", 3,
+     "No operation succeeded"},
     {"UpgradeWipes", kCertifyAction + "upgrade --set=upgrade.flaw=amnesia", 1,
      "tested:.* action upgrade"},
     {"SyncsAfterSigterm", kCertifyAction + "restart+power-loss --set=s.durable=sync", 4,
@@ -102,6 +133,21 @@ const FlawedCase kSlowFlaws[] = {
 std::string flaw_name(const testing::TestParamInfo<FlawedCase>& test) { return test.param.name; }
 INSTANTIATE_TEST_SUITE_P(Quick, FlawedStores, testing::ValuesIn(kQuickFlaws), flaw_name);
 INSTANTIATE_TEST_SUITE_P(Slow, FlawedStores, testing::ValuesIn(kSlowFlaws), flaw_name);
+
+TEST(LeakSanitizer, IsNotTracedEvenIfOnlyALibraryIsToBeCovered) {
+  const ScratchFolder scratch;
+  std::filesystem::copy(source_dir() + "/harness/e2e/testdata/flawed", scratch.path());
+  Launch build{.argv = {"/bin/sh", "-ec", R"(
+    echo 'int execvp(const char*, char* const*); void __lsan_init(void) {}
+          int main(int n, char** a) { return execvp(a[1], a + 1); }' | cc -x c - -o sanitized
+    sed -i 's|"start": .|&"{bin}/sanitized", |' sources.json)"}};
+  Launch launch = assay({"run", "--target=./sources.json", "--nodes=1", "--nemesis=none",
+                         "--time-limit=1s", "--code-coverage"});
+  build.folder = launch.folder = scratch.path();
+  ASSERT_EQ(run(build).code, 0);
+  const Ended ended = run(launch);
+  EXPECT_THAT(ended.out + ended.err, testing::HasSubstr("LeakSanitizer"));
+}
 
 TEST(Bisecting, TestsNoOtherCheckoutAndSkipsABuildWithoutASetting) {
   const ScratchFolder scratch;

@@ -3,6 +3,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/records.h"
+#include "harness/suite/unmatched_names.h"
 #include "targets/api/target.h"
 
 namespace assay {
@@ -38,7 +39,7 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
                           .cells = std::move(cells),
                           .planned = planned_cases(request, suite),
                           .budget = std::move(budget),
-                          .label = request.label};
+                          .label = request.label, .unmatched_names = unmatched_names(suite, known)};
   if (!request.cases.empty()) certificate.profile += fmt::format(" (only {})", fmt::join(request.cases, ", "));
   RequirementResults of_runs;
   for (const CertificateCell& cell : certificate.cells)

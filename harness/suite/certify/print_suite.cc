@@ -9,6 +9,7 @@
 #include "harness/suite/purpose.h"
 #include "harness/suite/records.h"
 #include "harness/suite/rounds.h"
+#include "harness/suite/unmatched_names.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 
@@ -156,7 +157,8 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
   const bool shows_runs = console.verbose() || suite->cells.size() <= kRunsShownMax;
   const auto runs = shows_runs ? runs_text(*suite) : std::string();
   if (!runs) return runs.error();
-  console.say(scope_text(best_conclusion(request, *suite), console.verbose()) + *runs +
+  console.say(plan_section("warning", unmatched_names(*suite, options.known_failures)) +
+              scope_text(best_conclusion(request, *suite), console.verbose()) + *runs +
               duration_text(request, *suite, options) +
               (console.verbose() ? "" : "-v lists every test case and item\n"));
   return {};

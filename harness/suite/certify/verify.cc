@@ -343,7 +343,12 @@ Result<ExitCode> verify_certificate(const std::string& path, const ModelCommands
   Verification verification(*document, *certificate, folder, models, console);
   const auto code = verification.run();
   if (!code || !gate) return code;
-  if (const auto line = unmet_verdict(*gate, verification.conclusion(gate->known))) unmet->insert(unmet->begin(), *line);
+  const Conclusion conclusion = verification.conclusion(gate->known);
+  if (const auto line = unmet_verdict(*gate, conclusion)) unmet->insert(unmet->begin(), *line);
+  if (gate->strict) {
+    for (const std::string& line : conclusion.reservations()) unmet->push_back("--strict: " + line);
+    if (const std::string gap = verification.unchecked_text(); !gap.empty()) unmet->push_back("--strict: it was verified" + gap);
+  }
   if (unmet->empty() && *code == kExitValid && certificate->verdict() != gate->verdict)
     console.say(fmt::format("accepted{}: {}, it is {}", verification.unchecked_text(),
                             gate->known.entries.empty() ? "checked again" : "apart from the known failures",

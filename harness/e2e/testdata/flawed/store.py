@@ -10,6 +10,8 @@ n3-no-writes the third node refuses every write
 outside      the database is beside {folder}/data and is never synced; only a journal is inside
 race         prints the reports of ThreadSanitizer and of Go's race detector, and goes on
 assert       reports a failed assertion as the Antithesis SDKs do, and goes on
+unflushed    the same, but it never flushes that file
+own-log      reports lost data in a log file with a number in its name
 fatal        prints a line that the description calls fatal, and goes on
 hang         after its first restart it serves nothing for 12 s
 spin         the same, while 40 threads spin
@@ -19,6 +21,8 @@ stop-wipes   SIGTERM deletes all keys
 backup-wipes so does a backup, which the file "backup" asks for
 stop-unsyncs the process that starts after a SIGTERM does not sync
 backup-unsyncs a backup turns syncing off
+stop-segv    SIGTERM ends in a segmentation fault
+stuck-task   after a crash during a task, no task ever starts
 loud-stop    correct, but logs a fatal line at SIGTERM and takes 3 s to exit
 once         the other flaws show only in a certificate's first run, as a rare bug would
 duplicate    a log stores its 20th record twice
@@ -60,6 +64,8 @@ if "amnesia" in flaws:
     db.execute("DELETE FROM data")
 if "forget" in flaws:
     db.execute("DELETE FROM log")
+has_sdk = {"assert", "unflushed"} & set(flaws)
+assertions = open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "w") if has_sdk else None
 lock, requests = threading.Lock(), 0
 hangs = restarts == 1 and own == primary and bool({"hang", "spin"} & set(flaws))
 stuck_until = time.time() + 12 * hangs
@@ -96,6 +102,8 @@ for follower in followers.items():
 
 def stop(*_: Any) -> None:
     with lock:
+        if "stop-segv" in flaws:
+            os.kill(os.getpid(), signal.SIGSEGV)
         if "stop-wipes" in flaws:
             db.execute("DELETE FROM data")
         if "stop-unsyncs" in flaws:
@@ -123,11 +131,14 @@ def execute(command: Any) -> Any:
         stuck_until = time.time() + 8
     if requests == 150 and "race" in flaws:
         print("WARNING: ThreadSanitizer: data race (pid=7)\nWARNING: DATA RACE", flush=True)
-    if requests == 150 and "assert" in flaws:
-        with open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "w") as output:
-            print(json.dumps({"antithesis_assert": {
-                "details": {"state": "x" * 50000}, "assert_type": "always", "hit": True,
-                "condition": False, "message": "the log is whole"}}), file=output)
+    if requests == 150 and assertions:
+        print(json.dumps({"antithesis_assert": {
+            "details": {"state": "x" * 50000 * ("assert" in flaws)}, "assert_type": "always",
+            "hit": True, "condition": False, "message": "the log is whole"}}),
+            file=assertions, flush="assert" in flaws)
+    if requests == 150 and "own-log" in flaws:
+        with open(f"{folder}/server-{os.getpid()}.log", "w") as log:
+            print("lost a record", file=log)
     if requests == 150 and "fatal" in flaws:
         print("FATAL: the apply thread has died", flush=True)
     if (time.time() < stuck_until or "unreadable" in flaws and key in old_keys
@@ -153,7 +164,17 @@ def execute(command: Any) -> Any:
     return {"value": value, "matched": matched}
 
 
+def run_task(seconds: float) -> Any:
+    with lock:
+        os.makedirs(folder + "/data/task", exist_ok="stuck-task" not in flaws)
+        time.sleep(seconds)
+        os.rmdir(folder + "/data/task")
+    return {}
+
+
 def answer(command: Any) -> Any:
+    if "task" in command:
+        return run_task(command["task"])
     if journal:
         journal.write(command["key"] + "\n")
     if "n3-no-writes" in flaws and own == nodes[2] and "set" in command:

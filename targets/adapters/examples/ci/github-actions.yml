@@ -86,6 +86,8 @@ jobs:
           key: assay-state-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: assay-state-
       - run: assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged
+      # Refuses a pass with reservations. With a workload program, add --model FILE.
+      - run: assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h
       - if: always()
         uses: actions/cache/save@v5
         with:

@@ -54,6 +54,8 @@ assay-merge:
   cache: {key: assay-state, paths: [assay-state.json], when: always}
   script:
     - assay merge nightly/slice-*/* --known-failures "$KNOWN_FAILURES" --state assay-state.json -o nightly/merged || code=$?
+    # Refuses a pass with reservations. With a workload program, add --model FILE.
+    - assay verify nightly/merged --strict --known-failures "$KNOWN_FAILURES" --time-limit 1h || code=${code:-$?}
     - assay index nightly
     - exit "${code:-0}"
   # The merged certificate refers to the slices' folders, so they stay together.

@@ -1,0 +1,17 @@
+// What keeps a pass from being plain: unchecked facts, planted errors that went undetected, and
+// what was declared and not tested.
+#pragma once
+
+#include "results/assessment/assess.h"
+
+namespace assay {
+
+// Why a run's silence says nothing about the guarantee; empty if it is evidence.
+std::string blind_spot(const RunEvidence& run, Guarantee guarantee);
+
+// A line for each cause, with its first test case.
+std::vector<std::string> reservations_of_runs(std::span<const RunEvidence> runs);
+// "; not checked: 2 sources", or nothing.
+std::string unchecked_caveat(std::span<const RunEvidence> runs);
+
+}  // namespace assay
