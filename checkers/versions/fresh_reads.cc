@@ -15,6 +15,7 @@
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/own_calls.h"
+#include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/words.h"
 

@@ -52,7 +52,7 @@ struct Conclusion {
   std::vector<GuaranteeResult> guarantees;  // as in the obligations
   Inventory inventory = {};                 // with the statuses that the runs give
   // The reservations of a valid verdict: what the runs left open, and what the rows lack.
-  std::vector<std::string> unchecked = {}, untested = {};
+  std::vector<std::string> unchecked, untested;
 
   std::vector<std::string> reservations() const;
 };

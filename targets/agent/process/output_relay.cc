@@ -51,11 +51,11 @@ static bool needs_terminal(const std::string& path, std::string_view variable) {
 
 Fd OutputRelay::open_terminal(const std::string& log_path) {
   Fd master(::posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC | O_NONBLOCK));
-  if (!master || ::unlockpt(master.get()) != 0) return {};
+  if (!master || ::unlockpt(master.get()) != 0) return Fd();
   Fd terminal(::ioctl(master.get(), TIOCGPTPEER, O_RDWR | O_NOCTTY | O_CLOEXEC));
   termios mode{};
   if (!terminal || ::ttyname(terminal.get()) == nullptr || ::tcgetattr(terminal.get(), &mode) != 0)
-    return {};
+    return Fd();
   ::cfmakeraw(&mode);
   ::tcsetattr(terminal.get(), TCSANOW, &mode);
   give_to_owner_of_folder(terminal, log_path);
