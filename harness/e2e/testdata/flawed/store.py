@@ -175,6 +175,8 @@ def run_task(seconds: float) -> Any:
 def answer(command: Any) -> Any:
     if "task" in command:
         return run_task(command["task"])
+    if os.path.exists(folder + "/rebuilt") and time.time() < os.path.getmtime(folder + "/rebuilt"):
+        return {"error": "rebuilding"}
     if journal:
         journal.write(command["key"] + "\n")
     if "n3-no-writes" in flaws and own == nodes[2] and "set" in command:
