@@ -169,7 +169,9 @@ class ProgressCheck {
     int asked = 0, served = 0;
     for (const ClientRequest& one : requests_) {
       if (one.begin >= timeline_.faults.front().asked) break;
-      if (std::ranges::count(ErrorStreaks::classes_of(one), name) == 0) continue;
+      if (one.outcome == RequestOutcome::kRedirected ||
+          std::ranges::count(ErrorStreaks::classes_of(one), name) == 0)
+        continue;
       ++asked;
       served += one.outcome == RequestOutcome::kServed &&
                 one.end - one.begin <= timing_of(header_).op_timeout / 4;

@@ -11,7 +11,7 @@
 
 namespace assay {
 
-// It lasts until the successes have caught up with the recent failures.
+// It lasts until the successes and redirects have caught up with the recent failures.
 struct ErrorStreak {
   static constexpr int kLeadMax = 20;
 
@@ -29,7 +29,7 @@ class ErrorStreaks {
 
   // Other kinds, such as the renewal of a lease, may fail for a good reason.
   static std::vector<std::string_view> classes_of(const ClientRequest& request) {
-    if (request.outcome == RequestOutcome::kRedirected || request.kind == f::watch) return {};
+    if (request.kind == f::watch) return {};
     std::vector<std::string_view> classes{request.writes ? "writing" : "reading"};
     if (has_key_events(request.kind)) classes.push_back(request.kind.text());
     return classes;

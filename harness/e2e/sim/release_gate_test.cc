@@ -43,8 +43,9 @@ class Gate : public SimulationTest {
   }
   std::string folder(const std::string& out = "c") const {
     std::error_code absent;
-    const std::filesystem::directory_iterator first(path(out), absent);
-    return first == end(first) ? "" : first->path().string();
+    for (const auto& entry : std::filesystem::directory_iterator(path(out), absent))
+      if (entry.is_directory()) return entry.path();
+    return "";
   }
   // For states that depend on the machine's speed.
   void rewrite(const std::string& out, const std::function<void(Certificate&)>& change) const {
