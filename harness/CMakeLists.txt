@@ -2,10 +2,11 @@
 assay_module(harness_cli PLANTED FOLDERS cli DEPS harness results_index)
 # Whatever links the harness links the simulator, and with it the planted bugs.
 assay_module(harness PLANTED
-             FOLDERS . plan run trial suite suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
+             FOLDERS . plan run trial suite suite/planning suite/executing suite/recording
+                     suite/calibrate suite/certify suite/compare suite/experiment suite/released suite/shrink
              DEPS nemesis workloads results targets targets_backends_sim)
 assay_embed(harness harness/suite/experiment/experiments_data.h experiment_files suite/experiment/definitions/*.json)
-assay_embed(harness harness/suite/profile.h profile_files suite/profiles/*.json)
+assay_embed(harness harness/suite/planning/profile.h profile_files suite/profiles/*.json)
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/build_commit.cc)
 add_custom_target(build_commit BYPRODUCTS ${commit_source} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} VERBATIM

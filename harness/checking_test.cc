@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "checkers/history/json_text.h"
-#include "harness/suite/executor.h"
+#include "harness/suite/executing/executor.h"
 
 namespace assay {
 namespace {

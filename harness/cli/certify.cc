@@ -5,7 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/suite/calibrate/calibrate.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/on_slurm.h"
+#include "harness/suite/executing/on_slurm.h"
 #include "harness/checking.h"
 #include "harness/cli/verbs.h"
 #include "harness/plan/describe.h"

@@ -8,7 +8,7 @@
 #include "harness/plan/describe.h"
 #include "harness/pipeline.h"
 #include "harness/suite/series.h"
-#include "harness/suite/unmatched_names.h"
+#include "harness/suite/planning/unmatched_names.h"
 #include "targets/backends/process/local/private_net.h"
 
 namespace assay {

@@ -11,7 +11,7 @@
 #include "checkers/words.h"
 #include "harness/cli/help.h"
 #include "harness/plan/recovery.h"
-#include "harness/suite/purpose.h"
+#include "harness/suite/planning/purpose.h"
 #include "results/json_lists.h"
 #include "results/report/groups_text.h"
 #include "results/report/markup.h"

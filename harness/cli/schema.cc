@@ -5,7 +5,7 @@
 #include "checkers/history/json_text.h"
 #include "harness/build_commit.h"
 #include "harness/cli/verbs.h"
-#include "harness/suite/profile.h"
+#include "harness/suite/planning/profile.h"
 #include "targets/adapters/exec/description_schema.h"
 #include "targets/backends/process/ssh/hosts.h"
 

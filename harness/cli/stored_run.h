@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/plan/spec.h"
-#include "harness/suite/recurrence.h"
+#include "harness/suite/recording/recurrence.h"
 #include "results/assessment/findings.h"
 #include "results/store.h"
 

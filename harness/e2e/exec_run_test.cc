@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "harness/e2e/program.h"
-#include "harness/suite/records.h"
+#include "harness/suite/recording/records.h"
 #include "targets/testing_prerequisites.h"
 
 namespace assay::e2e {

@@ -1,6 +1,6 @@
 #include "harness/oracle/model_target.h"
 #include "harness/run/testing_detection.h"
-#include "harness/suite/testing_property.h"
+#include "harness/suite/planning/testing_property.h"
 
 namespace assay::testing_detection {
 namespace {

@@ -11,9 +11,9 @@
 #include "harness/oracle/model_target.h"
 #include "harness/run/live_run.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/records.h"
+#include "harness/suite/planning/testing_property.h"
+#include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
-#include "harness/suite/testing_property.h"
 #include "results/temp_folder.h"
 
 namespace assay::oracle {

@@ -5,7 +5,7 @@
 #include "checkers/history/vocabulary.h"
 #include "checkers/testing/testing_paths.h"
 #include "harness/plan/plan.h"
-#include "harness/suite/records.h"
+#include "harness/suite/recording/records.h"
 #include "results/evidence_json.h"
 #include "results/temp_folder.h"
 #include "targets/testing_prerequisites.h"

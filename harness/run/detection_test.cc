@@ -1,5 +1,5 @@
 #include "harness/run/testing_detection.h"
-#include "harness/suite/testing_property.h"
+#include "harness/suite/planning/testing_property.h"
 #include "workloads/registry.h"
 
 namespace assay::testing_detection {

@@ -4,14 +4,14 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/words.h"
-#include "harness/suite/follow_ups.h"
-#include "harness/suite/machine_load.h"
-#include "harness/suite/planting.h"
-#include "harness/suite/priorities.h"
-#include "harness/suite/records.h"
-#include "harness/suite/round_plan.h"
-#include "harness/suite/steering.h"
-#include "harness/suite/unmatched_names.h"
+#include "harness/suite/executing/machine_load.h"
+#include "harness/suite/planning/follow_ups.h"
+#include "harness/suite/planning/priorities.h"
+#include "harness/suite/planning/round_plan.h"
+#include "harness/suite/planning/steering.h"
+#include "harness/suite/planning/unmatched_names.h"
+#include "harness/suite/recording/planting.h"
+#include "harness/suite/recording/records.h"
 
 namespace assay {
 namespace {

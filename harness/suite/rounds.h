@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/night_state.h"
-#include "harness/suite/retention.h"
-#include "harness/suite/runner.h"
+#include "harness/suite/executing/runner.h"
+#include "harness/suite/recording/night_state.h"
+#include "harness/suite/recording/retention.h"
 #include "harness/suite/suite.h"
 #include "results/certificate.h"
 

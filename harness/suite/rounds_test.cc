@@ -6,8 +6,8 @@
 #include <fstream>
 
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/records.h"
-#include "harness/suite/testing_executor.h"
+#include "harness/suite/executing/testing_executor.h"
+#include "harness/suite/recording/records.h"
 #include "results/assessment/testing_evidence.h"
 #include "results/temp_folder.h"
 

@@ -4,7 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
-#include "harness/suite/runner.h"
+#include "harness/suite/executing/runner.h"
 #include "results/assessment/assess.h"
 #include "results/requirement.h"
 

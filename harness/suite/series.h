@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "harness/console.h"
-#include "harness/suite/attempt.h"
+#include "harness/suite/executing/attempt.h"
 #include "results/known_failures.h"
 
 namespace assay {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/suite/attempt.h"
-#include "harness/suite/profile.h"
+#include "harness/suite/executing/attempt.h"
+#include "harness/suite/planning/profile.h"
 #include "results/assessment/assess.h"
 
 namespace assay {

@@ -5,7 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/checking.h"
 #include "harness/e2e/sim/testing_simulation.h"
-#include "harness/suite/records.h"
+#include "harness/suite/recording/records.h"
 #include "results/verdict_json.h"
 
 namespace assay::e2e::release_gate_test {

@@ -8,8 +8,8 @@
 #include "checkers/history/json_text.h"
 #include "harness/plan/describe.h"
 #include "harness/suite/calibrate/score_card.h"
-#include "harness/suite/captured_process.h"
-#include "harness/suite/records.h"
+#include "harness/suite/executing/captured_process.h"
+#include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
 #include "targets/stores/raft/planted/catalog.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/suite_folder.h"
+#include "harness/suite/recording/suite_folder.h"
 
 namespace assay {
 

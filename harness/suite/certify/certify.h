@@ -9,7 +9,7 @@
 #include "harness/suite/certify/recheck.h"
 #include "harness/suite/suite.h"
 #include "harness/console.h"
-#include "harness/suite/suite_folder.h"
+#include "harness/suite/recording/suite_folder.h"
 #include "results/certificate.h"
 
 namespace assay {

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
-#include "harness/suite/records.h"
+#include "harness/suite/recording/records.h"
 #include "harness/suite/released/verification.h"
 #include "targets/adapters/image/image.h"
 #include "targets/digest/sha256.h"

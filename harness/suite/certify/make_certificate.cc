@@ -2,8 +2,8 @@
 
 #include "checkers/history/formatting.h"
 #include "harness/suite/certify/certify.h"
-#include "harness/suite/records.h"
-#include "harness/suite/unmatched_names.h"
+#include "harness/suite/recording/records.h"
+#include "harness/suite/planning/unmatched_names.h"
 #include "targets/api/target.h"
 
 namespace assay {

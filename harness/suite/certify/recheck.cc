@@ -8,9 +8,9 @@
 #include "harness/checking.h"
 #include "harness/plan/describe.h"
 #include "harness/plan/piped_program.h"
-#include "harness/suite/executor.h"
-#include "harness/suite/records.h"
-#include "harness/suite/retention.h"
+#include "harness/suite/executing/executor.h"
+#include "harness/suite/recording/records.h"
+#include "harness/suite/recording/retention.h"
 #include "results/store.h"
 
 namespace assay {

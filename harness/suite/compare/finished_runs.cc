@@ -5,7 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
-#include "harness/suite/records.h"
+#include "harness/suite/recording/records.h"
 #include "results/store.h"
 
 namespace assay {

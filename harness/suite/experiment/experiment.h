@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "checkers/history/time.h"
-#include "harness/suite/attempt.h"
+#include "harness/suite/executing/attempt.h"
 
 namespace assay {
 

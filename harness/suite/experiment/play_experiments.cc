@@ -9,7 +9,7 @@
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
 #include "harness/suite/experiment/quorum.h"
-#include "harness/suite/runner.h"
+#include "harness/suite/executing/runner.h"
 #include "results/files.h"
 #include "results/report/markup.h"
 #include "results/report/matrix.h"

@@ -20,7 +20,7 @@ struct PlayOptions {
 };
 
 // A line per run as it ends, then a table: experiment, run, expected, seen, clause, time, witness.
-// Inconclusive runs are retried as harness/suite/runner.h describes, and every attempt is listed.
+// Inconclusive runs are retried as harness/suite/executing/runner.h describes, and every attempt is listed.
 // Exit 0: everything that can be run came out as expected; 5: something did not; 255, 130.
 ExitCode play_experiments(const std::vector<const Experiment*>& experiments,
                           const PlayOptions& options, Console& console);

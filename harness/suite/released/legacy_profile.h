@@ -2,7 +2,7 @@
 // verify, merge and resume such folders.
 #pragma once
 
-#include "harness/suite/profile.h"
+#include "harness/suite/planning/profile.h"
 
 namespace assay {
 

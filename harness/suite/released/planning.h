@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "harness/suite/planning_rules.h"
+#include "harness/suite/planning/planning_rules.h"
 
 namespace assay {
 

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "harness/suite/records.h"
+#include "harness/suite/recording/records.h"
 #include "harness/suite/released/legacy_profile.h"
 #include "results/assessment/released.h"
 #include "results/json_lists.h"

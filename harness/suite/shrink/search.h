@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/console.h"
-#include "harness/suite/runner.h"
+#include "harness/suite/executing/runner.h"
 #include "harness/suite/shrink/candidates.h"
 
 namespace assay {

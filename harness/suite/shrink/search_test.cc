@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "checkers/history/test_history.h"
-#include "harness/suite/testing_executor.h"
+#include "harness/suite/executing/testing_executor.h"
 
 namespace assay {
 namespace {

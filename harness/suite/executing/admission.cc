@@ -1,0 +1,65 @@
+#include "harness/suite/executing/admission.h"
+
+#include <algorithm>
+#include <cmath>
+
+namespace assay {
+namespace {
+
+// The rest absorbs bursts, such as the restart of a cluster.
+constexpr double kCoreShareMax = 0.9;
+// A saturated machine hides how much more its runs would use. Taking the measurement as it is
+// would replace each run that ends, and never back off.
+constexpr double kSaturatedShare = 0.95, kHiddenDemand = 1.5;
+constexpr double kMemoryReserve = 256 << 20;
+constexpr Nanos kSampleGapMin = milliseconds(200);  // the kernel counts CPU time in 10 ms ticks
+// How long each estimate remembers, in seconds.
+constexpr double kLoadMemory = 2, kCostMemory = 20, kFootprintMemory = 60;
+
+}  // namespace
+
+void Admission::observe(Nanos now, const MachineSample& sample) {
+  const auto available = static_cast<double>(sample.memory_available);
+  if (running_ == 0) idle_memory_ = available;
+  if (last_) {
+    if (now - last_time_ < kSampleGapMin) return;
+    const double span = static_cast<double>((now - last_time_).count) / 1e9;
+    double used = static_cast<double>((sample.cpu_used - last_->cpu_used).count) / 1e9;
+    if (std::min(used / span, busy_cores_) >= kSaturatedShare * sample.cores) used *= kHiddenDemand;
+    const auto kept = [span](double memory) { return std::exp(-span / memory); };
+    busy_cores_ = std::lerp(used / span, busy_cores_, kept(kLoadMemory));
+    if (running_ > 0) {
+      cpu_seconds_ = cpu_seconds_ * kept(kCostMemory) + used;
+      run_seconds_ = run_seconds_ * kept(kCostMemory) + span * running_;
+      memory_per_run_ =
+          std::max(memory_per_run_ * kept(kFootprintMemory), (idle_memory_ - available) / running_);
+    }
+  }
+  last_ = sample;
+  last_time_ = now;
+}
+
+void Admission::run_started() {
+  ++running_;
+  busy_cores_ += cores_per_run();
+}
+
+void Admission::run_ended() {
+  --running_;
+  busy_cores_ = std::max(0.0, busy_cores_ - cores_per_run());
+}
+
+bool Admission::has_room() const {
+  if (running_ == 0) return true;
+  if (!last_) return false;
+  // The average guards against a quiet moment, and the recent load against a busy one.
+  const double cores = std::max(busy_cores_, cores_per_run() * running_);
+  // A run that fits by half is started, or a small machine would leave much of a core unused.
+  const bool cpu_fits = cores + cores_per_run() / 2 <= kCoreShareMax * last_->cores &&
+                        cores + cores_per_run() <= last_->cores;
+  const double memory = std::min(static_cast<double>(last_->memory_available),
+                                 idle_memory_ - memory_per_run_ * running_);
+  return cpu_fits && memory >= memory_per_run_ + kMemoryReserve;
+}
+
+}  // namespace assay

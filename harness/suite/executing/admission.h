@@ -1,0 +1,34 @@
+// Decides from the measured load whether this machine can take one more run. Runs mostly wait, and
+// differ a hundredfold in cost between stores, so no fixed number per core fits. Pure.
+#pragma once
+
+#include <optional>
+
+#include "harness/suite/executing/machine_load.h"
+
+namespace assay {
+
+class Admission {
+ public:
+  // Several times a second.
+  void observe(Nanos now, const MachineSample& sample);
+  void run_started();
+  void run_ended();
+  // Always true when nothing runs.
+  bool has_room() const;
+
+ private:
+  double cores_per_run() const { return cpu_seconds_ / run_seconds_; }
+
+  int running_ = 0;
+  std::optional<MachineSample> last_;
+  Nanos last_time_;
+  double busy_cores_ = 0;  // lately; runs that just started count at their expected cost
+  // Fading sums, which begin with a cautious guess.
+  double cpu_seconds_ = 1.2;
+  double run_seconds_ = 1;
+  double idle_memory_ = 0;             // available when nothing ran
+  double memory_per_run_ = 512 << 20;  // the highest lately
+};
+
+}  // namespace assay

@@ -1,0 +1,57 @@
+#include "harness/suite/executing/attempt.h"
+
+#include "results/store.h"
+
+namespace assay {
+namespace {
+
+constexpr std::pair<RunOutcome, ExitCode> kOutcomeCodes[] = {
+    {RunOutcome::kValid, kExitValid},
+    {RunOutcome::kVacuous, kExitVacuous},
+    {RunOutcome::kUnknown, kExitUnknown},
+    {RunOutcome::kBlocked, kExitBlocked},
+    {RunOutcome::kInvalid, kExitInvalid},
+    {RunOutcome::kFailed, kExitHarness},
+    {RunOutcome::kInterrupted, kExitInterrupted}};
+
+}  // namespace
+
+ExitCode exit_code(RunOutcome outcome) {
+  for (const auto& [known, code] : kOutcomeCodes)
+    if (known == outcome) return code;
+  return kExitHarness;
+}
+
+std::optional<RunOutcome> parse_outcome(std::string_view word) {
+  for (const auto& [outcome, code] : kOutcomeCodes)
+    if (word_of(code) == word) return outcome;
+  return std::nullopt;
+}
+
+RunOutcome RunAttempt::outcome() const {
+  // A proven violation stands, whatever happened to the run afterwards.
+  if (verdict && verdict->safety == Safety::kInvalid) return RunOutcome::kInvalid;
+  const bool completed = code != kExitHarness && code != kExitInterrupted;
+  return parse_outcome(verdict && completed ? to_string(verdict->word()) : word_of(code))
+      .value_or(RunOutcome::kFailed);
+}
+
+std::string RunAttempt::word() const { return std::string(word_of(exit_code(outcome()))); }
+
+std::string RunAttempt::witness() const {
+  if (!verdict) return reason;
+  const Verdict* worst = verdict->worst();
+  if (worst == nullptr) return reason;
+  const auto& found = worst->witness;
+  return found && !found->lines.empty() ? found->lines.front() : reason;
+}
+
+std::optional<Verdict> stored_verdict(const std::string& run_folder) {
+  auto folder = RunFolder::open(run_folder, "");
+  if (!folder) return std::nullopt;
+  auto verdict = folder->read_verdict();
+  if (!verdict) return std::nullopt;
+  return std::move(*verdict);
+}
+
+}  // namespace assay

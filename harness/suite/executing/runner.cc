@@ -1,0 +1,244 @@
+#include "harness/suite/executing/runner.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "checkers/history/formatting.h"
+#include "harness/plan/deadline.h"
+#include "harness/suite/executing/machine_load.h"
+#include "nemesis/nemesis.h"
+#include "results/files.h"
+#include "results/report/markup.h"
+
+namespace assay {
+namespace {
+
+constexpr size_t kWitnessShown = 80;  // characters in a progress line
+constexpr Nanos kSilenceMax = seconds(25);
+
+bool is_safety_undecided(const RunAttempt& attempt) {
+  return attempt.outcome() == RunOutcome::kUnknown &&
+         (!attempt.verdict || attempt.verdict->safety == Safety::kUnknown);
+}
+
+bool needs_recheck(const RunAttempt& attempt) {
+  return is_safety_undecided(attempt) && attempt.verdict && !attempt.rechecked;
+}
+
+bool failed_on_full_disk(const TestCase& test_case, const RunAttempt& attempt) {
+  if (attempt.outcome() != RunOutcome::kFailed || !reports_full_disk(attempt.reason)) return false;
+  // Under a disk-full fault, an unrelated failure can quote the injected error from a node's log.
+  const auto& faults = test_case.spec.nemesis;
+  const auto is_disk_full = [](const FaultSpec& fault) {
+    const Nemesis* nemesis = find_nemesis(fault.kind);
+    return nemesis != nullptr && nemesis->traits().effect == FaultEffect::kDiskFull;
+  };
+  return !faults || std::none_of(faults->begin(), faults->end(), is_disk_full) ||
+         attempt.reason.starts_with("disk full") || attempt.reason.starts_with("cannot write");
+}
+
+class SuiteRunner {
+ public:
+  SuiteRunner(const SuiteOptions& options, Executor& executor, Console& console)
+      : options_(options), executor_(executor), console_(console) {}
+
+  Result<SuiteEnd> run() {
+    while (true) {
+      while (!stopping() && has_room() && begin_next()) {
+      }
+      if (running_.empty()) break;
+      if (executor_.interrupted() || is_past_limit()) executor_.cancel();
+      if (executor_.now() > options_.deadline) executor_.cancel_queued();
+      if (const auto attempt = executor_.wait()) finish(*attempt);
+      if (executor_.now() - last_line_ >= kSilenceMax && !running_.empty()) show(running_text());
+    }
+    if (error_) return *error_;
+    if (executor_.interrupted()) return SuiteEnd::kInterrupted;
+    if (stopped_) return SuiteEnd::kStopped;
+    return done_ < size() ? SuiteEnd::kOutOfTime : SuiteEnd::kCompleted;
+  }
+
+ private:
+  struct Active {
+    TestCase test_case;
+    Nanos since;
+  };
+
+  size_t size() const { return std::max(options_.size, schedule_.size()); }
+  bool is_past_limit() const { return executor_.now() >= options_.limit; }
+  bool stopping() const { return stopped_ || error_ || executor_.interrupted() || is_past_limit(); }
+
+  bool has_room() const {
+    return std::ssize(running_) < options_.jobs.most &&
+           (running_.empty() || !options_.jobs.by_load || executor_.has_room());
+  }
+
+  bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
+    const RunOutcome outcome = attempt.outcome();
+    if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted) return false;
+    const bool is_new = is_violation(outcome) && !(options_.is_known && options_.is_known(attempt));
+    if (!test_case.negative_control && (is_new || is_safety_undecided(attempt))) return false;
+    return attempt.number < options_.attempts_max && options_.lacks_evidence(attempt);
+  }
+
+  bool begin_next() {
+    // A series may be too long to list.
+    while (schedule_.waiting().size() < 2 && schedule_.size() < options_.size) {
+      ScheduledCase next{.index = schedule_.size()};
+      if (options_.deadline != kNever)
+        next.at_least = least_duration(options_.test_case(next.index).spec);
+      schedule_.add(next);
+    }
+    const auto index = schedule_.take(executor_.now());
+    if (index) begin(*index);
+    return index.has_value();
+  }
+
+  void begin(size_t index) {
+    const TestCase test_case = options_.test_case(index);
+    const auto previous = options_.previous ? options_.previous(index) : std::nullopt;
+    if (!previous) return start(test_case, {.test_case = index});
+    if (needs_recheck(*previous)) return recheck(test_case, *previous);
+    if (previous->outcome() == RunOutcome::kFailed || needs_retry(test_case, *previous))
+      return start(test_case, {.test_case = index, .number = previous->number + 1});
+    count_done(index);
+  }
+
+  void count_done(size_t index) {
+    schedule_.done(index, executor_.now());
+    ++done_;
+  }
+
+  void start(const TestCase& test_case, const RunAttempt& attempt) {
+    TestCase longer = test_case;
+    const int factor = std::min(attempt.number, options_.attempts_max);
+    longer.spec.time_limit = longer.spec.time_limit * factor;
+    if (factor > 1) longer.spec.deadline = deadline_of(test_case.spec) * factor;
+    longer.spec.min_faults *= factor;
+    if (attempt.number > 1) longer.spec.idle_rate = 0;  // it may be why the evidence was too thin
+    schedule_.retry(attempt.test_case, factor, executor_.now());
+    track(executor_.start(longer, attempt), test_case, attempt);
+  }
+
+  void recheck(const TestCase& test_case, const RunAttempt& attempt) {
+    console_.note(fmt::format("{}: undecided, checking its history again for up to {}",
+                              test_case.id, format_duration(recheck_budget(attempt))));
+    track(executor_.recheck(test_case, attempt), test_case, attempt);
+  }
+
+  void track(const Result<void>& started, const TestCase& test_case, const RunAttempt& attempt) {
+    if (started) {
+      running_[attempt.test_case] = {test_case, executor_.now()};
+    } else {
+      error_ = started.error();
+    }
+  }
+
+  void finish(const RunAttempt& attempt) {
+    const TestCase test_case = std::move(running_.extract(attempt.test_case).mapped().test_case);
+    if (needs_recheck(attempt) && !stopping()) {
+      recheck(test_case, attempt);
+      if (!error_) return;
+    }
+    const SuiteControl control = options_.on_attempt(attempt);
+    stopped_ |= control != SuiteControl::kContinue;
+    if (control == SuiteControl::kAbort) executor_.cancel();
+    if (failed_on_full_disk(test_case, attempt)) {
+      error_ = environment_error(fmt::format("stopped at {}: {}", test_case.id, attempt.reason));
+      return executor_.cancel();
+    }
+    if (attempt.outcome() == RunOutcome::kInterrupted) {
+      if (is_past_limit())
+        show(fmt::format(
+            "{}: stopped at the limit after {}; it counts as not run, and the store may be stuck",
+            test_case.id, format_point(attempt.took)));
+      if (!stopping() && executor_.now() <= options_.deadline) count_done(attempt.test_case);
+      return;
+    }
+
+    schedule_.attempt_ended(attempt.test_case, attempt.took, attempt.cpu);
+    const bool retry = !stopping() && needs_retry(test_case, attempt);
+    if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
+    if (!retry) count_done(attempt.test_case);
+    show(attempt_text(test_case, attempt) + (retry ? " (retrying for longer)" : ""));
+  }
+
+  void show(const std::string& text) {
+    last_line_ = executor_.now();
+    std::string line = fmt::format("[{}{}{}/{}", options_.label, options_.label.empty() ? "" : ", ",
+                                   done_, size());
+    const Nanos time = std::min(schedule_.time_left(last_line_, size() - schedule_.size()),
+                                options_.limit - last_line_);
+    if (time > Nanos{} && !stopping()) {
+      const int64_t left = time / seconds(1) + 1;
+      line += fmt::format(", {}:{:02} left", left / 60, left % 60);
+    }
+    console_.note(report::printable(line + "] " + text));
+  }
+
+  std::string running_text() const {
+    const auto oldest =
+        std::ranges::min_element(running_, {}, [](const auto& one) { return one.second.since; });
+    const auto& [test_case, since] = oldest->second;
+    return fmt::format("waiting for {} (started {} s ago){}", test_case.id,
+                       (executor_.now() - since) / seconds(1),
+                       running_.size() > 1 ? fmt::format(" and {} more", running_.size() - 1) : "");
+  }
+
+  std::string attempt_text(const TestCase& test_case, const RunAttempt& attempt) const {
+    const bool detected = test_case.negative_control && is_violation(attempt.outcome()) &&
+                          !stopping() && !options_.lacks_evidence(attempt);
+    std::string line = fmt::format("{}: {} in {}", test_case.id,
+                                   detected ? "detected, as expected," : attempt.word(),
+                                   format_point(attempt.took));
+    if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);
+    // A failure's message is its only record on the terminal; a witness is also in the result.
+    const bool whole = console_.verbose() || attempt.outcome() == RunOutcome::kFailed;
+    if (attempt.outcome() != RunOutcome::kValid && (whole || !detected))
+      line +=
+          ": " + (whole ? attempt.witness() : report::shortened(attempt.witness(), kWitnessShown));
+    return line;
+  }
+
+  const SuiteOptions& options_;
+  Executor& executor_;
+  Console& console_;
+  std::map<size_t, Active> running_;
+  Schedule by_index_{
+      {.deadline = options_.deadline, .parallel = static_cast<double>(options_.jobs.most)}};
+  Schedule& schedule_ = options_.schedule != nullptr ? *options_.schedule : by_index_;
+  size_t done_ = 0;
+  Nanos last_line_ = executor_.now();
+  bool stopped_ = false;
+  std::optional<Error> error_;
+};
+
+}  // namespace
+
+Jobs Jobs::automatic(BackendKind backend, double per_core_max) {
+  const bool simulated = backend == BackendKind::kSim;
+  const auto cores = static_cast<double>(usable_cpus().size());
+  Jobs jobs(std::max(1, static_cast<int>(std::lround((simulated ? 1 : per_core_max) * cores))));
+  jobs.by_load = !simulated && jobs.most > 1;
+  return jobs;
+}
+
+std::string Jobs::text() const {
+  return by_load ? fmt::format("up to {} at a time, as the machine's load allows", most)
+                 : fmt::format("{} at a time", most);
+}
+
+Nanos least_duration(const TestSpec& spec) {
+  return spec.backend == BackendKind::kSim ? Nanos{} : spec.time_limit;
+}
+
+bool is_inconclusive(const RunAttempt& attempt) {
+  return attempt.outcome() == RunOutcome::kVacuous || attempt.outcome() == RunOutcome::kUnknown;
+}
+
+Result<SuiteEnd> run_suite(const SuiteOptions& options, Executor& executor, Console& console) {
+  return SuiteRunner(options, executor, console).run();
+}
+
+}  // namespace assay

@@ -1,0 +1,64 @@
+#include "harness/suite/executing/slurm_task.h"
+
+#include <filesystem>
+#include <sstream>
+
+#include "checkers/history/formatting.h"
+#include "harness/exit_code.h"
+#include "results/files.h"
+#include "targets/backends/process/ssh/shell_words.h"
+
+namespace assay {
+namespace {
+
+// Slurm signals every process of a task, so the trap need not forward anything.
+constexpr const char* kSlurmTaskBody = R"sh(signalled=0
+trap signalled=1 TERM INT
+started=$(date +%s%3N)
+"$@" >"$task.out" 2>"$task.err"
+code=$?
+set -e
+printf '%s\n' "$label" "$(tail -n 1 "$task.err")" \
+  "$code $signalled $(($(date +%s%3N) - started))" | cat - "$task.out" >"$task.tmp"
+mv "$task.tmp" "$task.result"
+rm -f "$task.out"
+[ $code != 0 ] || rm -f "$task.err"
+)sh";
+
+}  // namespace
+
+std::string slurm_batch_script(const std::vector<SlurmCommand>& commands,
+                               const std::string& folder) {
+  std::string script =
+      fmt::format("#!/bin/sh\ntask={}/$SLURM_ARRAY_TASK_ID\ncase $SLURM_ARRAY_TASK_ID in\n",
+                  shell_word(folder));
+  for (size_t i = 0; i < commands.size(); ++i) {
+    script += fmt::format("  {}) label={}; set --", i, shell_word(commands[i].label));
+    for (const std::string& argument : commands[i].argv) script += " " + shell_word(argument);
+    script += " ;;\n";
+  }
+  return script + "esac\n" + kSlurmTaskBody;
+}
+
+std::optional<SlurmResult> read_slurm_result(const std::string& path) {
+  // NFS caches a file's absence until its directory is revalidated, which opening it forces.
+  std::error_code ignored;
+  const std::filesystem::directory_iterator revalidated(std::filesystem::path(path).parent_path(),
+                                                        ignored);
+  const auto text = read_file(path);
+  if (!text) return std::nullopt;
+  std::istringstream lines(*text);
+  SlurmResult result;
+  int code = 0;
+  int64_t took_ms = 0;
+  std::getline(lines, result.label);
+  std::getline(lines, result.exit.last_error_line);
+  if (!(lines >> code >> result.signalled >> took_ms)) return std::nullopt;
+  std::getline(lines >> std::ws, result.exit.output, '\0');
+  const bool killed = code > 128 && code < kExitBadInput && code != kExitInterrupted;
+  result.exit.code = killed ? -1 : code;
+  result.took = milliseconds(took_ms);
+  return result;
+}
+
+}  // namespace assay

@@ -1,0 +1,33 @@
+// LoadSizing: measures what the store costs at the profile's load, and lowers the load of later
+// runs if the suite would not fit the machine or its time. Pure.
+#pragma once
+
+#include "harness/suite/executing/attempt.h"
+
+namespace assay {
+
+class LoadSizing {
+ public:
+  struct Options {
+    double cores = 1;
+    int jobs = 1;  // at most
+    Nanos budget;
+    Nanos work;  // the expected durations of all test cases
+  };
+  explicit LoadSizing(Options options) : options_(options) {}
+
+  // Takes a run whose load was not lowered.
+  void measure(const RunAttempt& attempt, Nanos expected);
+  // False if the load stays as it is.
+  bool lower(TestSpec& spec) const;
+  // What the runs get on average, if they start as the machine's load allows.
+  double usable_cores() const;
+
+ private:
+  double affordable_share() const;
+
+  Options options_;
+  double cpu_seconds_ = 0, run_seconds_ = 0, expected_seconds_ = 0, operations_ = 0;
+};
+
+}  // namespace assay

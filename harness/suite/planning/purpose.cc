@@ -1,0 +1,67 @@
+#include "harness/suite/planning/purpose.h"
+
+#include <algorithm>
+
+#include "checkers/history/claims.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
+#include "harness/plan/episodes.h"
+#include "results/json_lists.h"
+
+namespace assay {
+
+RunPurpose purpose_of(const Plan& plan) {
+  RunPurpose purpose;
+  const Claims claims = plan.target->claims();
+  for (const PlannedFault& fault : plan.faults)
+    if (!is_partner(plan, *fault.nemesis)) purpose.faults.insert(fault.nemesis->traits().effect);
+
+  std::set<std::string>& checks = purpose.checks;
+  const Value header = plan.header();
+  for (const char* list : {"checkers", "extra_checkers"})
+    for (const std::string& name : texts_in(header[list])) checks.insert(name);
+  // A header also lists checkers that the workload gives nothing to check.
+  const auto drop_unless = [&](bool applies, std::initializer_list<const char*> names) {
+    for (const char* name : names)
+      if (!applies) checks.erase(name);
+  };
+  drop_unless(plan.load->guarded(), {"update-chain", "conflicts", "reconcile"});
+  drop_unless(claims.orderable, {"one-history", "version-order"});
+  drop_unless(std::ranges::count(plan.load->ops(), f::watch) > 0, {"watch"});
+  drop_unless(plan.client_nodes.size() > 1, {"convergence"});
+  if (checks.contains("revisions")) checks.insert("revisions/tokens");
+  if (plan.own_workload) checks.insert(workload_check(plan.spec.workload));
+  return purpose;
+}
+
+std::set<std::string> variations_of(const TestSpec& asked, const Plan& plan) {
+  std::set<std::string> variations{
+      fmt::format("nodes {} {}", plan.layout.nodes.size(), asked.all_partitions)};
+  for (const auto& [name, value] : asked.set) variations.insert(fmt::format("{}={}", name, value));
+  for (const std::string& pair : asked.episodes)
+    variations.insert(fmt::format("episodes {} {}", pair, asked.workload));
+  if (plan.faults.empty()) variations.insert("no faults");
+  return variations;
+}
+
+Nanos expected_duration(const Plan& plan) {
+  constexpr int64_t kSimulatedSpeed = 100;
+  const Claims claims = plan.target->claims();
+  const Nanos election = claims.election_timeout_min;
+  // Each paced fault waits for a failover, or for requests to time out, and for the recovery.
+  const Nanos per_fault = seconds(1) + (election > Nanos{} ? election * 3 : plan.spec.op_timeout);
+  // Without failover, a kind is repeated until it hits a node that the store can do without.
+  const int owed = static_cast<int>(plan.faults.size()) * (claims.failover ? 1 : 3);
+  const int dealt = plan.pacing ? static_cast<int>(plan.pacing->partitions.size()) : 0;
+  const int faults = plan.pacing ? std::max({plan.spec.min_faults, owed, dealt}) : 0;
+  const Nanos load = std::max(plan.spec.time_limit, per_fault * faults);
+  if (plan.is_simulated()) return load / kSimulatedSpeed;
+  if (!plan.starts_nodes) return load;
+  // The recovery waits in vain for replicas that serve nothing.
+  const bool idle_replicas =
+      !claims.replica_reads && !claims.leader_only && plan.layout.nodes.size() > 1;
+  const bool many_programs = plan.target->client_kind() == ClientKind::kProgramPerWorker;
+  return load + seconds(many_programs ? 8 : 2) + election * 6 + seconds(idle_replicas ? 5 : 0);
+}
+
+}  // namespace assay

@@ -1,0 +1,114 @@
+#include "harness/suite/planning/round_plan.h"
+
+#include <algorithm>
+#include <numeric>
+
+#include "harness/suite/executing/runner.h"
+#include "harness/suite/planning/priorities.h"
+
+namespace assay {
+namespace {
+
+// A run that misses a deadline costs seconds. One that misses a limit costs the verdict.
+constexpr double kDeadlineMargin = 1.3, kLimitMargin = 2;
+constexpr int64_t kOvertimesPerBudget = 12;
+
+ScheduleOptions schedule_options(const RoundPlan::Options& options) {
+  const RoundTime& time = options.time;
+  ScheduleOptions schedule = options.schedule;
+  schedule.deadline = time.deadline;
+  if (time.budget != kNever)
+    schedule.margin = time.limit == kNever ? kDeadlineMargin : kLimitMargin;
+  return schedule;
+}
+
+bool is_sized(const SuiteCell& cell) {
+  return !cell.control_for && !cell.purpose.repeats_failure &&
+         cell.cell.spec.backend != BackendKind::kSim;
+}
+
+}  // namespace
+
+RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& records,
+                     const KnownFailures& known, LoadSizing& sizing)
+    : suite_(std::move(suite)),
+      options_(options),
+      records_(records),
+      known_(known),
+      sizing_(sizing),
+      schedule_(schedule_options(options)) {
+  std::vector<size_t> order(suite_.cells.size());
+  std::iota(order.begin(), order.end(), 0);
+  if (options.time.budget != kNever) order = cases_by_value(suite_);
+  // What a budget left out of earlier nights goes first.
+  std::map<std::string, int64_t> nights = options.earlier_nights;
+  std::ranges::stable_sort(order, {},
+                           [&](size_t index) { return nights[suite_.cells[index].cell.id]; });
+  for (const size_t index : order)
+    if (const SuiteCell& cell = suite_.cells[index];
+        cell.purpose.repeats_failure || records.find(cell.cell.id) != nullptr)
+      promised_.insert(index);
+  std::stable_partition(order.begin(), order.end(),
+                        [&](size_t index) { return promised_.contains(index); });
+  for (const size_t index : order) enqueue(index);
+  update_required();
+}
+
+void RoundPlan::add_required(SuiteCell cell) {
+  promised_.insert(suite_.cells.size());
+  suite_.cells.push_back(std::move(cell));
+  enqueue(suite_.cells.size() - 1);
+  update_required();
+}
+
+TestCase RoundPlan::sized_case(size_t index, Nanos now) {
+  const SuiteCell& cell = suite_.cells[index];
+  TestCase sized = cell.cell;
+  const RoundTime& time = options_.time;
+  if (time.budget == kNever || !is_sized(cell)) return sized;
+  TestSpec& spec = sized.spec;
+  if (sizing_.lower(spec)) lowered_.insert(index);
+  // No run takes the time of many others. Its last fault and its audit need time of their own.
+  Nanos overtime = std::max(time.budget / kOvertimesPerBudget, cell.duration - spec.time_limit);
+  const Nanos end = required_.contains(index) ? time.limit : time.deadline;
+  overtime = std::min(overtime, (end - now) / 2 - spec.time_limit);
+  spec.overtime =
+      std::clamp(seconds(overtime / seconds(1)), Nanos{}, spec.overtime.value_or(kOvertimeMax));
+  return sized;
+}
+
+void RoundPlan::attempt_ended(const RunAttempt& attempt) {
+  const SuiteCell& cell = suite_.cells[attempt.test_case];
+  if (is_sized(cell) && !lowered_.contains(attempt.test_case))
+    sizing_.measure(attempt, cell.duration);
+  update_required();
+}
+
+std::vector<std::string> RoundPlan::left_out() const {
+  std::vector<std::string> ids;
+  for (const ScheduledCase& one : schedule_.waiting())
+    if (!one.required) ids.push_back(suite_.cells[one.index].cell.id);
+  return ids;
+}
+
+void RoundPlan::enqueue(size_t index) {
+  const SuiteCell& cell = suite_.cells[index];
+  schedule_.add({.index = index,
+                 .expected = cell.duration,
+                 .at_least = least_duration(cell.cell.spec),
+                 .of_target = !cell.control_for});
+}
+
+// A run may give less evidence than planned, for example if no fault has hit the leader.
+void RoundPlan::update_required() {
+  required_ = promised_;
+  if (options_.owes_evidence && options_.time.deadline != kNever) {
+    std::set<size_t> waiting;
+    for (const ScheduledCase& one : schedule_.waiting())
+      if (!promised_.contains(one.index)) waiting.insert(one.index);
+    required_.merge(required_cases(suite_, waiting, records_, known_));
+  }
+  schedule_.require(required_);
+}
+
+}  // namespace assay

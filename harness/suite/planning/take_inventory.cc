@@ -1,0 +1,388 @@
+#include "harness/suite/planning/take_inventory.h"
+
+#include <algorithm>
+
+#include "checkers/history/claims.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/option_role.h"
+#include "harness/plan/episodes.h"
+#include "harness/plan/items.h"
+#include "harness/plan/roles.h"
+#include "harness/plan/workload_choice.h"
+#include "harness/suite/planning/purpose.h"
+#include "nemesis/schedule/episode_generator.h"
+#include "nemesis/selection.h"
+#include "workloads/churn.h"
+
+namespace assay {
+namespace {
+
+constexpr const char* kNeedsTokens = "claims.guarded_write";
+constexpr const char* kNeedsOps = "more ops";
+constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 15;
+
+std::string needs_of(Guarantee guarantee, const Claims& claims) {
+  using enum Guarantee;
+  if (guarantee >= kUniqueVersions && guarantee <= kRetryAfterConflict && !claims.guarded_write)
+    return kNeedsTokens;
+  if (guarantee == kLinearizableReads && !claims.linearizable_reads())
+    return "claims.read: linearizable";
+  if (guarantee == kQuorumWrites && !claims.quorum_writes) return "claims.quorum_writes";
+  if (guarantee == kWatch && !claims.watch) return "claims.watch";
+  return guarantee == kIsolation && claims.isolation.empty() ? "claims.isolation" : "";
+}
+
+// Only reads from a leader that has lost track of time can show that it trusts a lease for too
+// long. They race with its timers, so the one attempt of a case with many sequences is too few.
+bool tests_leases(const FaultSequence& sequence) {
+  using enum SequenceNeeds;
+  return sequence.needs == std::vector{kLeader, kPause, kProbes};
+}
+
+class InventoryTaker {
+ public:
+  InventoryTaker(const CaseFitter& fitter, const Obligations& obligations)
+      : fitter_(fitter), obligations_(obligations) {}
+
+  std::vector<Testable> take() {
+    add_workloads();
+    add_guarantees();
+    add_faults();
+    for (const Nemesis* fault : fitter_.faults()) add_interruptions(*fault);
+    add_operations();
+    add_other_claims();
+    for (const NodeGroup& group : plan_.layout.groups) add_places(group);
+    for (const FaultSequence& sequence : all_sequences()) add_situation(sequence);
+    add_roles();
+    return std::move(all_);
+  }
+
+ private:
+  struct Load {
+    std::string name;
+    ItemSet items;
+    std::set<std::string> checks;
+    SequenceMeans means;
+    bool writes_largest_value;  // with --vary-values
+  };
+
+  void add(InventoryItem one, std::string obstacle, std::optional<Recipe> recipe = {}) {
+    if (obstacle.empty() && recipe && loads_.empty())
+      obstacle = R"(no workload can run; list one in "workloads")";
+    if (!obstacle.empty()) one.status = ItemStatus::kImpossible;
+    if (obstacle.empty()) one.needs.clear();
+    one.reason = obstacle;
+    all_.push_back({std::move(one), obstacle.empty() ? std::move(recipe) : std::nullopt});
+  }
+
+  InventoryItem item_for(const Nemesis& fault) const {
+    for (const Testable& one : all_)
+      if (one.item.id == item_of(fault, plan_)) return one.item;
+    return ruled_out(item_of(fault, plan_), "this suite has no such fault");
+  }
+
+  static FaultSpec spec_of(const Nemesis& fault) { return {std::string(fault.kind())}; }
+
+  std::vector<FaultSpec> required_specs() const {
+    std::vector<FaultSpec> faults;
+    faults.reserve(required_.size());
+    for (const FaultEffect effect : required_) faults.push_back(spec_of(standard_nemesis(effect)));
+    return faults;
+  }
+
+  void add_guarantees() {
+    for (const Obligation& one : obligations_.guarantees)
+      add({.id = {ItemKind::kClaim, row_id(one.guarantee, one.level)},
+           .declared = one.is_claimed(),
+           .needs = plan_.spec.weak_contract ? "" : needs_of(one.guarantee, claims_)},
+          one.not_claimed, recipe_for(one));
+  }
+
+  // In the order in which generated test cases prefer them.
+  void add_workloads() {
+    std::vector<std::string> names{std::string(kChurnName), fitter_.basic_workload_name()};
+    for (const ListedWorkload& listed : target_.workloads()) names.push_back(listed.name);
+    for (const Workload* workload : all_workloads())
+      if (!workload->ops().empty())
+        names.push_back(claims_.guarded_write
+                            ? built_in_name(target_, std::string(workload->name()))
+                            : std::string(workload->name()));
+    std::set<std::string> seen;
+    for (const std::string& name : names) {
+      if (!seen.insert(name).second) continue;
+      InventoryItem one{.id = {ItemKind::kWorkload, name},
+                        .declared = lists_workload(target_, name)};
+      const auto plan = fitter_.plan_workload(name);
+      if (plan)
+        loads_.push_back({name, planned_items(*plan), purpose_of(*plan).checks,
+                          sequence_means(*plan),
+                          plan->workload->has_plain_registers() && plan->starts_nodes});
+      if (const Workload* built_in = find_workload(name); built_in != nullptr && !one.declared) {
+        if (way_to_serve(target_, built_in->ops()) != StockCalls::kServed) one.needs = kNeedsOps;
+        if (built_in->guarded() && !claims_.guarded_write) one.needs = kNeedsTokens;
+      }
+      add(one, plan ? "" : plan.error().message,
+          one.declared ? std::optional(recipe_for(name)) : std::nullopt);
+    }
+  }
+
+  Recipe recipe_for(const std::string& workload) const {
+    return {"workload." + workload, required_specs(), workload};
+  }
+
+  std::optional<Recipe> recipe_for(const Obligation& obligation) const {
+    for (const Load& load : loads_)
+      if (std::ranges::find_first_of(load.checks, obligation.checks) != load.checks.end())
+        return recipe_for(load.name);
+    return std::nullopt;
+  }
+
+  void add_operations() {
+    std::vector<Symbol> ops = target_.ops();
+    for (const ListedWorkload& listed : target_.workloads())
+      for (const OwnCall& call : listed.calls) ops.push_back(call.f);
+    std::set<Symbol> seen;
+    for (const Symbol op : ops) {
+      if (!seen.insert(op).second) continue;
+      const InventoryItem one{{ItemKind::kOperation, std::string(op.text())}, true};
+      const auto sender = std::ranges::find_if(
+          loads_, [&](const Load& load) { return load.items.contains(one.id); });
+      sender == loads_.end() ? add(one, why_never_sent(op))
+                             : add(one, "", recipe_for(sender->name));
+    }
+  }
+
+  std::string why_never_sent(Symbol op) const {
+    if (plan_.spec.weak_contract) return "no workload of the weak contract sends it";
+    for (const Workload* workload : all_workloads())
+      if (std::ranges::count(workload->ops(), op) > 0)
+        if (const auto plan = fitter_.plan_workload(std::string(workload->name())); !plan)
+          return plan.error().message;
+    return R"(none of the description's "workloads" sends it)";
+  }
+
+  const Nemesis& crash_points() const {
+    const Nemesis& harsher = crash_points_nemesis();
+    return harsher.beyond(claims_, {}).empty() ? harsher : *stand_in_for(harsher);
+  }
+
+  // A fault is declared if a guarantee requires it, or the store or a setting invites it.
+  InventoryItem describe_fault(const Nemesis& fault) const {
+    InventoryItem one{.id = item_of(fault, plan_)};
+    const auto invited_by = [&](FaultEffect effect, bool declared, const char* needs) {
+      if (&fault != &standard_nemesis(effect)) return;
+      one.declared = declared;
+      one.needs = declared ? "" : needs;
+    };
+    const bool keeps_data = claims_.durable != Durability::kNone;
+    one.declared =
+        find_nemesis(fault.kind()) != &fault || (&fault == &crash_points() && keeps_data);
+    for (const FaultEffect effect : required_) invited_by(effect, true, "");
+    invited_by(FaultEffect::kRestart, keeps_data, "");
+    invited_by(FaultEffect::kClock,
+               claims_.clock != ClockSkew::kNone ||
+                   (fitter_.has_settings_for(fault) && fitter_.obstacle_to(fault).empty()),
+               "claims.clock");
+    invited_by(FaultEffect::kCorruption, !claims_.damage.empty(), "claims.damage");
+    invited_by(FaultEffect::kMembership, target_.membership() != nullptr,
+               sequence_means(plan_).nodes >= 3 ? "membership commands" : "");
+    invited_by(FaultEffect::kUpgrade, fitter_.has_settings_for(fault),
+               "--set upgrade.OPTION=VALUE");
+    if (one.needs.empty() && !fault.beyond(claims_, {}).empty())
+      one.needs = fmt::format("claims.durable: {}", choice_name(fault.traits().durability));
+    if (!plan_.starts_nodes) one.needs.clear();
+    return one;
+  }
+
+  // A wrong clock does harm only once its node has lost touch with the others.
+  std::vector<const Nemesis*> interrupters_of(const Nemesis& fault) const {
+    const Nemesis* partition = &standard_nemesis(FaultEffect::kPartition);
+    if (fault.traits().effect == FaultEffect::kClock) return {partition};
+    if (item_of(fault, plan_).kind != ItemKind::kAction) return {};
+    return {&standard_nemesis(FaultEffect::kCrash), partition};
+  }
+
+  Recipe recipe_for(const Nemesis& fault) const {
+    Recipe recipe{std::string(fault.kind()), {spec_of(fault)}};
+    if (fault.traits().runs_once()) return recipe;
+    for (const Nemesis* other : interrupters_of(fault))
+      if (fitter_.obstacle_to(*other).empty()) recipe.faults.push_back(spec_of(*other));
+    if (recipe.faults.size() == 1) return recipe;
+    recipe.set_up = [&fault, kind = recipe.name,
+                     nodes = static_cast<int>(plan_.layout.nodes.size())](TestSpec& spec) {
+      const bool is_clock = fault.traits().effect == FaultEffect::kClock;
+      spec.episodes = {is_clock ? pair_name(kind, kAnyFault) : kind};
+      spec.min_faults =
+          std::max(spec.min_faults, fault.lasts() ? kEpisodesPerFault : kEpisodesPerAction);
+      // Or the last groups would be upgraded undisturbed.
+      if (fault.reach().in_turn) spec.min_faults = std::max(spec.min_faults, nodes);
+    };
+    return recipe;
+  }
+
+  void add_interruptions(const Nemesis& fault) {
+    if (const InventoryItem alone = item_for(fault); !alone.declared || alone.is_ruled_out())
+      return;
+    const auto add_pair = [&](const Nemesis& other, Recipe recipe) {
+      add({.id = {ItemKind::kSituation, pair_name(fault.kind(), other.kind())},
+           .needs = item_for(other).needs},
+          item_for(other).reason, std::move(recipe));
+    };
+    const auto on_new_cluster = [&](const Nemesis& other) {
+      const std::string pair = pair_name(fault.kind(), other.kind());
+      return Recipe{.name = pair,
+                    .faults = {spec_of(fault), spec_of(other)},
+                    .set_up = [pair](TestSpec& spec) { spec.episodes = {pair}; }};
+    };
+    for (const Nemesis* other : interrupters_of(fault))
+      add_pair(*other, fault.traits().runs_once() ? on_new_cluster(*other) : recipe_for(fault));
+    if (!is_procedure(fault)) return;
+    // In a case of its own, so that a store which fails at every power loss has its actions tested.
+    const Nemesis& power_loss = standard_nemesis(FaultEffect::kPowerLoss);
+    add_pair(power_loss, on_new_cluster(power_loss));
+  }
+
+  void add_faults() {
+    for (const Nemesis* fault : fitter_.faults()) {
+      if (const Nemesis* built_in = find_nemesis(fault->kind());
+          built_in != nullptr && built_in != fault)
+        add({{ItemKind::kFault, fmt::format("{} (built in)", fault->kind())},
+             describe_fault(*built_in).declared},
+            "a custom fault has taken its name");
+      const InventoryItem one = describe_fault(*fault);
+      add(one, fitter_.obstacle_to(*fault),
+          one.declared ? std::optional(recipe_for(*fault)) : std::nullopt);
+    }
+  }
+
+  void add_other_claims() {
+    const auto add_claim = [this](const ItemId& id, bool claimed, const std::string& obstacle,
+                                  Recipe recipe) {
+      recipe.name = id.name;
+      add({.id = id, .declared = claimed, .needs = claimed ? "" : "claims." + id.name},
+          claimed ? obstacle : "the store does not claim it", std::move(recipe));
+    };
+    const auto writer = std::ranges::find_if(loads_, &Load::writes_largest_value);
+    add_claim(item::kLargestValue, claims_.value_bytes_max > 0,
+              writer == loads_.end() ? "it needs read, write and faults" : "",
+              {.faults = required_specs(),
+               .workload = writer == loads_.end() ? "" : writer->name,
+               .set_up = [](TestSpec& spec) {
+                 spec.vary_values = true;
+                 spec.value_bytes = 0;
+               }});
+    const Nemesis& power_loss = standard_nemesis(FaultEffect::kPowerLoss);
+    add_claim(item::kPosixNames, claims_.posix_names, item_for(power_loss).reason,
+              {.faults = {spec_of(power_loss)}, .set_up = [&power_loss](TestSpec& spec) {
+                 set_options(spec.set, power_loss, {{"names", "posix"}});
+               }});
+    const Nemesis& partition = standard_nemesis(FaultEffect::kPartition);
+    add_claim(item::kSendOnly, claims_.tolerates_send_only,
+              sequence_means(plan_).nodes < 2 ? "it needs a group of several nodes"
+                                              : item_for(partition).reason,
+              {.faults = {spec_of(partition)},
+               .set_up = [](TestSpec& spec) { spec.all_partitions = true; }});
+  }
+
+  void add_places(const NodeGroup& group) {
+    std::map<ItemId, const Nemesis*> faults;
+    for (const FaultEffect effect : required_)
+      if (group.type <= reach_of(effect))
+        faults[item::place_under(group.name, effect)] = &standard_nemesis(effect);
+    if (group.shard > 0 && item_for(crash_points()).declared)
+      faults[item::place_at_crash_points(group.name)] = &crash_points();
+    Recipe recipe{.name = "group." + group.name};
+    for (const auto& [id, fault] : faults)
+      recipe.faults.push_back({std::string(fault->kind()), {selector_of_leader(group, claims_)}});
+    for (const auto& [id, fault] : faults) add({id, true}, item_for(*fault).reason, recipe);
+  }
+
+  // The fewest faults that a sequence can do with, of which as few as possible are ruled out.
+  std::vector<const Nemesis*> faults_for(const FaultSequence& sequence, SequenceMeans means) const {
+    const Topology topology = plan_.layout.topology();
+    const auto suffice = [&](const std::vector<const Nemesis*>& faults) {
+      means.faults.clear();
+      means.custom.clear();
+      for (const Nemesis* fault : faults) {
+        const Nemesis* built_in = find_nemesis(fault->kind());
+        if (built_in == fault) means.faults.emplace(fault->kind());
+        if (built_in == nullptr && fault->reach().covers(topology[topology.main_group()]))
+          means.custom.emplace_back();
+      }
+      return sequence.possible(means);
+    };
+    std::vector<const Nemesis*> faults = fitter_.faults();
+    if (!suffice(faults)) return {};
+    std::stable_partition(faults.begin(), faults.end(), [this](const Nemesis* fault) {
+      return !item_for(*fault).is_ruled_out();
+    });
+    for (size_t i = faults.size(); i-- > 0 && faults.size() > 1;) {
+      std::vector<const Nemesis*> fewer = faults;
+      fewer.erase(fewer.begin() + i);
+      if (suffice(fewer)) faults = std::move(fewer);
+    }
+    return faults;
+  }
+
+  void add_situation(const FaultSequence& sequence) {
+    InventoryItem one{.id = {ItemKind::kSituation, std::string(sequence.name)}};
+    for (const Load& load : loads_) {
+      Recipe recipe{one.id.name, {}, load.name, [name = one.id.name](TestSpec& spec) {
+                      spec.sequences = std::vector{name};
+                    }};
+      recipe.always = tests_leases(sequence) && obligations_.claims(Guarantee::kLinearizableReads);
+      for (const Nemesis* fault : faults_for(sequence, load.means)) {
+        if (const InventoryItem needed = item_for(*fault); needed.is_ruled_out()) {
+          one.needs = needed.needs;
+          return add(one, needed.reason);
+        }
+        recipe.faults.push_back(spec_of(*fault));
+      }
+      if (recipe.faults.empty()) continue;
+      // Or its peers would tell the leader at once that it was deposed.
+      if (recipe.always)
+        recipe.faults.push_back(spec_of(standard_nemesis(FaultEffect::kPartition)));
+      // Generated episodes interrupt the custom faults.
+      const bool is_wanted = !sequence.on_request &&
+                             std::ranges::count(sequence.needs, SequenceNeeds::kCustomFault) == 0;
+      return add(one, "", !is_wanted ? std::nullopt : std::optional(recipe));
+    }
+    SequenceMeans elected = sequence_means(plan_);
+    if (!std::exchange(elected.has_leader, true) && !faults_for(sequence, elected).empty()) {
+      if (plan_.starts_nodes) one.needs = "claims.election_timeout_min";
+      return add(one, "the target does not claim an election_timeout_min");
+    }
+    add(one, "it needs " + sequence.needs_text());
+  }
+
+  void add_roles() {
+    for (const OptionRoleInfo& role : all_option_roles())
+      if (role.role != OptionRole::kStress &&
+          unmapped_roles({.roles = {role.role}}, fitter_.info()).empty())
+        add({.id = {ItemKind::kRole, std::string(role.name)}}, "");
+  }
+
+  const CaseFitter& fitter_;
+  const Obligations& obligations_;
+  const Plan& plan_ = fitter_.plan();
+  const Target& target_ = *plan_.target;
+  const Claims claims_ = target_.claims();
+  const std::vector<FaultEffect> required_ = required_faults(obligations_);
+  std::vector<Load> loads_;  // the workloads that can run
+  std::vector<Testable> all_;
+};
+
+}  // namespace
+
+std::vector<FaultEffect> required_faults(const Obligations& obligations) {
+  std::set<FaultEffect> faults;
+  for (const Obligation& one : obligations.guarantees)
+    faults.insert(one.faults.begin(), one.faults.end());
+  return {faults.begin(), faults.end()};
+}
+
+std::vector<Testable> take_inventory(const CaseFitter& fitter, const Obligations& obligations) {
+  return InventoryTaker(fitter, obligations).take();
+}
+
+}  // namespace assay

@@ -1,0 +1,347 @@
+#include "harness/suite/recording/records.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+#include <sstream>
+
+#include "checkers/cluster/resource_growth.h"
+#include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
+#include "harness/plan/describe.h"
+#include "harness/plan/plan.h"
+#include "harness/plan/upgrade.h"
+#include "harness/suite/released/legacy_profile.h"
+#include "harness/suite/recording/seal.h"
+#include "results/text_map.h"
+#include "results/json_lists.h"
+#include "results/files.h"
+#include "results/schema.h"
+#include "results/store.h"
+#include "targets/adapters/store_version.h"
+
+namespace assay {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string relative_to(const std::string& path, const std::string& folder) {
+  std::error_code error;
+  const fs::path relative = fs::relative(path, folder, error);
+  return error || relative.empty() ? path : relative.string();
+}
+
+// A suite asks for the hashes of its programs several times per test case, so a file is read again
+// only if its inode has changed. As in git's index, a fresh timestamp is not trusted: a second
+// change could get the same one.
+Result<std::string> hash_program(const std::string& path) {
+  struct Hashed {
+    std::string inode_state, hash;
+  };
+  thread_local std::map<std::string, Hashed> cache;
+  struct stat status {};
+  if (::stat(path.c_str(), &status) != 0 || status.st_ctime + 2 >= std::time(nullptr)) return hash_file(path);
+  const std::string state = fmt::format("{} {} {} {}.{}", status.st_dev, status.st_ino, status.st_size,
+                                        status.st_ctime, status.st_ctim.tv_nsec);
+  if (cache[path].inode_state == state) return cache[path].hash;
+  auto hash = hash_file(path);
+  if (hash) cache[path] = {state, *hash};
+  return hash;
+}
+
+}  // namespace
+
+Result<std::vector<std::pair<std::string, std::string>>> programs_of(const TestSpec& spec) {
+  auto plan = spec.workload.empty() ? make_trial_plan(spec) : make_plan(spec);
+  if (!plan) return plan.error();
+  std::vector<std::pair<std::string, std::string>> programs;
+  for (const std::string& path : binaries_of(*plan)) {
+    auto hash = hash_program(path);
+    if (!hash) return hash.error();
+    programs.emplace_back(fs::path(path).filename(), *hash);
+  }
+  return programs;
+}
+
+void identify_store(const TestSpec& spec, Certificate& certificate) {
+  if (auto programs = programs_of(spec)) certificate.binaries = *programs;
+  const auto info = load_target(spec.target);
+  const auto plan = make_trial_plan(spec);
+  if (!info || !plan || !plan->starts_nodes) return;
+  for (const SettingInfo& option : info->options) {
+    const std::string name = info->name + "." + option.name;
+    if (!option.fallback.empty() && !certificate.settings.contains(name))
+      certificate.default_settings[name] = option.fallback;
+  }
+  // SSH hosts may have another version than this machine, unless the store is uploaded.
+  const Installation& installation = plan->target->installation();
+  const CommandSpec command = installation.version_command();
+  const auto uploads = installation.uploads();
+  const bool uploaded =
+      installation.image_archive(0) || std::ranges::find_first_of(command.argv, uploads) != command.argv.end();
+  if (command.argv.empty() || plan->is_simulated() || (!plan->hosts.empty() && !uploaded)) return;
+  const auto printed = printed_version(command);
+  certificate.store_version = printed ? *printed : "unknown: " + printed.error().message;
+}
+
+Result<std::string> key_of(const SuiteCell& cell) {
+  auto programs = programs_of(cell.cell.spec);
+  if (!programs) return programs.error();
+  TestSpec spec = cell.cell.spec;
+  spec.bin_dir.clear();  // the programs themselves are in the key
+  std::string text = std::string(ASSAY_VERSION) + "\n" + spec_to_value(spec).to_json() + "\n";
+  for (const auto& [name, hash] : *programs) text += name + " " + hash + "\n";
+  return hash_text(text);
+}
+
+CertificateCell blank_record(const SuiteCell& cell) {
+  const TestSpec& spec = cell.cell.spec;
+  CertificateCell record;
+  record.id = cell.cell.id;
+  record.evidence.purpose = cell.purpose;
+  record.target = spec.target;
+  record.workload = spec.workload;
+  if (spec.nemesis)
+    for (const FaultSpec& fault : *spec.nemesis)
+      record.faults += (record.faults.empty() ? "" : ",") + fault.kind;
+  if (record.faults.empty()) record.faults = "none";
+  record.seed = spec.seed.value_or(0);
+  record.nodes = spec.nodes.value_or(0);
+  record.control_for = cell.control_for;
+  record.token_kind = cell.token_kind;
+  record.ext4_repeat_of = cell.ext4_repeat_of;
+  return record;
+}
+
+CertificateCell record_of(const SuiteCell& cell, const std::string& key, const RunAttempt& result,
+                          const Obligations& obligations, const std::string& folder) {
+  CertificateCell record = blank_record(cell);
+  record.key = key;
+  record.rechecked = result.rechecked;
+  record.requirements = requirements_from_value(result.printed["requirements"]);
+  record.reason = result.reason;
+  record.witness = result.witness();
+  const Value& operations = result.printed["operations"];
+  record.ok = operations.int_or("ok", 0);
+  record.fail = operations.int_or("fail", 0);
+  record.info = operations.int_or("info", 0);
+  if (result.verdict && result.outcome() != RunOutcome::kFailed) {
+    take_verdict(*result.verdict, obligations, record);
+  } else {
+    record.evidence.completion = Status::kFailed;
+  }
+  if (result.run_folder.empty()) return record;
+  record.run_folder = relative_to(result.run_folder, folder);
+  record.rerun = "assay rerun " + result.run_folder;
+  if (auto hash = hash_history(history_path_in(result.run_folder))) record.history_hash = *hash;
+  return record;
+}
+
+void take_verdict(const Verdict& verdict, const Obligations& obligations, CertificateCell& record) {
+  record.coverage.clear();
+  record.spaces.clear();
+  if (const Verdict* coverage = verdict.find("coverage")) {
+    record.coverage.insert(coverage->counts.begin(), coverage->counts.end());
+    for (const Verdict& space : coverage->children)
+      for (const auto& [item, count] : space.counts) record.spaces[space.name][item] += count;
+  }
+  record.growth.clear();
+  if (const Verdict* stats = verdict.find("stats"))
+    for (const auto& [name, text] : stats->facts)
+      if (name == kGrowthFact) record.growth.push_back(text);
+  RunPurpose purpose = std::move(record.evidence.purpose);
+  record.evidence = evidence_of(verdict);
+  record.evidence.purpose = std::move(purpose);
+  record.clauses.clear();
+  for (const Obligation& obligation : obligations.guarantees) {
+    RunStatus said = status_in_run(record.evidence, obligations, obligation.guarantee);
+    if (obligation.is_claimed() && said.status != Status::kVacuous) record.clauses[obligation.guarantee] = std::move(said);
+  }
+}
+
+void take_history(const History& history, CertificateCell& record) {
+  record.ok = record.fail = record.info = 0;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const OpType type = history[id].type();
+    ++(type == OpType::kOk ? record.ok : type == OpType::kFail ? record.fail : record.info);
+  }
+  record.requirements = check_requirements(history);
+}
+
+bool shows_violation(const CertificateCell& record, const KnownFailures& known) {
+  return !record.control_for && !without_excused(record.full_evidence(), known).findings.empty();
+}
+
+void RecordSet::add(CertificateCell attempt) {
+  const auto [slot, is_first] = by_id_.try_emplace(attempt.id);
+  if (!is_first) {
+    const auto last = slot->second;
+    attempt.earlier_attempts = std::exchange(last->earlier_attempts, {});
+    const bool is_recheck = !attempt.run_folder.empty() && attempt.run_folder == last->run_folder;
+    if (!is_recheck && last->status() != Status::kNotRun) attempt.earlier_attempts.push_back(std::move(*last));
+    records_.erase(last);
+  }
+  slot->second = records_.insert(records_.end(), std::move(attempt));
+}
+
+const CertificateCell* RecordSet::find(const std::string& id) const {
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : &*found->second;
+}
+
+std::vector<CertificateCell> RecordSet::take_all() {
+  by_id_.clear();
+  auto all = std::exchange(records_, {});
+  return {std::make_move_iterator(all.begin()), std::make_move_iterator(all.end())};
+}
+
+void add_missing_records(const Suite& suite, std::vector<CertificateCell>& records, const std::vector<std::string>& left_out) {
+  for (const SuiteCell& cell : suite.cells)
+    if (std::ranges::count(records, cell.cell.id, &CertificateCell::id) + std::ranges::count(left_out, cell.cell.id) == 0)
+      records.push_back(blank_record(cell));
+}
+
+std::vector<PlannedCase> planned_cases(const CertifyRequest& request, const Suite& suite) {
+  std::vector<PlannedCase> planned;
+  for (const SuiteCell& cell : suite.cells) {
+    planned.push_back({cell.cell.id, cell.cell.spec.target, cell.control_for, cell.purpose.beyond_claims, cell.cell.spec.set});
+    std::erase_if(planned.back().settings, [&](const auto& setting) { return !request.settings.contains(setting.first); });
+  }
+  return planned;
+}
+
+std::string cells_path(const std::string& folder) { return folder + "/cells.jsonl"; }
+
+Result<void> append_record(const std::string& folder, const CertificateCell& record) {
+  for (const CertificateCell* attempt : record.attempts()) {
+    CertificateCell line = *attempt;
+    line.earlier_attempts.clear();
+    if (auto added = append_file_line(cells_path(folder), cell_to_value(line).to_json()); !added) return added;
+  }
+  return {};
+}
+
+Result<Records> read_records(const std::string& folder) {
+  Records records;
+  if (!fs::exists(cells_path(folder))) return records;
+  auto text = read_file(cells_path(folder));
+  if (!text) return text.error();
+  std::istringstream lines(*text);
+  RecordSet cells;
+  int number = 1;
+  for (std::string line; std::getline(lines, line); ++number) {
+    if (line.empty()) continue;
+    auto value = parse_json(line, "");
+    const auto valid = value ? validate_form(*value, "certificate-cell", line, "") : value.error();
+    if (!valid) {  // ":1:column: what" of the line
+      records.warnings.push_back(cells_path(folder) + ":" + std::to_string(number) +
+                                 valid.error().message.substr(2) + ": repeating its run");
+      continue;
+    }
+    cells.add(cell_from_value(*value));
+  }
+  records.cells = cells.take_all();
+  return records;
+}
+
+Value request_to_value(const CertifyRequest& request) {
+  Value::Object members{{Symbol("format"), Value("assay-certify")},
+                        {Symbol("version"), Value(1)},
+                        {Symbol("target"), Value(request.target)},
+                        {Symbol("settings"), text_map_to_value(request.settings)},
+                        {Symbol("profile"), Value(request.profile.name)},
+                        {Symbol("contract"), Value(request.contract)},
+                        {Symbol("seed"), Value(static_cast<int64_t>(request.seed))},
+                        {Symbol("shard"), Value(request.shard)},
+                        {Symbol("shards"), Value(request.shards)},
+                        {Symbol("time_limit"), Value(request.time_limit.count)}};
+  if (request.backend != BackendKind::kProcess) members.emplace_back(Symbol("backend"), Value(name_of(request.backend)));
+  if (!request.label.empty()) members.emplace_back(Symbol("label"), Value(request.label));
+  if (!request.cases.empty()) members.emplace_back(Symbol("cases"), list_to_value(request.cases));
+  if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
+  if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
+  if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
+  if (!request.profile.is_legacy()) members.emplace_back(Symbol("profile_hash"), Value(hash_text(request.profile.text)));
+  if (const auto& texts = request.requirements; !texts.empty())
+    members.emplace_back(Symbol("require"), Value::array(Value::Array(texts.begin(), texts.end())));
+  const auto rules = request.planning == Planning::kToday ? CertificateRules::kInventory : CertificateRules::kObligations;
+  if (request.planning != Planning::kSecondRelease) members.emplace_back(Symbol("rules"), Value(static_cast<int>(rules)));
+  if (!request.allow_untested.empty())
+    members.emplace_back(Symbol("allow_untested"), list_to_value(request.allow_untested, required_fault_name));
+  members.emplace_back(Symbol("timing"), text_map_to_value(request.timing));
+  members.emplace_back(Symbol("unavailable_faults"), text_map_to_value(request.unavailable_faults));
+  return Value::object(std::move(members));
+}
+
+CertifyRequest request_from_value(const Value& value) {
+  CertifyRequest request;
+  request.target = value.text_or("target", "");
+  request.profile.name = value.text_or("profile", "quick");
+  request.contract = value.text_or("contract", "strong");
+  if (value["backend"] == Value("sim")) request.backend = BackendKind::kSim;
+  request.label = value.text_or("label", "");
+  request.cases = texts_in(value["cases"]);
+  request.net = value.text_or("net", "");
+  request.hosts = value.text_or("hosts", "");
+  request.seed = static_cast<uint64_t>(value.int_or("seed", 0));
+  request.shard = static_cast<int>(value.int_or("shard", 1));
+  request.shards = static_cast<int>(value.int_or("shards", 1));
+  request.time_limit = Nanos{value.int_or("time_limit", 0)};
+  if (value["nodes"].is_int()) request.nodes = static_cast<int>(value["nodes"].as_int());
+  request.settings = text_map_from_value(value["settings"]);
+  request.requirements = requirement_texts(value);
+  if (value.int_or("rules", 0) < static_cast<int>(CertificateRules::kInventory))
+    request.planning = value["rules"].is_null() ? Planning::kSecondRelease : Planning::kFourthRelease;
+  for (const std::string& name : texts_in(value["allow_untested"]))
+    if (const auto fault = parse_required_fault(name)) request.allow_untested.insert(*fault);
+  request.timing = text_map_from_value(value["timing"]);
+  request.unavailable_faults = text_map_from_value(value["unavailable_faults"]);
+  return request;
+}
+
+Result<void> write_request(const std::string& folder, const CertifyRequest& request) {
+  if (!request.profile.is_legacy())
+    if (auto written = write_file(folder + "/profile.json", request.profile.text); !written) return written;
+  return write_file(folder + "/certify.json", pretty_json(request_to_value(request)));
+}
+
+Result<CertifyRequest> read_request(const std::string& folder) {
+  const std::string path = folder + "/certify.json";
+  auto value = read_document(path, "certify");
+  if (!value) return value.error();
+  CertifyRequest request = request_from_value(*value);
+  if (request.shard > request.shards)
+    return input_error(path + ": shard: expected at most " + std::to_string(request.shards) +
+                       ", found " + std::to_string(request.shard));
+  const std::string name = request.profile.name;
+  const std::string hash(value->text_or("profile_hash", ""));
+  auto profile = hash.empty() ? legacy_profile(name) : load_profile(folder + "/profile.json");
+  if (!profile) return hash.empty() ? input_error(path + ": " + profile.error().message) : profile.error();
+  if (!hash.empty() && hash_text(profile->text) != hash)
+    return input_error(fmt::format("{}/profile.json: changed after the suite began: expected {}, found {}",
+                                   folder, hash, hash_text(profile->text)));
+  request.profile = std::move(*profile);
+  request.profile.name = name;
+  return request;
+}
+
+Result<Certificate> read_certificate(const std::string& path) {
+  auto value = read_document(path, "certificate");
+  if (!value) return value.error();
+  return certificate_from_value(*value, path);
+}
+
+Result<void> write_certificate(const std::string& folder, const Certificate& certificate) {
+  const std::map<std::string, std::string> files = {{"certificate.html", certificate_html(certificate)},
+                                                    {"junit.xml", certificate_junit(certificate)},
+                                                    {"summary.md", certificate_markdown(certificate)}};
+  const std::string json = pretty_json(sealed(certificate_to_value(certificate), files));
+  if (auto written = write_file(folder + "/certificate.json", json); !written) return written;
+  for (const auto& [name, text] : files)
+    if (auto written = write_file(folder + "/" + name, text); !written) return written;
+  return {};
+}
+
+}  // namespace assay
