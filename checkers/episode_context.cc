@@ -109,6 +109,8 @@ std::string moment_clause(const Op& start, const LatestInvocations& latest) {
   std::string text;
   if (const auto kind = start.value.text_or("during", ""); !kind.empty())
     text = fmt::format(" {} `{}`", into(start_of(kind)), kind);
+  if (const auto kind = start.value.text_or("after", ""); !kind.empty())
+    text = fmt::format(" after `{}`", kind);
   if (const auto kind = start.value.text_or("recovering", ""); !kind.empty())
     text = fmt::format(" {} the recovery from `{}`", into(stop_of(kind)), kind);
   if (const auto line = start.value.text_or("log", ""); !line.empty())

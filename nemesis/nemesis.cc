@@ -15,4 +15,11 @@ std::string Nemesis::beyond(const Claims& claims, const FaultSettings& /*setting
   return "";
 }
 
+std::set<std::string> Nemesis::step_options(const FaultSite& site) const {
+  std::set<std::string> names;
+  for (const FaultSettings& variant : variants(site))
+    for (const auto& [name, value] : variant) names.insert(name);
+  return names;
+}
+
 }  // namespace assay

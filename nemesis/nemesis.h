@@ -42,8 +42,7 @@ struct NemesisOptions {
 struct FaultPattern {
   std::vector<std::string> shapes;
   Nanos duration = kNever;  // kNever: until its effect has been observed
-  int count_min = 0;        // it is incomplete with fewer faults
-  // Whether episodes have already done the work of those faults.
+  // Of a fault that takes the nodes in turn: whether it has had them all.
   std::function<bool()> is_complete = [] { return false; };
 };
 
@@ -75,6 +74,8 @@ class Nemesis {
   virtual bool is_action() const { return false; }  // as in OwnFault
   // Other options that generated episodes give to single faults, in the "set" of their start.
   virtual std::vector<FaultSettings> variants(const FaultSite&) const { return {}; }
+  // The options that such a "set" may have.
+  virtual std::set<std::string> step_options(const FaultSite& site) const;
   // The enumerated space in which it prefers what is not covered yet; empty: none.
   virtual std::string_view space() const { return {}; }
   virtual std::vector<SettingInfo> options() const { return {}; }

@@ -5,7 +5,7 @@
 
 #include "checkers/history/formatting.h"
 #include "nemesis/registry.h"
-#include "workloads/gen/script_words.h"
+#include "workloads/gen/script_step.h"
 
 namespace assay {
 namespace {
@@ -72,9 +72,9 @@ std::vector<const Nemesis*> script_nemeses(const Powers& powers) {
 
 const Nemesis* nemesis_of_step(const Value& step,
                                const std::vector<std::unique_ptr<Nemesis>>& custom) {
-  const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
-  if (word == nullptr) return nullptr;
-  if (word->arguments != FaultStepArguments::kCustomFault) return find_nemesis(word->kind);
+  const auto read = read_script_step(step);
+  if (!read || !read->is_fault()) return nullptr;
+  if (step["fault"].is_null()) return find_nemesis(read->fault);
   const auto found = std::ranges::find(custom, step.text_or("fault", ""), &Nemesis::kind);
   return found == custom.end() ? nullptr : found->get();
 }
@@ -84,8 +84,7 @@ std::vector<const Nemesis*> nemeses_in_script(const Value& script,
   std::vector<const Nemesis*> started;
   if (!script.is_array()) return started;
   for (const Value& step : script.as_array()) {
-    const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
-    if (word == nullptr || !word->starts) continue;
+    if (const auto read = read_script_step(step); !read || read->verb != StepVerb::kBegin) continue;
     const Nemesis* nemesis = nemesis_of_step(step, custom);
     if (nemesis != nullptr && std::ranges::count(started, nemesis) == 0) started.push_back(nemesis);
   }

@@ -6,7 +6,7 @@
 
 #include "checkers/history/time.h"
 #include "checkers/history/vocabulary.h"
-#include "workloads/gen/script_words.h"
+#include "workloads/gen/script_step.h"
 
 namespace assay {
 namespace {
@@ -27,9 +27,6 @@ constexpr ClientWord kClientWords[] = {
     {"list", true, Argument::kNone, false}, {"compact", false, Argument::kAny, false},
 };
 
-constexpr Nanos kDelayMax = seconds(60);
-
-constexpr std::string_view kWaits[] = {"converged", "leader", "blocked", "answers"};
 constexpr std::string_view kWaitFor = "10s";  // where the step does not say
 
 struct FieldWord {
@@ -110,7 +107,7 @@ class ScriptParser {
       step_.async = item["async"].as_bool();
     }
     if (client) return client_step();
-    return has("nemesis") ? nemesis_step() : wait_step();
+    return other_step();
   }
 
   Result<void> client_step() {
@@ -219,85 +216,43 @@ class ScriptParser {
     return {};
   }
 
-  Result<void> nemesis_step() {
-    step_.kind = ScriptStep::Kind::kNemesis;
-    const auto* word =
-        find_word(kNemesisWords, "nemesis", [](const NemesisWord& w) { return w.word; });
-    if (!word) {
-      return unknown_word("nemesis", kNemesisWords, [](const NemesisWord& w) { return w.word; });
-    }
+  // The plan checks a fault's name and options.
+  Result<void> other_step() {
+    using enum StepVerb;
+    const auto read = read_script_step(*item_);
+    if (!read) return read.error();
     step_.op.process = kNemesis;
-    const bool is_custom = word->arguments == FaultStepArguments::kCustomFault;
-    const std::string_view kind = is_custom ? item_->text_or("fault", "") : word->kind;  // the plan checks it
-    step_.op.f = word->starts ? start_of(kind) : stop_of(kind);
-    if (word->arguments == FaultStepArguments::kMessageRule) return read_message_rule();
-    std::vector<std::string_view> members = {"nemesis"};
-    for (std::string_view member : word->nodes) {
-      if (!member.empty()) members.push_back(member);
-    }
-    const std::vector<std::string_view> nodes(members.begin() + 1, members.end());
-    const bool splits = word->arguments == FaultStepArguments::kSides;
-    if (splits) members.push_back("sides");
-    if (is_custom) members.push_back("fault");
-    members.push_back("async");
-    const bool delays = word->arguments == FaultStepArguments::kDelay;
-    if (delays) members.insert(members.end(), {"by", "jitter", "reorder", "duplicate"});
-    if (auto known = only(members); !known) return known;
-    if (splits) return read_sides();
-    if (auto kept = keep_nodes(nodes); !kept) return kept;
-    if (has("from") && (*item_)["from"] == (*item_)["to"]) {
-      return input_error("a " + std::string(word->word) + " needs two different nodes, but both "
-                                                          "are " +
-                         (*item_)["to"].to_json());
-    }
-    return delays ? read_delay() : Result<void>();
+    if (read->is_fault()) return fault_step(*read);
+    if (read->verb < kAwaitLeader || read->verb > kAwaitAnswers) return wrong("wait", "one of converged, leader, blocked, answers");
+    step_.kind = read->verb == kAwaitAnswers ? ScriptStep::Kind::kAnswers : ScriptStep::Kind::kWait;
+    step_.op.f = Symbol("wait");
+    step_.op.value = Value::object({{Symbol("wait"), (*item_)["wait"]}, {Symbol("for"), item_->text_or("for", kWaitFor)}});
+    return only({"wait", "for", "async"});
   }
 
-  // The plan checks the values: it knows the store's message types.
-  Result<void> read_message_rule() {
-    if (auto known = only({"nemesis", "action", "type", "from", "to", "count", "percent", "by", "jitter", "async"}); !known)
-      return known;
-    if (!has("action")) return missing("action");
-    if ((*item_)["action"] == Value("delay") && !has("by")) return missing("by");
-    for (std::string_view end : {"from", "to"}) {
-      if (!has(end)) continue;
-      if (auto node = read_node(end); !node) return node;
+  Result<void> fault_step(const EpisodeStep& fault) {
+    step_.kind = ScriptStep::Kind::kNemesis;
+    step_.op.f = fault.verb == StepVerb::kBegin ? start_of(fault.fault) : stop_of(fault.fault);
+    Value::Object kept;
+    for (const auto& [name, value] : item_->as_object()) {
+      const std::string member(name.text());
+      if (member == "nemesis" || member == "fault" || member == "async") continue;
+      kept.emplace_back(name, value);
+      if (member == "node" || member == "from" || member == "to") {
+        if (auto node = read_node(member); !node) return node;
+      } else if (member != "sides" && !fault.set.contains(member)) {
+        return wrong(member, "it only in an episode, beside another workload");
+      }
     }
-    if (has("from") && (*item_)["from"] == (*item_)["to"]) return wrong("to", "another node than \"from\"");
-    Value::Object kept = item_->as_object();
-    std::erase_if(kept, [](const auto& member) { return member.first == Symbol("nemesis") || member.first == Symbol("async"); });
-    step_.op.value = Value::object(std::move(kept));
-    return {};
+    if (has("from") && fault.from == fault.to) return wrong("to", "another node than \"from\"");
+    if (!kept.empty()) step_.op.value = Value::object(std::move(kept));
+    return has("sides") ? check_sides() : Result<void>();
   }
 
-  Result<void> read_delay() {
-    if (!has("by")) return missing("by");
-    for (std::string_view name : {"by", "jitter"}) {
-      if (!has(name)) continue;
-      const Value& given = (*item_)[name];
-      const auto span = given.is_string() ? parse_duration(given.as_text()) : input_error("");
-      if (!span || *span < Nanos{} || *span > kDelayMax)
-        return wrong(name, "a duration such as \"300ms\", at most " + format_duration(kDelayMax));
-    }
-    if (has("reorder") && !(*item_)["reorder"].is_bool()) return wrong("reorder", "true or false");
-    const Value& percent = (*item_)["duplicate"];
-    if (has("duplicate") &&
-        (!percent.is_int() || percent.as_int() < 0 || percent.as_int() > 100))
-      return wrong("duplicate", "a whole number from 0 to 100");
-    Value::Object kept = step_.op.value.as_object();
-    for (std::string_view name : {"by", "jitter", "reorder", "duplicate"}) {
-      if (has(name)) kept.emplace_back(Symbol(name), (*item_)[name]);
-    }
-    step_.op.value = Value::object(std::move(kept));
-    return {};
-  }
-
-  Result<void> read_sides() {
+  Result<void> check_sides() {
     const Value& sides = (*item_)["sides"];
-    if (!sides.is_array() || sides.as_array().size() < 2) return wrong("sides", "lists of nodes");
     std::vector<bool> named(nodes_.size());
     for (const Value& side : sides.as_array()) {
-      if (!side.is_array() || side.as_array().empty()) return wrong("sides", "lists of nodes");
       for (const Value& node : side.as_array()) {
         const int index = node.is_string() ? index_of(node.as_text()) : -1;
         if (index < 0) return unknown_node(node, "sides");
@@ -308,24 +263,6 @@ class ScriptParser {
     }
     for (size_t i = 0; i < nodes_.size(); ++i)
       if (!named[i]) return input_error("the node " + quoted(std::string_view(nodes_[i])) + " is on none of the \"sides\"");
-    step_.op.value = Value::object({{Symbol("sides"), sides}});
-    return {};
-  }
-
-  Result<void> wait_step() {
-    step_.kind = ScriptStep::Kind::kWait;
-    step_.op.process = kNemesis;
-    step_.op.f = Symbol("wait");
-    if (auto known = only({"wait", "for", "async"}); !known) return known;
-    const auto* word = find_word(kWaits, "wait", [](std::string_view w) { return w; });
-    if (!word) return unknown_word("wait", kWaits, [](std::string_view w) { return w; });
-    if (*word == "answers") {
-      step_.kind = ScriptStep::Kind::kAnswers;
-      return only({"wait"});
-    }
-    const Value span = has("for") ? (*item_)["for"] : Value(kWaitFor);
-    if (auto read = read_span("for", span); !read) return read.error();
-    step_.op.value = Value::object({{Symbol("wait"), (*item_)["wait"]}, {Symbol("for"), span}});
     return {};
   }
 
@@ -335,17 +272,6 @@ class ScriptParser {
     auto parsed = parse_duration(span.as_text());
     if (!parsed) return input_error(quoted(member) + ": " + parsed.error().message);
     return *parsed;
-  }
-
-  // Members that name nodes, into the operation's value.
-  Result<void> keep_nodes(const std::vector<std::string_view>& members) {
-    Value::Object kept;
-    for (std::string_view member : members) {
-      if (auto node = read_node(member); !node) return node;
-      kept.emplace_back(Symbol(member), (*item_)[member]);
-    }
-    if (!kept.empty()) step_.op.value = Value::object(std::move(kept));
-    return {};
   }
 
   Result<void> read_node(std::string_view member) {
@@ -431,8 +357,7 @@ class ScriptParser {
 
   static Error missing(std::string_view member) { return input_error("missing " + quoted(member)); }
   Error wrong(std::string_view member, std::string_view expected) const {
-    return input_error(quoted(member) + ": expected " + std::string(expected) + ", found " +
-                       (*item_)[member].to_json());
+    return wrong_member(*item_, member, expected);
   }
 
   const std::vector<std::string>& client_nodes_;

@@ -1,14 +1,8 @@
 // The steps of the workload `script`, read and checked. Private to workloads/.
 //
-// A step is an object of one of three kinds:
+// A step is an object of one of these kinds:
 //   {"on": node, "f": …, "key": …, "value": …, "expected": token, "as": name}   a client operation
-//   {"nemesis": "cut", "from": node, "to": node}, {"nemesis": "heal"},
-//   {"nemesis": "split", "sides": [[node …], [node …] …]},
-//   {"nemesis": "delay", "from": node, "to": node, "by": "300ms", "jitter": "100ms",
-//    "reorder": true, "duplicate": percent}, {"nemesis": "undelay"},
-//   {"nemesis": "begin"|"end", "fault": a custom one, "node": node},
-//   {"nemesis": "kill"|"start"|"pause"|"resume", "node": node}                  a fault
-//   {"wait": "converged"|"leader"|"blocked", "for": "5s"}, {"wait": "answers"}  a wait
+//   a fault or a wait, as gen/script_step.h reads it
 // The nemesis gets them as start-partition {from, to} (one more directed cut) or {sides} (every link
 // between two of them: each node is on one), stop-partition (all cuts), start-delay {from, to, by, …}
 // (one more slow link; jitter, reorder and duplicate may be left out), stop-delay (all of them),

@@ -393,8 +393,8 @@ INSTANTIATE_TEST_SUITE_P(
         BadScript{R"([{"on":"n1","f":"read","key":"k","async":"yes"}])",
                   R"(script step 1: "async": expected true or false, found "yes")"},
         BadScript{R"([{"nemesis":"partition"}])",
-                  R"(script step 1: unknown nemesis "partition": expected one of cut, heal, )"
-                  "split, kill, start, pause, resume, delay, undelay, messages, restore-messages, begin, end"},
+                  R"(script step 1: "nemesis": expected one of begin, end, cut, split, heal, kill, start, pause, )"
+                  R"(resume, delay, undelay, messages, restore-messages, found "partition")"},
         BadScript{R"([{"nemesis":"split","sides":[["n1","n2","n3"]]}])",
                   R"(script step 1: "sides": expected lists of nodes, found [["n1","n2","n3"]])"},
         BadScript{R"([{"nemesis":"split","sides":[["n1"],["n2","n1"]]}])",
@@ -404,35 +404,24 @@ INSTANTIATE_TEST_SUITE_P(
         BadScript{R"([{"nemesis":"split","sides":[["n1"],["n4"]]}])",
                   R"(script step 1: unknown node "n4" in "sides": expected one of n1, n2, n3)"},
         BadScript{R"([{"wait":"answers","for":"1s"}])",
-                  R"(script step 1: unknown member "for": expected one of wait)"},
+                  R"(script step 1: expected only the members wait, found "for")"},
         BadScript{R"([{"on":"n1","f":"read","key":"k","until_ok":5}])",
                   R"(script step 1: "until_ok": expected a duration such as "5s", found 5)"},
         BadScript{R"([{"nemesis":"delay","from":"n1","to":"n2"}])",
                   R"(script step 1: missing "by")"},
-        BadScript{R"([{"nemesis":"delay","from":"n1","to":"n2","by":"90s"}])",
-                  R"(script step 1: "by": expected a duration such as "300ms", at most )"
-                  R"(1 min, found "90s")"},
-        BadScript{
-            R"([{"nemesis":"delay","from":"n1","to":"n2","by":"1s","duplicate":101}])",
-            R"(script step 1: "duplicate": expected a whole number from 0 to 100, found 101)"},
-        BadScript{R"([{"nemesis":"delay","from":"n1","to":"n1","by":"1s"}])",
-                  R"(script step 1: a delay needs two different nodes, but both are "n1")"},
-        BadScript{R"([{"nemesis":"cut","from":"n1"}])", R"(script step 1: missing "to")"},
+        BadScript{R"([{"nemesis":"cut","from":"n1"}])",
+                  R"(script step 1: expected either "node", "shape", "sides", or "from" with "to", )"
+                  R"(found {"nemesis":"cut","from":"n1"})"},
         BadScript{R"([{"nemesis":"cut","from":"n1","to":"n1"}])",
-                  R"(script step 1: a cut needs two different nodes, but both are "n1")"},
-        BadScript{R"([{"nemesis":"kill"}])", R"(script step 1: missing "node")"},
+                  R"(script step 1: "to": expected another node than "from", found "n1")"},
         BadScript{R"([{"nemesis":"kill","node":"n4"}])",
                   R"(script step 1: unknown node "n4" in "node": expected one of n1, n2, n3)"},
-        BadScript{R"([{"nemesis":"heal","node":"n1"}])",
-                  R"(script step 1: unknown member "node": expected one of nemesis, async)"},
-        BadScript{R"([{"wait":"peace"}])",
-                  R"(script step 1: unknown wait "peace": expected one of converged, leader, )"
-                  "blocked, answers"},
+        BadScript{R"([{"nemesis":"kill","node":"n1","after":"1s"}])",
+                  R"(script step 1: "after": expected it only in an episode, beside another workload, found "1s")"},
+        BadScript{R"([{"wait":"served"}])",
+                  R"(script step 1: "wait": expected one of converged, leader, blocked, answers, found "served")"},
         BadScript{R"([{"wait":"leader","for":5}])",
-                  R"(script step 1: "for": expected a duration such as "5s", found 5)"},
-        BadScript{R"([{"wait":"leader","for":"5"}])",
-                  R"(script step 1: "for": expected a span of time such as 30s, 500ms, 10m or )"
-                  R"(2h, found "5")"}));
+                  R"(script step 1: "for": expected a duration such as 40ms, found 5)"}));
 #undef READ
 
 TEST(ScriptWithFewWorkers, IsRefusedWhereANodeHasNone) {

@@ -237,15 +237,6 @@ class Action {
   std::map<std::string_view, Calls> by_node_;
 };
 
-bool lacks_pairs(const History& history) {
-  const Value& pairs = history.header().raw[kEpisodePairs];
-  if (!pairs.is_array() || pairs.as_array().empty()) return false;
-  return std::ranges::count_if(history.observations(), [&](const Observation& line) {
-           return line.op.value.bool_or("reached", false) &&
-                  std::ranges::count(pairs.as_array(), line.op.value["name"]) > 0;
-         }) < threshold_of(history.header(), "pairs_reached", 1);
-}
-
 class Actions final : public Checker {
  public:
   std::string_view name() const override { return "actions"; }
@@ -266,9 +257,7 @@ class Actions final : public Checker {
     for (const ActionCall& call : calls) by_kind[call.kind].push_back(call);
     const ClusterTimeline timeline = cluster_timeline(history);
     for (const auto& [kind, of_kind] : by_kind) Action(history, timeline, of_kind).check(verdict);
-    if (verdict.word() == Word::kValid && !verdict.unchecked.empty() && lacks_pairs(history))
-      nothing_judged("no fault met an action that worked", "a fault pair",
-                     verdict.unchecked.front().text, verdict);
+
     return verdict;
   }
 };

@@ -11,6 +11,7 @@
 #include <map>
 
 #include "checkers/cluster/crash_points.h"
+#include "checkers/cluster/goals.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
 #include "checkers/history/episode_lines.h"
@@ -78,15 +79,36 @@ void add_stalled_functions(const History& history, Verdict& verdict) {
   verdict.children.back().reason = fmt::format("{} {}", counts.size(), kStallSpace);
 }
 
-std::string why_script_failed(const History& history) {
-  std::vector<std::string> lines;
-  if (const Value& script = history.header().raw["spec"]["script"]; script.is_array())
-    for (const Value& step : script.as_array())
-      if (step["log"].is_string()) lines.push_back(step["log"].to_json());
-  if (lines.empty()) return "one of its faults had no effect, or its writes did not succeed";
-  return fmt::format("{}no node logged {:.200} in time",
-                     log_moment_counts(history, {}).empty() ? "" : "a fault had no effect, or ",
-                     fmt::to_string(fmt::join(lines, " or ")));
+// Non-vacuity has stricter rules for the goals of single faults.
+void check_goals(const Value& goals, const std::vector<Value>& episodes, Verdict& verdict) {
+  for (const auto& [text, need] : goals.as_object()) {
+    const auto id = parse_item_id(text.text());
+    if (!id || id->kind != ItemKind::kSituation) continue;
+    GoalTally tally;
+    std::string_view why;
+    for (const Value& episode : episodes) {
+      if (!episode[kGoals].is_array() ||
+          std::ranges::count(episode[kGoals].as_array(), Value(text.text())) == 0)
+        continue;
+      tally.add(episode.bool_or("reached", false));
+      why = episode.text_or("missed",
+                            "a fault had no effect, or an action or the writes did not succeed");
+    }
+    const auto is = [&given = need](GoalNeed one) {
+      return given == Value(kGoalNeedNames[static_cast<size_t>(one)]);
+    };
+    if (tally.achieved > 0 || is(GoalNeed::kIfTime) ||
+        (is(GoalNeed::kRequired) && tally.attempted > 0))
+      continue;
+    verdict.safety = Safety::kVacuous;
+    verdict.reason = tally.attempted == 0
+                         ? "the run ended before it attempted " + id->name
+                         : fmt::format("the run did not reach {}: {}", id->name, why);
+    verdict.facts.emplace_back(
+        fact::kRemedy, tally.attempted == 0 ? "no `--max-faults`, or a longer `--deadline`"
+                                            : "compare the episode's steps with the nodes' logs");
+    return;
+  }
 }
 
 void add_drawn_episodes(const History& history, const std::vector<Value>& episodes,
@@ -108,10 +130,7 @@ void add_drawn_episodes(const History& history, const std::vector<Value>& episod
   }
   const int64_t complete = times_reached(Value::array({kScriptedEpisode}), episodes)[0].second;
   verdict.reason = fmt::format("episodes of the script that ran as written: {}", complete);
-  if (complete > 0) return;
-  verdict.safety = Safety::kVacuous;
-  verdict.reason = "the script never ran as written: " + why_script_failed(history);
-  verdict.facts.emplace_back(fact::kRemedy, "compare the script's steps with the nodes' logs");
+  if (complete == 0) verdict.safety = Safety::kVacuous;  // the rule of histories without goals
 }
 
 class Coverage final : public Checker {
@@ -144,6 +163,8 @@ class Coverage final : public Checker {
       verdict.facts.emplace_back(
           fact::kNotTested, fmt::format("situations not reached: {}", fmt::join(missed, ", ")));
     add_drawn_episodes(history, episodes, verdict);
+    if (const Value& goals = history.header().raw[kGoals]; goals.is_object())
+      check_goals(goals, episodes, verdict);
     if (!episodes.empty() && !episodes.back()["recovery"].is_int()) {
       verdict.safety = Safety::kVacuous;
       verdict.reason = fmt::format("faults stopped because the store did not recover from {}",

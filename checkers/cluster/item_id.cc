@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "checkers/history/fault_traits.h"
 #include "checkers/history/formatting.h"
 
 namespace assay {
@@ -26,8 +27,7 @@ std::optional<ItemId> parse_item_id(std::string_view text) {
 }
 
 ItemId item::fault(std::string_view kind, FaultEffect effect, bool is_custom) {
-  const bool is_action = is_custom || effect == FaultEffect::kMembership ||
-                         effect == FaultEffect::kUpgrade || effect == FaultEffect::kRestart;
+  const bool is_action = is_custom || custom_traits(effect).is_procedure();
   return {is_action ? ItemKind::kAction : ItemKind::kFault, std::string(kind)};
 }
 

@@ -21,6 +21,7 @@
 #include <set>
 
 #include "checkers/cluster/exercised.h"
+#include "checkers/cluster/goals.h"
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/partner_faults.h"
 #include "checkers/cluster/recovery_time.h"
@@ -104,7 +105,7 @@ class Audit {
     if (is_audited_run(header_)) note_spared_nodes();
     for (const FaultTally& tally : verdict_.faults)
       if (kinds.contains(tally.kind)) audit_faults(tally);
-    audit_partners();
+    if (header_.raw[kGoals].is_null()) audit_partners();
     audit_script_faults(kinds);
     note_power_losses(history_, verdict_);
     audit_end();
@@ -229,7 +230,7 @@ class Audit {
     return is_frequent ? longer : longer + ", or more frequent faults: `--nemesis-interval 5s`";
   }
 
-  // Not every partner has to meet another fault, but episodes were asked for.
+  // In a history without goals, not every partner has to meet another fault, but one has to.
   void audit_partners() {
     const Value &pairs = header_.raw[kEpisodePairs], &partners = header_.raw[kPartnerFaults];
     if (!pairs.is_array() || pairs.as_array().empty() || !partners.is_array() || partners.as_array().empty()) return;

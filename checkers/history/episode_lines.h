@@ -10,6 +10,6 @@ inline constexpr const char* kScriptedEpisode = "script";
 
 // Members of the header of a run with such episodes. A script has no pairs.
 inline constexpr const char* kEpisodePairs = "pairs";
-inline constexpr const char* kPartnerFaults = "partners";  // as in EpisodePlan
+inline constexpr const char* kPartnerFaults = "partners";  // those without a goal
 
 }  // namespace assay

@@ -53,6 +53,36 @@ struct FaultTraits {
   bool runs_once() const { return action && action->once == true; }
   bool is_online() const { return action && action->online == true; }
   bool rebuilds() const { return action && action->rebuilds; }
+  bool changes_members() const { return effect == FaultEffect::kMembership; }
+  bool destroys_a_copy() const {
+    return changes_members() || rebuilds() || effect == FaultEffect::kCorruption;
+  }
+  // An operator does it, and the store takes part in its start.
+  bool is_procedure() const {
+    return action || changes_members() || effect == FaultEffect::kUpgrade ||
+           effect == FaultEffect::kRestart;
+  }
+  // The rest say what it does to its victims for as long as it lasts.
+  bool is_erratic() const {  // nobody knows whether they run, or can be started
+    return flaps || may_stop != MayStop::kNever || effect == FaultEffect::kMemory;
+  }
+  bool crashes() const {
+    return !is_erratic() && (effect == FaultEffect::kCrash || effect == FaultEffect::kPowerLoss);
+  }
+  bool stops() const {
+    return crashes() ||
+           (!is_erratic() && !action && (is_procedure() || effect == FaultEffect::kPause));
+  }
+  bool cuts_off() const { return effect == FaultEffect::kPartition; }
+  bool leaves_behind() const { return stops() || cuts_off(); }
+  bool fails_calls() const {
+    return effect == FaultEffect::kDiskError || effect == FaultEffect::kDiskFull;
+  }
+  bool only_slows() const {
+    using enum FaultEffect;
+    return effect == kDelay || effect == kDiskDelay || effect == kMessages ||
+           effect == kThreadStall;
+  }
 
   friend bool operator==(const FaultTraits&, const FaultTraits&) = default;
 };

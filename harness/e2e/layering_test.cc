@@ -299,7 +299,8 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       // The data of released profiles, as in harness/suite/profiles/*.json.
       {"harness/suite/released/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
       // The words of scripts, with the fault that each starts or stops.
-      {"workloads/gen/script_words.h", {"partition", "kill", "pause", "delay", "messages"}},
+      {"harness/plan/faults.cc", {"delay"}},
+      {"workloads/gen/script_step.cc", {"partition", "kill", "pause", "delay", "messages"}},
       // The names of hatchings.
       {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
       // The name of a checker of Jepsen's.

@@ -13,7 +13,8 @@ namespace {
 // A variant does not replace an option that the user has set.
 EpisodeFault episode_fault(const Plan& plan, const PlannedFault& planned) {
   const Nemesis& nemesis = *planned.nemesis;
-  EpisodeFault fault{&nemesis, planned.shapes, nemesis.variants(fault_site(plan)), planned.reach};
+  EpisodeFault fault{&nemesis, planned.shapes, nemesis.variants(fault_site(plan)), planned.reach,
+                     true};
   if (planned.shapes.empty())
     for (const std::string_view shape : nemesis.deck()) fault.shapes.emplace_back(shape);
   std::erase_if(fault.variants, [&](const FaultSettings& variant) {
@@ -41,14 +42,16 @@ Result<void> add_pairs(const Plan& plan, const std::string& entry, EpisodePlan& 
   };
   bool is_possible = false;
   for (size_t a = 0; a < episodes.faults.size(); ++a) {
-    if (is(a, kinds[0])) episodes.partners.erase(episodes.faults[a].kind());
+    if (is(a, kinds[0])) episodes.faults[a].only_meets = false;
     for (size_t b = 0; b < episodes.faults.size(); ++b) {
       const bool is_named = kinds.size() == 1 ? is(a, kinds[0]) || is(b, kinds[0])
                                               : is(a, kinds[0]) && is(b, kinds[1]);
       if (!is_named || !may_meet(episodes.faults[a], episodes.faults[b])) continue;
       is_possible = true;
-      if (std::ranges::count(episodes.pairs, FaultPair{a, b}) == 0)
-        episodes.pairs.push_back({a, b});
+      auto pair = std::ranges::find_if(
+          episodes.pairs, [&](const FaultPair& one) { return one.first == a && one.second == b; });
+      if (pair == episodes.pairs.end()) pair = episodes.pairs.insert(pair, {a, b});
+      pair->is_named |= kinds.front() != kAnyFault || kinds.back() != kAnyFault;
     }
   }
   if (is_possible || kinds.size() == 1 || std::ranges::count(kinds, kAnyFault) > 0) return {};
@@ -59,9 +62,7 @@ Result<void> add_pairs(const Plan& plan, const std::string& entry, EpisodePlan& 
 
 Result<void> check_step_options(const Plan& plan, const PlannedFault& fault,
                                 FaultSettings options) {
-  std::set<std::string> variable;
-  for (const FaultSettings& variant : fault.nemesis->variants(fault_site(plan)))
-    for (const auto& [name, value] : variant) variable.insert(name);
+  const std::set<std::string> variable = fault.nemesis->step_options(fault_site(plan));
   for (const auto& [name, value] : options)
     if (!variable.contains(name))
       return input_error(fmt::format(
@@ -76,7 +77,9 @@ Result<void> check_step_options(const Plan& plan, const PlannedFault& fault,
 Result<void> check_episode_step(const Plan& plan, const EpisodePlan& episodes,
                                 const EpisodeStep& step) {
   const Topology topology = plan.layout.topology();
-  for (const std::string& selector : {step.node, step.from, step.to, step.by})
+  std::vector<std::string> selectors = step.sides;
+  selectors.insert(selectors.end(), {step.node, step.from, step.to, step.by});
+  for (const std::string& selector : selectors)
     if (const auto group = group_of_selector(selector, topology); !group && !selector.empty())
       return input_error(
           fmt::format("expected {}, found {:.80?}", group.error().message, selector));
@@ -104,9 +107,9 @@ Result<void> add_scripts(Plan& plan, EpisodePlan& episodes) {
   if (!scripts) return scripts.error();
   episodes.scripts = std::move(*scripts);
   const std::vector<std::string> used = kinds_in_episodes(plan.spec.script);
-  for (const std::string& kind : episodes.partners)
-    if (std::ranges::count(used, kind) == 0)
-      plan.not_tested.push_back(kind + ": no step of the script begins it");
+  for (const EpisodeFault& fault : episodes.faults)
+    if (std::ranges::count(used, fault.kind()) == 0)
+      plan.not_tested.push_back(fault.kind() + ": no step of the script begins it");
   return {};
 }
 
@@ -135,10 +138,8 @@ void keep_possible_episodes(TestSpec& spec) {
 Result<EpisodePlan> plan_episodes(Plan& plan) {
   if (plan.spec.episodes.empty() && !has_scripted_episodes(plan.spec)) return EpisodePlan();
   EpisodePlan episodes{.covered = plan.spec.covered};
-  for (const PlannedFault& fault : plan.faults) {
+  for (const PlannedFault& fault : plan.faults)
     episodes.faults.push_back(episode_fault(plan, fault));
-    episodes.partners.emplace(fault.nemesis->kind());
-  }
   if (has_scripted_episodes(plan.spec)) {
     if (auto added = add_scripts(plan, episodes); !added) return added.error();
     return episodes;
@@ -147,17 +148,10 @@ Result<EpisodePlan> plan_episodes(Plan& plan) {
   for (const std::string& entry : plan.spec.episodes)
     if (auto added = add_pairs(plan, entry, episodes); !added) return added.error();
   // A fault that meets none is tested alone.
-  std::erase_if(episodes.partners, [&](const std::string& kind) {
-    return std::ranges::none_of(episodes.pairs, [&](const FaultPair& pair) {
-      return episodes.faults[pair.first].kind() == kind ||
-             episodes.faults[pair.second].kind() == kind;
-    });
-  });
+  for (size_t i = 0; i < episodes.faults.size(); ++i)
+    episodes.faults[i].only_meets &= std::ranges::any_of(
+        episodes.pairs, [&](const FaultPair& pair) { return pair.first == i || pair.second == i; });
   return episodes;
-}
-
-bool is_partner(const Plan& plan, const Nemesis& nemesis) {
-  return plan.pacing && plan.pacing->episodes.partners.contains(nemesis.kind());
 }
 
 }  // namespace assay

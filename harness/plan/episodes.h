@@ -25,7 +25,4 @@ void keep_possible_episodes(TestSpec& spec);
 // Call it when the faults are planned.
 Result<EpisodePlan> plan_episodes(Plan& plan);
 
-// As in EpisodePlan.
-bool is_partner(const Plan& plan, const Nemesis& nemesis);
-
 }  // namespace assay

@@ -12,7 +12,7 @@
 #include "nemesis/faults/own.h"
 #include "nemesis/selection.h"
 #include "nemesis/victims.h"
-#include "workloads/gen/script_words.h"
+#include "workloads/gen/script_step.h"
 
 namespace assay {
 namespace {
@@ -71,8 +71,9 @@ Result<void> check_one_file_system(const Plan& plan, const Claims& claims) {
 }
 
 Result<void> check_fault_step(const Plan& plan, const Value& step) {
-  const NemesisWord* word = find_nemesis_word(step.text_or("nemesis", ""));
-  if (word == nullptr) return {};
+  const auto read = read_script_step(step);
+  if (!read || !read->is_fault()) return {};
+  const bool starts = read->verb == StepVerb::kBegin;
   const Nemesis* named = nemesis_of_step(step, plan.own_faults);
   if (named == nullptr)
     return input_error(fmt::format(
@@ -82,15 +83,22 @@ Result<void> check_fault_step(const Plan& plan, const Value& step) {
             : names_of(plan.own_faults, [](const auto& own) { return std::string(own->kind()); }),
         step["fault"].to_json()));
   const Nemesis& nemesis = *named;
+  if (nemesis.takes_nodes() == read->node.empty())
+    return wrong_member(step, "node",
+                        nemesis.takes_nodes() ? "a node" : "none for a fault of links");
+  if (!read->sides.empty() && !nemesis.traits().cuts_off())
+    return wrong_member(step, "sides", "none but for a split");
   if (const Topology topology = plan.layout.topology(); step["node"].is_string())
     return check_reach(topology, nemesis, topology.index_of(step["node"].as_symbol()));
   if (plan.shares_hosts() && !nemesis.available(powers_of(plan)))
     return input_error(why_not_possible(plan, powers_of(plan), nemesis));
-  if (nemesis.traits().effect != FaultEffect::kMessages) return {};
+  if (nemesis.traits().effect != FaultEffect::kMessages) return nemesis.accepts(read->set);
   if (const Powers powers = powers_of(plan); !nemesis.available(powers))
     return input_error("message faults are not possible: " +
                        why_not_possible(plan, powers, nemesis));
-  if (!word->starts) return {};
+  if (!starts) return {};
+  if (step["action"] == Value("delay") && step["by"].is_null())
+    return input_error(R"(missing "by")");
   const auto rule = read_message_step(step);
   return rule ? check_message_types(fault_site(plan), *rule) : rule.error();
 }

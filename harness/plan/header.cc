@@ -152,6 +152,10 @@ Value Plan::header() const {
     Value::Array sequences;
     for (const FaultSequence* sequence : pacing->sequences) sequences.emplace_back(sequence->name);
     put("sequences", Value::array(std::move(sequences)));
+    Value::Object goals;
+    for (const Goal& goal : pacing->goals)
+      goals.emplace_back(Symbol(goal.item.text()), kGoalNeedNames[static_cast<size_t>(goal.need)]);
+    put(kGoals, Value::object(std::move(goals)));
     Value::Array partitions;
     for (const PartitionCard& card : pacing->partitions) partitions.emplace_back(card.name);
     if (!partitions.empty()) put("partitions", Value::array(std::move(partitions)));
@@ -161,7 +165,10 @@ Value Plan::header() const {
     Value::Array pairs;
     for (const FaultPair& pair : episodes.pairs) pairs.emplace_back(episodes.name_of(pair));
     put(kEpisodePairs, Value::array(std::move(pairs)));
-    put(kPartnerFaults, Value::array({episodes.partners.begin(), episodes.partners.end()}));
+    Value::Array partners;
+    for (const EpisodeFault& fault : episodes.faults)
+      if (fault.only_meets) partners.emplace_back(fault.kind());
+    put(kPartnerFaults, Value::array(std::move(partners)));
   }
   Value::Array configured;
   for (const ItemId& id : configured_items(*this)) configured.emplace_back(id.text());

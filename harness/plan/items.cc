@@ -16,7 +16,8 @@ void add_planned_places(const Plan& plan, const PlannedFault& fault, ItemSet& it
     // By itself, the pacer is content with one shard.
     const bool is_aimed =
         fault.shapes == std::vector{selector_of_leader(group, plan.target->claims())};
-    if (!is_aimed && (group.shard > 0 || !must_hit_leader(plan, *fault.nemesis))) continue;
+    if (!is_aimed && (group.shard > 0 || !has_goal(plan, GoalKind::kLeader, *fault.nemesis)))
+      continue;
     items.insert(fault.nemesis->space() == kCrashPointSpace
                      ? item::place_at_crash_points(group.name)
                      : item::place_under(group.name, fault.nemesis->traits().effect));
@@ -46,7 +47,7 @@ ItemSet planned_items(const Plan& plan) {
     for (const Symbol op : plan.load->ops())
       items.insert({ItemKind::kOperation, std::string(op.text())});
   for (const PlannedFault& fault : plan.faults) {
-    if (is_partner(plan, *fault.nemesis)) continue;
+    if (!has_goal(plan, GoalKind::kAlone, *fault.nemesis)) continue;
     items.insert(item_of(*fault.nemesis, plan));
     add_planned_places(plan, fault, items);
   }
@@ -57,10 +58,10 @@ ItemSet planned_items(const Plan& plan) {
       plan.target->claims().value_bytes_max > 0)
     items.insert(item::kLargestValue);
   if (!plan.pacing) return items;
-  for (const FaultSequence* sequence : plan.pacing->sequences)
-    items.insert({ItemKind::kSituation, std::string(sequence->name)});
-  for (const FaultPair& pair : plan.pacing->episodes.pairs)
-    items.insert({ItemKind::kSituation, plan.pacing->episodes.name_of(pair)});
+  for (const PacedGoal& goal : plan.pacing->goals)
+    if (goal.need != GoalNeed::kIfTime &&
+        (goal.kind == GoalKind::kSequence || goal.kind == GoalKind::kPair))
+      items.insert(goal.item);
   if (!plan.pacing->partitions.empty()) items.insert(item::kSendOnly);
   return items;
 }

@@ -61,13 +61,6 @@ SequenceMeans sequence_means(const Plan& plan) {
   return means;
 }
 
-bool must_hit_leader(const Plan& plan, const Nemesis& nemesis) {
-  const auto is_it = [&](FaultEffect effect) { return &standard_nemesis(effect) == &nemesis; };
-  return (std::ranges::any_of(kRequiredFaults, is_it) || is_it(FaultEffect::kRestart)) &&
-         plan.pacing && plan.pacing->means.can(nemesis.kind()) && !is_partner(plan, nemesis) &&
-         (!plan.spec.sequences || plan.spec.sequences->empty());
-}
-
 Result<void> plan_pacing(Plan& plan) {
   const bool paced = !plan.faults.empty() && !needs_fixed_timing(plan);
   if (plan.spec.max_faults > 0 && !plan.faults.empty() && !paced)
@@ -79,7 +72,6 @@ Result<void> plan_pacing(Plan& plan) {
   if (has_scripted_episodes(plan.spec)) {
     if (!paced) return input_error("script: expected paced faults, found fixed fault timing");
     if (!plan.spec.sequences) plan.spec.sequences.emplace();
-    plan.spec.min_faults = std::max<int>(plan.spec.min_faults, std::ssize(episodes->scripts));
   }
   if (!plan.spec.episodes.empty() && (!paced || episodes->empty()))
     plan.not_tested.emplace_back("--episodes: it needs two kinds of fault, without fixed timing");
@@ -115,7 +107,9 @@ Result<void> plan_pacing(Plan& plan) {
   if (paced && !pacing.means.has_leader)
     plan.not_tested.emplace_back(
         "fault sequences aimed at a leader: the target does not claim an election_timeout_min");
-  if (paced) plan.pacing = std::move(pacing);
+  if (!paced) return {};
+  plan.pacing = std::move(pacing);
+  plan.pacing->goals = plan_goals(plan);
   return {};
 }
 

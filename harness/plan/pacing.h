@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "harness/plan/goals.h"
 #include "nemesis/schedule/episode_plan.h"
 #include "nemesis/schedule/partition_deck.h"
 #include "nemesis/schedule/sequences.h"
@@ -17,6 +18,7 @@ struct Pacing {
   std::vector<PartitionCard> partitions;  // of --all-partitions
   int probes = 0;                         // client workers behind the workload's, for aimed reads
   EpisodePlan episodes = {};
+  std::vector<PacedGoal> goals;
 };
 
 // Sets plan.pacing, or leaves it empty for fixed timing. Call it when faults and workload are
@@ -24,9 +26,5 @@ struct Pacing {
 Result<void> plan_pacing(Plan& plan);
 
 SequenceMeans sequence_means(const Plan& plan);
-
-// Whether the run repeats a fault until it has hit the leader, without which a certificate does not
-// count a required one. Named sequences choose their own victims.
-bool must_hit_leader(const Plan& plan, const Nemesis& nemesis);
 
 }  // namespace assay

@@ -261,6 +261,9 @@ Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   if (auto checked = check_fault_steps(plan); !checked) return checked.error();
   if (auto paced = plan_pacing(plan); !paced) return paced.error();
   plan_times(plan);
+  // Goals begin until half of the deadline, and a sequence may need several elections.
+  if (plan.pacing && spec.deadline == TestSpec{}.deadline && !spec.deadline_is_flag)
+    plan.spec.deadline = std::max(plan.spec.deadline, time_scale(plan.target->claims()) * 60 * std::ssize(plan.pacing->goals));
   if (auto measured = plan_measuring(plan); !measured) return measured.error();
   note_limits(plan);
   return plan;

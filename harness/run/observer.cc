@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/compared_replicas.h"
+#include "checkers/cluster/goals.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/stalls.h"
@@ -224,6 +225,8 @@ void Observer::note_episode_begin(std::string_view name, const Value& script) {
 
 void Observer::note_episode(std::string_view name, const EpisodeResult& result) {
   Value::Object line{{Symbol("name"), Value(name)}, {Symbol("reached"), Value(result.reached)}};
+  if (!result.goals.empty()) line.emplace_back(Symbol(kGoals), Value::array({result.goals.begin(), result.goals.end()}));
+  if (!result.missed.empty()) line.emplace_back(Symbol("missed"), result.missed);
   if (result.failover) line.emplace_back(Symbol("failover"), Value(result.failover->count));
   if (result.recovered) line.emplace_back(Symbol("recovery"), Value(result.recovery.count));
   if (!result.new_moments.empty())

@@ -132,6 +132,7 @@ class Story {
         .means = pacing.means,
         .sequences = pacing.sequences,
         .partitions = pacing.partitions,
+        .goals = pacing.goals,
         .single_faults = !spec.sequences,
         .tick = time_scale(plan_.target->claims()),
         .stall_limit = recovery_.gap_max,
@@ -167,7 +168,7 @@ class Story {
       options.faults.push_back(
           {std::string(plan_.faults[i].nemesis->kind()), parts_.faults[i]->pattern(), lane_of(i),
            plan_.faults[i].nemesis->takes_nodes(), plan_.faults[i].nemesis->traits().silent,
-           must_hit_leader(plan_, *plan_.faults[i].nemesis), plan_.faults[i].reach});
+           plan_.faults[i].reach});
     return paced_schedule(*parts_.cluster, std::move(options), rng_.stream("paced"),
                           open_loop ? paced("load") : workload_under_faults());
   }

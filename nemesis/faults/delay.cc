@@ -12,6 +12,7 @@ namespace assay {
 namespace {
 
 std::vector<SlowLink> slow_links(const Op& start, const std::vector<Cut>& links, LinkDelay how, Rng& seeds) {
+  if (start.value["set"].is_object()) how = *read_delay_step(start.value["set"]);
   if (start.value["by"].is_int())  // a sequence scales it to the store's election timeout
     how.delay = how.jitter = Nanos{start.value["by"].as_int()};
   std::vector<SlowLink> slow;
@@ -38,6 +39,7 @@ class Delay : public Nemesis {
   }
   std::vector<std::string_view> shapes() const override { return partition_nemesis().deck(); }
   std::vector<SettingInfo> options() const override { return delay_options(); }
+  std::set<std::string> step_options(const FaultSite&) const override { return {"by", "jitter", "reorder", "duplicate"}; }
   Result<void> accepts(const std::map<std::string, std::string>& settings) const override {
     const auto how = read_delay(settings);
     return how ? Result<void>() : how.error();
@@ -92,6 +94,13 @@ Result<LinkDelay> read_delay(const std::map<std::string, std::string>& settings)
   how.reorder = reader.flag("reorder");
   how.duplicate_percent = static_cast<int>(reader.number("duplicate", 0, 100));
   return reader.unless_mistaken(how);
+}
+
+Result<LinkDelay> read_delay_step(const Value& step) {
+  FaultSettings settings{{"jitter", "0ms"}};
+  for (const SettingInfo& option : delay_options())
+    if (const Value& given = step[option.name]; !given.is_null()) settings[option.name] = step.text_or(option.name, given.to_json());
+  return read_delay(settings);
 }
 
 const Nemesis& delay_nemesis() {

@@ -17,5 +17,7 @@ inline constexpr Nanos kDelayMax = seconds(60);  // of delay and of jitter
 // setting, what was expected and what was found.
 Result<LinkDelay> read_delay(const std::map<std::string, std::string>& settings);
 std::vector<SettingInfo> delay_options();
+// Of a step of a script, in which absent options are off.
+Result<LinkDelay> read_delay_step(const Value& step);
 
 }  // namespace assay

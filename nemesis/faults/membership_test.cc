@@ -87,7 +87,7 @@ TEST_F(ChangesInGroups, AnUpgradeFinishesOneGroupBeforeTheNext) {
   options_.reach.groups = {"r", "b"};
   run_ = upgrade_nemesis().start(grouped_, options_);
   std::string order;
-  for (int faults = 0; faults < run_->pattern().count_min; ++faults) {
+  for (int faults = 0; faults < 64 && !run_->pattern().is_complete(); ++faults) {
     EXPECT_FALSE(run_->pattern().is_complete());
     run_->invoke({.f = start_of(kUpgradeFault)}, [](const Op&) {});
     order += grouped_.topology()[grouped_.topology().group_of(*grouped_.down.begin())].name;

@@ -27,6 +27,7 @@ class ProcessFaultRun : public NemesisRun {
     if (op.f == start_of(fault_.kind)) return start(op, std::move(done));
     std::vector<int> everyone(cluster_.nodes().size());
     std::iota(everyone.begin(), everyone.end(), 0);
+    if (const Value& node = op.value["node"]; node.is_string()) everyone = {cluster_.topology().index_of(node.as_symbol())};
     on_each(everyone, fault_.restore, Bite::kAnywhere,
             [op, tells = fault_.tells, done = std::move(done)](const Result<Effect>& seen) {
               done(fault_stopped(op, seen, tells));

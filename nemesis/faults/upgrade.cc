@@ -18,10 +18,7 @@ class UpgradeRun : public NemesisRun {
 
   Gen schedule() override { return fault_schedule(kUpgradeFault, options_.shapes, options_); }
   FaultPattern pattern() const override {
-    int nodes = 0;
-    for (const NodeGroup& group : cluster_.topology().groups())
-      if (options_.reach.covers(group)) nodes += group.size;
-    return {options_.shapes, options_.duration, nodes, [this] { return is_complete(); }};
+    return {options_.shapes, options_.duration, [this] { return is_complete(); }};
   }
 
   void invoke(const Op& op, std::function<void(Op)> done) override {

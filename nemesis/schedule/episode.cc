@@ -87,7 +87,13 @@ Next Episode::next(const Context& context) {
 }
 
 void Episode::taken(const Context& context, const Next& next) {
-  if (!started_fault(next.op.f).empty()) start_invoked_ = context.now;
+  if (const std::string_view kind = started_fault(next.op.f); !kind.empty()) {
+    start_invoked_ = context.now;
+    shared_.starting.emplace(kind);
+  } else {
+    stopped_nodes_[std::string(stopped_fault(next.op.f))] =
+        Symbol(next.op.value.text_or("node", ""));
+  }
   current_.invoked = true;
   const Topology& topology = shared_.cluster.topology();
   leaders_at_start_.assign(topology.group_count(), {});
@@ -104,8 +110,17 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
   if (!started && traits_of(shared_.header, kind).effect == FaultEffect::kThreadStall)
     result_.reached &= completion.value.bool_or("bit", false);
   // A heal that another fault has made fail is repeated once that one has ended.
-  if (stage_ == Stage::kHealing || completion.value.bool_or("healed", true))
-    std::erase_if(in_force_, [&](const FaultInterval& fault) { return fault.kind == kind; });
+  if (stage_ == Stage::kHealing || completion.value.bool_or("healed", true)) {
+    const Symbol node = started ? Symbol() : stopped_nodes_[std::string(kind)];
+    for (FaultInterval& fault : in_force_)
+      if (fault.kind == kind) std::erase(fault.victims, node);
+    std::erase_if(in_force_, [&](const FaultInterval& fault) {
+      const bool is_replaced =
+          fault.of_links() || traits_of(shared_.header, kind).changes_members();
+      return fault.kind == kind && (started ? is_replaced : node.empty() || fault.victims.empty());
+    });
+  }
+  shared_.starting.erase(std::string(kind));
   for (const FaultInterval& backoff : backoffs_after(completion))
     if (const Nanos left = backoff.end - backoff.begin; left > kShortBackoff)
       links_resume_ = std::max(links_resume_, context.now + left);
@@ -210,14 +225,21 @@ Next Episode::run(const step::Start& start, const Context& context) {
 }
 
 Next Episode::run(const step::Stop& stop, const Context& context) {
-  return invoke(stop.kind, {.f = stop_of(stop.kind)}, stop.wait, context);
+  Op op{.f = stop_of(stop.kind)};
+  if (stop.node >= 0)
+    op.value = Value::object({{Symbol("node"), shared_.cluster.nodes()[stop.node].name}});
+  return invoke(stop.kind, std::move(op), stop.wait, context);
 }
 
 Next Episode::run(const step::AwaitLine& line, const Context& context) {
   if (shared_.moments->hit()) return Next::done();
   if (context.now < std::max(current_.began, links_resume_) + line.timeout)
     return Next::pending(context.now + kLinePoll);
-  result_.reached = false;
+  return Next::done();
+}
+
+Next Episode::run(const step::Miss& miss, const Context&) {
+  if (std::exchange(result_.reached, false)) result_.missed = miss.why;
   return Next::done();
 }
 
@@ -253,7 +275,8 @@ Next Episode::run(const step::Then& then, const Context&) {
 
 Next Episode::run(const step::Await& await, const Context& context) {
   observe(context.now);
-  if (await.condition == Condition::kRecovered) follow_recovery(context.now);
+  if (await.condition == Condition::kRecovered && stage_ == Stage::kHealing)
+    follow_recovery(context.now);
   const bool reached = holds(await, context);
   // A new member may be promoted only once it has caught up.
   if (await.condition == Condition::kHealed && shared_.view != nullptr &&
@@ -380,6 +403,8 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
       [[fallthrough]];
     case Condition::kLeader:
       return std::ranges::count(await.nodes, leader) > 0;
+    case Condition::kNoLeader:
+      return leader < 0;
     case Condition::kExercised:
       return held_long_enough(context.now) && (busy || majority_.empty()) &&
              minority_was_asked(context.now);
@@ -395,6 +420,7 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
 
 Nanos Episode::deadline(const step::Await& await, Nanos now) const {
   const Nanos began = current_.began;
+  if (await.timeout > Nanos{}) return began + await.timeout;
   const Nanos unavailable = shared_.stall_limit + kStallMargin;
   const Nanos patient =
       std::min(std::max(shared_.tick * 8, shared_.failover * 2), shared_.stall_limit * 2 / 3);

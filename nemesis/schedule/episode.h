@@ -45,6 +45,7 @@ struct EpisodeContext {
   std::map<std::string, LeaderCoverage, std::less<>> coverage;  // of kinds that must hit the leader
   LogMoments* moments = nullptr;
   std::set<std::string> actions;           // the kinds that do not last
+  std::set<std::string> starting;          // the kinds whose start has not completed
   std::set<std::string> spent;             // those of them that fail alone, or run once and have
   std::map<std::string, Nanos> durations;  // by kind: of its latest undisturbed start
   std::map<std::string, int> failures;     // by kind: its starts without effect
@@ -62,6 +63,8 @@ struct EpisodeResult {
   std::set<std::string> exercised;      // clients noticed it, a majority served, the rest was asked
   std::set<std::string> noticed;        // clients noticed it, and it left no majority
   std::set<std::string> left_majority;  // taken alone, however briefly it lasted
+  std::vector<std::string> goals;       // that it attempted
+  std::string missed;                   // why it was not reached, where a step can tell
   std::vector<std::string> new_moments;  // as in LogMoments
 };
 
@@ -93,6 +96,7 @@ class Episode final : public Generator {
   Next run(const step::Stop& stop, const Context& context);
   Next run(const step::Await& await, const Context& context);
   Next run(const step::AwaitLine& line, const Context& context);
+  Next run(const step::Miss& miss, const Context& context);
   Next run(const step::Hold& hold, const Context& context);
   Next run(const step::SetLoad& load, const Context& context);
   Next run(const step::AimReads& reads, const Context& context);
@@ -129,7 +133,8 @@ class Episode final : public Generator {
   bool slowed_ = false;  // every link is delayed, or threads stall
   int faults_started_ = 0;
   std::set<std::string> kinds_started_;
-  Nanos start_invoked_;  // of the latest fault
+  Nanos start_invoked_;                                       // of the latest fault
+  std::map<std::string, Symbol, std::less<>> stopped_nodes_;  // by kind: of its latest stop
   int starts_open_ = 0;
   int stops_open_ = 0;
   int64_t errors_before_;

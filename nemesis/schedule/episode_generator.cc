@@ -20,31 +20,6 @@ constexpr int64_t kHighRate =
 // When the second fault meets the first.
 enum class Overlap : uint8_t { kStarting, kInForce, kLostReplies, kRecovering, kFinished };
 
-bool has_effect(const EpisodeFault& fault, std::initializer_list<FaultEffect> effects) {
-  return std::ranges::count(effects, fault.effect()) > 0;
-}
-// Nobody knows whether its victim runs, or can be started.
-bool is_erratic(const EpisodeFault& fault) {
-  const FaultTraits traits = fault.nemesis->traits();
-  return fault.nemesis->lasts() && (traits.flaps || traits.may_stop != MayStop::kNever ||
-                                    traits.effect == FaultEffect::kMemory);
-}
-bool stops_victim(const EpisodeFault& fault) {
-  using enum FaultEffect;
-  return fault.nemesis->lasts() && !is_erratic(fault) &&
-         has_effect(fault, {kCrash, kPowerLoss, kPause, kMembership, kUpgrade, kRestart});
-}
-bool leaves_victim_behind(const EpisodeFault& fault) {
-  return stops_victim(fault) ||
-         (fault.nemesis->lasts() && fault.effect() == FaultEffect::kPartition);
-}
-bool only_slows(const EpisodeFault& fault) {
-  using enum FaultEffect;
-  return fault.nemesis->lasts() && has_effect(fault, {kDelay, kDiskDelay, kMessages, kThreadStall});
-}
-bool crashes_victim(const EpisodeFault& fault) {
-  return stops_victim(fault) && has_effect(fault, {FaultEffect::kCrash, FaultEffect::kPowerLoss});
-}
 // Otherwise the user or the description has chosen its victims.
 bool takes_any_node(const EpisodeFault& fault) {
   return fault.can_be_aimed() && std::ranges::count(fault.shapes, "one") > 0;
@@ -65,7 +40,7 @@ class EpisodeWriter {
 
   // Whether the first fault has to run alone, to show how long it takes and what is logged.
   bool needs_rehearsal() const {
-    return !plan_.partners.contains(a_.kind()) && !a_.nemesis->traits().runs_once() &&
+    return !a_.only_meets && !a_.nemesis->traits().runs_once() &&
            !shared_.moments->has_watched(cause()) &&
            (overlap_ == Overlap::kStarting || overlap_ == Overlap::kRecovering);
   }
@@ -87,7 +62,7 @@ class EpisodeWriter {
   EpisodeScript write() {
     if (a_.effect() == FaultEffect::kThreadStall) return under_stalls();
     if (overlap_ == Overlap::kFinished) return power_loss_afterwards();
-    if (const EpisodeFault* slow = third(only_slows);
+    if (const EpisodeFault* slow = third(&FaultTraits::only_slows);
         slow != nullptr && choices_.chance("background", 1, 5))
       script_.push_back(begin(*slow, in_group(NodeRole::kOne)));
     const bool reads_apart = begin_first();
@@ -139,18 +114,19 @@ class EpisodeWriter {
 
   Overlap choose_overlap() const {
     using enum Overlap;
-    if (is_procedure(*a_.nemesis) && b_.effect() == FaultEffect::kPowerLoss && crashes_victim(b_) &&
+    if (a_.traits().is_procedure() && b_.effect() == FaultEffect::kPowerLoss &&
+        b_.traits().crashes() &&
         (state_ == PairState::kUntried || choices_.chance(about_first("finishes"), 1, 3)))
       return kFinished;
     if (!a_.nemesis->lasts()) return kStarting;
-    if (plain_) return leaves_victim_behind(a_) ? kRecovering : kInForce;
+    if (plain_) return a_.traits().leaves_behind() ? kRecovering : kInForce;
     // A slow store may have time for no second attempt.
-    if (state_ == PairState::kUntried && is_procedure(*a_.nemesis) &&
-        has_effect(b_, {FaultEffect::kCrash, FaultEffect::kPartition}))
+    if (state_ == PairState::kUntried && a_.traits().is_procedure() &&
+        (b_.traits().crashes() || b_.traits().cuts_off()))
       return kStarting;
     std::vector<Overlap> overlaps;
-    if (is_procedure(*a_.nemesis)) overlaps.push_back(kStarting);
-    if (leaves_victim_behind(a_))
+    if (a_.traits().is_procedure()) overlaps.push_back(kStarting);
+    if (a_.traits().leaves_behind())
       overlaps.insert(overlaps.end(), rate_ >= kHighRate ? 6 : 1, kRecovering);
     if (a_.strikes_links() && takes_any_node(a_) && routers() != nullptr)
       overlaps.insert(overlaps.end(), b_.nemesis->lasts() ? 2 : 4, kLostReplies);
@@ -159,7 +135,7 @@ class EpisodeWriter {
   }
 
   EpisodeStep begin(const EpisodeFault& fault, const std::string& node) const {
-    EpisodeStep step{.fault = fault.kind(), .async = is_procedure(*fault.nemesis)};
+    EpisodeStep step{.fault = fault.kind(), .async = fault.traits().is_procedure()};
     if (takes_any_node(fault)) {
       step.node = node;
     } else {
@@ -173,6 +149,11 @@ class EpisodeWriter {
     if (!plain_ && !fault.variants.empty() && choices_.chance(step.fault + " varies", 3, 4))
       step.set = choices_.among(step.fault + " variant", fault.variants);
     return step;
+  }
+
+  bool elects() const {
+    return shared_.means.in(group_).has_leader && group_.size >= 3 &&
+           claimed::failover(shared_.header.raw);
   }
 
   // Without a failover, only the primary's actions matter to clients.
@@ -191,6 +172,11 @@ class EpisodeWriter {
       role = NodeRole::kLeader;
     EpisodeStep step = begin(a_, in_group(role));
     step.async = overlap_ == Overlap::kStarting;
+    // Later steps must find its victim, so a chosen role is resolved as the episode begins.
+    if (a_.nemesis->takes_nodes() && (step.shape == "leader" || step.shape == "follower"))
+      step.shape = Aim{topology().group_of(group_.first), step.shape}.text(topology());
+    if (a_.nemesis->takes_nodes() && group_of_selector(step.shape, topology()))
+      step.node = std::exchange(step.shape, "");
     if (overlap_ == Overlap::kLostReplies) {
       step.node.clear();
       step.from = selector_text(NodeRole::kLeaders);
@@ -204,8 +190,8 @@ class EpisodeWriter {
   EpisodeScript under_stalls() {
     using enum NodeRole;
     EpisodeStep stalls = begin(a_, selector_text(kAll));
-    const bool interrupts = state_ == PairState::kTried && leaves_victim_behind(b_) &&
-                            !is_procedure(*b_.nemesis) && takes_any_node(b_) &&
+    const bool interrupts = state_ == PairState::kTried && b_.traits().leaves_behind() &&
+                            !b_.traits().is_procedure() && takes_any_node(b_) &&
                             choices_.chance("interrupts a stall", 1, 3);
     stalls.set = interrupts && !a_.variants.empty() ? a_.variants.front() : FaultSettings();
     const NodeRole role =
@@ -218,10 +204,11 @@ class EpisodeWriter {
       second.span = shared_.tick * 6;
     }
     script_ = {stalls};
-    const bool reads_apart =
-        has_effect(b_, {FaultEffect::kPartition, FaultEffect::kPause}) && set_router_apart();
+    const bool reads_apart = b_.traits().leaves_behind() &&
+                             b_.traits().durability == DurabilityNeeded::kNone &&
+                             set_router_apart();
     // What a race has written to disk is served only once no node has a good copy in memory.
-    if (!interrupts && crashes_victim(b_) && !second.node.empty() &&
+    if (!interrupts && b_.traits().crashes() && !second.node.empty() &&
         choices_.chance("all crash", 1, 2)) {
       script_.push_back({kAwaitServed});
       second.node = selector_text(kAll, group_for(b_).name);
@@ -261,7 +248,7 @@ class EpisodeWriter {
   // No write succeeds without the only node.
   EpisodeStep fall_behind() const {
     if (!group_.works_with(group_.size - 1)) return {.verb = kAwaitTime, .span = shared_.tick};
-    if (plan_.partners.contains(a_.kind())) return {.verb = kAwaitWrites, .count = kFewWrites};
+    if (a_.only_meets) return {.verb = kAwaitWrites, .count = kFewWrites};
     return {.verb = kAwaitWrites, .count = rate_ >= kHighRate ? kBeyondAnyLog : kFarBehind};
   }
 
@@ -289,7 +276,7 @@ class EpisodeWriter {
     return first_.node.empty() ? in_group(NodeRole::kLeader) : first_.node;
   }
   bool first_victim_is_gone() const {
-    return overlap_ == Overlap::kInForce && (stops_victim(a_) || is_erratic(a_));
+    return overlap_ == Overlap::kInForce && (a_.traits().stops() || a_.traits().is_erratic());
   }
 
   // No rehearsal can measure an action that runs once, so each call gets twice as long as the one
@@ -335,11 +322,12 @@ class EpisodeWriter {
     if (!b_.reach.covers(group_)) return selector_text(kLeader, group_for(b_).name);
     if (overlap_ == Overlap::kInForce) {
       const bool is_cut_off =
-          plain_ || (leaves_victim_behind(a_) && choices_.chance("spares the outcast", 2, 3));
+          plain_ || (a_.traits().leaves_behind() && choices_.chance("spares the outcast", 2, 3));
       if (!first_victim_is_gone() && !is_cut_off) return first_victim();
       if (first_victim() != in_group(kLeader)) return in_group(kLeader);
-      if (shared_.means.in(group_).has_leader && leaves_victim_behind(a_))
-        script_.push_back({.verb = kAwaitElection, .node = in_group(kLeader)});
+      if (!elects() || !a_.traits().leaves_behind() || first_.node.empty())
+        return in_group(kFollower);
+      script_.push_back({.verb = kAwaitElection, .node = in_group(kLeader)});
       return in_group(kElected);
     }
     // Which groups an action involves is not known, so their leaders are struck together.
@@ -352,7 +340,7 @@ class EpisodeWriter {
     if (line && (!b_.nemesis->lasts() || (line->is_new && line->loggers != Loggers::kLeaders)))
       return nearest;
     // A fault that chooses its own victim may have taken the leader.
-    if (!a_.can_be_aimed()) return at_line ? nearest : in_group(kElected);
+    if (!a_.can_be_aimed()) return at_line ? nearest : in_group(kFollower);
     std::vector<std::string> involved{nearest, leader};
     if (overlap_ == Overlap::kRecovering) involved.insert(involved.end(), 2, nearest);
     if (!at_line && overlap_ == Overlap::kStarting)
@@ -370,8 +358,8 @@ class EpisodeWriter {
     choices_.rng().shuffle(open);
     std::ranges::stable_sort(open, {}, [this](const EpisodeStep& step) {
       const EpisodeFault& fault = *std::ranges::find(plan_.faults, step.fault, &EpisodeFault::kind);
-      const bool may_wait = !fault.nemesis->lasts() || fault.effect() == FaultEffect::kMembership;
-      return std::pair(step.async && may_wait, !is_erratic(fault));
+      const bool may_wait = !fault.nemesis->lasts() || fault.traits().changes_members();
+      return std::pair(step.async && may_wait, !fault.traits().is_erratic());
     });
     for (const EpisodeStep& step : open)
       script_.push_back({.verb = kEnd, .fault = step.fault, .async = true});
@@ -379,24 +367,26 @@ class EpisodeWriter {
 
   // Damage on disk stays hidden while the process lives.
   void follow_up(const std::string& node) {
-    const EpisodeFault* another = third(leaves_victim_behind);
-    const auto crash = std::ranges::find_if(plan_.faults, crashes_victim);
+    const EpisodeFault* another = third(&FaultTraits::leaves_behind);
+    const auto crash =
+        std::ranges::find_if(plan_.faults, &FaultTraits::crashes, &EpisodeFault::traits);
     const bool changed_files = !b_.nemesis->lasts() && overlap_ == Overlap::kRecovering;
-    if (crash != plan_.faults.end() && !crashes_victim(b_) &&
+    if (crash != plan_.faults.end() && !b_.traits().crashes() &&
         (changed_files || choices_.chance("restart", 1, 4))) {
       script_.insert(script_.end(),
                      {{kAwaitAnswers}, {kAwaitServed}, begin(*crash, node), {kEnd, crash->kind()}});
-    } else if (another != nullptr && !is_erratic(a_) && !is_erratic(b_) &&
+    } else if (another != nullptr && !a_.traits().is_erratic() && !b_.traits().is_erratic() &&
                choices_.chance("third", 1, 5)) {
       script_.push_back(begin(*another, node));
       script_.back().after = up_to(shared_.tick);
     }
   }
 
-  const EpisodeFault* third(bool (*suits)(const EpisodeFault&)) const {
+  const EpisodeFault* third(bool (FaultTraits::*suits)() const) const {
     std::vector<const EpisodeFault*> faults;
     for (const EpisodeFault& fault : plan_.faults)
-      if (suits(fault) && takes_any_node(fault) && may_meet(fault, a_) && may_meet(fault, b_))
+      if ((fault.traits().*suits)() && fault.reach.covers(group_) && takes_any_node(fault) &&
+          may_meet(fault, a_) && may_meet(fault, b_))
         faults.push_back(&fault);
     return faults.empty() || plain_ ? nullptr : faults[choices_.rng().below(faults.size())];
   }
@@ -417,12 +407,6 @@ class EpisodeWriter {
 
 }  // namespace
 
-bool is_procedure(const Nemesis& nemesis) {
-  using enum FaultEffect;
-  const FaultEffect effect = nemesis.traits().effect;
-  return !nemesis.lasts() || effect == kMembership || effect == kUpgrade || effect == kRestart;
-}
-
 size_t FairChoices::below(const std::string& question, size_t count) {
   std::vector<size_t> all(count);
   std::iota(all.begin(), all.end(), 0);
@@ -433,7 +417,7 @@ EpisodeGenerator::EpisodeGenerator(const EpisodePlan& plan, const EpisodeContext
                                    int64_t rate, Rng rng)
     : plan_(plan), shared_(shared), rate_(rate), choices_(rng), states_(plan.pairs.size()) {
   for (const FaultPair& pair : plan.pairs)
-    costs_.push_back(plan.partners.contains(plan.faults[pair.first].kind()) +
+    costs_.push_back(plan.faults[pair.first].only_meets +
                      (std::ranges::count(plan.covered, plan.name_of(pair)) > 0));
 }
 
@@ -444,17 +428,19 @@ size_t EpisodeGenerator::choose_pair() {
   return std::ranges::min(order, {}, [this](size_t pair) { return costs_[pair]; });
 }
 
-DrawnEpisode EpisodeGenerator::draw() {
-  if (!plan_.scripts.empty())
-    return {kScriptedEpisode, plan_.scripts[scripts_run_++ % plan_.scripts.size()]};
-  if (!rehearses_) pair_ = choose_pair();
+DrawnEpisode EpisodeGenerator::draw(std::optional<size_t> wanted) {
+  if (!plan_.scripts.empty()) {
+    const size_t index = wanted.value_or(scripts_run_++ % plan_.scripts.size());
+    return {kScriptedEpisode, plan_.scripts[index], index};
+  }
+  if (!rehearses_) pair_ = wanted ? *wanted : choose_pair();
   const FaultPair& pair = plan_.pairs[pair_];
   FairChoices choices = choices_;
   EpisodeWriter writer(plan_, pair, shared_, rate_, choices, states_[pair_]);
   // A rehearsal uses up no choice, so the episode that it prepares comes next.
   rehearses_ = !rehearses_ && writer.needs_rehearsal();
   if (rehearses_) return {plan_.faults[pair.first].kind(), writer.rehearsal()};
-  DrawnEpisode drawn{plan_.name_of(pair), writer.write()};
+  DrawnEpisode drawn{plan_.name_of(pair), writer.write(), pair_};
   choices_ = choices;
   return drawn;
 }

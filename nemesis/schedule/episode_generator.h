@@ -17,12 +17,10 @@ namespace assay {
 // Of an action that runs once. The last comes after about five seconds.
 inline constexpr int kInterruptionsMax = 9;
 
-// The store takes part in its start, which another fault can therefore interrupt or block.
-bool is_procedure(const Nemesis& nemesis);
-
 struct DrawnEpisode {
   std::string name;  // of its pair, or of the fault that it shows alone
   EpisodeScript script;
+  std::optional<size_t> index;  // of its pair or script; none for a rehearsal
 };
 
 // Random choices that go through all their outcomes before one comes again, because a run has time
@@ -54,7 +52,7 @@ class EpisodeGenerator {
   // `rate` is that of the load. The other arguments must outlive the generator.
   EpisodeGenerator(const EpisodePlan& plan, const EpisodeContext& shared, int64_t rate, Rng rng);
 
-  DrawnEpisode draw();
+  DrawnEpisode draw(std::optional<size_t> wanted = {});
   void note_result(bool reached);  // of the episode that was drawn last
 
  private:

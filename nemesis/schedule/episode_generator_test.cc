@@ -33,7 +33,7 @@ std::vector<DrawnEpisode> draw_all_pairs(const Cluster& cluster, size_t& pairs) 
   for (const Nemesis* nemesis : nemeses) {
     const auto deck = nemesis->deck();
     plan.faults.push_back({nemesis, {deck.begin(), deck.end()}, nemesis->variants({})});
-    plan.partners.emplace(nemesis->kind());
+    plan.faults.back().only_meets = true;
   }
   for (size_t a = 0; a < nemeses.size(); ++a)
     for (size_t b = 0; b < nemeses.size(); ++b)
@@ -59,7 +59,7 @@ TEST(EpisodeGenerator, EveryPairComesOnceBeforeAnyRepeatsAndIsAScriptThatCanBePa
                               nodes == 8 ? shards_behind_routers() : std::vector<NodeGroup>());
     size_t pairs = 0;
     std::set<std::string> names;
-    for (const auto& [name, script] : draw_all_pairs(cluster, pairs)) {
+    for (const auto& [name, script, index] : draw_all_pairs(cluster, pairs)) {
       ASSERT_TRUE(names.insert(name).second || names.size() == pairs) << name;
       const auto read = read_episodes(episodes_to_value({script}));
       ASSERT_TRUE(read.ok()) << name << ": " << read.error().message;

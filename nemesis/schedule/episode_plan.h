@@ -12,7 +12,7 @@ namespace assay {
 // The second fault meets the first, or the recovery from it. Indexes of EpisodePlan::faults.
 struct FaultPair {
   size_t first, second;
-  bool operator==(const FaultPair&) const = default;
+  bool is_named = false;  // by more than "all"
 };
 
 inline std::string pair_name(std::string_view first, std::string_view second) {
@@ -23,8 +23,7 @@ struct EpisodePlan {
   std::vector<EpisodeFault> faults;  // all of the run
   std::vector<FaultPair> pairs;
   std::vector<EpisodeScript> scripts;  // instead of pairs; they run in turn
-  // The kinds that are only there to meet others, so that the run need not test them alone.
-  std::set<std::string, std::less<>> partners;
+
   std::vector<std::string> moments;  // that the target names
   std::vector<std::string> covered;  // pairs and moments, by other runs
 
@@ -36,11 +35,8 @@ struct EpisodePlan {
 
 // Whether a store that survives each of two faults must also survive both.
 inline bool may_meet(const EpisodeFault& a, const EpisodeFault& b) {
-  const auto destroys_a_copy = [](const EpisodeFault& fault) {
-    return fault.effect() == FaultEffect::kCorruption ||
-           fault.effect() == FaultEffect::kMembership || fault.nemesis->traits().rebuilds();
-  };
-  return a.nemesis != b.nemesis && !(destroys_a_copy(a) && destroys_a_copy(b));
+  return a.nemesis != b.nemesis &&
+         !(a.nemesis->traits().destroys_a_copy() && b.nemesis->traits().destroys_a_copy());
 }
 
 }  // namespace assay

@@ -94,7 +94,7 @@ NodeSet RoleHolders::holders(NodeRole role, int group) const {
     case NodeRole::kElected:
       for (const int node : {cluster_.candidate(group), cluster_.leader(group)})
         if (node >= 0 && node != ranks.front()) return {node};
-      [[fallthrough]];
+      return {};
     case NodeRole::kFollower:
       return {ranks.back()};
     case NodeRole::kFollowers:

@@ -20,7 +20,7 @@ enum class NodeRole : uint8_t {
   kAll,      // without a group: of all groups
   kLeaders,  // of all groups that hold data
   // As the step runs.
-  kElected,  // the candidate, or else the leader
+  kElected,  // a new candidate or leader, if there is one
   kLogger,   // of the line that a step waited for
 };
 

@@ -1,6 +1,7 @@
 #include "nemesis/schedule/paced_schedule.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "checkers/history/fault_traits.h"
 #include "nemesis/schedule/episode_generator.h"
@@ -10,12 +11,6 @@
 
 namespace assay {
 namespace {
-
-// Of a kind that clients do not notice, such as a skewed clock.
-constexpr int kOwedTriesMax = 3;
-constexpr int kDealTriesMax = 3;  // of a partition that does not take effect
-constexpr int kAimsMax = 5;       // at the leader; up to four minorities cover a cluster
-constexpr int kOwedDrawsMax = 6;  // each attempt may need a rehearsal
 
 class PacedSchedule final : public Generator {
  public:
@@ -42,17 +37,14 @@ class PacedSchedule final : public Generator {
     shared_.header.raw = options_.header;
     for (const NodeInfo& node : cluster.nodes()) shared_.header.nodes.push_back(node.name);
     for (const PacedFault& fault : options_.faults) {
-      if (fault.must_hit_leader)
-        shared_.coverage.try_emplace(fault.kind, shared_.header,
-                                     traits_of(shared_.header, fault.kind).effect);
       shared_.lanes[fault.kind] = fault.lane;
       if (fault.silent) shared_.silent_kinds.insert(fault.kind);
-      kinds_.push_back({&fault, {fault.pattern.shapes, rng.stream(fault.kind)}});
-      kinds_.back().aims_left *= topology().group_count();
-      kinds_.back().is_partner = options_.episodes.partners.contains(fault.kind);
+      shapes_.emplace_back(fault.pattern.shapes, rng.stream(fault.kind));
     }
-    for (const PartitionCard& card : options_.partitions) undealt_.push_back({&card});
-    rng.stream("partitions").shuffle(undealt_);
+    for (const PacedGoal& goal : options_.goals)
+      if (goal.kind == GoalKind::kLeader)
+        shared_.coverage.try_emplace(fault_of(goal).kind, shared_.header,
+                                     traits_of(shared_.header, fault_of(goal).kind).effect);
   }
 
   Next next(const Context& context) override {
@@ -75,48 +67,19 @@ class PacedSchedule final : public Generator {
   }
 
   void update(const Context& context, Worker worker, const Op& completion) override {
-    if (draws_owed_ > 0 && !context.workers->is_client(worker) &&
-        options_.episodes.partners.contains(started_fault(completion.f)) &&
-        completion.value.bool_or("installed", false))
-      draws_owed_ = 0;
     owner_of(context, worker).update(context, worker, completion);
   }
 
  private:
-  struct Card {
-    const FaultSequence* sequence = nullptr;  // nullptr: a single fault
-    size_t kind = 0;
-  };
-  struct Undealt {
-    const PartitionCard* card;
-    int tries = 0;
-  };
-  struct FaultKind {
-    const PacedFault* fault;
-    Deck<std::string> shapes;
-    int tries_owed = kOwedTriesMax;  // 0 once it has been exercised
-    int begun = 0;
-    bool noticed = false;  // as in EpisodeResult, by any episode
-    bool left_majority = false;
-    int aims_left = fault->must_hit_leader ? kAimsMax : 0;  // 0 once it has hit the leader
-    bool is_partner = false;                                // as in EpisodePlan
-
-    bool untested() const { return tries_owed > 0 && (left_majority || !noticed); }
-    int owed() const {
-      if (is_partner) return 0;
-      return std::max(untested() || aims_left > 0 ? 1 : 0,
-                      fault->pattern.is_complete() ? 0 : fault->pattern.count_min - begun);
-    }
-  };
-
-  static std::vector<Card> cards(const PacedOptions& options) {
-    std::vector<Card> cards;
-    cards.reserve(options.sequences.size() + options.faults.size());
-    for (const FaultSequence* sequence : options.sequences) cards.push_back({sequence});
-    if (options.single_faults || cards.empty())
-      for (size_t kind = 0; kind < options.faults.size(); ++kind) cards.push_back({nullptr, kind});
+  // The indexes of the sequences, followed by those of the single faults.
+  static std::vector<size_t> cards(const PacedOptions& options) {
+    const bool has_singles = options.single_faults || options.sequences.empty();
+    std::vector<size_t> cards(options.sequences.size() + (has_singles ? options.faults.size() : 0));
+    std::iota(cards.begin(), cards.end(), 0);
     return cards;
   }
+
+  const PacedFault& fault_of(const PacedGoal& goal) const { return options_.faults[goal.index]; }
 
   Generator& owner_of(const Context& context, Worker worker) {
     return context.workers->is_client(worker) ? static_cast<Generator&>(traffic_) : *episode_;
@@ -143,10 +106,11 @@ class PacedSchedule final : public Generator {
 
   void record(EpisodeResult result) {
     if (name_.empty()) return;  // the lead-in
-    if (!undealt_.empty()) {
+    for (const PacedGoal* goal : std::exchange(attempted_, {})) {
       // A correct store may stall under some shapes, so a card does not depend on being served.
-      result.reached = result.took_effect;
-      if (result.reached || ++undealt_.back().tries == kDealTriesMax) undealt_.pop_back();
+      if (goal->kind == GoalKind::kPartition) result.reached = result.took_effect;
+      tallies_[goal->item].add(result.reached);
+      result.goals.push_back(goal->item.text());
     }
     ++completed_;
     if (std::exchange(is_drawn_, false)) generator_.note_result(result.reached);
@@ -154,64 +118,89 @@ class PacedSchedule final : public Generator {
     moments_.remove_trap();
     result.new_moments = moments_.take_new();
     options_.report(name_, result);
-    for (FaultKind& kind : kinds_) {
-      if (result.failed_alone == kind.fault->kind) shared_.spent.insert(result.failed_alone);
-      if (result.exercised.contains(kind.fault->kind)) kind.tries_owed = 0;
-      if (shared_.spent.contains(kind.fault->kind) &&
-          traits_of(shared_.header, kind.fault->kind).runs_once())
-        kind.tries_owed = kind.aims_left = 0;
-      kind.noticed |= result.noticed.contains(kind.fault->kind);
-      kind.left_majority |= result.left_majority.contains(kind.fault->kind);
-      if (kind.aims_left > 0 && shared_.coverage.at(kind.fault->kind).spared().empty())
-        kind.aims_left = 0;
+    shared_.spent.insert(result.failed_alone);
+    seen_.exercised.merge(result.exercised);
+    seen_.noticed.merge(result.noticed);
+    seen_.left_majority.merge(result.left_majority);
+  }
+
+  // Any further call of an action that runs once needs a new cluster.
+  bool is_spent(size_t fault) const {
+    const std::string& kind = options_.faults[fault].kind;
+    return shared_.spent.contains(kind) && traits_of(shared_.header, kind).runs_once();
+  }
+  bool is_spent(const FaultPair& pair) const {
+    return is_spent(pair.first) || is_spent(pair.second);
+  }
+  bool all_pairs_are_spent() const {
+    const auto& pairs = options_.episodes.pairs;
+    return !pairs.empty() &&
+           std::ranges::all_of(pairs, [this](const FaultPair& pair) { return is_spent(pair); });
+  }
+
+  bool is_open(const PacedGoal& goal, bool is_late) {
+    const GoalTally tally = tallies_[goal.item];
+    if (tally.attempted >= goal.tries) return false;
+    if (!goal.is_single_fault()) {
+      if (goal.kind == GoalKind::kPair && is_spent(options_.episodes.pairs[goal.index]))
+        return false;
+      const GoalNeed urgent = tally.attempted == 0 ? GoalNeed::kRequired : GoalNeed::kEssential;
+      return tally.achieved < goal.times && (!is_late || goal.need >= urgent);
     }
+    const PacedFault& fault = fault_of(goal);
+    if (goal.kind == GoalKind::kLeader) return !shared_.coverage.at(fault.kind).spared().empty();
+    if (goal.kind == GoalKind::kEveryNode) return !fault.pattern.is_complete();
+    const bool can_differ = fault.pattern.shapes.size() > 1 && fault.pattern.duration == kNever;
+    return (tally.attempted == 0 || can_differ) && !is_spent(goal.index) &&
+           !seen_.exercised.contains(fault.kind) &&
+           (seen_.left_majority.contains(fault.kind) || !seen_.noticed.contains(fault.kind));
   }
 
   void choose(Nanos elapsed) {
     if (elapsed >= options_.latest) return;
     if (options_.max_faults > 0 && completed_ >= options_.max_faults) return;
-    const int min_faults = elapsed < options_.cutoff ? options_.min_faults : 0;
-    if (elapsed >= options_.cutoff) undealt_.clear();
-    if (!undealt_.empty()) {
-      const PartitionCard& card = *undealt_.back().card;
-      return begin(card.name, {card.group}, [&card](Steps& s) { deal_partition(card, s); });
+    const bool is_late = elapsed >= options_.cutoff;
+    std::multimap<int, const PacedGoal*> situations;  // the least attempted first
+    std::map<size_t, const PacedGoal*> singles;       // by fault
+    for (const PacedGoal& goal : options_.goals) {
+      if (!is_open(goal, is_late)) continue;
+      if (goal.is_single_fault())
+        singles.emplace(goal.index, &goal);
+      else
+        situations.emplace(tallies_[goal.item].attempted, &goal);
     }
-    // Testing each kind first could leave no room for the chosen sequences.
-    if (options_.max_faults > 0 && completed_ < min_faults) return begin_next();
-    const auto is_owed = [](const FaultKind& kind) { return kind.owed() > 0; };
-    int64_t owed = 0;
-    for (const FaultKind& kind : kinds_) owed += kind.owed();
+    if (!situations.empty()) return pursue(*situations.begin()->second);
+    const int64_t owed = std::ssize(singles);
     const Nanos usual =
         completed_ == 0 ? options_.tick * 4 : (elapsed - options_.lead_in) / completed_;
     const bool has_time = elapsed + usual * owed + usual / 2 < options_.time_limit;
-    if ((has_time || completed_ + owed < min_faults || interrupts_again()) &&
-        !all_pairs_are_spent())
-      return begin_next();
-    if (owed > 0) return begin_owed(*std::ranges::find_if(kinds_, is_owed));
-    if (draws_owed_ == 0) return;
-    --draws_owed_;
-    begin_drawn();
+    const bool wants_more =
+        !is_late && completed_ + (options_.max_faults > 0 ? 0 : owed) < options_.min_faults;
+    if ((has_time || wants_more) && !all_pairs_are_spent()) return begin_next();
+    if (owed > 0) pursue(*singles.begin()->second);
   }
 
-  bool interrupts_again() const {
-    const auto is_unfinished = [this](const FaultPair& pair) {
-      const EpisodeFault& first = options_.episodes.faults[pair.first];
-      return first.nemesis->traits().runs_once() && !shared_.spent.contains(first.kind());
-    };
-    return completed_ < kInterruptionsMax &&
-           std::ranges::any_of(options_.episodes.pairs, is_unfinished);
-  }
-
-  // Any further episode of an action that runs once needs a new cluster.
-  bool all_pairs_are_spent() const {
-    const EpisodePlan& plan = options_.episodes;
-    const auto is_spent = [&](size_t fault) {
-      return plan.faults[fault].nemesis->traits().runs_once() &&
-             shared_.spent.contains(plan.faults[fault].kind());
-    };
-    return !plan.pairs.empty() && std::ranges::all_of(plan.pairs, [&](const FaultPair& pair) {
-      return is_spent(pair.first) || is_spent(pair.second);
-    });
+  void pursue(const PacedGoal& goal) {
+    attempted_ = {&goal};
+    switch (goal.kind) {
+      case GoalKind::kPartition: {
+        const PartitionCard& card = options_.partitions[goal.index];
+        return begin(card.name, {card.group}, [&card](Steps& s) { deal_partition(card, s); });
+      }
+      case GoalKind::kSequence:
+        return begin_sequence(*options_.sequences[goal.index]);
+      case GoalKind::kScript:
+      case GoalKind::kPair:
+        return begin_drawn(goal.index);
+      case GoalKind::kAnyPair:
+        return begin_drawn({});
+      case GoalKind::kAlone:
+        return begin_alone(goal.index, tallies_[goal.item].attempted);
+      case GoalKind::kLeader:
+        return begin_aimed(fault_of(goal));
+      case GoalKind::kEveryNode:
+        return begin_single(fault_of(goal), shapes_[goal.index].draw());
+    }
   }
 
   const Topology& topology() const { return shared_.cluster.topology(); }
@@ -230,13 +219,23 @@ class PacedSchedule final : public Generator {
 
   void begin_next() {
     const bool has_cards = options_.single_faults || !options_.sequences.empty();
-    if (options_.episodes.empty() || (has_cards && completed_ % 2 == 1))
-      return begin_card(deck_.draw());
-    begin_drawn();
+    if (!options_.episodes.empty() && (!has_cards || completed_ % 2 == 0)) return begin_drawn({});
+    const size_t card = deck_.draw(), sequences = options_.sequences.size();
+    if (card >= sequences)
+      return begin_single(options_.faults[card - sequences], shapes_[card - sequences].draw());
+    for (const PacedGoal& goal : options_.goals)
+      if (goal.kind == GoalKind::kSequence && goal.index == card) attempted_ = {&goal};
+    begin_sequence(*options_.sequences[card]);
   }
 
-  void begin_drawn() {
-    const DrawnEpisode drawn = generator_.draw();
+  void begin_drawn(std::optional<size_t> wanted) {
+    using enum GoalKind;
+    const DrawnEpisode drawn = generator_.draw(wanted);
+    attempted_.clear();
+    for (const PacedGoal& goal : options_.goals)
+      if (drawn.index && (goal.kind == kAnyPair || ((goal.kind == kPair || goal.kind == kScript) &&
+                                                    goal.index == drawn.index)))
+        attempted_.push_back(&goal);
     is_drawn_ = true;
     options_.announce(drawn.name, episodes_to_value({drawn.script}));
     begin(drawn.name, aim_of_script(drawn.script, topology()),
@@ -245,67 +244,59 @@ class PacedSchedule final : public Generator {
           });
   }
 
-  void begin_card(const Card& card) {
-    if (card.sequence == nullptr)
-      return begin_single(kinds_[card.kind], kinds_[card.kind].shapes.draw());
-    const auto allows = [&](const SequenceMeans& means) { return card.sequence->possible(means); };
-    begin(card.sequence->name, draw_group(allows), [sequence = card.sequence](Steps& s) {
+  void begin_sequence(const FaultSequence& sequence) {
+    const auto allows = [&](const SequenceMeans& means) { return sequence.possible(means); };
+    begin(sequence.name, draw_group(allows), [&sequence](Steps& s) {
       if (s.means().has_leader) s.await_leader(s.all_but({}));
-      s.then(sequence->write);
+      s.then(sequence.write);
     });
   }
 
   // Clients are surest to notice a fault of the leader, and a majority to survive one of a
   // follower.
-  void begin_owed(FaultKind& kind) {
-    if (!kind.untested() && kind.aims_left > 0) return begin_aimed(kind);
-    if (kind.tries_owed == 0) return begin_single(kind, kind.shapes.draw());
-    const PacedFault& fault = *kind.fault;
-    const bool first = kind.tries_owed-- == kOwedTriesMax;
-    if (fault.pattern.shapes.size() == 1 || fault.pattern.duration != kNever) kind.tries_owed = 0;
+  void begin_alone(size_t index, int attempts) {
+    const PacedFault& fault = options_.faults[index];
+    const bool first = attempts == 0;
     const int main = topology().main_group();
     if (!first && fault.takes_nodes && options_.means.can(fault.kind) &&
         fault.reach.covers(topology()[main])) {
       const NodeGroup& group = topology()[main];
       const int follower =
-          std::max(shared_.cluster.leader(main) - group.first, 0) + 1 + kind.tries_owed;
-      return begin_single(kind, shared_.cluster.nodes()[group.first + follower % group.size].name);
+          std::max(shared_.cluster.leader(main) - group.first, 0) + 1 + attempts % 2;
+      return begin_single(fault, shared_.cluster.nodes()[group.first + follower % group.size].name);
     }
     const std::string wanted = first ? "leader" : "one";
     const bool allowed = std::ranges::count(fault.pattern.shapes, wanted) > 0;
-    begin_single(kind, allowed ? wanted : kind.shapes.draw());
+    begin_single(fault, allowed ? wanted : shapes_[index].draw());
   }
 
   // Where no leader is known, a partition takes the nodes a minority at a time, and an orderly
   // restart one at a time.
-  void begin_aimed(FaultKind& kind) {
-    --kind.aims_left;
-    const auto& spared = shared_.coverage.at(kind.fault->kind).spared();
+  void begin_aimed(const PacedFault& fault) {
+    const auto& spared = shared_.coverage.at(fault.kind).spared();
     const int aimed = topology().group_of(Symbol(spared.at(0)));
     const auto strike = [&](const char* shape) {
-      begin_single(kind, Aim{aimed, shape}.text(topology()));
+      begin_single(fault, Aim{aimed, shape}.text(topology()));
     };
     if (shared_.cluster.leader(aimed) >= 0) return strike("leader");
     if (topology().has_groups() &&
         (topology()[aimed].type != GroupType::kData || topology()[aimed].size == 1))
       return strike("one");
-    if (traits_of(shared_.header, kind.fault->kind).effect == FaultEffect::kRestart)
-      return begin_single(kind, spared.front());
-    if (kind.fault->takes_nodes) return strike("all");
+    if (traits_of(shared_.header, fault.kind).effect == FaultEffect::kRestart)
+      return begin_single(fault, spared.front());
+    if (fault.takes_nodes) return strike("all");
     NodeSet group = topology()[aimed].nodes();
     std::erase_if(group, [&](int node) {
       return std::ranges::count(spared, shared_.cluster.nodes()[node].name) == 0;
     });
-    begin(kind.fault->kind, {aimed}, [group](Steps& s) mutable {
+    begin(fault.kind, {aimed}, [group](Steps& s) mutable {
       group.resize(std::min<size_t>(group.size(), std::max(1, s.minority())));
       s.isolate(group);
       s.add(step::Await{step::Condition::kExercised});
     });
   }
 
-  void begin_single(FaultKind& kind, const std::string& shape) {
-    const PacedFault& fault = *kind.fault;
-    ++kind.begun;
+  void begin_single(const PacedFault& fault, const std::string& shape) {
     const Aim aim = take_aim(shape, shared_.cluster, fault.reach, shared_.rng);
     begin(fault.kind, aim, [&fault, shape = aim.text(topology())](Steps& s) {
       // A one-time action may be over in milliseconds, so few requests would meet it at the usual
@@ -334,14 +325,14 @@ class PacedSchedule final : public Generator {
   const PacedOptions options_;
   Traffic traffic_;
   EpisodeContext shared_;
-  Deck<Card> deck_;
+  Deck<size_t> deck_;
   LogMoments moments_;
   EpisodeGenerator generator_;
-  bool is_drawn_ = false;  // the current episode is the generator's
-  // Until a partner has been injected, without which the run is vacuous.
-  int draws_owed_ = options_.episodes.partners.empty() ? 0 : kOwedDrawsMax;
-  std::vector<FaultKind> kinds_;
-  std::vector<Undealt> undealt_;  // the last one is next, or is being dealt
+  bool is_drawn_ = false;                  // the current episode is the generator's
+  std::vector<Deck<std::string>> shapes_;  // by fault
+  GoalTallies tallies_;
+  std::vector<const PacedGoal*> attempted_;  // by the current episode
+  EpisodeResult seen_;                       // the kinds of all episodes
   Nanos origin_ = kNever;
   std::unique_ptr<Episode> episode_;
   Aim aim_;

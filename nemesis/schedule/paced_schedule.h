@@ -9,6 +9,7 @@
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/episode.h"
 #include "nemesis/schedule/episode_plan.h"
+#include "nemesis/schedule/paced_goal.h"
 #include "nemesis/schedule/partition_deck.h"
 #include "nemesis/schedule/sequences.h"
 
@@ -18,10 +19,9 @@ struct PacedFault {
   std::string kind;
   FaultPattern pattern;
   Worker lane = 0;
-  bool takes_nodes = false;      // as in Nemesis
-  bool silent = false;           // as in FaultTraits
-  bool must_hit_leader = false;  // or, if none is known, each node
-  Reach reach = {};              // as in Nemesis
+  bool takes_nodes = false;  // as in Nemesis
+  bool silent = false;       // as in FaultTraits
+  Reach reach = {};          // as in Nemesis
 };
 
 struct PacedOptions {
@@ -29,19 +29,20 @@ struct PacedOptions {
   std::vector<PacedFault> faults;
   SequenceMeans means;
   std::vector<const FaultSequence*> sequences;  // all of them possible
-  std::vector<PartitionCard> partitions;        // each is dealt before anything else begins
-  bool single_faults = true;  // beside the sequences; each kind is tested once in any case
+  std::vector<PartitionCard> partitions;
+  std::vector<PacedGoal> goals;
+  bool single_faults = true;  // are drawn beside the sequences
   Nanos tick;                 // as in EpisodeContext
   Nanos stall_limit;          // as in EpisodeContext
   OutageHold outage;
   // From the start of the load. It lasts past `time_limit`, but begins nothing after `latest`,
-  // until each kind has been tested and `min_faults` episodes are complete.
+  // until no goal is open and `min_faults` episodes are complete.
   Nanos lead_in;
   Nanos time_limit;
   Nanos latest = kNever;
   int min_faults = 0;
   int max_faults = 0;     // overrides all of the above; 0: unlimited
-  Nanos cutoff = kNever;  // from then on, only the kinds that are untested begin
+  Nanos cutoff = kNever;  // from then on, only what the goals require begins
   std::function<void()> sample_now = [] {};
   // After each episode; the name is that of its sequence, partition card or fault kind.
   std::function<void(std::string_view name, const EpisodeResult&)> report =

@@ -51,6 +51,16 @@ class PacedRun {
   }
 
   SimulatedRun run(uint64_t seed = 1) {
+    const auto add = [&](GoalKind kind, size_t count, int tries,
+                         GoalNeed need = GoalNeed::kRequired) {
+      for (size_t i = 0; i < count; ++i)
+        options.goals.push_back(
+            {{{ItemKind::kSituation, std::to_string(options.goals.size())}, tries, need}, kind, i});
+    };
+    add(GoalKind::kPartition, options.partitions.size(), 3, GoalNeed::kIfTime);
+    add(GoalKind::kSequence, options.sequences.size(), 2);
+    add(GoalKind::kAlone, options.faults.size(), 3);
+    add(GoalKind::kEveryNode, options.means.faults.count("upgrade"), size());
     const Gen schedule = paced_schedule(cluster, options, Rng(seed), std::move(load));
     SimulatedRun run =
         simulate(*schedule, {.clients = 2 * size(),
@@ -211,6 +221,15 @@ TEST(PacedSchedule, AfterTheCutoffOnlyUntestedKindsBegin) {
   run.run();
   EXPECT_LT(run.reported.size(), run.options.partitions.size());
   EXPECT_TRUE(run.reported.back().result.exercised.contains("kill"));
+}
+
+TEST(PacedSchedule, ANamedSequenceIsAttemptedEvenAfterTheCutoff) {
+  PacedRun run(3, {"partition"});
+  run.options.time_limit = run.options.cutoff = {};
+  run.options.sequences = {find_sequence("leader-isolated"), find_sequence("load-burst")};
+  run.run();
+  EXPECT_EQ(run.reported.at(0).name, "leader-isolated");
+  EXPECT_EQ(run.reported.at(1).name, "load-burst");
 }
 
 TEST(PacedSchedule, BeginsNoFaultWhileTcpBacksOffForLong) {

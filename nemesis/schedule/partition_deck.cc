@@ -17,7 +17,8 @@ std::vector<PartitionCard> partition_deck(const SequenceMeans& means) {
     for (const Side& side : sides) {
       std::string name = fmt::format("{} nodes, {}", n, title);
       if (side.text != nullptr) name += fmt::format(", leader {}", side.text);
-      deck.push_back({std::move(name), shape, side.rank});
+      deck.push_back({std::move(name), shape, side.rank, 0,
+                      means.tolerates_send_only && shape == "send-only"});
     }
   };
   const auto add_split = [&](std::string_view shape, int smaller) {

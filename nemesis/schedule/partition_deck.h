@@ -15,6 +15,7 @@ struct PartitionCard {
   std::string_view shape;
   int leader_rank = 0;  // as in LeaderPlace
   int group = 0;
+  bool tests_claim = false;
 };
 
 // Without a leader there is one card for each shape. Empty for a single node.

@@ -81,15 +81,8 @@ std::vector<Cut> ScriptNemesis::asked_cuts(const Value& value) const {
   return cuts;
 }
 
-// Absent options are off, but for "by", which the script's reader asks for.
 void ScriptNemesis::delay(const Op& op, std::function<void(Op)> done) {
-  std::map<std::string, std::string> settings{{"jitter", "0ms"}};
-  for (const auto& [name, value] : op.value.as_object()) {
-    if (name != Symbol("from") && name != Symbol("to"))
-      settings[std::string(name.text())] =
-          value.is_string() ? std::string(value.as_text()) : value.to_json();
-  }
-  const auto how = read_delay(settings);
+  const auto how = read_delay_step(op.value);
   SlowLink added{node(op.value.text_or("from", "")), node(op.value.text_or("to", ""))};
   ASSAY_CHECK(how && added.from >= 0 && added.to >= 0, "the plan checks a script's steps");
   added.how = *how;

@@ -62,24 +62,32 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
 
   void write_step(size_t index, Steps& s) {
     const EpisodeStep& step = script_[index];
-    const std::string node = step.node.empty() ? selector_text(NodeRole::kLeader) : step.node;
-    const NodeSet nodes = roles_.select(node);
+    if (step.is_fault()) return write_fault(index, s);
+    const NodeSet nodes =
+        roles_.select(step.node.empty() ? selector_text(NodeRole::kLeader) : step.node);
+    if (nodes.empty()) return s.add(step::Miss{"no node was " + step.node});
     NodeSet group = topology_[topology_.group_of(nodes.front())].nodes();
+    const auto await = [&](Condition condition, const NodeSet& among = {}) {
+      s.add(step::Await{
+          .condition = condition, .nodes = among, .optional = true, .timeout = step.span});
+    };
     switch (step.verb) {
       case StepVerb::kBegin:
       case StepVerb::kEnd:
-        return write_fault(index, s);
+        return;
       case StepVerb::kAwaitServed:
-        return s.add(step::Await{.condition = Condition::kExercised, .optional = true});
+        return await(Condition::kExercised);
       case StepVerb::kAwaitWrites:
         return await_writes(step.count, s);
       case StepVerb::kAwaitElection:
         std::erase(group, nodes.front());
-        return s.add(
-            step::Await{.condition = Condition::kCandidate, .nodes = group, .optional = true});
+        return await(Condition::kCandidate, group);
       case StepVerb::kAwaitLeader:
-        return s.add(
-            step::Await{.condition = Condition::kLeader, .nodes = group, .optional = true});
+        return await(Condition::kLeader, group);
+      case StepVerb::kAwaitNoLeader:
+        return await(Condition::kNoLeader);
+      case StepVerb::kAwaitConverged:
+        return await(Condition::kRecovered);
       case StepVerb::kAwaitAnswers:
       case StepVerb::kAwaitRecovered:
         ending_.clear();
@@ -109,19 +117,29 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
 
   void write_fault(size_t index, Steps& s) {
     const EpisodeStep& step = script_[index];
-    Value::Object value = take_moment(step);
+    Value::Object value = take_moment(step, s);
     set_trap_from(index + 1);
     if (step.verb == StepVerb::kEnd) {
       const auto begun = std::ranges::find(open_, step.fault, &EpisodeStep::fault);
       attribute_lines(*begun, step.verb);
-      open_.erase(begun);
       if (fault_of(step).nemesis->lasts()) ending_ = step.fault;
+      if (ends_on_some_nodes(step)) {
+        for (const int node : roles_.select(step.node))
+          s.add(step::Stop{step.fault, !step.async, node});
+        return;
+      }
+      std::erase_if(open_, [&](const EpisodeStep& one) { return one.fault == step.fault; });
+      links_.erase(step.fault);
       return s.add(step::Stop{step.fault, !step.async});
     }
     attribute_lines(step, step.verb);
     open_.push_back(step);
     ending_.clear();
-    std::ranges::copy(aim_of(step, s), std::back_inserter(value));
+    const Value::Object aim = aim_of(step, s);
+    if (aim.empty())
+      return s.add(step::Miss{
+          fmt::format("no node or link matched {}", script_step_to_value(step).to_json())});
+    std::ranges::copy(aim, std::back_inserter(value));
     Value::Object options;
     for (const auto& [name, text] : step.set) options.emplace_back(Symbol(name), text);
     if (!options.empty()) value.emplace_back(Symbol("set"), Value::object(std::move(options)));
@@ -132,17 +150,21 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
   }
 
   // What the history says about when a fault began.
-  Value::Object take_moment(const EpisodeStep& step) {
+  Value::Object take_moment(const EpisodeStep& step, Steps& s) {
     Value::Object value;
     if (!ending_.empty()) {
       value.emplace_back(Symbol("recovering"), ending_);
     } else if (!open_.empty()) {
-      value.emplace_back(Symbol("during"), open_.back().fault);
+      const EpisodeStep& met = open_.back();
+      const bool goes_on = fault_of(met).nemesis->lasts() || shared_.starting.contains(met.fault);
+      value.emplace_back(Symbol(goes_on ? "during" : "after"), met.fault);
     }
     if (step.log.empty()) return value;
     const auto hit = moments_.hit();
     moments_.remove_trap();
-    roles_.set_logger(hit ? hit->node : loggers_of(step).front());
+    if (!hit) s.add(step::Miss{fmt::format("no node logged {:.200?} in time", step.log)});
+    if (const NodeSet loggers = loggers_of(step); hit || !loggers.empty())
+      roles_.set_logger(hit ? hit->node : loggers.front());
     if (hit)
       value.insert(value.end(), {{Symbol("log"), masked_line(step.log)},
                                  {Symbol("logged_by"), topology_.nodes()[hit->node]},
@@ -159,21 +181,32 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
                           roles_.select(selector_text(NodeRole::kLeaders)));
   }
 
-  Value::Object aim_of(const EpisodeStep& step, const Steps& s) const {
+  // Empty if the step selects nothing that its fault can strike.
+  Value::Object aim_of(const EpisodeStep& step, const Steps& s) {
+    if (!step.shape.empty()) {
+      if (!fault_of(step).strikes_links()) return {{Symbol("shape"), step.shape}};
+      return {{Symbol("shape"), step.shape}, {Symbol("replaces"), true}};
+    }
     const EpisodeFault& fault = fault_of(step);
     NodeSet nodes = roles_.select(step.node);
     std::erase_if(
         nodes, [&](int node) { return !fault.reach.covers(topology_[topology_.group_of(node)]); });
-    if (fault.strikes_links()) {
-      std::vector<Cut> links = links_between(roles_.select(step.from), roles_.select(step.to));
-      for (const int node : nodes)
-        for (const Cut& link : links_around(node, nodes))
-          if (std::ranges::count(links, link) == 0) links.push_back(link);
-      if (!links.empty()) return s.on_links(links);
-    } else if (!nodes.empty()) {
-      return {{Symbol("shape"), s.names_of(nodes)}};
-    }
-    return {{Symbol("shape"), step.shape.empty() ? "one" : step.shape}};
+    if (!fault.strikes_links())
+      return nodes.empty() ? Value::Object() : Value::Object{{Symbol("shape"), s.names_of(nodes)}};
+    std::vector<Cut> added = links_between(roles_.select(step.from), roles_.select(step.to));
+    for (const int node : nodes)
+      std::ranges::copy(links_around(node, nodes), std::back_inserter(added));
+    for (const std::string& from : step.sides)
+      for (const std::string& to : step.sides)
+        if (from != to)
+          std::ranges::copy(links_between(roles_.select(from), roles_.select(to)),
+                            std::back_inserter(added));
+    if (added.empty()) return {};
+    std::vector<Cut>& links = links_[step.fault];
+    if (step.replaces) links.clear();
+    for (const Cut& link : added)
+      if (std::ranges::count(links, link) == 0) links.push_back(link);
+    return s.on_links(links);
   }
 
   // Those of `side` that are in one group stay connected.
@@ -206,8 +239,9 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
   LogMoments& moments_ = *shared_.moments;
   const Topology& topology_ = shared_.cluster.topology();
   RoleHolders roles_{shared_.cluster, shared_.rng};
-  std::vector<EpisodeStep> open_;  // the begins that have no end yet
-  std::string ending_;             // the fault that the store is recovering from
+  std::vector<EpisodeStep> open_;                  // the begins that have no end yet
+  std::map<std::string, std::vector<Cut>> links_;  // that each of those has struck
+  std::string ending_;                             // the fault that the store is recovering from
 };
 
 }  // namespace

@@ -31,6 +31,9 @@ struct FaultSequence {
   std::vector<SequenceNeeds> needs;
   void (*write)(Steps&);    // whatever it leaves in force is healed afterwards
   bool on_request = false;  // too long to run unless it is named
+  // Its reads race with a leader's timers, so the one attempt of a case with many sequences is too
+  // few.
+  bool tests_leases = false;
 
   bool possible(const SequenceMeans& means) const;
   std::string needs_text() const;

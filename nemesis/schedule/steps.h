@@ -31,6 +31,7 @@ struct Start {
 struct Stop {
   std::string kind;
   bool wait = true;  // for its completion: for a crash, until the nodes answer again
+  int node = -1;     // -1: on all
 };
 enum class Condition : uint8_t {
   kWrites,     // the majority has acknowledged `count` writes
@@ -38,6 +39,7 @@ enum class Condition : uint8_t {
   kServing,    // each of `nodes` has answered
   kRunning,    // each of `nodes` has a process
   kLeader,     // one of `nodes` reports that it leads
+  kNoLeader,
   kCandidate,  // one of `nodes` stands for election, or has already won
   kExercised,  // the faults in force have lasted long enough to have been tested
   kHealed,     // no fault operation is open
@@ -49,10 +51,15 @@ struct Await {
   NodeSet nodes;
   int count = 1;
   bool optional = false;  // then the sequence goes on
+  Nanos timeout = {};     // 0: by the store's speed
 };
 // Until the trap of LogMoments has been hit.
 struct AwaitLine {
   Nanos timeout;
+};
+// The episode goes on, but has not reached its situation.
+struct Miss {
+  std::string why;
 };
 struct Hold {
   Nanos span;
@@ -73,8 +80,8 @@ struct Then {
 
 }  // namespace step
 
-using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::AwaitLine, step::Hold,
-                               step::SetLoad, step::AimReads, step::Spare, step::Then>;
+using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::AwaitLine, step::Miss,
+                               step::Hold, step::SetLoad, step::AimReads, step::Spare, step::Then>;
 
 struct CustomFaultMeans {
   std::string kind;

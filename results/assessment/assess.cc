@@ -197,7 +197,21 @@ class Concluder {
     if (!properties.empty()) reason += "; could not be tested here: " + listed(properties);
   }
 
+  // Of a declared action with another fault.
+  std::vector<std::string> missed_pairs() const {
+    std::vector<std::string> pairs;
+    for (const ItemId& first : conclusion_.inventory.declared(ItemStatus::kTested))
+      for (const InventoryItem& one : conclusion_.inventory.items)
+        if (first.kind == ItemKind::kAction && one.id.kind == ItemKind::kSituation &&
+            one.status == ItemStatus::kNotReached && one.id.name.starts_with(first.name + "+"))
+          pairs.push_back(one.id.name);
+    return pairs;
+  }
+
   void add_reservations() {
+    if (const auto pairs = missed_pairs(); conclusion_.inventory.binding && !pairs.empty())
+      conclusion_.untested.push_back("fault pairs of declared actions were not reached: " +
+                                     listed(pairs));
     conclusion_.unchecked = reservations_of_runs(runs_);
     if (std::string rate = worst_error_rate(runs_); !rate.empty())
       conclusion_.unchecked.push_back(std::move(rate));

@@ -1,6 +1,7 @@
 // Generated and scripted episodes, from the command line.
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/e2e/sim/testing_simulation.h"
 
 namespace assay::e2e {
@@ -44,13 +45,14 @@ TEST_F(SimulatedEpisodes, AnActionIsInterruptedAtLearntLinesAndTheSeedRepeatsIt)
 }
 
 TEST_F(SimulatedEpisodes, TheRunGoesOnUntilAFaultHasMetAnother) {
-  for (const char* options : {"--seed 1", "--seed 2", "--seed 1 --sequences none"}) {
-    const Ended ended = simulate(
-        std::string("--nodes 3 --time-limit 1s --nemesis transfer,kill --episodes transfer+kill ") +
-        options);
-    EXPECT_EQ(ended.code, 0) << options << ended.out << ended.err;
-    EXPECT_EQ(starts_of("kill").size(), 1u) << options;
-  }
+  for (const std::string pairs : {"transfer+kill", "all"})
+    for (const char* options : {" --seed 1", " --seed 2", " --seed 1 --sequences none"}) {
+      const Ended ended = simulate("--nodes 3 --time-limit 1s --nemesis transfer,kill --episodes " +
+                                   pairs + options);
+      EXPECT_EQ(ended.code, 0) << pairs << options << ended.out << ended.err;
+      EXPECT_THAT(latest("verdict.json"), testing::ContainsRegex("[12] of [12] fault pairs"))
+          << pairs << options;
+    }
   const Ended scripted = run_steps(R"({"nemesis": "kill", "node": "n1"})", "--time-limit 500ms");
   EXPECT_EQ(starts_of("kill").size(), 1u) << scripted.out;
 }
@@ -95,6 +97,63 @@ TEST_F(SimulatedEpisodes, AScriptWhoseLineNeverComesIsVacuous) {
   EXPECT_THAT(latest("verdict.json"), HasSubstr("no such line"));
 }
 
+TEST_F(SimulatedEpisodes, EveryEpisodeOfAScriptMustRunAsWritten) {
+  const std::string pause = R"({"nemesis": "pause", "node": "follower"}, )";
+  for (
+      const char* rest :
+      {R"({"wait": "recovered"}, {"nemesis": "kill", "node": "logger", "log": "no such line", "for": "1s"})",
+       R"({"wait": "election"}, {"nemesis": "kill", "node": "elected"})",
+       R"({"nemesis": "cut", "from": "leader", "to": "leaders"})"}) {
+    const Ended ended = run_steps(pause + rest);
+    EXPECT_EQ(ended.code, 4) << rest;
+    EXPECT_THAT(ended.out, HasSubstr("of the script: no node")) << rest;
+  }
+}
+
+TEST_F(SimulatedEpisodes, ANamedSequenceThatNeverBeganMakesTheRunVacuous) {
+  EXPECT_EQ(simulate("--nodes 3 --rate 100 --time 2s --seed 1 --nemesis partition --max-faults 1 "
+                     "--sequences leader-in-minority,leader-isolated")
+                .code,
+            4);
+  EXPECT_THAT(latest("verdict.json"), HasSubstr("ended before it attempted leader-i"));
+}
+
+TEST_F(SimulatedEpisodes, TheyHaveTheStepsOfTheWorkloadScript) {
+  const Ended ended = run_steps(
+      R"({"wait": "leader", "for": "10s"}, {"nemesis": "kill", "node": "n1"}, {"nemesis": "kill", "node": "n2"},
+      {"wait": "blocked", "for": "2s"}, {"nemesis": "start", "node": "n1"}, {"wait": "served"}, {"nemesis": "start"}, {"wait": "converged"},
+      {"nemesis": "split", "sides": [["n1"], ["n2", "n3"]]}, {"nemesis": "delay", "from": "n2", "to": "n3", "by": "30ms"})");
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  const auto faults = fault_intervals(*read_history(path("results/runs/latest/history.jsonl")));
+  EXPECT_LT(faults.at(0).healed_at, faults.at(1).end);
+  EXPECT_EQ(faults.at(2).cut.size(), 4u);
+  EXPECT_EQ(faults.at(3).delayed.size(), 1u);
+  EXPECT_THAT(latest("history.jsonl"), Not(HasSubstr("n1 is responding; n2 is responding")));
+}
+
+TEST_F(SimulatedEpisodes, AFaultThatFollowsAnActionIsNotDuringIt) {
+  ASSERT_EQ(
+      run_steps(
+          R"({"nemesis": "begin", "fault": "transfer", "node": "leader"}, {"nemesis": "kill", "node": "n1"})")
+          .code,
+      0);
+  EXPECT_EQ(starts_of("kill").at(0)["after"], Value("transfer"));
+}
+
+TEST_F(SimulatedEpisodes, ACaseThatMayDrawAPairDisplacesNoRequiredCase) {
+  write(
+      "mine.json",
+      R"({"extends": "quick", "cases": [{"name": "any", "nemesis": "restart,transfer,kill,partition,power-loss", "episodes": "all"}]})");
+  const auto plan =
+      parse_json(command("certify --backend sim --plan --json --profile ./mine.json").out, "plan");
+  ASSERT_TRUE(plan.ok());
+  std::vector<std::string> required;
+  for (const Value& one : (*plan)["cases"].as_array())
+    if (one["required"].as_bool()) required.emplace_back(one["id"].as_text());
+  EXPECT_THAT(required, testing::IsSupersetOf(
+                            {"cover.restart", "cover.transfer", "cover.transfer+power-loss"}));
+}
+
 TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
   const std::pair<const char*, const char*> mistakes[] = {
       {R"({"nemesis": "kill", "node": "n4"})", "step 1: expected a node (n1 to n3)"},
@@ -107,7 +166,7 @@ TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
       {R"({"nemesis": "begin", "fault": "clock", "node": "n1", "set": {"jump": "far"}})",
        "clock.jump"},
       {R"({"nemesis": "begin", "fault": "kil", "node": "n1"})", "kil"},
-      {R"({"wait": "writes"})", R"("count": expected 1 to)"},
+      {R"({"wait": "writes"})", R"(missing "count")"},
       {R"({"wait": "served"})", "expected a step that begins a fault"},
       {R"({"on": "n1", "f": "read", "key": "k"})", "--workload script"}};
   for (const auto& [step, message] : mistakes) {
@@ -115,6 +174,14 @@ TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
     EXPECT_EQ(ended.code, 254) << step;
     EXPECT_THAT(ended.err, HasSubstr(message));
   }
+  for (const char* step :
+       {R"({"nemesis": "delay", "from": "n1", "to": "n2", "by": "90s"})",
+        R"({"nemesis": "delay", "from": "n1", "to": "n2", "by": "1s", "duplicate": 101})",
+        R"({"nemesis": "cut", "from": "n1", "to": "n2"}, {"nemesis": "heal", "node": "n1"})",
+        R"({"nemesis": "kill", "from": "n1", "to": "n2"})", R"({"nemesis": "kill"})",
+        R"({"wait": "peace"})"})
+    for (const char* workload : {"", "--workload script"})
+      EXPECT_EQ(run_steps(step, workload).code, 254) << step << workload;
   for (const char* entry : {"kil", "kill+kill", "kill+clock"})
     EXPECT_EQ(simulate(std::string("--episodes ") + entry).code, 254) << entry;
 }
@@ -142,10 +209,10 @@ TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
               testing::AllOf(HasSubstr("episodes transfer\n"), HasSubstr("episodes clock+all\n"),
                              HasSubstr("episodes transfer+all\n"),
                              HasSubstr("episodes partition+transfer\n")));
-  write("mine.json", R"({"extends": "release", "without": ["cover.transfer"]})");
+  write("mine.json", R"({"extends": "release", "without": ["cover.transfer", "cover.restart"]})");
   const std::string runs = command(plan + "./mine.json").out;
   EXPECT_THAT(runs, HasSubstr("fault-pairs.kill"));
-  EXPECT_THAT(runs, Not(testing::ContainsRegex("faults [a-z,+-]*transfer")));
+  EXPECT_THAT(runs, Not(testing::ContainsRegex("faults [a-z,+-]*(transfer|restart)")));
 }
 
 }  // namespace

@@ -33,11 +33,14 @@ class BuiltInCases : public SimulationTest,
 
 TEST_P(BuiltInCases, AttemptAllThatTheyName) {
   const auto [profile, election_ms] = GetParam();
-  write("light.json", fmt::format(R"({{"extends": "{}", "rounds": 1, "defaults": {{"rate": 60, "idle_rate": 10}},
-      "cases": [{{"name": "volume", "rate": 200, "value_bytes": 0}}]}})", profile));
-  const Ended ended = command(fmt::format(
-      "certify --backend sim --profile ./light.json --seed 1 --out out --set raft.election-timeout-ms={}-{}",
-      election_ms, election_ms * 2));
+  write("light.json",
+        fmt::format(R"({{"extends": "{}", "rounds": 1, "defaults": {{"rate": 60, "idle_rate": 10}},
+      "cases": [{{"name": "volume", "rate": 200, "value_bytes": 0}}]}})",
+                    profile));
+  const Ended ended =
+      command(fmt::format("certify --backend sim --profile ./light.json --seed 1 --out out --set "
+                          "raft.election-timeout-ms={}-{}",
+                          election_ms, election_ms * 2));
   EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
   int names = 0;
   for (const auto& file : std::filesystem::recursive_directory_iterator(path("out"))) {
@@ -47,7 +50,8 @@ TEST_P(BuiltInCases, AttemptAllThatTheyName) {
     for (const std::set<std::string>& any : named_episodes(history->header().raw)) {
       ++names;
       const auto is_one = [&](const Observation& line) {
-        return line.op.f.text() == "episode" && any.contains(std::string(line.op.value.text_or("name", "")));
+        return line.op.f.text() == "episode" &&
+               any.contains(std::string(line.op.value.text_or("name", "")));
       };
       EXPECT_TRUE(std::ranges::any_of(history->observations(), is_one))
           << file.path().parent_path().filename() << " never attempted " << *any.begin();
@@ -61,8 +65,14 @@ std::string profile_and_speed(const testing::TestParamInfo<BuiltInCases::ParamTy
   return fmt::format("{}_{}ms", std::get<0>(info.param), std::get<1>(info.param));
 }
 
-INSTANTIATE_TEST_SUITE_P(Quick, BuiltInCases, testing::Combine(testing::Values("quick"), testing::Values(300, 1000, 4000)), profile_and_speed);
-INSTANTIATE_TEST_SUITE_P(Slow, BuiltInCases, testing::Combine(testing::Values("release", "simulation"), testing::Values(300, 1000, 4000)), profile_and_speed);
+INSTANTIATE_TEST_SUITE_P(Quick, BuiltInCases,
+                         testing::Combine(testing::Values("quick"),
+                                          testing::Values(300, 1000, 4000)),
+                         profile_and_speed);
+INSTANTIATE_TEST_SUITE_P(Slow, BuiltInCases,
+                         testing::Combine(testing::Values("release", "simulation"),
+                                          testing::Values(300, 1000, 4000)),
+                         profile_and_speed);
 
 }  // namespace
 }  // namespace assay::e2e

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "checkers/history/formatting.h"
+#include "harness/plan/spec.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/released/verification.h"
 #include "targets/adapters/image/image.h"
@@ -74,7 +75,13 @@ class GateCheck {
            name_of(certificate_.simulated ? BackendKind::kSim : BackendKind::kProcess));
     demand("--contract", told.contract, certificate_.contract);
     demand_each("--set ", told.settings, certificate_.settings, certificate_.default_settings);
-    demand_each("--", told.timing, request.timing);
+    Texts timing = told.timing;
+    for (const auto& [option, found] : request.timing)
+      if (TestSpec then, now; timing.contains(option) && set_option(then, option, found) &&
+                              set_option(now, option, timing[option]) &&
+                              spec_to_value(then) == spec_to_value(now))
+        timing[option] = found;
+    demand_each("--", timing, request.timing);
     demand("--nodes", nodes(told), nodes(request));
     for (const FaultEffect fault : request.allow_untested)
       if (certificate_.untestable.reasons.contains(fault) && !told.allow_untested.contains(fault) &&

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/json_text.h"
 #include "harness/plan/plan.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/planning/priorities.h"
@@ -10,6 +11,7 @@
 #include "harness/suite/planning/unmatched_names.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
+#include "results/evidence_json.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 
@@ -102,6 +104,25 @@ Nanos side_by_side(const Suite& suite, const std::set<size_t>& cases, const Jobs
   return schedule.time_left({});
 }
 
+Value plan_to_value(const CertifyRequest& request, const Suite& suite) {
+  std::set<size_t> all;
+  while (all.size() < suite.cells.size()) all.insert(all.size());
+  const std::set<size_t> required = required_cases(suite, all, {}, {});
+  Value::Array cases;
+  for (const SuiteCell& cell : suite.cells)
+    cases.push_back(Value::object({{Symbol("id"), cell.cell.id},
+                                   {Symbol("required"), required.contains(cases.size())},
+                                   {Symbol("expected_ms"), to_ms(cell.duration)},
+                                   {Symbol("spec"), spec_to_value(cell.cell.spec)}}));
+  const Conclusion best = best_conclusion(request, suite);
+  return Value::object({{Symbol("format"), "assay-suite-plan"},
+                        {Symbol("version"), 1},
+                        {Symbol("target"), request.target},
+                        {Symbol("best_verdict"), to_string(best.verdict)},
+                        {Symbol("cases"), Value::array(std::move(cases))},
+                        {Symbol("inventory"), inventory_to_value(best.inventory)}});
+}
+
 std::string duration_text(const CertifyRequest& request, const Suite& suite,
                           const CertifyOptions& options) {
   const Jobs jobs = suite_jobs(request, options.jobs);
@@ -153,6 +174,10 @@ Result<void> print_suite(const CertifyOptions& options, Console& console) {
     if (auto probed = probe_machines(request, console); !probed) return probed;
   const auto suite = make_suite(request, 0);
   if (!suite) return suite.error();
+  if (console.json()) {
+    std::fputs(pretty_json(plan_to_value(request, *suite)).c_str(), stdout);
+    return {};
+  }
   constexpr size_t kRunsShownMax = 6;
   const bool shows_runs = console.verbose() || suite->cells.size() <= kRunsShownMax;
   const auto runs = shows_runs ? runs_text(*suite) : std::string();

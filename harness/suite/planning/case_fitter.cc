@@ -206,6 +206,10 @@ std::string CaseFitter::obstacle_to(const std::string& fault, TestSpec minimal,
     if (const auto plan = make_plan(minimal, loaded(minimal)); !plan)
       error->second = plan.error().message;
   if (!error->second.empty()) return error->second;
+  // An action may have the name of a fault that was built in later.
+  if (const Nemesis* nemesis = find_fault(fault);
+      nemesis != nullptr && nemesis->is_action() && find_nemesis(fault) != nullptr)
+    return "";
   const auto unavailable = request_.unavailable_faults.find(fault);
   return unavailable == request_.unavailable_faults.end() ? "" : unavailable->second;
 }
@@ -324,7 +328,7 @@ bool CaseFitter::has_nothing_to_test(const TestSpec& asked,
   const std::string& first = wanted.front().kind;
   if (first == corruption) return asked.sequences && left.front().kind != corruption;
   const Nemesis* built_in = find_nemesis(first);
-  return left.empty() && built_in != nullptr && !is_in_second_release(*built_in);
+  return left.empty() && built_in != nullptr && !built_in->space().empty();
 }
 
 // The profile asks for these. What the user asks for with --set counts like any claim.
@@ -373,10 +377,12 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
   spec.hosts = minimal.hosts;
   spec.bin_dir = minimal.bin_dir;
   spec.weak_contract = minimal.weak_contract;
+  const Nemesis& stalls = standard_nemesis(FaultEffect::kThreadStall);
   // Breakpoints would distort the figures of a requirement.
   spec.code_coverage = spec.code_coverage && !entry.control_for && !spec.measure &&
                        spec.require.empty() && request_.requirements.empty() &&
-                       obstacle_to(standard_nemesis(FaultEffect::kThreadStall)).empty();
+                       obstacle_to(stalls).empty() &&
+                       !request_.unavailable_faults.contains(std::string(stalls.kind()));
   spec.seed = rules_->seed(request_.seed, entry, round_, repeat);
   if (!entry.control_for)
     for (const std::string& text : request_.requirements)

@@ -125,15 +125,27 @@ class SuitePlanner {
     return entry;
   }
 
+  // Not if the fault is only there to meet others.
+  static bool is_about(const TestSpec& spec, const std::string& fault) {
+    const auto names_it = [&](const std::string& entry) {
+      const std::vector<std::string> kinds = kinds_in_pair(entry);
+      return kinds.front() == kAnyFault || std::ranges::count(kinds, fault) > 0;
+    };
+    return names_fault(spec, fault) &&
+           (spec.episodes.empty() || std::ranges::any_of(spec.episodes, names_it));
+  }
+
   static bool any_names(const std::vector<ProfileCase>& cases, const std::string& fault) {
-    return std::ranges::any_of(
-        cases, [&](const ProfileCase& one) { return names_fault(one.spec, fault); });
+    return std::ranges::any_of(cases,
+                               [&](const ProfileCase& one) { return is_about(one.spec, fault); });
   }
 
   void expand_faults(const ProfileCase& entry, std::vector<ProfileCase>& cases) const {
     for (const Nemesis* nemesis : fitter_.faults())
       if (const std::string fault(nemesis->kind());
-          !any_names(profile_.cases, fault) &&
+          std::ranges::none_of(
+              profile_.cases,
+              [&](const ProfileCase& one) { return names_fault(one.spec, fault); }) &&
           !profile_.without_generated.contains(kGeneratedPrefix + fault))
         cases.push_back(with_fault(entry, fault));
   }
@@ -155,6 +167,10 @@ class SuitePlanner {
   }
 
   void expand_episodes(ProfileCase entry, std::vector<ProfileCase>& cases) const {
+    if (entry.spec.nemesis)
+      std::erase_if(*entry.spec.nemesis, [this, spec = entry.spec](const FaultSpec& fault) {
+        return !is_about(spec, fault.kind) && is_unwanted(fault.kind);
+      });
     if (!entry.each_fault && !entry.each_action) return cases.push_back(std::move(entry));
     // With fixed timing there are no episodes, and all faults would be in force at once.
     if (entry.spec.fault_duration || entry.spec.nemesis_interval ||
@@ -276,8 +292,7 @@ class SuitePlanner {
       if (one == nullptr) one = suite_.inventory.find({ItemKind::kAction, fault.kind});
       return one != nullptr && one->is_ruled_out();
     });
-    entry.spec.min_faults =
-        std::max<int>(entry.spec.min_faults, 2 * std::ssize(*entry.spec.nemesis));
+
     recipe.set_up(entry.spec);
     keep_possible_episodes(entry.spec);
     return entry;

@@ -22,14 +22,6 @@ std::vector<int> evidence_gaps(const Suite& suite, const std::vector<RunEvidence
   return gaps;
 }
 
-// A run that may use any sequence has time for few.
-std::vector<ItemId> aims_of(const SuiteCell& cell) {
-  std::vector<ItemId> aims(cell.items.begin(), cell.items.end());
-  if (!cell.cell.spec.sequences)
-    std::erase_if(aims, [](const ItemId& id) { return id.kind == ItemKind::kSituation; });
-  return aims;
-}
-
 using ItemPair = std::pair<ItemId, ItemId>;
 
 // Of faults and actions with each other, and of those and situations with the workload.
@@ -38,9 +30,9 @@ std::set<ItemPair> pairs_of(const SuiteCell& cell) {
     return id.kind == ItemKind::kFault || id.kind == ItemKind::kAction;
   };
   std::set<ItemPair> pairs;
-  const std::vector<ItemId> aims = aims_of(cell);
-  for (const ItemId& a : aims)
-    for (const ItemId& b : aims)
+
+  for (const ItemId& a : cell.items)
+    for (const ItemId& b : cell.items)
       if (a.kind == ItemKind::kWorkload ? is_fault(b) || b.kind == ItemKind::kSituation
                                         : is_fault(a) && is_fault(b) && a < b)
         pairs.emplace(a, b);
@@ -146,7 +138,7 @@ std::vector<size_t> cases_by_value(const Suite& suite) {
     const size_t before = covered.size();
     if (cell.priority != CasePriority::kLast) {
       covered.insert(cell.variations.begin(), cell.variations.end());
-      for (const ItemId& id : aims_of(cell)) covered.insert(id.text());
+      for (const ItemId& id : cell.items) covered.insert(id.text());
     }
     (covered.size() > before || cell.priority == CasePriority::kRequired ? order : repeats)
         .push_back(index);

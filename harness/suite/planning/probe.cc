@@ -94,8 +94,7 @@ Result<void> probe_machines(CertifyRequest& request, Console& console) {
           fault, fmt::format("not possible on {}: {}", machine.machine, why));
   }
   const Nemesis& stalls = standard_nemesis(FaultEffect::kThreadStall);
-  if (const std::string why = why_no_breakpoints(*plan);
-      !why.empty() && find_nemesis(stalls.kind(), plan->own_faults) == &stalls)
+  if (const std::string why = why_no_breakpoints(*plan); !why.empty())
     request.unavailable_faults.emplace(stalls.kind(), why);
   return {};
 }

@@ -14,7 +14,8 @@ RunPurpose purpose_of(const Plan& plan) {
   RunPurpose purpose;
   const Claims claims = plan.target->claims();
   for (const PlannedFault& fault : plan.faults)
-    if (!is_partner(plan, *fault.nemesis)) purpose.faults.insert(fault.nemesis->traits().effect);
+    if (has_goal(plan, GoalKind::kAlone, *fault.nemesis))
+      purpose.faults.insert(fault.nemesis->traits().effect);
 
   std::set<std::string>& checks = purpose.checks;
   const Value header = plan.header();
@@ -51,9 +52,14 @@ Nanos expected_duration(const Plan& plan) {
   // Each paced fault waits for a failover, or for requests to time out, and for the recovery.
   const Nanos per_fault = seconds(1) + (election > Nanos{} ? election * 3 : plan.spec.op_timeout);
   // Without failover, a kind is repeated until it hits a node that the store can do without.
-  const int owed = static_cast<int>(plan.faults.size()) * (claims.failover ? 1 : 3);
-  const int dealt = plan.pacing ? static_cast<int>(plan.pacing->partitions.size()) : 0;
-  const int faults = plan.pacing ? std::max({plan.spec.min_faults, owed, dealt}) : 0;
+  int faults = 0;
+  if (plan.pacing) {
+    for (const PacedGoal& goal : plan.pacing->goals)
+      faults += goal.kind == GoalKind::kAlone && !claims.failover
+                    ? goal.tries
+                    : static_cast<int>(goal.kind != GoalKind::kLeader);
+    faults = std::max(faults, plan.spec.min_faults);
+  }
   const Nanos load = std::max(plan.spec.time_limit, per_fault * faults);
   if (plan.is_simulated()) return load / kSimulatedSpeed;
   if (!plan.starts_nodes) return load;

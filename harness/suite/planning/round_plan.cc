@@ -52,6 +52,7 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
                         [&](size_t index) { return promised_.contains(index); });
   for (const size_t index : order) enqueue(index);
   update_required();
+  promised_ = required_;  // as --plan says, also if another run happens to cover their items
 }
 
 void RoundPlan::add_required(SuiteCell cell) {

@@ -32,13 +32,6 @@ std::string needs_of(Guarantee guarantee, const Claims& claims) {
   return guarantee == kIsolation && claims.isolation.empty() ? "claims.isolation" : "";
 }
 
-// Only reads from a leader that has lost track of time can show that it trusts a lease for too
-// long. They race with its timers, so the one attempt of a case with many sequences is too few.
-bool tests_leases(const FaultSequence& sequence) {
-  using enum SequenceNeeds;
-  return sequence.needs == std::vector{kLeader, kPause, kProbes};
-}
-
 class InventoryTaker {
  public:
   InventoryTaker(const CaseFitter& fitter, const Obligations& obligations)
@@ -236,7 +229,7 @@ class InventoryTaker {
     };
     for (const Nemesis* other : interrupters_of(fault))
       add_pair(*other, fault.traits().runs_once() ? on_new_cluster(*other) : recipe_for(fault));
-    if (!is_procedure(fault)) return;
+    if (!EpisodeFault{&fault}.traits().is_procedure()) return;
     // In a case of its own, so that a store which fails at every power loss has its actions tested.
     const Nemesis& power_loss = standard_nemesis(FaultEffect::kPowerLoss);
     add_pair(power_loss, on_new_cluster(power_loss));
@@ -330,7 +323,7 @@ class InventoryTaker {
       Recipe recipe{one.id.name, {}, load.name, [name = one.id.name](TestSpec& spec) {
                       spec.sequences = std::vector{name};
                     }};
-      recipe.always = tests_leases(sequence) && obligations_.claims(Guarantee::kLinearizableReads);
+      recipe.always = sequence.tests_leases && obligations_.claims(Guarantee::kLinearizableReads);
       for (const Nemesis* fault : faults_for(sequence, load.means)) {
         if (const InventoryItem needed = item_for(*fault); needed.is_ruled_out()) {
           one.needs = needed.needs;

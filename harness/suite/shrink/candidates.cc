@@ -190,6 +190,12 @@ TestSpec with_recorded_episodes(TestSpec spec, const History& history) {
   spec.episodes.clear();
   spec.script = episodes_to_value(episodes);
   spec.sequences = texts_in(history.header().raw["sequences"]);
+  // A named sequence must run, so those that the run had no time for are left out.
+  std::erase_if(*spec.sequences, [&](const std::string& name) {
+    return std::ranges::none_of(history.observations(), [&](const Observation& line) {
+      return line.op.value.text_or("name", "") == name;
+    });
+  });
   return spec;
 }
 
