@@ -46,6 +46,9 @@ struct FaultPattern {
   std::function<bool()> is_complete = [] { return false; };
 };
 
+// For how long the variant of Nemesis::awaits_call() learns the calls that the store makes anyway.
+inline constexpr Nanos kListenTime = milliseconds(400);
+
 // One fault kind in one run. On the Loop's thread.
 class NemesisRun {
  public:
@@ -76,6 +79,8 @@ class Nemesis {
   virtual std::vector<FaultSettings> variants(const FaultSite&) const { return {}; }
   // The options that such a "set" may have.
   virtual std::set<std::string> step_options(const FaultSite& site) const;
+  // Its start waits for one of the store's calls. Its variant prefers those of an action.
+  virtual bool awaits_call() const { return false; }
   // The enumerated space in which it prefers what is not covered yet; empty: none.
   virtual std::string_view space() const { return {}; }
   virtual std::vector<SettingInfo> options() const { return {}; }

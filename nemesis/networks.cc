@@ -27,6 +27,8 @@ void add_simulator_powers(size_t nodes, Powers& powers) {
   for (const char* kind : {"starve", "memory-limit"})
     powers.absent[kind] = "the simulator does not model CPU time or memory";
   powers.absent[std::string(thread_stall_nemesis().kind())] = "the simulator has no threads";
+  powers.absent[std::string(disk_error_point_nemesis().kind())] =
+      "the simulator does not name its calls (use --nemesis disk-error)";
   for (const Nemesis* nemesis : {&crash_point_nemesis(), &power_loss_point_nemesis()})
     powers.absent[std::string(nemesis->kind())] =
         "the simulator aims its own crashes (use --nemesis kill or power-loss)";

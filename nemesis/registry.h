@@ -27,6 +27,7 @@
   X(upgrade_nemesis)    \
   X(messages_nemesis)   \
   X(corruption_nemesis) \
+  X(disk_error_point_nemesis) \
   X(crash_point_nemesis) \
   X(power_loss_point_nemesis) \
   X(restart_nemesis) \

@@ -156,6 +156,7 @@ class Coverage final : public Checker {
       if (times == 0) missed.push_back(sequence);
     add_space("partitions", times_reached(history.header().raw["partitions"], episodes), verdict);
     add_space(kCrashPointSpace, crash_point_counts(history), verdict);
+    add_space(kFailedCallSpace, failed_call_counts(history), verdict);
     add_stalled_functions(history, verdict);
     if (const size_t all = verdict.counts.size(); all > 0)
       verdict.reason = fmt::format("{} of {} situations reached", all - missed.size(), all);

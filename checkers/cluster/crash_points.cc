@@ -6,10 +6,12 @@
 
 namespace assay {
 
-std::vector<PointCrash> crashes_at_points(const History& history) {
+namespace {
+
+std::vector<PointCrash> struck_points(const History& history, const char* struck) {
   std::vector<PointCrash> crashes;
   for (const NemesisOp& op : history.nemesis()) {
-    const Value& listed = op.completion.value["crashes"];
+    const Value& listed = op.completion.value[struck];
     if (op.return_position == kOpen || !listed.is_array()) continue;
     std::string_view fault = started_fault(op.invocation.f);
     if (fault.empty()) fault = stopped_fault(op.invocation.f);
@@ -24,16 +26,33 @@ std::vector<PointCrash> crashes_at_points(const History& history) {
   return crashes;
 }
 
-std::vector<std::pair<std::string, int64_t>> crash_point_counts(const History& history) {
+std::vector<std::pair<std::string, int64_t>> point_counts(const History& history,
+                                                          const char* struck, const char* known) {
   std::map<std::string, int64_t> counts;
   for (const NemesisOp& op : history.nemesis()) {
-    const Value& points = op.completion.value["points"];
+    const Value& points = op.completion.value[known];
     if (op.return_position == kOpen || !points.is_array()) continue;
     for (const Value& point : points.as_array())
       if (point.is_string()) counts.emplace(point.as_text(), 0);
   }
-  for (const PointCrash& crash : crashes_at_points(history)) ++counts[crash.point];
+  for (const PointCrash& crash : struck_points(history, struck)) ++counts[crash.point];
   return {counts.begin(), counts.end()};
+}
+
+}  // namespace
+
+std::vector<PointCrash> crashes_at_points(const History& history) {
+  return struck_points(history, "crashes");
+}
+std::vector<PointCrash> failed_calls(const History& history) {
+  return struck_points(history, "failed");
+}
+
+std::vector<std::pair<std::string, int64_t>> crash_point_counts(const History& history) {
+  return point_counts(history, "crashes", "points");
+}
+std::vector<std::pair<std::string, int64_t>> failed_call_counts(const History& history) {
+  return point_counts(history, "failed", "calls");
 }
 
 }  // namespace assay

@@ -25,4 +25,8 @@ std::vector<PointCrash> crashes_at_points(const History& history);
 // Every known point, by name, with the number of crashes at it.
 std::vector<std::pair<std::string, int64_t>> crash_point_counts(const History& history);
 
+// The same for enumerated calls that fail, whose members are "failed" and "calls".
+std::vector<PointCrash> failed_calls(const History& history);
+std::vector<std::pair<std::string, int64_t>> failed_call_counts(const History& history);
+
 }  // namespace assay

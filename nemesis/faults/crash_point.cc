@@ -1,5 +1,6 @@
 // Crashes a node just before or just after one of the calls that change its files, and again at
-// others while it recovers. The agent names the points, and the deck chooses among them.
+// others while it recovers; or fails such calls. The agent names the points, and the deck chooses
+// among them.
 #include <numeric>
 
 #include "checkers/history/claims.h"
@@ -12,11 +13,14 @@
 namespace assay {
 namespace {
 
-std::string plan_json(const CrashPointDeck::Plan& plan) {
+enum class AtPoint : uint8_t { kCrash, kFail };
+
+std::string plan_json(const CrashPointDeck::Plan& plan, int64_t listen_ms = 0) {
   Value::Object delays;
   for (const auto& [point, delay] : plan.delays)
     delays.emplace_back(Symbol(point), Value(delay == kNever ? -1 : to_ms(delay)));
   return Value::object({{Symbol("delays"), Value::object(std::move(delays))},
+                        {Symbol("listen"), listen_ms},
                         {Symbol("unlisted"), Value(plan.unlisted)}})
       .to_json();
 }
@@ -24,9 +28,10 @@ std::string plan_json(const CrashPointDeck::Plan& plan) {
 // The crashes of one run. Its callbacks keep it alive.
 class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
  public:
-  PointCrashes(Cluster& cluster, std::string_view kind, FaultSettings settings,
+  PointCrashes(Cluster& cluster, AtPoint what, std::string_view kind, FaultSettings settings,
                const std::vector<std::string>& covered)
       : cluster_(cluster),
+        what_(what),
         kind_(kind),
         settings_(std::move(settings)),
         only_(settings_.at("at")),
@@ -41,15 +46,19 @@ class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
     on_each(nodes, look, Bite::kAnywhere, [done](const Result<Effect>&) { done(); });
   }
 
-  void strike(int node, const Callback<Effect>& done) {
+  void strike(int node, int64_t listen_ms, const Callback<Effect>& done) {
+    if (what_ == AtPoint::kFail)
+      return fail_calls(node, listen_ms, listen_ms > 0 ? 1 : std::stoll(settings_.at("calls")),
+                        {.installed = true}, done);
     NodeFault fault{.kind = kind_, .settings = settings_};
-    fault.settings["plan"] = plan_json(deck_.plan());
+    fault.settings["plan"] = plan_json(deck_.plan(), listen_ms);
     fault.settings["restart_plan"] = plan_json(deck_.restart_plan());
     victims_.insert(node);
     cluster_.begin_fault(fault, node, noting(node, done));
   }
 
   void restore(int node, const Callback<Effect>& done) {
+    if (what_ == AtPoint::kFail) return cluster_.end_fault(kind_, node, done);
     if (victims_.erase(node) == 0) return done(Effect{.installed = true});
     restart(node, Effect{.installed = true}, done);
   }
@@ -59,8 +68,10 @@ class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
     Value::Array points;
     for (const std::string& point : deck_.take_new()) points.emplace_back(point);
     Value::Object members(completion.value.as_object().begin(), completion.value.as_object().end());
-    members.emplace_back(Symbol("crashes"), Value::array(std::exchange(crashes_, {})));
-    members.emplace_back(Symbol("points"), Value::array(std::move(points)));
+    members.emplace_back(Symbol(what_ == AtPoint::kCrash ? "crashes" : "failed"),
+                         Value::array(std::exchange(crashes_, {})));
+    members.emplace_back(Symbol(what_ == AtPoint::kCrash ? "points" : "calls"),
+                         Value::array(std::move(points)));
     completion.value = Value::object(std::move(members));
     return completion;
   }
@@ -76,7 +87,7 @@ class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
   void note(int node, Effect& seen) {
     deck_.learn(node, seen.passed);
     if (seen.point.empty()) return;
-    deck_.crashed_at(seen.point);
+    was_new_ = deck_.crashed_at(seen.point);
     crashes_.push_back(Value::pair(cluster_.nodes()[node].name, seen.point));
     if (only_.empty() || seen.point == only_) return;
     seen.bit = false;
@@ -89,6 +100,27 @@ class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
     sum.disks.insert(sum.disks.end(), seen.disks.begin(), seen.disks.end());
     sum.evidence += (sum.evidence.empty() ? "" : "; ") + prefix + seen.evidence;
     return sum;
+  }
+
+  // A store that stops has only to start again, so the next call follows at once. One that runs on
+  // may have ignored the error, which stays in force for the faults that could show that.
+  void fail_calls(int node, int64_t listen_ms, int64_t left, const Effect& sum,
+                  const Callback<Effect>& done) {
+    NodeFault fault{
+        .kind = kind_, .settings = settings_, .ends_daemon = true, .fails_daemon = true};
+    fault.settings["plan"] = plan_json(deck_.failure_plan(), listen_ms);
+    const auto failed = [self = shared_from_this(), node, left, sum,
+                         done](const Result<Effect>& seen) {
+      if (!seen || seen->point.empty()) return done(seen && sum.bit ? sum : seen);
+      const Effect all = with_crash(sum, *seen, "");
+      if (self->cluster_.runs(node)) return done(all);
+      const bool goes_on = left > 1 && self->was_new_ && self->only_.empty();
+      self->cluster_.end_fault(
+          self->kind_, node, [self, node, left, goes_on, all, done](const Result<Effect>& up) {
+            up&& goes_on ? self->fail_calls(node, 0, left - 1, all, done) : done(all);
+          });
+    };
+    cluster_.begin_fault(fault, node, noting(node, failed));
   }
 
   // Again for as long as the node crashes in its recovery.
@@ -115,11 +147,13 @@ class PointCrashes : public std::enable_shared_from_this<PointCrashes> {
   }
 
   Cluster& cluster_;
+  const AtPoint what_;
   const std::string kind_;
   const FaultSettings settings_;
   const std::string only_;
   CrashPointDeck deck_;
   std::set<int> victims_;
+  bool was_new_ = false;  // the latest point
   Value::Array crashes_;
 };
 
@@ -146,14 +180,24 @@ class CrashPointRun : public NemesisRun {
 FaultSettings read_crash_point_settings(SettingsReader& settings) {
   const std::string at = settings.text("at");
   const bool printable = std::ranges::all_of(at, [](char c) { return c >= ' ' && c <= '~'; });
-  const bool has_side = at.starts_with("before ") || at.starts_with("after ");
+  const bool fails = settings.texts().contains("calls");
+  const bool has_side =
+      at.starts_with(fails ? "once " : "before ") || at.starts_with(fails ? "lasting " : "after ");
   if (!at.empty() && (!printable || !has_side || at.find(" following ") == std::string::npos))
-    settings.expected("at", "a crash point, such as \"before sync log following write log\"");
-  settings.number("recovery_ms", 0, 60'000);
+    settings.expected("at", fails
+                                ? "a failed call, such as \"once sync log following write\""
+                                : "a crash point, such as \"before sync log following write log\"");
+  fails ? settings.number("calls", 1, 100) : settings.number("recovery_ms", 0, 60'000);
+  settings.number("listen_ms", 0, 1000);
   settings.number("wait_ms", 2 * to_ms(CrashPointDeck::kCoveredDelay), 60'000);
   settings.number("settle_ms", 0, 10'000);
   if (settings.texts().contains("seed")) settings.number("seed", 0, INT64_MAX, "a whole number");
   return settings.texts();
+}
+
+SettingInfo listen_option() {
+  return {"listen_ms", "0",
+          "first watch the store for this long, and put off the calls that it makes meanwhile"};
 }
 
 NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
@@ -168,7 +212,8 @@ NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
                   {"recovery_ms", "3000",
                    "go on crashing the node at new points as it restarts, for this long"},
                   {"wait_ms", "4000", "wait this long for the node to reach a point"},
-                  {"settle_ms", "200", "recovery lasts this long after the node responds"}},
+                  {"settle_ms", "200", "recovery lasts this long after the node responds"},
+                  listen_option()},
       .read = read_crash_point_settings};
   if (effect == FaultEffect::kPowerLoss)
     made.options.push_back({"seed", "1", "random seed that selects which unsynced data survives"});
@@ -178,7 +223,13 @@ NodeFaultKind crash_point_kind(std::string_view kind, FaultEffect effect,
 class CrashPointNemesis : public NodeFaultNemesis {
  public:
   using NodeFaultNemesis::NodeFaultNemesis;
-  std::string_view space() const override { return kCrashPointSpace; }
+  std::string_view space() const override {
+    return traits().fails_calls() ? kFailedCallSpace : kCrashPointSpace;
+  }
+  bool awaits_call() const override { return true; }
+  std::vector<FaultSettings> variants(const FaultSite&) const override {
+    return {{{"listen_ms", std::to_string(to_ms(kListenTime))}}};
+  }
   Reach reach() const override { return {GroupType::kData}; }
 
   std::vector<NodeFault> prepared(const FaultSettings&, const Claims&) const override {
@@ -189,21 +240,51 @@ class CrashPointNemesis : public NodeFaultNemesis {
                                     const NemesisOptions& options) const override {
     FaultSettings settings = read_settings(options.settings).texts();
     settings["run_seed"] = run_seed(options);
-    const auto crashes =
-        std::make_shared<PointCrashes>(cluster, kind(), std::move(settings), options.covered);
+    const auto crashes = std::make_shared<PointCrashes>(
+        cluster, traits().fails_calls() ? AtPoint::kFail : AtPoint::kCrash, kind(),
+        std::move(settings), options.covered);
     crashes->look_at_all([] {});
+    const auto strike_with = [this, crashes](const FaultSettings& given) -> Power {
+      return [crashes, listen_ms = std::stoll(read_settings(given).text("listen_ms"))](
+                 int node, const auto& done) { crashes->strike(node, listen_ms, done); };
+    };
     const ProcessFault fault{
         .kind = std::string(kind()),
-        .strike = [crashes](int node, const auto& done) { crashes->strike(node, done); },
+        .strike = strike_with(options.settings),
         .restore = [crashes](int node, const auto& done) { crashes->restore(node, done); },
         .tells = true,
-        .strikes = Strikes::kRunningOnly};
+        .strikes = Strikes::kRunningOnly,
+        .vary = strike_with};
     return std::make_unique<CrashPointRun>(crashes,
                                            run_process_fault(cluster, options, deck(), fault));
   }
 };
 
 }  // namespace
+
+const Nemesis& disk_error_point_nemesis() {
+  static const CrashPointNemesis nemesis(NodeFaultKind{
+      .kind = "disk-error-point",
+      .traits = {.effect = FaultEffect::kDiskError,
+                 .durability = DurabilityNeeded::kProcess,
+                 .may_stop = MayStop::kWithPanic,
+                 .degrades = true,
+                 .silent = true,
+                 .flaps = true},
+      .summary = "fails each kind of write, sync and rename in turn, once or until the heal, and "
+                 "restarts the store",
+      .needs = "/dev/fuse (root, or user namespaces)",
+      .deck = {"one", "leader"},
+      .options =
+          {{"at", "", "fail only this call, as a report names it"},
+           {"calls", "6",
+            "while the store stops at each failure, fail up to so many new calls in one fault"},
+           {"wait_ms", "4000", "wait this long for the node to make a call"},
+           {"settle_ms", "300", "wait this long for the store to stop"},
+           listen_option()},
+      .read = read_crash_point_settings});
+  return nemesis;
+}
 
 const Nemesis& crash_point_nemesis() {
   static const CrashPointNemesis nemesis(

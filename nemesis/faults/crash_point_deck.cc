@@ -9,12 +9,13 @@ void CrashPointDeck::learn(int node, const Counts& passed) {
   for (const auto& [point, count] : passed) latest_[node][point] = count;
 }
 
-void CrashPointDeck::crashed_at(const std::string& point) {
+bool CrashPointDeck::crashed_at(const std::string& point) {
   constexpr int kCrashesWithoutNewsMax = 4;
   const bool is_new = ++crashes_[point] == 1 && !postponed_.contains(point);
   crashes_without_news_ = is_new ? 0 : crashes_without_news_ + 1;
   // The other runs may have been of another build.
   if (crashes_without_news_ == kCrashesWithoutNewsMax) postponed_.clear();
+  return crashes_[point] == 1;
 }
 
 CrashPointDeck::Counts CrashPointDeck::totals() const {
@@ -36,6 +37,19 @@ std::vector<std::string> CrashPointDeck::take_new() {
   for (const auto& [point, count] : totals())
     if (reported_.insert(point).second) points.push_back(point);
   return points;
+}
+
+CrashPointDeck::Plan CrashPointDeck::failure_plan() const {
+  const auto call_of = [](const std::string& point) { return point.substr(point.find(' ') + 1); };
+  std::set<std::string> failed;
+  for (const auto& [point, times] : crashes_) failed.insert(call_of(point));
+  Plan plan = make_plan(true);
+  for (auto& [point, delay] : plan.delays)
+    if (only_.empty() && !crashes_.contains(point))
+      delay = postponed_.contains(point)        ? kFrequentDelay
+              : failed.contains(call_of(point)) ? kFrequentDelay / 2
+                                                : Nanos{};
+  return plan;
 }
 
 CrashPointDeck::Plan CrashPointDeck::make_plan(bool with_covered) const {

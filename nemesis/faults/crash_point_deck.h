@@ -34,12 +34,16 @@ class CrashPointDeck {
   // What a node has passed since its first start. Its first report is the baseline, because the
   // calls that create a store do not come again.
   void learn(int node, const Counts& passed);
-  void crashed_at(const std::string& point);
+  bool crashed_at(const std::string& point);  // whether for the first time in this run
   // The points that have become known since the last call.
   std::vector<std::string> take_new();
 
   Plan plan() const { return make_plan(true); }
   Plan restart_plan() const { return make_plan(false); }  // without covered points
+
+  // For failed calls. Frequent ones carry the acknowledgements, so they need not wait. Of the two
+  // ways in which a call fails, the second waits a little for calls that have had neither.
+  Plan failure_plan() const;
 
  private:
   Plan make_plan(bool with_covered) const;

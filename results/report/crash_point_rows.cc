@@ -11,6 +11,8 @@ std::vector<std::pair<std::string, std::string>> crash_point_rows(const History&
                                                                   Nanos failure) {
   constexpr size_t kShownMax = 4;
   std::vector<PointCrash> crashes = crashes_at_points(history);
+  const bool of_calls = crashes.empty();
+  if (of_calls) crashes = failed_calls(history);
   std::erase_if(crashes, [&](const PointCrash& crash) { return crash.after > failure; });
   if (crashes.empty()) return {};
   std::ranges::reverse(crashes);
@@ -20,7 +22,7 @@ std::vector<std::pair<std::string, std::string>> crash_point_rows(const History&
   // The store chooses its file names, and the option is meant to be pasted into a shell.
   std::string option = fmt::format("{}.at={}", crashes.front().fault, crashes.front().point);
   std::ranges::replace(option, '\'', '?');
-  return {{std::string(kCrashedAtRow),
+  return {{std::string(of_calls ? kFailedCallsRow : kCrashedAtRow),
            fmt::format("{} (the last {} of {}, latest first)", fmt::join(shown, "; "), shown.size(),
                        crashes.size())},
           {std::string(kRepeatPointRow),

@@ -10,6 +10,7 @@
 
 namespace assay::report {
 
+inline constexpr std::string_view kFailedCallsRow = "failed calls";
 inline constexpr std::string_view kCrashedAtRow = "crashed at", kRepeatPointRow = "to repeat";
 
 // Pairs of a name and a text. Empty if no node crashed at a point before `failure`.

@@ -6,6 +6,7 @@
   X(make_kill_tree)          \
   X(make_power_loss)         \
   X(make_disk_error)         \
+  X(make_disk_error_point)   \
   X(make_disk_full)          \
   X(make_disk_delay)         \
   X(make_corruption)         \

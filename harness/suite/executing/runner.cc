@@ -32,7 +32,7 @@ bool failed_on_full_disk(const TestCase& test_case, const RunAttempt& attempt) {
   const auto& faults = test_case.spec.nemesis;
   const auto is_disk_full = [](const FaultSpec& fault) {
     const Nemesis* nemesis = find_nemesis(fault.kind);
-    return nemesis != nullptr && nemesis->traits().effect == FaultEffect::kDiskFull;
+    return nemesis != nullptr && nemesis->traits().fails_calls();
   };
   return !faults || std::none_of(faults->begin(), faults->end(), is_disk_full) ||
          attempt.reason.starts_with("disk full") || attempt.reason.starts_with("cannot write");

@@ -7,8 +7,7 @@
 namespace assay::agent {
 namespace {
 
-// Random file names would add points without end.
-constexpr size_t kNamedCallsMax = 1000, kMaskedPathMax = 120;
+constexpr size_t kMaskedPathMax = 120;
 
 constexpr std::array kCallNames = {"create",   "write",    "sync",  "rename",
                                    "truncate", "allocate", "unlink"};
@@ -46,13 +45,25 @@ std::string mask_path(std::string_view path) {
   return masked.substr(0, kMaskedPathMax);
 }
 
-void CrashPoints::arm(CrashPlan plan, Nanos now) {
+const char* name_of(FileCall call) { return kCallNames.at(static_cast<size_t>(call)); }
+
+void PointTrap::arm(CrashPlan plan, Nanos now) {
+  armed_at_ = now + plan.listen;
   plan_ = std::move(plan);
-  armed_at_ = now;
+}
+
+bool PointTrap::is_due(const std::string& point, Nanos now) {
+  constexpr Nanos kRoutineDelay = seconds(1);
+  if (!plan_) return false;
+  if (now < armed_at_) routine_.insert(point);
+  if (plan_->listen > Nanos{} && routine_.contains(point) && now - armed_at_ < kRoutineDelay)
+    return false;
+  const auto listed = plan_->delays.find(point);
+  return listed == plan_->delays.end() ? plan_->unlisted : now - armed_at_ >= listed->second;
 }
 
 void CrashPoints::enter(FileCall call, std::string_view path) {
-  std::string name = kCallNames.at(static_cast<size_t>(call));
+  std::string name = name_of(call);
   name += " " + (path.empty() ? "(unlinked)" : mask_path(path));
   current_ = name + " following " + previous_;
   previous_ = std::move(name);
@@ -63,12 +74,10 @@ void CrashPoints::enter(FileCall call, std::string_view path) {
   }
 }
 
-std::optional<std::string> CrashPoints::due(CallSide side, Nanos now) const {
-  if (!plan_ || current_.empty()) return std::nullopt;
+std::optional<std::string> CrashPoints::due(CallSide side, Nanos now) {
+  if (!trap_.is_armed() || current_.empty()) return std::nullopt;
   std::string point = on_side(side, current_);
-  const auto listed = plan_->delays.find(point);
-  if (listed == plan_->delays.end() ? !plan_->unlisted : now - armed_at_ < listed->second)
-    return std::nullopt;
+  if (!trap_.is_due(point, now)) return std::nullopt;
   return point;
 }
 

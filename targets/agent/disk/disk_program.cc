@@ -63,7 +63,7 @@ Callers read_callers(std::istream& words) {
 
 CrashPlan read_crash_plan(std::istream& words) {
   const auto given = nlohmann::json::parse(words);
-  CrashPlan plan{.unlisted = given.at("unlisted")};
+  CrashPlan plan{.unlisted = given.at("unlisted"), .listen = milliseconds(given.value("listen", 0))};
   for (const auto& [point, ms] : given.at("delays").items())
     plan.delays[point] = ms < 0 ? kNever : milliseconds(ms.get<int64_t>());
   return plan;
@@ -109,6 +109,7 @@ class DiskCommands {
     words >> word;
     if (word == "lose") return lose(words);
     if (word == "look") return seen();
+    if (word == "calls" && disk_.calls && words >> word) return on_calls(word, words, *disk_.calls);
     if (word == "heal" && words >> word) return heal(word);
     if (uint64_t nth = 0; word == "fail" && words >> word >> nth) {
       disk_.failure.plan(word == "fsync"   ? FailingCall::kSync
@@ -131,6 +132,7 @@ class DiskCommands {
     } else if (word == "track" && words >> word) {
       if (word == "damage") disk_.damage.emplace(graveyard_ + "/missing");
       if (word == "points") disk_.points.emplace();
+      if (word == "calls") disk_.calls.emplace();
     } else {
       const Answer answer = disk_.damage ? on_damage(word, words, *disk_.damage) : std::nullopt;
       return answer || !disk_.points ? answer : on_points(word, words, *disk_.points);
@@ -160,6 +162,14 @@ class DiskCommands {
       return std::nullopt;
     }
     return "";
+  }
+
+  static Answer on_calls(const std::string& word, std::istream& words, FailedCalls& calls) {
+    if (word == "passed") return nlohmann::json(calls.passed()).dump();
+    if (word == "arm") calls.arm(read_crash_plan(words), disk_clock());
+    const std::string reached = calls.reached();
+    if (word == "heal") calls.heal();
+    return reached;
   }
 
   std::string lose(std::istream& words) {

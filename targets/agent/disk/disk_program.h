@@ -21,11 +21,14 @@
 //   logs             -> ok [: the files that qualify as logs]
 //   noticed          -> ok yes (the store has read the damage), or ok
 // After `track points` (crash_points.h):
-//   arm JSON         {"delays": {POINT: ms, or -1 for never}, "unlisted": bool}: a call that is at a
+//   arm JSON         {"delays": {POINT: ms, or -1 for never}, "unlisted": bool, "listen": ms}: a call at a
 //                    due point blocks as after `hang`                                        -> ok
 //   disarm, restarted                                                                        -> ok
 //   reached          -> ok POINT at which a call is blocked, or ok
 //   passed           -> ok {POINT: times}
+// After `track calls` (failed_calls.h):
+//   calls arm JSON, calls reached, calls passed   as above, but the call fails and does not block
+//   calls heal       -> as calls reached
 // The first line that it writes is "ok mounted", or "no WHY". At the end of its input it unmounts and
 // ends; it outlives the agent by no more than that.
 #pragma once

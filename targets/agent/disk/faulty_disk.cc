@@ -84,6 +84,11 @@ bool FaultyDisk::crashes(CallSide side) {
   return crashed;
 }
 
+CallFate FaultyDisk::fate_of(FileCall call, const std::function<std::string()>& label,
+                             size_t bytes) {
+  return calls ? calls->enter(call, label(), bytes, clock_()) : CallFate::kPasses;
+}
+
 int FaultyDisk::pass(FileCall call, const std::function<std::string()>& label,
                      const std::function<int()>& act) {
   if (points) points->enter(call, label());
@@ -130,6 +135,7 @@ int FaultyDisk::rmdir(const DirectoryEntry& entry) {
 int FaultyDisk::rename(const DirectoryEntry& from, const DirectoryEntry& to, unsigned flags) {
   if ((flags & ~(RENAME_NOREPLACE | RENAME_EXCHANGE)) != 0) return -EINVAL;
   return pass(FileCall::kRename, labelled(from), [&] {
+    if (fate_of(FileCall::kRename, labelled(from)) != CallFate::kPasses) return -EIO;
     return (flags & RENAME_EXCHANGE) != 0 ? unsynced.exchange(from, to) : unsynced.rename(from, to);
   });
 }
@@ -166,6 +172,17 @@ int FaultyDisk::read(int fd, off_t at, std::span<char> bytes, bool direct, pid_t
 int FaultyDisk::write(int fd, off_t at, std::span<const char> bytes, WriteKind kind) {
   const auto act = [&] {
     if (failure.strikes(FailingCall::kWrite)) return -EIO;
+    if (const CallFate fate = kind.write_back
+                                  ? CallFate::kPasses
+                                  : fate_of(FileCall::kWrite, labelled(fd), bytes.size());
+        fate != CallFate::kPasses) {
+      if (fate == CallFate::kFailsOnce || at + std::ssize(bytes) <= stat_of_fd(fd).st_size)
+        return -EIO;
+      // A full disk still takes what fits into the file's last block.
+      const off_t room = (kDiskBlock - at % kDiskBlock) % kDiskBlock;
+      if (room == 0 || room >= std::ssize(bytes)) return -ENOSPC;
+      bytes = bytes.first(room);
+    }
     if (!quota.will_write(fd, at, at + std::ssize(bytes))) return -ENOSPC;
     unsynced.will_write(fd, at, bytes.size(), kind.path);
     if (damage) damage->will_write(fd, at, bytes.size());
@@ -193,7 +210,9 @@ int FaultyDisk::before_sync() {
 
 // The real sync keeps the store's timing realistic.
 FaultyDisk::Flush FaultyDisk::flush(int fd, SyncScope scope) {
-  if (failure.strikes(FailingCall::kSync)) return Flush::kFailed;
+  if (failure.strikes(FailingCall::kSync) ||
+      fate_of(FileCall::kSync, labelled(fd)) != CallFate::kPasses)
+    return Flush::kFailed;
   if (before_sync() < 0) return Flush::kAborted;
   return (scope == SyncScope::kData ? ::fdatasync(fd) : ::fsync(fd)) == 0 ? Flush::kDone
                                                                           : Flush::kFailed;
@@ -232,7 +251,8 @@ int FaultyDisk::sync_directory(int fd) {
 // Linux reports the failure even to a store that has restarted since. Its exit would count as a
 // crash once the fault is healed, so then the pages are written after all.
 int FaultyDisk::sync_file_system(int fd) {
-  const bool failed = errors.take_for_file_system(fd), healed = failure.is_healed();
+  const bool failed = errors.take_for_file_system(fd),
+             healed = failure.is_healed() && (!calls || calls->reached().empty());
   if (failed && healed) unsynced.retry_failed();
   const int result = sync_all();
   return failed && !healed ? -EIO : result;

@@ -13,6 +13,7 @@
 #include "targets/agent/disk/callers.h"
 #include "targets/agent/disk/crash_points.h"
 #include "targets/agent/disk/disk_quota.h"
+#include "targets/agent/disk/failed_calls.h"
 #include "targets/agent/disk/file_damage.h"
 #include "targets/agent/disk/unsynced.h"
 #include "targets/agent/disk/write_errors.h"
@@ -80,6 +81,7 @@ class FaultyDisk {
   // These cost time in every call, so they exist only in runs that use them.
   std::optional<FileDamage> damage;
   std::optional<CrashPoints> points;
+  std::optional<FailedCalls> calls;
   std::string reached;  // the crash point at which a call is blocked
   bool syncs_hang = false;
   Nanos sync_delay;
@@ -95,6 +97,7 @@ class FaultyDisk {
   int pass(FileCall call, const std::function<std::string()>& label,
            const std::function<int()>& act);
   bool crashes(CallSide side);
+  CallFate fate_of(FileCall call, const std::function<std::string()>& label, size_t bytes = 0);
   bool await_abort();
   int before_sync();
   enum class Flush : uint8_t { kDone, kFailed, kAborted };
