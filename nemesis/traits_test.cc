@@ -53,8 +53,8 @@ TEST(FaultsBeyondClaims, FollowFromDurability) {
             (Kinds{"power-loss", "disk-delay", "power-loss-point"}));
   EXPECT_EQ(faults_beyond({.durable = Durability::kNone}),
             (Kinds{"kill", "power-loss", "disk-error", "disk-full", "disk-delay", "crash-loop",
-                   "memory-limit", "upgrade", "corruption", "crash-point", "power-loss-point",
-                   "restart"}));
+                   "memory-limit", "upgrade", "corruption", "disk-error-point", "crash-point",
+                   "power-loss-point", "restart"}));
 }
 
 TEST(FaultsBeyondClaims, PosixNamesNeedTheirOwnClaim) {

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "checkers/cluster/count_names.h"
+#include "checkers/cluster/joins.h"
 #include "checkers/cluster/recovery_time.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/fact_table.h"
@@ -243,11 +244,14 @@ class Actions final : public Checker {
   std::string_view summary() const override {
     return "each action does what it reports, and works again after the last heal";
   }
-  bool applies(const History& history) const override { return !action_calls(history).empty(); }
+  bool applies(const History& history) const override {
+    return !action_calls(history).empty() || hung_join(history);
+  }
 
   Verdict check(const History& history, const Budget&) const override {
     const std::vector<ActionCall> calls = action_calls(history);
-    if (calls.empty())
+    const std::optional<Shortfall> join = hung_join(history);
+    if (calls.empty() && !join)
       return {.name = "actions", .safety = Safety::kVacuous, .reason = "no action ran"};
     Verdict verdict{.name = "actions",
                     .reason = fmt::format("{} of {} succeeded",
@@ -257,6 +261,12 @@ class Actions final : public Checker {
     for (const ActionCall& call : calls) by_kind[call.kind].push_back(call);
     const ClusterTimeline timeline = cluster_timeline(history);
     for (const auto& [kind, of_kind] : by_kind) Action(history, timeline, of_kind).check(verdict);
+    if (join) {
+      Verdict part{.name = "join"};
+      report_shortfall(history, *join, part);
+      for (Anomaly& anomaly : part.anomalies) anomaly.variant = part.name;
+      verdict.add(std::move(part));
+    }
 
     return verdict;
   }

@@ -11,11 +11,11 @@
 #include <map>
 
 #include "checkers/cluster/crash_points.h"
-#include "checkers/cluster/goals.h"
 #include "checkers/cluster/shortfall.h"
 #include "checkers/facts.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/goals.h"
 #include "checkers/history/spaces.h"
 #include "checkers/history/stalls.h"
 #include "checkers/registry.h"
@@ -133,6 +133,18 @@ void add_drawn_episodes(const History& history, const std::vector<Value>& episod
   if (complete == 0) verdict.safety = Safety::kVacuous;  // the rule of histories without goals
 }
 
+void note_rate_limit(const History& history, Verdict& verdict) {
+  for (const auto& [line, position] : history.observations()) {
+    if (line.f.text() != kRateLimitLine) continue;
+    const std::string text = fmt::format(
+        "{} operations per second: the healthy store served {}, so the load was lowered to {}",
+        line.value.int_or("asked", 0), line.value.int_or("served", 0),
+        line.value.int_or("limit", 0));
+    verdict.facts.insert(verdict.facts.end(),
+                         {{kRateLimitLine, text}, {std::string(fact::kNotTested), text}});
+  }
+}
+
 class Coverage final : public Checker {
  public:
   std::string_view name() const override { return "coverage"; }
@@ -147,6 +159,7 @@ class Coverage final : public Checker {
     Verdict verdict{.name = "coverage", .reason = "the run used no fault sequences"};
     if (history.size() == 0) verdict.safety = Safety::kVacuous;
     if (!applies(history)) return verdict;
+    note_rate_limit(history, verdict);
     std::vector<Value> episodes;
     for (const Observation& observation : history.observations())
       if (observation.op.f.text() == "episode") episodes.push_back(observation.op.value);

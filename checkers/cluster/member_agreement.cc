@@ -253,7 +253,9 @@ std::optional<Verdict> check_elections(const std::vector<GroupReports>& groups) 
 }
 
 // Hashes in the status are compared as the members converge.
-void note_uncompared(const GroupReports& group, const ClusterView& view, Verdict& verdict) {
+void note_uncompared(GroupReports group, const History& history, const ClusterView& view, Verdict& verdict) {
+  for (const PhaseChange& change : phase_changes(history))
+    if (change.phase == "final") std::erase_if(group.chains, [&](const ChainLine& line) { return line.time < change.begin; });
   if (std::ranges::any_of(group.samples, [](const StatusSample& one) { return !one.chain.empty(); })) return;
   for (const Symbol node : uncompared_replicas(group.chains))
     if (view.replicates(node))
@@ -298,7 +300,7 @@ class MemberAgreement : public Checker {
                                  "log agreement: members report no chain hash");
     }
     const ClusterView view(history);
-    for (const GroupReports& group : groups) note_uncompared(group, view, verdict);
+    for (const GroupReports& group : groups) note_uncompared(group, history, view, verdict);
     if (auto child = check_elections(groups)) verdict.add(std::move(*child));
     if (auto child = worst_of_groups(groups, converged)) verdict.add(std::move(*child));
     if (verdict.reason.empty() && !verdict.children.empty()) {

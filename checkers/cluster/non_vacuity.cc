@@ -21,7 +21,7 @@
 #include <set>
 
 #include "checkers/cluster/exercised.h"
-#include "checkers/cluster/goals.h"
+#include "checkers/history/goals.h"
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/partner_faults.h"
 #include "checkers/cluster/recovery_time.h"

@@ -141,6 +141,7 @@ void add_gate(CLI::App& app, VerifyArgs& args) {
   app.add_option("--contract", options.contract, same)->check(CLI::IsMember({"strong", "weak"}));
   app.add_option("--set", options.settings, same)->type_name("TARGET.OPTION=VALUE")->allow_extra_args(false);
   app.add_option("--nodes", options.nodes, same)->check(CLI::Range(1, 64));
+  app.add_option_function<std::string>("--rate", [&options](const std::string& value) { options.timing["rate"] = value; }, same)->type_name("N");
   for (const std::string name : kTimingOptions)
     app.add_option_function<std::string>("--" + name, [&options, name](const std::string& value) { options.timing[name] = value; }, same)
         ->type_name("TIME");
@@ -387,6 +388,10 @@ class Cli {
         ->type_name("PROFILE")
         ->check(not_empty());
     suite_option(add_backend(*sub, certify_.backend, "process (default), or sim to simulate a bundled store"));
+    suite_option(sub->add_option_function<std::string>(
+                     "--rate", [this](const std::string& value) { certify_.timing["rate"] = value; },
+                     "operations per second in place of the profile's default; test cases of high load keep their ratio to it"))
+        ->type_name("N");
     for (const std::string option : kTimingOptions)
       suite_option(sub->add_option_function<std::string>(
                        "--" + option, [this, option](const std::string& value) { certify_.timing[option] = value; },
@@ -538,6 +543,8 @@ class Cli {
         sub->add_option("--profile", calibrate_.profile, "quick (default), release, nightly, simulation (default with --backend sim), or a JSON file")
             ->type_name("PROFILE"),
         add_backend(*sub, calibrate_.backend, "process (default), or sim for the simulator"),
+        sub->add_option("--set", calibrate_.settings, "set an option of the store, such as raft.election-timeout-ms=1000-2000")
+            ->type_name("TARGET.OPTION=VALUE"),
         sub->add_option("--bug", bugs_, "a planted bug, or none for the correct store (repeatable; default: all of these)")
             ->type_name("NAME")
             ->delimiter(','),

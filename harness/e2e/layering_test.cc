@@ -299,7 +299,6 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       // The data of released profiles, as in harness/suite/profiles/*.json.
       {"harness/suite/released/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
       // The words of scripts, with the fault that each starts or stops.
-      {"harness/plan/faults.cc", {"delay"}},
       {"workloads/gen/script_step.cc", {"partition", "kill", "pause", "delay", "messages"}},
       // The names of hatchings.
       {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
@@ -320,6 +319,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/api/guarded_transactions.cc", {"reset"}},
       // The option --rate.
       {"harness/cli/cli.cc", {"rate"}},
+      {"harness/suite/planning/case_fitter.cc", {"rate"}},
       {"harness/suite/compare/finished_runs.cc", {"rate"}},
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
       {"results/performance.cc", {"rate"}},
@@ -346,7 +346,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"checkers/history/stalls.h", {"stall"}},                         // of a thread
       {"results/report/witness_context.h", {"stall"}},
       {"workloads/lock.cc", {"pause"}},                                 // an option of the workload
-      {"workloads/script_steps.cc", {"delay"}},                         // an action on a message
+      {"harness/plan/faults.cc", {"delay"}},                         // an action on a message
       {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash
   };
 }

@@ -103,6 +103,7 @@ struct Design {
   int64_t value_bytes_max = 0;
   ItemFlaw item_flaw = ItemFlaw::kNone;
   bool broken_client = false;  // it exits at a cas, and at times misses a request as it restarts
+  bool joins_hang = false;     // from the second one on, after a change of leader
   NonVoters non_voters = {};
   bool changes_members = false;  // and loses some requests for that
   bool rejoins = false;          // a removed node that still runs comes back by itself

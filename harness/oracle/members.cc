@@ -26,8 +26,11 @@ void Replication::remove_member(int contact, int node) {
 }
 
 void Replication::add_member(int contact, int node) {
-  if (takes_change(contact) && !is_member(node))
-    set_vote(node, node < kVoters && !design_.non_voters.are_promoted);
+  if (!takes_change(contact) || is_member(node) || (design_.joins_hang && term_ > first_join_term_))
+    return;
+  first_join_term_ = std::min(first_join_term_, term_);
+
+  set_vote(node, node < kVoters && !design_.non_voters.are_promoted);
 }
 
 void Replication::rejoin(int node) {

@@ -198,6 +198,53 @@ TEST(VerdictOracle, ABrokenClientNeitherBlamesNorPassesAStore) {
   }
 }
 
+TEST(VerdictOracle, AJoinThatHangsIsBlockedAndOneThatMeetsElectionsIsNot) {
+  const auto [first, last] = seeds_to_run(12);
+  const Asked asked{
+      .cases = {R"({"name": "joins", "workload": "register", "nemesis": "membership,partition,kill",
+      "episodes": "membership", "sequences": "none"})"}};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    Design design = draw_changing_design(seed);
+    design.flaw.reset();
+    design.sides.clear();
+    design.joins_hang = seed % 3 == 0;
+    if (design.joins_hang)
+      design = {.shape = design.shape,
+                .data = Data::kKeys,
+                .durability = Durability::kSync,
+                .status = true,
+                .joins_hang = true};
+    design.changes_members = true;
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    EXPECT_EQ(certificate->verdict(), design.joins_hang ? Status::kBlocked : Status::kValid)
+        << seed << " " << to_string(design) << ": " << certificate->assessment.actual.reason;
+  }
+}
+
+TEST(VerdictOracle, ASlowStoreIsBlockedOnlyByALoadThatDoesNotFitIt) {
+  for (uint64_t seed = 1; seed <= 3; ++seed) {
+    const Design design{.shape = Shape::kQuorum,
+                        .data = Data::kKeys,
+                        .durability = Durability::kSync,
+                        .status = true,
+                        .quirks = {.service_time = milliseconds(20)}};
+    Asked asked;
+    for (const bool fits : {true, false})
+      asked.cases.push_back(fmt::format(
+          R"({{"name": "{0}", "workload": "register", "rate": 300, "concurrency": 60, "fit_rate": {0}}})",
+          fits));
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, asked);
+    ASSERT_TRUE(certificate.ok()) << certificate.error().message;
+    const auto fitted = std::ranges::find(certificate->cells, "true", &CertificateCell::id);
+    EXPECT_EQ(fitted->status(), Status::kValid) << fitted->reason;
+    EXPECT_EQ(std::ranges::find(certificate->cells, "false", &CertificateCell::id)->status(),
+              Status::kBlocked);
+  }
+}
+
 TEST(VerdictOracle, EpisodesBlameNoCorrectStoreAndHideNoFlaw) {
   const auto [first, last] = seeds_to_run(60);
   Property correct{"episodes pass a correct store"},

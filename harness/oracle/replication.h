@@ -92,6 +92,7 @@ class Replication {
   const int first_;  // its first node's index in the cluster
   int leader_ = 0;
   int64_t term_ = 1;
+  int64_t first_join_term_ = INT64_MAX;
   Nanos election_due_ = kNever;
   Nanos busy_until_;
 };

@@ -46,7 +46,11 @@ void add_situation_goals(const Plan& plan, std::vector<PacedGoal>& goals) {
       add(GoalKind::kPair, i, episodes.name_of(pair), kRequired);
   }
   Rng(plan.seed).stream("goals").shuffle(goals);
-  std::ranges::stable_sort(goals, {}, &PacedGoal::kind);
+  // A pair that begins with a rehearsal goes first, because that shows what works undisturbed.
+  std::ranges::stable_sort(goals, {}, [&](const PacedGoal& goal) {
+    return std::pair(goal.kind, goal.kind == GoalKind::kPair &&
+                                    episodes.faults[episodes.pairs[goal.index].first].only_meets);
+  });
   for (size_t i = 0; i < episodes.scripts.size(); ++i)
     add(GoalKind::kScript, i, fmt::format("episode {} of the script", i + 1), kEssential);
   const auto given = plan.spec.thresholds.find("pairs_reached");

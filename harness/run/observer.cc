@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "checkers/cluster/compared_replicas.h"
-#include "checkers/cluster/goals.h"
+#include "checkers/history/goals.h"
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/run/replica_comparison.h"
 #include "nemesis/schedule/episode.h"
 
 namespace assay {
@@ -52,6 +53,9 @@ Observer::Observer(Loop& loop, Recorder& recorder, Target& target, const Layout&
       target_(target),
       topology_(layout.topology()) {
   for (const NodeInfo& node : layout.nodes) nodes_.push_back({node, false, Value()});
+  comparison_ = std::make_shared<ReplicaComparison>(loop, target, layout, [this](const NodeInfo& node, const Value& hashes) {
+    if (running_) recorder_.observe(f::chain, with_node(node.name, hashes));
+  });
 }
 
 Observer::~Observer() { *alive_ = false; }
@@ -232,6 +236,23 @@ void Observer::note_episode(std::string_view name, const EpisodeResult& result) 
   if (!result.new_moments.empty())
     line.emplace_back(Symbol("moments"), Value::array({result.new_moments.begin(), result.new_moments.end()}));
   recorder_.observe(Symbol("episode"), Value::object(std::move(line)));
+}
+
+void Observer::note_rate_limit(int64_t asked, int64_t served, int64_t limit) {
+  recorder_.observe(Symbol(kRateLimitLine), object({{"asked", asked}, {"served", served}, {"limit", limit}}));
+}
+
+// A hash in the status is compared all the time.
+ComparisonControl Observer::comparison() {
+  const auto replicas = [this] {
+    std::vector<int> indexes;
+    for (const Watched& node : nodes_)
+      if (node.status.is_object() && node.status["chain"].is_null() && view_.replicates(Symbol(node.info.name)))
+        indexes.push_back(node.info.index);
+    return indexes;
+  };
+  return {[this, replicas] { return comparison_->is_possible() && replicas().size() > 1; },
+          [this, replicas] { comparison_->begin(replicas()); }, [this] { return comparison_->is_under_way(); }};
 }
 
 void Observer::note_proof(const ProvenAnomaly& proof) {

@@ -19,6 +19,8 @@
 namespace assay {
 
 struct EpisodeResult;
+struct ComparisonControl;
+class ReplicaComparison;
 
 class Observer {
  public:
@@ -64,6 +66,8 @@ class Observer {
   void note_phase(std::string_view phase, std::string_view why = "");
   void note_episode_begin(std::string_view name, const Value& script);
   void note_episode(std::string_view name, const EpisodeResult& result);
+  void note_rate_limit(int64_t asked, int64_t served, int64_t limit);
+  ComparisonControl comparison();
   void note_proof(const ProvenAnomaly& proof);
 
   // Asks every node for its hashes over the last `count` applied entries, and records them.
@@ -87,6 +91,7 @@ class Observer {
   std::vector<Watched> nodes_;
   const Topology topology_;
   ClusterView view_{topology_};
+  std::shared_ptr<ReplicaComparison> comparison_;
   std::vector<std::function<bool()>> watchers_;
   Nanos interval_{};
   std::map<std::string, int> findings_;  // by kind

@@ -155,6 +155,11 @@ class Story {
       observer->note_episode_begin(name, script);
     };
     options.header = plan_.header();
+    if (!spec.measure && spec.require.empty()) options.comparison = parts_.observer->comparison();
+    options.traffic.limit = limit_;
+    options.note_limit = [observer = parts_.observer, limit = limit_, rate = spec.rate](int64_t served) {
+      observer->note_rate_limit(rate, served, limit->limited(rate));
+    };
     if (spec.overtime) options.cutoff = spec.time_limit + *spec.overtime;
     if (!spec.measure) options.traffic.idle_rate = spec.idle_rate;
     options.view = &parts_.observer->view();
@@ -237,7 +242,13 @@ class Story {
   }
 
   Gen recovery() const {
-    return clients(until_recovered(recovery_wait(), in_phase("recovery", paced("recovery"))));
+    const TrafficOptions limited{.rate = plan_.spec.rate,
+                                 .workers = plan_.concurrency,
+                                 .nodes = static_cast<int>(plan_.layout.nodes.size()),
+                                 .node_of_worker = nodes_of_workers(plan_.concurrency),
+                                 .limit = limit_};
+    Gen load = limit_ ? std::make_unique<Traffic>(limited, rng_.stream("recovery"), workload()) : paced("recovery");
+    return clients(until_recovered(recovery_wait(), in_phase("recovery", std::move(load))));
   }
 
   // Whatever answers from copies is given time for the last changes to come.
@@ -263,6 +274,11 @@ class Story {
   const StoryParts& parts_;
   const RecoveryTimes recovery_;
   Rng rng_;
+  // A measurement must be of the load that was asked for.
+  const std::shared_ptr<RateLimit> limit_ =
+      plan_.spec.fit_rate && plan_.pacing && !plan_.spec.measure && plan_.spec.require.empty()
+          ? std::make_shared<RateLimit>(plan_.spec.rate, plan_.concurrency)
+          : nullptr;
 };
 
 }  // namespace

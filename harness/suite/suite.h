@@ -42,7 +42,7 @@ struct CertifyRequest {
 
 // Where there is no time for all.
 enum class CasePriority : uint8_t {
-  kRequired,  // it was generated for something that the store declares
+  kRequired,  // by the profile, or generated for something that the store declares
   kByValue,   // see priorities.h
   kLast,      // by the profile, or as a regression case of another store
 };

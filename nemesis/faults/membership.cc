@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "checkers/history/action_calls.h"
 #include "checkers/history/vocabulary.h"
 #include "nemesis/aim.h"
 #include "nemesis/faults/node_fault.h"
@@ -172,11 +173,18 @@ class MembershipRun : public NemesisRun {
     for (const int node : out_)
       if (!removed_.contains(node)) steps.push_back(removing(node));
     for (const int node : out_) steps.push_back(rejoining(node));
-    take_in_turn(std::move(steps), [this, op, done](const Result<Effect>& seen) {
-      last_ = seen;
-      added_.clear();
-      done(with_members(fault_stopped(op, seen, false)));
-    });
+    take_in_turn(std::move(steps),
+                 [this, op, done, joins = !out_.empty()](const Result<Effect>& seen) {
+                   last_ = seen;
+                   added_.clear();
+                   Op stopped = with_members(fault_stopped(op, seen, false));
+                   Value::Object value = stopped.value.as_object();
+                   if (joins && out_.empty()) value.emplace_back(Symbol("joined"), true);
+                   if (seen && seen->outcome == ActionOutcome::kTimedOut && !out_.empty())
+                     value.emplace_back(Symbol("unjoined"), cluster_.nodes()[out_.front()].name);
+                   stopped.value = Value::object(std::move(value));
+                   done(stopped);
+                 });
   }
 
   Op with_members(Op completion) const {

@@ -79,11 +79,25 @@ Next Episode::next(const Context& context) {
     if (std::exchange(abandoned_, false)) steps_.clear();
   }
   if (!std::exchange(measured_, true)) result_.recovery = context.now - healing_began_;
+  if (compares_replicas(context.now)) return Next::pending(context.now + kLinePoll * 10);
   shared_.traffic.spare({});
   // The next partition could drop the retransmission too. The waits would then add up, until a link
   // that the majority needs is silent for a minute.
   const Nanos resumed = std::min(links_resume_, shared_.outage.latest);
   return context.now < resumed ? Next::pending(resumed) : Next::done();
+}
+
+// True until that is done.
+bool Episode::compares_replicas(Nanos now) {
+  constexpr Nanos kQuietMax = milliseconds(1500);
+  if (comparing_ == Comparing::kNo || !result_.recovered || !shared_.comparison.is_possible())
+    return false;
+  quiet_since_ = std::min(quiet_since_, now);
+  if (now - quiet_since_ > kQuietMax) return false;
+  shared_.traffic.spare(shared_.cluster.topology().client_nodes());
+  if (shared_.traffic.has_open_write()) return comparing_ == Comparing::kDue;
+  if (std::exchange(comparing_, Comparing::kBegun) == Comparing::kDue) shared_.comparison.begin();
+  return shared_.comparison.is_under_way();
 }
 
 void Episode::taken(const Context& context, const Next& next) {
@@ -120,6 +134,8 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
       return fault.kind == kind && (started ? is_replaced : node.empty() || fault.victims.empty());
     });
   }
+  // Further faults could hide a join that hangs.
+  result_.recovered &= stage_ != Stage::kHealing || completion.value["unjoined"].is_null();
   shared_.starting.erase(std::string(kind));
   for (const FaultInterval& backoff : backoffs_after(completion))
     if (const Nanos left = backoff.end - backoff.begin; left > kShortBackoff)
@@ -140,6 +156,10 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     }
     shared_.failures[std::string(kind)] += !in_force_.back().bit;
     kinds_started_.emplace(kind);
+    if (const FaultTraits traits = traits_of(shared_.header, kind);
+        traits.is_procedure() || traits.durability != DurabilityNeeded::kNone ||
+        traits.effect == FaultEffect::kThreadStall)
+      comparing_ = Comparing::kDue;
     const bool failed_alone =
         kinds_started_.size() == 1 && starts_open_ == 1 && !in_force_.back().bit;
     result_.failed_alone = failed_alone ? kind : "";
@@ -403,6 +423,11 @@ bool Episode::holds(const step::Await& await, const Context& context) const {
       [[fallthrough]];
     case Condition::kLeader:
       return std::ranges::count(await.nodes, leader) > 0;
+    case Condition::kJoining:
+      return stops_open_ == 0 ||
+             std::ranges::any_of(shared_.cluster.nodes(), [this](const NodeInfo& node) {
+               return shared_.cluster.is_joining(node.index);
+             });
     case Condition::kNoLeader:
       return leader < 0;
     case Condition::kExercised:
@@ -446,7 +471,7 @@ Nanos Episode::deadline(const step::Await& await, Nanos now) const {
 
 void Episode::time_out(const step::Await& await) {
   if (await.condition == Condition::kRecovered) {
-    result_.recovered = all_serve() && !has_lagging_node();
+    result_.recovered &= all_serve() && !has_lagging_node();
     return;
   }
   result_.reached = false;

@@ -25,6 +25,13 @@ struct OutageHold {
   Nanos rejoin_time = {};       // that one node may take to serve again
 };
 
+// Of the replicas' hashes, while no client sends anything.
+struct ComparisonControl {
+  std::function<bool()> is_possible = [] { return false; };
+  std::function<void()> begin;
+  std::function<bool()> is_under_way;
+};
+
 // What the episodes of one run share.
 struct EpisodeContext {
   const Cluster& cluster;
@@ -44,6 +51,7 @@ struct EpisodeContext {
   const ClusterView* view = nullptr;                            // may be null
   std::map<std::string, LeaderCoverage, std::less<>> coverage;  // of kinds that must hit the leader
   LogMoments* moments = nullptr;
+  ComparisonControl comparison;
   std::set<std::string> actions;           // the kinds that do not last
   std::set<std::string> starting;          // the kinds whose start has not completed
   std::set<std::string> spent;             // those of them that fail alone, or run once and have
@@ -104,6 +112,7 @@ class Episode final : public Generator {
   Next run(const step::Then& then, const Context& context);
   Next invoke(const std::string& kind, Op op, bool wait, const Context& context) const;
 
+  bool compares_replicas(Nanos now);
   bool holds(const step::Await& await, const Context& context) const;
   Nanos deadline(const step::Await& await, Nanos now) const;
   void time_out(const step::Await& await);
@@ -142,7 +151,9 @@ class Episode final : public Generator {
   std::vector<Symbol> leaders_at_start_;  // of the latest fault, by group
   Nanos leader_lost_ = kNever;
   Nanos healing_began_;
-  Nanos links_resume_;     // when TCP has retransmitted on all healed links
+  Nanos links_resume_;  // when TCP has retransmitted on all healed links
+  enum class Comparing : uint8_t { kNo, kDue, kBegun } comparing_ = Comparing::kNo;
+  Nanos quiet_since_ = kNever;
   bool measured_ = false;  // the recovery
   EpisodeResult result_;
 };

@@ -102,6 +102,25 @@ TEST(EpisodeGenerator, APowerLossFirstFollowsAProcedureOnEveryNodeAndLaterInterr
   }
 }
 
+TEST(EpisodeGenerator, DamageCountsBeforeItIsRepairedAndJoinsMeetElections) {
+  size_t pairs = 0;
+  const auto drawn = draw_all_pairs(FakeCluster(5), pairs);
+  const auto faults_of_first = [&](const char* name) {
+    std::string text;
+    for (const EpisodeStep& step : std::ranges::find(drawn, name, &DrawnEpisode::name)->script) {
+      if (step.verb == StepVerb::kBegin) text += step.fault + ":" + step.node + step.shape + " ";
+      if (step.verb == StepVerb::kAwaitJoin) text += "join ";
+    }
+    return text;
+  };
+  EXPECT_EQ(
+      faults_of_first("disk-error+power-loss"),
+      "partition:laggards disk-error:follower power-loss:follower partition:follower+laggards ");
+  EXPECT_EQ(faults_of_first("migrate+disk-error-point"),
+            "disk-error-point:follower migrate:follower migrate:follower ");
+  EXPECT_NE(faults_of_first("membership+kill").find(" join kill:leader "), std::string::npos);
+}
+
 TEST(EpisodeGenerator, NoEpisodeReplacesTwoMembers) {
   size_t pairs = 0;
   for (const DrawnEpisode& one : draw_all_pairs(FakeCluster(3), pairs))

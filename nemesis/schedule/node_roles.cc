@@ -10,8 +10,8 @@ namespace assay {
 namespace {
 
 // In the order of the enumerators.
-constexpr std::array<std::string_view, 8> kNodeRoleNames = {
-    "leader", "follower", "followers", "one", "all", "leaders", "elected", "logger"};
+constexpr std::array<std::string_view, 9> kNodeRoleNames = {
+    "leader", "follower", "followers", "one", "all", "leaders", "laggards", "elected", "logger"};
 
 struct SelectorPart {
   int node = -1;  // -1: it has a role
@@ -99,6 +99,8 @@ NodeSet RoleHolders::holders(NodeRole role, int group) const {
       return {ranks.back()};
     case NodeRole::kFollowers:
       return {ranks.begin() + (ranks.size() > 1 ? 1 : 0), ranks.end()};
+    case NodeRole::kLaggards:
+      return {ranks.begin() + 1, ranks.begin() + 1 + (std::ssize(ranks) - 1) / 2};
     case NodeRole::kOne:
       return {ones_[group]};
     case NodeRole::kLogger:

@@ -17,11 +17,12 @@ enum class NodeRole : uint8_t {
   kFollower,
   kFollowers,
   kOne,
-  kAll,      // without a group: of all groups
-  kLeaders,  // of all groups that hold data
-  // As the step runs.
-  kElected,  // a new candidate or leader, if there is one
-  kLogger,   // of the line that a step waited for
+  kAll,       // without a group: of all groups
+  kLeaders,   // of all groups that hold data
+  kLaggards,  // the largest minority without the leader and the follower
+              // As the step runs.
+  kElected,   // a new candidate or leader, if there is one
+  kLogger,    // of the line that a step waited for
 };
 
 // With a group's name, unless that is empty.

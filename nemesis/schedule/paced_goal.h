@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "checkers/cluster/goals.h"
+#include "checkers/history/goals.h"
 
 namespace assay {
 

@@ -34,6 +34,7 @@ class PacedSchedule final : public Generator {
     for (const EpisodeFault& fault : options_.episodes.faults)
       if (!fault.nemesis->lasts()) shared_.actions.insert(fault.kind());
     shared_.view = options_.view;
+    shared_.comparison = options_.comparison;
     shared_.header.raw = options_.header;
     for (const NodeInfo& node : cluster.nodes()) shared_.header.nodes.push_back(node.name);
     for (const PacedFault& fault : options_.faults) {
@@ -49,6 +50,7 @@ class PacedSchedule final : public Generator {
 
   Next next(const Context& context) override {
     moments_.set_time(context.now);
+    if (options_.traffic.limit) options_.traffic.limit->set_time(context.now);
     Next fault = next_fault(context);
     if (fault.kind != Next::Kind::kPending) return fault;
     if (const int leader = shared_.cluster.leader(aim_.group);
@@ -90,7 +92,7 @@ class PacedSchedule final : public Generator {
       origin_ = context.now;
       shared_.load_end = origin_ + options_.time_limit;
       if (options_.cutoff != kNever) shared_.cutoff = origin_ + options_.cutoff;
-      begin("", {.is_global = true}, [this](Steps& s) { s.hold(options_.lead_in); });
+      begin("", {.is_global = true}, [this](Steps& s) { lead_in(s); });
     }
     while (episode_) {
       Next next = episode_->next(context);
@@ -102,6 +104,27 @@ class PacedSchedule final : public Generator {
       if (result.recovered) choose(context.now - origin_);
     }
     return context.now < shared_.load_end ? Next::pending(shared_.load_end) : Next::done();
+  }
+
+  // A store that seems overloaded is measured again, because it may only have been warming up.
+  void lead_in(Steps& s) {
+    static constexpr Nanos kMeasuringTime = seconds(2);
+    s.hold(options_.lead_in);
+    RateLimit* limit = options_.traffic.limit.get();
+    if (limit == nullptr) return;
+    traffic_.stay_awake(true);
+    s.then([this, limit](Steps& next) {
+      if (!limit->is_overloaded()) return;
+      limit->restart();
+      next.hold(kMeasuringTime);
+      next.then([this, limit](Steps& last) {
+        if (!limit->is_overloaded()) return;
+        limit->limit_to_served();
+        options_.note_limit(limit->served_rate());
+        last.hold(kMeasuringTime);  // for its queue to drain
+      });
+    });
+    s.then([this](Steps&) { traffic_.stay_awake(false); });
   }
 
   void record(EpisodeResult result) {

@@ -51,6 +51,9 @@ struct PacedOptions {
   const ClusterView* view = nullptr;  // must outlive the generator; may be null
   EpisodePlan episodes = {};          // they take turns with the sequences and single faults
   LogControl* logs = nullptr;         // of the cluster; may be null
+  ComparisonControl comparison;
+  // When traffic.limit has lowered the load, with the rate that the store served.
+  std::function<void(int64_t)> note_limit = [](int64_t) {};
   // Before each of those episodes.
   std::function<void(std::string_view name, const Value& script)> announce = [](std::string_view,
                                                                                 const Value&) {};

@@ -84,6 +84,8 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
         return await(Condition::kCandidate, group);
       case StepVerb::kAwaitLeader:
         return await(Condition::kLeader, group);
+      case StepVerb::kAwaitJoin:
+        return await(Condition::kJoining);
       case StepVerb::kAwaitNoLeader:
         return await(Condition::kNoLeader);
       case StepVerb::kAwaitConverged:

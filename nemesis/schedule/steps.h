@@ -40,6 +40,7 @@ enum class Condition : uint8_t {
   kRunning,    // each of `nodes` has a process
   kLeader,     // one of `nodes` reports that it leads
   kNoLeader,
+  kJoining,    // a node is being added, or no heal is under way
   kCandidate,  // one of `nodes` stands for election, or has already won
   kExercised,  // the faults in force have lasted long enough to have been tested
   kHealed,     // no fault operation is open

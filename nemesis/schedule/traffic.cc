@@ -65,8 +65,10 @@ bool Traffic::is_idle() const {
 }
 
 int64_t Traffic::wanted_rate() const {
-  int64_t rate = options_.rate;
-  if (level_ == LoadLevel::kBurst) return rate * kBurstFactor;
+  const bool is_burst = level_ == LoadLevel::kBurst;
+  int64_t rate = options_.rate * (is_burst ? kBurstFactor : 1);
+  if (options_.limit) rate = options_.limit->limited(rate, is_burst);
+  if (is_burst) return rate;
   const auto limit_to = [&](int64_t most) { rate = rate == 0 ? most : std::min(rate, most); };
   if (level_ == LoadLevel::kTrickle) limit_to(kTrickleRate);
   if (is_idle()) limit_to(options_.idle_rate);
@@ -85,6 +87,7 @@ Nanos Traffic::next_request_to(int node) const {
 }
 
 Next Traffic::next(const Context& context) {
+  if (options_.limit) options_.limit->set_time(context.now);
   if (rate_ != wanted_rate()) pace();
   Next probe = next_probe(context);
   if (probe.kind == Next::Kind::kOp) return probe;
@@ -138,6 +141,7 @@ void Traffic::taken(const Context& context, const Next& next) {
                          .writes = op_class::writes(next.op),
                          .invoked = context.now};
   Tally& tally = tallies_[options_.node_of_worker[next.worker]];
+  if (options_.limit && telling) options_.limit->invoked();
   tally.asked |= telling;
   tally.invoked |= telling;
   tally.write_asked |= op_class::writes(next.op);
@@ -161,6 +165,11 @@ void Traffic::update(const Context& context, Worker worker, const Op& completion
   if (ok && slots_[worker].writes) remember_change(completion);
   if (slots_[worker].open)
     note_answer(slots_[worker], working, nodes_[options_.node_of_worker[worker]]);
+  if (options_.limit && slots_[worker].open) {
+    options_.limit->set_time(context.now);
+    options_.limit->completed(working);
+    if (ok && slots_[worker].writes) options_.limit->wrote_in(context.now - slots_[worker].invoked);
+  }
   slots_[worker].open = false;
   if (!slots_[worker].tallied) return;
   Tally& tally = tallies_[options_.node_of_worker[worker]];
@@ -197,6 +206,10 @@ void Traffic::remember_change(const Op& change) {
                 [&](const Op& old) { return old.key == probe->key && old.value == probe->value; });
   probes_.push_front(std::move(*probe));
   if (probes_.size() > kProbedKeys) probes_.pop_back();
+}
+
+bool Traffic::has_open_write() const {
+  return std::ranges::any_of(slots_, [](const Slot& slot) { return slot.open && slot.writes; });
 }
 
 void Traffic::restart_tally() {

@@ -9,6 +9,7 @@
 
 #include "checkers/history/rng.h"
 #include "checkers/history/topology.h"
+#include "nemesis/schedule/rate_limit.h"
 #include "workloads/gen/generator.h"
 
 namespace assay {
@@ -29,6 +30,7 @@ struct TrafficOptions {
   Topology topology = Topology();   // NOLINT(readability-redundant-member-init): explicit
   // The read that would show an acknowledged change, if there is one.
   std::function<std::optional<Op>(const Op& change)> probe = probe_of;
+  std::shared_ptr<RateLimit> limit;  // may be null
 };
 
 // What became of the operations that were sent to one node since Traffic::restart_tally.
@@ -66,6 +68,8 @@ class Traffic final : public Generator {
 
   // Successes on other shards than this group say nothing of its failover, and are not tallied.
   void count_only(std::optional<int> shard) { shard_ = shard; }
+  bool has_open_write() const;
+
   void restart_tally();
   const Tally& tally(int node) const { return tallies_[node]; }
   Tally tally(const NodeSet& nodes) const;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "checkers/cluster/item_id.h"
+#include "checkers/history/item_id.h"
 
 namespace assay {
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
-#include "checkers/cluster/item_id.h"
 #include "checkers/history/api_call.h"
 #include "checkers/history/claimed.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/consistency_model.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/item_id.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/own_calls.h"
 #include "checkers/history/time.h"

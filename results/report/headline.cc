@@ -269,6 +269,7 @@ std::vector<std::pair<std::string, std::string>> scope_of(const History& history
   std::string operations = outcomes_text(digest.all);
   if (digest.keys > 0) operations += " over " + counted(digest.keys, "key", "keys");
   if (digest.timed && digest.end > Nanos{0}) operations += " in " + format_duration(digest.end);
+  if (digest.timed && digest.end >= seconds(1)) operations += " (" + std::to_string(seconds(digest.all.ok) / digest.end) + " ok/s)";
   put("operations", operations);
   put("environment", info.environment);
   put("started", info.started);

@@ -222,7 +222,7 @@ void put_short_scope(const Report& report, TextPage& page) {
     if (name == "groups" || name == "settings" || name == "faults" || name == "operations" || name == "errors")
       page.row(name, report::shortened(text, kSummaryTextMax));
   for (const auto& [name, text] : report.scope)
-    if (name == report::kCrashedAtRow || name == report::kRepeatPointRow || name == report::kOutsideFilesRow ||
+    if (name == report::kCrashedAtRow || name == report::kFailedCallsRow || name == report::kRepeatPointRow || name == report::kOutsideFilesRow ||
         name == report::kCompareDiskRow)
       page.row(name, text);
 }

@@ -118,6 +118,7 @@ class Cluster {
   virtual int leader(int group) const = 0;
   // Likewise the candidate of the highest term, unless that term already has a leader.
   virtual int candidate(int /*group*/) const { return -1; }
+  virtual bool is_joining(int /*node*/) const { return false; }  // it runs, and is being added
   // Its process was started and neither killed nor stopped since, and has not ended by itself.
   virtual bool runs(int node) const = 0;
   // By the latest samples; true unless they say otherwise.

@@ -47,6 +47,7 @@ struct Layout {
   std::vector<Route> routes;      // links that are not here are direct
   std::vector<NodeGroup> groups;  // may be empty
   std::set<int> removed;          // nodes that are no members now; set only for a node that joins
+  bool joining = false;           // it is for such a node
 
   Topology topology() const {
     std::vector<std::string> names;

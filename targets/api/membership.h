@@ -30,6 +30,9 @@ struct MemberList {
 
 enum class JoinOrder : uint8_t { kAddFirst, kStartFirst };
 
+// Who may be the contact of a removal.
+enum class Removal : uint8_t { kByOthers, kByItself, kByEither };
+
 class Membership {
  public:
   virtual ~Membership() = default;
@@ -43,6 +46,7 @@ class Membership {
   virtual int out_max() const { return 64; }
   // Whether list() is also called throughout a run, because the store may choose its voters.
   virtual bool is_observed() const { return false; }
+  virtual Removal removal() const { return Removal::kByOthers; }
   virtual JoinOrder join_order() const { return JoinOrder::kAddFirst; }
 };
 

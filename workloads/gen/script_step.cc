@@ -59,6 +59,7 @@ const std::vector<VerbForm>& verb_forms() {
       {kAwaitLeader, "wait", "leader", {"node", "for", "async"}},
       {kAwaitNoLeader, "wait", "blocked", {"for", "async"}},
       {kAwaitConverged, "wait", "converged", {"for", "async"}},
+      {kAwaitJoin, "wait", "join", {"for"}},
       {kAwaitAnswers, "wait", "answers"},
       {kAwaitTime, "wait", "time", {"for"}, "for"},
       {kAwaitRecovered, "wait", "recovered"},

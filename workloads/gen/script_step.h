@@ -18,6 +18,7 @@ enum class StepVerb : uint8_t {
   kAwaitServed,
   kAwaitWrites,
   kAwaitElection,
+  kAwaitJoin,
   kAwaitLeader,
   kAwaitNoLeader,
   kAwaitConverged,

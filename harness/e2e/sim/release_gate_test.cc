@@ -85,6 +85,14 @@ TEST_F(Gate, RefusesEachOptionThatItWasNotToldOf) {
     gate(254, bad);
 }
 
+TEST_F(Gate, ComparesDurationsAndTheRateByValue) {
+  certify(0, "--op-timeout 1s --rate 120");
+  EXPECT_THAT(text_of_file(folder() + "/specs/txn.json"), HasSubstr(R"("rate": 120)"));
+  gate(0, "--op-timeout 1000ms --rate 120");
+  EXPECT_THAT(gate(5, "--op-timeout 1001ms"),
+              testing::AllOf(HasSubstr("--op-timeout: "), HasSubstr("--rate: ")));
+}
+
 TEST_F(Gate, IfStrictRefusesAPassWithAReservation) {
   EXPECT_THAT(certify(0, ""), HasSubstr("and all were detected"));
   gate(0, "--strict");

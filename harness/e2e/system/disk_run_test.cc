@@ -104,6 +104,16 @@ TEST_F(DiskRun, TheBundledStoreSurvivesCrashPointsAndCountsThem) {
   EXPECT_THAT(latest("history.jsonl"), testing::ContainsRegex("crashed [^;\"]* following start"));
 }
 
+TEST_F(DiskRun, TheBundledStoreSurvivesFailedCallsAndCountsThem) {
+  const Ended ended = run_with({"--nemesis", "disk-error-point,power-loss,partition", "--episodes",
+                                "disk-error-point+all", "--sequences", "none", "--nodes", "3",
+                                "--stress", "--rate", "300", "--time-limit", "3s"});
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(latest("verdict.json"), testing::ContainsRegex("[1-9][0-9]* of [0-9]+ failed calls"));
+  EXPECT_THAT(latest("history.jsonl"), testing::AllOf(testing::HasSubstr("failed lasting sync"),
+                                                      testing::HasSubstr("+laggards")));
+}
+
 TEST_F(DiskRun, MistakesInTheOptionsAreRefused) {
   const std::pair<std::vector<std::string>, const char*> mistakes[] = {
       {{"--nemesis", "power-loss,disk-full", "--set", "power-loss.filesystem=ext4"},

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "checkers/history/formatting.h"
+
 namespace assay {
 namespace {
 
@@ -11,6 +13,8 @@ constexpr double kCoreShareMax = 0.9;
 // A saturated machine hides how much more its runs would use. Taking the measurement as it is
 // would replace each run that ends, and never back off.
 constexpr double kSaturatedShare = 0.95, kHiddenDemand = 1.5;
+// Other programs must share the cores, so a suite may use this much whatever they do.
+constexpr double kFairShare = 0.5;
 constexpr double kMemoryReserve = 256 << 20;
 constexpr Nanos kSampleGapMin = milliseconds(200);  // the kernel counts CPU time in 10 ms ticks
 // How long each estimate remembers, in seconds.
@@ -44,7 +48,9 @@ void Admission::run_started() {
   busy_cores_ += cores_per_run();
 }
 
-void Admission::run_ended() {
+void Admission::run_ended(Nanos took, Nanos cpu) {
+  own_time_ += took;
+  own_cpu_ += cpu;
   --running_;
   busy_cores_ = std::max(0.0, busy_cores_ - cores_per_run());
 }
@@ -57,9 +63,26 @@ bool Admission::has_room() const {
   // A run that fits by half is started, or a small machine would leave much of a core unused.
   const bool cpu_fits = cores + cores_per_run() / 2 <= kCoreShareMax * last_->cores &&
                         cores + cores_per_run() <= last_->cores;
-  const double memory = std::min(static_cast<double>(last_->memory_available),
-                                 idle_memory_ - memory_per_run_ * running_);
-  return cpu_fits && memory >= memory_per_run_ + kMemoryReserve;
+  const bool is_fair =
+      own_cpu_ > Nanos{} && own_cores_per_run() * (running_ + 1) <= kFairShare * last_->cores;
+  return (cpu_fits || is_fair) && memory_fits(*last_);
+}
+
+bool Admission::memory_fits(const MachineSample& sample) const {
+  return std::min(static_cast<double>(sample.memory_available),
+                  idle_memory_ - memory_per_run_ * running_) >= memory_per_run_ + kMemoryReserve;
+}
+
+std::string Admission::limit() const {
+  if (!last_ || own_cpu_ == Nanos{} || has_room()) return "";
+  if (!memory_fits(*last_))
+    return fmt::format("a run takes {:.0f} MB of memory, and {} MB are free", memory_per_run_ / 1e6,
+                       last_->memory_available / 1'000'000);
+  const double others = std::min(busy_cores_, last_->cores) - own_cores_per_run() * running_;
+  return fmt::format("a run takes {:.1f} of {:.3g} cores{}", own_cores_per_run(), last_->cores,
+                     others >= kFairShare * last_->cores
+                         ? fmt::format(", and other work about {:.1f}", others)
+                         : "");
 }
 
 }  // namespace assay

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "harness/suite/executing/machine_load.h"
 
@@ -13,13 +14,19 @@ class Admission {
   // Several times a second.
   void observe(Nanos now, const MachineSample& sample);
   void run_started();
-  void run_ended();
+  void run_ended(Nanos took = {}, Nanos cpu = {});
   // Always true when nothing runs.
   bool has_room() const;
+  // Why there is no room, for people; empty until a run has shown its cost.
+  std::string limit() const;
 
  private:
   double cores_per_run() const { return cpu_seconds_ / run_seconds_; }
 
+  double own_cores_per_run() const { return to_seconds(own_cpu_) / to_seconds(own_time_); }
+  bool memory_fits(const MachineSample& sample) const;
+
+  Nanos own_time_, own_cpu_;  // of the runs that have ended
   int running_ = 0;
   std::optional<MachineSample> last_;
   Nanos last_time_;

@@ -48,6 +48,19 @@ TEST(Admission, ABusyMachineGetsOneRun) {
   EXPECT_EQ(SteadyMachine{.cores_per_run = 3}.runs_after_a_minute(), 1);
 }
 
+TEST(Admission, CheapRunsGetHalfOfABusyMachineAndTheLimitIsNamed) {
+  Admission admission;
+  admission.run_started();
+  admission.run_ended(seconds(10), seconds(3));
+  int running = 0;
+  for (Nanos now; now < seconds(60); now += milliseconds(250)) {
+    admission.observe(now, {2, now * 2, 64 * kGiB});
+    for (; admission.has_room(); ++running) admission.run_started();
+  }
+  EXPECT_EQ(running, 3);
+  EXPECT_EQ(admission.limit(), "a run takes 0.3 of 2 cores, and other work about 1.1");
+}
+
 TEST(Admission, BacksOffWhenItsRunsTurnOutToSaturateTheMachine) {
   Admission admission;
   int running = 0;

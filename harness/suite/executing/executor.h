@@ -29,8 +29,9 @@ class Executor {
   virtual void cancel_queued() {}
   // Whether the machine can take one more attempt now, by its measured load.
   virtual bool has_room() const { return true; }
-  virtual bool interrupted() const = 0;  // by the user
-  virtual Nanos now() const = 0;         // since construction
+  virtual std::string limit() const { return ""; }  // as in Admission
+  virtual bool interrupted() const = 0;             // by the user
+  virtual Nanos now() const = 0;                    // since construction
 };
 
 // Runs each attempt in a child process of this program, so that runs cannot disturb each other.

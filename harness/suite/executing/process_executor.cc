@@ -38,9 +38,10 @@ class ProcessExecutor : public Executor {
       if (outputs[i].revents == 0 || jobs_[i].process.read_some()) continue;
       Job job = std::move(jobs_[i]);
       jobs_.erase(jobs_.begin() + static_cast<ptrdiff_t>(i));
-      admission_.run_ended();
+
       job.command.attempt.took += now() - job.started;
       const CapturedProcess::Exit exit = job.process.finish();
+      admission_.run_ended(now() - job.started, exit.cpu);
       return job.command.result(exit, job.cancelled || interrupted());
     }
     return std::nullopt;
@@ -52,6 +53,7 @@ class ProcessExecutor : public Executor {
   }
 
   bool has_room() const override { return admission_.has_room(); }
+  std::string limit() const override { return admission_.limit(); }
   bool interrupted() const override { return *signals_.flag(); }
 
   Nanos now() const override {

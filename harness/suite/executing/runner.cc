@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 
+#include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
 #include "harness/plan/deadline.h"
 #include "harness/suite/executing/machine_load.h"
@@ -48,6 +49,7 @@ class SuiteRunner {
       while (!stopping() && has_room() && begin_next()) {
       }
       if (running_.empty()) break;
+      explain_wait();
       if (executor_.interrupted() || is_past_limit()) executor_.cancel();
       if (executor_.now() > options_.deadline) executor_.cancel_queued();
       if (const auto attempt = executor_.wait()) finish(*attempt);
@@ -72,6 +74,28 @@ class SuiteRunner {
   bool has_room() const {
     return std::ssize(running_) < options_.jobs.most &&
            (running_.empty() || !options_.jobs.by_load || executor_.has_room());
+  }
+
+  // Once the number of runs has been the same for a while, and again if it halves.
+  void explain_wait() {
+    constexpr Nanos kSteady = seconds(3);
+    if (std::exchange(steady_runs_, running_.size()) != running_.size())
+      steady_since_ = executor_.now();
+    if (!options_.jobs.by_load || stopping() || schedule_.waiting().empty() ||
+        std::ssize(running_) == options_.jobs.most || running_.size() > explained_runs_ / 2 ||
+        executor_.now() - steady_since_ < kSteady)
+      return;
+    if (const std::string limit = executor_.limit(); !limit.empty()) {
+      explained_runs_ = running_.size();
+      show(fmt::format("{} at a time, because {} (--jobs overrides this)", running_.size(), limit));
+    }
+  }
+
+  void explain_rate(const RunAttempt& attempt) {
+    if (const Verdict* coverage = attempt.verdict ? attempt.verdict->find("coverage") : nullptr)
+      for (const auto& [name, text] : coverage->facts)
+        if (name == kRateLimitLine && !std::exchange(explained_rate_, true))
+          show("not tested at " + text + "; each run measures this anew");
   }
 
   bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
@@ -162,6 +186,7 @@ class SuiteRunner {
     if (retry) start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
     if (!retry) count_done(attempt.test_case);
     show(attempt_text(test_case, attempt) + (retry ? " (retrying for longer)" : ""));
+    explain_rate(attempt);
   }
 
   void show(const std::string& text) {
@@ -192,6 +217,10 @@ class SuiteRunner {
     std::string line = fmt::format("{}: {} in {}", test_case.id,
                                    detected ? "detected, as expected," : attempt.word(),
                                    format_point(attempt.took));
+    if (const int64_t ok = attempt.printed["operations"].int_or("ok", 0);
+        attempt.outcome() == RunOutcome::kValid && ok > 0 && attempt.took > Nanos{} &&
+        test_case.spec.backend != BackendKind::kSim)
+      line += fmt::format(", {} ok/s", seconds(ok) / attempt.took);
     if (attempt.number > 1) line += fmt::format(" (attempt {})", attempt.number);
     // A failure's message is its only record on the terminal; a witness is also in the result.
     const bool whole = console_.verbose() || attempt.outcome() == RunOutcome::kFailed;
@@ -209,6 +238,9 @@ class SuiteRunner {
       {.deadline = options_.deadline, .parallel = static_cast<double>(options_.jobs.most)}};
   Schedule& schedule_ = options_.schedule != nullptr ? *options_.schedule : by_index_;
   size_t done_ = 0;
+  size_t steady_runs_ = 0, explained_runs_ = SIZE_MAX;
+  Nanos steady_since_;
+  bool explained_rate_ = false;
   Nanos last_line_ = executor_.now();
   bool stopped_ = false;
   std::optional<Error> error_;

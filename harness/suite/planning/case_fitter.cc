@@ -35,6 +35,14 @@ void fit_time_to_faults(TestSpec& spec) {
   spec.deadline = std::max(spec.deadline, interval * 8);
 }
 
+// Of a test case, if the user's rate replaces the profile's usual one. 0 is no limit.
+int64_t rate_under(int64_t users, int64_t own, int64_t usual) {
+  constexpr int64_t kRateMax = 1'000'000;
+  if (own == usual || usual == 0) return users;
+  if (own == 0 || own > usual) return std::min(kRateMax, own * users / usual);
+  return users == 0 ? own : std::min(own, users);
+}
+
 // Picks the cluster size nearest to the spec's that the target and the hosts allow.
 void fit_nodes(TestSpec& spec, const TargetInfo* loaded) {
   const int wanted = spec.nodes.value_or(5);
@@ -247,6 +255,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
   fit.cell->variations = variations_of(*spec, *plan);
   if (entry.runs_last || (!entry.regression_of.empty() && entry.regression_of != info_.name))
     fit.cell->priority = CasePriority::kLast;
+  if (entry.required) fit.cell->priority = CasePriority::kRequired;
   note_settings_beyond(claims, *fit.cell);
   for (const OptionRole role : plan->unmapped_roles)
     fit.dropped.push_back(unmapped_role(info_of(role).name));
@@ -396,6 +405,8 @@ Result<TestSpec> CaseFitter::full_spec(const ProfileCase& entry, const TestSpec&
   if (!entry.control_for)
     for (const auto& [option, value] : request_.timing)
       if (auto set = set_option(spec, option, value); !set) return set.error();
+  if (!entry.control_for && request_.timing.contains("rate"))
+    spec.rate = rate_under(spec.rate, entry.spec.rate, request_.profile.defaults.rate);
   if (request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
     fit_time_to_faults(spec);
   return spec;

@@ -150,6 +150,24 @@ class SuitePlanner {
         cases.push_back(with_fault(entry, fault));
   }
 
+  static void add_with_actions(ProfileCase entry, const std::vector<FaultSpec>& actions,
+                               std::vector<ProfileCase>& cases) {
+    std::vector<FaultSpec> faults = faults_in(entry.spec);
+    std::vector<std::string> episodes;
+    for (const FaultSpec& action : actions) {
+      if (!names_fault(entry.spec, action.kind)) faults.push_back(action);
+      for (const std::string& pair : with_fault(entry, action.kind).spec.episodes)
+        if (std::ranges::count(episodes, pair) == 0) episodes.push_back(pair);
+    }
+    entry.spec.nemesis = std::move(faults);
+    if (!actions.empty()) entry.spec.episodes = std::move(episodes);
+    entry.spec.min_faults *= std::max<int>(1, std::ssize(actions));
+    const auto needs_one = [](const std::string& pair) {
+      return std::ranges::count(kinds_in_pair(pair), kEachFault) > 0;
+    };
+    if (std::ranges::none_of(entry.spec.episodes, needs_one)) cases.push_back(std::move(entry));
+  }
+
   // By removing the cases that test it alone.
   bool is_unwanted(const std::string& fault) const {
     const auto& without = profile_.without_generated;
@@ -171,17 +189,20 @@ class SuitePlanner {
       std::erase_if(*entry.spec.nemesis, [this, spec = entry.spec](const FaultSpec& fault) {
         return !is_about(spec, fault.kind) && is_unwanted(fault.kind);
       });
-    if (!entry.each_fault && !entry.each_action) return cases.push_back(std::move(entry));
+    if (!entry.each_fault && !entry.each_action && !entry.with_actions)
+      return cases.push_back(std::move(entry));
     // With fixed timing there are no episodes, and all faults would be in force at once.
     if (entry.spec.fault_duration || entry.spec.nemesis_interval ||
         request_.timing.contains("fault-duration") || request_.timing.contains("nemesis-interval"))
       return;
     std::vector<FaultSpec> faults;
     for (const Nemesis* nemesis : fitter_.faults())
-      if (const std::string fault(nemesis->kind()); (entry.each_fault || !nemesis->lasts()) &&
-                                                    !is_unwanted(fault) &&
-                                                    fitter_.obstacle_to(*nemesis).empty())
+      if (const std::string fault(nemesis->kind());
+          (entry.each_fault || !nemesis->lasts()) &&
+          !(entry.with_actions && nemesis->traits().runs_once()) && !is_unwanted(fault) &&
+          fitter_.obstacle_to(*nemesis).empty())
         faults.push_back({fault});
+    if (entry.with_actions) return add_with_actions(std::move(entry), faults, cases);
     if (entry.each_fault) entry.spec.nemesis = faults;
     for (const FaultSpec& fault : faults) cases.push_back(with_fault(entry, fault.kind));
   }
@@ -227,7 +248,8 @@ class SuitePlanner {
     for (int repeat = 0; repeat < fitter_.rules().repeats(); ++repeat)
       for (const ProfileCase& entry : cases) {
         if (auto added = fit_with_each_workload(entry, repeat, fits); !added) return added;
-        if (entry.each_remaining_fault || entry.each_fault || entry.each_action)
+        if (entry.each_remaining_fault || entry.each_fault || entry.each_action ||
+            entry.with_actions)
           catch_all.insert(entry.name);
       }
     for (const Fit& one : fits) std::ranges::copy(one.dropped, std::back_inserter(dropped_));
@@ -293,6 +315,7 @@ class SuitePlanner {
       return one != nullptr && one->is_ruled_out();
     });
 
+    entry.spec.stress |= recipe.stressed && profile_.defaults.stress;
     recipe.set_up(entry.spec);
     keep_possible_episodes(entry.spec);
     return entry;

@@ -53,6 +53,8 @@ constexpr std::string_view kProfileSchema = R"json({
         "fallback": {"type": "string", "title": "used if the target cannot serve the workload"},
         "with_transactions": {"type": "string", "title": "the workload for a target that has its own transactions"},
         "regression_of": {"type": "string", "title": "the store whose published bug it was written for; other stores run it last"},
+        "required": {"type": "boolean", "title": "run it also where time is short"},
+        "with_actions": {"type": "boolean", "title": "add the actions that can be repeated to its faults"},
         "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
@@ -121,7 +123,9 @@ class ProfileReader {
                         "each_fault",
                         "each_action",
                         "regression_of",
-                        "runs_last"};
+                        "runs_last",
+                        "required",
+                        "with_actions"};
     profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
@@ -296,7 +300,9 @@ class ProfileReader {
                         .regression_of = std::string(item.text_or("regression_of", "")),
                         .each_fault = item.bool_or("each_fault", false),
                         .each_action = item.bool_or("each_action", false),
-                        .runs_last = item.bool_or("runs_last", false)};
+                        .runs_last = item.bool_or("runs_last", false),
+                        .required = item.bool_or("required", false),
+                        .with_actions = item.bool_or("with_actions", false)};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
       if (auto read = read_members(item, path, own, entry.spec); !read) return read;

@@ -26,7 +26,9 @@ struct ProfileCase {
   // One test case for each, which kEachFault in its episodes then names.
   bool each_fault = false;  // together with all other faults
   bool each_action = false;
-  bool runs_last = false;  // where time is short
+  bool runs_last = false;     // where time is short
+  bool required = false;      // also there
+  bool with_actions = false;  // one test case, with all that can be repeated
 };
 
 inline constexpr const char* kEachFault = "each";

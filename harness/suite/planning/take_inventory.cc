@@ -19,7 +19,9 @@ namespace {
 
 constexpr const char* kNeedsTokens = "claims.guarded_write";
 constexpr const char* kNeedsOps = "more ops";
-constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 15;
+constexpr int kEpisodesPerFault = 7, kEpisodesPerAction = 10;
+// With one member out, the others can still replace their leader.
+constexpr int kNodesForChanges = 5;
 
 std::string needs_of(Guarantee guarantee, const Claims& claims) {
   using enum Guarantee;
@@ -195,8 +197,23 @@ class InventoryTaker {
     return {&standard_nemesis(FaultEffect::kCrash), partition};
   }
 
+  // Transactions and the store's own operations keep state between requests, which an action must
+  // carry over.
+  std::string strongest_workload() const {
+    for (const Symbol op : target_.ops())
+      for (const Load& load : loads_)
+        if (is_multi_step(op) && !lists_workload(target_, load.name) &&
+            load.items.contains({ItemKind::kOperation, std::string(op.text())}))
+          return load.name;
+    const auto listed = std::ranges::find_if(
+        loads_, [this](const Load& load) { return lists_workload(target_, load.name); });
+    return listed == loads_.end() ? "" : listed->name;
+  }
+
   Recipe recipe_for(const Nemesis& fault) const {
     Recipe recipe{std::string(fault.kind()), {spec_of(fault)}};
+    recipe.stressed = item_of(fault, plan_).kind == ItemKind::kAction;
+    if (recipe.stressed) recipe.workload = strongest_workload();
     if (fault.traits().runs_once()) return recipe;
     for (const Nemesis* other : interrupters_of(fault))
       if (fitter_.obstacle_to(*other).empty()) recipe.faults.push_back(spec_of(*other));
@@ -207,6 +224,7 @@ class InventoryTaker {
       spec.episodes = {is_clock ? pair_name(kind, kAnyFault) : kind};
       spec.min_faults =
           std::max(spec.min_faults, fault.lasts() ? kEpisodesPerFault : kEpisodesPerAction);
+      if (fault.traits().changes_members()) spec.nodes = kNodesForChanges;
       // Or the last groups would be upgraded undisturbed.
       if (fault.reach().in_turn) spec.min_faults = std::max(spec.min_faults, nodes);
     };
@@ -225,7 +243,11 @@ class InventoryTaker {
       const std::string pair = pair_name(fault.kind(), other.kind());
       return Recipe{.name = pair,
                     .faults = {spec_of(fault), spec_of(other)},
-                    .set_up = [pair](TestSpec& spec) { spec.episodes = {pair}; }};
+                    .workload = other.traits().durability == DurabilityNeeded::kSync
+                                    ? ""
+                                    : strongest_workload(),
+                    .set_up = [pair](TestSpec& spec) { spec.episodes = {pair}; },
+                    .stressed = true};
     };
     for (const Nemesis* other : interrupters_of(fault))
       add_pair(*other, fault.traits().runs_once() ? on_new_cluster(*other) : recipe_for(fault));

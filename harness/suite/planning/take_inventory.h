@@ -16,7 +16,8 @@ struct Recipe {
   std::vector<FaultSpec> faults;
   std::string workload;  // empty: any
   std::function<void(TestSpec&)> set_up = [](TestSpec&) {};
-  bool always = false;  // the case is required even if others cover its item
+  bool always = false;    // the case is required even if others cover its item
+  bool stressed = false;  // as the profile's defaults are, whatever its "cover" says
 };
 
 struct Testable {

@@ -59,7 +59,8 @@ void DescribedMembership::list(const Contact& contact, Callback<MemberList> done
 
 void DescribedMembership::remove(const Contact& contact, const NodeInfo& member,
                                  Callback<void> done) {
-  change(commands_.remove, contact, member, std::move(done));
+  change(contact.info.index == member.index ? commands_.leave : commands_.remove, contact, member,
+         std::move(done));
 }
 
 void DescribedMembership::add(const Contact& contact, const NodeInfo& member, Callback<void> done) {

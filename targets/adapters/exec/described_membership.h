@@ -20,6 +20,10 @@ class DescribedMembership final : public Membership {
   Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo& node) const override;
   int out_max() const override { return commands_.out_max; }
   bool is_observed() const override { return true; }
+  Removal removal() const override {
+    if (commands_.leave.empty()) return Removal::kByOthers;
+    return commands_.remove.empty() ? Removal::kByItself : Removal::kByEither;
+  }
   JoinOrder join_order() const override { return commands_.order; }
 
  private:

@@ -43,6 +43,7 @@ struct DescribedFault : OwnFault {
 struct MembershipCommands {
   Command list, remove, add;  // no `add`: a node joins by itself
   Command start;  // of a node that joins; empty: the usual one
+  Command leave = {};  // runs on the node itself
   int out_max = 1;
   JoinOrder order = JoinOrder::kAddFirst;
   Nanos within = seconds(10);

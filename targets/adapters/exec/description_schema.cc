@@ -60,10 +60,11 @@ constexpr const char* kNodeMembers = R"json(
     "membership": {
       "description": "commands for the membership fault",
       "type": "object",
-      "required": ["list", "remove"],
+      "required": ["list"],
       "properties": {
         "list": {"description": "prints the members, one per line", "$ref": "#/$defs/command"},
         "remove": {"description": "removes the node {member:...}", "$ref": "#/$defs/command"},
+        "leave": {"description": "runs on a node, and removes that node", "$ref": "#/$defs/command"},
         "add": {"description": "adds the node {member:...}", "$ref": "#/$defs/command"},
         "start": {"description": "starts a node that has lost its data; default: the usual start", "$ref": "#/$defs/command"},
         "out_max": {"description": "how many nodes may be out at once", "type": "integer", "minimum": 1, "maximum": 64},

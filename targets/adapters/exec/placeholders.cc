@@ -85,6 +85,7 @@ class Filler {
       return std::to_string(route_between(here_.layout, here_.node, node).peer_port);
     if (name == "folder") return node.folder;
     if (name == "bin") return here_.bin;
+    if (name == "joining") return std::string(here_.layout.joining ? "true" : "false");
     const NodeGroup group = group_of(node);
     if (name == "nodes") return std::to_string(group.size);
     if (here_.groups.empty()) return unknown(name, nested);

@@ -5,6 +5,7 @@
 //   {folder}                    its own folder on the node; it exists
 //   {bin}                       the folder of the description file
 //   {nodes}                     how many nodes there are
+//   {joining}                   true for a node that joins a running cluster without data, else false
 //   {option:NAME}               an option of the description, as --set or its default has it
 //   {port:NAME}                 a named port
 //   {path:NAME}                 a required file, where the command runs

@@ -128,9 +128,13 @@ MembershipCommands read_membership(DescriptionReader& in, const Value& json) {
   MembershipCommands made{.list = in.command(json, {"membership", "list"}),
                           .remove = in.command(json, {"membership", "remove"}),
                           .add = in.command(json, {"membership", "add"}),
-                          .start = in.command(json, {"membership", "start"})};
-  if (std::ranges::none_of(made.remove,
-                           [](const auto& word) { return word.find("{member:") != word.npos; }))
+                          .start = in.command(json, {"membership", "start"}),
+                          .leave = in.command(json, {"membership", "leave"})};
+  if (json["membership"]["remove"].is_null() && made.leave.empty())
+    in.wrong({"membership"}, R"(expected "remove" or "leave", found neither)");
+  if (!made.remove.empty() && std::ranges::none_of(made.remove, [](const auto& word) {
+        return word.find("{member:") != word.npos;
+      }))
     in.wrong({"membership", "remove"},
              "expected {member:FORMAT} to name the node to remove, found none");
   if (json["membership"]["order"] == Value("start-first")) made.order = JoinOrder::kStartFirst;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkers/history/action_calls.h"
 #include "checkers/history/formatting.h"
 #include "targets/api/learner_membership.h"
 
@@ -68,7 +69,13 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
     });
   }
 
-  void remove(const Contact& contact, const std::string& obstacle) {
+  void remove(const Contact& asked, const std::string& obstacle) {
+    const Removal way = changes_.membership_.removal();
+    if (way == Removal::kByItself && !is_up()) return start();
+    // If it cannot leave, as when it is cut off, the others remove it.
+    const bool leaves =
+        way == Removal::kByItself || (way == Removal::kByEither && is_up() && removals_++ % 2 == 0);
+    const Contact contact = leaves ? hosts_->contact(member_.index) : asked;
     changes_.membership_.remove(
         contact, member_,
         [self = shared_from_this(), by = contact.info.name, obstacle](const auto& sent) {
@@ -85,6 +92,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
       if (!killed) return self->retry(killed.error().message);
       self->progress_.stopped = true;
       self->enter(Stage::kLeaving);
+      self->progress_.accepted = self->changes_.membership_.removal() == Removal::kByItself;
     });
   }
 
@@ -103,6 +111,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   }
 
   void add_at(const Contact& contact) {
+    progress_.adds_from = changes_.loop_.now() + kChangeRetry / 2;
     changes_.membership_.add(contact, member_,
                              [self = shared_from_this(), by = contact.info.name](const auto& sent) {
                                if (!sent) return self->retry(by + ": " + sent.error().message);
@@ -146,6 +155,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   }
 
   void start() {
+    progress_.adds_from = changes_.loop_.now() + kAddAgainAfter;
     hosts_->start_joining(member_.index, [self = shared_from_this()](const Result<Effect>& seen) {
       if (seen && seen->bit) return self->step_after(Nanos{});
       self->start_failed_ = true;
@@ -213,6 +223,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
     step_after(Nanos{});
   }
   void retry(std::string why) {
+    progress_.adds_from = kNever;
     last_obstacle_ = std::move(why);
     step_after(kChangeRetry);
   }
@@ -240,8 +251,10 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
     const char* missing = progress_.stage == Stage::kLeaving   ? "removed"
                           : progress_.stage == Stage::kRemoved ? "wiped"
                                                                : "added";
-    done_(Effect{false, false,
-                 fmt::format("{} was not {}: {}", member_.name, missing, last_obstacle_)});
+    const bool hangs = progress_.stage >= Stage::kWiped && !hosts_->is_closing();
+    done_(
+        Effect{.evidence = fmt::format("{} was not {}: {}", member_.name, missing, last_obstacle_),
+               .outcome = hangs ? ActionOutcome::kTimedOut : ActionOutcome::kFailed});
   }
 
   MemberChanges& changes_;
@@ -252,6 +265,7 @@ class MemberChanges::Change : public std::enable_shared_from_this<Change> {
   const Nanos limit_;
   const Callback<Effect> done_;
   int asked_ = -1;
+  int removals_ = 0;
   size_t asked_since_agreement_ = changes_.nodes_.size;
   MemberList agreed_;
   Nanos add_again_;
@@ -267,6 +281,12 @@ void MemberChanges::list(const Contact& contact, Callback<MemberList> done) cons
         std::erase_if(*nodes, [&](int node) { return !group.contains(node); });
     done(std::move(list));
   });
+}
+
+bool MemberChanges::is_being_added(int node) const {
+  const Progress& progress = progress_.at(node);
+  return progress.stage >= Stage::kAdded ||
+         (progress.stage == Stage::kWiped && loop_.now() >= progress.adds_from);
 }
 
 std::optional<bool> MemberChanges::vote_of_newcomer(int node) const {
@@ -314,6 +334,7 @@ void MemberChanges::remove(std::shared_ptr<MemberHosts> hosts, int node, Nanos t
 void MemberChanges::propose_removal(const std::shared_ptr<MemberHosts>& hosts, int node, int via,
                                     Callback<Effect> done) {
   progress_.try_emplace(node);
+  if (membership_.removal() == Removal::kByItself) via = node;
   const Contact contact = hosts->contact(via);
   const std::string asked =
       fmt::format("{} was asked to remove {}: ", contact.info.name, layout_.nodes[node].name);
@@ -326,6 +347,7 @@ void MemberChanges::propose_removal(const std::shared_ptr<MemberHosts>& hosts, i
 
 Layout MemberChanges::members_with(int node) const {
   Layout members = layout_;
+  members.joining = true;
   for (const auto& [other, progress] : progress_)
     if (other != node && (progress.stage == Stage::kRemoved || progress.stage == Stage::kWiped))
       members.removed.insert(other);
@@ -334,6 +356,10 @@ Layout MemberChanges::members_with(int node) const {
 
 void MemberChanges::lose_data(const std::shared_ptr<MemberHosts>& hosts, int node,
                               Callback<Effect> done) {
+  // Nobody could remove it afterwards, so it leaves first.
+  constexpr Nanos kLeaveTimeout = seconds(60);
+  if (membership_.removal() == Removal::kByItself)
+    return remove(hosts, node, kLeaveTimeout, std::move(done));
   progress_[node].stopped = true;
   hosts->wipe(node, [name = layout_.nodes[node].name, done = std::move(done)](const auto& wiped) {
     if (!wiped) return done(Effect{false, false, wiped.error().message});

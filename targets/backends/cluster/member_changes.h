@@ -48,6 +48,7 @@ class MemberChanges {
 
   // While this holds, the node may exit, and nobody else may start it.
   bool is_out(int node) const { return progress_.contains(node); }
+  bool is_being_added(int node) const;  // of one that is out
   bool is_changing() const { return !progress_.empty(); }
   int generation() const { return generation_; }  // the number of confirmed changes
   // Whether it votes, if it has joined so recently that no sample need show that yet.
@@ -74,6 +75,8 @@ class MemberChanges {
     std::set<int> confirmed;  // members that have seen the change of this stage
     bool accepted = false;    // a request for it has succeeded
     bool stopped = false;     // its old process has ended
+    Nanos adds_from =
+        kNever;  // a request or start that has not returned by then may wait for the join
   };
   struct Joined {
     Nanos time;

@@ -121,6 +121,10 @@ bool NodeCluster::runs(int node) const {
   return state_->members[node].running && !state_->members[node].stands_still() &&
          !state_->is_out(node);
 }
+bool NodeCluster::is_joining(int node) const {
+  return state_->is_out(node) && state_->members[node].running && state_->changes_of(node).is_being_added(node);
+}
+
 bool NodeCluster::votes(int node) const {
   for (const auto& [group, changes] : state_->changes)
     if (const auto votes = changes.vote_of_newcomer(node)) return *votes;

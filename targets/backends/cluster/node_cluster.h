@@ -94,6 +94,7 @@ class NodeCluster : public Cluster,
   int leader(int group) const override;
   int candidate(int group) const override;
   bool runs(int node) const override;
+  bool is_joining(int node) const override;
   bool votes(int node) const override;
   bool is_upgraded(int node) const override;
   void kill(int node, Callback<Effect> done) override;

@@ -20,11 +20,13 @@ class ScriptedMembership : public LearnerMembership {
     contact.loop.at(contact.loop.now() + list_takes, [done, seen] { done(seen); });
   }
   bool is_observed() const override { return true; }
+  Removal removal() const override { return way; }
   void remove(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
     learners.erase(member.index);
     if (members.erase(member.index) > 0 && !learners.empty())
       members.insert(learners.extract(learners.begin()));
-    answer(contact, "remove " + member.name, done);
+    answer(contact, (contact.info.index == member.index ? "leave " : "remove ") + member.name,
+           done);
   }
   void add(const Contact& contact, const NodeInfo& member, Callback<void> done) override {
     if (lost_additions-- <= 0) (adds_learners ? learners : members).insert(member.index);
@@ -36,12 +38,14 @@ class ScriptedMembership : public LearnerMembership {
     answer(contact, "promote " + member.name, done);
   }
   Result<DaemonSpec> joining_daemon(const Layout& layout, const NodeInfo&) const override {
+    EXPECT_TRUE(layout.joining);
     removed_at_joins.push_back(layout.removed);
     return DaemonSpec{.name = "d", .argv = {"join"}};
   }
 
   std::set<int> members{0, 1, 2}, learners;
   Nanos list_takes;
+  Removal way = Removal::kByOthers;
   int lost_additions = 0;
   bool hides_learners = false;
   bool list_fails = false;
@@ -102,6 +106,24 @@ TEST_F(MemberChangesTest, AMemberThatLostItsDataIsRemovedBeforeItStartsAgain) {
   EXPECT_THAT(store_.requests, testing::IsEmpty());
   EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
   EXPECT_THAT(store_.requests, testing::ElementsAre("remove n3", "add n3"));
+}
+
+TEST_F(MemberChangesTest, ANodeLeavesByItselfAndOthersRemoveItOnceItIsDown) {
+  store_.way = Removal::kByEither;
+  EXPECT_TRUE(outcome(&NodeCluster::remove_member).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::lose_data).installed);
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
+  EXPECT_THAT(store_.requests, testing::ElementsAre("leave n3", "add n3", "remove n3", "add n3"));
+}
+
+TEST_F(MemberChangesTest, ANodeThatNobodyElseCanRemoveIsStartedWithItsDataToLeave) {
+  store_.way = Removal::kByItself;
+  outcome(&Cluster::kill);
+  EXPECT_TRUE(outcome(&NodeCluster::lose_data).installed);
+  EXPECT_EQ(program(), "d");
+  EXPECT_TRUE(outcome(&NodeCluster::rejoin).installed);
+  EXPECT_THAT(store_.requests, testing::ElementsAre("leave n3", "add n3"));
 }
 
 TEST_F(MemberChangesTest, AChangeWhoseAnswerWasLostIsNotSentAgain) {

@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "checkers/cluster/item_id.h"
+#include "checkers/history/item_id.h"
 
 namespace assay {
 

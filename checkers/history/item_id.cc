@@ -1,4 +1,4 @@
-#include "checkers/cluster/item_id.h"
+#include "checkers/history/item_id.h"
 
 #include <array>
 
