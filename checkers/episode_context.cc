@@ -91,7 +91,13 @@ std::string fault_clause(const HistoryHeader& header, const FaultInterval& fault
                      is_own_fault(header, fault.kind) ? " by `" + fault.kind + "`" : "");
 }
 
-std::string variant_clause(const Value& set) {
+std::string variant_clause(const NemesisOp& start) {
+  if (const Value& failed = start.completion.value["failed"];
+      failed.is_array() && !failed.as_array().empty())
+    if (const Value& last = failed.as_array().back();
+        last.is_array() && last.as_array().size() == 2)
+      return fmt::format(" (last {})", last.as_array()[1].to_json());
+  const Value& set = start.invocation.value["set"];
   if (!set.is_object() || set.as_object().empty()) return "";
   std::vector<std::string> options;
   for (const auto& [name, value] : set.as_object())
@@ -145,7 +151,7 @@ std::vector<RecordedEpisode> recorded_episodes(const History& history) {
     if (episode == episodes.end() || episode->begin->position > op.invoke_position) continue;
     episode->faults.push_back(
         {asked.time, !moment.empty(),
-         fault_clause(history.header(), fault) + variant_clause(asked.value["set"]) + moment});
+         fault_clause(history.header(), fault) + variant_clause(op) + moment});
   }
   std::erase_if(episodes, [](const RecordedEpisode& episode) { return episode.faults.empty(); });
   return episodes;

@@ -19,7 +19,7 @@ constexpr std::string_view kSpecHead = R"json({
 
 // The run options come between.
 constexpr std::string_view kSpecTail = R"json(
-    "covered": {"title": "crash points, fault pairs, log moments and stalled functions that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
+    "covered": {"title": "crash points, failed calls, fault pairs, log moments and stalled functions that other runs covered, which come last", "type": "array", "items": {"type": "string"}},
     "script": {"type": "array", "items": {"type": "object"}},
     "thresholds": {"type": "object", "additionalProperties": {"type": "number"}},
     "run": {"$ref": "#/$defs/run"}
@@ -638,7 +638,7 @@ constexpr std::string_view kRequest = R"json({
     "profile_hash": {"type": "string", "title": "hash of profile.json in the same folder"},
     "timing": {"type": "object", "additionalProperties": false, "properties": {
       "fault-duration": {"type": "string"}, "nemesis-interval": {"type": "string"}, "op-timeout": {"type": "string"},
-      "recovery-time": {"type": "string"}
+      "recovery-time": {"type": "string"}, "rate": {"type": "string"}
     }},
     "require": {"type": "array", "items": {"type": "string"}},
     "rules": {"enum": [3, 5], "title": "absent or 3: the suite is planned as earlier releases did"},

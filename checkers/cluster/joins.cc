@@ -24,11 +24,10 @@ std::optional<Shortfall> hung_join(const History& history) {
   if (last == nullptr || since == kNever) return std::nullopt;
   const Nanos end = last->completion.time;
   const ClusterTimeline timeline = cluster_timeline(history);
+  for (const FaultInterval& fault : timeline.faults)
+    if (fault.installed && fault.kind != stopped_fault(last->invocation.f))
+      since = std::max(since, fault.healed_at);
   std::optional<Nanos> longest;  // without an earlier join, the description may be at fault
-  for (const FaultInterval& fault : timeline.faults) {
-    if (!fault.installed) continue;
-    if (fault.kind != stopped_fault(last->invocation.f)) since = std::max(since, fault.healed_at);
-  }
   for (const NemesisOp& op : history.nemesis())
     if (op.invocation.f == last->invocation.f && op.completion.value.bool_or("joined", false))
       longest = std::max(longest.value_or(Nanos{}), op.completion.time - op.invocation.time);

@@ -468,7 +468,9 @@ class Audit {
   const std::vector<ClockOffset> clocks_;
   const ClusterTimeline timeline_ = cluster_timeline(history_);
   const std::vector<OwedSpan> owed_ = owed(header_, Topology(header_), timeline_, OwedService::kReads);
-  const Nanos after_heal_ = kAfterHeal + stated_recovery_time(header_);
+  // A cluster that has restarted must elect first.
+  const Nanos elections_ = header_.raw[kGoals].is_null() ? Nanos{} : timing_of(header_).election_timeout_min * 4;
+  const Nanos after_heal_ = std::max(kAfterHeal, elections_) + stated_recovery_time(header_);
   const bool paced_ = header_.raw["sequences"].is_array();
   Verdict verdict_;
   std::map<std::string, int64_t> thresholds_;

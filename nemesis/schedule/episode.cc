@@ -78,26 +78,11 @@ Next Episode::next(const Context& context) {
     current_ = {};
     if (std::exchange(abandoned_, false)) steps_.clear();
   }
-  if (!std::exchange(measured_, true)) result_.recovery = context.now - healing_began_;
-  if (compares_replicas(context.now)) return Next::pending(context.now + kLinePoll * 10);
-  shared_.traffic.spare({});
+
   // The next partition could drop the retransmission too. The waits would then add up, until a link
   // that the majority needs is silent for a minute.
   const Nanos resumed = std::min(links_resume_, shared_.outage.latest);
   return context.now < resumed ? Next::pending(resumed) : Next::done();
-}
-
-// True until that is done.
-bool Episode::compares_replicas(Nanos now) {
-  constexpr Nanos kQuietMax = milliseconds(1500);
-  if (comparing_ == Comparing::kNo || !result_.recovered || !shared_.comparison.is_possible())
-    return false;
-  quiet_since_ = std::min(quiet_since_, now);
-  if (now - quiet_since_ > kQuietMax) return false;
-  shared_.traffic.spare(shared_.cluster.topology().client_nodes());
-  if (shared_.traffic.has_open_write()) return comparing_ == Comparing::kDue;
-  if (std::exchange(comparing_, Comparing::kBegun) == Comparing::kDue) shared_.comparison.begin();
-  return shared_.comparison.is_under_way();
 }
 
 void Episode::taken(const Context& context, const Next& next) {
@@ -150,6 +135,10 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     result_.reached &=
         in_force_.back().bit || (!is_alone && shared_.actions.contains(std::string(kind)) &&
                                  !shared_.spent.contains(std::string(kind)));
+    if (!result_.reached && !in_force_.back().bit && result_.missed.empty())
+      result_.missed = std::string(kind)
+                           .append(" had no effect: ")
+                           .append(completion.value.text_or("evidence", "").substr(0, 300));
     if (in_force_.back().bit) {
       shared_.spent.erase(std::string(kind));
       if (traits_of(shared_.header, kind).runs_once()) shared_.spent.emplace(kind);
@@ -159,7 +148,7 @@ void Episode::update(const Context& context, Worker, const Op& completion) {
     if (const FaultTraits traits = traits_of(shared_.header, kind);
         traits.is_procedure() || traits.durability != DurabilityNeeded::kNone ||
         traits.effect == FaultEffect::kThreadStall)
-      comparing_ = Comparing::kDue;
+      may_differ_ = true;
     const bool failed_alone =
         kinds_started_.size() == 1 && starts_open_ == 1 && !in_force_.back().bit;
     result_.failed_alone = failed_alone ? kind : "";
@@ -197,6 +186,7 @@ void Episode::begin_healing(Nanos now) {
   steps_.emplace_back(step::Await{Condition::kHealed});
   steps_.emplace_back(step::AimReads{});
   steps_.emplace_back(step::Await{Condition::kRecovered});
+  steps_.emplace_back(step::Compare{});
 }
 
 void Episode::find_majority() {
@@ -260,6 +250,25 @@ Next Episode::run(const step::AwaitLine& line, const Context& context) {
 
 Next Episode::run(const step::Miss& miss, const Context&) {
   if (std::exchange(result_.reached, false)) result_.missed = miss.why;
+  return Next::done();
+}
+
+Next Episode::run(const step::Compare&, const Context& context) {
+  constexpr Nanos kQuietMax = milliseconds(1500), kComparisonPoll = milliseconds(10);
+  if (stage_ == Stage::kHealing && !std::exchange(measured_, true))
+    result_.recovery = context.now - healing_began_;
+  const ComparisonControl& comparison = shared_.comparison;
+  if (may_differ_ && result_.recovered && comparison.is_possible() &&
+      context.now - current_.began < kQuietMax) {
+    shared_.traffic.spare(shared_.cluster.topology().client_nodes());
+    shared_.traffic.aim_reads({});
+    if (!shared_.traffic.has_open_write() && !std::exchange(current_.invoked, true))
+      comparison.begin();
+    if (!current_.invoked || comparison.is_under_way())
+      return Next::pending(context.now + kComparisonPoll);
+  }
+  may_differ_ &= !in_force_.empty();
+  shared_.traffic.spare({});
   return Next::done();
 }
 

@@ -105,6 +105,7 @@ class Episode final : public Generator {
   Next run(const step::Await& await, const Context& context);
   Next run(const step::AwaitLine& line, const Context& context);
   Next run(const step::Miss& miss, const Context& context);
+  Next run(const step::Compare& compare, const Context& context);
   Next run(const step::Hold& hold, const Context& context);
   Next run(const step::SetLoad& load, const Context& context);
   Next run(const step::AimReads& reads, const Context& context);
@@ -112,7 +113,6 @@ class Episode final : public Generator {
   Next run(const step::Then& then, const Context& context);
   Next invoke(const std::string& kind, Op op, bool wait, const Context& context) const;
 
-  bool compares_replicas(Nanos now);
   bool holds(const step::Await& await, const Context& context) const;
   Nanos deadline(const step::Await& await, Nanos now) const;
   void time_out(const step::Await& await);
@@ -151,10 +151,9 @@ class Episode final : public Generator {
   std::vector<Symbol> leaders_at_start_;  // of the latest fault, by group
   Nanos leader_lost_ = kNever;
   Nanos healing_began_;
-  Nanos links_resume_;  // when TCP has retransmitted on all healed links
-  enum class Comparing : uint8_t { kNo, kDue, kBegun } comparing_ = Comparing::kNo;
-  Nanos quiet_since_ = kNever;
-  bool measured_ = false;  // the recovery
+  Nanos links_resume_;       // when TCP has retransmitted on all healed links
+  bool may_differ_ = false;  // the replicas, since they were last compared
+  bool measured_ = false;    // the recovery
   EpisodeResult result_;
 };
 

@@ -384,15 +384,16 @@ class EpisodeWriter {
            !shared_.spent.contains(fault.kind());
   }
 
-  // The next call meets what the interrupted one has left behind.
+  // The next call meets what the interrupted one has left behind. It may also repair it, so the
+  // replicas are compared first.
   void repeat_action() {
-    const EpisodeStep writes{.verb = kAwaitWrites, .count = kFewWrites};
-    script_.insert(script_.end(),
-                   {{kAwaitAnswers}, {.verb = kReads, .node = first_victim()}, writes});
+    const EpisodeStep reads{.verb = kReads, .node = first_victim()},
+        writes{.verb = kAwaitWrites, .count = kFewWrites};
+    script_.insert(script_.end(), {{kAwaitAnswers}, reads, writes});
     if (!can_repeat(a_)) return;
     EpisodeStep again = begin(a_, first_victim());
     again.async = false;
-    script_.insert(script_.end(), {{kAwaitConverged}, again, {kEnd, again.fault}, writes});
+    script_.insert(script_.end(), {{kAwaitConverged}, reads, again, {kEnd, again.fault}, writes});
   }
 
   void make_victim_lead() {

@@ -66,7 +66,6 @@ RoleHolders::RoleHolders(const Cluster& cluster, Rng& rng) : cluster_(cluster) {
     if (const auto leader = std::ranges::find(nodes, cluster.leader(group)); leader != nodes.end())
       std::iter_swap(nodes.begin(), leader);
   }
-  logger_ = ranks_[cluster.topology().main_group()].front();
 }
 
 NodeSet RoleHolders::select(std::string_view selector) const {
@@ -104,7 +103,7 @@ NodeSet RoleHolders::holders(NodeRole role, int group) const {
     case NodeRole::kOne:
       return {ones_[group]};
     case NodeRole::kLogger:
-      return {logger_};
+      return logger_;
     case NodeRole::kAll:
       break;
   }

@@ -37,7 +37,7 @@ class RoleHolders {
   RoleHolders(const Cluster& cluster, Rng& rng);
 
   NodeSet select(std::string_view selector) const;
-  void set_logger(int node) { logger_ = node; }
+  void set_logger(int node) { logger_ = {node}; }
 
  private:
   NodeSet holders(NodeRole role, int group) const;
@@ -45,7 +45,7 @@ class RoleHolders {
   const Cluster& cluster_;
   std::vector<NodeSet> ranks_;  // by group: the leader, then the others at random
   NodeSet ones_;                // by group
-  int logger_;
+  NodeSet logger_;
 };
 
 }  // namespace assay

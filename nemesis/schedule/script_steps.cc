@@ -89,7 +89,8 @@ class ScriptWriter : public std::enable_shared_from_this<ScriptWriter> {
       case StepVerb::kAwaitNoLeader:
         return await(Condition::kNoLeader);
       case StepVerb::kAwaitConverged:
-        return await(Condition::kRecovered);
+        await(Condition::kRecovered);
+        return s.add(step::Compare{});
       case StepVerb::kAwaitAnswers:
       case StepVerb::kAwaitRecovered:
         ending_.clear();

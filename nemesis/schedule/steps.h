@@ -62,6 +62,8 @@ struct AwaitLine {
 struct Miss {
   std::string why;
 };
+// Rests the load while the replicas' hashes are recorded, if a fault may have changed one.
+struct Compare {};
 struct Hold {
   Nanos span;
 };
@@ -81,8 +83,9 @@ struct Then {
 
 }  // namespace step
 
-using FaultStep = std::variant<step::Start, step::Stop, step::Await, step::AwaitLine, step::Miss,
-                               step::Hold, step::SetLoad, step::AimReads, step::Spare, step::Then>;
+using FaultStep =
+    std::variant<step::Start, step::Stop, step::Await, step::AwaitLine, step::Miss, step::Compare,
+                 step::Hold, step::SetLoad, step::AimReads, step::Spare, step::Then>;
 
 struct CustomFaultMeans {
   std::string kind;

@@ -5,6 +5,7 @@
 #include "checkers/cluster/incidents.h"
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
+#include "checkers/history/episode_lines.h"
 #include "results/report/crashes.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
@@ -270,6 +271,9 @@ std::vector<std::pair<std::string, std::string>> scope_of(const History& history
   if (digest.keys > 0) operations += " over " + counted(digest.keys, "key", "keys");
   if (digest.timed && digest.end > Nanos{0}) operations += " in " + format_duration(digest.end);
   if (digest.timed && digest.end >= seconds(1)) operations += " (" + std::to_string(seconds(digest.all.ok) / digest.end) + " ok/s)";
+  for (const auto& [line, position] : history.observations())
+    if (line.f.text() == kRateLimitLine)
+      operations += "; --fit-rate lowered the load to " + std::to_string(line.value.int_or("limit", 0)) + "/s";
   put("operations", operations);
   put("environment", info.environment);
   put("started", info.started);

@@ -11,7 +11,7 @@ namespace {
 
 // A run that misses a deadline costs seconds. One that misses a limit costs the verdict.
 constexpr double kDeadlineMargin = 1.3, kLimitMargin = 2;
-constexpr int64_t kOvertimesPerBudget = 12;
+constexpr int64_t kOvertimesPerBudget = 12, kCoverOvertimesPerBudget = 20;
 
 ScheduleOptions schedule_options(const RoundPlan::Options& options) {
   const RoundTime& time = options.time;
@@ -71,6 +71,9 @@ TestCase RoundPlan::sized_case(size_t index, Nanos now) {
   if (sizing_.lower(spec)) lowered_.insert(index);
   // No run takes the time of many others. Its last fault and its audit need time of their own.
   Nanos overtime = std::max(time.budget / kOvertimesPerBudget, cell.duration - spec.time_limit);
+  // There are several for each action, and on a slow store their repetitions would leave no time
+  // for other cases.
+  if (cell.name.starts_with(kGeneratedPrefix)) overtime = time.budget / kCoverOvertimesPerBudget;
   const Nanos end = required_.contains(index) ? time.limit : time.deadline;
   overtime = std::min(overtime, (end - now) / 2 - spec.time_limit);
   spec.overtime =
