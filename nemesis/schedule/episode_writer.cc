@@ -342,8 +342,10 @@ class EpisodeWriter {
     const bool fails_calls = a_.traits().fails_calls(), varies = state_ == PairState::kTried;
     const bool lags_first =
         !a_.nemesis->awaits_call() || (varies && choices_.chance("lags first", 1, 3));
-    const bool stays = !fails_calls || (a_.nemesis->awaits_call() &&
-                                        !(varies && choices_.chance("restarts first", 1, 3)));
+    const bool stays =
+        !fails_calls || (varies ? choices_.chance("crashes first", 2, 3)
+                                : a_.nemesis->awaits_call() || b_.traits().crashes());
+    if (fails_calls) first_.set.clear();  // a failed read damages nothing
     SuspectCopy copy = suspect_copy(fails_calls ? helper(&FaultTraits::crashes) : nullptr);
     if (lags_first) {
       copy.leave_others_behind();
