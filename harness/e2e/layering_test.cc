@@ -323,6 +323,7 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/suite/compare/finished_runs.cc", {"rate"}},
       {"harness/suite/compare/plan_comparison.cc", {"rate"}},
       {"results/performance.cc", {"rate"}},
+      {"results/schemas.cc", {"rate"}},
       {"results/report/comparison_html.cc", {"rate"}},
       // A stall of the driver's host.
       {"checkers/history/vocabulary.cc", {"stall"}},
