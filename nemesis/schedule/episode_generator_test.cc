@@ -133,6 +133,15 @@ TEST(EpisodeGenerator, NoEpisodeReplacesTwoMembers) {
         << one.name;
 }
 
+TEST(EpisodeScript, AnEndMayNameAnyNode) {
+  using enum StepVerb;
+  const EpisodeScript script{{.fault = "partition", .node = "leader"},
+                             {.verb = kEnd, .fault = "partition", .node = "n1"}};
+  EXPECT_TRUE(read_episodes(episodes_to_value({script})).ok());
+  EXPECT_FALSE(ends_on_some_nodes(script.back()));
+  EXPECT_TRUE(ends_on_some_nodes({.verb = kEnd, .fault = "kill", .node = "n1"}));
+}
+
 TEST(RoleHolders, ARoleKeepsItsNodeWhenTheLeaderChanges) {
   FakeCluster cluster(8, shards_behind_routers());
   cluster.leader_ = 4;

@@ -41,11 +41,7 @@ Result<void> check_in_episode(const Value& item, const EpisodeStep& step,
   }
   if (begun == open.end())
     return input_error(fmt::format("expected a fault that has begun, found {:.80?}", step.fault));
-  if (ends_on_some_nodes(step)) return {};
-  if (!step.node.empty() && step.node != begun->second.node)
-    return wrong_member(item, "node",
-                        "none, or that of the begin, because this fault ends on all nodes at once");
-  open.erase(begun);
+  if (!ends_on_some_nodes(step)) open.erase(begun);
   return {};
 }
 

@@ -55,6 +55,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "regression_of": {"type": "string", "title": "the store whose published bug it was written for; other stores run it last"},
         "required": {"type": "boolean", "title": "run it also where time is short"},
         "with_actions": {"type": "boolean", "title": "add the actions that can be repeated to its faults"},
+        "replaceable": {"type": "boolean", "title": "an extension's case of this name inherits nothing if it names a workload or faults"},
         "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
@@ -125,7 +126,8 @@ class ProfileReader {
                         "regression_of",
                         "runs_last",
                         "required",
-                        "with_actions"};
+                        "with_actions",
+                        "replaceable"};
     profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
