@@ -24,7 +24,7 @@ assay_module(targets_stores_naive FOLDERS stores/naive DEPS store)
 assay_module(targets_stores_naive_server SERIAL FOLDERS stores/naive/server DEPS targets_stores_naive targets_stores_raft_server
              TEST_DEPS targets_adapters_kv TEST_NEEDS assay-naive)
 assay_program(assay-raft stores/raft/server/main.cc STATIC SYMBOLS DEPS targets_stores_raft_server)
-assay_program(assay-raft-planted stores/raft/planted/main.cc STATIC EXTRA PLANTED DEPS targets_stores_raft_server)
+assay_program(assay-raft-planted stores/raft/planted/main.cc STATIC SYMBOLS EXTRA PLANTED DEPS targets_stores_raft_server)
 assay_program(assay-naive stores/naive/server/main.cc STATIC DEPS targets_stores_naive_server)
 
 assay_module(targets_agent FOLDERS agent agent/code agent/disk agent/net agent/process agent/trace
