@@ -140,7 +140,7 @@ class PeerNet::Link : public std::enable_shared_from_this<Link> {
     if (!error) socket_->open(endpoint.protocol(), error);
     if (!error) bind_to_own_address(error);
     if (error) return retry(kBackoffMax);
-    give_up_after(kConnectWithin);
+    give_up_after(kConnectWithin * net_.options.handshake_scale);
     socket_->async_connect(endpoint, [self = shared_from_this(), of = serial_](ErrorCode failed) {
       if (of != self->serial_) return;
       failed ? self->retry_later() : self->connected();
@@ -185,7 +185,7 @@ class PeerNet::Link : public std::enable_shared_from_this<Link> {
     queue_.clear();
     append_frame(queue_,
                  encode_hello({kPeerProtocol, net_.options.cluster, net_.options.self, peer_.id}));
-    give_up_after(kWelcomeWithin);
+    give_up_after(kWelcomeWithin * net_.options.handshake_scale);
     write();
     read();
   }
@@ -301,7 +301,7 @@ class PeerNet::Inbound : public std::enable_shared_from_this<Inbound> {
 
   NodeId from() const { return from_; }
   bool is_silent(std::chrono::steady_clock::time_point now) const {
-    return !from_ && now - accepted_ > kHelloWithin;
+    return !from_ && now - accepted_ > kHelloWithin * net_.options.handshake_scale;
   }
 
   void read(size_t wanted = kReadBytes) {

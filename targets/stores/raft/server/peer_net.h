@@ -38,6 +38,8 @@ struct PeerNetOptions {
   std::vector<MemberAddress> members;  // with this node
   size_t queue_bytes_max = 16 << 20;   // per peer; beyond it messages are dropped
   size_t message_bytes_max = 8 << 20;  // larger frames are no frames
+  // Multiplies the time limits of a handshake. A long election timeout is for a slow network.
+  int handshake_scale = 1;
 };
 
 class PeerNet : public Net {

@@ -57,7 +57,9 @@ class AsioEnv : public Env {
         net_(context, {.self = options.id(),
                        .cluster = options.cluster_id(),
                        .listen = options.peer,
-                       .members = options.cluster}) {}
+                       .members = options.cluster,
+                       .handshake_scale =
+                           1 + (options.election_ms_min - 1) / ServerOptions().election_ms_min}) {}
 
   FileDisk& disk() override { return disk_; }
   PeerNet& net() override { return net_; }
