@@ -250,7 +250,7 @@ class Actions final : public Checker {
 
   Verdict check(const History& history, const Budget&) const override {
     const std::vector<ActionCall> calls = action_calls(history);
-    const std::optional<Shortfall> join = hung_join(history);
+    const std::optional<HungJoin> join = hung_join(history);
     if (calls.empty() && !join)
       return {.name = "actions", .safety = Safety::kVacuous, .reason = "no action ran"};
     Verdict verdict{.name = "actions",
@@ -261,9 +261,11 @@ class Actions final : public Checker {
     for (const ActionCall& call : calls) by_kind[call.kind].push_back(call);
     const ClusterTimeline timeline = cluster_timeline(history);
     for (const auto& [kind, of_kind] : by_kind) Action(history, timeline, of_kind).check(verdict);
-    if (join) {
+    if (join && !join->is_certain)
+      leave_unchecked({FactKind::kAction, join->shortfall.what}, verdict);
+    if (join && join->is_certain) {
       Verdict part{.name = "join"};
-      report_shortfall(history, *join, part);
+      report_shortfall(history, join->shortfall, part);
       for (Anomaly& anomaly : part.anomalies) anomaly.variant = part.name;
       verdict.add(std::move(part));
     }

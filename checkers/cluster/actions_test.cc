@@ -51,6 +51,20 @@ TEST(ActionsChecker, AFaultExcusesAFailureIfTheActionWorksAgain) {
   EXPECT_THAT(outcome("DFD|D"), HasSubstr("no fault explains it"));
 }
 
+TEST(ActionsChecker, AHungJoinIsBlockedAfterAGoodOneAndElseLeftUnchecked) {
+  for (const bool joined_before : {false, true}) {
+    run_script::Script script;
+    const std::string removed = R"({"installed":true,"victims":["n1"]})";
+    if (joined_before)
+      script.fault("membership", 100, 200, removed, R"({"healed":true,"joined":true})");
+    script.fault("membership", 1000, 2000, removed, R"({"healed":false,"unjoined":"n1"})", 90'000);
+    const Verdict verdict = testing_verdicts::judged_by(actions_checker(), script.text(),
+                                                        R"({"rules":6,"nodes":["n1","n2","n3"]})");
+    EXPECT_EQ(verdict.progress == Progress::kBlocked, joined_before);
+    EXPECT_EQ(verdict.unchecked.empty(), joined_before);
+  }
+}
+
 TEST(ActionsChecker, AnUndisturbedActionMustPassItsVerify) {
   EXPECT_EQ(outcome("DR|D"), "invalid");
   EXPECT_EQ(outcome("Dr|R"), "invalid");

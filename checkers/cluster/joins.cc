@@ -9,7 +9,7 @@
 
 namespace assay {
 
-std::optional<Shortfall> hung_join(const History& history) {
+std::optional<HungJoin> hung_join(const History& history) {
   constexpr Nanos kBeyondUsualRetries = seconds(70);
   const NemesisOp* last = nullptr;
   Nanos since = kNever;
@@ -35,16 +35,26 @@ std::optional<Shortfall> hung_join(const History& history) {
   const std::string node(last->completion.value.text_or("unjoined", ""));
   for (const ClusterView::CatchUp& one : timeline.view.catch_ups())
     if (one.node.text() == node) since = std::max(since, one.end);
+  const std::string_view evidence = last->completion.value.text_or("evidence", "");
   if (!longest || since >= end ||
       end - since < std::max({kBeyondUsualRetries, *longest * 4, audit_time_of(history.header())}))
-    return std::nullopt;
-  return Shortfall{fmt::format("{} did not become a full member in {} without a fault, although "
-                               "earlier joins took at most {} ({})",
-                               node, format_duration(end - since), format_duration(*longest),
-                               last->completion.value.text_or("evidence", "")),
-                   since,
-                   end,
-                   {node}};
+    return HungJoin{
+        {fmt::format("{} did not become a full member ({}): {}", node, evidence,
+                     longest ? "raise membership.timeout to tell a slow join from a hung one"
+                             : "no join had succeeded in that run, so check the membership "
+                               "commands with `assay try`"),
+         since,
+         end,
+         {node}},
+        false};
+  return HungJoin{
+      {fmt::format("{} did not become a full member in {} without a fault, although earlier joins "
+                   "took at most {} ({})",
+                   node, format_duration(end - since), format_duration(*longest), evidence),
+       since,
+       end,
+       {node}},
+      true};
 }
 
 }  // namespace assay

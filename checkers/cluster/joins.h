@@ -7,7 +7,12 @@
 
 namespace assay {
 
-// The join that the last heal gave up on, if the run shows that it should have completed.
-std::optional<Shortfall> hung_join(const History& history);
+struct HungJoin {
+  Shortfall shortfall;
+  bool is_certain;  // the run shows that it should have completed
+};
+
+// The join that the last heal gave up on.
+std::optional<HungJoin> hung_join(const History& history);
 
 }  // namespace assay

@@ -62,7 +62,12 @@ std::string miss_text(const RunEvidence& run, PlantedKind kind) {
 }
 
 bool speaks_for_store(const RunEvidence& run) {
-  return !run.control_for && !run.purpose.beyond_claims && !run.superseded;
+  return !run.control_for && !run.purpose.beyond_claims;
+}
+
+// A later attempt makes up for what could not be observed, but does not explain a failure.
+bool stands(const Unchecked& facts, const RunEvidence& run) {
+  return !run.superseded || facts.kind == FactKind::kAction;
 }
 
 }  // namespace
@@ -81,6 +86,7 @@ std::vector<std::string> reservations_of_runs(std::span<const RunEvidence> runs)
   for (const RunEvidence& run : runs) {
     if (!speaks_for_store(run)) continue;
     for (const Unchecked& facts : run.unchecked) {
+      if (!stands(facts, run)) continue;
       std::string cause = facts.text;  // whatever its node and time
       std::erase_if(cause, [](char c) { return (c >= '0' && c <= '9') || c == '.' || c == ','; });
       if (told.insert(cause).second)
@@ -97,7 +103,8 @@ std::string unchecked_caveat(std::span<const RunEvidence> runs) {
   std::set<std::pair<std::string, PlantedKind>> misses;
   for (const RunEvidence& run : runs) {
     if (!speaks_for_store(run)) continue;
-    all.insert(all.end(), run.unchecked.begin(), run.unchecked.end());
+    for (const Unchecked& facts : run.unchecked)
+      if (stands(facts, run)) all.push_back(facts);
     for (const PlantedKind kind : run.undetected) misses.emplace(run.workload, kind);
   }
   return (all.empty() ? "" : "; not checked: " + unchecked_summary(all)) +

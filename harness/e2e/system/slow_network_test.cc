@@ -14,7 +14,8 @@ TEST(SlowNetwork, PeersConnectWithinALongElectionTimeout) {
   ASSAY_SKIP_IF(prerequisites::missing_mounts());
   const ScratchFolder scratch;
   const std::string spec = scratch.path() + "/spec.json";
-  std::ofstream(spec) << R"({"workload": "script", "nodes": 3, "nemesis": "none", "op_timeout": "3s",
+  std::ofstream(spec)
+      << R"({"workload": "script", "nodes": 3, "nemesis": "none", "op_timeout": "3s",
     "set": {"raft.election-timeout-ms": "1500-3000"}, "script": [
     {"nemesis": "kill", "node": "n3"},
     {"nemesis": "delay", "from": "n1", "to": "n2", "by": "300ms"},

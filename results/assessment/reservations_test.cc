@@ -1,0 +1,17 @@
+#include "results/assessment/reservations.h"
+
+#include <gmock/gmock.h>
+
+namespace assay {
+namespace {
+
+TEST(Reservations, ARetryDoesNotHideAFailedAction) {
+  std::vector<RunEvidence> attempts(2);
+  attempts[0].superseded = true;
+  attempts[0].unchecked = {{FactKind::kHash, "no hash"}, {FactKind::kAction, "no join"}};
+  EXPECT_THAT(reservations_of_runs(attempts), testing::ElementsAre(testing::EndsWith("no join")));
+  EXPECT_EQ(unchecked_caveat(attempts), "; not checked: 1 failed action");
+}
+
+}  // namespace
+}  // namespace assay
