@@ -177,11 +177,14 @@ TEST_F(SimulatedEpisodes, AMistakeInAStepIsBadInput) {
   for (const char* step :
        {R"({"nemesis": "delay", "from": "n1", "to": "n2", "by": "90s"})",
         R"({"nemesis": "delay", "from": "n1", "to": "n2", "by": "1s", "duplicate": 101})",
-        R"({"nemesis": "cut", "from": "n1", "to": "n2"}, {"nemesis": "heal", "node": "n1"})",
         R"({"nemesis": "kill", "from": "n1", "to": "n2"})", R"({"nemesis": "kill"})",
         R"({"wait": "peace"})"})
     for (const char* workload : {"", "--workload script"})
       EXPECT_EQ(run_steps(step, workload).code, 254) << step << workload;
+  const char* heal_of_one =
+      R"({"nemesis": "cut", "from": "n1", "to": "n2"}, {"nemesis": "heal", "node": "n1"})";
+  EXPECT_EQ(run_steps(heal_of_one, "--workload script").code, 254);
+  EXPECT_EQ(run_steps(heal_of_one).code, 0) << "released episodes may say this";
   for (const char* entry : {"kil", "kill+kill", "kill+clock"})
     EXPECT_EQ(simulate(std::string("--episodes ") + entry).code, 254) << entry;
 }
