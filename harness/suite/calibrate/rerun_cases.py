@@ -26,8 +26,7 @@ def finds(assay: str, spec: Path, bug: str) -> str:
         command += plant_in_process(assay, bug, Path(folder, "bin"))
         ran = subprocess.run(command, capture_output=True, text=True, check=False)
         if not 0 <= ran.returncode <= 4:
-            print(f"{spec.stem}, {bug}: exit {ran.returncode}: {ran.stderr}", file=sys.stderr)
-            return ""
+            sys.exit(f"{spec.stem}, {bug}: exit {ran.returncode}: {ran.stderr.strip()}")
         run = json.loads(Path(folder, "index.jsonl").read_text().splitlines()[-1])
     return f"{run['verdict']}: {run['reason']}" if run["verdict"] in ("invalid", "blocked") else ""
 
