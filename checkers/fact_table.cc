@@ -71,6 +71,8 @@ FactRow fact_row(FactKind kind, const FactScope& scope) {
       return {"source", "sources", {{"node-exits"}}};
     case FactKind::kGap:
       return {"outage", "outages", {{"availability"}, {"readable"}}};
+    case FactKind::kCopy:
+      return {"backup", "backups", {{"fill"}}};
     case FactKind::kCount:
       break;
   }
@@ -84,7 +86,7 @@ int rank_in_reports(const std::string& checker) {
   constexpr std::string_view kLast[] = {"stats",       "non-vacuity",      "availability",
                                         "readable",    "minority-silence", "member-agreement",
                                         "convergence", "node-exits",       "actions",
-                                        "exposure"};
+                                        "fill",        "exposure"};
   const auto* found = std::ranges::find(kLast, checker);
   return found == std::end(kLast) ? -1 : static_cast<int>(found - kLast);
 }

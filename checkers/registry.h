@@ -24,6 +24,7 @@
   X(revisions)            \
   X(field_ownership)      \
   X(durable)              \
+  X(fill)                 \
   X(dirty_reads)          \
   X(fresh_reads)          \
   X(reconcile)            \
@@ -43,6 +44,7 @@
   X(node_exits)           \
   X(actions)              \
   X(exposure)             \
+  X(soak)                 \
   X(coverage)             \
   X(watch)
 

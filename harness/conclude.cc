@@ -39,7 +39,7 @@ void keep_or_remove_data(const Plan& plan, const RunFolder& folder, bool wanted,
     console.note("the nodes' data folders are too large and are not kept (--keep-data keeps them)");
   for (const NodeInfo& node : plan.layout.nodes) {
     std::error_code ignored;
-    fs::remove_all(fs::path(folder.node_path(node.name)) / "data", ignored);
+    for (const char* name : {"data", kBackupsFolder}) fs::remove_all(fs::path(folder.node_path(node.name)) / name, ignored);
   }
 }
 

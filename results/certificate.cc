@@ -183,6 +183,10 @@ Value cell_to_value(const CertificateCell& cell) {
   put(members, "clauses", Value::object(std::move(clauses)));
   put(members, "coverage", numbers(cell.coverage));
   if (!cell.spaces.empty()) put(members, "spaces", spaces_to_value(cell.spaces));
+  Value::Object extent;
+  for (const auto& [name, member] : kExtentMembers)
+    if (cell.extent.*member > 0) put(extent, name, cell.extent.*member);
+  if (!extent.empty()) put(members, "extent", Value::object(std::move(extent)));
   if (!cell.growth.empty()) put(members, "growth", list_to_value(cell.growth));
   if (!cell.ext4_repeat_of.empty()) put(members, "ext4_repeat_of", Value(cell.ext4_repeat_of));
   Members planted;
@@ -219,6 +223,8 @@ CertificateCell cell_from_value(const Value& value) {
   cell.control_for = parse_guarantee(value.text_or("canary_of", ""));
   cell.coverage = numbers_in(value["coverage"]);
   cell.spaces = spaces_from_value(value["spaces"]);
+  for (const auto& [name, member] : kExtentMembers)
+    cell.extent.*member = std::clamp<int64_t>(value["extent"].int_or(name, 0), 0, int64_t{1} << 42);
   cell.growth = texts_in(value["growth"]);
   cell.ext4_repeat_of = text_in(value, "ext4_repeat_of");
   for (size_t kind = 0; kind < std::size(kPlantedKindNames); ++kind)

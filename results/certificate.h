@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/cluster/extent.h"
 #include "checkers/history/error.h"
 #include "checkers/history/value.h"
 #include "results/assessment/assess.h"
@@ -42,6 +43,7 @@ struct CertificateCell {
   std::map<Guarantee, RunStatus> clauses;   // those that this run says something about
   std::map<std::string, int64_t> coverage;  // situation -> times reached
   CoveredSpaces spaces;
+  ClusterExtent extent;
   std::vector<std::string> growth;          // resources of nodes that kept growing; no verdict
   int64_t nodes = 0;                        // 0: not recorded
   int64_t elapsed_ms = 0;                   // from the start of the suite to the end of this run

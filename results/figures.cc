@@ -20,7 +20,8 @@ constexpr MetricInfo kMetricTable[] = {
     {Metric::kLostWrites, "lost-writes", MetricUnit::kCount, 0.1},
     {Metric::kStaleness, "staleness", MetricUnit::kSeconds, 1e-3},
     {Metric::kCpuPerOp, "cpu-per-op", MetricUnit::kSeconds, 1e-7},
-    {Metric::kMemory, "memory", MetricUnit::kBytes, 1 << 20}};
+    {Metric::kMemory, "memory", MetricUnit::kBytes, 1 << 20},
+    {Metric::kGrowth, "growth", MetricUnit::kCount, 0.1}};
 
 // Saturated and fixed-rate runs are never pooled.
 Repetition prefer_saturation(Repetition runs, bool saturated) {
@@ -35,6 +36,8 @@ std::optional<Measurement> sample_of_run(Metric metric, const Performance& run) 
     return Measurement{run.healthy.answered / to_seconds(run.healthy_time)};
   if (metric == Metric::kStaleness && run.staleness) return Measurement{to_seconds(*run.staleness)};
   if (metric == Metric::kCpuPerOp && run.cpu_per_op) return Measurement{*run.cpu_per_op};
+  if (metric == Metric::kGrowth && run.growing_resources)
+    return Measurement{static_cast<double>(*run.growing_resources)};
   if (metric == Metric::kMemory && run.memory_bytes)
     return Measurement{static_cast<double>(*run.memory_bytes)};
   return std::nullopt;

@@ -20,7 +20,8 @@ enum class Metric {
   kLostWrites,
   kStaleness,
   kCpuPerOp,
-  kMemory
+  kMemory,
+  kGrowth
 };
 enum class MetricUnit { kPerSecond, kSeconds, kPercent, kCount, kBytes };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/demand.h"
+#include "checkers/cluster/resource_growth.h"
 #include "results/write_effects.h"
 
 namespace assay {
@@ -130,7 +131,10 @@ void RequestStats::merge(const RequestStats& other) {
 }
 
 Performance measure_performance(const History& history) {
-  return PerformanceMeter(history).measure();
+  Performance performance = PerformanceMeter(history).measure();
+  if (const auto lines = growing_resources(history))
+    performance.growing_resources = std::ssize(*lines);
+  return performance;
 }
 
 }  // namespace assay

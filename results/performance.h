@@ -66,6 +66,7 @@ struct Performance {
   std::optional<Nanos> staleness;       // the largest
   std::optional<double> cpu_per_op;     // seconds on all servers per answered operation
   std::optional<int64_t> memory_bytes;  // the peak resident size of any node
+  std::optional<int64_t> growing_resources;
   std::optional<CpuLoad> cpu;
 
   std::vector<FaultInterval> faults;

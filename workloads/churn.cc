@@ -21,7 +21,7 @@ namespace {
 
 constexpr size_t kColdKeysMax = 1024;   // bounds the size of the store
 constexpr size_t kWriteOnceStride = 4;  // every fourth cold key never changes
-constexpr size_t kFinalColdKeys = 192;
+
 constexpr int64_t kColdFolders = 64;  // keeps a list short
 // Long enough for a crash or failover that loses a change to have begun.
 constexpr Nanos kRereadDelay = seconds(1);
@@ -77,16 +77,7 @@ class ColdKeys {
     }
   }
 
-  // Changes that were not read again yet, alternating with a random sample of all keys.
-  std::vector<Symbol> for_final_reads(Rng rng) const {
-    std::vector<Symbol> sample = written_, keys;
-    rng.shuffle(sample);
-    for (size_t i = 0; i < sample.size() && keys.size() < kFinalColdKeys; ++i) {
-      if (i < rereads_.size()) keys.push_back(rereads_[i].key);
-      keys.push_back(sample[i]);
-    }
-    return keys;
-  }
+  const std::vector<Symbol>& written() const { return written_; }
 
  private:
   struct Reread {
@@ -281,8 +272,8 @@ class Churn final : public Workload {
     if (!with_cas) shape.unused_ops = {f::cas};
     if (with_list) shape.added_ops = {f::list};
     shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
-    shape.other_keys = [state, rng = options.rng.stream("final")] {
-      std::vector<Symbol> keys = state->cold.for_final_reads(rng);
+    shape.other_keys = [state] {
+      std::vector<Symbol> keys = state->cold.written();
       keys.insert(keys.begin(), {Symbol(kKeptLargeKey), Symbol(kKeptMediumKey)});
       return keys;
     };

@@ -15,12 +15,12 @@ namespace {
 class FinalOperations final : public Generator {
  public:
   FinalOperations(const WorkloadOptions& options, int readers, OperationSource operations,
-                  OperationSource wider)
+                  size_t by_all)
       : wait_{options.audit_timeout},
         latest_(options.audit_latest),
         replicas_(options.replicas),
         operations_(std::move(operations)),
-        wider_(std::move(wider)) {
+        by_all_(by_all) {
     for (Worker worker = 0; worker < readers; ++worker)
       readers_.push_back({node_of_worker(worker, options.group_size,
                                          std::max(1, static_cast<int>(options.nodes.size())))});
@@ -57,6 +57,7 @@ class FinalOperations final : public Generator {
       const auto [last, is_first] = answers.try_emplace(reader.node);
       const Value state = state_in(done);
       if (std::exchange(last->second, state) != state || is_first) progress_ = context.now;
+      if (is_first) extend(context.now);
     } else if (!demand::was_redirected(done) || answers.empty()) {
       reader.left.push_back(index);  // last, so that one bad key hides nothing of the others
       reader.resume = context.now + kRetryPause;
@@ -66,7 +67,7 @@ class FinalOperations final : public Generator {
  private:
   static constexpr Nanos kRetryPause = milliseconds(100);
   static constexpr Nanos kRereadPause = milliseconds(250);
-  static constexpr Nanos kWidenAfter = seconds(1);
+
   static constexpr int kChangingTimeouts = 10;  // for answers that change, but come no closer
 
   struct Question {
@@ -83,16 +84,21 @@ class FinalOperations final : public Generator {
   void begin(Nanos now) {
     began_ = now;
     wait_.latest = now + wait_.timeout * kChangingTimeouts;
-    ask(operations_());
-  }
-
-  void ask(std::vector<Op> operations) {
-    fewest_differing_ = SIZE_MAX;
-    for (Op& op : operations) {
+    std::map<int, std::vector<Reader*>> by_node;
+    for (Reader& reader : readers_) by_node[reader.node].push_back(&reader);
+    for (Op& op : operations_()) {
+      const size_t index = questions_.size();
+      for (const auto& [node, readers] : by_node)
+        for (size_t i = 0; i < readers.size(); ++i)
+          if (index < by_all_ || index % readers.size() == i) readers[i]->left.push_back(index);
       put_extra(op, "phase", Value("final"));
-      for (Reader& reader : readers_) reader.left.push_back(questions_.size());
       questions_.push_back({std::move(op)});
     }
+  }
+
+  void extend(Nanos now) {
+    wait_.latest =
+        std::max(wait_.latest, std::min(latest_, now + wait_.timeout * kChangingTimeouts));
   }
 
   bool is_idle() const {
@@ -125,17 +131,14 @@ class FinalOperations final : public Generator {
       }
     }
     if (differing < std::exchange(fewest_differing_, std::min(fewest_differing_, differing)))
-      wait_.latest =
-          std::max(wait_.latest, std::min(latest_, now + wait_.timeout * kChangingTimeouts));
-    if (differing > 0 && wider_ && now >= progress_ + kWidenAfter)
-      ask(std::exchange(wider_, nullptr)());
+      extend(now);
   }
 
   ProgressWait wait_;
   const Nanos latest_;
   const Replicas replicas_;
   const OperationSource operations_;
-  OperationSource wider_;
+  const size_t by_all_;
   size_t fewest_differing_ = SIZE_MAX;
   std::vector<Question> questions_;
   std::vector<Reader> readers_;  // by worker
@@ -144,13 +147,12 @@ class FinalOperations final : public Generator {
 
 }  // namespace
 
-Gen final_operations(const WorkloadOptions& options, OperationSource operations,
-                     OperationSource wider) {
+Gen final_operations(const WorkloadOptions& options, OperationSource operations, size_t by_all) {
   const int nodes = static_cast<int>(options.nodes.size());
   const Worker readers = std::min(options.concurrency, std::max(options.group_size, nodes));
   return gen::on_workers(
       0, readers,
-      std::make_unique<FinalOperations>(options, readers, std::move(operations), std::move(wider)));
+      std::make_unique<FinalOperations>(options, readers, std::move(operations), by_all));
 }
 
 }  // namespace assay

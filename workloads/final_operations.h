@@ -11,10 +11,9 @@ namespace assay {
 // WorkloadRun::final_reads() of any operations that change nothing, asked for when they are due.
 // Workers on every node send each of them until it is answered, and again while replicas differ.
 // They give up after `options.audit_timeout` without a new answer.
-// A replica that is far behind may be busy with other keys, so `wider` are added if the replicas
-// keep differing.
+// All readers send the first `by_all` of them, and one reader on each node sends the others.
 using OperationSource = std::function<std::vector<Op>()>;
 Gen final_operations(const WorkloadOptions& options, OperationSource operations,
-                     OperationSource wider = {});
+                     size_t by_all = SIZE_MAX);
 
 }  // namespace assay

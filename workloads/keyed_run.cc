@@ -9,9 +9,7 @@
 namespace assay {
 namespace {
 
-constexpr size_t kOldKeysMax = 64;
-constexpr size_t kWiderKeys = 256;
-constexpr Nanos kOldKeysSpan = seconds(1);
+
 
 Result<void> check_options(const WorkloadOptions& o) {
   if (o.group_size < 1 || o.concurrency < 1 || o.concurrency % o.group_size != 0) {
@@ -52,66 +50,6 @@ Op plain_read(Symbol key) {
   read.key = key;
   return read;
 }
-
-// Final reads in batches of kFinalKeysMax keys. Time is checked only between batches, because the
-// checkers compare nodes: a key is asked of all of them or of none.
-class FinalBatches final : public Generator {
- public:
-  FinalBatches(const WorkloadOptions& options, std::function<std::vector<Symbol>()> keys,
-               const std::vector<Symbol>& used, std::function<Op(Symbol)> look)
-      : options_(options), keys_(std::move(keys)), used_(used), look_(look ? std::move(look) : plain_read) {}
-
-  Next next(const Context& context) override {
-    if (!batch_) {
-      left_ = keys_();
-      end_ = context.now + kFinalReadsSpan;
-      begin_batch();
-    }
-    for (;; begin_batch()) {
-      Next next = batch_->next(context);
-      if (next.kind != Next::Kind::kDone || left_.empty() || context.now >= end_) return next;
-      if (!context.all_free()) return Next::pending();
-      end_ = std::min(end_, context.now + kOldKeysSpan);
-    }
-  }
-  void taken(const Context& context, const Next& next) override { batch_->taken(context, next); }
-  void update(const Context& context, Worker worker, const Op& done) override {
-    if (batch_) batch_->update(context, worker, done);
-  }
-
- private:
-  void begin_batch() {
-    const auto end = left_.begin() + std::min(left_.size(), kFinalKeysMax);
-    const std::vector<Symbol> keys(left_.begin(), end);
-    batch_ = final_operations(
-        options_, [this, keys] { return looks_at(keys); }, [this, keys] { return looks_at(wider_than(keys)); });
-    left_.erase(left_.begin(), end);
-  }
-
-  std::vector<Op> looks_at(const std::vector<Symbol>& keys) const {
-    std::vector<Op> looks;
-    std::ranges::transform(keys, std::back_inserter(looks), look_);
-    return looks;
-  }
-
-  // The newest keys, and as many again from the whole run.
-  std::vector<Symbol> wider_than(const std::vector<Symbol>& batch) const {
-    std::vector<Symbol> keys;
-    for (size_t i = 0; i < used_.size(); ++i)
-      if ((i + kWiderKeys >= used_.size() || i % (used_.size() / kWiderKeys) == 0) &&
-          std::ranges::count(batch, used_[i]) == 0)
-        keys.push_back(used_[i]);
-    return keys;
-  }
-
-  const WorkloadOptions& options_;
-  const std::function<std::vector<Symbol>()> keys_;
-  const std::vector<Symbol>& used_;  // oldest first
-  const std::function<Op(Symbol)> look_;
-  std::vector<Symbol> left_;
-  Gen batch_;
-  Nanos end_;  // no batch begins later
-};
 
 // Borrows a generator and reports its completions to KeyedShape::on_completion.
 class ObservedLoad final : public Generator {
@@ -199,15 +137,12 @@ Gen KeyedRun::load() {
 }
 
 Gen KeyedRun::final_reads() {
-  if (shape_.reads_every_key)
-    return final_operations(options_, [this] {
-      remember_keys();
-      std::vector<Op> reads;
-      for (const Symbol key : used_) reads.push_back(shape_.last_look(key));
-      return reads;
-    });
-  return std::make_unique<FinalBatches>(
-      options_, [this] { return final_keys(); }, used_, shape_.last_look);
+  const auto looks = [this] {
+    std::vector<Op> reads;
+    for (const Symbol key : final_keys()) reads.push_back(shape_.last_look ? shape_.last_look(key) : plain_read(key));
+    return reads;
+  };
+  return final_operations(options_, looks, kFinalKeysMax);
 }
 
 void KeyedRun::remember_keys() {
@@ -218,16 +153,13 @@ void KeyedRun::remember_keys() {
 std::vector<Symbol> KeyedRun::final_keys() {
   remember_keys();
   std::vector<Symbol> keys = keys_.keys_in_use();
-  keys.resize(std::min(keys.size(), kFinalKeysMax));
+  std::unordered_set<Symbol> seen(keys.begin(), keys.end());
   const auto add = [&](Symbol key) {
-    if (std::find(keys.begin(), keys.end(), key) == keys.end()) keys.push_back(key);
+    if (seen.insert(key).second) keys.push_back(key);
   };
   if (shape_.other_keys)
     for (Symbol key : shape_.other_keys()) add(key);
-  std::vector<Symbol> old = used_;
-  options_.rng.stream("old keys").shuffle(old);
-  old.resize(std::min(old.size(), kOldKeysMax));
-  for (Symbol key : old) add(key);
+  for (Symbol key : used_) add(key);
   return keys;
 }
 

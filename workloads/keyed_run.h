@@ -22,12 +22,12 @@ struct KeyedShape {
   // The operation that looks at a key in the end; without: a read of it.
   std::function<Op(Symbol key)> last_look;
   // For a workload that also uses keys of its own: sees every completion, even after the group has
-  // moved to another key, and names those keys for the final reads, most important first.
+  // moved to another key, and names those keys for the final reads.
   std::function<void(const Op& completion, Nanos now)> on_completion;
   std::function<std::vector<Symbol>()> other_keys;
   std::vector<Symbol> unused_ops;  // those of the workload that this run does without
   std::vector<Symbol> added_ops;   // and those that only this run sends
-  bool reads_every_key = false;    // in the end, however long that takes
+  
 };
 // So many operations for this key, of a `whole` shape.
 int64_t operations_of_key(const WorkloadOptions& options, const Rng& key_stream);
@@ -43,7 +43,7 @@ class KeyedRun final : public WorkloadRun {
   KeyedRun(const Workload& workload, const WorkloadOptions& options,
            gen::ConcurrentKeys::KeyGenerator make, KeyedShape shape);
   Gen load() override;
-  // The keys in use, then older keys for about a second.
+  // The keys in use, then all others.
   Gen final_reads() override;
   std::vector<Symbol> ops() const override;
   bool guarded() const override { return workload_.guarded(); }

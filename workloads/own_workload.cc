@@ -95,7 +95,7 @@ Result<std::unique_ptr<WorkloadRun>> OwnWorkload::start(const WorkloadOptions& o
   };
   return KeyedRun::start(
       *this, options, [this](Symbol key, Rng rng) { return drawn_operations(design_, key, rng); },
-      {.whole = design_.keeps_keys, .last_look = last_look, .reads_every_key = true});
+      {.whole = design_.keeps_keys, .last_look = last_look});
 }
 
 }  // namespace assay

@@ -63,8 +63,8 @@ class WorkloadRun {
   virtual Gen load() = 0;
   // Nemesis lanes, from worker `concurrency` on, that load() uses itself.
   virtual int lanes() const { return 0; }
-  // After the recovery: the workers of one group (all nodes are covered) read the keys still in
-  // use, at most the kFinalKeysMax most recent ones. final_operations.h says when a read is
+  // After the recovery: the workers of one group (all nodes are covered) read the keys that were
+  // used. final_operations.h says when a read is
   // tried again. These reads come on top of the bounds per key.
   // Which keys it is about is asked when the first read is due, so it may be put behind load() in
   // one generator.

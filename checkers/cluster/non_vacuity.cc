@@ -297,8 +297,10 @@ class Audit {
     }
     if (is_partner) return;
     const int64_t to_upgrade = header_.raw.int_or("nodes_to_upgrade", std::ssize(header_.nodes));
-    if (tally.effect == FaultEffect::kUpgrade && !own && std::ssize(covered) < to_upgrade) {
-      return miss(kind + ": " + std::to_string(covered.size()) + " of " +
+    // With a list of versions, each node counts once for each of them.
+    const int64_t upgraded = header_.raw["versions"].is_int() ? healed : std::ssize(covered);
+    if (tally.effect == FaultEffect::kUpgrade && !own && upgraded < to_upgrade) {
+      return miss(kind + ": " + std::to_string(upgraded) + " of " +
                       std::to_string(to_upgrade) + " nodes were upgraded",
                   paced_ ? "one fault for each node: no `--max-faults`, or a longer `--deadline`" : longer);
     }

@@ -70,7 +70,15 @@ void worsen_progress(Progress progress, const std::string& reason, Verdict& verd
   verdict.reason = reason;
 }
 
-void set_aside(Excuse excuse, Verdict& verdict) {
+void set_aside(Excuse excuse, Nanos begin, Verdict& verdict) {
+  if (verdict.progress < Progress::kUnknown)
+    verdict.counts.emplace_back(kExcusedGapAt, to_ms(begin));
+  if (excuse.cause == ExcuseCause::kHost)
+    verdict.facts.emplace_back(
+        fact::kRemedy, "run it again with less other work on the machine, or a lower `--rate`");
+  if (excuse.cause == ExcuseCause::kBackoff)
+    verdict.facts.emplace_back(fact::kRemedy,
+                               "run it again, or wait for TCP with a longer `--recovery-time`");
   worsen_progress(Progress::kUnknown,
                   fmt::format("{}; but {}", excuse.observation, excuse.evidence), verdict);
   verdict.excuses.push_back(std::move(excuse));
@@ -81,9 +89,9 @@ void set_aside(Excuse excuse, Verdict& verdict) {
 void report_shortfall(const History& history, const Shortfall& shortfall, Verdict& verdict) {
   const auto& [what, begin, end, nodes, kind] = shortfall;
   if (const std::string trouble = explaining_trouble(history, begin, end); !trouble.empty())
-    return set_aside({ExcuseCause::kHost, what, trouble}, verdict);
+    return set_aside({ExcuseCause::kHost, what, trouble}, begin, verdict);
   if (const std::string said = broken_clients(history, begin, end, kind); !said.empty())
-    return set_aside({ExcuseCause::kClient, what, said}, verdict);
+    return set_aside({ExcuseCause::kClient, what, said}, begin, verdict);
   worsen_progress(Progress::kBlocked, what, verdict);
   const Anomaly anomaly{.begin = begin, .end = std::min(end, begin + gap_max_of(history.header()))};
   if (nodes.empty()) verdict.anomalies.push_back(anomaly);
@@ -110,7 +118,7 @@ void report_unmet(const History& history, const ClusterTimeline& timeline, Short
                                  format_duration(allowed)));
   for (const FaultInterval& backoff : timeline.backoffs)
     if (shortfall.end - backoff.healed_at <= allowed)
-      return set_aside(backoff_excuse(shortfall.what, backoff), verdict);
+      return set_aside(backoff_excuse(shortfall.what, backoff), shortfall.begin, verdict);
   report_shortfall(history, shortfall, verdict);
 }
 

@@ -9,6 +9,9 @@
 
 namespace assay {
 
+// Among the counts of a verdict that an excuse has left undecided.
+inline constexpr std::string_view kExcusedGapAt = "excused gap at ms";
+
 struct Shortfall {
   std::string what;  // a sentence
   Nanos begin, end;

@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "checkers/cluster/count_names.h"
+#include "checkers/cluster/extent.h"
 #include "checkers/cluster/latency.h"
 #include "checkers/cluster/resource_growth.h"
 #include "checkers/registry.h"
@@ -94,7 +95,8 @@ class Stats : public Checker {
       verdict.counts.emplace_back(count_name::median_us(name), outcomes.latencies.quantile(0.5).count / 1000);
     }
     for (const auto& [name, count] : errors) verdict.counts.emplace_back("error " + name, count);
-    for (std::string& line : growing_resources(history)) verdict.facts.emplace_back(kGrowthFact, std::move(line));
+    count_extent(history, verdict);
+    for (std::string& line : growing_resources(history).value_or(std::vector<std::string>())) verdict.facts.emplace_back(kGrowthFact, std::move(line));
     put_latencies(by_f, "latency of ", verdict);
     put_latencies(by_node, "latency on ", verdict);
     return verdict;

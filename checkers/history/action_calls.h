@@ -25,6 +25,7 @@ struct ActionCall {
   std::string evidence;
   Nanos begin, end;
   bool in_audit = false;  // after the last heal and the final reads
+  int backup = 0;         // Layout::backup, if the action has a restore; not recorded
 
   bool is_done() const { return outcome == ActionOutcome::kDone; }
 };

@@ -51,6 +51,10 @@ inline ItemId named_shard(const std::string& group) { return {ItemKind::kPlace, 
 inline const ItemId kLargestValue{ItemKind::kClaim, "value_bytes_max"};
 inline const ItemId kPosixNames{ItemKind::kClaim, "posix_names"};
 inline const ItemId kSendOnly{ItemKind::kClaim, "tolerates_send_only"};
+inline ItemId view(const std::string& name) { return {ItemKind::kClaim, "views." + name}; }
+inline ItemId restore(const std::string& action) {
+  return {ItemKind::kClaim, "actions." + action + ".restore"};
+}
 
 // A member of a history's header: the items that the run tests by its settings alone.
 inline constexpr const char* kConfigured = "configured_items";

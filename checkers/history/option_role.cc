@@ -21,6 +21,8 @@ std::span<const OptionRoleInfo> all_option_roles() {
       {kEmptyLog, "empty-log",
        "a snapshot follows every entry, and the log keeps nothing before it"},
       {kSmallChunks, "small-chunks", "a snapshot is sent in many pieces"},
+      {kSmallStorage, "small-storage",
+       "a few megabytes of data exceed its buffers, files, shards and retention"},
   };
   return kRoles;
 }

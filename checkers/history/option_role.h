@@ -25,6 +25,7 @@ enum class OptionRole : uint8_t {
   kSlowCompaction,
   kEmptyLog,
   kSmallChunks,
+  kSmallStorage,
 };
 
 struct OptionRoleInfo {

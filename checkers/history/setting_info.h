@@ -24,6 +24,7 @@ struct SettingInfo {
   std::string compared = {};  // replaces a random default in `compare`, where it would add noise
   // The values that serve each role; the seed picks one. `stress` holds those of the role kStress.
   std::map<OptionRole, std::vector<std::string>> roles = {};
+  std::vector<std::string> changeable = {};  // a node with data may restart with any of these
 };
 
 }  // namespace assay

@@ -7,7 +7,8 @@
 namespace assay {
 namespace {
 
-constexpr std::string_view kFactKindNames[] = {"answer", "exit", "action", "hash", "source", "gap"};
+constexpr std::string_view kFactKindNames[] = {"answer", "exit", "action", "hash",
+                                               "source", "gap",  "copy"};
 static_assert(std::size(kFactKindNames) == static_cast<size_t>(FactKind::kCount));
 
 }  // namespace

@@ -16,6 +16,7 @@ enum class FactKind : uint8_t {
   kHash,    // of a replica
   kSource,  // a log, an SDK's output, a file of claims.code or a sanitizer
   kGap,     // a time without answers
+  kCopy,    // a restored backup
   kCount,
 };
 

@@ -19,9 +19,12 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/attempts.h"
+#include "checkers/facts.h"
 #include "checkers/findings.h"
 #include "checkers/final_reads.h"
+#include "checkers/history/audit_write.h"
 #include "checkers/history/claimed.h"
+#include "checkers/history/rules.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 #include "checkers/serving_node.h"
@@ -246,9 +249,12 @@ class Durable : public Checker {
     const FinalReads finals(history, events);
     Findings findings(history, verdict);
     const bool cut_short = !ended_early(history).empty();
-    int64_t keys = 0, acknowledged = 0;
+    int64_t keys = 0, acknowledged = 0, unread = 0;
     each_key(events, budget, verdict, [&](const KeyTrack& track) {
       const std::vector<KeyEvent> reads = finals.of(track.key);
+      unread += reads.empty() && std::ranges::any_of(track.events, [&](const KeyEvent& event) {
+        return event.accepted() && !audit_write_in(history[event.id].invoke_extra());
+      });
       if (reads.empty()) return;
       // A node that the run no longer asked may have the write.
       if (cut_short && !latest && reads.size() < history.header().nodes.size()) return;
@@ -264,6 +270,8 @@ class Durable : public Checker {
       findings.add(track.key, std::move(*found));
     });
     findings.conclude();
+    if (unread > 0 && has_evidence_rules(history.header()))
+      verdict.facts.emplace_back(fact::kNotTested, "durability of " + grouped(unread) + " of " + grouped(keys + unread) + " keys: no final read returned them");
     verdict.counts = {{"keys read in the end", keys},
                       {"acknowledged writes", acknowledged},
                       {"nodes", static_cast<int64_t>(finals.nodes().size())}};

@@ -7,6 +7,8 @@
 #include "harness/plan/deadline.h"
 #include "harness/plan/describe.h"
 #include "harness/pipeline.h"
+#include "harness/suite/planning/case_fitter.h"
+#include "harness/suite/planning/probe.h"
 #include "harness/suite/series.h"
 #include "harness/suite/planning/unmatched_names.h"
 #include "targets/backends/process/local/private_net.h"
@@ -27,6 +29,23 @@ std::optional<Plan> loopback_fallback(TestSpec spec, Console& console) {
   return std::move(*plan);
 }
 
+// Those that a certificate would inject here.
+static Result<std::vector<FaultSpec>> faults_for_soak(const Plan& plan, const TestSpec& asked, Console& console) {
+  if (!plan.starts_nodes) return std::vector<FaultSpec>();
+  CertifyRequest request;
+  request.target = plan.spec.target;
+  request.settings = asked.set;
+  request.backend = asked.backend;
+  request.hosts = asked.hosts;
+  request.nodes = static_cast<int>(plan.layout.nodes.size());
+  request.bin_dir = asked.bin_dir;
+  if (asked.hosts.empty() && asked.net != NetMode::kPrivate) request.net = name_of(asked.net);
+  if (auto probed = probe_machines(request, console); !probed) return probed.error();
+  const auto fitter = CaseFitter::make(request, 0);
+  if (!fitter) return fitter.error();
+  return fitter->possible_faults();
+}
+
 int run_verb(RunArgs args) {
   if (args.seeds && args.spec.leave_running)
     return fail(input_error("--leave-running cannot be used with --seeds"));
@@ -43,9 +62,17 @@ int run_verb(RunArgs args) {
   if (!known->entries.empty()) args.spec.fail_fast = false;  // the first anomaly may be a known one
   if (args.spec.bin_dir.empty()) args.spec.bin_dir = own_folder();
   args.spec.bin_dir = std::filesystem::absolute(args.spec.bin_dir).lexically_normal().string();
+  Console console(options_of(args.voice));
+  if (args.spec.soak && !args.spec.nemesis) {
+    TestSpec bare = args.spec;
+    std::erase_if(bare.set, [&](const auto& setting) { return setting.first.starts_with(bare.workload + "."); });
+    const auto trial = make_trial_plan(bare);
+    auto faults = trial ? faults_for_soak(*trial, bare, console) : trial.error();
+    if (!faults) return fail(faults.error());
+    args.spec.nemesis = std::move(*faults);
+  }
   auto plan = make_plan(args.spec);
   if (!plan) return fail(plan.error());
-  Console console(options_of(args.voice));
   if (!args.net_chosen && plan->in_private_net()) {
     if (auto fallback = loopback_fallback(args.spec, console)) {
       *plan = std::move(*fallback);

@@ -53,6 +53,14 @@ void print_run_plan(const Plan& plan, Console& console) {
         {plan.pacing ? "each fault begins when the store has recovered"
                      : fmt::format("a fault of {} every {}", format_duration(plan.duration),
                                    format_duration(plan.interval))});
+  if (spec.soak)
+    put("soak",
+        {format_duration(*spec.soak), "in segments of that load with a few of these faults each"});
+  if (plan.fill.keys > 0)
+    put("fill", {fmt::format("up to {} of {} bytes", counted(plan.fill.keys, "key", "keys"),
+                             plan.fill.value_bytes)});
+  for (const auto& backup : plan.fill.backups)
+    put("restore", {"up to two backups of " + backup.first});
   put("sequences", sequences);
   if (spec.script.is_array())
     put("script", {fmt::format("steps 1 to {}", spec.script.as_array().size())});

@@ -93,7 +93,7 @@ Result<TestSpec> spec_to_repeat(const RunFolder& folder, const SpecChanges& chan
   if (auto read = read_spec(folder.spec_path(), spec); !read) return read.error();
   if (!is_there(spec.bin_dir)) spec.bin_dir = own_folder();
   // A suite may have deleted the history of a valid run.
-  if (!spec.episodes.empty() && spec.backend != BackendKind::kSim &&
+  if (!spec.episodes.empty() && !spec.soak && spec.backend != BackendKind::kSim &&
       is_there(folder.history_path())) {
     const auto history = read_history(folder.history_path());
     if (!history) return history.error();

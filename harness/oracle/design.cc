@@ -190,6 +190,29 @@ Design draw_changing_design(uint64_t seed) {
   return design;
 }
 
+Design draw_design_with_copies(uint64_t seed) {
+  using enum CopyBug;
+  Rng rng = Rng(seed).stream("copies");
+  const CopyBug flaw = rng.chance(1, 2) ? kNone : static_cast<CopyBug>(rng.between(1, 6));
+  Design design = draw_design(rng.next());
+  while (design.flaw || design.data > Data::kTransactions ||
+         (flaw == kViewLags && design.stale_reads))
+    design = draw_design(rng.next());
+  design.schedule = Schedule::kPaced;
+  design.deletes = rng.chance(1, 2);
+  design.value_bytes_max = rng.chance(1, 2) ? 1000 : 0;
+  Copies& copies = design.copies = {.lists = rng.chance(1, 2),
+                                    .loads = rng.chance(1, 2),
+                                    .has_view = flaw >= kViewLags || rng.chance(1, 2),
+                                    .flaw = flaw};
+  if (flaw == kViewLags || rng.chance(1, 2)) copies.view_lag = seconds(rng.between(2, 9));
+  if (flaw != kNone || rng.chance(3, 4)) copies.backup_time = milliseconds(rng.between(200, 700));
+  if (flaw == kOutdatedBackup || (flaw != kTornBackup && design.replicas() > 1 && rng.chance(1, 2)))
+    copies.backup_lag = seconds(2);
+  copies.copies_key_by_key = flaw == kTornBackup || rng.chance(1, 3);
+  return design;
+}
+
 std::string to_string(const Design& design) {
   const Quirks& quirks = design.quirks;
   std::string text = fmt::format(
@@ -209,6 +232,9 @@ std::string to_string(const Design& design) {
   if (design.routers > 0)
     text += fmt::format("; {} shards behind {} routers", design.shards, design.routers);
   text += changes_of(design);
+  text +=
+      name_in(design.copies.flaw, {"", "; loses cold keys", "; torn backups", "; outdated backups",
+                                   "; short backups", "; its view lags", "; its view stops"});
   text += name_in(design.item_flaw, {"", "; ignores deletes", "; cuts large values",
                                      "; the last shard forgets", "; SIGTERM makes it forget"});
   if (const auto& flaw = design.flaw)

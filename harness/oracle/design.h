@@ -87,6 +87,28 @@ enum class Schedule : uint8_t {
   kFollowerCrashes,  // no crash is aimed at the leader
 };
 
+// Each shows for certain, but only in a run with a fill.
+enum class CopyBug : uint8_t {
+  kNone,
+  kLosesColdKeys,
+  kTornBackup,      // although it claims one instant
+  kOutdatedBackup,  // although it claims to be fresh
+  kBackupIsCutShort,
+  kViewLags,  // although it claims to be synchronous
+  kViewStops,
+};
+
+struct Copies {
+  bool lists = false;
+  bool loads = false;  // one key after the other, so that a failure leaves a part
+  bool has_view = false;
+  Nanos view_lag;
+  Nanos backup_time;  // 0: it takes no backups
+  Nanos backup_lag;
+  bool copies_key_by_key = false;
+  CopyBug flaw = CopyBug::kNone;
+};
+
 struct Design {
   Shape shape;
   Data data;
@@ -111,6 +133,8 @@ struct Design {
   bool exits_on_purpose = false;  // when a node has lost its leader
   std::string sides;              // of a long partition in a first test case: "n1+n4/n2+n3"
 
+  Copies copies = {};
+
   int replicas() const { return shape == Shape::kOneNode ? 1 : kVoters + non_voters.count; }
   int nodes() const { return shards * replicas() + routers; }
   bool elects() const { return shape == Shape::kQuorum || shape == Shape::kLeaderOnly; }
@@ -120,8 +144,9 @@ struct Design {
 Design draw_design(uint64_t seed);
 // A store with more declarations. Its `flaw`, if it has one, is a crash that is known.
 Design draw_design_with_items(uint64_t seed);
-// A store that elects, with some of the last six members of Design.
+// A store that elects, and whose members, votes or links change.
 Design draw_changing_design(uint64_t seed);
+Design draw_design_with_copies(uint64_t seed);
 std::string to_string(const Design& design);
 
 }  // namespace assay::oracle

@@ -1,6 +1,8 @@
 #include "harness/oracle/model_cluster.h"
 
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "targets/backends/sim/network.h"
 
 namespace assay::oracle {
@@ -11,6 +13,24 @@ ModelCluster::ModelCluster(const Design& design, Truth& truth, Loop& loop, Rng r
   for (int shard = 0; shard < design.shards; ++shard)
     shards_.emplace_back(design, truth, loop, shard == 0 ? rng : Rng(rng_.next()),
                          shard * design.replicas());
+  for (FlawedStore& shard : shards_)
+    shard.replication().on_commit([this](const Op& op) { copies_.commit(op); });
+}
+
+void ModelCluster::restore(int number) {
+  std::vector<std::vector<Op>> writes(shards_.size());
+  for (const Op& write : copies_.restore(number)) writes[shard_of(write)].push_back(write);
+  for (size_t shard = 0; shard < shards_.size(); ++shard)
+    shards_[shard].replication().start_over(writes[shard]);
+}
+
+void ModelCluster::load(int node, const Op& op, size_t row, const Reply& reply) {
+  if (row == op.value.as_array().size()) return reply(complete(op, OpType::kOk));
+  const Value::Array& pair = op.value.as_array()[row].as_array();
+  request(node, {.f = f::write, .key = pair[0].as_symbol(), .value = pair[1]},
+          [=, this](const Op& done) {
+            done.type == OpType::kOk ? load(node, op, row + 1, reply) : reply(done);
+          });
 }
 
 void ModelCluster::boot(sim::Machine& machine) {
@@ -68,6 +88,12 @@ int ModelCluster::shard_of(const Op& op) const {
 }
 
 void ModelCluster::request(int node, const Op& op, const Reply& reply) {
+  if (op.f == f::load) return load(node, op, 0, reply);
+  if (op.f == f::list || op.f == f::list_view)
+    return request(node, {.f = f::read, .key = op.key}, [=, this](Op done) {
+      done.value = copies_.rows(op);
+      reply(done);
+    });
   if (design_.item_flaw == ItemFlaw::kIgnoresDeletes && op.f == f::delete_)
     return request(node, {.f = f::read, .key = op.key}, [op, reply](Op done) {
       done.f = op.f;
@@ -92,7 +118,9 @@ void ModelCluster::route(int router, const Op& op, const Reply& reply) {
 }
 
 Op ModelCluster::deliver(int node, const Op& request, Op answer) {
-  if (request.f == f::read && forgetful_.contains(shard_of(request))) answer.value = {};
+  if (request.f == f::read &&
+      (forgetful_.contains(shard_of(request)) || copies_.has_lost(request.key.text())))
+    answer.value = {};
   if (design_.item_flaw == ItemFlaw::kCutsLargeValues && answer.value.is_string())
     answer.value = answer.value.as_text().substr(0, design_.value_bytes_max - 10);
   if (design_.shards > 1)

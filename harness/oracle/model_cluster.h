@@ -5,6 +5,7 @@
 #include <map>
 
 #include "harness/oracle/flawed_store.h"
+#include "harness/oracle/model_copies.h"
 
 namespace assay::oracle {
 
@@ -25,7 +26,11 @@ class ModelCluster {
   Value status(int node);
   Replication& group_of(int node) { return store_of(node).replication(); }
 
+  void back_up(int number) { copies_.back_up(number); }
+  void restore(int number);
+
  private:
+  void load(int node, const Op& op, size_t row, const Reply& reply);
   bool is_router(int node) const { return node >= design_.shards * design_.replicas(); }
   FlawedStore& store_of(int node) { return shards_[node / design_.replicas()]; }
   int replica(int node) const { return node % design_.replicas(); }
@@ -37,6 +42,7 @@ class ModelCluster {
   const Design design_;
   Loop& loop_;
   Rng rng_;
+  ModelCopies copies_{design_.copies, loop_, rng_.stream("copies")};
   std::deque<FlawedStore> shards_;
   std::set<int> forgetful_;  // shards
   std::set<int> shutting_down_;

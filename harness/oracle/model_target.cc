@@ -1,7 +1,10 @@
 #include "harness/oracle/model_target.h"
 
 #include "checkers/history/claims.h"
+#include "checkers/history/fill_records.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/oracle/model_cluster.h"
+#include "targets/adapters/operator_action.h"
 
 namespace assay {
 namespace oracle {
@@ -62,11 +65,16 @@ class ModelClient final : public Client {
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
 };
 
-class ModelTarget final : public Target, public Daemons, public Membership, public sim::Program {
+class ModelTarget final : public Target,
+                          public Daemons,
+                          public Membership,
+                          public CustomFaults,
+                          public sim::Program {
  public:
   ModelTarget(const Design& design, Truth& truth, uint64_t seed)
       : design_(design), truth_(truth), seed_(seed) {
     abilities_.daemons = this;
+    abilities_.custom_faults = this;
     if (design.changes_members || is_observed()) abilities_.membership = this;
   }
 
@@ -90,9 +98,37 @@ class ModelTarget final : public Target, public Daemons, public Membership, publ
   std::vector<Symbol> ops() const override {
     if (design_.data == Data::kLog) return {f::log_append, f::log_poll};
     if (design_.data == Data::kQueue) return {f::enqueue, f::dequeue, f::ack};
-    if (design_.data == Data::kTransactions) return {f::read, f::write, f::cas, f::txn};
-    if (design_.deletes) return {f::read, f::write, f::cas, f::delete_};
-    return {f::read, f::write, f::cas};
+    std::vector<Symbol> ops{f::read, f::write, f::cas};
+    if (design_.data == Data::kTransactions) ops.push_back(f::txn);
+    if (design_.deletes) ops.push_back(f::delete_);
+    if (design_.copies.lists) ops.push_back(f::list);
+    if (design_.copies.loads) ops.push_back(f::load);
+    return ops;
+  }
+  std::vector<StoreView> views() const override {
+    const Copies& copies = design_.copies;
+    if (!copies.has_view) return {};
+    return {{"view", copies.view_lag == Nanos{} || copies.flaw == CopyBug::kViewLags}};
+  }
+  std::vector<OwnFault> faults() const override {
+    const Copies& copies = design_.copies;
+    if (copies.backup_time == Nanos{}) return {};
+    OwnFault action = operator_action("backup", "");
+    action.backup = {!copies.copies_key_by_key || copies.flaw == CopyBug::kTornBackup,
+                     copies.backup_lag == Nanos{} || copies.flaw == CopyBug::kOutdatedBackup};
+    return {action};
+  }
+  FaultCommands fault_commands(const std::string&, const Layout& layout,
+                               const NodeInfo&) const override {
+    const auto back_up = [this, number = layout.backup](Loop& loop,
+                                                        const Callback<std::string>& done) {
+      loop.at(loop.now() + design_.copies.backup_time, [=, this] {
+        store_->back_up(number);
+        done(std::string("done"));
+      });
+    };
+    return {.request = back_up,
+            .restore = {.simulated = [this, number = layout.backup] { store_->restore(number); }}};
   }
   std::vector<std::string> binaries(const Layout&) const override { return {}; }
   std::string_view log_finding(std::string_view) const override { return ""; }

@@ -266,6 +266,37 @@ TEST(VerdictOracle, EpisodesBlameNoCorrectStoreAndHideNoFlaw) {
   for (const Property& property : {correct, shown}) property.report(last - first);
 }
 
+TEST(VerdictOracle, TheFillFindsEachBugOfACopyAndNoOther) {
+  const auto [first, last] = seeds_to_run(40);
+  Property correct{"a fill passes a correct store"}, flawed{"a bug of a copy is found, and named"};
+  // In the order of CopyBug.
+  const char* const fingerprints[] = {
+      "",          "lost-write", "restore/backup/torn", "restore/backup/", "restore/backup/lost",
+      "view/view", "view/view"};
+  for (uint64_t seed = first; seed <= last; ++seed) {
+    const Design design = draw_design_with_copies(seed);
+    const std::string filled = fmt::format(
+        R"({{"name": "filled", "workload": "register", "fill": 400, "with_actions": true, "episodes": "all", "sequences": "none", "min_faults": 4{}}})",
+        seed % 5 == 0 && design.copies.flaw == CopyBug::kNone ? R"(, "soak": "100s")" : "");
+    Truth truth;
+    const auto certificate = certify_model(design, seed, truth, {.cases = {filled}});
+    std::string context = fmt::format("seed {} ({})", seed, to_string(design));
+    ASSERT_TRUE(certificate.ok()) << context << ": " << certificate.error().message;
+    context += fmt::format(" is {}: {}", to_string(certificate->verdict()),
+                           certificate->assessment.actual.reason);
+    const auto is_it = [&](const FailureGroup& group) {
+      return group.entry.fingerprint.starts_with(
+          fingerprints[static_cast<size_t>(design.copies.flaw)]);
+    };
+    if (design.copies.flaw == CopyBug::kNone) {
+      correct.expect(certificate->verdict() == Status::kValid, context);
+    } else {
+      flawed.expect(std::ranges::any_of(certificate->assessment.failures, is_it), context);
+    }
+  }
+  for (const Property& property : {correct, flawed}) property.report(last - first);
+}
+
 // Generated test cases start from the same members as in the quick profile.
 Asked draw_request(uint64_t seed) {
   const auto quick = std::ranges::find_if(

@@ -207,8 +207,19 @@ Op Replication::commit(const Op& op) {
     state_.apply({.f = f::write, .key = Symbol("internal"), .value = 0});
   Op done = state_.apply(op);
   if (done.type == OpType::kOk && op.f != f::read && op.f != f::log_poll) log_.push_back(op);
+  if (done.type == OpType::kOk && on_commit_) on_commit_(op);
   apply(leader_, lag(leader_));
   return done;
+}
+
+void Replication::start_over(const std::vector<Op>& writes) {
+  state_ = {{}, 0};
+  log_.clear();
+  for (Member& member : nodes_)
+    member = {.machine = member.machine, .heard = member.heard, .known = member.known};
+  std::ranges::fill(messages_, nullptr);
+  for (const Op& write : writes) commit(write);
+  for (int node = 0; node < design_.replicas(); ++node) apply(node, lag(node));
 }
 
 }  // namespace assay::oracle

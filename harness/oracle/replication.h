@@ -48,6 +48,9 @@ class Replication {
   void remove_member(int contact, int node);
   void add_member(int contact, int node);
 
+  void on_commit(Reply follower) { on_commit_ = std::move(follower); }
+  void start_over(const std::vector<Op>& writes);  // while no node runs
+
   // For flaws.
   Op commit(const Op& op);
   void freeze(int node) { nodes_[node].frozen = true; }
@@ -89,6 +92,7 @@ class Replication {
   MemoryStore state_{{}, 0};
   std::vector<Op> log_;
   MemberList members_;
+  Reply on_commit_;
   const int first_;  // its first node's index in the cluster
   int leader_ = 0;
   int64_t term_ = 1;

@@ -66,7 +66,7 @@ Powers powers_of(const Plan& plan) {
         R"(the target does not claim to tolerate a wrong clock (claim "clock": "auto", or --set clock.method=auto))");
   if (std::string why = why_no_membership(plan); !why.empty())
     rule_out(FaultEffect::kMembership, std::move(why));
-  if (!plan.upgraded)
+  if (plan.upgrades.empty())
     rule_out(
         FaultEffect::kUpgrade,
         "it needs a new value for an option of the target, such as --set upgrade.program=FILE");

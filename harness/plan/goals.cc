@@ -45,7 +45,7 @@ void add_situation_goals(const Plan& plan, std::vector<PacedGoal>& goals) {
     else if (pair.is_named && !may_be_spent)
       add(GoalKind::kPair, i, episodes.name_of(pair), kRequired);
   }
-  Rng(plan.seed).stream("goals").shuffle(goals);
+  plan.rng().stream("goals").shuffle(goals);
   // A pair that begins with a rehearsal goes first, because that shows what works undisturbed.
   std::ranges::stable_sort(goals, {}, [&](const PacedGoal& goal) {
     return std::pair(goal.kind, goal.kind == GoalKind::kPair &&
@@ -87,7 +87,9 @@ std::vector<PacedGoal> plan_goals(const Plan& plan) {
                        i});
     if (nemesis.reach().in_turn)
       goals.push_back(
-          {{on("all"), static_cast<int>(plan.layout.nodes.size())}, GoalKind::kEveryNode, i});
+          {{on("all"), static_cast<int>(plan.layout.nodes.size() * plan.upgrades.size())},
+           GoalKind::kEveryNode,
+           i});
   }
   return goals;
 }

@@ -101,6 +101,7 @@ Value Plan::header() const {
   put("rules", kEvidenceRules);
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
+  if (spec.soak) checked_by.emplace_back("soak");
   put("checkers", list_of(checked_by));
   put("extra_checkers", list_of(extra_checkers(*this)));
   const Value conventions = workload->header();
@@ -137,7 +138,9 @@ Value Plan::header() const {
   if (!layout.groups.empty()) put("groups", groups_to_header(layout.groups));
   int64_t to_upgrade = 0;
   for (const NodeGroup& group : upgraded_groups) to_upgrade += group.size;
-  if (upgraded && !layout.groups.empty()) put("nodes_to_upgrade", to_upgrade);
+  if (upgrades.size() > (layout.groups.empty() ? 1 : 0))
+    put("nodes_to_upgrade", to_upgrade * std::ssize(upgrades));
+  if (upgrades.size() > 1) put("versions", std::ssize(upgrades));
   Value::Array kinds;
   for (const PlannedFault& fault : faults) kinds.emplace_back(fault.nemesis->kind());
   put("faults", Value::array(std::move(kinds)));

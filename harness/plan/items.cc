@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/claims.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/option_role.h"
 #include "checkers/history/spaces.h"
 #include "harness/plan/episodes.h"
@@ -53,6 +54,12 @@ ItemSet planned_items(const Plan& plan) {
   }
   for (const NodeGroup& group : plan.layout.groups)
     if (group.shard > 0) items.insert(item::named_shard(group.name));
+  if (plan.fill.keys > 0) {
+    for (const StoreView& view : plan.target->views()) items.insert(item::view(view.name));
+    for (const auto& [action, claims] : plan.fill.backups) items.insert(item::restore(action));
+    if (std::ranges::count(plan.target->ops(), f::load) > 0)
+      items.insert({ItemKind::kOperation, std::string(f::load.text())});
+  }
   // The final audit writes it.
   if (plan.spec.vary_values && plan.workload->has_plain_registers() && !plan.faults.empty() &&
       plan.target->claims().value_bytes_max > 0)

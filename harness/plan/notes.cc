@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/claims.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/option_role.h"
@@ -93,7 +94,7 @@ void note_what_nobody_asks_for(Plan& plan) {
       return std::ranges::count(stock.ops, op) > 0 &&
              way_to_serve(*plan.target, stock.ops) == StockCalls::kServed;
     };
-    if (op == f::delete_ || std::ranges::any_of(stock_designs, in_stock) ||
+    if (op == f::delete_ || op == f::load || std::ranges::any_of(stock_designs, in_stock) ||
         std::any_of(all_workloads().begin(), all_workloads().end(), asks))
       continue;
     plan.not_tested.push_back(std::string(op.text()) + ": no workload uses this operation");

@@ -9,6 +9,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/message_calls.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/aging.h"
 #include "harness/plan/capabilities.h"
 #include "harness/plan/deadline.h"
 #include "harness/plan/faults.h"
@@ -100,7 +101,7 @@ Result<void> check_vocabulary(const Plan& plan) {
 
 Result<void> plan_workload(Plan& plan) {
   const TestSpec& spec = plan.spec;
-  WorkloadOptions options(Rng(plan.seed).stream("workload"));
+  WorkloadOptions options(plan.rng().stream("workload"));
   for (const int node : plan.client_nodes) options.nodes.push_back(plan.layout.nodes[node].name);
   options.concurrency = plan.concurrency;
   options.group_size = plan.group_size;
@@ -250,6 +251,16 @@ Result<Plan> make_trial_plan(const TestSpec& spec, const TargetInfo* loaded) {
   return plan;
 }
 
+Result<void> plan_load(Plan& plan) {
+  plan.pacing.reset();
+  plan.measuring = {};
+  if (auto planned = plan_workload(plan); !planned) return planned;
+  if (auto checked = check_fault_steps(plan); !checked) return checked;
+  if (auto paced = plan_pacing(plan); !paced) return paced;
+  plan_times(plan);
+  return plan_measuring(plan);
+}
+
 Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   auto planned = plan_target(spec, loaded);
   if (!planned) return planned.error();
@@ -257,14 +268,13 @@ Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded) {
   if (auto found = resolve_workload(plan, plan.spec.workload); !found) return found.error();
   if (auto widened = widen_groups(plan, spec); !widened) return widened.error();
   if (auto faults = plan_faults(plan, spec.nemesis.has_value()); !faults) return faults.error();
-  if (auto planned = plan_workload(plan); !planned) return planned.error();
-  if (auto checked = check_fault_steps(plan); !checked) return checked.error();
-  if (auto paced = plan_pacing(plan); !paced) return paced.error();
-  plan_times(plan);
+  if (auto planned = plan_aging(plan); !planned) return planned.error();
+  if (plan.fill.extra_time() > Nanos{}) plan.spec.deadline = std::max(plan.spec.deadline, deadline_of(spec, recovery_times(plan).outage_limit));
+  if (auto planned = plan_load(plan); !planned) return planned.error();
   // Goals begin until half of the deadline, and a sequence may need several elections.
   if (plan.pacing && spec.deadline == TestSpec{}.deadline && !spec.deadline_is_flag)
     plan.spec.deadline = std::max(plan.spec.deadline, time_scale(plan.target->claims()) * 60 * std::ssize(plan.pacing->goals));
-  if (auto measured = plan_measuring(plan); !measured) return measured.error();
+  
   note_limits(plan);
   return plan;
 }

@@ -27,6 +27,24 @@ struct PlannedFault {
   Reach reach = {};
 };
 
+struct FillPlan {
+  int64_t keys = 0;  // at most; 0: the run has no fill
+  int64_t value_bytes = 0;
+  bool is_padded = false;
+  std::string obstacle;  // why it cannot have one
+  std::map<std::string, BackupClaims> backups;  // by the actions whose backups are restored
+
+  // More data takes longer to load, copy and replay: a second for each 20 MB and each 50,000 keys.
+  Nanos extra_time() const { return seconds(keys * value_bytes / 20'000'000 + keys / 50'000); }
+};
+
+// The target with other options (upgrade.h).
+struct PlannedVariant {
+  int version = 0;  // 0: before any upgrade
+  std::string change;
+  std::unique_ptr<Target> target;
+};
+
 struct Plan {
   TestSpec spec;  // as used: what was left open is filled in
   uint64_t seed = 0;
@@ -38,10 +56,15 @@ struct Plan {
   std::vector<std::string> canaries;  // switches in `settings` that make the target wrong
   std::vector<OptionRole> unmapped_roles;  // asked for, but no option of the target serves them
   std::unique_ptr<Target> target;
-  std::unique_ptr<Target> upgraded;  // what a rolling upgrade starts (upgrade.h); may be null
+  std::vector<PlannedVariant> upgrades;  // what a rolling upgrade starts, one after the other
+  std::vector<PlannedVariant> restarts;  // what an orderly restart of a filled store starts
   std::vector<NodeGroup> upgraded_groups;  // those that it changes, in the order of the upgrade
   std::vector<std::unique_ptr<Nemesis>> own_faults;  // of the target, in use or not
   std::vector<PlannedFault> faults;
+  std::vector<PlannedFault> cluster_faults;  // the same, but of all segments of a soak
+  FillPlan fill;
+  int64_t segment = 0;  // of a soak, from 1
+  Nanos origin;         // the deadline counts from this time of the loop
   bool starts_nodes = true;  // else there are no agents, and no network of ours
   bool in_process = false;   // nor nodes anywhere
   std::vector<Host> hosts;   // where the nodes are; empty: on this machine
@@ -62,6 +85,8 @@ struct Plan {
 
   // The workload's workers and the probes, and the index of the node that each is pinned to.
   int clients() const { return first_write_probe() + measuring.write_probes; }
+  int fill_clients_per_node() const { return fill.keys == 0 ? 0 : target->client_kind() == ClientKind::kProgramPerWorker ? 2 : 4; }
+  int all_clients() const { return clients() + fill_clients_per_node() * client_node_count(); }
   Worker first_write_probe() const { return concurrency + (pacing ? pacing->probes : 0); }
   int node_of(Worker client) const {
     const int nodes = client_node_count();
@@ -69,6 +94,9 @@ struct Plan {
   }
   int client_node_count() const { return static_cast<int>(client_nodes.size()); }
   WorkloadProgram* workload_program() const { return own_workload ? own_workload->design().program.get() : nullptr; }
+  Rng rng() const { return segment == 0 ? Rng(seed) : Rng(seed).stream(key_prefix()); }
+  // Each segment's workload has keys of its own, so that its history begins with an empty store.
+  std::string key_prefix() const { return segment == 0 ? "" : "s" + std::to_string(segment) + "-"; }
   bool is_simulated() const { return spec.backend == BackendKind::kSim; }
   bool in_private_net() const { return !is_simulated() && hosts.empty() && spec.net == NetMode::kPrivate; }
   // A store with groups may have more nodes than there are hosts, which then take them in turn.
@@ -89,6 +117,8 @@ struct Plan {
 // workload that needs what the target does not serve, faults that it has no power for here.
 // `loaded` saves reading a description again; it is load_target() of the spec's target.
 Result<Plan> make_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
+// The last part of it: the generators and the timing, for the plan's workload and faults.
+Result<void> plan_load(Plan& plan);
 // The same without load and faults, for the target's clients alone (harness/trial).
 Result<Plan> make_trial_plan(const TestSpec& spec, const TargetInfo* loaded = nullptr);
 

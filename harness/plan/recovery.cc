@@ -18,10 +18,10 @@ RecoveryTimes recovery_times(const Plan& plan) {
     times.gap_max = times.stated + spec.op_timeout;  // see gap_allowed()
   } else {
     const Timing timing{claims.election_timeout_min, spec.op_timeout};
-    times.gap_max = std::max(kDefaultGapMax, gap_allowed(timing));
+    times.gap_max = std::max(kDefaultGapMax, gap_allowed(timing)) + plan.fill.extra_time();
   }
   times.outage_limit = outage_limit(std::max(times.gap_max, times.stated));
-  times.latest = spec.deadline - std::min(spec.deadline / 2, seconds(60));
+  times.latest = plan.origin + spec.deadline - std::min(spec.deadline / 2, seconds(60));
   times.audit = {audit_time(times.gap_max, spec.op_timeout, claims.rejoin_time) + seconds(1),
                  times.latest};
   return times;

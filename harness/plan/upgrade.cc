@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/settings_reader.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/describe.h"
 #include "nemesis/selection.h"
@@ -39,7 +40,7 @@ Error of_new_version(const Error& error) {
   return {"upgrade: the new version: " + error.message, error.fault};
 }
 
-// The groups whose nodes start differently, in the order of an upgrade.
+// The groups whose nodes start differently.
 Result<std::vector<NodeGroup>> changed_groups(const Target& one, const Target& other,
                                               const Layout& layout) {
   if (other.daemons() == nullptr ||
@@ -58,9 +59,7 @@ Result<std::vector<NodeGroup>> changed_groups(const Target& one, const Target& o
     if (a->argv != b->argv || a->env != b->env || a->view.image != b->view.image)
       changed.push_back(group);
   }
-  const std::vector<std::string> order = one.daemons()->upgrade_order();
-  std::ranges::stable_sort(
-      changed, {}, [&](const NodeGroup& group) { return std::ranges::find(order, group.kind); });
+
   return changed;
 }
 
@@ -77,51 +76,119 @@ Result<void> check_upload_names(const Plan& plan) {
   return {};
 }
 
-}  // namespace
+Result<void> place_variant(const Plan& plan, const Target& variant) {
+  return variant.installation().place(plan.hosts.empty() ? NodePlacement::kThisMachine
+                                                         : NodePlacement::kHosts);
+}
 
-Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
-  if (!plan.starts_nodes) return {};
-  const std::string prefix = upgrade_prefix();
-  TargetSettings settings = plan.settings;
-  // One at a time, so that none is ignored silently.
-  for (const auto& [path, value] : plan.spec.set) {
-    if (!path.starts_with(prefix)) continue;
-    if (auto set = apply_upgrade_setting(path.substr(prefix.size()), value, settings); !set)
-      return set;
+// An option that was set keeps its value.
+Result<void> plan_restarts(Plan& plan, const TargetInfo& info, TargetSettings settings) {
+  constexpr size_t kVariants = 4;
+  if (plan.spec.fill.value_or(0) == 0 && !plan.spec.soak) return {};
+  const TargetSettings given = settings;
+  for (size_t turn = 0; turn < kVariants; ++turn) {
+    std::vector<std::string> changes;
+    for (size_t i = 0; i < info.options.size(); ++i) {
+      const auto& [name, values] = std::tie(info.options[i].name, info.options[i].changeable);
+      if (values.empty() || plan.spec.set.contains(info.name + "." + name) ||
+          given[i] != plan.settings[i])
+        continue;
+      settings[i].second =
+          values[(Rng(plan.seed).stream(name).below(values.size()) + turn) % values.size()];
+      changes.push_back(name + "=" + settings[i].second);
+    }
+    if (changes.empty()) return {};
+    const std::string change = fmt::to_string(fmt::join(changes, " "));
+    auto variant = info.make(settings, plan.seed);
+    if (const auto placed = variant ? place_variant(plan, **variant) : variant.error(); !placed)
+      return Error{fmt::format("changeable: {}: {}", change, placed.error().message),
+                   placed.error().fault};
+    plan.restarts.push_back({static_cast<int>(plan.upgrades.size()), change, std::move(*variant)});
+  }
+  return {};
+}
+
+struct UpgradeSetting {
+  std::string path, option, value;
+};
+
+std::map<int64_t, std::vector<UpgradeSetting>> settings_by_version(const TestSpec& spec) {
+  std::map<int64_t, std::vector<UpgradeSetting>> versions;
+  for (const auto& [path, value] : spec.set) {
+    if (!path.starts_with(upgrade_prefix())) continue;
+    const std::string rest = path.substr(upgrade_prefix().size());
+    const size_t dot = rest.find('.');
+    const auto number = dot == rest.npos ? std::nullopt : parse_integer(rest.substr(0, dot), 1, 16);
+    versions[number.value_or(1)].push_back({path, number ? rest.substr(dot + 1) : rest, value});
+  }
+  return versions;
+}
+
+// One setting at a time, so that none is ignored silently.
+Result<void> plan_version(Plan& plan, const TargetInfo& info,
+                          const std::vector<UpgradeSetting>& changes, TargetSettings& settings,
+                          std::set<std::string>& groups) {
+  const Target* before =
+      plan.upgrades.empty() ? plan.target.get() : plan.upgrades.back().target.get();
+  PlannedVariant version{static_cast<int>(plan.upgrades.size()) + 1};
+  for (const auto& [path, option, value] : changes) {
+    if (auto set = apply_upgrade_setting(option, value, settings); !set) return set;
     auto next = info.make(settings, plan.seed);
     if (!next) return of_new_version(next.error());
-    const auto changed =
-        changed_groups(plan.upgraded ? *plan.upgraded : *plan.target, **next, plan.layout);
+    const auto changed = changed_groups(*before, **next, plan.layout);
     if (!changed) return changed.error();
     if (changed->empty())
       return input_error(
           fmt::format("{}: expected a value that changes a node's image, start command or "
                       "environment, found {:?}",
                       path, value));
-    plan.upgraded = std::move(*next);
+    for (const NodeGroup& group : *changed) groups.insert(group.name);
+    version.change += fmt::format("{}{}={}", version.change.empty() ? "" : " ", option, value);
+    version.target = std::move(*next);
+    before = version.target.get();
   }
-  if (!plan.upgraded) return {};
-  auto groups = changed_groups(*plan.target, *plan.upgraded, plan.layout);
-  if (!groups) return groups.error();
-  plan.upgraded_groups = std::move(*groups);
-  const bool local = plan.hosts.empty();
-  if (auto placed = plan.upgraded->installation().place(local ? NodePlacement::kThisMachine
-                                                              : NodePlacement::kHosts);
-      !placed)
-    return of_new_version(placed.error());
-  return local ? Result<void>() : check_upload_names(plan);
+  if (auto placed = place_variant(plan, *before); !placed) return of_new_version(placed.error());
+  plan.upgrades.push_back(std::move(version));
+  return plan_restarts(plan, info, settings);
+}
+
+}  // namespace
+
+Result<void> plan_upgrade(Plan& plan, const TargetInfo& info) {
+  if (!plan.starts_nodes) return {};
+  TargetSettings settings = plan.settings;
+  if (auto planned = plan_restarts(plan, info, settings); !planned) return planned;
+  std::set<std::string> changed;
+  for (const auto& [number, changes] : settings_by_version(plan.spec)) {
+    if (number != std::ssize(plan.upgrades) + 1)
+      return input_error(fmt::format("{}: expected a setting for step {} before it, found none",
+                                     changes.front().path, plan.upgrades.size() + 1));
+    if (auto planned = plan_version(plan, info, changes, settings, changed); !planned)
+      return planned;
+  }
+  if (plan.upgrades.empty()) return {};
+  plan.upgraded_groups = plan.layout.topology().groups();
+  std::erase_if(plan.upgraded_groups,
+                [&](const NodeGroup& group) { return !changed.contains(group.name); });
+  const std::vector<std::string> order = plan.target->daemons()->upgrade_order();
+  std::ranges::stable_sort(plan.upgraded_groups, {}, [&](const NodeGroup& group) {
+    return std::ranges::find(order, group.kind);
+  });
+  return plan.hosts.empty() ? Result<void>() : check_upload_names(plan);
 }
 
 std::vector<std::string> binaries_of(const Plan& plan) {
   if (plan.is_simulated()) return {own_program()};
   std::vector<std::string> paths = plan.target->binaries(plan.layout);
-  if (plan.upgraded) add_new_paths(paths, plan.upgraded->binaries(plan.layout));
+  for (const PlannedVariant& version : plan.upgrades)
+    add_new_paths(paths, version.target->binaries(plan.layout));
   return paths;
 }
 
 std::vector<std::string> uploads_of(const Plan& plan) {
   std::vector<std::string> paths = plan.target->installation().uploads();
-  if (plan.upgraded) add_new_paths(paths, plan.upgraded->installation().uploads());
+  for (const PlannedVariant& version : plan.upgrades)
+    add_new_paths(paths, version.target->installation().uploads());
   return paths;
 }
 

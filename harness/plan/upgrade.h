@@ -7,8 +7,8 @@
 
 namespace assay {
 
-// Sets plan.upgraded: the plan's target with each `upgrade.OPTION=VALUE` applied. It stays null if
-// there is no such setting. One that does not change how a node starts is an input error.
+// Sets plan.upgrades: the target with each `upgrade.OPTION=VALUE` applied, then also with each
+// `upgrade.2.OPTION=VALUE`, and so on. With --fill or --soak, it also sets plan.restarts.
 Result<void> plan_upgrade(Plan& plan, const TargetInfo& info);
 
 // What Target::binaries and Target::uploads name, for both versions.

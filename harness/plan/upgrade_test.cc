@@ -31,7 +31,7 @@ TEST(PlanUpgrade, TheNewVersionDiffersOnlyInWhatWasSetAndBothAreRecorded) {
   const NodeInfo& node = plan->layout.nodes[0];
   auto argv = plan->target->daemons()->daemon(plan->layout, node)->argv;
   std::ranges::replace(argv, std::string("/bin/true"), std::string("/bin/false"));
-  EXPECT_EQ(plan->upgraded->daemons()->daemon(plan->layout, node)->argv, argv);
+  EXPECT_EQ(plan->upgrades.at(0).target->daemons()->daemon(plan->layout, node)->argv, argv);
   EXPECT_THAT(binaries_of(*plan), testing::ElementsAre("/bin/true", "/bin/false"));
 }
 

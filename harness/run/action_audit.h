@@ -42,7 +42,7 @@ class ActionAudit {
   Loop& loop_;
   const Plan& plan_;
   const std::function<bool()> is_over_;
-  Rng rng_ = Rng(plan_.seed).stream("action audit");
+  Rng rng_ = plan_.rng().stream("action audit");
   Cluster* cluster_ = nullptr;
   std::function<void()> done_;
   std::vector<ActionCall> calls_;

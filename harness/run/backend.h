@@ -50,11 +50,16 @@ std::unique_ptr<Backend> sim_backend(Plan& plan, const RunFolder& folder);
 
 // The options that are the same on every backend.
 inline NodeClusterOptions cluster_options(const Plan& plan, NodeClusterOptions::Hooks hooks) {
-  NodeClusterOptions options{.hooks = std::move(hooks),
-                             .upgraded = plan.upgraded.get(),
-                             .ready_within = plan.target->daemons()->ready_within(),
-                             .code_coverage = plan.spec.code_coverage};
-  for (const PlannedFault& fault : plan.faults)
+  NodeClusterOptions options{
+      .hooks = std::move(hooks),
+
+      .ready_within = plan.target->daemons()->ready_within() + plan.fill.extra_time(),
+      .code_coverage = plan.spec.code_coverage};
+  for (const auto& [version, change, target] : plan.upgrades)
+    options.upgrades.push_back({version, change, target.get()});
+  for (const auto& [version, change, target] : plan.restarts)
+    options.restarts.push_back({version, change, target.get()});
+  for (const PlannedFault& fault : plan.cluster_faults)
     for (NodeFault& prepared : fault.nemesis->prepared(fault.settings, plan.target->claims()))
       options.prepared.push_back(std::move(prepared));
   return options;

@@ -15,7 +15,7 @@ FaultLanes::FaultLanes(Loop& loop, const Plan& plan, Cluster* cluster, Observer&
       load_is_over_(std::move(load_is_over)),
       script_lanes_(plan.load->lanes()) {
   if (cluster == nullptr) return;
-  const Rng rng = Rng(plan.seed).stream("nemesis");
+  const Rng rng = plan.rng().stream("nemesis");
   const Nanos origin = loop.now();
   for (const PlannedFault& planned : plan.faults) {
     NemesisOptions options{rng.stream(planned.nemesis->kind())};

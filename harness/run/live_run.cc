@@ -9,6 +9,7 @@
 #include "checkers/history/stalls.h"
 #include "checkers/history/unmatched_name.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/fill/fill.h"
 #include "harness/plan/recovery.h"
 #include "harness/plan/workload_choice.h"
 #include "harness/run/action_audit.h"
@@ -18,9 +19,11 @@
 #include "harness/run/observer.h"
 #include "harness/run/readiness.h"
 #include "harness/run/set_up.h"
+#include "harness/run/soak.h"
 #include "harness/run/story.h"
 #include "harness/run/value_sizes.h"
 #include "results/code_coverage.h"
+#include "targets/adapters/exec/running_cluster.h"
 #include "targets/agent/code/function_name.h"
 
 namespace assay {
@@ -34,13 +37,15 @@ constexpr Nanos kConvergenceMin = seconds(5);  // after the last operation
 constexpr Nanos kPartingMax = seconds(120);    // what lies on hosts is fetched for so long
 constexpr Nanos kSignalsAreOne = milliseconds(200);
 
-// A run only moves down this list, and may skip states.
+// A run only moves down this list, and may skip states. Each segment of a soak begins at its top.
 enum class RunState : uint8_t {
   kStarting,     // until the cluster works
-  kLoading,      // clients and faults
+  kFilling,
+kLoading,      // clients and faults
   kRecovering,   // heal, recovery and final reads
   kSettling,     // no operation is left; the members converge
-  kAborting,     // after a signal, a failure or the deadline; faults under way may finish
+  kRestoring,
+kAborting,     // after a signal, a failure or the deadline; faults under way may finish
   kChecking,     // --leave-running: the history has ended, and is being checked
   kLeftRunning,  // until a signal
   kTearingDown,
@@ -50,7 +55,11 @@ std::string_view activity_of(RunState state) {
   switch (state) {
     case RunState::kStarting:
       return "starting the cluster";
-    case RunState::kLoading:
+    case RunState::kFilling:
+ return "filling the store";
+case RunState::kRestoring:
+ return "restoring backups";
+case RunState::kLoading:
       return "load and faults";
     case RunState::kRecovering:
       return "recovery and final reads";
@@ -67,14 +76,16 @@ class LiveRun::Impl {
  public:
   Impl(Plan& plan, const RunFolder& folder, Console& console)
       : plan_(plan), folder_(folder), console_(console) {}
-  ~Impl() { plan_.target->end(); }
+  ~Impl() {
+soak_.reset();
+plan_.target->end(); }
 
   Recorded record() {
-    if (auto opened = writer_.open(folder_.history_path(), plan_.header()); !opened) {
+    if (auto opened = soak_ ? soak_->begin_segment(writer_) : writer_.open(folder_.history_path(), plan_.header()); !opened) {
       recorded_.failure = opened.error();
       return recorded_;
     }
-    loop_.at(plan_.spec.deadline, [this] { past_deadline(); });
+    watch_deadline();
     loop_.post([this] { begin(); });
     backend_->run([this] { signalled(); });
     recorder_.close();
@@ -82,7 +93,8 @@ class LiveRun::Impl {
       recorded_.failure = closed.error();
     if (logs_) logs_->flush();
     recorded_.duration = loop_.now();
-    if (runner_) recorded_.counts = runner_->counts();
+    soak_.reset();
+if (runner_) recorded_.counts = runner_->counts();
     return recorded_;
   }
 
@@ -108,6 +120,7 @@ class LiveRun::Impl {
     state_ = next;
   }
   bool is_aborted() const { return state_ >= RunState::kAborting; }
+bool has_failed() const { return is_aborted() || has_diverged_ || !crashed_.empty() || recorded_.proof; }
 
   // --- The way of a run that nothing disturbs
 
@@ -116,7 +129,7 @@ class LiveRun::Impl {
     show_progress();
     if (plan_.in_process) {
       observe({});
-      return play();
+return fill();
     }
     if (!plan_.starts_nodes) {
       if (auto attached = attach_to_cluster(plan_, folder_); !attached) return fail(attached.error());
@@ -138,13 +151,37 @@ class LiveRun::Impl {
   void bring_up() {
     observe(plan_.layout);
     if (is_aborted()) return;
-    observer_->start(kStatusInterval);
-    await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); },
-                     [this](const Result<void>& ready) { ready ? play() : fail(ready.error()); }});
-  }
+    start_cluster([this](const Result<void>& ready) { ready ? fill() : fail(ready.error()); });
+}
+
+void start_cluster(Callback<void> done) {
+observer_->forget();
+observer_->start(kStatusInterval);
+await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); }, std::move(done)});
+}
+
+bool is_last_segment() const { return !soak_ || soak_->is_last(); }
+Nanos history_time() const { return loop_.now() - recorder_.origin(); }
+
+void fill() {
+if (is_aborted()) return;
+if (plan_.fill.keys == 0) return play();
+state_ = RunState::kFilling;
+if (!fill_) {
+  fill_ = std::make_unique<Fill>(Fill::Site{loop_, plan_, recorder_, *observer_, cluster_.get(), [this](Callback<void> done) { start_cluster(std::move(done)); },
+      [this] { proven({"fill", {}, recorder_.lines() - 1, history_time()}); }, [this](Error error) { fail(std::move(error)); }});
+  recorder_.tap([this](const Op& line) { fill_->see(line); });
+}
+fill_->grow(soak_ ? soak_->fill_goal() : plan_.fill.keys, is_last_segment(), [this] { play(); });
+}
 
   void play() {
     move_to(RunState::kLoading);
+if (fill_ || soak_) {
+plan_.origin = loop_.now();
+watch_deadline();
+}
+action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_failed(); });
     load_due_end_ = loop_.now() + plan_.spec.time_limit;
     const auto load_is_over = [this] { return recorded_.proof || is_aborted() || is_cut_short_by_a_crash(); };
     lanes_ = std::make_unique<FaultLanes>(loop_, plan_, cluster_.get(), *observer_, console_, load_is_over);
@@ -196,8 +233,8 @@ class LiveRun::Impl {
   void settle() {
     if (is_aborted()) return compare_chains(0);
     move_to(RunState::kSettling);
-    if (plan_.in_process) return compare_chains(0);
-    await_restarts();
+    const auto go_on = [this] { plan_.in_process ? compare_chains(0) : await_restarts(); };
+fill_ ? fill_->sweep(go_on) : go_on();
   }
 
   // Or a node that exits for ever would pass.
@@ -230,9 +267,56 @@ class LiveRun::Impl {
   void compare_chains(int64_t length) {
     if (state_ == RunState::kTearingDown) return;
     observer_->record_chains(length, [this] {
-      cluster_ ? action_audit_.run(*cluster_, [this] { finish(); }) : finish();
-    });
-  }
+      cluster_ ? action_audit_->run(*cluster_, [this] { end_segment(); }) : end_segment(); });
+}
+
+void end_segment() {
+if (is_aborted()) return finish();
+if (!is_last_segment()) return check_segment();
+if (!fill_ || has_failed()) return finish();
+move_to(RunState::kRestoring);
+fill_->restore([this] { finish(); });
+}
+
+// What the nodes do meanwhile goes into the next history, or else behind the end of this one.
+void check_segment() {
+observer_->note_phase("end");
+recorder_.flush();
+recorder_.hold();
+soak_->check_segment([this](const Result<bool>& goes_on) {
+  if (is_aborted()) return;
+  if (!goes_on) return fail(goes_on.error());
+  if (*goes_on) return next_segment();
+  recorder_.observe(Symbol(kSoakStopLine), Value::object({}));
+  record_held_lines();
+  finish();
+});
+}
+
+void record_held_lines() {
+for (const Op& line : recorder_.release()) recorder_.observe(line.f, line.value, line.time);
+}
+
+void next_segment() {
+if (auto begun = soak_->begin_segment(writer_); !begun) return fail(begun.error());
+recorder_.restart(soak_->origin());
+record_held_lines();
+observer_->forget();
+has_diverged_ = false;
+state_ = RunState::kFilling;
+if (cluster_) {
+  cluster_->resume_faults();
+  logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
+}
+loop_.at(loop_.now() + kStatusInterval * 3, [this] { fill(); });  // for the first samples
+}
+
+void acted(const ActionCall& ended) {
+ActionCall call = action_audit_->note(ended);
+if (const auto spare = fill_ ? fill_->note(call) : call; spare && spare->backup > 0) cluster_->discard_backup(*spare, [](const Result<void>&) {});
+call.begin -= recorder_.origin();
+recorder_.observe(Symbol(kActionLine), action_call_to_value(call));
+}
 
   void finish() {
     if (!plan_.spec.leave_running || !cluster_ || is_aborted()) return tear_down();
@@ -302,9 +386,13 @@ class LiveRun::Impl {
     abort();
   }
 
-  void past_deadline() {
-    *hurry_ |= state_ == RunState::kTearingDown;
-    if (state_ >= RunState::kSettling) return;
+  void watch_deadline() {
+loop_.at(plan_.origin + plan_.spec.deadline, [this, origin = plan_.origin] { if (origin == plan_.origin) past_deadline(); });
+}
+
+void past_deadline() {
+*hurry_ |= state_ == RunState::kTearingDown;
+if (state_ >= RunState::kSettling || state_ == RunState::kFilling) return;
     recorded_.past_deadline = true;
     console_.note("deadline exceeded: healing faults and saving the history");
     abort();
@@ -320,7 +408,10 @@ class LiveRun::Impl {
 
   void abort() {
     if (state_ == RunState::kAborting) return;
-    if (state_ == RunState::kStarting || state_ > RunState::kAborting) return tear_down();
+    if (fill_) fill_->stop();
+if (state_ == RunState::kRestoring) recorder_.release();  // those lines are of another cluster
+record_held_lines();
+if (state_ < RunState::kLoading || state_ >= RunState::kRestoring) return tear_down();
     move_to(RunState::kAborting);
     runner_->stop();  // settle() follows
     loop_.at(loop_.now() + kWindUpMax, [this] { tear_down(); });
@@ -332,7 +423,10 @@ class LiveRun::Impl {
     return {
         .open_client =
             [this](Worker w, auto done) {
-              plan_.target->open_client(loop_, node_of(w), with_value_sizes(value_sizes_, for_workload(plan_, std::move(done))));
+              plan_.target->open_client(loop_, node_of(w), [prefix = plan_.key_prefix(), opened = with_value_sizes(value_sizes_, for_workload(plan_, std::move(done)))](Result<std::unique_ptr<Client>> client) {
+if (client && !prefix.empty()) *client = exec::with_key_prefix(std::move(*client), prefix);
+opened(std::move(client));
+});
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
         .nemesis = [this](Worker w, const Op& op,
@@ -355,12 +449,12 @@ class LiveRun::Impl {
             [this](int node, int code, int signal, bool expected, std::string_view allowed_by) {
               observer_->note_exit(node, code, signal, expected, allowed_by);
               if (!expected) crashed_.insert(node);
-              if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, loop_.now()});
+              if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, history_time()});
             },
         .exited_as_planned = [this](int node, int code) { observer_->note_planned_exit(node, code); },
         .logged =
             [this](int node, std::string_view line) {
-              logs_->write(node, loop_.now(), line);
+              logs_->write(node, history_time(), line);
               observer_->note_log(node, line);
             },
         .diagnosed =
@@ -383,16 +477,16 @@ class LiveRun::Impl {
         .clocked = [this](int node, Nanos offset) { observer_->note_clock(node, offset); },
         .stalled =
             [this](int node, const ThreadStall& stall) {
-              logs_->write(node, loop_.now(), stall_line(stall));
+              logs_->write(node, history_time(), stall_line(stall));
               observer_->note_stall(node, stall);
             },
         .assertion_failed =
             [this](int node, const FailedAssertion& failed) {
-              logs_->write(node, loop_.now(), failed.headline + " " + failed.details);
+              logs_->write(node, history_time(), failed.headline + " " + failed.details);
               observer_->note_failed_assertion(node, failed.headline);
             },
         .assertion_seen = [this](const std::string& message) { assertions_.insert(message); },
-        .acted = [this](const ActionCall& call) { recorder_.observe(Symbol(kActionLine), action_call_to_value(action_audit_.note(call))); },
+        .acted = [this](const ActionCall& call) { acted(call); },
         .source_unread =
             [this](int node, const std::string& why) {
               observer_->note_unchecked({FactKind::kSource, plan_.layout.nodes[node].name + ": " + why});
@@ -414,7 +508,8 @@ class LiveRun::Impl {
   void show_progress() {
     if (state_ == RunState::kChecking || state_ == RunState::kLeftRunning) return;
     std::string line = format_point(loop_.now()) + "  " + std::string(activity_of(state_));
-    if (runner_) {
+    if (state_ == RunState::kFilling && fill_) line += fmt::format("  {} keys", fill_->keys());
+if (runner_) {
       const RunnerCounts& counts = runner_->counts();
       line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
               std::to_string(counts.info);
@@ -441,6 +536,8 @@ class LiveRun::Impl {
   std::unique_ptr<NodeCluster> cluster_;
   std::unique_ptr<FaultLanes> lanes_;
   std::unique_ptr<Runner> runner_;
+std::unique_ptr<Fill> fill_;
+std::unique_ptr<Soak> soak_ = plan_.spec.soak ? std::make_unique<Soak>(loop_, plan_, folder_, console_) : nullptr;
   const std::unique_ptr<Monitors> monitors_ =  // its threads post to the loop
       backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
   Recorded recorded_;
@@ -448,7 +545,7 @@ class LiveRun::Impl {
   std::set<std::string> assertions_;
   std::optional<std::set<std::string>> code_files_{std::in_place};  // none: not all are known
   bool has_diverged_ = false;
-  ActionAudit action_audit_{loop_, plan_, [this] { return is_aborted() || has_diverged_ || !crashed_.empty() || recorded_.proof; }};
+  std::unique_ptr<ActionAudit> action_audit_;
   RunState state_ = RunState::kStarting;
   Nanos load_due_end_ = kNever;
   Nanos phase_began_;

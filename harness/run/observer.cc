@@ -69,6 +69,12 @@ void Observer::start(Nanos interval) {
 
 void Observer::stop() { running_ = false; }
 
+void Observer::forget() {
+  view_ = ClusterView(topology_);
+  findings_.clear();
+  unchecked_.clear();
+}
+
 void Observer::sample_now() {
   for (Watched& node : nodes_) ask(node);
 }

@@ -29,6 +29,8 @@ class Observer {
 
   void start(Nanos interval);
   void stop();
+  // For a new history, or a new cluster on the same nodes.
+  void forget();
   // One more round of samples, for those who wait for an election.
   void sample_now();
 

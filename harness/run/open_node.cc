@@ -48,8 +48,10 @@ std::vector<std::string> programs_of(const Plan& plan) {
 
 std::vector<ImageArchive> images_of(const Plan& plan, int node) {
   std::vector<ImageArchive> images;
-  for (const Target* version : {plan.target.get(), plan.upgraded.get()})
-    if (auto image = version ? version->installation().image_archive(node) : std::nullopt)
+  std::vector<const Target*> versions{plan.target.get()};
+  for (const PlannedVariant& later : plan.upgrades) versions.push_back(later.target.get());
+  for (const Target* version : versions)
+    if (auto image = version->installation().image_archive(node))
       images.push_back(std::move(*image));
   return images;
 }

@@ -26,7 +26,7 @@ class ProcessMonitors final : public Monitors {
     if (cluster != nullptr && plan_.hosts.empty())
       for (const NodeInfo& node : plan_.layout.nodes)
         agents.push_back(cluster->node(node.index).agent_pid());
-    host_.start(std::move(agents));
+    if (plan_.segment <= 1) host_.start(std::move(agents));
     usage_ = std::make_unique<UsageMonitor>(loop_, recorder_, plan_, cluster);
     if (!plan_.spec.fail_fast) return;
     auto header = parse_header(*parse_value(header_line(plan_.header())));

@@ -31,7 +31,7 @@ void observe_voters(const SharedReadiness& ready) {
 void check_members(const SharedReadiness& ready) {
   // Custom faults do not use the target's membership commands, whatever their effect.
   const Nemesis* changes_members = &standard_nemesis(FaultEffect::kMembership);
-  if (std::ranges::count(ready->plan.faults, changes_members, &PlannedFault::nemesis) == 0)
+  if (std::ranges::count(ready->plan.cluster_faults, changes_members, &PlannedFault::nemesis) == 0)
     return observe_voters(ready);
   ready->cluster->check_member_list(then_step(ready, observe_voters));
 }

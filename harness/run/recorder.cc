@@ -1,16 +1,29 @@
 #include "harness/run/recorder.h"
 
+#include <utility>
+
 namespace assay {
 
 Recorder::Recorder(Loop& loop, HistoryWriter& writer, std::function<void(Error)> on_error,
                    Nanos flush_delay)
     : loop_(loop), writer_(writer), on_error_(std::move(on_error)), flush_delay_(flush_delay) {}
 
-void Recorder::record(Op& line) {
+void Recorder::record(Op& line) { write(line, loop_.now()); }
+
+std::vector<Op> Recorder::release() { return std::exchange(held_, std::nullopt).value_or(std::vector<Op>()); }
+
+void Recorder::restart(Nanos origin) {
+  origin_ = last_ = origin;
+  next_index_ = 0;
+}
+
+void Recorder::write(Op& line, Nanos time) {
   if (closed_) return;
   line.index = next_index_++;
-  line.time = std::max(last_, loop_.now());
-  last_ = line.time;
+  last_ = std::max(last_, time);
+  line.time = last_ - origin_;
+  const Nanos scheduled = line.scheduled;
+  if (scheduled >= origin_) line.scheduled -= origin_;
   if (line.process == kNemesis) line.type = OpType::kInfo;
   auto added = writer_.add(line);
   if (!added && !failed_) {
@@ -19,15 +32,19 @@ void Recorder::record(Op& line) {
   }
   flush_soon();
   if (follow_) follow_(line);
+  line.time = last_;  // the caller keeps to the loop's clock
+  line.scheduled = scheduled;
+  if (tap_) tap_(line);
 }
 
-void Recorder::observe(Symbol f, Value value) {
+void Recorder::observe(Symbol f, Value value, Nanos time) {
   Op line;
   line.process = kObserver;
   line.type = OpType::kInfo;
   line.f = f;
   line.value = std::move(value);
-  record(line);
+  line.time = std::min(time, loop_.now());
+  held_ ? held_->push_back(std::move(line)) : write(line, line.time);
 }
 
 void Recorder::flush() {

@@ -22,7 +22,14 @@ class Recorder {
 
   void record(Op& line);  // sets index and time; a nemesis's line is typed info
   // An observation: process observer, type info.
-  void observe(Symbol f, Value value);
+  void observe(Symbol f, Value value, Nanos time = kNever);  // by default now
+  // Keeps observations out of the history, until release() returns them with the loop's times.
+  void hold() { held_.emplace(); }
+  std::vector<Op> release();
+  // The writer has a new file, whose times count from `origin`.
+  void restart(Nanos origin);
+  Nanos origin() const { return origin_; }
+  void tap(std::function<void(const Op&)> fn) { tap_ = std::move(fn); }  // a second follower
   // Calls fn with every line, as it is recorded. fn must not record.
   void follow(std::function<void(const Op&)> fn) { follow_ = std::move(fn); }
   void flush();
@@ -30,15 +37,17 @@ class Recorder {
   int64_t lines() const { return next_index_; }
 
  private:
+  void write(Op& line, Nanos time);
   void flush_soon();
 
   Loop& loop_;
   HistoryWriter& writer_;
   std::function<void(Error)> on_error_;
-  std::function<void(const Op&)> follow_;
+  std::function<void(const Op&)> follow_, tap_;
   Nanos flush_delay_;
   int64_t next_index_ = 0;
-  Nanos last_;
+  Nanos origin_, last_;
+  std::optional<std::vector<Op>> held_;
   bool flush_pending_ = false;
   bool failed_ = false;
   bool closed_ = false;

@@ -104,7 +104,7 @@ Result<void> lay_out(Plan& plan, const RunFolder& folder) {
 // What of the plan's faults is done to links; empty: nothing.
 std::string fault_of_links(const Plan& plan) {
   const Powers others{.kill = true, .pause = true, .run = true, .faults = true};
-  for (const PlannedFault& fault : plan.faults)
+  for (const PlannedFault& fault : plan.cluster_faults)
     if (!fault.nemesis->available(others)) return std::string(fault.nemesis->kind());
   for (const Nemesis* nemesis : nemeses_in_script(plan.spec.script, plan.own_faults))
     if (!nemesis->available(others)) return std::string(nemesis->kind());
@@ -149,7 +149,7 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
     add_network_powers(FaultNetwork::kPackets, nodes.size(), packets);
     Powers powers{.kill = true, .pause = true, .cut = true, .run = true, .delay = have.delay,
                   .links = packets.links, .faults = true};
-    for (const PlannedFault& fault : plan.faults) {
+    for (const PlannedFault& fault : plan.cluster_faults) {
       const std::string kind(fault.nemesis->kind()), of_node(fault.nemesis->node_fault());
       if (of_node.empty() && !plan.has_packets()) continue;  // no affair of the agents
       const std::string& asked = powers.links.contains(kind) ? kind : of_node;
@@ -173,7 +173,7 @@ std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, const RunF
                                           std::vector<std::unique_ptr<Node>> nodes,
                                           std::unique_ptr<LinkProxies> proxies,
                                           const NodeClusterOptions::Hooks& hooks) {
-  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.clients());
+  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients());
   NodeClusterOptions options = cluster_options(plan, hooks);
   if (!plan.hosts.empty())
     options.hooks.leaving = [&plan, &folder](int node, Node& hand, Hurry hurry, auto done) {
@@ -230,7 +230,7 @@ Result<void> attach_to_cluster(Plan& plan, const RunFolder& folder) {
     if (!made) return made.error();
     node.folder = fs::absolute(*made);
   }
-  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.clients());
+  plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients());
   return {};
 }
 

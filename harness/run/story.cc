@@ -59,7 +59,7 @@ Gen in_phase(std::string_view phase, Gen gen) {
 class Story {
  public:
   Story(const Plan& plan, const StoryParts& parts)
-      : plan_(plan), parts_(parts), recovery_(recovery_times(plan)), rng_(Rng(plan.seed).stream("story")) {}
+      : plan_(plan), parts_(parts), recovery_(recovery_times(plan)), rng_(plan.rng().stream("story")) {}
 
   Gen whole() const {
     std::vector<Gen> phases;
@@ -150,6 +150,10 @@ class Story {
           observer->note_episode(name, result);
         }};
     options.episodes = pacing.episodes;
+    // So that the faults, and above all an upgrade, meet data that each action has worked on.
+    for (const PlannedFault& fault : plan_.faults)
+      if (plan_.fill.keys > 0 && fault.nemesis->is_action() && !fault.nemesis->traits().runs_once())
+        options.first_alone.emplace(fault.nemesis->kind());
     options.logs = parts_.cluster->logs();
     options.announce = [observer = parts_.observer](std::string_view name, const Value& script) {
       observer->note_episode_begin(name, script);

@@ -25,7 +25,7 @@ constexpr int64_t kSamplesPerListing = 5;
 
 // Only long runs show growth. An agent that listed a disk under a fault would hang with it.
 bool can_list_disks(const Plan& plan) {
-  return plan.spec.time_limit >= kGrowthSpanMin &&
+  return (plan.spec.time_limit >= kGrowthSpanMin || plan.spec.soak) &&
          std::ranges::all_of(plan.faults, [](const PlannedFault& fault) {
            return fault.nemesis->node_fault().empty();
          });
@@ -55,7 +55,10 @@ void UsageMonitor::sample() {
       line.emplace_back(Symbol("clients"), clients.count);
     if (plan_.hosts.empty())
       line.emplace_back(Symbol("cores"), int64_t{std::thread::hardware_concurrency()});
-    const bool lists = lists_disks_ && !finished_ && ++samples_ % kSamplesPerListing == 0;
+    // The first sample comes before any fault.
+    const bool lists = samples_++ == 0
+                           ? plan_.fill.keys > 0 || plan_.spec.soak
+                           : lists_disks_ && !finished_ && samples_ % kSamplesPerListing == 0;
     for (const NodeInfo& node : plan_.layout.nodes) {
       if (lists) sample_disk(node.index);
       sample_node(node.index);

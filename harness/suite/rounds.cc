@@ -132,15 +132,17 @@ class RoundRunner {
       // The inventory says which pairs were reached.
       if (!test_case.spec.episodes.empty()) test_case.spec.thresholds.emplace("pairs_reached", 0);
       if (!cells[index].purpose.repeats_failure)
-        steering_.aim(test_case.spec, round, recorded(cells[index].name));
+        steering_.aim(test_case.spec, round == 0 && early_.contains(index) ? early_round_ : round,
+                      recorded(cells[index].name));
       return test_case;
     };
     options.on_attempt = [&, round](const RunAttempt& attempt) {
       auto kept = keep(cells[attempt.test_case], attempt, round);
       if (kept && !must_stop()) kept = add_follow_ups(attempt.test_case, plan);
+      if (kept && !must_stop()) kept = add_cases_beside_soak(plan);
       if (!kept) error_ = kept.error();
       plan.attempt_ended(attempt);
-      if (round == 0) warn_of_overrun(plan);
+      if (round == 0 && early_.empty()) warn_of_overrun(plan);
       return error_ || must_stop() ? SuiteControl::kAbort : SuiteControl::kContinue;
     };
     options.lacks_evidence = [&, round](const RunAttempt& attempt) {
@@ -193,6 +195,32 @@ class RoundRunner {
     if (!runs) return runs.error();
     if (auto keyed = compute_keys({*runs}); !keyed) return keyed;
     for (SuiteCell& run : *runs) plan.add_required(std::move(run));
+    return {};
+  }
+
+  // A round ends with its last run, so the cases of later rounds come early while a soak goes on.
+  Result<void> add_cases_beside_soak(RoundPlan& plan) {
+    const auto is_soaking = [this](const SuiteCell& cell) {
+      return cell.cell.spec.soak && records_.find(cell.cell.id) == nullptr;
+    };
+    if (std::ranges::none_of(plan.suite().cells, is_soaking) ||
+        spent_before_ + executor_.now() >= request_.time_limit)
+      return {};
+    while (std::ssize(plan.schedule().waiting()) < std::min(2, jobs_.most - 1)) {
+      if (early_cases_.empty()) {
+        if (early_round_ + 1 >= request_.profile.rounds) break;
+        auto suite = make_suite(request_, ++early_round_);
+        if (!suite) return suite.error();
+        if (suite->cells.empty()) break;
+        if (auto keyed = compute_keys(*suite); !keyed) return keyed;
+        early_cases_.assign(suite->cells.rbegin(), suite->cells.rend());
+      }
+      if (recorded(early_cases_.back().cell.id) == nullptr) {
+        early_.insert(plan.suite().cells.size());
+        plan.add_required(early_cases_.back());
+      }
+      early_cases_.pop_back();
+    }
     return {};
   }
 
@@ -316,6 +344,9 @@ class RoundRunner {
   LoadSizing sizing_{LoadSizing::Options{}};
   double slowdown_ = 1;
   int last_round_ = 0;
+  int early_round_ = 0;
+  std::vector<SuiteCell> early_cases_;  // the rest of that round, the next one last
+  std::set<size_t> early_;              // in the first round's plan
   bool warned_ = false;
   std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;

@@ -1,5 +1,6 @@
 // A rolling upgrade: each fault shuts one node down, and its heal starts it with the new settings.
-// Groups take their turns. Once all nodes are upgraded, further faults are orderly restarts.
+// Groups take their turns. Once all nodes have the last version, further faults are orderly
+// restarts.
 #include <optional>
 
 #include "checkers/history/vocabulary.h"
@@ -36,22 +37,18 @@ class UpgradeRun : public NemesisRun {
                                 Effect{false, false, "no node that is due is running"}));
     const int node = *next;
     down_ = node;
-    std::string change = cluster_.is_upgraded(node) ? "restarting with" : "upgrading to";
-    for (const auto& [option, value] : options_.settings)
-      change.append(" ").append(option).append("=").append(value);
-    cluster_.upgrades()->upgrade(
-        node, [this, op, node, change, aim, led = cluster_.leader(aim.group) >= 0,
-               done](Result<Effect> seen) {
-          if (seen)
-            seen->evidence = cluster_.nodes()[node].name + ": " + change + "; " + seen->evidence;
-          done(fault_started(op, cluster_, {node}, {}, aimed(aim.shape, led, seen)));
-        });
+
+    cluster_.upgrades()->upgrade(node, [this, op, node, aim, led = cluster_.leader(aim.group) >= 0,
+                                        done](const Result<Effect>& seen) {
+      done(fault_started(op, cluster_, {node}, {}, aimed(aim.shape, led, seen)));
+    });
   }
 
   void restart(const Op& op, const std::function<void(Op)>& done) {
     if (!down_) return done(fault_stopped(op, Effect{true, false, ""}, false));
     cluster_.start(*down_, [this, op, done](const Result<Effect>& seen) {
       if (seen) down_.reset();
+      if (seen && is_complete()) cluster_.upgrades()->aim_at_next_version();
       done(fault_stopped(op, seen, false));
     });
   }

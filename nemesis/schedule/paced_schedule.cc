@@ -187,6 +187,9 @@ class PacedSchedule final : public Generator {
     std::map<size_t, const PacedGoal*> singles;       // by fault
     for (const PacedGoal& goal : options_.goals) {
       if (!is_open(goal, is_late)) continue;
+      if (goal.kind == GoalKind::kAlone && tallies_[goal.item].attempted == 0 &&
+          options_.first_alone.contains(fault_of(goal).kind))
+        return pursue(goal);
       if (goal.is_single_fault())
         singles.emplace(goal.index, &goal);
       else

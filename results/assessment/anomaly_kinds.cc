@@ -5,6 +5,7 @@
 
 #include "checkers/anomalies.h"
 #include "checkers/api/api_variants.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/messaging/message_findings.h"
 #include "checkers/versions/write_tokens.h"
 
@@ -41,6 +42,8 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"durable", kUpdate, "lost-write/update", "lost-write", {kNoLostUpdates, kRetryAfterConflict}, lost, updates, kWrongUpdate | kWrongOrder},
       {"durable", kUnwrittenValue, "dirty-read", "lost-write", dirty, {}, updates, kWrongOrder},
       {"durable", "", "lost-write", "", lost, {}, updates, kWrongUpdate | kWrongOrder},
+      {"fill/keys", to_string(CopyFlaw::kUnwritten), "dirty-read", "", dirty, {}, updates},
+      {"fill/keys", to_string(CopyFlaw::kLost), "lost-write", "", lost, {}, updates},
       {"conflicts", "", "wrong-conflict", "", {kConflictDetection}, {}, updates, kWrongOrder},
       {"bank", "", "", "", guards, lost, updates},
       {"field-ownership", "", "", "", {kNoLostUpdates}, {}, updates},
@@ -64,6 +67,7 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"linearizable", kRead, "stale-read", "non-linearizable", reads, lost, ordering},
       {"linearizable", "", "non-linearizable", "", reads, forked, ordering},
       {"fresh-reads", "", "stale-read", "non-linearizable", reads, lost, ordering},
+      {"fill/keys", to_string(CopyFlaw::kStale), "stale-read", "", reads, lost, ordering},
       {"sequential", "", "", "", reads, forked, ordering},
       {"snapshot-reads", "", "", "", reads},
       {"api", api_variant::kRevision, "api/revision", "", {kSingleHistory, kUniqueVersions}, lost, kWrongState, kWrongOrder},
@@ -107,6 +111,10 @@ std::vector<AnomalyKind> make_anomaly_kinds() {
       {"watch/", "", "", "", {kWatch}},
       {"availability", "", "unavailable", "", {kAvailability}, {}, kNodeDown},
       {"actions", "", "action", "", {}, {}, kNodeDown, kNoDamage, VariantSuffix::kSlash},
+      {"fill/keys", to_string(CopyFlaw::kStuck), "divergent-history/replicas", "", {kConvergence}, {}, kWrongState},
+      {"fill/keys", "", "unavailable", "", {kCommitBeforeAck}, {kAvailability}, kNodeDown},
+      {"fill/view", "", "view", "", {}, {}, kWrongState, kNoDamage, VariantSuffix::kSlash},
+      {"fill/restore", "", "restore", "", {}, {}, kNoDamage, kNoDamage, VariantSuffix::kSlash},
       {"readable", kRead, "unreadable", "unavailable", {kCommitBeforeAck}, {kAvailability}, kNodeDown},
       {"readable", "", "unavailable", "", {kCommitBeforeAck}, {kAvailability}, kNodeDown},
       {"member-agreement/convergence", "", "unavailable", "", {kConvergence}, {kAvailability}, kNodeDown | kForkedLog},

@@ -24,6 +24,7 @@ GuaranteeSet guarantees_that_need(FactKind kind) {
     case FactKind::kGap:
       return {Guarantee::kAvailability};
     case FactKind::kAction:
+    case FactKind::kCopy:
     case FactKind::kCount:
       break;
   }
@@ -67,7 +68,7 @@ bool speaks_for_store(const RunEvidence& run) {
 
 // A later attempt makes up for what could not be observed, but does not explain a failure.
 bool stands(const Unchecked& facts, const RunEvidence& run) {
-  return !run.superseded || facts.kind == FactKind::kAction;
+  return !run.superseded || facts.kind == FactKind::kAction || facts.kind == FactKind::kCopy;
 }
 
 }  // namespace

@@ -198,6 +198,15 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
   std::vector<std::string> lines = declared_gap_lines(inventory);
   if (const std::string tested = tested_summary(inventory); !tested.empty())
     lines.insert(lines.begin(), "tested: " + tested);
+  ClusterExtent most;
+  for (const CertificateCell& cell : certificate.cells)
+    if (!cell.control_for && (cell.status() == Status::kValid || is_violation(cell.status())))
+      most.merge(cell.extent);
+  if (most.age_ms > 0)
+    lines.push_back(fmt::format("clusters were at most {}; {} restored and checked", most.text(),
+                                most.restores == 0
+                                    ? "no backup was"
+                                    : counted(most.restores, "backup was", "backups were")));
   if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
     lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
                                 format_duration(budget.time), fmt::join(budget.left_out, ", ")));

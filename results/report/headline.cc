@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/cluster/incidents.h"
+#include "checkers/cluster/shortfall.h"
 #include "checkers/fact_table.h"
 #include "checkers/facts.h"
 #include "checkers/history/episode_lines.h"
@@ -295,8 +296,13 @@ std::pair<Nanos, Nanos> log_window(const History& history, const Verdict& verdic
   }
   if (from == kNever) {
     const std::vector<NodeCrash> crashes = find_crashes(history);
-    if (crashes.empty()) return {std::max(Nanos{0}, end - kLogWindowMax / 2), end};
-    from = to = crashes.front().time;
+    const Verdict& worst = *verdict.worst();
+    for (const auto& [name, ms] : worst.counts)
+      if (name == kExcusedGapAt) from = milliseconds(ms);
+    if (!worst.anomalies.empty()) from = worst.anomalies.front().begin;
+    if (!crashes.empty()) from = crashes.front().time;
+    if (from == kNever) return {std::max(Nanos{0}, end - kLogWindowMax / 2), end};
+    to = crashes.empty() ? from + kLogWindowMax / 4 : from;
   }
   from = std::max(Nanos{0}, from - kLogMargin);
   to = std::min(std::max(to, from) + kLogMargin, end);

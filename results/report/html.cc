@@ -6,6 +6,7 @@
 #include "results/report/html_sections.h"
 #include "results/report/html_style.h"
 #include "results/report/svg.h"
+#include "results/report/usage_plots.h"
 
 namespace assay {
 namespace {
@@ -97,6 +98,7 @@ std::string html_report(const Report& report) {
       "\n</head>\n<body>\n" + report::svg_definitions());
   page.add(report::headline_html(report));
   page.add(report::first_screen_html(report, timeline));
+  page.add(report::usage_plots_html(report.history, kPlotWidth));
   if (const std::string diagram = report::space_time_diagram(report); !diagram.empty())
     page.add("<h2>Space-time diagram</h2>\n" + figure("Messages, terms and crashes", diagram, "plot"));
   const std::string rest[] = {report::clauses_html(report),          report::tree_html(report),

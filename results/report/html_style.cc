@@ -145,6 +145,7 @@ path.s-ok, path.s-fail, path.s-info, .raster { shape-rendering: crispEdges; }
 .raster { fill: var(--leader); } .shade-1 { opacity: 0.12; } .shade-2 { opacity: 0.22; } .shade-3 { opacity: 0.36; }
 .shade-4 { opacity: 0.52; } .shade-5 { opacity: 0.75; }
 .q { fill: none; stroke: var(--ink); stroke-width: 1.4; } .q95 { stroke-dasharray: 5 3; } .q99 { stroke-dasharray: 1.5 2.5; }
+.node-0 { stroke: #0072b2; } .node-1 { stroke: #e69f00; } .node-2 { stroke: #009e73; } .node-3 { stroke: #cc79a7; }
 .curve { fill: none; stroke: var(--hue); stroke-width: 2; } .swatch { fill: var(--hue); }
 .t0 { --hue: var(--leader); } .t1 { --hue: var(--info); } .t2 { --hue: var(--ok); } .t3 { --hue: var(--partition); } .t4 { --hue: var(--down); }
 .curve.t1 { stroke-dasharray: 7 2; } .curve.t3 { stroke-dasharray: 2 2; }

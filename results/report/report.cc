@@ -1,5 +1,7 @@
 #include "results/report/report.h"
 
+#include "checkers/cluster/extent.h"
+#include "checkers/cluster/resource_growth.h"
 #include "results/report/crash_point_rows.h"
 #include "results/report/power_loss_notes.h"
 #include "results/report/run_facts.h"
@@ -27,10 +29,23 @@ std::optional<Nanos> time_of_failure(const Report& report) {
   return std::min(time.value_or(last), last);
 }
 
+void add_aging_rows(const Verdict& run, std::vector<std::pair<std::string, std::string>>& rows) {
+  const Verdict *soak = run.find("soak"), *fill = run.find("fill"), *stats = run.find("stats");
+  if (soak != nullptr) rows.emplace_back(report::kSoakRow, soak->reason);
+  if (stats == nullptr) return;
+  if (soak != nullptr || fill != nullptr) rows.emplace_back(report::kClusterRow, extent_in(run).text());
+  for (size_t rule = 0; fill != nullptr && rule < fill->children.size(); ++rule)
+    for (const Verdict& copy : fill->children[rule].children)
+      if (copy.reason != run.reason) rows.emplace_back(report::kFillRow, copy.reason);
+  for (const auto& [name, text] : stats->facts)
+    if (name == kGrowthFact) rows.emplace_back(name, text);
+}
+
 std::vector<std::pair<std::string, std::string>> scope_rows(const Report& report) {
   auto rows = report::witness_context_rows(report);
   std::ranges::move(report::run_facts(report.history, report.digest, report.info),
                     std::back_inserter(rows));
+  add_aging_rows(report.verdict, rows);
   if (const auto failure = time_of_failure(report))
     std::ranges::move(report::crash_point_rows(report.history, *failure), std::back_inserter(rows));
   std::ranges::move(report::power_loss_rows(report.verdict), std::back_inserter(rows));

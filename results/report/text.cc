@@ -1,4 +1,6 @@
+#include "checkers/cluster/resource_growth.h"
 #include "results/report/crash_point_rows.h"
+#include "results/report/run_facts.h"
 #include "results/report/text.h"
 
 #include <algorithm>
@@ -223,7 +225,8 @@ void put_short_scope(const Report& report, TextPage& page) {
       page.row(name, report::shortened(text, kSummaryTextMax));
   for (const auto& [name, text] : report.scope)
     if (name == report::kCrashedAtRow || name == report::kFailedCallsRow || name == report::kRepeatPointRow || name == report::kOutsideFilesRow ||
-        name == report::kCompareDiskRow)
+        name == report::kCompareDiskRow || name == report::kSoakRow ||
+        name == report::kClusterRow || name == report::kFillRow || name == kGrowthFact)
       page.row(name, text);
 }
 

@@ -36,7 +36,7 @@ class MemoryMessages {
   Value poll(const Op& op);
   Value dequeue(Queue& queue) const;
 
-  const Delivery delivery_;
+  Delivery delivery_;
   std::unordered_map<Symbol, std::vector<Value>> logs_;
   std::unordered_map<Symbol, Queue> queues_;
 };

@@ -96,6 +96,20 @@ struct Reach {
   }
 };
 
+// What an action declares about the backups that it takes. No value means that it does not say.
+struct BackupClaims {
+  std::optional<bool> point_in_time = std::nullopt;  // all keys are of one instant
+  std::optional<bool> fresh =
+      std::nullopt;  // it has every write that was acknowledged before the action began
+};
+
+// Either command may be without argv.
+struct RestoreCommands {
+  CommandSpec before_start;         // on each emptied node that the action can run on
+  CommandSpec after_start;          // once, on the leader or else the first of them
+  std::function<void()> simulated;  // instead of both
+};
+
 // A custom fault, by the name that --nemesis takes.
 struct OwnFault {
   std::string kind;
@@ -105,6 +119,7 @@ struct OwnFault {
   Reach reach = {};
   // The selectors to draw from where --nemesis names none.
   std::vector<std::string> victims = {"one", "minority", "majority", "leader", "all"};
+  std::optional<BackupClaims> backup = std::nullopt;  // of an action with RestoreCommands
 
   bool is_action() const { return traits.action.has_value(); }
 };
@@ -122,6 +137,7 @@ struct FaultCommands {
   // action happened, or why it did not.
   std::function<void(Loop&, Callback<std::string>)> request;
   bool is_action = false;  // so `verify` is repeated for as long as a command may take
+  RestoreCommands restore = {};
 };
 
 class CustomFaults {

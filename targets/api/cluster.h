@@ -85,6 +85,8 @@ class UpgradeControl {
   virtual ~UpgradeControl() = default;
   // Shuts the node down in order; every later start is of the upgraded target.
   virtual void upgrade(int node, Callback<Effect> done) = 0;
+  // If the list of versions goes on, no node counts as upgraded any more.
+  virtual void aim_at_next_version() = 0;
 };
 
 class MessageControl {
@@ -127,7 +129,7 @@ class Cluster {
 
   virtual void kill(int node, Callback<Effect> done) = 0;   // SIGKILL, whole process group
   virtual void start(int node, Callback<Effect> done) = 0;  // done when it answers
-  // SIGTERM, and SIGKILL if it takes too long to exit.
+  // SIGTERM, and SIGKILL if it takes too long to exit. The next start may have other options.
   virtual void shut_down(int node, Callback<Effect> done) = 0;
   virtual void pause(int node, Callback<Effect> done) = 0;
   virtual void resume(int node, Callback<Effect> done) = 0;  // bit: it was paused, and until now

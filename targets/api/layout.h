@@ -48,6 +48,7 @@ struct Layout {
   std::vector<NodeGroup> groups;  // may be empty
   std::set<int> removed;          // nodes that are no members now; set only for a node that joins
   bool joining = false;           // it is for such a node
+  int backup = 0;                 // numbers the backup that a command takes or restores
 
   Topology topology() const {
     std::vector<std::string> names;
@@ -62,6 +63,12 @@ inline Route route_between(const Layout& layout, const NodeInfo& from, const Nod
   for (const Route& route : layout.routes)
     if (route.from == from.index && route.to == to.index) return route;
   return {from.index, to.index, to.address, to.peer_port};
+}
+
+// Outside the data folder, and so out of reach of disk faults.
+inline constexpr const char* kBackupsFolder = ".backups";
+inline std::string backup_folder(const NodeInfo& node, int number) {
+  return node.folder + "/" + kBackupsFolder + "/" + std::to_string(number);
 }
 
 // The path of a program of ours on a node.

@@ -68,6 +68,13 @@ struct ListedWorkload {
   std::vector<OwnCall> calls;        // of that program
 };
 
+// Another way to the same keys, such as an index or a feed's sink, which `list-view` reads.
+struct StoreView {
+  std::string name;
+  bool synchronous = false;  // it is as fresh as a read
+  Nanos within = {};         // else it may stand still for this long
+};
+
 class Membership;
 
 class Target {
@@ -100,6 +107,7 @@ class Target {
   virtual Claims claims() const = 0;
   virtual std::vector<Symbol> ops() const = 0;  // each f that its clients serve
   virtual std::vector<ListedWorkload> workloads() const { return {}; }
+  virtual std::vector<StoreView> views() const { return {}; }
   // What it drew for settings that were left to the seed.
   virtual TargetSettings drawn() const { return {}; }
   // Files whose hashes name the version under test.

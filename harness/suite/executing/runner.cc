@@ -100,7 +100,9 @@ class SuiteRunner {
 
   bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
     const RunOutcome outcome = attempt.outcome();
-    if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted) return false;
+    if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted ||
+        test_case.spec.soak)
+      return false;
     const bool is_new = is_violation(outcome) && !(options_.is_known && options_.is_known(attempt));
     if (!test_case.negative_control && (is_new || is_safety_undecided(attempt))) return false;
     return attempt.number < options_.attempts_max && options_.lacks_evidence(attempt);
@@ -262,7 +264,7 @@ std::string Jobs::text() const {
 }
 
 Nanos least_duration(const TestSpec& spec) {
-  return spec.backend == BackendKind::kSim ? Nanos{} : spec.time_limit;
+  return spec.backend == BackendKind::kSim ? Nanos{} : spec.soak.value_or(spec.time_limit);
 }
 
 bool is_inconclusive(const RunAttempt& attempt) {

@@ -197,6 +197,15 @@ TestSpec CaseFitter::with_trial_settings(TestSpec spec, const Nemesis& nemesis,
   return spec;
 }
 
+std::vector<FaultSpec> CaseFitter::possible_faults() const {
+  std::vector<FaultSpec> faults;
+  const bool on_ext4 = selects_ext4(request_.settings);
+  for (const Nemesis* fault : faults_)
+    if (obstacle_to(*fault).empty() && (!on_ext4 || counterpart_on_ext4(*fault) == fault))
+      faults.push_back({std::string(fault->kind())});
+  return faults;
+}
+
 std::string CaseFitter::obstacle_to(const Nemesis& fault) const {
   return obstacle_to(std::string(fault.kind()), spec_, plan_.target->claims());
 }
@@ -243,6 +252,10 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
   }
   const auto plan = make_plan(*spec, loaded(*spec));
   if (!plan) return plan.error();
+  if (spec->fill > 0 && !spec->soak && plan->fill.keys == 0) {
+    fit.dropped.push_back(ruled_out({ItemKind::kTestCase, entry.name}, plan->fill.obstacle));
+    return fit;
+  }
   fit.cell = SuiteCell{.cell = {.id = rules_->id(entry, *plan, round_),
                                 .spec = *spec,
                                 .negative_control = entry.control_for.has_value()},
@@ -251,7 +264,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
                        .purpose = purpose_of(*plan),
                        .duration = expected_duration(*plan)};
   if (entry.control_for) return fit;
-  fit.cell->items = planned_items(*plan);
+  if (!spec->soak) fit.cell->items = planned_items(*plan);  // its history is only the last segment
   fit.cell->variations = variations_of(*spec, *plan);
   if (entry.runs_last || (!entry.regression_of.empty() && entry.regression_of != info_.name))
     fit.cell->priority = CasePriority::kLast;

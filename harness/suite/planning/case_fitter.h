@@ -38,6 +38,7 @@ class CaseFitter {
 
   // At the usual cluster size.
   Result<Plan> plan_workload(const std::string& name) const;
+  std::vector<FaultSpec> possible_faults() const;
   std::string obstacle_to(const Nemesis& fault) const;  // empty: there is none
 
  private:

@@ -68,8 +68,8 @@ Result<std::vector<SuiteCell>> FollowUps::after(const SuiteCell& cell,
                                                 const Obligations& obligations) {
   std::vector<SuiteCell> runs;
   const CertificateCell* record = records_.find(cell.cell.id);
-  if (record == nullptr || cell.control_for || record->evidence.findings.empty() ||
-      !followed_.insert(cell.cell.id).second)
+  if (record == nullptr || cell.control_for || cell.cell.spec.soak ||
+      record->evidence.findings.empty() || !followed_.insert(cell.cell.id).second)
     return runs;
   const auto is_warning = [&](const RunFinding& one) { return record->evidence.is_warning(one); };
   if (std::ranges::any_of(record->evidence.findings, is_warning)) {

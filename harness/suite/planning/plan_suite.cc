@@ -93,7 +93,9 @@ class SuitePlanner {
   std::vector<ProfileCase> expanded(const std::vector<ProfileCase>& entries) const {
     std::vector<ProfileCase> cases;
     for (const ProfileCase& entry : entries) {
-      if (entry.each_remaining_fault) {
+      if (entry.spec.soak || entry.soak_percent > 0) {
+        expand_episodes(as_soak(entry), cases);
+      } else if (entry.each_remaining_fault) {
         expand_faults(entry, cases);
       } else if (entry.each_listed_workload) {
         for (const ListedWorkload& workload : fitter_.plan().target->workloads()) {
@@ -107,6 +109,20 @@ class SuitePlanner {
       }
     }
     return cases;
+  }
+
+  // Hosts take one run at a time, so there the short cases need their own share.
+  ProfileCase as_soak(ProfileCase entry) const {
+    const int64_t percent =
+        std::min<int64_t>(entry.soak_percent, request_.hosts.empty() ? 100 : 50);
+    if (!entry.spec.soak)
+      entry.spec.soak =
+          seconds(std::max<int64_t>(1, request_.time_limit / seconds(1) * percent / 100));
+    if (entry.spec.nemesis) return entry;
+    entry.spec.nemesis = fitter_.possible_faults();
+    std::erase_if(*entry.spec.nemesis,
+                  [this](const FaultSpec& fault) { return is_unwanted(fault.kind); });
+    return entry;
   }
 
   // The added fault comes first in its spec.
@@ -233,6 +249,8 @@ class SuitePlanner {
 
   Result<void> add_named_cases(int round) {
     std::vector<ProfileCase> cases = expanded(profile_.cases);
+    std::erase_if(cases,
+                  [round](const ProfileCase& entry) { return round > 0 && entry.spec.soak; });
     for (ProfileCase& entry : cases)
       if (TestSpec& spec = entry.spec; round > 0 && profile_.later_episodes &&
                                        spec.episodes.empty() && spec.script.is_null() &&

@@ -29,6 +29,7 @@ struct ProfileCase {
   bool runs_last = false;     // where time is short
   bool required = false;      // also there
   bool with_actions = false;  // one test case, with all that can be repeated
+  int64_t soak_percent = 0;   // of the time budget
 };
 
 inline constexpr const char* kEachFault = "each";

@@ -14,7 +14,7 @@ RunPurpose purpose_of(const Plan& plan) {
   RunPurpose purpose;
   const Claims claims = plan.target->claims();
   for (const PlannedFault& fault : plan.faults)
-    if (has_goal(plan, GoalKind::kAlone, *fault.nemesis))
+    if (!plan.spec.soak && has_goal(plan, GoalKind::kAlone, *fault.nemesis))
       purpose.faults.insert(fault.nemesis->traits().effect);
 
   std::set<std::string>& checks = purpose.checks;
@@ -60,7 +60,12 @@ Nanos expected_duration(const Plan& plan) {
                     : static_cast<int>(goal.kind != GoalKind::kLeader);
     faults = std::max(faults, plan.spec.min_faults);
   }
-  const Nanos load = std::max(plan.spec.time_limit, per_fault * faults);
+  // Writing the fill, reading it, and two restores of each kind of backup.
+  const Nanos aging = plan.fill.keys == 0 ? Nanos{}
+                                          : plan.spec.fill_time.value_or(seconds(1)) * 2 +
+                                                seconds(6) * std::ssize(plan.fill.backups);
+  const Nanos load =
+      plan.spec.soak.value_or(std::max(plan.spec.time_limit, per_fault * faults) + aging);
   if (plan.is_simulated()) return load / kSimulatedSpeed;
   if (!plan.starts_nodes) return load;
   // The recovery waits in vain for replicas that serve nothing.

@@ -50,6 +50,14 @@ RoundPlan::RoundPlan(Suite suite, const Options& options, const RecordSet& recor
       promised_.insert(index);
   std::stable_partition(order.begin(), order.end(),
                         [&](size_t index) { return promised_.contains(index); });
+  // A soak must start at once, unless a limit would cut it off and leave the certificate
+  // incomplete.
+  const auto soaks = [&](size_t index) {
+    return suite_.cells[index].cell.spec.soak &&
+           suite_.cells[index].duration * 2 <= options.time.limit;
+  };
+  const auto others = std::stable_partition(order.begin(), order.end(), soaks);
+  promised_.insert(order.begin(), others);
   for (const size_t index : order) enqueue(index);
   update_required();
   promised_ = required_;  // as --plan says, also if another run happens to cover their items

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/claims.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/option_role.h"
 #include "harness/plan/episodes.h"
@@ -46,6 +47,7 @@ class InventoryTaker {
     for (const Nemesis* fault : fitter_.faults()) add_interruptions(*fault);
     add_operations();
     add_other_claims();
+    add_copies();
     for (const NodeGroup& group : plan_.layout.groups) add_places(group);
     for (const FaultSequence& sequence : all_sequences()) add_situation(sequence);
     add_roles();
@@ -140,6 +142,10 @@ class InventoryTaker {
     for (const Symbol op : ops) {
       if (!seen.insert(op).second) continue;
       const InventoryItem one{{ItemKind::kOperation, std::string(op.text())}, true};
+      if (op == f::load && std::ranges::count(target_.ops(), op) > 0) {
+        add_for_fill(one.id, required_specs(), "fill");
+        continue;
+      }
       const auto sender = std::ranges::find_if(
           loads_, [&](const Load& load) { return load.items.contains(one.id); });
       sender == loads_.end() ? add(one, why_never_sent(op))
@@ -297,6 +303,23 @@ class InventoryTaker {
                                               : item_for(partition).reason,
               {.faults = {spec_of(partition)},
                .set_up = [](TestSpec& spec) { spec.all_partitions = true; }});
+  }
+
+  void add_for_fill(const ItemId& id, std::vector<FaultSpec> faults, std::string name,
+                    const std::string& obstacle = "") {
+    add({id, true}, obstacle.empty() ? plan_.fill.obstacle : obstacle,
+        Recipe{.name = std::move(name), .faults = std::move(faults), .set_up = [](TestSpec& spec) {
+                 spec.fill = spec.fill.value_or(512);
+               }});
+  }
+
+  void add_copies() {
+    for (const StoreView& view : target_.views())
+      add_for_fill(item::view(view.name), required_specs(), "fill");
+    for (const OwnFault& action : target_.custom_faults().faults())
+      if (action.backup)
+        add_for_fill(item::restore(action.kind), {{action.kind}}, "restore." + action.kind,
+                     item_for(*find_nemesis(action.kind, plan_.own_faults)).reason);
   }
 
   void add_places(const NodeGroup& group) {

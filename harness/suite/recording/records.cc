@@ -147,6 +147,7 @@ void take_verdict(const Verdict& verdict, const Obligations& obligations, Certif
     for (const Verdict& space : coverage->children)
       for (const auto& [item, count] : space.counts) record.spaces[space.name][item] += count;
   }
+  record.extent = extent_in(verdict);
   record.growth.clear();
   if (const Verdict* stats = verdict.find("stats"))
     for (const auto& [name, text] : stats->facts)

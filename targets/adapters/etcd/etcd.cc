@@ -61,7 +61,7 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
  public:
   EtcdTarget(Settings settings, TargetSettings drawn, const Rng& rng)
       : EtcdMembership(etcd_access_to("", {}, settings.protocol), settings.joins), settings_(std::move(settings)), drawn_(std::move(drawn)),
-        actions_(access_, milliseconds(settings_.election_ms), rng.stream("actions")) {
+        actions_(access_, milliseconds(settings_.election_ms), rng.stream("actions"), settings_.program) {
     abilities_ = {.daemons = this, .membership = this, .installation = this, .custom_faults = &actions_};
   }
 
@@ -81,7 +81,8 @@ class EtcdTarget : public Target, Daemons, Installation, EtcdMembership {
             .clock = ClockSkew::kAuto,
             .value_bytes_max = kValueBytesMax,
             .damage = detected_damage(),
-            .api = etcd_api_features(settings_.tokens)};
+            .api = etcd_api_features(settings_.tokens),
+            .data_bytes_max = int64_t{2} << 30};
   }
   std::vector<Symbol> ops() const override { return etcd_client_ops(settings_.tokens); }
   TargetSettings drawn() const override { return drawn_; }
@@ -298,7 +299,7 @@ TargetInfo etcd_target() {
               {"program", "etcd", "program name in PATH, or a path"},
               {"verify", "false", "turn on etcd's own consistency checks (ETCD_VERIFY; from 3.5 on)", false, {}, {"true"}},
               {"snapshot-count", kDrawn, "entries between snapshots (drawn: random, 100 to 10000)", false, {},
-               {"20", "100"}, "100000", {{kFrequentSnapshots, {"20"}}}},
+               {"20", "100"}, "100000", {{kFrequentSnapshots, {"20"}}, {kSmallStorage, {"100"}}}},
               {"heartbeat-ms", kDrawn, "leader heartbeat interval (drawn: random, 50 to 100)", false, {}, {}, "100",
                {{kFastElections, {"50"}}, {kSlowElections, {"100"}}}},
               {"election-timeout-ms", kDrawn, "election timeout (drawn: random, 500 to 1000)", false, {}, {}, "1000",

@@ -3,12 +3,14 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "targets/adapters/look_up.h"
 #include "targets/adapters/operator_action.h"
 
 namespace assay {
 namespace {
 
 constexpr Nanos kDefragmentTimeout = seconds(10);
+constexpr const char* kEtcdBackup = "backup";
 
 Callback<void> with_evidence(std::string evidence, Callback<std::string> done) {
   return [evidence = std::move(evidence), done = std::move(done)](const Result<void>& sent) {
@@ -26,11 +28,46 @@ std::vector<OwnFault> EtcdActions::faults() const {
   std::vector<OwnFault> all;
   for (const Action& action : kActions)
     all.push_back(operator_action(action.kind, action.summary, action.victim));
+  // A member saves its own state, however far behind it is.
+  if (!tool("etcdctl").empty())
+    all.emplace_back(operator_action(kEtcdBackup, "etcdctl snapshot save")).backup = {
+        .point_in_time = true, .fresh = false};
   return all;
+}
+
+// Only beside the server, because that of another version may write another format.
+std::string EtcdActions::tool(const char* name) const {
+  const std::string server = look_up(server_);
+  return server.empty() ? "" : look_up(server.substr(0, server.rfind('/') + 1) + name);
+}
+
+FaultCommands EtcdActions::backup_commands(const Layout& layout, const NodeInfo& node) const {
+  const auto peer_url = [](const NodeInfo& peer) {
+    return "http://" + endpoint(peer.address, peer.peer_port);
+  };
+  std::vector<std::string> members(layout.nodes.size());
+  std::ranges::transform(layout.nodes, members.begin(),
+                         [&](const NodeInfo& peer) { return peer.name + "=" + peer_url(peer); });
+  const std::string file = backup_folder(node, layout.backup) + "/snapshot.db";
+  // It would wait for ever for a member that is down.
+  const CommandSpec save{
+      .argv = {tool("etcdctl"), "--endpoints=" + endpoint(node.address, node.client_port),
+               "--command-timeout=10s", "snapshot", "save", file},
+      .env = {{"NO_PROXY", "*"}},
+      .cwd = node.folder};
+  const CommandSpec restore{
+      .argv = {tool(tool("etcdutl").empty() ? "etcdctl" : "etcdutl"), "snapshot", "restore", file,
+               "--name=" + node.name, "--data-dir=data/etcd",
+               fmt::format("--initial-cluster={}", fmt::join(members, ",")),
+               "--initial-advertise-peer-urls=" + peer_url(node)},
+      .cwd = node.folder,
+      .deadline = seconds(600)};
+  return {.begin = save, .may_exit = false, .is_action = true, .restore = {restore}};
 }
 
 FaultCommands EtcdActions::fault_commands(const std::string& kind, const Layout& layout,
                                           const NodeInfo& node) const {
+  if (kind == kEtcdBackup) return backup_commands(layout, node);
   const Action* action = std::ranges::find(kActions, kind, &Action::kind);
   ASSAY_CHECK(action != std::end(kActions), "no action %s", kind.c_str());
   return {.may_exit = false,

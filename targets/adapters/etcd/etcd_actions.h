@@ -1,4 +1,4 @@
-// What an operator does to etcd: leadership transfer and defragmentation.
+// What an operator does to etcd: leadership transfer, defragmentation and backups.
 #pragma once
 
 #include "checkers/history/rng.h"
@@ -8,8 +8,11 @@ namespace assay {
 
 class EtcdActions : public CustomFaults {
  public:
-  EtcdActions(std::shared_ptr<KvAccess> access, Nanos election_timeout, Rng rng)
-      : access_(std::move(access)), election_timeout_(election_timeout), rng_(rng) {}
+  EtcdActions(std::shared_ptr<KvAccess> access, Nanos election_timeout, Rng rng, std::string server)
+      : access_(std::move(access)),
+        election_timeout_(election_timeout),
+        rng_(rng),
+        server_(std::move(server)) {}
 
   std::vector<OwnFault> faults() const override;
   // The layout and the node must outlive the request.
@@ -23,12 +26,15 @@ class EtcdActions : public CustomFaults {
   };
   static const Action kActions[2];
 
+  std::string tool(const char* name) const;
+  FaultCommands backup_commands(const Layout& layout, const NodeInfo& node) const;
   void transfer(const EtcdAdmin& admin, Callback<std::string> done) const;
   void defragment(const EtcdAdmin& admin, Callback<std::string> done) const;
 
   const std::shared_ptr<KvAccess> access_;
   const Nanos election_timeout_;
-  mutable Rng rng_;  // chooses successors
+  mutable Rng rng_;           // chooses successors
+  const std::string server_;  // its program
 };
 
 }  // namespace assay

@@ -191,7 +191,8 @@ std::vector<CommandSpec> Deployment::preparations(const Layout& layout,
                                                   const NodeInfo& node) const {
   std::vector<CommandSpec> steps;
   const auto add = [&](const Command& command) {
-    for (CommandSpec& step : commands({&command}, layout, node, kPreparationMax))
+    for (CommandSpec& step :
+         commands({&command}, layout, node, std::max(kPreparationMax, d_->ready.within)))
       steps.push_back(std::move(step));
   };
   for (const RequiredFile& file : required_) {
@@ -231,6 +232,8 @@ std::vector<std::string> Deployment::scratch_files(const Layout& layout,
   std::vector<std::string> patterns = filled(d_->scratch, layout, node);
   for (const std::string& log : filled(d_->logs, layout, node)) patterns.push_back(log);
   patterns.push_back(d_->name + ".log");
+  if (std::ranges::any_of(d_->faults, [](const OwnFault& one) { return one.backup.has_value(); }))
+    patterns.emplace_back(kBackupsFolder);
   if (image_)
     for (std::string& volume : image_->resolved_volumes()) patterns.push_back(std::move(volume));
   for (std::string& pattern : patterns)

@@ -37,6 +37,7 @@ struct DescribedFault : OwnFault {
   Command begin, end, verify;  // end is empty where the fault does not last
   Nanos within = seconds(10);  // that each of them may take
   std::string daemon;          // the server that it signals (daemon_faults.h); empty: none
+  Command before_start, after_start;  // as in RestoreCommands
 };
 
 // `list`, `remove` and `add` run on a member that stays; {member:FORMAT} names the other.
@@ -117,6 +118,7 @@ struct Description {
   Command diagnose;  // at the end of the run; what it prints goes to diagnose.log of the node
   std::vector<Symbol> ops{f::read, f::write, f::cas};
   std::vector<ListedWorkload> workloads;  // with placeholders
+  std::vector<StoreView> views;
   bool hashes = false;  // the client supports kHashOp
   ErrorTable errors;
   Claims claims;

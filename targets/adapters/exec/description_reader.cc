@@ -40,8 +40,9 @@ void DescriptionReader::word(std::string_view text, const JsonPath& path, bool o
 }
 
 void DescriptionReader::filled(const Value& text, const JsonPath& path) {
-  static const Layout sample{
-      .nodes = {{0, "n1", "10.0.0.1", 1, 2, "/n1"}, {1, "n2", "10.0.0.2", 1, 2, "/n2"}}};
+  const Layout sample{
+      .nodes = {{0, "n1", "10.0.0.1", 1, 2, "/n1"}, {1, "n2", "10.0.0.2", 1, 2, "/n2"}},
+      .backup = has_backup ? 1 : -1};
   const bool changes_member =
       path.size() > 1 && path[0] == "membership" && (path[1] == "add" || path[1] == "remove");
   auto done = fill(text.as_text(), {sample, sample.nodes[0], file, settings, ports, paths,

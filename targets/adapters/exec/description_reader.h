@@ -21,6 +21,7 @@ struct DescriptionReader {
   Value group = {};
   std::string layout_name;  // likewise
   Value layout = {};
+  bool has_backup = false;  // an action with a restore is being read
   std::optional<Error> error;
 
   void wrong(JsonPath path, const std::string& message, bool of_name = false);

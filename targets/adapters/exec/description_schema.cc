@@ -113,6 +113,18 @@ static std::string cluster_members() {
       }
     },
     "upgrade_order": {"description": "the groups that a rolling upgrade takes first; the others follow as they are listed", "type": "array", "maxItems": 64, "items": {"type": "string"}},
+    "views": {
+      "description": "other ways to the same keys, such as an index or the sink of a change feed; the client serves list-view for each",
+      "type": "object",
+      "additionalProperties": {
+        "type": "object",
+        "properties": {
+          "synchronous": {"description": "true: it is as fresh as a read; false (default): it only has to catch up", "type": "boolean"},
+          "within": {"description": "the longest that it may stand still while it is behind; default 10s", "type": "string"}
+        },
+        "additionalProperties": false
+      }
+    },
     "actions": {
       "description": "what an operator does to a running store: a command, or an object with it",
       "type": "object",
@@ -125,6 +137,19 @@ static std::string cluster_members() {
           "summary": {"description": "what it does, in a few words", "type": "string"},
           "command": {"description": "exits 0 once the action is done; its last line of output appears in the report", "$ref": "#/$defs/command"},
           "verify": {"description": "must also exit 0, if the command's exit code is not proof enough; it is repeated for up to the time of within, and a failure without a fault is a violation", "$ref": "#/$defs/command"},
+          "restore": {
+            "description": "how to restore the backup that the command writes into the directory {backup}: a command, or an object with it",
+            "type": ["array", "object"],
+            "minItems": 1,
+            "items": {"type": "string"},
+            "properties": {
+              "command": {"description": "runs on each emptied node before it starts; it may take ten times the action's within", "$ref": "#/$defs/command"},
+              "after_start": {"description": "runs once in the new cluster, on its leader or else its first node", "$ref": "#/$defs/command"},
+              "point_in_time": {"description": "true: a backup holds the state of one instant; false: keys may be copied at different times", "type": "boolean"},
+              "fresh": {"description": "true: a backup has every write that was acknowledged before it began; false: it may come from a lagging replica", "type": "boolean"}
+            },
+            "additionalProperties": false
+          },
           "once": {"description": "true: it works once in a cluster's life, as a migration does; false: it must work again after every fault", "type": "boolean"},
           "online": {"description": "true: the store must keep serving while it runs; false: the store may stop meanwhile", "type": "boolean"},
           "rebuilds": {"description": "it discards its node's copy of the data, so no episode destroys another copy meanwhile", "type": "boolean"},
@@ -214,7 +239,7 @@ std::string_view description_schema() {
     "ops": {
       "description": "the operations that the client supports",
       "type": "array",
-      "items": {"enum": ["read", "write", "cas", "delete", "append", "list", "txn", "watch", "compact", "hash",
+      "items": {"enum": ["read", "write", "cas", "delete", "append", "list", "txn", "watch", "compact", "hash", "load",
                          "list-txn", "register-txn", "api-read", "api-write", "lease-grant", "lease-renew", "lease-revoke",
                          "log-append", "log-poll", "enqueue", "dequeue", "ack")json" + stock_call_names() + R"json(]}
     },
@@ -248,6 +273,7 @@ std::string_view description_schema() {
           "summary": {"description": "what it sets, in a few words", "type": "string"},
           "roles": {"description": "for each tuning of `assay list roles` that the option serves, its values; the seed picks one", "type": "object",
                     "additionalProperties": {"type": "array", "minItems": 1, "items": {"type": "string"}}},
+          "changeable": {"description": "values among which a node that has data may change at an orderly restart, while the others keep theirs", "type": "array", "minItems": 1, "maxItems": 64, "items": {"type": "string"}},
           "stress": {"description": "short for roles.stress: values that force rare paths", "type": "array", "minItems": 1, "items": {"type": "string"}},
           "claims": {
             "description": "for each value of the option, the claims that differ",

@@ -33,6 +33,7 @@ namespace {
 constexpr Nanos kQuestionDeadline = seconds(1);
 constexpr const char* kAllowCompaction = "allow-compaction";
 constexpr Nanos kDiagnosisMax = seconds(5);
+constexpr int kRestoreTimeFactor = 10;  // on the time for a backup
 
 // An answer that is given once, by whoever is first, and what must live until then.
 struct Question {
@@ -135,6 +136,7 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return claims;
   }
   std::vector<Symbol> ops() const override { return d_->ops; }
+  std::vector<StoreView> views() const override { return d_->views; }
   std::vector<ListedWorkload> workloads() const override {
     std::vector<ListedWorkload> listed = d_->workloads;
     for (ListedWorkload& workload : listed)
@@ -176,6 +178,8 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     FaultCommands made{.begin = make(fault->begin), .end = {}, .verify = make(fault->verify), .restarts = !fault->daemon.empty()};
     made.may_exit = fault->may_exit;
     made.is_action = fault->is_action();
+    made.restore = {make(fault->before_start), make(fault->after_start)};
+    made.restore.before_start.deadline = made.restore.after_start.deadline = fault->within * kRestoreTimeFactor;
     if (!fault->end.empty()) made.end = make(fault->end);
     return made;
   }

@@ -26,6 +26,7 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   bool is_described() const override { return true; }
   Claims claims() const override { return main().claims(); }
   std::vector<Symbol> ops() const override { return main().ops(); }
+  std::vector<StoreView> views() const override { return main().views(); }
   std::vector<ListedWorkload> workloads() const override { return main().workloads(); }
   std::string_view log_finding(std::string_view line) const override {
     return main().log_finding(line);

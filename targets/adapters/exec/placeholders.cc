@@ -84,6 +84,8 @@ class Filler {
     if (name == "peer_port")
       return std::to_string(route_between(here_.layout, here_.node, node).peer_port);
     if (name == "folder") return node.folder;
+    if (name == "backup" && here_.layout.backup >= 0) return backup_folder(node, here_.layout.backup);
+    if (name == "backup") return expected(R"({backup} only in an action with "restore")", line());
     if (name == "bin") return here_.bin;
     if (name == "joining") return std::string(here_.layout.joining ? "true" : "false");
     const NodeGroup group = group_of(node);

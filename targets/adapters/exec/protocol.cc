@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "checkers/history/api_call.h"
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/message_calls.h"
@@ -243,11 +244,11 @@ Result<Answer> parse_answer(std::string_view line) {
 }
 
 // [[key, ..., token], ...]
-static bool has_token_rows(const Value& rows, size_t columns) {
+static bool has_token_rows(const Value& rows, size_t columns, bool with_token = true) {
   return rows.is_array() && std::ranges::all_of(rows.as_array(), [&](const Value& row) {
            if (!row.is_array() || row.as_array().size() != columns) return false;
            const Value& token = row.as_array().back();
-           return row.as_array()[0].is_string() && (token.is_int() || token.is_string() || token.is_null());
+           return row.as_array()[0].is_string() && (!with_token || token.is_int() || token.is_string() || token.is_null());
          });
 }
 
@@ -334,6 +335,8 @@ Result<Op> completion_of(const Op& op, const Answer& answer, const ErrorTable& e
     if (keeps_result || ((answer.value || is_own) && !is_change(op.f))) done.value = answer.value.value_or(Value());
     done.revision = answer.revision;
     done.at = answer.at;
+    if (op.f == f::list_view && !is_own && !has_token_rows(done.value, 2, false) && !has_token_rows(done.value, 3))
+      return lie("answered a list-view: expected [[key, value], ...], found " + shown(std::string_view(done.value.to_json())));
     Result<Op> whole = with_results(std::move(done), answer);
     if (whole) note_served_by({answer.served_by, answer.shard}, *whole);
     return whole;

@@ -77,6 +77,10 @@ void read_options(DescriptionReader& in, const Value& json, Description& d) {
                          option.bool_or("canary", false)});
     for (const Value& value : json_items(option["stress"]))
       d.options.back().stress.emplace_back(value.as_text());
+    for (const Value& value : json_items(option["changeable"]))
+      d.options.back().changeable.emplace_back(value.as_text());
+    if (!option["changeable"].is_null() && !option["claims"].is_null())
+      in.wrong({"options", text, "changeable"}, R"(expected it or "claims", found both)");
     read_roles(in, option, d.options.back());
     in.settings.emplace_back(text, d.options.back().fallback);
   }

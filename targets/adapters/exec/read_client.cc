@@ -70,11 +70,22 @@ void read_operations(DescriptionReader& in, const Value& json, Description& d) {
     });
   }
   for (const Value& op : json_items(json["ops"])) {
-    if (d.protocol != nullptr && std::ranges::count(d.protocol->ops, op.as_symbol()) == 0)
+    if (d.protocol != nullptr && !d.protocol->serves(op.as_symbol()))
       in.wrong({"ops", std::to_string(d.ops.size())},
                fmt::format("expected an operation of the protocol {}, found {}", d.protocol->name,
                            op.to_json()));
     d.ops.push_back(op.as_symbol());
+  }
+  for (const auto& [key, view] : json_members(json["views"])) {
+    const std::string name(key.text());
+    in.word(name, {"views", name}, true);
+    if (d.protocol != nullptr && name != d.protocol->view)
+      in.wrong({"views", name},
+               fmt::format("expected a view of the protocol {} ({}), found {:?}", d.protocol->name,
+                           d.protocol->view.empty() ? "it has none" : d.protocol->view, name),
+               true);
+    d.views.push_back({name, view.bool_or("synchronous", false),
+                       in.command_time_limit(json, {"views", name, "within"}, seconds(10))});
   }
 }
 

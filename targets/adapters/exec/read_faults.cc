@@ -75,6 +75,26 @@ void read_faults(DescriptionReader& in, const Value& json, Description& d) {
   }
 }
 
+static void read_restore(DescriptionReader& in, const Value& json, DescribedFault& own) {
+  const Value& restore = json["actions"][own.kind]["restore"];
+  if (restore.is_null()) return;
+  const auto declared = [&](const char* name) {
+    return restore[name].is_bool() ? std::optional(restore[name].as_bool()) : std::nullopt;
+  };
+  own.backup = {declared("point_in_time"), declared("fresh")};
+  if (!strikes_this_group(in, own)) return;
+  const JsonPath place{"actions", own.kind, "restore"};
+  own.before_start = in.command(
+      json, restore.is_array() ? place : JsonPath{"actions", own.kind, "restore", "command"});
+  own.after_start = in.command(json, {"actions", own.kind, "restore", "after_start"});
+  if (own.before_start.empty() && own.after_start.empty())
+    in.wrong(place, R"(expected "command" or "after_start", found neither)");
+  // Otherwise a later backup would be restored in its place.
+  if (std::ranges::none_of(
+          own.begin, [](const std::string& word) { return word.find("{backup}") != word.npos; }))
+    in.wrong({"actions", own.kind, "command"}, R"(expected {backup} beside "restore", found none)");
+}
+
 DescribedFault read_action(DescriptionReader& in, const Value& json, const std::string& kind) {
   const Value& given = json["actions"][kind];
   const JsonPath place{"actions", kind};
@@ -90,6 +110,7 @@ DescribedFault read_action(DescriptionReader& in, const Value& json, const std::
   own.may_exit = false;
   read_fault_victims(in, given, own);
   own.traits.action = action_traits_from_value(given);
+  in.has_backup = !given["restore"].is_null();
   for (const std::string& victims : own.victims)
     if (own.traits.rebuilds() &&
         (victims == "all" || victims == "majority" || victims == "followers"))
@@ -100,6 +121,8 @@ DescribedFault read_action(DescriptionReader& in, const Value& json, const std::
     own.begin = in.command(json, given.is_array() ? place : JsonPath{"actions", kind, "command"});
     own.verify = in.command(json, {"actions", kind, "verify"});
   }
+  read_restore(in, json, own);
+  in.has_backup = false;
   own.within = in.command_time_limit(json, {"actions", kind, "within"}, own.within);
   return own;
 }

@@ -2,7 +2,9 @@
 
 #include <random>
 
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/own_calls.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::exec {
@@ -24,7 +26,8 @@ Value renamed(const Value& value, size_t column, const RenameKey& rename) {
   return Value::array(std::move(rows));
 }
 
-Op with_renamed_keys(Op op, const RenameKey& rename) {
+// An own workload may have taken the name of a later operation.
+Op with_renamed_keys(Op op, bool is_own, const RenameKey& rename) {
   const auto in_member = [&rename](Value& object, std::string_view name, size_t column) {
     if (object[name].is_null()) return;
     Value::Object members = object.as_object();
@@ -33,7 +36,8 @@ Op with_renamed_keys(Op op, const RenameKey& rename) {
     object = Value::object(std::move(members));
   };
   if (!op.key.empty() || op.f == f::list) op.key = rename(op.key.text());
-  if (op.f == f::list) op.value = renamed(op.value, 0, rename);
+  const bool has_rows = is_fill_call(op.f) && op.value.is_array() && !is_own;
+  if (op.f == f::list || has_rows) op.value = renamed(op.value, 0, rename);
   if (op.f == f::txn || is_multi_step(op.f)) op.value = renamed(op.value, 1, rename);
   if (op.f == f::watch) {
     in_member(op.value, "prefix", 0);
@@ -52,12 +56,13 @@ class KeyPrefixClient : public Client {
 
   void invoke(const Op& op, std::function<void(Op)> done) override {
     const auto add = [this](std::string_view key) { return Symbol(prefix_ + std::string(key)); };
-    inner_->invoke(with_renamed_keys(op, add),
-                   [prefix = prefix_, done = std::move(done)](Op completion) {
-                     done(with_renamed_keys(std::move(completion), [&prefix](std::string_view key) {
-                       return Symbol(key.substr(key.starts_with(prefix) ? prefix.size() : 0));
-                     }));
-                   });
+    const bool is_own = declares_change(op.extra).has_value();
+    inner_->invoke(with_renamed_keys(op, is_own, add), [is_own, prefix = prefix_,
+                                                        done = std::move(done)](Op completion) {
+      done(with_renamed_keys(std::move(completion), is_own, [&prefix](std::string_view key) {
+        return Symbol(key.substr(key.starts_with(prefix) ? prefix.size() : 0));
+      }));
+    });
   }
   bool usable() const override { return inner_->usable(); }
 

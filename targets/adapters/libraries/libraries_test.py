@@ -173,6 +173,13 @@ class LibraryCases:
             {"id": 1, "type": "fail", "at": 4, "error": error, "shard": "shard2"}])
         self.assertEqual(ask_with_pipe(self.conformance, [request], "another-pipe"), [])
 
+    def test_a_client_gets_the_pairs_of_a_load_and_the_name_of_a_view(self):
+        request = {"id": 1, "key": "a/", "address": "h:1", "timeout_ms": 1000}
+        answers = ask_with_pipe(self.conformance, [
+            {**request, "f": "load", "value": [["a", 1], ["b", "x"]]},
+            {**request, "f": "list-view", "value": "index"}])
+        self.assertEqual([answer["value"] for answer in answers], ['"x"', "index"])
+
     def test_the_starter_draws_and_models_getset(self):
         draw = {"ask": "draw", "seed": 5, "first": 1, "count": 20}
         drawn, again, _, steps = ask(self.workload, [

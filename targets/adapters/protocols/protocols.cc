@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <regex>
 
+#include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "targets/adapters/exec/program_connector.h"
@@ -89,7 +90,11 @@ exec::ClientProtocol script_protocol(const ScriptProtocol& script) {
     protocol.options.push_back({choice.name, choice.values.front()});
   protocol.options.insert(protocol.options.end(), script.identifiers.begin(),
                           script.identifiers.end());
-  if (!script.error_code.empty()) protocol.options.push_back({kDefiniteAtCommit, "default"});
+  if (!script.error_code.empty()) {
+    protocol.options.push_back({kDefiniteAtCommit, "default"});
+    protocol.optional_ops = {f::list, f::load};
+    protocol.view = "index";
+  }
   protocol.options.push_back({"python", kSystemPython});
   protocol.make = [script](const auto& context) { return script_connector(script, context); };
   return protocol;

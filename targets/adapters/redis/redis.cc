@@ -5,6 +5,7 @@
 #include "checkers/history/rng.h"
 #include "targets/adapters/log_findings.h"
 #include "targets/adapters/look_up.h"
+#include "targets/adapters/redis/redis_backup.h"
 #include "targets/adapters/redis/redis_client.h"
 #include "targets/adapters/redis/redis_config.h"
 #include "targets/adapters/redis/redis_group.h"
@@ -49,7 +50,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
  public:
   RedisTarget(Settings settings, TargetSettings drawn)
       : settings_(std::move(settings)), drawn_(std::move(drawn)) {
-    abilities_ = {.daemons = this, .node_commands = this, .installation = this};
+    abilities_ = {.daemons = this, .node_commands = this, .installation = this, .custom_faults = &backup_};
   }
 
   std::string_view name() const override { return "redis"; }
@@ -133,6 +134,7 @@ class RedisTarget : public Target, Daemons, NodeCommands, Installation {
 
   const Settings settings_;
   const TargetSettings drawn_;
+  RedisBackup backup_{settings_.program};
   Layout layout_;
   RedisClientOptions client_;
 };

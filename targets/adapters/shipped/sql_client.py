@@ -5,7 +5,9 @@ docs/stores/postgresql.md and docs/stores/mariadb.md explain the mapping.
 Every change runs in an explicit transaction, so only an error at COMMIT leaves its outcome unknown.
 """
 import argparse
+import csv
 import importlib
+import io
 import os
 import re
 import sys
@@ -14,11 +16,12 @@ from contextlib import suppress
 from typing import Any
 
 from assay_client import (Fail, Info, Json, Session, Unsuccessful, add_credentials, decode, encode,
-                          serve)
+                          pairs, serve)
 
 STOCK_CALLS = {"add", "read-set", "increment", "read-counter", "generate", "transfer",
                "read-balances"}
 TRANSACTIONS = {"list-txn", "register-txn", "transfer", "read-balances"}
+LISTS = {"list", "list-view"}
 EXEMPT_USER = ("read_only does not bind this user, so a write can reach a replica during a "
                "switchover; use one without SUPER, CONNECTION_ADMIN and READ_ONLY ADMIN")
 
@@ -63,6 +66,14 @@ class Database(ABC):
     def is_replica(self, cursor: Any) -> bool:
         """Asks the server."""
 
+    @abstractmethod
+    def select_by_index(self, cursor: Any, table: str, pattern: str) -> bool:
+        """Reads through the secondary index TABLE_by_key. Returns False if there is none."""
+
+    def load(self, cursor: Any, table: str, rows: list[tuple[str, str]]) -> None:
+        cursor.execute(f"INSERT INTO {table} VALUES {', '.join(['(%s, %s)'] * len(rows))} "
+                       f"{self.upsert} {self.new}", [text for row in rows for text in row])
+
     def can_write_to_replica(self, cursor: Any) -> bool:
         return False
 
@@ -105,6 +116,22 @@ class Postgres(Database):
         cursor.execute("SELECT pg_is_in_recovery()")
         return bool(cursor.fetchone()[0])
 
+    def select_by_index(self, cursor: Any, table: str, pattern: str) -> bool:
+        cursor.execute(f"SET LOCAL enable_seqscan = off; SELECT to_regclass('{table}_by_key')")
+        exists = cursor.fetchone()[0] is not None
+        # The primary key cannot serve this expression.
+        cursor.execute(f"SELECT k, v FROM {table} WHERE (k || '') LIKE %s", (pattern,))
+        return exists
+
+    def load(self, cursor: Any, table: str, rows: list[tuple[str, str]]) -> None:
+        cursor.execute(f"SELECT 1 FROM {table} WHERE k IN %s", (tuple(key for key, _ in rows),))
+        if cursor.fetchone():  # COPY only inserts
+            return super().load(cursor, table, rows)
+        text = io.StringIO()
+        csv.writer(text).writerows(rows)
+        text.seek(0)
+        cursor.copy_expert(f"COPY {table} FROM STDIN (FORMAT csv)", text)
+
 
 class MariaDb(Database):
     module, package = "MySQLdb", "python3-mysqldb"
@@ -117,6 +144,7 @@ class MariaDb(Database):
     read_only = 1290
     missing_table = 1146
     missing_database = 1049
+    missing_index = 1176
 
     def connect(self, host: str, port: int) -> Any:
         options = self.options
@@ -148,6 +176,16 @@ class MariaDb(Database):
     def is_replica(self, cursor: Any) -> bool:
         cursor.execute("SELECT @@read_only")
         return cursor.fetchone()[0] not in (0, "0", "OFF")  # a word from MariaDB 12 on
+
+    def select_by_index(self, cursor: Any, table: str, pattern: str) -> bool:
+        try:
+            cursor.execute(f"SELECT k, v FROM {table} FORCE INDEX ({table}_by_key) WHERE k LIKE %s",
+                           (pattern,))
+        except self.driver.Error as error:
+            if self.code_of(error) != self.missing_index:
+                raise
+            return False
+        return True
 
     def can_write_to_replica(self, cursor: Any) -> bool:
         exempting = r"\b(ALL PRIVILEGES|SUPER|CONNECTION_ADMIN|READ.ONLY ADMIN)\b.* ON \*\.\* "
@@ -225,10 +263,17 @@ class Sql(Session):
         """
         self.upsert(key, None, f"CONCAT({self.database.old}, ' ')")
 
+    def rows_under(self, prefix: str, by_index: bool = False) -> list[list[Any]]:
+        pattern = re.sub(r"[\\%_]", r"\\\g<0>", prefix) + "%"
+        if not by_index:
+            self.cursor.execute(f"SELECT k, v FROM {self.table} WHERE k LIKE %s", (pattern,))
+        elif not self.database.select_by_index(self.cursor, self.table, pattern):
+            sys.exit(f"the view needs the index {self.table}_by_key (docs/aging.md)")
+        return [[os.fsdecode(k), decode(v), None] for k, v in self.cursor.fetchall()]
+
     def rows_of(self, key: str) -> Json:
         """The elements of a set and the accounts of a bank have a row each."""
-        self.cursor.execute(f"SELECT k, v FROM {self.table} WHERE k LIKE %s", (key + "/%",))
-        return {os.fsdecode(k)[len(key) + 1:]: decode(v) for k, v in self.cursor.fetchall()}
+        return {k[len(key) + 1:]: v for k, v, _ in self.rows_under(key + "/")}
 
     def run_stock_call(self, f: str, key: str, value: Any) -> Any:
         old, new = self.database.old, self.database.new
@@ -255,6 +300,12 @@ class Sql(Session):
         value: Any = request.get("value")
         if f == "read":
             return {"value": self.read(key)}
+        if f in LISTS:
+            rows = self.rows_under(key, by_index=f == "list-view")
+            return {"value": [row for row in rows if row[1] is not None]}
+        if f == "load":
+            self.database.load(self.cursor, self.table, pairs(request))
+            return {}
         if f in STOCK_CALLS:
             return {"value": self.run_stock_call(f, key, value)}
         if f.endswith("-txn"):
@@ -289,7 +340,7 @@ class Sql(Session):
             is_replica = self.database.is_replica(self.cursor)
             self.cursor.execute("SELECT 1")
             return {"value": {"role": "follower" if is_replica else "leader"}}
-        writes = not request["f"].startswith("read")
+        writes = not request["f"].startswith("read") and request["f"] not in LISTS
         if request["f"].endswith("-txn"):
             writes = any(step[0] != "r" for step in request["value"])
         # A switchover changes the role and keeps the connections.

@@ -41,7 +41,7 @@ std::string describe_loss(const FileLoss& loss) {
 
 }  // namespace
 
-Unsynced::Unsynced(std::string graveyard) : graveyard_(std::move(graveyard)) {
+Unsynced::Unsynced(std::string graveyard, size_t dirty_max) : graveyard_(std::move(graveyard)), dirty_max_(dirty_max) {
   remove_whole(graveyard_);
   ::mkdir(graveyard_.c_str(), 0700);
 }
@@ -56,7 +56,21 @@ UnsyncedFile& Unsynced::file_of(int fd) {
 }
 
 // An overwrite changes only the time of modification, which fdatasync does not wait for.
+void Unsynced::write_back_if_full() {
+  uncounted_ = 0;
+  const auto blocks = [](const auto& file) { return file.second.blocks(); };
+  size_t dirty = 0;
+  for (const auto& file : files_) dirty += blocks(file) * kDiskBlock;
+  while (dirty > dirty_max_) {
+    const auto largest = std::ranges::max_element(files_, {}, blocks);
+    dirty -= std::min(dirty, blocks(*largest) * kDiskBlock);
+    const Fd fd(::dup(largest->second.fd()));  // a sync may close the file's own
+    synced(fd.get(), SyncScope::kData);
+  }
+}
+
 void Unsynced::will_write(int fd, off_t at, size_t size, WritePath path) {
+  if ((uncounted_ += std::max<size_t>(size, kDiskBlock)) > dirty_max_ / 16) write_back_if_full();
   LastChange& last = last_changes_[inode_of(fd)];
   last.any = ++now_;
   if (file_of(fd).will_write(at, size, path, now_)) last.data = now_;

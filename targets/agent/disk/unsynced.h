@@ -40,7 +40,8 @@ enum class SyncScope : uint8_t { kData, kDataAndMetadata };  // fdatasync, fsync
 class Unsynced {
  public:
   // `graveyard`: a folder in the same file system, for what is unlinked and may come back. Made here.
-  explicit Unsynced(std::string graveyard);
+  // Past `dirty_max` unsynced bytes, the file with the most is written back, as Linux would.
+  explicit Unsynced(std::string graveyard, size_t dirty_max = size_t{256} << 20);
   ~Unsynced();
   Unsynced(const Unsynced&) = delete;
   Unsynced& operator=(const Unsynced&) = delete;
@@ -94,6 +95,7 @@ class Unsynced {
 
   UnsyncedFile& file_of(int fd);
   void commit_for(ino_t inode, SyncScope scope);
+  void write_back_if_full();
   void add(Entry entry);
   std::string new_grave();
   std::string bury(const std::string& path);
@@ -101,6 +103,8 @@ class Unsynced {
   void forget(const Entry& entry);
 
   const std::string graveyard_;
+  const size_t dirty_max_;
+  size_t uncounted_ = 0;  // bytes written since the unsynced ones were last counted
   std::map<ino_t, UnsyncedFile> files_;
   std::list<Entry> entries_;
   std::map<ino_t, LastChange> last_changes_;  // that are not committed

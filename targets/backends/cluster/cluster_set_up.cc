@@ -22,11 +22,13 @@ void ClusterState::set_up(int stage, const Callback<void>& done) {
   for (const NodeGroup& group : topology.groups()) {
     if (group.stage != stage) continue;
     std::ranges::copy(group.nodes(), std::back_inserter(nodes));
+    if (origin != Origin::kNew && group.type == GroupType::kExternal) continue;
     if (auto command = target.node_commands().group_bootstrap(layout, layout.nodes[group.first]))
       bootstraps.emplace_back(group.first, std::move(*command));
   }
   if (auto command = target.node_commands().bootstrap(layout); command && is_last)
     bootstraps.emplace_back(0, std::move(*command));
+  if (origin == Origin::kRestoredFiles) bootstraps.clear();
   const auto progress = std::make_shared<Progress>(Progress{nodes.size() + bootstraps.size()});
   const auto finish = [self = shared_from_this(), progress, stage, is_last,
                        done](const Result<void>& step) {

@@ -20,6 +20,11 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
       milliseconds(50);  // between two questions whether a daemon answers
 
   enum class Restart : uint8_t { kNone, kDue, kUnderWay };  // after a planned exit
+  enum class Origin : uint8_t {
+    kNew,
+    kEmptied,
+    kRestoredFiles
+  };  // of the data that set_up() finds
 
   // A one-time custom fault that may end the daemon.
   struct PastOwnFault {
@@ -43,7 +48,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     bool paused = false;
     bool prepared = false;
     bool wiped = false;  // it has lost the data of its first start
-    bool upgraded = false;
+    int version = 0;     // as in TargetVariant
+    Target* variant = nullptr;
     std::map<std::string, std::string> env;   // of its daemon, for faults that were prepared
     std::set<std::string> own_faults;         // that were begun, and not yet seen to have ended
     std::set<std::string> allow_exit;         // those of them under which its daemon may end
@@ -94,12 +100,18 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   std::map<int, MemberChanges> changes;  // of the groups whose members can change
   LogControl::Reader log_reader;
   std::map<std::string, bool> has_succeeded;  // by action that has been called
+  int next_version = 1;
+  size_t changed_restarts = 0;
+  int backups = 0;
+  Origin origin = Origin::kNew;
   bool closing = false;
   bool set_up_failed = false;                  // so no node is awaited any longer
   Nanos faults_ended = kNever, restart_limit;  // NodeCluster::limit_restarts
 
   const std::string& name(int node) const { return layout.nodes[node].name; }
-  Target& version_of(int node) const { return members[node].upgraded ? *options.upgraded : target; }
+  Target& version_of(int node) const {
+    return members[node].variant != nullptr ? *members[node].variant : target;
+  }
   MemberChanges& changes_of(int node) { return changes.at(topology.group_of(node)); }
   bool is_out(int node) const {
     return std::ranges::any_of(changes,
@@ -118,6 +130,21 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
     return *agent;
   }
 
+  void shut_down_for(const TargetVariant& next, const char* verb, int node,
+                     const Callback<Effect>& done);
+
+  // --- backups.cc
+  FaultCommands backup_commands(const std::string& kind, int node, int number) const;
+  void make_backup_folder(int node, int number, const Callback<void>& done);
+  void discard_backup(int number, const Callback<void>& done);
+  void copy_backup(int from, int to, int number, const Callback<void>& done);
+  void send_archive(int from, int to, int number, int64_t offset, const Callback<void>& done);
+  std::vector<int> restoring_nodes(const std::string& kind) const;
+  void restore_before_start(const ActionCall& backup, const Callback<Effect>& done);
+  void restore_after_start(const ActionCall& backup, const Callback<Effect>& done);
+  void run_restore(const ActionCall& backup, CommandSpec RestoreCommands::*step,
+                   std::vector<int> nodes, const Callback<Effect>& done);
+
   // --- daemon_control.cc
   void start(int node, const Callback<Effect>& done);
   void launch_once(int node, const Callback<Effect>& done);
@@ -132,6 +159,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void resume(int node, const Callback<Effect>& done);
   void stop(int node, const Callback<Effect>& done) override { kill(node, done); }
   void wipe(int node, const Callback<void>& done) override;
+  // Deletes the data of a node that does not run, and prepares it again.
+  void erase(int node, const Layout& cluster, const Callback<void>& done);
   void start_joining(int node, const Callback<Effect>& done) override;
   // One after the other, up to the first that fails.
   void run(int node, std::vector<CommandSpec> commands, const Callback<void>& done);

@@ -162,19 +162,22 @@ void ClusterState::wipe(int node, const Callback<void>& done) {
   members[node].wiped = true;
   kill(node, [self = shared_from_this(), node, done](const Result<Effect>& killed) {
     if (!killed) return done(killed.error());
-    if (self->members[node].hand->agent() == nullptr) {
-      self->members[node].hand->erase_disk();
-      return done({});
-    }
-    const NodeInfo& info = self->layout.nodes[node];
-    // The data folder itself may be a mount point.
-    std::vector<CommandSpec> commands{
-        {.argv = {"sh", "-c", "find data/ -mindepth 1 -delete && sync data"}, .cwd = info.folder}};
-    const Layout members = self->changes_of(node).members_with(node);
-    for (CommandSpec& command : self->version_of(node).node_commands().preparations(members, info))
-      commands.push_back(std::move(command));
-    self->run(node, std::move(commands), done);
+    self->erase(node, self->changes_of(node).members_with(node), done);
   });
+}
+
+void ClusterState::erase(int node, const Layout& cluster, const Callback<void>& done) {
+  if (members[node].hand->agent() == nullptr) {
+    members[node].hand->erase_disk();
+    return done({});
+  }
+  const NodeInfo& info = layout.nodes[node];
+  // The data folder itself may be a mount point.
+  std::vector<CommandSpec> commands{
+      {.argv = {"sh", "-c", "find data/ -mindepth 1 -delete && sync data"}, .cwd = info.folder}};
+  for (CommandSpec& command : version_of(node).node_commands().preparations(cluster, info))
+    commands.push_back(std::move(command));
+  run(node, std::move(commands), done);
 }
 
 void ClusterState::start_joining(int node, const Callback<Effect>& done) {

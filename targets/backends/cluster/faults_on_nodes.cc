@@ -109,20 +109,25 @@ void ClusterState::begin_own(const std::string& kind, int node, const Callback<E
     return answer(done, Effect{false, false,
                                name(node) + (member.running ? " is paused" : " is not running")});
   }
-  const FaultCommands commands =
-      target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
   FaultTraits traits;
-  for (const OwnFault& fault : target.custom_faults().faults())
-    if (fault.kind == kind) traits = fault.traits;
+  int backup = 0;
+  for (const OwnFault& fault : target.custom_faults().faults()) {
+    if (fault.kind != kind) continue;
+    traits = fault.traits;
+    if (fault.backup) backup = ++backups;
+  }
+  const FaultCommands commands =
+      backup > 0 ? backup_commands(kind, node, backup)
+                 : target.custom_faults().fault_commands(kind, layout, layout.nodes[node]);
   const bool is_repeat = traits.runs_once() && has_succeeded.contains(kind);
   if (is_repeat && has_succeeded[kind])
     return answer(done, Effect{false, false, kind + " runs only once"});
-  const auto ended = [self = shared_from_this(), kind, node, traits, begin = loop.now(),
+  const auto ended = [self = shared_from_this(), kind, node, traits, backup, begin = loop.now(),
                       done](const Result<Effect>& seen) {
     if (seen && traits.action && !self->closing) {
       self->has_succeeded[kind] |= seen->bit;
-      self->options.hooks.acted(
-          {kind, Symbol(self->name(node)), seen->outcome, seen->evidence, begin, self->loop.now()});
+      self->options.hooks.acted({kind, Symbol(self->name(node)), seen->outcome, seen->evidence,
+                                 begin, self->loop.now(), false, backup});
     }
     done(seen);
   };
@@ -138,8 +143,12 @@ void ClusterState::begin_own(const std::string& kind, int node, const Callback<E
   const auto was_interrupted = [this, &member, starts = member.starts] {
     return closing || !member.running || member.starts != starts;
   };
-  begin_own_fault(loop, agent(node), kind, commands, kOwnBegins, ended,
-                  {is_repeat, was_interrupted});
+  const auto begin = [=, self = shared_from_this()](const Result<void>& ready) {
+    if (!ready) return done(ready.error());
+    begin_own_fault(self->loop, self->agent(node), kind, commands, kOwnBegins, ended,
+                    {is_repeat, was_interrupted});
+  };
+  backup > 0 ? make_backup_folder(node, backup, begin) : begin({});
 }
 
 void ClusterState::end_own(const std::string& kind, int node, const Callback<Effect>& done) {

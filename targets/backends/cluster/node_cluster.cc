@@ -115,7 +115,7 @@ int NodeCluster::leader(int group) const { return state_->options.hooks.leader(g
 int NodeCluster::candidate(int group) const { return state_->options.hooks.candidate(group); }
 Node& NodeCluster::node(int index) const { return state_->agent(index); }
 MemberControl* NodeCluster::members() { return state_->changes.empty() ? nullptr : this; }
-UpgradeControl* NodeCluster::upgrades() { return state_->options.upgraded ? this : nullptr; }
+UpgradeControl* NodeCluster::upgrades() { return state_->options.upgrades.empty() ? nullptr : this; }
 MessageControl* NodeCluster::messages() { return state_->options.links->messages(); }
 bool NodeCluster::runs(int node) const {
   return state_->members[node].running && !state_->members[node].stands_still() &&
@@ -130,11 +130,24 @@ bool NodeCluster::votes(int node) const {
     if (const auto votes = changes.vote_of_newcomer(node)) return *votes;
   return state_->options.hooks.votes(node);
 }
-bool NodeCluster::is_upgraded(int node) const { return state_->members[node].upgraded; }
+bool NodeCluster::is_upgraded(int node) const { return state_->members[node].version == state_->next_version; }
 void NodeCluster::kill(int node, Callback<Effect> done) { state_->kill(node, std::move(done)); }
 void NodeCluster::start(int node, Callback<Effect> done) { state_->start(node, std::move(done)); }
 void NodeCluster::shut_down(int node, Callback<Effect> done) {
-  state_->kill(node, std::move(done), kShutdownGrace);
+  std::vector<TargetVariant> variants = state_->options.restarts;
+  std::erase_if(variants, [&](const TargetVariant& one) { return one.version != state_->members[node].version; });
+  if (variants.empty()) return state_->kill(node, std::move(done), kShutdownGrace);
+  state_->shut_down_for(variants[state_->changed_restarts++ % variants.size()], "restarting with", node, done);
+}
+
+void ClusterState::shut_down_for(const TargetVariant& next, const char* verb, int node, const Callback<Effect>& done) {
+  members[node].version = next.version;
+  members[node].variant = next.target;
+  const auto ended = [change = name(node) + ": " + verb + " " + next.change, done](Result<Effect> seen) {
+    if (seen) seen->evidence = change + "; " + seen->evidence;
+    done(std::move(seen));
+  };
+  kill(node, ended, kShutdownGrace);
 }
 void NodeCluster::pause(int node, Callback<Effect> done) { state_->pause(node, std::move(done)); }
 void NodeCluster::cut(const std::vector<Cut>& cuts, Callback<Effect> done) {
@@ -193,8 +206,20 @@ void NodeCluster::rejoin(int node, Nanos timeout, Callback<Effect> done) {
   state_->changes_of(node).rejoin(state_, node, timeout, std::move(done));
 }
 void NodeCluster::upgrade(int node, Callback<Effect> done) {
-  state_->members[node].upgraded = true;
-  shut_down(node, std::move(done));
+  const char* verb = is_upgraded(node) ? "restarting with" : "upgrading to";
+  state_->shut_down_for(state_->options.upgrades[state_->next_version - 1], verb, node, done);
 }
+
+void NodeCluster::aim_at_next_version() {
+  if (state_->next_version < std::ssize(state_->options.upgrades)) ++state_->next_version;
+}
+
+void NodeCluster::resume_faults() { state_->faults_ended = kNever; }
+
+void NodeCluster::restore_before_start(const ActionCall& backup, const Callback<Effect>& done) { state_->restore_before_start(backup, done); }
+
+void NodeCluster::restore_after_start(const ActionCall& backup, const Callback<Effect>& done) { state_->restore_after_start(backup, done); }
+
+void NodeCluster::discard_backup(const ActionCall& backup, const Callback<void>& done) { state_->discard_backup(backup.backup, done); }
 
 }  // namespace assay

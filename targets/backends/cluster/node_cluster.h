@@ -18,6 +18,13 @@ namespace assay {
 // Whether somebody waits for the end: may come to be so while that is under way.
 using Hurry = std::shared_ptr<const bool>;
 
+// The target with other options, which only starts daemons.
+struct TargetVariant {
+  int version = 0;     // 0: before any upgrade
+  std::string change;  // for people: "cache=1M"
+  Target* target = nullptr;
+};
+
 struct NodeClusterOptions {
   // What happens on the nodes. Those without a default are set; they are called on the Loop.
   struct Hooks {
@@ -54,7 +61,8 @@ struct NodeClusterOptions {
   } hooks;
   std::vector<NodeFault> prepared;     // before a daemon's first start: see Node::prepare_fault
   std::unique_ptr<LinkControl> links;  // none: there are no links that can be cut or slow
-  Target* upgraded = nullptr;          // what Cluster::upgrade turns a node into
+  std::vector<TargetVariant> upgrades;  // what Cluster::upgrade turns a node into, in order
+  std::vector<TargetVariant> restarts;  // orderly restarts take turns through those of a node's version
   Nanos ready_within = seconds(10);    // a started daemon must answer by then
   Nanos aftermath = seconds(2);  // after a node's fault has ended, a daemon may still end of it
   bool code_coverage = false;
@@ -82,7 +90,14 @@ class NodeCluster : public Cluster,
   void watch_voters(std::function<void()> done);
   // Once the faults have ended: a node that keeps exiting on purpose for so long has crashed.
   void limit_restarts(Nanos limit);
+  void resume_faults();  // undoes that
   bool has_restarting_node() const;  // of which that is still open
+  // A restore is these two with set_up() between them. The first kills and empties all nodes but
+  // the external ones. Effect::outcome is that of the store's commands; an error is the harness's.
+  void restore_before_start(const ActionCall& backup, const Callback<Effect>& done);
+  void restore_after_start(const ActionCall& backup, const Callback<Effect>& done);
+  void discard_backup(const ActionCall& backup, const Callback<void>& done);
+
   // Heals, stops every daemon, and ends the agents. Once. In a hurry: within a few seconds, with no
   // diagnosis, and little grace.
   void close(Hurry hurry, std::function<void()> done);
@@ -129,6 +144,7 @@ class NodeCluster : public Cluster,
   void lose_data(int node, Callback<Effect> done) override;
   void rejoin(int node, Nanos timeout, Callback<Effect> done) override;
   void upgrade(int node, Callback<Effect> done) override;
+  void aim_at_next_version() override;
 
  private:
   std::shared_ptr<ClusterState> state_;

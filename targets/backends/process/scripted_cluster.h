@@ -63,7 +63,7 @@ struct ScriptedCluster {
     }
     run_for(milliseconds(10));
     NodeClusterOptions options;
-    options.upgraded = &upgraded;
+    options.upgrades = {{1, "program=new", &upgraded}};
     options.hooks = {
         .started = [this](int node) { events.push_back("start " + layout.nodes[node].name); },
         .exited =

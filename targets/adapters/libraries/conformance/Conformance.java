@@ -24,6 +24,10 @@ public final class Conformance {
   }
 
   private static Map<String, ?> perform(Assay.Request request) {
+    if (request.f().equals("load"))
+      return Map.of("value", request.pairs().get("b"));
+    if (request.f().equals("list-view"))
+      return Map.of("value", request.view());
     EARLY.print("noise");
     request.setShard(request.key());
     request.emit(Map.of("progress", 1));

@@ -17,6 +17,12 @@ type noisy struct{}
 func (noisy) Close() error { return nil }
 
 func (noisy) Perform(_ context.Context, request *assay.Request) (assay.Members, error) {
+	switch request.F {
+	case "load":
+		return assay.Members{"value": string(request.Pairs()["b"])}, nil
+	case "list-view":
+		return assay.Members{"value": request.View()}, nil
+	}
 	early.WriteString("noise")
 	request.SetShard(request.Key)
 	request.Emit(assay.Members{"progress": 1})

@@ -10,7 +10,15 @@ class Noisy(assay_client.Session):
     def shard_of(self, request):
         return request["key"]
 
+    def load(self, request):
+        return {"value": dict(assay_client.pairs(request))["b"]}
+
+    def list_view(self, request):
+        return {"value": request["value"]}
+
     def perform(self, request):
+        if request["f"] in ("load", "list-view"):
+            return super().perform(request)
         os.write(1, b"noise")
         self.emit(progress=1)
         raise assay_client.Fail("conflict", "stale", at=4, current="3", key="a")

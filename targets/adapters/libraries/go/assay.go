@@ -45,6 +45,26 @@ func (r *Request) OldAndNew() (json.RawMessage, json.RawMessage) {
 	return pair[0], pair[1]
 }
 
+// Pairs returns the keys and values of a load.
+func (r *Request) Pairs() map[string]json.RawMessage {
+	var rows [][2]json.RawMessage
+	check(json.Unmarshal(r.Value, &rows))
+	pairs := make(map[string]json.RawMessage, len(rows))
+	for _, row := range rows {
+		var key string
+		check(json.Unmarshal(row[0], &key))
+		pairs[key] = row[1]
+	}
+	return pairs
+}
+
+// View returns the name of the view that a list-view reads.
+func (r *Request) View() string {
+	var name string
+	check(json.Unmarshal(r.Value, &name))
+	return name
+}
+
 // Emit reports an event of a watch.
 func (r *Request) Emit(event Members) {
 	r.output.write(r, Members{"event": event})

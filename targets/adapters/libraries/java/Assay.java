@@ -86,6 +86,19 @@ public final class Assay {
       return get("value");
     }
 
+    /** The keys of a load, each with the text to store. */
+    public Map<String, String> pairs() {
+      Map<String, String> pairs = new LinkedHashMap<>();
+      for (Object row : (List<?>) value())
+        pairs.put((String) ((List<?>) row).get(0), encode(((List<?>) row).get(1)));
+      return pairs;
+    }
+
+    /** The name of the view that a list-view reads. */
+    public String view() {
+      return (String) value();
+    }
+
     public String address() {
       return (String) get("address");
     }

@@ -62,6 +62,11 @@ def decode(stored: str | bytes) -> Any:
         return stored if isinstance(stored, str) else stored.decode(errors="replace")
 
 
+def pairs(request: Json) -> list[tuple[str, str]]:
+    """The keys of a `load` request, each with the text to store."""
+    return [(key, encode(value)) for key, value in request["value"]]
+
+
 def add_credentials(parser: Any, default_user: str) -> None:
     """Adds the login and TLS options of Assay's protocol clients to an argparse parser."""
     def first_line(path: str) -> str:

@@ -1,0 +1,33 @@
+// A soak is a series of histories, its segments, on one cluster. The header of each says what the
+// earlier ones have shown, so that it can be checked and reported without them.
+#pragma once
+
+#include <map>
+
+#include "checkers/checker.h"
+#include "checkers/cluster/resource_growth.h"
+
+namespace assay {
+
+inline constexpr const char* kSoakMember = "soak";
+// An observer line: the driver ended the soak because of this segment.
+inline constexpr std::string_view kSoakStopLine = "soak-stopped";
+
+struct SoakRecord {
+  int64_t segment = 1;
+  bool is_last = false;
+  Nanos age;           // of the cluster, at this history's time 0
+  Nanos steady_since;  // the age at which the fill stopped growing
+
+  // Of the earlier segments.
+  int64_t valid = 0;
+  int64_t operations = 0;
+  std::map<std::string, int64_t> faults;  // that took effect, for every kind of the soak
+  std::vector<Unchecked> unchecked;
+  std::vector<UsageSample> usage;
+};
+
+Value to_value(const SoakRecord& record);
+std::optional<SoakRecord> soak_record(const HistoryHeader& header);
+
+}  // namespace assay

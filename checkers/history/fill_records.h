@@ -1,0 +1,62 @@
+// What a history holds of the fill (docs/aging.md). Its requests are too many to record, so the
+// driver checks each answer as it arrives, and writes these observer lines.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "checkers/history/history.h"
+
+namespace assay {
+
+namespace f {
+inline const Symbol load{"load"};            // value: [[key, value] ...], as independent writes
+inline const Symbol list_view{"list-view"};  // as list; the invocation's value names the view
+}  // namespace f
+
+inline bool is_fill_call(Symbol op) { return op == f::load || op == f::list_view; }
+
+inline constexpr std::string_view kFillLine = "fill", kCopyLine = "copy";
+
+struct FillSize {
+  int64_t keys = 0;
+  int64_t bytes = 0;    // of their values
+  int64_t loaded = 0;   // writes that were part of an acknowledged `load`
+  std::string stalled;  // the last error, if the store stopped taking keys
+};
+
+enum class CopyKind : uint8_t { kKeys, kView, kRestore };
+
+enum class CopyFlaw : uint8_t {
+  kNone,
+  kUnwritten,   // a value that no write produced
+  kStale,       // a replaced value, under load
+  kLost,        // the same after the recovery, or in a backup
+  kOutdated,    // a backup from before its action began
+  kTorn,        // a backup of no single instant
+  kFailed,      // a backup that cannot be restored
+  kStuck,       // a copy that may lag stopped catching up
+  kUnserved,    // requests kept failing
+  kUndecided,   // time ran out
+  kUndeclared,  // only a declaration would make it a violation
+};
+
+std::string_view to_string(CopyKind kind);
+std::string_view to_string(CopyFlaw flaw);
+
+// The result of reading the fill from the nodes, a view or a restored backup.
+struct CopyCheck {
+  CopyKind kind = CopyKind::kKeys;
+  std::string name;  // of the view or the action
+  CopyFlaw flaw = CopyFlaw::kNone;
+  std::string text;
+  Nanos since = {};  // how long before this line the wait began, or the backup ended
+  Nanos time = {};   // of the line
+};
+
+Value to_value(const FillSize& size);
+Value to_value(const CopyCheck& check);
+std::optional<FillSize> fill_size(const History& history);  // the latest
+std::vector<CopyCheck> copy_checks(const History& history);
+
+}  // namespace assay

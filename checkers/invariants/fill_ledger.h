@@ -1,0 +1,71 @@
+// What each key of the fill may hold. Memory follows the keys, and the changes since begin_log().
+//
+// The changes of a key never overlap, except that one with an unknown outcome may land at any later
+// time. A change's window opens at its invocation, and closes when the next one is acknowledged.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <unordered_map>
+#include <vector>
+
+#include "checkers/history/time.h"
+
+namespace assay {
+
+using FillKey = int32_t;      // from 0
+using FillVersion = int32_t;  // counts the writes of one key, from 1
+
+inline constexpr FillVersion kAbsentVersion = 0;
+inline constexpr FillVersion kForeignVersion = -1;  // no value of this key
+
+class FillLedger {
+ public:
+  struct Window {
+    Nanos begin, end;  // both included
+  };
+  struct Entry {
+    FillVersion version = kAbsentVersion;  // the last acknowledged
+    FillVersion issued = 0;
+    Nanos acknowledged = kNever;
+  };
+  // Together with the other keys, these two rule out every instant.
+  struct Tear {
+    FillKey older, newer;
+  };
+
+  FillKey size() const { return static_cast<FillKey>(entries_.size()); }
+  void add_keys(FillKey count) { entries_.resize(entries_.size() + count); }
+  const Entry& operator[](FillKey key) const { return entries_[key]; }
+  int64_t written_keys() const { return written_keys_; }
+
+  FillVersion issue(FillKey key) { return ++entries_[key].issued; }
+  // A change that did not definitely fail. If its outcome is unknown, it ends at kNever.
+  void add(FillKey key, FillVersion version, Window request);
+
+  // For a read that overlaps no change of the key.
+  bool is_current(FillKey key, FillVersion version) const;
+
+  // The next two can be asked about times from this call on.
+  void begin_log() { log_.emplace(); }
+  bool was_current(FillKey key, FillVersion version, Window during) const;
+  // `copy` has a version of each key that was current during that time.
+  std::optional<Tear> find_tear(std::span<const FillVersion> copy, Window during) const;
+
+ private:
+  struct Change {
+    FillVersion replaced, version;
+    Window request;
+  };
+  using Changes = std::unordered_map<FillKey, std::vector<Change>>;
+
+  static std::span<const Change> changes_of(const Changes& changes, FillKey key);
+  std::vector<Window> windows(FillKey key, FillVersion version) const;  // ascending and apart
+
+  std::vector<Entry> entries_;
+  int64_t written_keys_ = 0;
+  Changes unknown_;
+  std::optional<Changes> log_;  // acknowledged
+};
+
+}  // namespace assay

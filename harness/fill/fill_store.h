@@ -1,0 +1,100 @@
+// The fill as the store sees it: the names and values of its keys, and the requests that change and
+// read them. It keeps the ledger up to date. On the Loop's thread.
+#pragma once
+
+#include "checkers/cluster/requests.h"
+#include "checkers/history/fill_records.h"
+#include "checkers/invariants/fill_ledger.h"
+#include "harness/fill/fill_clients.h"
+#include "harness/run/value_padding.h"
+
+namespace assay {
+
+inline constexpr FillKey kFillBlock = 64;  // keys under one prefix
+inline constexpr Nanos kFillRetryPause = milliseconds(100);
+
+struct FillRange {
+  FillKey first = 0, count = 1;  // within one block
+
+  FillKey end() const { return first + count; }
+  friend bool operator==(const FillRange&, const FillRange&) = default;
+};
+
+// A way to read the fill.
+struct FillSource {
+  int node = 0;        // indexes Plan::client_nodes
+  bool lists = false;  // whole blocks, instead of single keys
+  const StoreView* view = nullptr;
+
+  FillRange range_with(FillKey key) const {
+    return lists ? FillRange{key - key % kFillBlock, kFillBlock} : FillRange{key};
+  }
+};
+
+struct FillAnswer {
+  RequestOutcome outcome = RequestOutcome::kFailed;
+  bool timed_out = false;
+  std::string text;                   // the error, or what stood in the place of a kForeignVersion
+  std::vector<FillVersion> versions;  // that a read found
+
+  bool ok() const { return outcome == RequestOutcome::kServed; }
+};
+
+enum class FillChange : uint8_t { kWrite, kDelete };
+
+class FillStore {
+ public:
+  using Done = std::function<void(const FillAnswer&)>;
+
+  FillStore(Loop& loop, const Plan& plan);
+
+  const Plan& plan() const { return plan_; }
+  FillLedger& ledger() { return ledger_; }
+  FillClients& clients() { return *clients_; }
+  const std::vector<StoreView>& views() const { return views_; }
+  bool serves(Symbol op) const;
+  int64_t loaded() const { return loaded_; }
+
+  Nanos now() const { return loop_.now(); }
+  void after(Nanos delay, std::function<void()> step);
+  void stop();       // nothing is called back after it
+  void reconnect();  // while no request is open
+
+  // Each is one request. A change must not overlap another request for its keys.
+  void change(FillChange how, FillRange keys, int node, Done done);
+  void read(const FillSource& source, FillRange keys, Done done);
+  void send(FillRange keys, int node, Op op, std::function<void(const Op&, FillAnswer)> done);
+  FillKey batch_size(FillChange how) const;
+  bool is_busy(FillRange keys) const;
+  // One that has room, and has not failed a request just now.
+  std::optional<int> ready_node();
+
+  bool may_lag(const FillSource& source) const;
+  static std::string key_name(FillKey key);
+  std::string source_name(const FillSource& source) const;
+  // "version 2 of a-7/13", "no a-7/13"
+  static std::string finding(FillKey key, FillVersion found, const std::string& foreign = "");
+  // The same, with what the ledger has instead.
+  std::string mismatch(FillKey key, FillVersion found, const std::string& foreign) const;
+
+ private:
+  Value value_of(FillKey key, FillVersion version) const;
+  FillVersion version_in(FillKey key, const Value& stored, FillAnswer& answer) const;
+  void read_rows(FillRange keys, const Value& rows, FillAnswer& answer) const;
+
+  Loop& loop_;
+  const Plan& plan_;
+  const std::vector<Symbol> ops_ = plan_.target->ops();
+  const std::vector<StoreView> views_ = plan_.target->views();
+  const bool reads_are_fresh_;
+  const ValuePadding padding_;
+  std::unique_ptr<FillClients> clients_;
+  FillLedger ledger_;
+  std::vector<FillRange> busy_;
+  std::vector<Nanos> rests_until_;  // by node
+  int turn_ = 0;
+  int64_t loaded_ = 0;
+  bool stopped_ = false;
+};
+
+}  // namespace assay

@@ -1,0 +1,29 @@
+// Replaces the cluster with one that is restored from a backup, and checks that against the ledger.
+// On the Loop's thread.
+#pragma once
+
+#include "checkers/history/action_calls.h"
+#include "harness/fill/sweep.h"
+
+namespace assay {
+
+class NodeCluster;
+
+struct KeptBackup {
+  ActionCall call;
+  std::string faults;  // that met it; may be empty
+};
+
+struct RestoreSite {
+  FillStore& store;
+  NodeCluster& cluster;
+  std::function<void(Callback<void>)> start_cluster;
+  SweepRequest sweep;  // of everything, without its two functions
+  Nanos oldest;        // every replica has had the changes up to this time
+  Nanos origin;        // time 0 of the history
+};
+
+// An error is a failure of the harness.
+void check_restore(RestoreSite site, KeptBackup backup, Callback<CopyCheck> done);
+
+}  // namespace assay

@@ -1,0 +1,24 @@
+// Reads blocks of the fill back through every node, while nothing changes them. On the Loop's
+// thread.
+#pragma once
+
+#include "harness/fill/fill_store.h"
+
+namespace assay {
+
+struct SweepRequest {
+  std::vector<FillKey> blocks;  // their first keys
+  std::vector<int> nodes;       // as in FillSource
+  const StoreView* view = nullptr;
+  // Where the store lists, single keys are also read for this long, each on one node.
+  Nanos read_time = {};
+  Nanos timeout = {};  // without progress
+  std::function<bool(FillKey, FillVersion)> accepts;
+  std::function<std::string(FillKey, FillVersion, const std::string& foreign)> describe;
+};
+
+// A source that may lag is read again while its wrong answers change. The result has no kind or
+// name, and no request is open any more.
+void sweep_fill(FillStore& store, SweepRequest request, std::function<void(CopyCheck)> done);
+
+}  // namespace assay

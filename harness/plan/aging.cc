@@ -1,0 +1,141 @@
+#include "harness/plan/aging.h"
+
+#include <algorithm>
+
+#include "checkers/history/api_call.h"
+#include "checkers/history/claims.h"
+#include "checkers/history/formatting.h"
+#include "harness/plan/episodes.h"
+#include "nemesis/selection.h"
+
+namespace assay {
+namespace {
+
+constexpr int64_t kSoakKeys = 100'000, kRestoredKeys = 512;
+constexpr size_t kFaultsPerSegment = 3;
+// In percent of a soak. Growth only shows beside steady data, and in a process that lives long.
+constexpr int64_t kGrowsUntil = 30, kCalmFrom = 45, kCalmUntil = 85;
+
+// Its checker accounts for every revision of the store, or its steps for every request.
+bool needs_own_store(const Plan& plan) {
+  return plan.workload->follows_script() ||
+         std::ranges::any_of(plan.workload->ops(),
+                             [](Symbol op) { return is_api_call(op) || op == f::watch; });
+}
+
+std::string obstacle_to_fill(const Plan& plan) {
+  const std::vector<Symbol> ops = plan.target->ops();
+  if (std::ranges::count(ops, f::read) == 0 || std::ranges::count(ops, f::write) == 0)
+    return "it needs the operations read and write";
+  if (plan.spec.weak_contract) return "the weak contract allows any write to be lost";
+  return needs_own_store(plan)
+             ? fmt::format("the workload {} needs the store to itself", plan.spec.workload)
+             : "";
+}
+
+bool keeps_its_process(const Nemesis& fault) {
+  const FaultTraits traits = fault.traits();
+  if (traits.action) return !traits.rebuilds();
+  return traits.durability == DurabilityNeeded::kNone && !traits.is_erratic() &&
+         !traits.is_procedure() && !traits.crashes();
+}
+
+}  // namespace
+
+Result<void> plan_aging(Plan& plan) {
+  const TestSpec& spec = plan.spec;
+  FillPlan& fill = plan.fill;
+  if (spec.soak && (needs_own_store(plan) || !spec.script.is_null()))
+    return input_error(
+        fmt::format("--soak: expected a workload without a script, watches or API calls, found {}",
+                    spec.workload));
+  plan.cluster_faults = plan.faults;
+  for (const OwnFault& action : plan.target->custom_faults().faults())
+    for (const PlannedFault& fault : plan.faults)
+      if (action.backup && fault.nemesis->kind() == action.kind)
+        fill.backups[action.kind] = *action.backup;
+  const int64_t asked = spec.fill.value_or(spec.soak                              ? kSoakKeys
+                                           : fill.backups.empty() || spec.measure ? 0
+                                                                                  : kRestoredKeys);
+  fill.obstacle = obstacle_to_fill(plan);
+  if (asked == 0 || !fill.obstacle.empty()) {
+    if (asked > 0) plan.not_tested.push_back("the fill: " + fill.obstacle);
+    for (const auto& backup : std::exchange(fill.backups, {}))
+      plan.not_tested.push_back(
+          fmt::format("the backups of {}: without a fill, none is restored", backup.first));
+    return {};
+  }
+  const Claims claims = plan.target->claims();
+  fill.keys = asked;
+  fill.is_padded = claims.value_bytes_max >= 40;
+  fill.value_bytes = fill.is_padded ? std::min(spec.fill_bytes, claims.value_bytes_max) : 8;
+  if (!fill.is_padded)
+    plan.not_tested.emplace_back(
+        "--fill-bytes: the target states no limit (claims.value_bytes_max)");
+  constexpr int64_t kKeyBytes = 64;  // with what a store keeps beside it
+  if (claims.data_bytes_max > 0)
+    fill.keys =
+        std::clamp<int64_t>(claims.data_bytes_max / 4 / (fill.value_bytes + kKeyBytes), 1, asked);
+  return {};
+}
+
+std::set<const Nemesis*> SoakPlanner::deal(bool keeps_processes) {
+  std::vector<const Nemesis*> more;
+  for (const PlannedFault& fault : plan_.cluster_faults)
+    if (!spent_.contains(fault.nemesis) && std::ranges::count(deck_, fault.nemesis) == 0)
+      more.push_back(fault.nemesis);
+  plan_.rng().stream("deck").shuffle(more);
+  deck_.insert(deck_.end(), more.begin(), more.end());
+  std::set<const Nemesis*> hand;
+  for (const Nemesis* fault : deck_) {
+    const bool is_single = fault->traits().runs_once() || fault->reach().in_turn;
+    // What happens only once should meet all of the data.
+    if (hand.size() == kFaultsPerSegment || (is_single && fill_goal_ > 0) ||
+        (keeps_processes && !keeps_its_process(*fault)))
+      continue;
+    hand.insert(fault);
+    if (is_single) spent_.insert(fault);
+  }
+  std::erase_if(deck_, [&](const Nemesis* fault) { return hand.contains(fault); });
+  // One of the others joins them, or the same three would always meet.
+  if (!deck_.empty())
+    if (const Nemesis* extra = deck_[plan_.rng().stream("extra").below(deck_.size())];
+        keeps_its_process(*extra) && !extra->traits().runs_once())
+      hand.insert(extra);
+  return hand;
+}
+
+Result<void> SoakPlanner::plan_segment(Nanos age) {
+  const Nanos whole = asked_.soak.value_or(Nanos{}), percent = whole / 100;
+  ++plan_.segment;
+  is_last_ = age + asked_.time_limit * 2 > whole;
+  // It aims to be done early, so that a slow segment does not cost keys.
+  const int64_t share =
+      is_last_ ? 100
+               : std::clamp<int64_t>((age + asked_.time_limit) * 2 / (percent * kGrowsUntil / 100),
+                                     1, 100);
+  fill_goal_ = age < percent * kGrowsUntil ? (plan_.fill.keys * share + 99) / 100 : 0;
+  std::set<const Nemesis*> hand;
+  if (!is_last_) hand = deal(age >= percent * kCalmFrom && age < percent * kCalmUntil);
+  // The last segment's verdict is the soak's, so it has faults that are sure to take effect.
+  for (const PlannedFault& fault : plan_.cluster_faults)
+    if (is_last_ && !spent_.contains(fault.nemesis) &&
+        (plan_.fill.backups.contains(std::string(fault.nemesis->kind())) ||
+         std::ranges::count(default_nemeses(), fault.nemesis) > 0))
+      hand.insert(fault.nemesis);
+  TestSpec& spec = plan_.spec = asked_;
+  plan_.faults.clear();
+  std::vector<FaultSpec>& named = spec.nemesis.emplace();
+  for (const PlannedFault& fault : plan_.cluster_faults) {
+    if (!hand.contains(fault.nemesis)) continue;
+    plan_.faults.push_back(fault);
+    named.push_back({std::string(fault.nemesis->kind()), fault.shapes});
+  }
+  if (spec.episodes.empty()) spec.episodes = {kAnyFault};
+  keep_possible_episodes(spec);
+  spec.thresholds.emplace("pairs_reached", 0);
+  plan_.not_tested.clear();  // the run's spec has those of the whole soak
+  return plan_load(plan_);
+}
+
+}  // namespace assay
