@@ -56,7 +56,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   const std::time_t now = std::time(nullptr);
   auto folder = RunFolder::create(
       plan.spec.out,
-      {std::string(plan.target->name()), plan.spec.workload, plan.faults_name(), plan.seed, test_case}, now);
+      {std::string(plan.target->name()), plan.spec.workload, plan.spec.soak ? "soak" : plan.faults_name(), plan.seed, test_case}, now);
   if (!folder) return failed(folder.error(), console);
   console.log_to(folder->log_path());
 

@@ -180,6 +180,7 @@ struct State {
   std::array<SizedKey, 3> sized = {SizedKey(kLargeValueKey, kLargeLifetime),
                                    SizedKey(kKeptLargeKey), SizedKey(kKeptMediumKey)};
   int64_t next_value = 1;
+  bool reads_large_values = false;
 
   static bool is_cold(Symbol key) { return key.text().starts_with('c'); }
   void invoked(const Op& op, Nanos now) {
@@ -189,6 +190,8 @@ struct State {
   }
   void completed(const Op& op, Nanos now) {
     if (is_cold(op.key)) cold.completed(op, now);
+    if (op.f == f::read && op.key.text() == kLargeValueKey)
+      reads_large_values |= op.type == OpType::kOk && !op.value.is_null();
     for (SizedKey& key : sized) key.completed(op, now);
   }
 };
@@ -274,6 +277,8 @@ class Churn final : public Workload {
     shape.on_completion = [state](const Op& op, Nanos now) { state->completed(op, now); };
     shape.other_keys = [state] {
       std::vector<Symbol> keys = state->cold.written();
+      // Its value may be too large to be read in time.
+      if (state->reads_large_values) keys.emplace_back(kLargeValueKey);
       keys.insert(keys.begin(), {Symbol(kKeptLargeKey), Symbol(kKeptMediumKey)});
       return keys;
     };

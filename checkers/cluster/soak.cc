@@ -52,11 +52,20 @@ class SoakChecker final : public Checker {
     Verdict verdict{.name = "soak"};
     int64_t faults = 0;
     for (const auto& [kind, count] : soak->faults) faults += count;
-    verdict.reason = fmt::format(
-        "this is segment {}; before it, {} with {} and {} showed no violation ({} valid)",
-        soak->segment, format_duration(soak->age),
-        grouped(soak->operations) + " operations", counted(faults, "fault", "faults"),
-        counted(soak->valid, "segment was", "segments were"));
+    verdict.reason =
+        soak->segment == 1
+            ? "this is the first segment of a soak"
+            : fmt::format(
+                  "{} with {} operations and {} showed no violation before this {}; valid "
+                  "segments: {} of {}",
+                  format_duration(soak->age), grouped(soak->operations),
+                  counted(faults, "fault", "faults"),
+                  soak->is_last ? "last segment" : fmt::format("segment {}", soak->segment),
+                  soak->valid, soak->segment - 1);
+    verdict.facts.emplace_back(kSoakMember, verdict.reason);
+    verdict.reason = fmt::format("the cluster went through a soak of {} in {}",
+                                 format_duration(soak->age + history.end_time()),
+                                 counted(soak->segment, "segment", "segments"));
     for (const FaultInterval& fault : fault_intervals(history))
       soak->faults[fault.kind] += fault.bit;
     for (const auto& [kind, count] : soak->faults) {
@@ -68,7 +77,7 @@ class SoakChecker final : public Checker {
     const auto stops = [](const Observation& line) { return line.op.f.text() == kSoakStopLine; };
     if (!soak->is_last && std::ranges::none_of(history.observations(), stops)) {
       verdict.progress = Progress::kUnknown;
-      verdict.reason = "the soak did not reach its end: " + verdict.reason;
+      verdict.reason = "the soak did not reach its end";
       verdict.facts.emplace_back(fact::kRemedy, "let it run to its end, or use a shorter `--soak`");
     }
     return verdict;

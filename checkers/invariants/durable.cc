@@ -252,7 +252,8 @@ class Durable : public Checker {
     int64_t keys = 0, acknowledged = 0, unread = 0;
     each_key(events, budget, verdict, [&](const KeyTrack& track) {
       const std::vector<KeyEvent> reads = finals.of(track.key);
-      unread += reads.empty() && std::ranges::any_of(track.events, [&](const KeyEvent& event) {
+      unread += reads.empty() && 
+                std::ranges::any_of(track.events, [&](const KeyEvent& event) {
         return event.accepted() && !audit_write_in(history[event.id].invoke_extra());
       });
       if (reads.empty()) return;

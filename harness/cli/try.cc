@@ -38,6 +38,9 @@ int try_verb(TryArgs args) {
   }
   for (const std::string& line : plan->warnings) console.say("warning: " + line);
   for (const std::string& line : plan->not_tested) console.say("not tested: " + line);
+  for (const OwnFault& action : plan->target->custom_faults().faults())
+    if (action.backup)
+      console.say("not tested: the restore of " + action.kind + "; `assay run --nemesis " + action.kind + "` tries it");
   const TrialResult result = run_trial(*plan, *folder, console);
   if (!result.steps.empty()) console.say(trial_text(result));
   if (result.failure) {

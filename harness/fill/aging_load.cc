@@ -12,6 +12,7 @@ constexpr int kRequestsPerStep = 3;
 constexpr int kListCost = 4;
 constexpr FillKey kHotKeys = 8, kRunKeysMax = 4096;
 constexpr Nanos kBurstMax = seconds(3);
+constexpr int kBurstFactor = 2;  // on --rate
 
 bool never_changes(FillKey key) { return key / kFillBlock % 4 == 3; }
 
@@ -61,15 +62,20 @@ void AgingLoad::pump() {
         !due_reads_.empty() && !store_.is_busy({due_reads_.front().second, kFillBlock});
     const bool has_credit = credit_ >= kRequestsPerStep;
     const auto node =
-        can_read || has_credit || store_.now() < burst_until_ ? store_.ready_node() : std::nullopt;
+        can_read || has_credit || (next_burst_ <= store_.now() && store_.now() < burst_until_)
+            ? store_.ready_node()
+            : std::nullopt;
     if (!node) return;
     if (can_read) {
       read({*node, true, due_reads_.front().first}, due_reads_.front().second);
       due_reads_.pop_front();
     } else if (has_credit) {
       credit_ -= kRequestsPerStep * step(*node);
-    } else {
-      change(FillChange::kWrite, {any_hot_key()}, *node);
+    } else if (change(FillChange::kWrite, {any_hot_key()}, *node) && store_.plan().spec.rate > 0) {
+      // Or a fast leader would leave a backlog that a slow replica never clears.
+      const Nanos pause = seconds(1) / store_.plan().spec.rate / kBurstFactor;
+      next_burst_ = store_.now() + pause;
+      store_.after(pause, [this] { pump(); });
     }
   }
 }

@@ -40,7 +40,7 @@ class AgingLoad {
   Rng rng_;
   bool running_ = false;
   int credit_ = 0;  // in requests of the workload
-  Nanos burst_until_;
+  Nanos burst_until_, next_burst_;
   Run run_;
   std::deque<std::pair<const StoreView*, FillKey>> due_reads_;
 };

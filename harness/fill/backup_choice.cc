@@ -24,17 +24,19 @@ void BackupChoice::see(const Op& line) {
     has_rebuilt_ |= fault.nemesis->kind() == kind && fault.nemesis->traits().destroys_a_copy();
 }
 
-std::optional<ActionCall> BackupChoice::offer(const ActionCall& call) {
+std::optional<ActionCall> BackupChoice::offer(const ActionCall& call, int64_t changes) {
   // A replica that is rebuilding its state may lack even the fill.
   const bool may_be_anything = plan_.fill.backups.at(call.kind).fresh != true &&
                                (has_rebuilt_ || behind_.contains(call.node));
   const std::set<std::string>& met = met_[call.kind];
   if (!call.is_done() || may_be_anything) return call;
-  const KeptBackup backup{call, fmt::to_string(fmt::join(met, " and "))};
+  const KeptBackup backup{call, fmt::to_string(fmt::join(met, " and ")), changes};
   const auto [place, is_first] = kept_.try_emplace({call.kind, !met.empty()}, backup);
   if (is_first) return std::nullopt;
-  // Nothing changes during the audit, so its backup tells less.
-  return call.in_audit ? call : std::exchange(place->second, backup).call;
+  // Only changes can tear a backup, and there are none during the audit.
+  return call.in_audit || (met.empty() && changes * 2 < place->second.changes)
+             ? call
+             : std::exchange(place->second, backup).call;
 }
 
 std::optional<KeptBackup> BackupChoice::take() {

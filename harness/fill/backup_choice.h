@@ -12,7 +12,7 @@ class BackupChoice {
 
   void see(const Op& line);  // every line of the history
   // Returns the backup that is not needed any more, which may be this one.
-  std::optional<ActionCall> offer(const ActionCall& call);
+  std::optional<ActionCall> offer(const ActionCall& call, int64_t changes);
   std::optional<KeptBackup> take();
 
  private:

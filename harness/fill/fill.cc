@@ -31,17 +31,15 @@ void Fill::note_size() {
 
 void Fill::grow(int64_t keys, bool is_last, const Done& done) {
   is_last_ = is_last;
+  if (keys > 0 || stalled_.empty()) goal_ = keys;
   has_failed_ = false;
   const TestSpec& spec = plan_.spec;
   const Nanos began = store_.now();
   const Nanos end =
       spec.fill_time || spec.soak ? began + spec.fill_time.value_or(spec.time_limit) : kNever;
-  write_fill(store_,
-             {.size = stalled_.empty() ? keys : 0,
-              .end = end,
-              .timeout = recovery_times(plan_).audit.timeout},
+  write_fill(store_, {.size = goal_, .end = end, .timeout = recovery_times(plan_).audit.timeout},
              [=, this](const std::string& error) {
-               if (!error.empty()) stalled_ = error;
+               stalled_ = error;
                written_at_ = store_.now();
                writing_time_ += written_at_ - began;
                if (is_last_ && !plan_.fill.backups.empty()) store_.ledger().begin_log();
@@ -99,13 +97,17 @@ void Fill::see(const Op& line) {
   for (const PlannedFault& fault : plan_.faults)
     if (const std::string kind(fault.nemesis->kind());
         fault.nemesis->is_action() && started_fault(line.f) == kind &&
-        (plan_.fill.backups.contains(kind) || !store_.views().empty()))
+        (plan_.fill.backups.contains(kind) || !store_.views().empty())) {
+      changes_before_action_ = store_.changes();
       aging_.action_begins();
+    }
 }
 
 std::optional<ActionCall> Fill::note(const ActionCall& call) {
   aging_.action_ends();
-  return is_last_ && plan_.fill.backups.contains(call.kind) ? backups_.offer(call) : call;
+  return is_last_ && plan_.fill.backups.contains(call.kind)
+             ? backups_.offer(call, store_.changes() - changes_before_action_)
+             : call;
 }
 
 SweepRequest Fill::sweep_request() {
@@ -116,6 +118,10 @@ SweepRequest Fill::sweep_request() {
   for (FillKey count = 0; count < (is_last_ ? size : std::min(size, kKeysPerSegment));
        count += kFillBlock)
     request.blocks.push_back(std::exchange(swept_to_, (swept_to_ + kFillBlock) % size));
+  request.accepts = [this](FillKey key, FillVersion found) {
+    return store_.ledger().is_current(key, found);
+  };
+  request.describe = std::bind_front(&FillStore::mismatch, &store_);
   // That a node is down is another checker's matter.
   for (int node = 0; node < plan_.client_node_count(); ++node)
     if (site_.cluster == nullptr || site_.cluster->runs(plan_.client_nodes[node]))
@@ -123,14 +129,21 @@ SweepRequest Fill::sweep_request() {
   return request;
 }
 
+void Fill::await_hot_keys(const Done& done) {
+  if (!store_.may_lag({})) return done();
+  const FillKey swept = swept_to_;
+  SweepRequest request = sweep_request();
+  swept_to_ = swept;
+  request.blocks = aging_.hot_keys();
+  request.may_list = false;
+  sweep_fill(store_, request,
+             [done](const CopyCheck&) { done(); });  // sweep() reports what stays wrong
+}
+
 void Fill::sweep(const Done& done) {
   if (!store_.clients().is_idle()) return store_.after(kFillRetryPause, [=, this] { sweep(done); });
   note_size();
-  SweepRequest request = sweep_request();
-  request.accepts = [this](FillKey key, FillVersion found) {
-    return store_.ledger().is_current(key, found);
-  };
-  request.describe = std::bind_front(&FillStore::mismatch, &store_);
+  const SweepRequest request = sweep_request();
   sweep_fill(store_, request, [=, this](const CopyCheck& check) {
     record(check);
     check.flaw == CopyFlaw::kNone ? sweep_views(request, 0, done) : done();

@@ -30,6 +30,8 @@ class Fill {
   void see(const Op& line);  // every line of the history
   // As BackupChoice::offer.
   std::optional<ActionCall> note(const ActionCall& call);
+  // To the final reads, a replica that is busy with the fill would seem stuck.
+  void await_hot_keys(const Done& done);
   void sweep(const Done& done);
   void restore(const Done& done);
   void stop() { store_.stop(); }  // no `done` runs after it
@@ -52,6 +54,7 @@ class Fill {
   bool is_last_ = true;
   bool has_failed_ = false;
   std::set<std::string> wrong_under_load_;  // the views, and "" for the nodes
+  int64_t goal_ = 0, changes_before_action_ = 0;
   std::string stalled_;
   Nanos writing_time_, written_at_;
   FillKey swept_to_ = 0;

@@ -127,6 +127,7 @@ void FillStore::change(FillChange how, FillRange keys, int node, Done done) {
          // An import may fail halfway.
          const bool imported = completion.f == f::load &&
                                (!completion.error || completion.error->cls != Symbol("refused"));
+         changes_ += answer.ok();
          if (imported && answer.ok()) loaded_ += keys.count;
          if (completion.type != OpType::kFail || imported)
            for (FillKey i = 0; i < keys.count; ++i)

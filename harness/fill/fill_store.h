@@ -54,6 +54,7 @@ class FillStore {
   const std::vector<StoreView>& views() const { return views_; }
   bool serves(Symbol op) const;
   int64_t loaded() const { return loaded_; }
+  int64_t changes() const { return changes_; }  // acknowledged requests
 
   Nanos now() const { return loop_.now(); }
   void after(Nanos delay, std::function<void()> step);
@@ -93,7 +94,7 @@ class FillStore {
   std::vector<FillRange> busy_;
   std::vector<Nanos> rests_until_;  // by node
   int turn_ = 0;
-  int64_t loaded_ = 0;
+  int64_t loaded_ = 0, changes_ = 0;
   bool stopped_ = false;
 };
 

@@ -128,10 +128,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   void write() {
     SweepRequest request = site_.sweep;
     request.blocks = {0};
-    request.accepts = [this](FillKey key, FillVersion found) {
-      return store_.ledger().is_current(key, found);
-    };
-    request.describe = std::bind_front(&FillStore::mismatch, &store_);
+
     write_fill(
         store_, {.overwrites = {{0, kFillBlock}}, .timeout = request.timeout},
         [self = shared_from_this(), request](const std::string& error) {
@@ -156,7 +153,9 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
       text += "; a restored node has exited";
     }
     done_(CopyCheck{CopyKind::kRestore, call_.kind, flaw,
-                    fmt::format("the backup taken{} on {} at {}{} {}", store_.plan().fill.backups.size() > 1 ? " by " + call_.kind : "", call_.node.text(), format_point(call_.end - site_.origin),
+                    fmt::format("the backup taken{} on {} at {}{} {}",
+                                store_.plan().fill.backups.size() > 1 ? " by " + call_.kind : "",
+                                call_.node.text(), format_point(call_.end - site_.origin),
                                 backup_.faults.empty() ? "" : " under " + backup_.faults, text),
                     waited > Nanos{} ? waited : store_.now() - call_.end});
   }

@@ -11,14 +11,15 @@ class NodeCluster;
 
 struct KeptBackup {
   ActionCall call;
-  std::string faults;  // that met it; may be empty
+  std::string faults;   // that met it; may be empty
+  int64_t changes = 0;  // of the fill, while it was taken
 };
 
 struct RestoreSite {
   FillStore& store;
   NodeCluster& cluster;
   std::function<void(Callback<void>)> start_cluster;
-  SweepRequest sweep;  // of everything, without its two functions
+  SweepRequest sweep;  // of everything, against the ledger's latest state
   Nanos oldest;        // every replica has had the changes up to this time
   Nanos origin;        // time 0 of the history
 };

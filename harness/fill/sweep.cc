@@ -12,7 +12,7 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
  public:
   FillSweep(FillStore& store, SweepRequest request, std::function<void(CopyCheck)> done)
       : store_(store), request_(std::move(request)), done_(std::move(done)) {
-    const bool lists = request_.view != nullptr || store.serves(f::list);
+    const bool lists = request_.view != nullptr || (request_.may_list && store.serves(f::list));
     for (const int node : request_.nodes) passes_.push_back({{node, lists, request_.view}});
     if (lists && request_.view == nullptr)
       for (const int node : request_.nodes)
@@ -183,9 +183,9 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
     for (const FillKey block : request_.blocks)
       for (FillKey key = block; key < block + kFillBlock; ++key)
         keys += store_.ledger()[key].issued > 0;
-    return {.text =
-                fmt::format("{} keys of the fill were read back{}", grouped(keys),
-                            request_.view == nullptr ? "" : " through the view " + request_.view->name)};
+    return {.text = fmt::format(
+                "{} keys of the fill were read back{}", grouped(keys),
+                request_.view == nullptr ? "" : " through the view " + request_.view->name)};
   }
 
   FillStore& store_;

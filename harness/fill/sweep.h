@@ -10,7 +10,8 @@ struct SweepRequest {
   std::vector<FillKey> blocks;  // their first keys
   std::vector<int> nodes;       // as in FillSource
   const StoreView* view = nullptr;
-  // Where the store lists, single keys are also read for this long, each on one node.
+  bool may_list = true;
+// Where the store lists, single keys are also read for this long, each on one node.
   Nanos read_time = {};
   Nanos timeout = {};  // without progress
   std::function<bool(FillKey, FillVersion)> accepts;

@@ -114,7 +114,9 @@ Result<void> SoakPlanner::plan_segment(Nanos age) {
       is_last_ ? 100
                : std::clamp<int64_t>((age + asked_.time_limit) * 2 / (percent * kGrowsUntil / 100),
                                      1, 100);
-  fill_goal_ = age < percent * kGrowsUntil ? (plan_.fill.keys * share + 99) / 100 : 0;
+  const bool has_aimed_at_all = fill_goal_ == 0 || fill_goal_ == plan_.fill.keys;
+  fill_goal_ =
+      age < percent * kGrowsUntil || !has_aimed_at_all ? (plan_.fill.keys * share + 99) / 100 : 0;
   std::set<const Nemesis*> hand;
   if (!is_last_) hand = deal(age >= percent * kCalmFrom && age < percent * kCalmUntil);
   // The last segment's verdict is the soak's, so it has faults that are sure to take effect.

@@ -101,7 +101,7 @@ Value Plan::header() const {
   put("rules", kEvidenceRules);
   std::vector<std::string> checked_by = checkers();
   if (pacing) checked_by.emplace_back("coverage");
-  if (spec.soak) checked_by.emplace_back("soak");
+  if (spec.soak) checked_by.insert(checked_by.begin(), "soak");  // for the headline
   put("checkers", list_of(checked_by));
   put("extra_checkers", list_of(extra_checkers(*this)));
   const Value conventions = workload->header();

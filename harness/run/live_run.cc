@@ -194,7 +194,7 @@ action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_
                                    .cluster = cluster_.get(),
                                    .observer = observer_.get(),
                                    .on_phase = [this](std::string_view phase) { enter(phase); },
-                                   .load_is_over = load_is_over}),
+                                   .load_is_over = load_is_over, .before_final_reads = [this](const std::function<void()>& done) { fill_ ? fill_->await_hot_keys(done) : done(); }}),
                  [this] { settle(); });
   }
 

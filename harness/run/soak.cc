@@ -101,8 +101,8 @@ bool Soak::take(const Checked& checked) {
       std::ranges::any_of(check_requirements(checked.history), is_missed))
     return false;
 
-  was_undecided_ = word == Word::kUnknown;
-  if (was_undecided_) segment.unchecked.push_back({FactKind::kGap, segment.reason});
+  if (word == Word::kUnknown) segment.unchecked.push_back({FactKind::kGap, segment.reason});
+  was_undecided_ = !unchecked_in(segment).empty();
   for (Unchecked& facts : unchecked_in(segment)) {
     facts.text = fmt::format("in segment {}, {}", record_.segment, facts.text);
     const auto alike = std::ranges::find(record_.unchecked, facts.kind, &Unchecked::kind);

@@ -47,6 +47,15 @@ class Announced : public Generator {
   bool said_ = false;
 };
 
+// Begins work outside the runner, and waits for its end.
+Gen awaiting(std::function<void(std::function<void()>)> work) {
+  const auto is_done = [work = std::move(work), done = std::make_shared<bool>()](Nanos) mutable {
+    if (work) std::exchange(work, nullptr)([done] { *done = true; });
+    return *done;
+  };
+  return gen::until(is_done, gen::cycle([] { return gen::sleep(milliseconds(20)); }));
+}
+
 Gen in_phase(std::string_view phase, Gen gen) {
   return gen::map(
       [phase](Op& op) {
@@ -265,6 +274,7 @@ class Story {
                          !std::ranges::all_of(parts_.workload.ops(), needs_no_pause);
     if (plan_.starts_nodes || may_lag) phases.push_back(gen::sleep(may_lag ? recovery_.gap_max : kQuiet));
     phases.push_back(until_caught_up(recovery_wait()));
+    if (parts_.before_final_reads) phases.push_back(awaiting(parts_.before_final_reads));
     // The run has failed already, and nothing will start that node again.
     const auto is_futile = [&plan = plan_, cluster = parts_.cluster, is_over = parts_.load_is_over](Worker worker) {
       return cluster && !cluster->runs(plan.node_of(worker)) && is_over();

@@ -24,6 +24,7 @@ struct StoryParts {
   Observer* observer = nullptr;
   std::function<void(std::string_view phase)> on_phase;
   std::function<bool()> load_is_over = [] { return false; };  // before its time
+  std::function<void(std::function<void()> done)> before_final_reads = {};
 };
 
 // The parts must outlive the generator.

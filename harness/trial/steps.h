@@ -30,6 +30,8 @@ class Steps : public Rig {
   void no_op_write();
   void deletion();
   void listing();
+  void bulk_load();
+  void views();
   void transaction();
   void multi_step_transactions();
   void multi_step_transaction(Symbol what);

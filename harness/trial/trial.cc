@@ -34,6 +34,8 @@ void Steps::try_all() {
       {"a write that changes nothing", &Steps::no_op_write},
       {"delete", &Steps::deletion},
       {"list", &Steps::listing},
+      {"load", &Steps::bulk_load},
+      {"views", &Steps::views},
       {"transaction", &Steps::transaction},
       {"multi-step transactions", &Steps::multi_step_transactions},
       {"API calls", &Steps::api_calls},

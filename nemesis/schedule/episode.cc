@@ -308,7 +308,8 @@ Next Episode::run(const step::Await& await, const Context& context) {
     follow_recovery(context.now);
   const bool reached = holds(await, context);
   // A new member may be promoted only once it has caught up.
-  if (await.condition == Condition::kHealed && shared_.view != nullptr &&
+  const bool needs_catch_up = await.condition == Condition::kHealed || (await.condition == Condition::kRecovered && stage_ == Stage::kFaults);
+if (needs_catch_up && shared_.view != nullptr &&
       context.now - current_.began > kLongHeal)
     shared_.traffic.spare(!reached && shared_.view->is_catching_up(context.now) ? majority_
                                                                                 : NodeSet{});

@@ -31,7 +31,7 @@ std::optional<Nanos> time_of_failure(const Report& report) {
 
 void add_aging_rows(const Verdict& run, std::vector<std::pair<std::string, std::string>>& rows) {
   const Verdict *soak = run.find("soak"), *fill = run.find("fill"), *stats = run.find("stats");
-  if (soak != nullptr) rows.emplace_back(report::kSoakRow, soak->reason);
+  if (soak != nullptr && !soak->facts.empty()) rows.emplace_back(report::kSoakRow, soak->facts.front().second);
   if (stats == nullptr) return;
   if (soak != nullptr || fill != nullptr) rows.emplace_back(report::kClusterRow, extent_in(run).text());
   for (size_t rule = 0; fill != nullptr && rule < fill->children.size(); ++rule)

@@ -215,8 +215,8 @@ Value etcd_contents_of(std::string_view range) {
 void EtcdMembers::contents(Loop& loop, const NodeInfo& node, Callback<Value> done,
                            const std::shared_ptr<KvAccess>& access) {
   if (names_->nodes.size() < 2) return loop.post([done = std::move(done)] { done(Value()); });
-  // From the first key to the last.
-  ask_kv(loop, node, "POST", kRange, R"({"key":"AA==","range_end":"AA==","serializable":true})",
+  // From the first key on. All of a fill would take too long, and the sweep reads that on every member.
+  ask_kv(loop, node, "POST", kRange, R"({"key":"AA==","range_end":"AA==","limit":"5000","serializable":true})",
          [done = std::move(done)](const Result<std::string>& body) {
            body ? done(etcd_contents_of(*body)) : done(body.error());
          }, access);

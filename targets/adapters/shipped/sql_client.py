@@ -30,6 +30,10 @@ def decode_list(text: str | None) -> list[Any]:
     return [] if text is None else [decode(element) for element in text.split(",")]
 
 
+def like(prefix: str) -> str:
+    return re.sub(r"[\\%_]", r"\\\g<0>", prefix) + "%"
+
+
 class Database(ABC):
     module: str  # the driver, and its Debian package
     package: str
@@ -67,7 +71,7 @@ class Database(ABC):
         """Asks the server."""
 
     @abstractmethod
-    def select_by_index(self, cursor: Any, table: str, pattern: str) -> bool:
+    def select_by_index(self, cursor: Any, table: str, prefix: str) -> bool:
         """Reads through the secondary index TABLE_by_key. Returns False if there is none."""
 
     def load(self, cursor: Any, table: str, rows: list[tuple[str, str]]) -> None:
@@ -116,11 +120,12 @@ class Postgres(Database):
         cursor.execute("SELECT pg_is_in_recovery()")
         return bool(cursor.fetchone()[0])
 
-    def select_by_index(self, cursor: Any, table: str, pattern: str) -> bool:
+    def select_by_index(self, cursor: Any, table: str, prefix: str) -> bool:
         cursor.execute(f"SET LOCAL enable_seqscan = off; SELECT to_regclass('{table}_by_key')")
         exists = cursor.fetchone()[0] is not None
-        # The primary key cannot serve this expression.
-        cursor.execute(f"SELECT k, v FROM {table} WHERE (k || '') LIKE %s", (pattern,))
+        # The primary key cannot serve these operators.
+        cursor.execute(f"SELECT k, v FROM {table} WHERE k ~>=~ %s AND k ~<~ %s",
+                       (prefix, prefix + "~"))
         return exists
 
     def load(self, cursor: Any, table: str, rows: list[tuple[str, str]]) -> None:
@@ -177,10 +182,10 @@ class MariaDb(Database):
         cursor.execute("SELECT @@read_only")
         return cursor.fetchone()[0] not in (0, "0", "OFF")  # a word from MariaDB 12 on
 
-    def select_by_index(self, cursor: Any, table: str, pattern: str) -> bool:
+    def select_by_index(self, cursor: Any, table: str, prefix: str) -> bool:
         try:
             cursor.execute(f"SELECT k, v FROM {table} FORCE INDEX ({table}_by_key) WHERE k LIKE %s",
-                           (pattern,))
+                           (like(prefix),))
         except self.driver.Error as error:
             if self.code_of(error) != self.missing_index:
                 raise
@@ -264,10 +269,9 @@ class Sql(Session):
         self.upsert(key, None, f"CONCAT({self.database.old}, ' ')")
 
     def rows_under(self, prefix: str, by_index: bool = False) -> list[list[Any]]:
-        pattern = re.sub(r"[\\%_]", r"\\\g<0>", prefix) + "%"
         if not by_index:
-            self.cursor.execute(f"SELECT k, v FROM {self.table} WHERE k LIKE %s", (pattern,))
-        elif not self.database.select_by_index(self.cursor, self.table, pattern):
+            self.cursor.execute(f"SELECT k, v FROM {self.table} WHERE k LIKE %s", (like(prefix),))
+        elif not self.database.select_by_index(self.cursor, self.table, prefix):
             sys.exit(f"the view needs the index {self.table}_by_key (docs/aging.md)")
         return [[os.fsdecode(k), decode(v), None] for k, v in self.cursor.fetchall()]
 

@@ -71,7 +71,7 @@ class UnsyncedFile {
 
   int fd() const { return fd_.get(); }
   bool is_durable() const;
-size_t blocks() const { return blocks_.size(); }
+  size_t blocks() const { return blocks_.size(); }
   std::vector<JournalPosition> truncations() const;  // that are not committed
   FileRemains remains() const;
   // Turns the file into one of its remains; without `rng`, into the oldest.

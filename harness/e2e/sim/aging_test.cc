@@ -1,0 +1,73 @@
+// The fill, the soak and lists of versions, on the simulated store. harness/oracle has the flaws.
+#include <gmock/gmock.h>
+
+#include <csignal>
+#include <filesystem>
+
+#include "checkers/history/fill_records.h"
+#include "harness/e2e/sim/testing_simulation.h"
+
+namespace assay::e2e {
+namespace {
+
+using AgedCluster = SimulationTest;
+using testing::HasSubstr;
+
+constexpr const char* kShortSoak = "--nodes 3 --seed 1 --rate 100 --soak 3m --time-limit 5s --fill 2000 ";
+
+TEST_F(AgedCluster, ASoakMeetsEveryFaultAndKeepsOneSegment) {
+  const Ended ended = simulate(std::string(kShortSoak) + "--workload churn");
+  ASSERT_EQ(ended.code, 0) << ended.err;
+  const auto history = read_history(path("results/runs/latest/history.jsonl"));
+  ASSERT_TRUE(history.ok());
+  const Value& soak = history->header().raw["soak"];
+  EXPECT_GT(soak["operations"].as_int(), 3 * std::ssize(*history));
+  for (const char* kind : {"partition", "power-loss", "disk-error", "restart", "transfer"}) EXPECT_GT(soak["faults"].int_or(kind, 0), 0) << kind;
+  EXPECT_EQ(observed(Symbol(kFillLine)).back()["keys"], Value(2048));
+  EXPECT_EQ(command("check latest").code, 0);
+
+  // As a driver leaves it that is killed between two segments.
+  const Ended early = command("check results/runs/latest/previous/history.jsonl");
+  EXPECT_EQ(early.code, 2);
+  EXPECT_THAT(early.out, HasSubstr("soak did not reach its end"));
+}
+
+TEST_F(AgedCluster, TransactionsSoakToo) {
+  for (const char* workload : {"list-append", "bank"}) {
+    const Ended ended = simulate(std::string(kShortSoak) + "--workload " + workload);
+    EXPECT_EQ(ended.code, 0) << workload << ended.err;
+  }
+}
+
+TEST_F(AgedCluster, ASoakEndsWithTheSegmentThatFails) {
+  const Ended ended = simulate("--target naive-local-reads --nodes 3 --seed 1 --soak 24h --time-limit 5s --fill 64 --nemesis partition");
+  EXPECT_EQ(ended.code, 1) << ended.err;
+  EXPECT_FALSE(std::filesystem::exists(path("results/runs/latest/previous")));
+  EXPECT_EQ(command("check latest").code, 1);
+}
+
+TEST_F(AgedCluster, EveryNodeGoesThroughEachVersionAfterTheActions) {
+  const Ended ended = simulate("--nodes 3 --seed 1 --rate 100 --time-limit 3s --fill 640 --sequences none --nemesis upgrade,restart,transfer --set upgrade.snapshot-entries=50 --set upgrade.2.snapshot-entries=70");
+  ASSERT_EQ(ended.code, 0) << ended.err;
+  const std::string history = latest("history.jsonl");
+  for (const std::string node : {"n1", "n2", "n3"})
+    for (const char* value : {"50", "70"}) EXPECT_NE(history.find(node + ": upgrading to snapshot-entries=" + value), history.npos) << node;
+  EXPECT_LT(history.rfind("upgrading to snapshot-entries=50"), history.find("upgrading to snapshot-entries=70"));
+  EXPECT_LT(history.find("start-transfer"), history.find("start-upgrade"));
+  EXPECT_NE(history.find("restarting with segment-bytes="), history.npos);
+  EXPECT_THAT(simulate("--nemesis upgrade --set upgrade.2.snapshot-entries=70").err, HasSubstr("expected a setting for step 1"));
+}
+
+TEST_F(AgedCluster, LaterRoundsRunBesideASoak) {
+  write("p.json", R"({"rounds": 3, "defaults": {"nodes": 3, "rate": 100, "time_limit": "3s"},
+      "cases": [{"name": "short"}, {"name": "long", "soak": "720h", "fill": 64}]})");
+  Launch launch = assay({"certify", "--backend", "sim", "--profile", "p.json", "--jobs", "2", "--seed", "1"});
+  launch.folder = path("");
+  Program suite(launch);
+  EXPECT_TRUE(suite.wait_for([](const Ended& so_far) { return (so_far.out + so_far.err).find("short.round3") != std::string::npos; }, std::chrono::seconds(60)));
+  suite.signal(SIGINT);
+  EXPECT_EQ(suite.wait().code, 130);
+}
+
+}  // namespace
+}  // namespace assay::e2e
