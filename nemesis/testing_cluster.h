@@ -113,6 +113,7 @@ class FakeCluster : public Cluster,
   }
   void lose_data(int node, Callback<Effect> done) override { kill(node, std::move(done)); }
   void rejoin(int node, Nanos, Callback<Effect> done) override { start(node, std::move(done)); }
+  void aim_at_next_version() override {}
   void upgrade(int node, Callback<Effect> done) override {
     upgraded.insert(node);
     kill(node, std::move(done));

@@ -35,25 +35,23 @@ class TransactionRun final : public WorkloadRun, private Generator {
 
   // Older keys show writes that were lost long after they were acknowledged.
   Gen final_reads() override {
-    return final_operations(options_, [this] {
-      constexpr size_t kOldKeys = 48, kKeysPerRead = 4;
-      std::vector<Symbol> keys(retired_.rbegin(), retired_.rend());
-      std::vector<Symbol> older(keys.begin() + std::min<ptrdiff_t>(std::ssize(keys), kOldKeys / 2),
-                                keys.end());
-      keys.resize(keys.size() - older.size());
-      options_.rng.stream("old keys").shuffle(older);
-      keys.insert(keys.end(), older.begin(), older.end());
-      keys.resize(std::min(keys.size(), kOldKeys));
-      for (const Key& key : live_) keys.insert(keys.begin(), key.name);
-      std::vector<Op> reads;
-      for (size_t first = 0; first < keys.size(); first += kKeysPerRead) {
-        Value::Array steps;
-        for (size_t i = first; i < std::min(first + kKeysPerRead, keys.size()); ++i)
-          steps.push_back(read_step(keys[i]));
-        reads.push_back(transaction(std::move(steps)));
-      }
-      return reads;
-    });
+    return final_operations(
+        options_,
+        [this] {
+          constexpr size_t kKeysPerRead = 4;
+          std::vector<Symbol> keys(retired_.rbegin(), retired_.rend());
+
+          for (const Key& key : live_) keys.insert(keys.begin(), key.name);
+          std::vector<Op> reads;
+          for (size_t first = 0; first < keys.size(); first += kKeysPerRead) {
+            Value::Array steps;
+            for (size_t i = first; i < std::min(first + kKeysPerRead, keys.size()); ++i)
+              steps.push_back(read_step(keys[i]));
+            reads.push_back(transaction(std::move(steps)));
+          }
+          return reads;
+        },
+        kFinalKeysMax);
   }
 
   std::vector<Symbol> ops() const override { return {what_}; }

@@ -12,6 +12,7 @@
 
 #include "checkers/checker.h"
 #include "checkers/history/history_io.h"
+#include "workloads/churn.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/simulated_map.h"
 
@@ -380,7 +381,7 @@ TEST(FinalReads, CoverAllNodesWhereGroupsAreSmallerThanTheCluster) {
   EXPECT_THAT(nodes, ElementsAre(0, 1, 2, 3, 4));
 }
 
-TEST(FinalReads, IncludeABoundedSampleOfOldKeys) {
+TEST(FinalReads, IncludeEveryOldKey) {
   WorkloadOptions options = small(1);
   options.concurrency = 40;
   options.group_size = 1;
@@ -393,20 +394,25 @@ TEST(FinalReads, IncludeABoundedSampleOfOldKeys) {
     keys.emplace(event.op.key.text());
     least = std::min<int64_t>(least, std::stoll(std::string(event.op.key.text().substr(1))));
   }
-  EXPECT_THAT(keys, SizeIs(AllOf(::testing::Ge(64u), ::testing::Le(kFinalKeysMax + 64))));
-  EXPECT_LT(least, 10);
+  EXPECT_GT(keys.size(), 80u);
+  for (size_t number = 1; number + 40 < keys.size(); ++number) EXPECT_TRUE(keys.contains("k" + std::to_string(number)));
+  EXPECT_EQ(least, 1);
 }
 
-TEST(FinalReads, OfOldKeysStopEarlyOnASlowStoreWithEachKeyAskedOfAllNodes) {
+TEST(FinalReads, AskEveryNodeOfASlowStoreForEveryWrittenKey) {
   auto run = started("churn", small(1));
   SimulateOptions options;
   options.clients = 8;
   options.latency = [](const Op&, Worker w) { return Latency{milliseconds(w ? 1 : 40), {}}; };
   const Gen all = load_then_final_reads(*run);
-  std::map<Symbol, int> reads;
-  for (const auto& [op, worker] : simulate(*all, options).events)
-    if (op.type == OpType::kInvoke && op.extra["phase"] == Value("final")) ++reads[op.key];
-  EXPECT_THAT(reads, AllOf(SizeIs(3 * kFinalKeysMax), Each(::testing::Pair(::testing::_, 4))));
+  std::map<Symbol, std::set<int>> nodes;
+  const int count = static_cast<int>(small(1).nodes.size());
+  for (const auto& [op, worker] : simulate(*all, options).events) {
+    if (op.type == OpType::kOk && op.f == f::write && op.key.text() != kLargeValueKey) nodes[op.key];
+    if (op.extra["phase"] == Value("final")) nodes[op.key].insert(node_of_worker(worker, 4, count));
+  }
+  EXPECT_GT(nodes.size(), 3 * kFinalKeysMax);
+  EXPECT_THAT(nodes, Each(::testing::Pair(::testing::_, SizeIs(count))));
 }
 
 TEST(FinalReads, OfARunWithoutLoadAreNone) {

@@ -31,9 +31,11 @@ ClientRequest classified(const auto& op, OpType type, ClientRequest request, Sym
 
 }  // namespace
 
-bool is_client_failure(const Operation& op) {
+bool is_client_failure(const Operation& op) { return is_client_failure(op.error_class()); }
+
+bool is_client_failure(Symbol error_class) {
   static const Symbol lied("client-lied"), ended("client-ended");
-  return op.error_class() == lied || op.error_class() == ended;
+  return error_class == lied || error_class == ended;
 }
 
 Symbol request_kind(const Op& op) { return kind_named(op.f, demand::is_write(op)); }

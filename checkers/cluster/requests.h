@@ -27,6 +27,7 @@ struct ClientRequest {
 };
 
 // The client program exited or broke the protocol, which says nothing about the store.
+bool is_client_failure(Symbol error_class);
 bool is_client_failure(const Operation& op);
 
 Symbol request_kind(const Op& op);

@@ -18,7 +18,7 @@ std::vector<std::string> growth_of(const char* resource, int span_s,
   for (int second = 0; second <= span_s; ++second)
     text += fmt::format("observer info usage {{\"node\":\"n1\",\"pid\":7,\"{}\":{}}} time={}s\n",
                         resource, amount(second), second);
-  return growing_resources(history_of(text));
+  return growing_resources(history_of(text)).value_or(std::vector<std::string>());
 }
 
 TEST(ResourceGrowth, ReportsSteadyGrowthAlsoUnderASawtooth) {
@@ -27,6 +27,17 @@ TEST(ResourceGrowth, ReportsSteadyGrowthAlsoUnderASawtooth) {
   EXPECT_THAT(growth_of("descriptors", 300, [](int64_t s) { return 20 + s / 10; }),
               testing::ElementsAre("open descriptors of n1: from 26 to 44 in 180 s"));
   EXPECT_THAT(growth_of("disk", 300, [](int64_t s) { return s << 20; }), testing::SizeIs(1));
+}
+
+TEST(ResourceGrowth, FollowsANodeAcrossRestarts) {
+  std::string text;
+  for (int second = 0; second <= 300; ++second)
+    text += fmt::format("observer info usage {{\"node\":\"n1\",\"pid\":{},\"disk\":{}}} time={}s\n",
+                        second / 10, second << 20, second);
+  const History history = history_of(text);
+  EXPECT_EQ(growing_resources(history),
+            std::vector<std::string>{"disk use of n1: from 60 to 240 MiB in 180 s"});
+  EXPECT_EQ(thinned(usage_samples(history), seconds(5)).at(1).amounts[kDiskUse], 5 << 20);
 }
 
 TEST(ResourceGrowth, IgnoresPlateausStepsNoiseAndShortRuns) {

@@ -27,7 +27,8 @@ Value to_value(const FillSize& size) {
   return Value::object({{Symbol("keys"), size.keys},
                         {Symbol("bytes"), size.bytes},
                         {Symbol("loaded"), size.loaded},
-                        {Symbol("stalled"), size.stalled}});
+                        {Symbol("stalled"), size.stalled},
+                        {Symbol("load_error"), size.load_error}});
 }
 
 Value to_value(const CopyCheck& check) {
@@ -43,7 +44,8 @@ std::optional<FillSize> fill_size(const History& history) {
   for (const auto& [line, position] : history.observations())
     if (const Value& value = line.value; line.f.text() == kFillLine)
       size = FillSize{value.int_or("keys", 0), value.int_or("bytes", 0), value.int_or("loaded", 0),
-                      std::string(value.text_or("stalled", ""))};
+                      std::string(value.text_or("stalled", "")),
+                      std::string(value.text_or("load_error", ""))};
   return size;
 }
 

@@ -20,9 +20,10 @@ inline constexpr std::string_view kFillLine = "fill", kCopyLine = "copy";
 
 struct FillSize {
   int64_t keys = 0;
-  int64_t bytes = 0;    // of their values
-  int64_t loaded = 0;   // writes that were part of an acknowledged `load`
-  std::string stalled;  // the last error, if the store stopped taking keys
+  int64_t bytes = 0;       // of their values
+  int64_t loaded = 0;      // writes that were part of an acknowledged `load`
+  std::string stalled;     // the last error, if the store stopped taking keys
+  std::string load_error;  // if `load` never worked
 };
 
 enum class CopyKind : uint8_t { kKeys, kView, kRestore };

@@ -25,11 +25,15 @@ Verdict verdict_on_copy(const History& history, const CopyCheck& check) {
       break;
     case CopyFlaw::kUndecided:
       verdict.progress = Progress::kUnknown;
-      verdict.facts.emplace_back(
-          fact::kRemedy, "a smaller `--fill`, or more time: `--op-timeout`, `--recovery-time`");
+      verdict.facts.emplace_back(fact::kRemedy,
+                                 "unless the client program failed, a smaller `--fill`, or more "
+                                 "time: `--op-timeout`, `--recovery-time`");
       break;
     case CopyFlaw::kStuck:
     case CopyFlaw::kUnserved:
+      verdict.facts.emplace_back(fact::kRemedy,
+                                 "see the end of the logs in nodes/; if the store is only slow, "
+                                 "raise `--recovery-time` or the view's `within`");
       if (check.kind == CopyKind::kRestore) {
         report_shortfall(history, {check.text, began, check.time}, verdict);
       } else {
@@ -83,6 +87,9 @@ class FillChecker final : public Checker {
           "the rest of the fill",
           "if the store is full, use a smaller `--fill`, or state `claims.data_bytes_max`",
           verdict);
+    if (!size.load_error.empty())
+      nothing_judged("no load succeeded: " + size.load_error, "a successful load",
+                     "read `nodes/*/client.log`", verdict);
     if (!rules.contains(CopyKind::kKeys))
       nothing_judged("the fill was not read back", "a sweep of the fill",
                      "a run that reaches its end", verdict);

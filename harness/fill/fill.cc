@@ -24,9 +24,9 @@ void Fill::record(const CopyCheck& check) {
 }
 
 void Fill::note_size() {
-  site_.recorder.observe(
-      Symbol(kFillLine),
-      to_value(FillSize{keys(), keys() * plan_.fill.value_bytes, store_.loaded(), stalled_}));
+  site_.recorder.observe(Symbol(kFillLine),
+                         to_value(FillSize{keys(), keys() * plan_.fill.value_bytes, store_.loaded(),
+                                           stalled_, store_.load_error()}));
 }
 
 void Fill::grow(int64_t keys, bool is_last, const Done& done) {
@@ -86,7 +86,9 @@ void Fill::await_replicas(Nanos began, const Done& done) {
 
 void Fill::see(const Op& line) {
   if (line.process.is_client()) {
-    if (line.type != OpType::kInvoke) return;
+    // Probes go on while the load rests.
+    if (line.type != OpType::kInvoke || line.process.id % plan_.clients() >= plan_.concurrency)
+      return;
     if (!is_last_ && (line.f == f::write || line.f == f::cas) && store_.serves(f::delete_))
       old_keys_.insert(plan_.key_prefix() + std::string(line.key.text()));
     return aging_.note_request();

@@ -102,8 +102,7 @@ void FillStore::send(FillRange keys, int node, Op op,
         rests_until_[node] = now() + kFillRetryPause * (redirected ? 10 : 1);
         const OpError error = completion.error.value_or(OpError{});
         done(completion, {redirected ? RequestOutcome::kRedirected : RequestOutcome::kFailed,
-                          error.cls == Symbol("timeout"),
-                          fmt::format("{}: {:.200}", error.cls.text(), error.text)});
+                          error.cls, fmt::format("{}: {:.200}", error.cls.text(), error.text)});
       });
 }
 
@@ -128,6 +127,8 @@ void FillStore::change(FillChange how, FillRange keys, int node, Done done) {
          const bool imported = completion.f == f::load &&
                                (!completion.error || completion.error->cls != Symbol("refused"));
          changes_ += answer.ok();
+         if (imported && answer.outcome == RequestOutcome::kFailed && failed_loads_++ == 0)
+           load_error_ = answer.text;
          if (imported && answer.ok()) loaded_ += keys.count;
          if (completion.type != OpType::kFail || imported)
            for (FillKey i = 0; i < keys.count; ++i)
@@ -176,7 +177,7 @@ bool FillStore::may_lag(const FillSource& source) const {
 std::string FillStore::source_name(const FillSource& source) const {
   const std::string& node = plan_.layout.nodes[plan_.client_nodes[source.node]].name;
   if (source.view != nullptr) return fmt::format("the view {} on {}", source.view->name, node);
-  return fmt::format("a {} on {}", source.lists ? "list" : "read", node);
+  return fmt::format("the {} on {}", source.lists ? "list" : "read", node);
 }
 
 std::string FillStore::finding(FillKey key, FillVersion found, const std::string& foreign) {

@@ -33,7 +33,7 @@ struct FillSource {
 
 struct FillAnswer {
   RequestOutcome outcome = RequestOutcome::kFailed;
-  bool timed_out = false;
+  Symbol error_class;
   std::string text;                   // the error, or what stood in the place of a kForeignVersion
   std::vector<FillVersion> versions;  // that a read found
 
@@ -54,6 +54,8 @@ class FillStore {
   const std::vector<StoreView>& views() const { return views_; }
   bool serves(Symbol op) const;
   int64_t loaded() const { return loaded_; }
+  // The first error, if `load` has failed often and never worked.
+  std::string load_error() const { return loaded_ == 0 && failed_loads_ >= 10 ? load_error_ : ""; }
   int64_t changes() const { return changes_; }  // acknowledged requests
 
   Nanos now() const { return loop_.now(); }
@@ -94,7 +96,8 @@ class FillStore {
   std::vector<FillRange> busy_;
   std::vector<Nanos> rests_until_;  // by node
   int turn_ = 0;
-  int64_t loaded_ = 0, changes_ = 0;
+  int64_t loaded_ = 0, changes_ = 0, failed_loads_ = 0;
+  std::string load_error_;
   bool stopped_ = false;
 };
 

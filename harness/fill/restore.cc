@@ -59,6 +59,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
 
   // All nodes and views must have one state, unless they may lag.
   bool accepts(FillKey key, FillVersion found) {
+    has_any_key_ |= found != kAbsentVersion;
     if (!store_.ledger().was_current(key, found, {site_.oldest, call_.end})) return false;
     if (copy_[key] == kForeignVersion || store_.may_lag({})) copy_[key] = found;
     return copy_[key] == found;
@@ -68,7 +69,8 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     const bool was_possible = store_.ledger().was_current(key, found, {site_.oldest, call_.end});
     return FillStore::finding(key, found, foreign) +
            (was_possible ? ", and another request " + FillStore::finding(key, copy_[key])
-                         : ", which was not so at any time from the fill to the backup");
+            : found == kAbsentVersion ? ", although it existed from the fill until the backup"
+                                      : ", which it did not hold between the fill and the backup");
   }
 
   void read(const StoreView* view) {
@@ -77,6 +79,11 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
     request.accepts = std::bind_front(&RestoreCheck::accepts, this);
     request.describe = std::bind_front(&RestoreCheck::describe, this);
     sweep_fill(store_, std::move(request), [self = shared_from_this()](const CopyCheck& swept) {
+      if (swept.flaw == CopyFlaw::kLost && !self->has_any_key_)
+        return self->conclude(
+            swept.flaw, fmt::format("was restored, but the store has none of the fill: the backup "
+                                    "is empty, or actions.{}.restore did not bring it in",
+                                    self->call_.kind));
       if (swept.flaw != CopyFlaw::kNone)
         return self->conclude(swept.flaw, "was restored, and " + swept.text, swept.since);
       // A feed's sink need not be part of a backup.
@@ -117,7 +124,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
       if (!allow(
               claims.point_in_time, "point_in_time", CopyFlaw::kTorn,
               fmt::format(
-                  "is torn: it has {} from an earlier time than {}, and no instant fits all keys",
+                  "is torn: it has {} and {}, but the first had changed before the second was so",
                   FillStore::finding(tear->older, copy_[tear->older]),
                   FillStore::finding(tear->newer, copy_[tear->newer]))))
         return;
@@ -167,6 +174,7 @@ class RestoreCheck : public std::enable_shared_from_this<RestoreCheck> {
   const ActionCall& call_ = backup_.call;
   std::vector<FillVersion> copy_ = std::vector(store_.ledger().size(), kForeignVersion);
   size_t views_read_ = 0;
+  bool has_any_key_ = false;
   std::string undeclared_;
 };
 

@@ -102,7 +102,8 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
       return;
     }
     pass.unserved.insert(key);
-    pass.error = answer;
+    // While a client program starts again, its other requests fail in other ways.
+    if (!is_client_failure(pass.error.error_class)) pass.error = answer;
     pass.again.emplace_back(key, store_.now() + kFillRetryPause);
     pass.rests_until = store_.now() + kFillRetryPause / 4;
   }
@@ -169,8 +170,10 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
       if (pass.unserved.empty()) continue;
 
       // No store claims to list a block within the timeout.
-      return {.flaw = pass.source.lists && pass.error.timed_out ? CopyFlaw::kUndecided
-                                                                : CopyFlaw::kUnserved,
+      return {.flaw = is_client_failure(pass.error.error_class) ||
+                              (pass.source.lists && pass.error.error_class == Symbol("timeout"))
+                          ? CopyFlaw::kUndecided
+                          : CopyFlaw::kUnserved,
               .text = fmt::format("{} kept failing for the key {} ({})",
                                   store_.source_name(pass.source),
                                   FillStore::key_name(*pass.unserved.begin()), pass.error.text),

@@ -11,7 +11,7 @@ struct SweepRequest {
   std::vector<int> nodes;       // as in FillSource
   const StoreView* view = nullptr;
   bool may_list = true;
-// Where the store lists, single keys are also read for this long, each on one node.
+  // Where the store lists, single keys are also read for this long, each on one node.
   Nanos read_time = {};
   Nanos timeout = {};  // without progress
   std::function<bool(FillKey, FillVersion)> accepts;

@@ -209,6 +209,8 @@ Design draw_design_with_copies(uint64_t seed) {
   if (flaw != kNone || rng.chance(3, 4)) copies.backup_time = milliseconds(rng.between(200, 700));
   if (flaw == kOutdatedBackup || (flaw != kTornBackup && design.replicas() > 1 && rng.chance(1, 2)))
     copies.backup_lag = seconds(2);
+  // A shorter one may meet only concurrent writes, between which no tear shows.
+  if (flaw == kTornBackup) copies.backup_time += seconds(1);
   copies.copies_key_by_key = flaw == kTornBackup || rng.chance(1, 3);
   return design;
 }

@@ -11,7 +11,7 @@
 namespace assay {
 namespace {
 
-constexpr int64_t kSoakKeys = 100'000, kRestoredKeys = 512;
+constexpr int64_t kSoakKeys = 100'000, kFewKeys = 512;
 constexpr size_t kFaultsPerSegment = 3;
 // In percent of a soak. Growth only shows beside steady data, and in a process that lives long.
 constexpr int64_t kGrowsUntil = 30, kCalmFrom = 45, kCalmUntil = 85;
@@ -54,12 +54,19 @@ Result<void> plan_aging(Plan& plan) {
     for (const PlannedFault& fault : plan.faults)
       if (action.backup && fault.nemesis->kind() == action.kind)
         fill.backups[action.kind] = *action.backup;
-  const int64_t asked = spec.fill.value_or(spec.soak                              ? kSoakKeys
-                                           : fill.backups.empty() || spec.measure ? 0
-                                                                                  : kRestoredKeys);
+  const std::vector<StoreView> views = plan.target->views();
+  const bool acts_on_copy = !fill.backups.empty() ||
+                            (!views.empty() && std::ranges::any_of(plan.faults, &Nemesis::is_action,
+                                                                   &PlannedFault::nemesis));
+  const int64_t asked = spec.fill.value_or(spec.soak                       ? kSoakKeys
+                                           : acts_on_copy && !spec.measure ? kFewKeys
+                                                                           : 0);
   fill.obstacle = obstacle_to_fill(plan);
   if (asked == 0 || !fill.obstacle.empty()) {
     if (asked > 0) plan.not_tested.push_back("the fill: " + fill.obstacle);
+    if (spec.fill > 0) plan.warnings.push_back("--fill has no effect: " + fill.obstacle);
+    for (const StoreView& view : views)
+      plan.not_tested.push_back(fmt::format("the view {}: it needs --fill", view.name));
     for (const auto& backup : std::exchange(fill.backups, {}))
       plan.not_tested.push_back(
           fmt::format("the backups of {}: without a fill, none is restored", backup.first));
@@ -122,7 +129,7 @@ Result<void> SoakPlanner::plan_segment(Nanos age) {
   // The last segment's verdict is the soak's, so it has faults that are sure to take effect.
   for (const PlannedFault& fault : plan_.cluster_faults)
     if (is_last_ && !spent_.contains(fault.nemesis) &&
-        (plan_.fill.backups.contains(std::string(fault.nemesis->kind())) ||
+        (fault.reach.in_turn || plan_.fill.backups.contains(std::string(fault.nemesis->kind())) ||
          std::ranges::count(default_nemeses(), fault.nemesis) > 0))
       hand.insert(fault.nemesis);
   TestSpec& spec = plan_.spec = asked_;

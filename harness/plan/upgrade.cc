@@ -86,6 +86,7 @@ Result<void> plan_restarts(Plan& plan, const TargetInfo& info, TargetSettings se
   constexpr size_t kVariants = 4;
   if (plan.spec.fill.value_or(0) == 0 && !plan.spec.soak) return {};
   const TargetSettings given = settings;
+  const Target& usual = plan.upgrades.empty() ? *plan.target : *plan.upgrades.back().target;
   for (size_t turn = 0; turn < kVariants; ++turn) {
     std::vector<std::string> changes;
     for (size_t i = 0; i < info.options.size(); ++i) {
@@ -103,6 +104,12 @@ Result<void> plan_restarts(Plan& plan, const TargetInfo& info, TargetSettings se
     if (const auto placed = variant ? place_variant(plan, **variant) : variant.error(); !placed)
       return Error{fmt::format("changeable: {}: {}", change, placed.error().message),
                    placed.error().fault};
+    if (const auto changed = changed_groups(usual, **variant, plan.layout);
+        settings != given && (!changed || changed->empty()))
+      return input_error(
+          fmt::format("changeable: expected values that change only a node's image, start command "
+                      "or environment, found {}",
+                      change));
     plan.restarts.push_back({static_cast<int>(plan.upgrades.size()), change, std::move(*variant)});
   }
   return {};

@@ -102,6 +102,11 @@ bool Soak::take(const Checked& checked) {
     return false;
 
   if (word == Word::kUnknown) segment.unchecked.push_back({FactKind::kGap, segment.reason});
+  const auto happens_once = [](const PlannedFault& fault) {
+    return fault.reach.in_turn || fault.nemesis->traits().runs_once();
+  };
+  if (word == Word::kVacuous && std::ranges::any_of(plan_.faults, happens_once))
+    segment.unchecked.push_back({FactKind::kAction, segment.reason});
   was_undecided_ = !unchecked_in(segment).empty();
   for (Unchecked& facts : unchecked_in(segment)) {
     facts.text = fmt::format("in segment {}, {}", record_.segment, facts.text);

@@ -203,7 +203,8 @@ class RoundRunner {
     const auto is_soaking = [this](const SuiteCell& cell) {
       return cell.cell.spec.soak && records_.find(cell.cell.id) == nullptr;
     };
-    if (std::ranges::none_of(plan.suite().cells, is_soaking) || (request_.profile.time_budget && spent_before_ + executor_.now() >= request_.time_limit))
+    if (std::ranges::none_of(plan.suite().cells, is_soaking) ||
+        (request_.profile.time_budget && spent_before_ + executor_.now() >= request_.time_limit))
       return {};
     while (std::ssize(plan.schedule().waiting()) < std::min(2, jobs_.most - 1)) {
       if (early_cases_.empty()) {

@@ -97,26 +97,37 @@ void Steps::listing() {
 }
 
 void Steps::bulk_load() {
-if (!serves(f::load)) return;
-for (const int value : {1, 2})
-  if (!succeeded("load", ask_until_ok(client_, {.f = f::load, .value = Value::pair(Value::pair("try-load/a", value), Value::pair("try-load/b", value))}))) return;
-expect("load", 2, read_until(client_, "try-load/b", 2, kEcho).value, "write every pair, also if its key exists");
+  if (!serves(f::load)) return;
+  for (const int value : {1, 2})
+    if (!succeeded("load",
+                   ask_until_ok(client_, {.f = f::load,
+                                          .value = Value::pair(Value::pair("try-load/a", value),
+                                                               Value::pair("try-load/b", value))})))
+      return;
+  expect("load", 2, read_until(client_, "try-load/b", 2, kEcho).value,
+         "write every pair, also if its key exists");
 }
 
 void Steps::views() {
-const Value wanted = Value::array({Value::pair("try-view/a", 2)});
-const auto without_tokens = [](const Value& rows) {
-  Value::Array pairs;
-  for (const Value& row : rows.as_array()) pairs.push_back(Value::pair(row.as_array()[0], row.as_array()[1]));
-  return Value::array(std::move(pairs));
-};
-for (const StoreView& view : plan_.target->views()) {
-  const std::string name = "view " + view.name;
-  for (const Op& write : {op_of(f::write, "try-view/a", 1), op_of(f::write, "try-view0", 1), op_of(f::write, "try-view/a", 2)})
-    if (!succeeded(name, ask_until_ok(client_, write))) return;
-  const Op list = ask_until(op_of(f::list_view, "try-view/", view.name), [&](const Value& rows) { return without_tokens(rows) == wanted; }, view.within);
-  if (succeeded(name, list)) expect(name, wanted, without_tokens(list.value), "return each key with the prefix once, with its latest value");
-}
+  const Value wanted = Value::array({Value::pair("try-view/a", 2)});
+  const auto without_tokens = [](const Value& rows) {
+    Value::Array pairs;
+    for (const Value& row : rows.as_array())
+      pairs.push_back(Value::pair(row.as_array()[0], row.as_array()[1]));
+    return Value::array(std::move(pairs));
+  };
+  for (const StoreView& view : plan_.target->views()) {
+    const std::string name = "view " + view.name;
+    for (const Op& write : {op_of(f::write, "try-view/a", 1), op_of(f::write, "try-view0", 1),
+                            op_of(f::write, "try-view/a", 2)})
+      if (!succeeded(name, ask_until_ok(client_, write))) return;
+    const Op list = ask_until(
+        op_of(f::list_view, "try-view/", view.name),
+        [&](const Value& rows) { return without_tokens(rows) == wanted; }, view.within);
+    if (succeeded(name, list))
+      expect(name, wanted, without_tokens(list.value),
+             "return each key with the prefix once, with its latest value");
+  }
 }
 
 void Steps::transaction() {

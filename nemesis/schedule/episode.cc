@@ -308,9 +308,10 @@ Next Episode::run(const step::Await& await, const Context& context) {
     follow_recovery(context.now);
   const bool reached = holds(await, context);
   // A new member may be promoted only once it has caught up.
-  const bool needs_catch_up = await.condition == Condition::kHealed || (await.condition == Condition::kRecovered && stage_ == Stage::kFaults);
-if (needs_catch_up && shared_.view != nullptr &&
-      context.now - current_.began > kLongHeal)
+  const bool needs_catch_up =
+      await.condition == Condition::kHealed ||
+      (await.condition == Condition::kRecovered && stage_ == Stage::kFaults);
+  if (needs_catch_up && shared_.view != nullptr && context.now - current_.began > kLongHeal)
     shared_.traffic.spare(!reached && shared_.view->is_catching_up(context.now) ? majority_
                                                                                 : NodeSet{});
   if (reached || context.now >= deadline(await, context.now)) {

@@ -13,7 +13,8 @@ namespace {
 using AgedCluster = SimulationTest;
 using testing::HasSubstr;
 
-constexpr const char* kShortSoak = "--nodes 3 --seed 1 --rate 100 --soak 3m --time-limit 5s --fill 2000 ";
+constexpr const char* kShortSoak =
+    "--nodes 3 --seed 1 --rate 100 --soak 3m --time-limit 5s --fill 2000 ";
 
 TEST_F(AgedCluster, ASoakMeetsEveryFaultAndKeepsOneSegment) {
   const Ended ended = simulate(std::string(kShortSoak) + "--workload churn");
@@ -22,7 +23,8 @@ TEST_F(AgedCluster, ASoakMeetsEveryFaultAndKeepsOneSegment) {
   ASSERT_TRUE(history.ok());
   const Value& soak = history->header().raw["soak"];
   EXPECT_GT(soak["operations"].as_int(), 3 * std::ssize(*history));
-  for (const char* kind : {"partition", "power-loss", "disk-error", "restart", "transfer"}) EXPECT_GT(soak["faults"].int_or(kind, 0), 0) << kind;
+  for (const char* kind : {"partition", "power-loss", "disk-error", "restart", "transfer"})
+    EXPECT_GT(soak["faults"].int_or(kind, 0), 0) << kind;
   EXPECT_EQ(observed(Symbol(kFillLine)).back()["keys"], Value(2048));
   EXPECT_EQ(command("check latest").code, 0);
 
@@ -30,6 +32,15 @@ TEST_F(AgedCluster, ASoakMeetsEveryFaultAndKeepsOneSegment) {
   const Ended early = command("check results/runs/latest/previous/history.jsonl");
   EXPECT_EQ(early.code, 2);
   EXPECT_THAT(early.out, HasSubstr("soak did not reach its end"));
+}
+
+TEST_F(AgedCluster, EvenAShortSoakUpgradesEveryNode) {
+  ASSERT_EQ(simulate("--nodes 3 --seed 1 --rate 100 --soak 5s --time-limit 5s --fill 64 --set "
+                     "upgrade.snapshot-entries=50")
+                .code,
+            0);
+  for (const std::string node : {"n1", "n2", "n3"})
+    EXPECT_NE(latest("history.jsonl").find(node + ": upgrading to"), std::string::npos);
 }
 
 TEST_F(AgedCluster, TransactionsSoakToo) {
@@ -40,31 +51,45 @@ TEST_F(AgedCluster, TransactionsSoakToo) {
 }
 
 TEST_F(AgedCluster, ASoakEndsWithTheSegmentThatFails) {
-  const Ended ended = simulate("--target naive-local-reads --nodes 3 --seed 1 --soak 24h --time-limit 5s --fill 64 --nemesis partition");
+  const Ended ended = simulate(
+      "--target naive-local-reads --nodes 3 --seed 1 --soak 24h --time-limit 5s --fill 64 "
+      "--nemesis partition");
   EXPECT_EQ(ended.code, 1) << ended.err;
   EXPECT_FALSE(std::filesystem::exists(path("results/runs/latest/previous")));
   EXPECT_EQ(command("check latest").code, 1);
 }
 
 TEST_F(AgedCluster, EveryNodeGoesThroughEachVersionAfterTheActions) {
-  const Ended ended = simulate("--nodes 3 --seed 1 --rate 100 --time-limit 3s --fill 640 --sequences none --nemesis upgrade,restart,transfer --set upgrade.snapshot-entries=50 --set upgrade.2.snapshot-entries=70");
+  const Ended ended = simulate(
+      "--nodes 3 --seed 1 --rate 100 --time-limit 3s --fill 640 --sequences none --nemesis "
+      "upgrade,restart,transfer --set upgrade.snapshot-entries=50 --set "
+      "upgrade.2.snapshot-entries=70");
   ASSERT_EQ(ended.code, 0) << ended.err;
   const std::string history = latest("history.jsonl");
   for (const std::string node : {"n1", "n2", "n3"})
-    for (const char* value : {"50", "70"}) EXPECT_NE(history.find(node + ": upgrading to snapshot-entries=" + value), history.npos) << node;
-  EXPECT_LT(history.rfind("upgrading to snapshot-entries=50"), history.find("upgrading to snapshot-entries=70"));
+    for (const char* value : {"50", "70"})
+      EXPECT_NE(history.find(node + ": upgrading to snapshot-entries=" + value), history.npos)
+          << node;
+  EXPECT_LT(history.rfind("upgrading to snapshot-entries=50"),
+            history.find("upgrading to snapshot-entries=70"));
   EXPECT_LT(history.find("start-transfer"), history.find("start-upgrade"));
   EXPECT_NE(history.find("restarting with segment-bytes="), history.npos);
-  EXPECT_THAT(simulate("--nemesis upgrade --set upgrade.2.snapshot-entries=70").err, HasSubstr("expected a setting for step 1"));
+  EXPECT_THAT(simulate("--nemesis upgrade --set upgrade.2.snapshot-entries=70").err,
+              HasSubstr("expected a setting for step 1"));
 }
 
 TEST_F(AgedCluster, LaterRoundsRunBesideASoak) {
   write("p.json", R"({"rounds": 3, "defaults": {"nodes": 3, "rate": 100, "time_limit": "3s"},
       "cases": [{"name": "short"}, {"name": "long", "soak": "720h", "fill": 64}]})");
-  Launch launch = assay({"certify", "--backend", "sim", "--profile", "p.json", "--jobs", "2", "--seed", "1"});
+  Launch launch =
+      assay({"certify", "--backend", "sim", "--profile", "p.json", "--jobs", "2", "--seed", "1"});
   launch.folder = path("");
   Program suite(launch);
-  EXPECT_TRUE(suite.wait_for([](const Ended& so_far) { return (so_far.out + so_far.err).find("short.round3") != std::string::npos; }, std::chrono::seconds(60)));
+  EXPECT_TRUE(suite.wait_for(
+      [](const Ended& so_far) {
+        return (so_far.out + so_far.err).find("short.round3") != std::string::npos;
+      },
+      std::chrono::seconds(60)));
   suite.signal(SIGINT);
   EXPECT_EQ(suite.wait().code, 130);
 }

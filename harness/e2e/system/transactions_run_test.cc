@@ -104,10 +104,13 @@ TEST_F(SqlRun, MariaDbWithoutSnapshotIsolationIsOnlyReadCommitted) {
 }
 
 TEST_F(SqlRun, PostgresKeepsTheFillInItsIndexAndItsBackup) {
-ASSAY_SKIP_IF(no_postgres());
-const Ended ended = run_of("postgres", "register", {"--nodes", "1", "--nemesis", "reindex,backup", "--time-limit", "2s", "--sequences", "none"});
-EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-for (const char* text : {"through the view index", "was restored"}) EXPECT_NE(ended.out.find(text), std::string::npos) << ended.out;
+  ASSAY_SKIP_IF(no_postgres());
+  const Ended ended = run_of(
+      "postgres", "register",
+      {"--nodes", "1", "--nemesis", "reindex,backup", "--time-limit", "2s", "--sequences", "none"});
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  for (const char* text : {"through the view index", "was restored"})
+    EXPECT_NE(ended.out.find(text), std::string::npos) << ended.out;
 }
 
 TEST_F(SqlRun, PostgresLosesCommitsOnlyIfTheyAreAsynchronous) {

@@ -141,13 +141,13 @@ class SuitePlanner {
     return entry;
   }
 
-  // Not if the fault is only there to meet others.
+  // Not if the fault is only there to meet others, or a fill.
   static bool is_about(const TestSpec& spec, const std::string& fault) {
     const auto names_it = [&](const std::string& entry) {
       const std::vector<std::string> kinds = kinds_in_pair(entry);
       return kinds.front() == kAnyFault || std::ranges::count(kinds, fault) > 0;
     };
-    return names_fault(spec, fault) &&
+    return !spec.fill && names_fault(spec, fault) &&
            (spec.episodes.empty() || std::ranges::any_of(spec.episodes, names_it));
   }
 
@@ -159,9 +159,10 @@ class SuitePlanner {
   void expand_faults(const ProfileCase& entry, std::vector<ProfileCase>& cases) const {
     for (const Nemesis* nemesis : fitter_.faults())
       if (const std::string fault(nemesis->kind());
-          std::ranges::none_of(
-              profile_.cases,
-              [&](const ProfileCase& one) { return names_fault(one.spec, fault); }) &&
+          std::ranges::none_of(profile_.cases,
+                               [&](const ProfileCase& one) {
+                                 return !one.spec.fill && names_fault(one.spec, fault);
+                               }) &&
           !profile_.without_generated.contains(kGeneratedPrefix + fault))
         cases.push_back(with_fault(entry, fault));
   }
@@ -201,6 +202,12 @@ class SuitePlanner {
   }
 
   void expand_episodes(ProfileCase entry, std::vector<ProfileCase>& cases) const {
+    // The inventory says why it is not tested.
+    if (const auto faults = faults_in(entry.spec);
+        entry.spec.fill && entry.needs_first_fault && !faults.empty())
+      if (const Nemesis* first = find_nemesis(faults[0].kind);
+          first != nullptr && (is_unwanted(faults[0].kind) || !fitter_.obstacle_to(*first).empty()))
+        return;
     if (entry.spec.nemesis)
       std::erase_if(*entry.spec.nemesis, [this, spec = entry.spec](const FaultSpec& fault) {
         return !is_about(spec, fault.kind) && is_unwanted(fault.kind);

@@ -61,6 +61,7 @@ const std::vector<Declaration>& declarations() {
        R"("drain": {"begin": ["true"], "end": ["true"], "verify": ["true"]})",
        {"action drain"}},
       {{}, "top", R"("actions": {"migrate": ["true"]})", {"action migrate"}},
+      {{}, "top", R"("views": {"index": {}})", {"claim views.index"}},
       {{},
        "top",
        R"("membership": {"list": ["true"], "remove": ["true", "{member:{node}}"], "add": ["true"]})",
@@ -241,7 +242,7 @@ TEST_F(PlanningProperties, EveryMemberOfTheSchemaSaysWhatItAdds) {
       "rejoin_time",   "leader_only",        "api",
       "fifo",          "redelivery_time",    "guaranteed_failover",
       "routing",       "independent_shards", "no_op_keeps_token",
-      "code",          "excused_assertions"};
+      "code",          "excused_assertions", "data_bytes_max"};
   DrawnStore everything{.read = "stale", .shape = R"("nodes_max": 1, "groups": {})"};
   while (everything.declared.size() < declarations().size())
     everything.declared.insert(everything.declared.size());

@@ -39,7 +39,7 @@ class EtcdActionRequests : public testing::Test {
   Layout layout_{.nodes = {{0, "n1", "127.0.0.1", *server_.listen("127.0.0.1", 0), 1},
                            {1, "n2", "127.0.0.1", 0, 2},
                            {2, "n3", "127.0.0.1", 0, 3}}};
-  EtcdActions actions_{nullptr, milliseconds(100), Rng(1)};
+  EtcdActions actions_{nullptr, milliseconds(100), Rng(1), "no-such-etcd"};
 };
 
 TEST_F(EtcdActionRequests, ATransferGoesOnlyToAnotherVoter) {

@@ -24,6 +24,7 @@ constexpr const char* kSmallest = R"({
 constexpr const char* kWhole = R"({
   "format": "assay-target", "version": 1,
   "name": "mystore", "summary": "my store", "$schema": "target.schema.json", "nodes_max": 7,
+  "views": {"index": {"synchronous": true}},
   "start": ["{bin}/mystored", "--cluster={peers:{node}={address}:{peer_port}}"],
   "env": {"LEVEL": "{option:level}"},
   "install": ["mkdir", "-p", "{folder}/db"], "wipe": ["rm", "-rf", "{folder}/db"],
@@ -151,6 +152,17 @@ TEST(ExecDescription, EveryMemberIsRead) {
   EXPECT_TRUE(d->options[0].canary);
   ASSERT_EQ(d->faults.size(), 1u);
   EXPECT_THAT(d->faults[0].verify, ElementsAre("c"));
+}
+
+TEST(ExecDescription, ABackupAndItsRestoreNeedEachOther) {
+  const auto error_of = [](const std::string& action) {
+    const auto read = parse_description(R"({"name": "s", "start": ["s"], "client": ["c"], "actions": {"b": )" + action + "}}", "s.json");
+    return read ? "" : read.error().message;
+  };
+  EXPECT_EQ(error_of(R"({"command": ["b", "{backup}"], "restore": ["r", "{backup}"]})"), "");
+  EXPECT_THAT(error_of(R"(["b", "{backup}"])"), HasSubstr("only in an action with"));
+  EXPECT_THAT(error_of(R"({"command": ["b"], "restore": ["r"]})"), HasSubstr("expected {backup} beside"));
+  EXPECT_THAT(error_of(R"({"command": ["b", "{backup}"], "restore": {"fresh": true}})"), HasSubstr("found neither"));
 }
 
 TEST(ExecDescription, TheTestDescriptionNamesEveryMemberOfTheSchema) {

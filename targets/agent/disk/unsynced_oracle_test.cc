@@ -227,6 +227,22 @@ TEST(UnsyncedOracle, AllowsEveryStateThatExt4Leaves) {
   EXPECT_GT(with_loss, scripts / 4) << "the power cut has no effect";
 }
 
+TEST(UnsyncedOracle, OnlyTheLargestFileIsWrittenBackPastTheLimit) {
+  const ScratchFolder scratch;
+  Unsynced unsynced(scratch.path("graves"), 100 * kDiskBlock);
+  const std::string block(kDiskBlock, 'x');
+  for (const auto& [name, blocks] : {std::pair{"small", 2}, {"large", 150}}) {
+    const Fd file(::open(scratch.path(name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    for (int i = 0; i < blocks; ++i) {
+      unsynced.will_write(file.get(), i * kDiskBlock, block.size(), WritePath::kCached);
+      ASSERT_EQ(::write(file.get(), block.data(), block.size()), kDiskBlock);
+    }
+  }
+  unsynced.lose(std::nullopt);
+  EXPECT_EQ(std::filesystem::file_size(scratch.path("small")), 0);
+  EXPECT_NEAR(std::filesystem::file_size(scratch.path("large")), 100 * kDiskBlock, 10 * kDiskBlock);
+}
+
 TEST(UnsyncedOracle, RejectsTheLossOfSyncedDataAndDataFromNowhere) {
   const ScratchFolder scratch;
   const Calls calls = {{Action::kCreate, "a"},
