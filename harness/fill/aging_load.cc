@@ -11,7 +11,9 @@ namespace {
 constexpr int kRequestsPerStep = 3;
 constexpr int kListCost = 4;
 constexpr FillKey kHotKeys = 8, kRunKeysMax = 4096;
-constexpr Nanos kBurstMax = seconds(3);
+constexpr Nanos kBurstMax = seconds(2);
+// The writes of this time are due at once, because an action may be over in milliseconds.
+constexpr Nanos kBurstLead = seconds(1);
 constexpr int kBurstFactor = 2;  // on --rate
 
 bool never_changes(FillKey key) { return key / kFillBlock % 4 == 3; }
@@ -45,6 +47,7 @@ void AgingLoad::note_request() {
 
 void AgingLoad::action_begins() {
   burst_until_ = store_.now() + kBurstMax;
+  next_burst_ = store_.now() - kBurstLead;
   pump();
 }
 
@@ -74,8 +77,8 @@ void AgingLoad::pump() {
     } else if (change(FillChange::kWrite, {any_hot_key()}, *node) && store_.plan().spec.rate > 0) {
       // Or a fast leader would leave a backlog that a slow replica never clears.
       const Nanos pause = seconds(1) / store_.plan().spec.rate / kBurstFactor;
-      next_burst_ = store_.now() + pause;
-      store_.after(pause, [this] { pump(); });
+      next_burst_ += pause;
+      if (next_burst_ > store_.now()) store_.after(next_burst_ - store_.now(), [this] { pump(); });
     }
   }
 }

@@ -156,7 +156,7 @@ TEST(ExecDescription, EveryMemberIsRead) {
 
 TEST(ExecDescription, ABackupAndItsRestoreNeedEachOther) {
   const auto error_of = [](const std::string& action) {
-    const auto read = parse_description(R"({"name": "s", "start": ["s"], "client": ["c"], "actions": {"b": )" + action + "}}", "s.json");
+    const auto read = parse_description(R"({"name": "s", "start": ["s"], "client": ["c"], "claims": {"read": "linearizable"}, "actions": {"b": )" + action + "}}", "s.json");
     return read ? "" : read.error().message;
   };
   EXPECT_EQ(error_of(R"({"command": ["b", "{backup}"], "restore": ["r", "{backup}"]})"), "");
