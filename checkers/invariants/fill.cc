@@ -10,6 +10,7 @@
 #include "checkers/history/fill_records.h"
 #include "checkers/history/item_id.h"
 #include "checkers/history/owed.h"
+#include "checkers/history/vocabulary.h"
 #include "checkers/registry.h"
 
 namespace assay {

@@ -4,6 +4,7 @@
 
 #include "checkers/history/finding_kinds.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/fill/fill_writer.h"
 #include "harness/plan/recovery.h"
 #include "harness/run/observer.h"

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "checkers/cluster/requests.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "checkers/words.h"
 
 namespace assay {
@@ -42,10 +44,10 @@ class FillSweep : public std::enable_shared_from_this<FillSweep> {
     FillSource source;
     bool is_extra = false;  // it leaves out what another node has answered
     FillKey offset = 0, cursor = 0;
-    std::deque<std::pair<FillKey, Nanos>> again = {};  // and from when on
+    std::deque<std::pair<FillKey, Nanos>> again;  // and from when on
     Nanos rests_until = {};
-    std::map<FillKey, Wrong> wrong = {};
-    std::set<FillKey> unserved = {};
+    std::map<FillKey, Wrong> wrong;
+    std::set<FillKey> unserved;
     FillAnswer error = {};
   };
 

@@ -5,6 +5,7 @@
 #include "checkers/history/api_call.h"
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
 #include "nemesis/selection.h"
 

@@ -27,7 +27,7 @@ struct PacedFault {
 struct PacedOptions {
   TrafficOptions traffic;
   std::vector<PacedFault> faults;
-  std::set<std::string> first_alone = {};  // these kinds run once before anything else
+  std::set<std::string> first_alone;  // these kinds run once before anything else
   SequenceMeans means;
   std::vector<const FaultSequence*> sequences;  // all of them possible
   std::vector<PartitionCard> partitions;

@@ -28,8 +28,8 @@ struct ClientProtocol {
   std::vector<SettingInfo> options;
   // The context holds every option, with its default where the description has none.
   std::function<Result<std::unique_ptr<Connector>>(const ProtocolContext&)> make;
-  std::vector<Symbol> optional_ops = {};  // served only if a description lists them
-  std::string view = {};                  // the one that it can read, if any
+  std::vector<Symbol> optional_ops;  // served only if a description lists them
+  std::string view;                  // the one that it can read, if any
 
   bool serves(Symbol op) const {
     return std::ranges::count(ops, op) + std::ranges::count(optional_ops, op) > 0;

@@ -18,9 +18,9 @@ struct DescriptionReader {
   std::vector<std::string> ports;
   std::vector<NodeGroup> groups;
   std::string group_kind;  // whose part is being read
-  Value group = {};
+  Value group;
   std::string layout_name;  // likewise
-  Value layout = {};
+  Value layout;
   bool has_backup = false;  // an action with a restore is being read
   std::optional<Error> error;
 
