@@ -156,6 +156,7 @@ TEST_F(CutHistories, ShowNoViolationToAnyModelOrChecker) {
        {"register", "churn", "watch", "api", "bank", "set", "counter", "aba", "append",
         "list-append", "controller", "field-ownership", "unique-names", "lock-with-fencing"})
     cut_a_run("--backend sim --nodes 3 --time-limit 5s --workload " + workload, rng);
+  cut_a_run("--backend sim --nodes 3 --time-limit 5s --soak 20s --fill 64 --nemesis kill", rng);
   // No simulated store has these.
   for (
       const auto& [script, header] :
