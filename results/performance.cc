@@ -132,7 +132,7 @@ void RequestStats::merge(const RequestStats& other) {
 
 Performance measure_performance(const History& history) {
   Performance performance = PerformanceMeter(history).measure();
-  if (const auto lines = growing_resources(history))
+  if (const auto lines = measured_growth(history))
     performance.growing_resources = std::ssize(*lines);
   return performance;
 }

@@ -125,7 +125,11 @@ std::vector<UsageSample> thinned(const std::vector<UsageSample>& samples, Nanos 
   return kept;
 }
 
-std::optional<std::vector<std::string>> growing_resources(const History& history) {
+std::vector<std::string> growing_resources(const History& history) {
+  return measured_growth(history).value_or(std::vector<std::string>());
+}
+
+std::optional<std::vector<std::string>> measured_growth(const History& history) {
   const Nanos steady = soak_record(history.header()).value_or(SoakRecord{}).steady_since;
   std::map<std::string_view, std::vector<UsageSample>> by_node;
   for (const UsageSample& sample : usage_samples(history))

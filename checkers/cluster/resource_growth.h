@@ -50,6 +50,8 @@ std::vector<UsageSample> thinned(const std::vector<UsageSample>& samples, Nanos 
 
 // One line for each node and resource: "memory of n1: from 40 to 95 MiB in 180 s". Nothing if the
 // run was too short to tell.
-std::optional<std::vector<std::string>> growing_resources(const History& history);
+std::optional<std::vector<std::string>> measured_growth(const History& history);
+// The same, but empty if the run was too short to tell.
+std::vector<std::string> growing_resources(const History& history);
 
 }  // namespace assay

@@ -18,7 +18,7 @@ std::vector<std::string> growth_of(const char* resource, int span_s,
   for (int second = 0; second <= span_s; ++second)
     text += fmt::format("observer info usage {{\"node\":\"n1\",\"pid\":7,\"{}\":{}}} time={}s\n",
                         resource, amount(second), second);
-  return growing_resources(history_of(text)).value_or(std::vector<std::string>());
+  return growing_resources(history_of(text));
 }
 
 TEST(ResourceGrowth, ReportsSteadyGrowthAlsoUnderASawtooth) {

@@ -96,7 +96,7 @@ class Stats : public Checker {
     }
     for (const auto& [name, count] : errors) verdict.counts.emplace_back("error " + name, count);
     count_extent(history, verdict);
-    for (std::string& line : growing_resources(history).value_or(std::vector<std::string>())) verdict.facts.emplace_back(kGrowthFact, std::move(line));
+    for (std::string& line : growing_resources(history)) verdict.facts.emplace_back(kGrowthFact, std::move(line));
     put_latencies(by_f, "latency of ", verdict);
     put_latencies(by_node, "latency on ", verdict);
     return verdict;
