@@ -9,8 +9,6 @@
 namespace assay {
 namespace {
 
-
-
 Result<void> check_options(const WorkloadOptions& o) {
   if (o.group_size < 1 || o.concurrency < 1 || o.concurrency % o.group_size != 0) {
     return input_error("concurrency: " + std::to_string(o.concurrency) +

@@ -27,7 +27,6 @@ struct KeyedShape {
   std::function<std::vector<Symbol>()> other_keys;
   std::vector<Symbol> unused_ops;  // those of the workload that this run does without
   std::vector<Symbol> added_ops;   // and those that only this run sends
-  
 };
 // So many operations for this key, of a `whole` shape.
 int64_t operations_of_key(const WorkloadOptions& options, const Rng& key_stream);

@@ -39,13 +39,13 @@ constexpr Nanos kSignalsAreOne = milliseconds(200);
 
 // A run only moves down this list, and may skip states. Each segment of a soak begins at its top.
 enum class RunState : uint8_t {
-  kStarting,     // until the cluster works
+  kStarting,  // until the cluster works
   kFilling,
-kLoading,      // clients and faults
-  kRecovering,   // heal, recovery and final reads
-  kSettling,     // no operation is left; the members converge
+  kLoading,     // clients and faults
+  kRecovering,  // heal, recovery and final reads
+  kSettling,    // no operation is left; the members converge
   kRestoring,
-kAborting,     // after a signal, a failure or the deadline; faults under way may finish
+  kAborting,     // after a signal, a failure or the deadline; faults under way may finish
   kChecking,     // --leave-running: the history has ended, and is being checked
   kLeftRunning,  // until a signal
   kTearingDown,
@@ -56,10 +56,10 @@ std::string_view activity_of(RunState state) {
     case RunState::kStarting:
       return "starting the cluster";
     case RunState::kFilling:
- return "filling the store";
-case RunState::kRestoring:
- return "restoring backups";
-case RunState::kLoading:
+      return "filling the store";
+    case RunState::kRestoring:
+      return "restoring backups";
+    case RunState::kLoading:
       return "load and faults";
     case RunState::kRecovering:
       return "recovery and final reads";
@@ -77,8 +77,9 @@ class LiveRun::Impl {
   Impl(Plan& plan, const RunFolder& folder, Console& console)
       : plan_(plan), folder_(folder), console_(console) {}
   ~Impl() {
-soak_.reset();
-plan_.target->end(); }
+    soak_.reset();
+    plan_.target->end();
+  }
 
   Recorded record() {
     if (auto opened = soak_ ? soak_->begin_segment(writer_) : writer_.open(folder_.history_path(), plan_.header()); !opened) {
@@ -94,7 +95,7 @@ plan_.target->end(); }
     if (logs_) logs_->flush();
     recorded_.duration = loop_.now();
     soak_.reset();
-if (runner_) recorded_.counts = runner_->counts();
+    if (runner_) recorded_.counts = runner_->counts();
     return recorded_;
   }
 
@@ -120,7 +121,7 @@ if (runner_) recorded_.counts = runner_->counts();
     state_ = next;
   }
   bool is_aborted() const { return state_ >= RunState::kAborting; }
-bool has_failed() const { return is_aborted() || has_diverged_ || !crashed_.empty() || recorded_.proof; }
+  bool has_failed() const { return is_aborted() || has_diverged_ || !crashed_.empty() || recorded_.proof; }
 
   // --- The way of a run that nothing disturbs
 
@@ -129,7 +130,7 @@ bool has_failed() const { return is_aborted() || has_diverged_ || !crashed_.empt
     show_progress();
     if (plan_.in_process) {
       observe({});
-return fill();
+      return fill();
     }
     if (!plan_.starts_nodes) {
       if (auto attached = attach_to_cluster(plan_, folder_); !attached) return fail(attached.error());
@@ -152,36 +153,40 @@ return fill();
     observe(plan_.layout);
     if (is_aborted()) return;
     start_cluster([this](const Result<void>& ready) { ready ? fill() : fail(ready.error()); });
-}
+  }
 
-void start_cluster(Callback<void> done) {
-observer_->forget();
-observer_->start(kStatusInterval);
-await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); }, std::move(done)});
-}
+  void start_cluster(Callback<void> done) {
+    observer_->forget();
+    observer_->start(kStatusInterval);
+    await_readiness({loop_, plan_, folder_, *observer_, cluster_.get(), [this] { return is_aborted(); }, std::move(done)});
+  }
 
-bool is_last_segment() const { return !soak_ || soak_->is_last(); }
-Nanos history_time() const { return loop_.now() - recorder_.origin(); }
+  bool is_last_segment() const { return !soak_ || soak_->is_last(); }
+  Nanos history_time() const { return loop_.now() - recorder_.origin(); }
 
-void fill() {
-if (is_aborted()) return;
-if (plan_.fill.keys == 0) return play();
-state_ = RunState::kFilling;
-if (!fill_) {
-  fill_ = std::make_unique<Fill>(Fill::Site{loop_, plan_, recorder_, *observer_, cluster_.get(), [this](Callback<void> done) { start_cluster(std::move(done)); },
-      [this] { proven({"fill", {}, recorder_.lines() - 1, history_time()}); }, [this](Error error) { fail(std::move(error)); }});
-  recorder_.tap([this](const Op& line) { fill_->see(line); });
-}
-fill_->grow(soak_ ? soak_->fill_goal() : plan_.fill.keys, is_last_segment(), [this] { play(); });
-}
+  void fill() {
+    if (is_aborted()) return;
+    if (plan_.fill.keys == 0) return play();
+    state_ = RunState::kFilling;
+    if (!fill_) {
+      fill_ = std::make_unique<Fill>(Fill::Site{loop_, plan_, recorder_, *observer_, cluster_.get(),
+                                                [this](Callback<void> done) { start_cluster(std::move(done)); },
+                                                [this] {
+                                                  proven({"fill", {}, recorder_.lines() - 1, history_time()});
+                                                },
+                                                [this](Error error) { fail(std::move(error)); }});
+      recorder_.tap([this](const Op& line) { fill_->see(line); });
+    }
+    fill_->grow(soak_ ? soak_->fill_goal() : plan_.fill.keys, is_last_segment(), [this] { play(); });
+  }
 
   void play() {
     move_to(RunState::kLoading);
-if (fill_ || soak_) {
-plan_.origin = loop_.now();
-watch_deadline();
-}
-action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_failed(); });
+    if (fill_ || soak_) {
+      plan_.origin = loop_.now();
+      watch_deadline();
+    }
+    action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_failed(); });
     load_due_end_ = loop_.now() + plan_.spec.time_limit;
     const auto load_is_over = [this] { return recorded_.proof || is_aborted() || is_cut_short_by_a_crash(); };
     lanes_ = std::make_unique<FaultLanes>(loop_, plan_, cluster_.get(), *observer_, console_, load_is_over);
@@ -189,13 +194,16 @@ action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_
         loop_, recorder_,
         RunnerOptions{.clients = plan_.clients(), .lanes = lanes_->size(), .op_timeout = plan_.spec.op_timeout},
         ports());
-    runner_->run(run_story(plan_, {.workload = *plan_.load,
-                                   .faults = lanes_->faults(),
-                                   .cluster = cluster_.get(),
-                                   .observer = observer_.get(),
-                                   .on_phase = [this](std::string_view phase) { enter(phase); },
-                                   .load_is_over = load_is_over, .before_final_reads = [this](const std::function<void()>& done) { fill_ ? fill_->await_hot_keys(done) : done(); }}),
-                 [this] { settle(); });
+    runner_->run(
+        run_story(plan_, {.workload = *plan_.load,
+                          .faults = lanes_->faults(),
+                          .cluster = cluster_.get(),
+                          .observer = observer_.get(),
+                          .on_phase = [this](std::string_view phase) { enter(phase); },
+                          .load_is_over = load_is_over,
+                          .before_final_reads =
+                              [this](const std::function<void()>& done) { fill_ ? fill_->await_hot_keys(done) : done(); }}),
+        [this] { settle(); });
   }
 
   // Faults that a run still owes extend its load. With a node that has crashed and stays down, the
@@ -234,7 +242,7 @@ action_audit_ = std::make_unique<ActionAudit>(loop_, plan_, [this] { return has_
     if (is_aborted()) return compare_chains(0);
     move_to(RunState::kSettling);
     const auto go_on = [this] { plan_.in_process ? compare_chains(0) : await_restarts(); };
-fill_ ? fill_->sweep(go_on) : go_on();
+    fill_ ? fill_->sweep(go_on) : go_on();
   }
 
   // Or a node that exits for ever would pass.
@@ -266,57 +274,58 @@ fill_ ? fill_->sweep(go_on) : go_on();
 
   void compare_chains(int64_t length) {
     if (state_ == RunState::kTearingDown) return;
-    observer_->record_chains(length, [this] {
-      cluster_ ? action_audit_->run(*cluster_, [this] { end_segment(); }) : end_segment(); });
-}
+    observer_->record_chains(length,
+                             [this] { cluster_ ? action_audit_->run(*cluster_, [this] { end_segment(); }) : end_segment(); });
+  }
 
-void end_segment() {
-if (is_aborted()) return finish();
-if (!is_last_segment()) return check_segment();
-if (!fill_ || has_failed()) return finish();
-move_to(RunState::kRestoring);
-fill_->restore([this] { finish(); });
-}
+  void end_segment() {
+    if (is_aborted()) return finish();
+    if (!is_last_segment()) return check_segment();
+    if (!fill_ || has_failed()) return finish();
+    move_to(RunState::kRestoring);
+    fill_->restore([this] { finish(); });
+  }
 
-// What the nodes do meanwhile goes into the next history, or else behind the end of this one.
-void check_segment() {
-observer_->note_phase("end");
-recorder_.flush();
-recorder_.hold();
-soak_->check_segment([this](const Result<bool>& goes_on) {
-  if (is_aborted()) return;
-  if (!goes_on) return fail(goes_on.error());
-  if (*goes_on) return next_segment();
-  recorder_.observe(Symbol(kSoakStopLine), Value::object({}));
-  record_held_lines();
-  finish();
-});
-}
+  // What the nodes do meanwhile goes into the next history, or else behind the end of this one.
+  void check_segment() {
+    observer_->note_phase("end");
+    recorder_.flush();
+    recorder_.hold();
+    soak_->check_segment([this](const Result<bool>& goes_on) {
+      if (is_aborted()) return;
+      if (!goes_on) return fail(goes_on.error());
+      if (*goes_on) return next_segment();
+      recorder_.observe(Symbol(kSoakStopLine), Value::object({}));
+      record_held_lines();
+      finish();
+    });
+  }
 
-void record_held_lines() {
-for (const Op& line : recorder_.release()) recorder_.observe(line.f, line.value, line.time);
-}
+  void record_held_lines() {
+    for (const Op& line : recorder_.release()) recorder_.observe(line.f, line.value, line.time);
+  }
 
-void next_segment() {
-if (auto begun = soak_->begin_segment(writer_); !begun) return fail(begun.error());
-recorder_.restart(soak_->origin());
-record_held_lines();
-observer_->forget();
-has_diverged_ = false;
-state_ = RunState::kFilling;
-if (cluster_) {
-  cluster_->resume_faults();
-  logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
-}
-loop_.at(loop_.now() + kStatusInterval * 3, [this] { fill(); });  // for the first samples
-}
+  void next_segment() {
+    if (auto begun = soak_->begin_segment(writer_); !begun) return fail(begun.error());
+    recorder_.restart(soak_->origin());
+    record_held_lines();
+    observer_->forget();
+    has_diverged_ = false;
+    state_ = RunState::kFilling;
+    if (cluster_) {
+      cluster_->resume_faults();
+      logs_ = std::make_unique<NodeLogs>(folder_, plan_.layout.nodes);
+    }
+    loop_.at(loop_.now() + kStatusInterval * 3, [this] { fill(); });  // for the first samples
+  }
 
-void acted(const ActionCall& ended) {
-ActionCall call = action_audit_->note(ended);
-if (const auto spare = fill_ ? fill_->note(call) : call; spare && spare->backup > 0) cluster_->discard_backup(*spare, [](const Result<void>&) {});
-call.begin -= recorder_.origin();
-recorder_.observe(Symbol(kActionLine), action_call_to_value(call));
-}
+  void acted(const ActionCall& ended) {
+    ActionCall call = action_audit_->note(ended);
+    if (const auto spare = fill_ ? fill_->note(call) : call; spare && spare->backup > 0)
+      cluster_->discard_backup(*spare, [](const Result<void>&) {});
+    call.begin -= recorder_.origin();
+    recorder_.observe(Symbol(kActionLine), action_call_to_value(call));
+  }
 
   void finish() {
     if (!plan_.spec.leave_running || !cluster_ || is_aborted()) return tear_down();
@@ -387,12 +396,14 @@ recorder_.observe(Symbol(kActionLine), action_call_to_value(call));
   }
 
   void watch_deadline() {
-loop_.at(plan_.origin + plan_.spec.deadline, [this, origin = plan_.origin] { if (origin == plan_.origin) past_deadline(); });
-}
+    loop_.at(plan_.origin + plan_.spec.deadline, [this, origin = plan_.origin] {
+      if (origin == plan_.origin) past_deadline();
+    });
+  }
 
-void past_deadline() {
-*hurry_ |= state_ == RunState::kTearingDown;
-if (state_ >= RunState::kSettling || state_ == RunState::kFilling) return;
+  void past_deadline() {
+    *hurry_ |= state_ == RunState::kTearingDown;
+    if (state_ >= RunState::kSettling || state_ == RunState::kFilling) return;
     recorded_.past_deadline = true;
     console_.note("deadline exceeded: healing faults and saving the history");
     abort();
@@ -409,9 +420,9 @@ if (state_ >= RunState::kSettling || state_ == RunState::kFilling) return;
   void abort() {
     if (state_ == RunState::kAborting) return;
     if (fill_) fill_->stop();
-if (state_ == RunState::kRestoring) recorder_.release();  // those lines are of another cluster
-record_held_lines();
-if (state_ < RunState::kLoading || state_ >= RunState::kRestoring) return tear_down();
+    if (state_ == RunState::kRestoring) recorder_.release();  // those lines are of another cluster
+    record_held_lines();
+    if (state_ < RunState::kLoading || state_ >= RunState::kRestoring) return tear_down();
     move_to(RunState::kAborting);
     runner_->stop();  // settle() follows
     loop_.at(loop_.now() + kWindUpMax, [this] { tear_down(); });
@@ -423,14 +434,16 @@ if (state_ < RunState::kLoading || state_ >= RunState::kRestoring) return tear_d
     return {
         .open_client =
             [this](Worker w, auto done) {
-              plan_.target->open_client(loop_, node_of(w), [prefix = plan_.key_prefix(), opened = with_value_sizes(value_sizes_, for_workload(plan_, std::move(done)))](Result<std::unique_ptr<Client>> client) {
-if (client && !prefix.empty()) *client = exec::with_key_prefix(std::move(*client), prefix);
-opened(std::move(client));
-});
+              plan_.target->open_client(
+                  loop_, node_of(w),
+                  [prefix = plan_.key_prefix(), opened = with_value_sizes(value_sizes_, for_workload(plan_, std::move(done)))](
+                      Result<std::unique_ptr<Client>> client) {
+                    if (client && !prefix.empty()) *client = exec::with_key_prefix(std::move(*client), prefix);
+                    opened(std::move(client));
+                  });
             },
         .node_of = [this](Worker w) { return Symbol(node_of(w).name); },
-        .nemesis = [this](Worker w, const Op& op,
-                          auto done) { lanes_->invoke(w - plan_.clients(), op, std::move(done)); },
+        .nemesis = [this](Worker w, const Op& op, auto done) { lanes_->invoke(w - plan_.clients(), op, std::move(done)); },
     };
   }
 
@@ -457,13 +470,10 @@ opened(std::move(client));
               logs_->write(node, history_time(), line);
               observer_->note_log(node, line);
             },
-        .diagnosed =
-            [this](int node, const std::string& text) {
-              NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
-            },
-        .leader = [this, elects = plan_.target->claims().failover](int group) {
-          return elects ? observer_->leader(group) : observer_->topology()[group].first;
-        },
+        .diagnosed = [this](int node,
+                            const std::string& text) { NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text); },
+        .leader = [this, elects = plan_.target->claims().failover](
+                      int group) { return elects ? observer_->leader(group) : observer_->topology()[group].first; },
         .candidate = [this](int group) { return observer_->candidate(group); },
         .term = [this](int group) { return observer_->term(group); },
         .votes = [this](int node) { return observer_->view().votes(observer_->topology().nodes()[node]); },
@@ -509,7 +519,7 @@ opened(std::move(client));
     if (state_ == RunState::kChecking || state_ == RunState::kLeftRunning) return;
     std::string line = format_point(loop_.now()) + "  " + std::string(activity_of(state_));
     if (state_ == RunState::kFilling && fill_) line += fmt::format("  {} keys", fill_->keys());
-if (runner_) {
+    if (runner_) {
       const RunnerCounts& counts = runner_->counts();
       line += "  ok " + std::to_string(counts.ok) + "  fail " + std::to_string(counts.fail) + "  info " +
               std::to_string(counts.info);
@@ -536,8 +546,8 @@ if (runner_) {
   std::unique_ptr<NodeCluster> cluster_;
   std::unique_ptr<FaultLanes> lanes_;
   std::unique_ptr<Runner> runner_;
-std::unique_ptr<Fill> fill_;
-std::unique_ptr<Soak> soak_ = plan_.spec.soak ? std::make_unique<Soak>(loop_, plan_, folder_, console_) : nullptr;
+  std::unique_ptr<Fill> fill_;
+  std::unique_ptr<Soak> soak_ = plan_.spec.soak ? std::make_unique<Soak>(loop_, plan_, folder_, console_) : nullptr;
   const std::unique_ptr<Monitors> monitors_ =  // its threads post to the loop
       backend_->monitor(recorder_, [this](const ProvenAnomaly& proof) { proven(proof); });
   Recorded recorded_;
