@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "checkers/cluster/harness_failure.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/print_report.h"
@@ -88,8 +89,9 @@ Verdict undecided(std::string reason) {
 
 Verdict proven_despite_failure(const Judged& judged, const Recorded& recorded) {
   Verdict proven = undecided(judged.failure);
+  const Nanos lost_at = judged.checked && !recorded.lost_host.empty() ? harness_suspect_from(judged.checked->history) : Nanos{};
   for (const Verdict& checked : judged.verdict.children) {
-    if (checked.safety == Safety::kInvalid) proven.add(checked);
+    if (is_proven_before(checked, lost_at)) proven.add(checked);
   }
   const bool proof_stored = judged.checked && failed_fast(judged.checked->history);
   if (recorded.proof && !proof_stored && proven.children.empty()) {
@@ -108,6 +110,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   const History& history = judged.checked ? judged.checked->history : kNothing;
   const Verdict verdict = with_new_failure_first(judged.verdict, info);
   info.failure = judged.failure;
+  info.lost_host = recorded.lost_host;
   info.interrupted = recorded.interrupted;
   if (judged.checked) {
     info.read_time = judged.checked->read_time;
@@ -119,7 +122,7 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   for (const auto& [path, word] : plan.spec.expect)
     info.expected += (info.expected.empty() ? "" : ", ") + word + (path.empty() ? "" : ":" + path);
   info.as_expected = mismatch.empty();
-  const bool convicted = verdict.safety == Safety::kInvalid;
+  const bool convicted = verdict.safety == Safety::kInvalid || (verdict.word() == Word::kBlocked && !info.lost_host.empty());
   if (!judged.failure.empty() && !convicted) code = kExitHarness;
   if (recorded.interrupted && judged.failure.empty() && !convicted) code = kExitInterrupted;
 

@@ -2,8 +2,18 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/cluster/harness_failure.h"
+
 namespace assay {
 namespace {
+
+TEST(HarnessFailure, AnOutageStandsIfItPrecededTheLossOfAHost) {
+  Verdict outage{.name = "gap", .progress = Progress::kBlocked}, checker;
+  outage.anomalies = {{.begin = seconds(1), .end = seconds(5)}};
+  checker.add(outage);
+  EXPECT_TRUE(is_proven_before(checker, seconds(6)));
+  EXPECT_FALSE(is_proven_before(checker, seconds(4)));
+}
 
 TEST(HarnessFailure, KeepsAViolationOfAnyCheckerAndNothingElse) {
   for (const Checker* checker : all_checkers()) {

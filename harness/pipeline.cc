@@ -5,6 +5,7 @@
 #include "harness/checking.h"
 #include "harness/conclude.h"
 #include "harness/plan/describe.h"
+#include "harness/run/host_errands.h"
 #include "harness/run/live_run.h"
 #include "harness/run_id.h"
 #include "harness/signal_flag.h"
@@ -80,6 +81,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
   Recorded recorded = live.record();
 
   ExitCode code = kExitHarness;
+  bool is_valid = false;
   const auto finish = [&](const std::atomic<bool>* interrupted) {
     for_verdict.release();
     if (plan.spec.compress && !recorded.failure && !recorded.interrupted) {
@@ -88,6 +90,7 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
     }
     Judged judged = judge(plan, *folder, recorded, interrupted);
     if (interrupted && *interrupted) recorded.interrupted = true;
+    is_valid = judged.verdict.word() == Word::kValid;
     code = conclude(plan, *folder, recorded, std::move(judged), info, console);
   };
   if (live.is_left_running() && !recorded.failure) {  // its loop hears the signals
@@ -97,6 +100,10 @@ ExitCode run_pipeline(Plan& plan, const std::string& command_line, Console& cons
     const SignalFlag signalled;
     finish(signalled.flag());
   }
+  // A suite repeats a run that lost a host, and nobody will look at its data.
+  const bool has_failed = (code != kExitValid || !is_valid) && (recorded.lost_host.empty() || code != kExitHarness);
+  if (!plan.hosts.empty() && !recorded.impatient)
+    collect_from_hosts(plan, *folder, live.closed_nodes(), !recorded.interrupted && (has_failed || plan.spec.keep_data), console);
   return code;
 }
 

@@ -28,7 +28,7 @@ struct NemesisOptions {
   Rng rng;                                      // this fault's own stream
   std::vector<std::string> shapes;              // empty: all of the kind, by a shuffled deck
   std::map<std::string, std::string> settings;  // its options; absent: the default
-  Nanos lead_in;                                // no fault before
+  Nanos lead_in;                                // no fault before; this and `end` count from the start of the load
   Nanos interval;                               // start to start
   Nanos duration;                               // of each
   Nanos end;  // of the load: a fault that would end in the last interval

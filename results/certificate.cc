@@ -101,7 +101,7 @@ Value budget_to_value(const CertificateBudget& budget) {
   return Value::object(std::move(members));
 }
 
-constexpr std::string_view kStopCauseNames[] = {"none", "max-time", "fail-fast", "signal", "full-disk"};
+constexpr std::string_view kStopCauseNames[] = {"none", "max-time", "fail-fast", "signal", "full-disk", "lost-host"};
 
 Value stop_to_value(const SuiteStop& stop) {
   Members members;
@@ -196,6 +196,7 @@ Value cell_to_value(const CertificateCell& cell) {
   put(members, "elapsed_ms", Value(cell.elapsed_ms));
   if (!cell.requirements.empty()) put(members, "requirements", requirements_to_value(cell.requirements));
   put(members, "rechecked", Value(cell.rechecked));
+  if (!cell.lost_host.empty()) put(members, "lost_host", Value(cell.lost_host));
   if (!cell.evidence.findings.empty() && !cell.released_evidence) {
     put(members, "fingerprints", list_to_value(fingerprints(cell.evidence.findings)));
     put(members, "fully_checked", Value(cell.evidence.completion < Status::kUnknown));
@@ -233,6 +234,7 @@ CertificateCell cell_from_value(const Value& value) {
   cell.nodes = value.int_or("nodes", 0);
   cell.elapsed_ms = value.int_or("elapsed_ms", 0);
   cell.requirements = requirements_from_value(value["requirements"]);
+  cell.lost_host = value.text_or("lost_host", "");
   cell.rechecked = value.bool_or("rechecked", false);
   if (value["earlier_attempts"].is_array())
     for (const Value& attempt : value["earlier_attempts"].as_array())

@@ -51,6 +51,7 @@ struct CertificateCell {
   std::vector<CertificateCell> earlier_attempts;  // of the same test case, oldest first
   RequirementResults requirements;
   std::map<PlantedKind, bool> planted = {};  // in copies of its history: whether each was detected
+  std::string lost_host;                     // as in RunInfo
 
   Status status() const { return evidence.outcome(); }
   RunEvidence full_evidence() const;
@@ -81,7 +82,7 @@ struct PlannedCase {
 
 // Why a suite ended before its profile did, in rising order of severity. The profile's own target
 // time and time budget are no such cause.
-enum class StopCause { kNone, kMaxTime, kFailFast, kSignal, kFullDisk };
+enum class StopCause { kNone, kMaxTime, kFailFast, kSignal, kFullDisk, kLostHost };
 
 struct SuiteStop {
   StopCause cause = StopCause::kNone;

@@ -3,10 +3,8 @@
 #include <algorithm>
 #include <set>
 
-#include "checkers/history/claimed.h"
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
-#include "results/run_info.h"
 
 namespace assay {
 namespace {
@@ -27,8 +25,11 @@ void add_spec_values(const Value& object, SpecValues& values) {
 SpecValues spec_values(const ComparedTarget& target) {
   SpecValues values;
   for (const ComparedRun& run : target.runs) {
+    if (run.role == RunRole::kCurve) continue;
     add_spec_values(run.spec, values);
     add_spec_values(run.spec["set"], values);
+    if (const Value& bytes = run.header["value_bytes"]; bytes.is_int())
+      values["bytes in a value, up to claims.value_bytes_max"].insert(bytes.to_json());
     const Value& origin = run.spec["run"];
     if (!origin["host"].is_null()) values["host"].insert(origin["host"].to_json());
     if (!origin["binaries"].is_array()) continue;
@@ -39,12 +40,10 @@ SpecValues spec_values(const ComparedTarget& target) {
   return values;
 }
 
-bool describes_a_store(const std::string& option, const ComparedTargets& targets) {
-  return option == "programs" || std::ranges::any_of(targets, [&](const ComparedTarget& target) {
-           return std::ranges::any_of(target.runs, [&](const ComparedRun& run) {
-             return option.starts_with(fmt::format("{}.", run.header.text_or("target", "")));
-           });
-         });
+int64_t stores_with(const std::string& option, const ComparedTargets& targets) {
+  return std::ranges::count_if(targets, [&](const ComparedTarget& target) {
+    return option.starts_with(fmt::format("{}.", target.header().text_or("target", "")));
+  });
 }
 
 void find_spec_differences(const ComparedTargets& targets, TargetComparison& comparison) {
@@ -68,7 +67,9 @@ void find_spec_differences(const ComparedTargets& targets, TargetComparison& com
     if (!differs) continue;
     comparison.spec_differences.push_back(fmt::format(
         "{}: {}{}", option, fmt::join(parts, "; "), parts.size() < targets.size() ? " only" : ""));
-    if (!describes_a_store(option, targets))
+    const int64_t stores = stores_with(option, targets);
+    if (stores > 1) comparison.unequal_settings.push_back(comparison.spec_differences.back());
+    if (stores == 0 && option != "programs")
       comparison.unequal_conditions.push_back(comparison.spec_differences.back());
   }
 }
@@ -95,7 +96,16 @@ std::string bottleneck_note(const CpuLoad& cpu) {
 
 void add_target_notes(const ComparedTarget& target, std::vector<std::string>& notes) {
   const auto note = [&](const std::string& text) { notes.push_back(target.name + ": " + text); };
+  for (const ComparedRun& run : target.runs) {
+    if (run.role != RunRole::kScenario || run.missed_rate.empty()) continue;
+    note(fmt::format("reached only {}, so its latency is mostly queueing: lower --rate",
+                     run.missed_rate));
+    break;
+  }
   for (const std::string& line : target.skipped) note("skipped " + line);
+  if (target.lost_hosts > 0)
+    note(report::counted(target.lost_hosts, "run", "runs") +
+         " lost a host, and had to be repeated");
   RequestStats healthy;
   std::string bottleneck;
   size_t unmeasured = 0;
@@ -127,31 +137,35 @@ void add_target_notes(const ComparedTarget& target, std::vector<std::string>& no
   if (unmeasured > 0)
     note(fmt::format("{} of {} runs have no complete history and were not measured", unmeasured,
                      target.runs.size()));
-  if (target.repetitions().size() == 1) note("one repetition cannot tell a difference from noise");
+  if (target.repetitions({}).size() == 1)
+    note("one repetition cannot tell a difference from noise");
 }
 
 std::vector<FigureId> figures_to_compare(const ComparedTargets& targets) {
-  std::set<std::string> faults;
+  std::set<std::string> faults, power_losses;
   bool saturated = false;
   for (const ComparedTarget& target : targets) {
     for (const ComparedRun& run : target.runs) {
       if (!run.performance) continue;
       saturated |= run.performance->saturated;
-      for (const FaultInterval& fault : run.performance->faults) faults.insert(fault.kind);
+      for (const FaultInterval& fault : run.performance->faults) {
+        faults.insert(fault.kind);
+        if (fault.effect == FaultEffect::kPowerLoss) power_losses.insert(fault.kind);
+      }
     }
   }
-  std::vector<FigureId> ids{{Metric::kThroughput},
-                            {Metric::kLostWrites},
-                            {Metric::kStaleness},
-                            {Metric::kCpuPerOp},
-                            {Metric::kMemory}};
+  std::vector<FigureId> ids{{Metric::kThroughput}, {Metric::kLostWrites}, {Metric::kStaleness},
+                            {Metric::kCpuPerOp},   {Metric::kMemory},     {Metric::kDisk},
+                            {Metric::kRestart},    {Metric::kCatchUp}};
+  for (const std::string& fault : power_losses)
+    ids.insert(ids.begin() + 2, {Metric::kLostWrites, fault});
   if (!faults.empty()) ids.push_back({Metric::kWriteGap, kScopeLeader});
   for (const std::string& fault : faults) ids.push_back({Metric::kWriteGap, fault});
   const auto add_requests = [&](const char* scope) {
     for (const MetricInfo& info : all_metrics())
       if (info.of_requests()) ids.push_back({info.metric, scope});
   };
-  add_requests("");
+  for (const char* scope : {"", kScopeReads, kScopeWrites}) add_requests(scope);
   if (!faults.empty()) add_requests(kScopeFaults);
   if (saturated) add_requests(kScopeSaturated);
   return ids;
@@ -159,49 +173,40 @@ std::vector<FigureId> figures_to_compare(const ComparedTargets& targets) {
 
 ComparedFigure compare_figure(const FigureId& id, const ComparedTargets& targets) {
   ComparedFigure figure{id};
-  const bool baseline_repeated = targets.front().repetitions().size() > 1;
+  const double resolution = metric_info(id.metric).resolution;
+  const bool baseline_repeated = targets.front().repetitions(id).size() > 1;
   for (const ComparedTarget& target : targets) {
-    const auto repetitions = target.repetitions();
+    const auto repetitions = target.repetitions(id);
     ComparedFigure::Cell cell{figure_samples(id, repetitions)};
-    if (!figure.cells.empty() && baseline_repeated && repetitions.size() > 1)
-      cell.difference = test_difference(figure.cells.front().samples, cell.samples,
-                                        metric_info(id.metric).resolution);
+    if (!figure.cells.empty() && baseline_repeated && repetitions.size() > 1) {
+      cell.difference = test_difference(figure.cells.front().samples, cell.samples, resolution);
+      cell.ratio.emplace(figure.cells.front().samples, cell.samples, resolution);
+    }
     figure.cells.push_back(std::move(cell));
   }
   return figure;
 }
 
-RequirementResult check_relative(const Requirement& requirement, const ComparedTargets& targets,
-                                 size_t target) {
-  RequirementResult result{.requirement = requirement, .is_baseline = target == 0};
+RequirementResult check_in(const Requirement& requirement, const ComparedTargets& targets,
+                           size_t target) {
+  if (!requirement.relative)
+    return check_requirements({requirement.text}, targets[target].repetitions(requirement.figure))
+        .front();
   const auto cells = compare_figure(requirement.figure, targets).cells;
-  if (cells[0].samples.empty() || cells[target].samples.empty()) return result;
-  const Measurement baseline = spread_of(cells[0].samples).median;
-  const Measurement own = spread_of(cells[target].samples).median;
-  const double least = metric_info(requirement.figure.metric).resolution;
-  const bool may_be_higher =
-      own.bound == ValueBound::kAtLeast || baseline.bound == ValueBound::kAtMost;
-  result.worst = {baseline.value > 0 ? own.value / baseline.value : 1 + own.value / least,
-                  may_be_higher ? ValueBound::kAtLeast : ValueBound::kExact};
-  result.as_baseline = cells[target].difference == Difference::kWithinNoise;
+  RequirementResult result = check_ratio(requirement, cells[0].samples, cells[target].samples);
+  result.is_baseline = target == 0;
   return result;
-}
-
-const Value& first_header(const ComparedTarget& target) {
-  static const Value none;
-  for (const ComparedRun& run : target.runs)
-    if (run.header.is_object()) return run.header;
-  return none;
 }
 
 std::vector<GuaranteeResult> guarantees_of(const ComparedTarget& target) {
   std::vector<RunEvidence> runs;
   for (const ComparedRun& run : target.runs) {
+    if (run.role == RunRole::kUnclaimed) continue;
     runs.push_back(run.evidence);
     runs.back().run_folder = run.folder;
   }
   // Only a certificate compares kinds of token, but a store that names its kind may have others.
-  const Value& header = first_header(target);
+  const Value& header = target.header();
   const std::vector<std::string> token_kinds(header["token_kind"].is_null() ? 0 : 2, "any");
   std::vector<GuaranteeResult> rows =
       assess(obligations_of(header, token_kinds), runs).actual.guarantees;
@@ -236,81 +241,6 @@ std::vector<ComparedGuarantee> compare_guarantees(const ComparedTargets& targets
 
 }  // namespace
 
-std::vector<Repetition> ComparedTarget::repetitions() const {
-  std::vector<Repetition> all;
-  std::map<std::string, size_t> seen;
-  for (const ComparedRun& run : runs) {
-    if (!run.performance) continue;
-    const size_t index = seen[run.scenario]++;
-    if (index == all.size()) all.emplace_back();
-    all[index].push_back(&*run.performance);
-  }
-  // A repetition that lacks one kind of load would report the other kind in its place.
-  const auto loads = [](const Repetition& repetition) {
-    return std::pair(std::ranges::any_of(repetition, &Performance::saturated),
-                     std::ranges::all_of(repetition, &Performance::saturated));
-  };
-  while (all.size() > 1 && loads(all.back()) != loads(all.front())) {
-    Repetition& previous = all[all.size() - 2];
-    previous.insert(previous.end(), all.back().begin(), all.back().end());
-    all.pop_back();
-  }
-  return all;
-}
-
-const ComparedRun* ComparedTarget::deciding_run() const {
-  const auto run = std::ranges::find(runs, verdict, &ComparedRun::verdict);
-  return verdict == "valid" || run == runs.end() ? nullptr : &*run;
-}
-
-std::string ComparedTarget::protocol() const {
-  return std::string(first_header(*this).text_or("protocol", "not recorded"));
-}
-
-std::string ComparedTarget::claims() const {
-  const Value& header = first_header(*this);
-  if (!header["claims"].is_object()) return "not recorded";
-  const std::string isolation = claimed::isolation(header);
-  const Durability durable = claimed::durable(header);
-  return fmt::format("{} reads{}{}{}", choice_name(claimed::read(header)),
-                     claimed::guarded_write(header) ? ", conditional writes" : "",
-                     isolation.empty() ? "" : fmt::format(", {} transactions", isolation),
-                     durable == Durability::kSync      ? ", survives power loss"
-                     : durable == Durability::kProcess ? ", survives crashes"
-                                                       : "");
-}
-
-std::string ComparedTarget::version() const {
-  if (!store_version.empty()) return store_version;
-  std::set<std::string> programs;
-  for (const ComparedRun& run : runs) {
-    RunInfo info;
-    take_spec(run.spec, info);
-    for (const auto& [program, hash] : info.binaries)
-      programs.insert(fmt::format("{} {:.8}", program, hash.substr(hash.find(':') + 1)));
-  }
-  return programs.empty() ? "not recorded" : fmt::to_string(fmt::join(programs, ", "));
-}
-
-std::string ComparedTarget::machine() const {
-  std::set<std::string> machines;
-  for (const ComparedRun& run : runs)
-    if (const Value& origin = run.spec["run"]; origin["environment"].is_string())
-      machines.insert(fmt::format("{} ({})", origin["host"].text_or("name", "unnamed"),
-                                  origin["environment"].as_text()));
-  return machines.empty() ? "not recorded" : fmt::to_string(fmt::join(machines, "; "));
-}
-
-std::string ComparedTarget::date() const {
-  std::set<std::string_view> days;
-  for (const ComparedRun& run : runs)
-    if (const std::string_view started = run.spec["run"].text_or("started", ""); !started.empty())
-      days.insert(started.substr(0, started.find('T')));
-  if (days.empty()) return "not recorded";
-  return days.size() == 1 ? std::string(*days.begin())
-                          : fmt::format("{} to {}", *days.begin(), *days.rbegin());
-}
-
 bool TargetComparison::is_untested(size_t target) const {
   const std::string_view valid = to_string(Status::kValid);
   const auto any_is = [&](std::string_view verdict) {
@@ -326,10 +256,10 @@ TargetComparison make_comparison(std::vector<ComparedTarget> targets,
   TargetComparison comparison;
   find_spec_differences(targets, comparison);
   for (ComparedTarget& target : targets) {
-    target.requirements = check_requirements(requirements, target.repetitions());
-    for (RequirementResult& result : target.requirements)
-      if (result.requirement.relative)
-        result = check_relative(result.requirement, targets, &target - targets.data());
+    target.requirements.clear();
+    for (const std::string& text : requirements)
+      if (const auto requirement = parse_requirement(text))
+        target.requirements.push_back(check_in(*requirement, targets, &target - targets.data()));
     add_target_notes(target, comparison.notes);
   }
   comparison.guarantees = compare_guarantees(targets);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,12 @@
 #include "results/significance.h"
 
 namespace assay {
+
+enum class RunRole : uint8_t {
+  kScenario,
+  kCurve,      // only a point of latency against load
+  kUnclaimed,  // measures a fault that the store does not claim to survive, so it may fail
+};
 
 struct ComparedRun {
   std::string scenario;
@@ -21,6 +28,14 @@ struct ComparedRun {
   Value spec;                              // spec.json
   Value header;                            // of the history
   std::optional<Performance> performance;  // empty: the run was cut short or has no history
+  RunRole role = RunRole::kScenario;
+  std::string missed_rate;
+};
+
+struct LoadPoint {
+  int64_t offered = 0;  // per second
+  double answered = 0;
+  Nanos p50, p99;
 };
 
 struct ComparedTarget {
@@ -31,9 +46,15 @@ struct ComparedTarget {
   RequirementResults requirements;
   std::vector<GuaranteeResult> certified;  // if read from a certificate under today's rules
   std::string store_version;               // as the store prints it; empty: not known
+  int lost_hosts = 0;                      // runs that were repeated for that
 
-  // The Nth holds the Nth measured run of each scenario. Points into `runs`.
-  std::vector<Repetition> repetitions() const;
+  // The Nth holds the Nth run of each scenario that measures the figure. Points into `runs`.
+  std::vector<Repetition> repetitions(const FigureId& figure) const;
+  std::set<std::string> scenarios_for(const FigureId& figure) const;  // one more repetition of it
+  std::map<std::string, int> runs_of_scenarios() const;
+  std::vector<LoadPoint> load_curve() const;  // by rising rate
+  const Value& header() const;                // of its first history
+  std::string load() const;
   const ComparedRun* deciding_run() const;  // null for a valid target
   std::string protocol() const;
   std::string claims() const;   // whether or not these runs tested them
@@ -46,6 +67,7 @@ struct ComparedFigure {
   struct Cell {
     Samples samples;
     Difference difference = Difference::kUndetermined;  // from the first target
+    std::optional<Ratio> ratio;
   };
   FigureId id;
   std::vector<Cell> cells;  // by target
@@ -65,7 +87,9 @@ struct TargetComparison {
   std::vector<ComparedTarget> targets;          // the first is the baseline
   std::vector<std::string> spec_differences;    // sentences
   std::vector<std::string> unequal_conditions;  // those of them that are not about a store itself
-  std::vector<std::string> notes;               // on bottlenecks and what was skipped
+  std::vector<std::string>
+      unequal_settings;            // and those of options that several of the stores have
+  std::vector<std::string> notes;  // on bottlenecks and what was skipped
   std::vector<ComparedGuarantee> guarantees;
   std::vector<ComparedFigure> figures;
 

@@ -27,7 +27,11 @@ constexpr std::string_view kComparisonSchema = R"json({
         "date": {"type": "string"},
         "skipped": {"type": "array", "items": {"type": "string"}},
         "guarantees": {"type": "object", "additionalProperties": {"type": "object", "required": ["verdict", "run_folder"]}},
-        "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
+        "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"], "properties": {
+          "outcome": {"enum": ["met", "not-proven", "undecided", "missed"]},
+          "interval": {"title": "of a ratio, at 99% confidence", "type": ["array", "null"]}}}},
+        "load": {"type": "string"},
+        "load_curve": {"type": "array", "items": {"type": "object", "required": ["offered", "answered", "p50", "p99"]}},
         "runs": {"type": "array", "items": {"type": "object", "required": ["scenario", "verdict", "witness", "run_folder"]}},
         "figures": {"type": "object", "additionalProperties": {
           "title": "in seconds, bytes, percent or operations per second; null: not measured",
@@ -38,6 +42,8 @@ constexpr std::string_view kComparisonSchema = R"json({
             "max": {"type": "number"},
             "samples": {"type": "array", "items": {"type": "number"}},
             "bounds": {"type": "array", "items": {"enum": ["exact", "at-least", "at-most"]}},
+            "ratio": {"title": "to the baseline", "type": ["number", "null"]},
+            "interval": {"title": "of the ratio, at 99% confidence", "type": ["array", "null"]},
             "difference": {"enum": ["baseline", "lower", "higher", "within-noise", "undetermined"]}
           }
         }}
@@ -70,6 +76,23 @@ const char* difference_name(Difference difference) {
   return "undetermined";
 }
 
+Value interval_value(const std::optional<Ratio>& ratio) {
+  return ratio && ratio->interval ? Value::pair(ratio->interval->first, ratio->interval->second)
+                                  : Value();
+}
+
+Value compared_requirements_value(const RequirementResults& results) {
+  Value::Array items = requirements_to_value(results).as_array();
+  for (size_t i = 0; i < items.size(); ++i) {
+    Value::Object members = items[i].as_object();
+    members.emplace_back(Symbol("outcome"), to_string(results[i].fulfilment()));
+    members.emplace_back(Symbol("interval"),
+                         results[i].is_baseline ? Value() : interval_value(results[i].ratio));
+    items[i] = Value::object(std::move(members));
+  }
+  return Value::array(std::move(items));
+}
+
 Value compared_figure_value(const ComparedFigure& figure, size_t target) {
   const ComparedFigure::Cell& cell = figure.cells[target];
   if (cell.samples.empty()) return {};
@@ -85,6 +108,8 @@ Value compared_figure_value(const ComparedFigure& figure, size_t target) {
        {"max", spread.max.value},
        {"samples", Value::array(samples)},
        {"bounds", Value::array(bounds)},
+       {"ratio", cell.ratio ? Value(cell.ratio->estimate) : Value()},
+       {"interval", interval_value(cell.ratio)},
        {"difference", target == 0 ? "baseline" : difference_name(cell.difference)}});
 }
 
@@ -97,11 +122,17 @@ Value compared_target_value(const TargetComparison& comparison, size_t index) {
     guarantees.emplace_back(Symbol(row.clause),
                             comparison_object({{"verdict", row.cells[index].verdict},
                                                {"run_folder", row.cells[index].folder}}));
-  Value::Array runs;
+  Value::Array runs, curve;
+  for (const LoadPoint& point : target.load_curve())
+    curve.push_back(comparison_object({{"offered", point.offered},
+                                       {"answered", point.answered},
+                                       {"p50", to_seconds(point.p50)},
+                                       {"p99", to_seconds(point.p99)}}));
   for (const ComparedRun& run : target.runs)
     runs.push_back(comparison_object({{"scenario", run.scenario},
                                       {"verdict", run.verdict},
                                       {"witness", run.witness},
+                                      {"beyond_claims", run.role == RunRole::kUnclaimed},
                                       {"run_folder", run.folder}}));
   return comparison_object({{"name", target.name},
                             {"verdict", target.verdict},
@@ -113,7 +144,9 @@ Value compared_target_value(const TargetComparison& comparison, size_t index) {
                             {"skipped", comparison_lines(target.skipped)},
                             {"guarantees", Value::object(guarantees)},
                             {"figures", Value::object(figures)},
-                            {"requirements", requirements_to_value(target.requirements)},
+                            {"requirements", compared_requirements_value(target.requirements)},
+                            {"load", target.load()},
+                            {"load_curve", Value::array(curve)},
                             {"runs", Value::array(runs)}});
 }
 

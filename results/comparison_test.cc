@@ -16,18 +16,50 @@ namespace {
 using testing::HasSubstr;
 
 TEST(RelativeRequirements, HeedTheNoise) {
-  const auto met = [](const std::string& text, double ratio, bool within_noise) {
-    return RequirementResult{*parse_requirement(text), Measurement{ratio}, within_noise}.met();
+  const auto outcome = [](double ratio, double noise) {
+    const auto around = [=](double mean) {
+      return Samples{{mean}, {mean}, {mean * noise}, {mean / noise}};
+    };
+    return check_ratio(*parse_requirement("throughput>0.9x"), around(100), around(100 * ratio))
+        .fulfilment();
   };
-  EXPECT_TRUE(met("p99<1.2x", 1.3, true));
-  EXPECT_FALSE(met("p99<1.2x", 1.3, false));
-  EXPECT_FALSE(met("throughput>1.2x", 1.3, true));
+  EXPECT_EQ(outcome(1, 1.01), Fulfilment::kMet);
+  EXPECT_EQ(outcome(1, 1.5), Fulfilment::kNotProven);
+  EXPECT_EQ(outcome(0.59, 1.5), Fulfilment::kUndecided);
+  EXPECT_EQ(outcome(0.8, 1.01), Fulfilment::kMissed);
   const auto targets =
       make_comparison(sample::comparison().targets, {"throughput>0.01x", "throughput>100x"})
           .targets;
   EXPECT_TRUE(all_met(targets[0].requirements));
   EXPECT_TRUE(targets[1].requirements[0].met());
   EXPECT_FALSE(targets[1].requirements[1].met());
+}
+
+TEST(ComparedRuns, CountOnlyForTheFiguresThatTheyMeasureFairly) {
+  ComparedTarget target = sample::compared_target("a", 1, 3);
+  const auto add = [&](const char* scenario, RunRole role, const Performance& measured) {
+    target.runs.push_back(
+        {.scenario = scenario, .verdict = "valid", .performance = measured, .role = role});
+  };
+  Performance slow{.healthy = {.answered = 9}, .healthy_time = seconds(1), .rate = 10};
+  slow.healthy.latency.add(seconds(1), 9000);
+  add("rate 10/s", RunRole::kCurve, slow);
+  slow.lost_writes = Measurement{7};
+  slow.faults.push_back({.kind = "power-loss", .effect = FaultEffect::kPowerLoss});
+  add("power-loss", RunRole::kUnclaimed, slow);
+  const auto samples = [&](const FigureId& id) {
+    return figure_samples(id, target.repetitions(id));
+  };
+  EXPECT_THAT(samples({Metric::kLostWrites}), testing::IsEmpty());
+  EXPECT_EQ(samples({Metric::kLostWrites, "power-loss"}).at(0).value, 7);
+
+  target.runs.back().role = RunRole::kScenario;
+  for (int i = 0; i < 3; ++i) add("pause", RunRole::kScenario, {.lost_writes = Measurement{0}});
+  EXPECT_EQ(spread_of(samples({Metric::kLostWrites})).median.value, 7)
+      << "a rare scenario is not outvoted";
+  EXPECT_LT(spread_of(samples({Metric::kP50})).max.value, 0.01);
+  EXPECT_THAT(target.scenarios_for({Metric::kP50}), testing::ElementsAre("kill"));
+  EXPECT_EQ(target.load_curve().at(0).answered, 9);
 }
 
 TEST(ComparisonForms, JsonTellsDifferencesFromNoiseAndFromMissingFigures) {
@@ -83,7 +115,7 @@ TEST(ComparisonForms, SayWhenAFaultMissedTheLeader) {
 TEST(ComparisonForms, ShowTheViolationBesideTheSpeed) {
   for (const auto render : {comparison_text, comparison_markdown, comparison_html}) {
     const std::string text = render(sample::comparison());
-    for (const char* part : {"INVALID", "Stale read", "0x higher", "within noise", "not measured",
+    for (const char* part : {"INVALID", "Stale read", "4.00x", "within noise", "not measured",
                              "MISSED", "the driver was the bottleneck"})
       EXPECT_THAT(text, HasSubstr(part));
     EXPECT_LT(text.find("INVALID"), text.find("The specs differ"));
@@ -117,14 +149,16 @@ TargetComparison fast_refuser_and_slow_store() {
 TEST(ComparisonForms, EveryLatencyRatioHasTheErrorRatesBesideIt) {
   for (const auto render :
        {comparison_summary_text, comparison_text, comparison_markdown, comparison_html})
-    EXPECT_THAT(render(fast_refuser_and_slow_store()),
-                HasSubstr("x higher (errors 32.0% vs 53.0%)"));
+    EXPECT_THAT(render(fast_refuser_and_slow_store()), HasSubstr(" (errors 32.0% vs 53.0%)"));
   int ratios = 0;
   for (const auto& row : report::comparison_detail_rows(fast_refuser_and_slow_store())) {
     const report::ComparisonCell& cell = row.cells[1];
-    if (!row.label.starts_with("p") || cell.difference.find("x ") == std::string::npos) continue;
+    if (!row.label.starts_with("p") || cell.difference.find("x ") == std::string::npos ||
+        cell.difference.ends_with("noise"))
+      continue;
     ++ratios;
-    EXPECT_THAT(cell.difference, HasSubstr("(errors ")) << row.label;
+    EXPECT_EQ(cell.difference.find("(errors ") != std::string::npos, row.label.ends_with("@faults"))
+        << row.label;
     EXPECT_EQ(cell.tone, row.label.ends_with("@faults") ? "" : "worse") << row.label;
   }
   EXPECT_GE(ratios, 6);

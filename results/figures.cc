@@ -21,7 +21,10 @@ constexpr MetricInfo kMetricTable[] = {
     {Metric::kStaleness, "staleness", MetricUnit::kSeconds, 1e-3},
     {Metric::kCpuPerOp, "cpu-per-op", MetricUnit::kSeconds, 1e-7},
     {Metric::kMemory, "memory", MetricUnit::kBytes, 1 << 20},
-    {Metric::kGrowth, "growth", MetricUnit::kCount, 0.1}};
+    {Metric::kGrowth, "growth", MetricUnit::kCount, 0.1},
+    {Metric::kDisk, "disk", MetricUnit::kBytes, 1 << 16},
+    {Metric::kRestart, "restart", MetricUnit::kSeconds, 0.01},
+    {Metric::kCatchUp, "catch-up", MetricUnit::kSeconds, 0.2}};
 
 // Saturated and fixed-rate runs are never pooled.
 Repetition prefer_saturation(Repetition runs, bool saturated) {
@@ -38,6 +41,8 @@ std::optional<Measurement> sample_of_run(Metric metric, const Performance& run) 
   if (metric == Metric::kCpuPerOp && run.cpu_per_op) return Measurement{*run.cpu_per_op};
   if (metric == Metric::kGrowth && run.growing_resources)
     return Measurement{static_cast<double>(*run.growing_resources)};
+  if (metric == Metric::kDisk && run.disk_bytes)
+    return Measurement{static_cast<double>(*run.disk_bytes)};
   if (metric == Metric::kMemory && run.memory_bytes)
     return Measurement{static_cast<double>(*run.memory_bytes)};
   return std::nullopt;
@@ -61,13 +66,16 @@ void add_gap_samples(const std::string& scope, const Repetition& runs, Samples& 
 }
 
 // Rates are averaged over the runs, losses summed, and of the others the largest is taken.
-void add_run_sample(Metric metric, const Repetition& runs, Samples& samples) {
-  const bool is_rate = metric == Metric::kThroughput || metric == Metric::kCpuPerOp;
+void add_run_sample(const FigureId& figure, const Repetition& runs, Samples& samples) {
+  const Metric metric = figure.metric;
+  const bool is_rate = metric_info(metric).is_rate();
   Measurement total;
   int count = 0;
   for (const Performance* run : is_rate ? prefer_saturation(runs, true) : runs) {
     const auto sample = sample_of_run(metric, *run);
-    if (!sample) continue;
+    if (!sample || (names_fault_kind(figure) &&
+                    std::ranges::count(run->faults, figure.scope, &FaultInterval::kind) == 0))
+      continue;
     ++count;
     total.value = is_rate || metric == Metric::kLostWrites ? total.value + sample->value
                                                            : std::max(total.value, sample->value);
@@ -111,14 +119,19 @@ std::string FigureId::name() const {
 }
 
 bool names_fault_kind(const FigureId& figure) {
-  return !figure.scope.empty() && figure.scope != kScopeFaults &&
-         figure.scope != (figure.metric == Metric::kWriteGap ? kScopeLeader : kScopeSaturated);
+  const std::string& scope = figure.scope;
+  if (scope.empty() || scope == kScopeFaults) return false;
+  if (metric_info(figure.metric).of_requests())
+    return scope != kScopeSaturated && scope != kScopeReads && scope != kScopeWrites;
+  return figure.metric != Metric::kWriteGap || scope != kScopeLeader;
 }
 
 RequestStats requests_in(const Repetition& runs, const std::string& scope) {
   RequestStats stats;
   for (const Performance* run : prefer_saturation(runs, scope == kScopeSaturated)) {
     if (scope.empty() || (scope == kScopeSaturated && run->saturated)) stats.merge(run->healthy);
+    if (scope == kScopeReads) stats.merge(run->reads);
+    if (scope == kScopeWrites) stats.merge(run->writes);
     if (scope == kScopeFaults) stats.merge(run->under_faults);
     if (run->by_fault.contains(scope)) stats.merge(run->by_fault.at(scope));
   }
@@ -132,8 +145,12 @@ Samples all_figure_samples(const FigureId& figure, const std::vector<Repetition>
       add_request_sample(figure, runs, samples);
     } else if (figure.metric == Metric::kWriteGap) {
       add_gap_samples(figure.scope, runs, samples);
+    } else if (figure.metric == Metric::kRestart || figure.metric == Metric::kCatchUp) {
+      for (const Performance* run : runs)
+        std::ranges::copy(figure.metric == Metric::kRestart ? run->restarts : run->catch_ups,
+                          std::back_inserter(samples));
     } else {
-      add_run_sample(figure.metric, runs, samples);
+      add_run_sample(figure, runs, samples);
     }
   }
   return samples;

@@ -21,7 +21,10 @@ enum class Metric {
   kStaleness,
   kCpuPerOp,
   kMemory,
-  kGrowth
+  kGrowth,
+  kDisk,
+  kRestart,
+  kCatchUp
 };
 enum class MetricUnit { kPerSecond, kSeconds, kPercent, kCount, kBytes };
 
@@ -33,6 +36,7 @@ struct MetricInfo {
   double quantile = 0;  // of a latency
 
   bool of_requests() const { return quantile > 0 || metric == Metric::kErrors; }
+  bool is_rate() const { return metric == Metric::kThroughput || metric == Metric::kCpuPerOp; }
 };
 std::span<const MetricInfo> all_metrics();
 const MetricInfo& metric_info(Metric metric);
@@ -41,6 +45,8 @@ const MetricInfo& metric_info(Metric metric);
 inline constexpr const char* kScopeFaults = "faults";        // any fault
 inline constexpr const char* kScopeSaturated = "saturated";  // requests at --rate max
 inline constexpr const char* kScopeLeader = "leader";        // write gaps of faults that hit it
+inline constexpr const char* kScopeReads = "reads";          // requests while healthy
+inline constexpr const char* kScopeWrites = "writes";
 
 struct FigureId {
   Metric metric = Metric::kThroughput;
@@ -55,7 +61,7 @@ using Repetition = std::vector<const Performance*>;
 using Samples = std::vector<Measurement>;
 
 RequestStats requests_in(const Repetition& runs, const std::string& scope);
-// One sample per repetition, or per fault for write gaps. Empty: not measured.
+// One sample per repetition, or per fault for gaps and restarts. Empty: not measured.
 Samples all_figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions);
 // For medians and differences, where upper bounds are of use only if there is nothing better.
 Samples figure_samples(const FigureId& figure, const std::vector<Repetition>& repetitions);

@@ -1,9 +1,14 @@
 #include "results/performance.h"
 
 #include <algorithm>
+#include <set>
 
 #include "checkers/cluster/demand.h"
 #include "checkers/cluster/resource_growth.h"
+#include "checkers/history/fill_records.h"
+#include "checkers/history/formatting.h"
+#include "results/report/markup.h"
+#include "results/restart_times.h"
 #include "results/write_effects.h"
 
 namespace assay {
@@ -17,6 +22,7 @@ class PerformanceMeter {
     const Value& header = history_.header().raw;
     const int64_t rate = header["spec"].int_or("rate", 0);
     out_.saturated = rate <= 0;
+    out_.rate = rate;
     if (rate > 0 && !header.bool_or("open_loop", false)) skip_interval_ = seconds(1) / rate;
     find_load();
     if (out_.end <= out_.begin) return out_;
@@ -25,7 +31,25 @@ class PerformanceMeter {
     out_.write_gaps = measure_write_gaps(history_, out_.end);
     out_.lost_writes = count_lost_writes(history_);
     out_.staleness = measure_staleness(history_);
+    measure_restarts(history_, out_);
+    out_.filled_keys = fill_size(history_).value_or(FillSize{}).keys;
     return std::move(out_);
+  }
+
+  std::string missed_rate() {
+    const Value& spec = history_.header().raw["spec"];
+    const int64_t rate = spec.int_or("rate", 0);
+    if (rate <= 0 || spec.int_or("idle_rate", 0) > 0 || !spec["script"].is_null()) return "";
+    find_load();
+    const double time = to_seconds(out_.healthy_time);
+    double sent = 0;
+    for (size_t id = 0;
+         id < history_.size() && history_[id].invoke_time() < out_.begin + out_.healthy_time; ++id)
+      sent += history_[id].invoke_time() >= out_.begin && !is_probe(history_[id]);
+    if (time < 0.5 || time * rate < 100 || sent >= 0.8 * time * rate) return "";
+    return fmt::format("{}/s of the requested {}/s{}",
+                       report::grouped(static_cast<int64_t>(sent / time)), report::grouped(rate),
+                       out_.faults.empty() ? "" : ", before the first fault");
   }
 
  private:
@@ -34,6 +58,14 @@ class PerformanceMeter {
     for (const PhaseChange& change : phase_changes(history_)) {
       if (change.phase == "load") out_.begin = change.begin;
       if (change.phase != "load") out_.end = std::min(out_.end, change.begin);
+    }
+    for (const auto& [line, position] : history_.observations()) {
+      if (line.f.text() == kWarmLine) {
+        out_.begin = line.time;
+        usage_begin_ = kNever;
+      }
+      if (line.f == f::usage && line.value["node"].is_null())
+        usage_begin_ = std::min(usage_begin_, line.time);
     }
     out_.faults = fault_intervals(history_);
     std::erase_if(out_.faults, [](const FaultInterval& fault) { return !fault.installed; });
@@ -49,7 +81,7 @@ class PerformanceMeter {
       const Operation op = history_[id];
       if (op.invoke_time() < out_.begin || op.invoke_time() >= out_.end || op.f() == f::watch)
         continue;
-      answered_ += demand::was_decided(op);
+      answered_ += demand::was_decided(op) && op.invoke_time() >= usage_begin_;
       if (!is_probe(op)) classify(op);
     }
   }
@@ -60,7 +92,10 @@ class PerformanceMeter {
     const auto step = static_cast<size_t>((done - out_.begin) / out_.timeline_step);
     if (demand::was_decided(op) && step < out_.timeline.size())
       out_.timeline[step] += 1 / to_seconds(out_.timeline_step);
-    if (done <= out_.begin + out_.healthy_time) return count(op, due, done, out_.healthy);
+    if (done <= out_.begin + out_.healthy_time) {
+      count(op, due, done, demand::is_write(op) ? out_.writes : out_.reads);
+      return count(op, due, done, out_.healthy);
+    }
     std::vector<std::string_view> kinds;
     for (const FaultInterval& fault : out_.faults) {
       if (done < fault.asked || due > fault.healed_at || std::ranges::count(kinds, fault.kind) > 0)
@@ -89,15 +124,19 @@ class PerformanceMeter {
   void sum_usage() {
     std::map<std::string_view, Value> previous;  // by node
     std::vector<const Op*> driver;
+    std::set<std::string_view> listed;
     Nanos servers;
     for (const Observation& line : history_.observations()) {
       if (line.op.f != f::usage) continue;
       const Value& sample = line.op.value;
       if (sample["node"].is_null()) {
-        driver.push_back(&line.op);
+        if (line.op.time >= usage_begin_) driver.push_back(&line.op);
         continue;
       }
       out_.memory_bytes = std::max(out_.memory_bytes.value_or(0), sample.int_or("memory", 0));
+      if (sample["disk"].is_int() && listed.insert(sample.text_or("node", "")).second)
+        out_.disk_bytes = std::max(out_.disk_bytes.value_or(0), sample["disk"].as_int());
+      if (line.op.time < usage_begin_) continue;
       const Value before = std::exchange(previous[sample.text_or("node", "")], sample);
       if (before.is_null()) continue;
       const int64_t base = before["pid"] == sample["pid"] ? before.int_or("cpu", 0) : 0;
@@ -118,7 +157,8 @@ class PerformanceMeter {
   const History& history_;
   Performance out_;
   Nanos skip_interval_;   // between requests; 0 if none were skipped
-  int64_t answered_ = 0;  // including probes
+  Nanos usage_begin_;     // the first sample after a warm-up
+  int64_t answered_ = 0;  // since then, including probes
 };
 
 }  // namespace
@@ -129,6 +169,8 @@ void RequestStats::merge(const RequestStats& other) {
   errors += other.errors;
   redirected += other.redirected;
 }
+
+std::string missed_rate(const History& history) { return PerformanceMeter(history).missed_rate(); }
 
 Performance measure_performance(const History& history) {
   Performance performance = PerformanceMeter(history).measure();

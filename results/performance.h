@@ -16,6 +16,9 @@ namespace assay {
 inline constexpr std::string_view kProbeKeyPrefix = "probe-";
 inline bool is_probe(const Operation& op) { return op.key().text().starts_with(kProbeKeyPrefix); }
 
+// An observer line: the warm-up is over.
+inline constexpr std::string_view kWarmLine = "warm";
+
 // A fault that was meant for the leader hit a random node.
 inline bool missed_its_leader(const FaultInterval& fault) {
   return fault.shape == "leader" && fault.evidence.starts_with("no leader was known");
@@ -55,7 +58,7 @@ struct CpuLoad {
 };
 
 struct Performance {
-  Nanos begin, end;        // of the load
+  Nanos begin, end;        // of the load, without its warm-up
   bool saturated = false;  // no fixed rate, so latency counts from the invocation
   RequestStats healthy;    // before the first fault
   Nanos healthy_time;
@@ -72,8 +75,17 @@ struct Performance {
   std::vector<FaultInterval> faults;
   Nanos timeline_step;
   std::vector<double> timeline;  // answers per second, from `begin` on
+
+  int64_t rate = 0;            // that was asked for
+  RequestStats reads, writes;  // the parts of `healthy`
+  // In seconds, from each start: until the node answered a client, and had what its peers had then.
+  std::vector<Measurement> restarts, catch_ups;
+  std::optional<int64_t> disk_bytes;  // the most on any node, before the load
+  int64_t filled_keys = 0;
 };
 
 Performance measure_performance(const History& history);
+// "730/s of the requested 10,000/s" if the healthy cluster got much less than --rate; else empty.
+std::string missed_rate(const History& history);
 
 }  // namespace assay

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "checkers/cluster/resource_growth.h"
+#include "checkers/history/formatting.h"
 #include "checkers/history/test_history.h"
 
 namespace assay::performance_test {
@@ -28,6 +30,54 @@ TEST(MeasuredLatency, CountsFromTheScheduleAndIncludesTimeoutsAndSkippedRequests
   const RequestStats skipping = measured(script).healthy;
   EXPECT_EQ(skipping.latency.count(), 101);
   EXPECT_NEAR(to_seconds(skipping.latency.quantile(0.5)), 0.51, 0.01);
+}
+
+TEST(MeasuredLatency, LeavesOutTheWarmUpAndKeepsReadsApart) {
+  const Performance run = measured(R"(
+    0 invoke read k time=0
+    0 ok read k null time=900ms
+    observer info warm {} time=1s
+    0 invoke read k time=1s
+    0 ok read k null time=1002ms
+    0 invoke write k 1 time=1950ms
+    0 ok write k 1 time=2s)");
+  EXPECT_EQ(run.healthy_time, seconds(1));
+  EXPECT_NEAR(to_seconds(run.reads.latency.quantile(0.99)), 0.002, 0.0001);
+  EXPECT_NEAR(to_seconds(run.writes.latency.quantile(0.5)), 0.05, 0.001);
+}
+
+TEST(MeasuredLatency, ARateThatWasMissedAndASlowdownThatStaysAreReported) {
+  const auto run = [](int slow_ms, int rate) {
+    std::string script;
+    for (int ms = 0; ms < 10'000; ms += 50) {
+      if (ms == 5000)
+        script += R"(nemesis info start-kill time=5s
+                     observer info phase {"phase":"recovery"} time=5s
+                     )";
+      script += fmt::format("0 invoke read k time={}ms\n0 ok read k null time={}ms\n", ms,
+                            ms + (ms < 5000 ? 1 : slow_ms));
+    }
+    return history_of(script + R"(observer info phase {"phase":"final"} time=10s)",
+                      fmt::format(R"({{"spec":{{"rate":{}}}}})", rate));
+  };
+  EXPECT_EQ(growing_resources(run(21, 20)).size(), 1U);
+  EXPECT_EQ(growing_resources(run(9, 20)).size(), 0U);
+  EXPECT_EQ(missed_rate(run(1, 20)), "");
+  EXPECT_EQ(missed_rate(run(1, 1000)), "20/s of the requested 1,000/s");
+}
+
+TEST(MeasuredRestart, EndsWithAnAnswerAndItsCatchUpWithThePeersIndex) {
+  const Performance run = measured(R"(
+    observer info status {"node":"n2","role":"leader","applied":50} time=900ms
+    observer info start {"node":"n1"} time=1s
+    0 invoke read k @n1 time=1100ms
+    0 fail read k @n1 error=refused
+    0 invoke read k @n1 time=1200ms
+    0 ok read k null @n1 time=1300ms
+    observer info status {"node":"n1","role":"follower","applied":49} time=1400ms
+    observer info status {"node":"n1","role":"follower","applied":60} time=1600ms)");
+  EXPECT_NEAR(run.restarts.at(0).value, 0.3, 1e-6);
+  EXPECT_NEAR(run.catch_ups.at(0).value, 0.6, 1e-6);
 }
 
 // n1 leads and is cut off from 1 s to 2 s, but goes on acknowledging writes.

@@ -7,7 +7,6 @@
 
 #include "checkers/history/formatting.h"
 #include "results/report/markup.h"
-#include "results/significance.h"
 
 namespace assay {
 namespace {
@@ -96,7 +95,7 @@ Result<Requirement> parse_requirement(const std::string& text) {
                                    requirement.relative ? MetricUnit::kCount : info.unit);
     if (!limit) return expected(form);
     if (!requirement.figure.scope.empty() && !info.of_requests() &&
-        info.metric != Metric::kWriteGap)
+        info.metric != Metric::kWriteGap && info.metric != Metric::kLostWrites)
       return expected(fmt::format("{} without @", info.name));
     requirement.figure.metric = info.metric;
     requirement.limit = *limit;
@@ -105,23 +104,46 @@ Result<Requirement> parse_requirement(const std::string& text) {
   return expected(fmt::format("a limit on one of {}", fmt::join(names, ", ")));
 }
 
-bool RequirementResult::met() const {
+std::string_view to_string(Fulfilment fulfilment) {
+  constexpr std::string_view kNames[] = {"met", "not-proven", "undecided", "missed"};
+  return kNames[static_cast<size_t>(fulfilment)];
+}
+
+RequirementResult check_ratio(const Requirement& requirement, const Samples& baseline,
+                              const Samples& other) {
+  if (baseline.empty() || other.empty()) return {requirement};
+  const Ratio ratio(baseline, other, metric_info(requirement.figure.metric).resolution);
+  const bool may_be_higher = spread_of(other).median.bound == ValueBound::kAtLeast ||
+                             spread_of(baseline).median.bound == ValueBound::kAtMost;
+  return {requirement,
+          Measurement{ratio.estimate, may_be_higher ? ValueBound::kAtLeast : ValueBound::kExact},
+          ratio};
+}
+
+Fulfilment RequirementResult::fulfilment() const {
   const auto allows = [&](double value) {
     if (value == requirement.limit) return requirement.inclusive;
     return (value > requirement.limit) == (requirement.figure.metric == Metric::kThroughput);
   };
-  if (is_baseline) return true;
-  if (!worst || worst->bound == ValueBound::kAtLeast) return false;
-  return allows(as_baseline ? 1 : worst->value);
+  if (is_baseline) return Fulfilment::kMet;
+  if (!worst || worst->bound == ValueBound::kAtLeast) return Fulfilment::kMissed;
+  const bool is_open = ratio && (!ratio->interval ||
+                                 allows(ratio->interval->first) != allows(ratio->interval->second));
+  if (allows(worst->value)) return is_open ? Fulfilment::kNotProven : Fulfilment::kMet;
+  return is_open && ratio && ratio->interval ? Fulfilment::kUndecided : Fulfilment::kMissed;
+}
+
+bool RequirementResult::needs_more_samples() const {
+  if (is_baseline || !ratio) return false;
+  return !ratio->interval || fulfilment() == Fulfilment::kNotProven ||
+         fulfilment() == Fulfilment::kUndecided;
 }
 
 std::string RequirementResult::value_text() const {
   if (is_baseline) return "the baseline";
   if (!worst) return "not measured";
-  if (!requirement.relative)
-    return measurement_text(*worst, metric_info(requirement.figure.metric).unit);
-  return fmt::format("{}{:.2f}x{}", worst->bound == ValueBound::kAtLeast ? ">=" : "", worst->value,
-                     as_baseline ? ", within noise" : "");
+  if (!ratio) return measurement_text(*worst, metric_info(requirement.figure.metric).unit);
+  return (worst->bound == ValueBound::kAtLeast ? ">=" : "") + ratio->text();
 }
 
 std::string RequirementResult::line() const {
@@ -155,6 +177,12 @@ RequirementResults combine_requirements(const std::vector<std::string>& texts,
 
 bool all_met(const RequirementResults& results) {
   return std::ranges::all_of(results, &RequirementResult::met);
+}
+
+Fulfilment worst_of(const RequirementResults& results) {
+  Fulfilment worst = Fulfilment::kMet;
+  for (const RequirementResult& result : results) worst = std::max(worst, result.fulfilment());
+  return worst;
 }
 
 std::vector<std::string> requirement_lines(const RequirementResults& results) {

@@ -54,6 +54,7 @@ struct RunInfo {
   bool as_expected = true;
   KnownFailures known_failures;
   std::string failure;       // why the harness gave up (255); empty: it did not
+  std::string lost_host;     // the node whose connection caused that, if any
   bool interrupted = false;  // by a signal (130)
 };
 

@@ -326,6 +326,7 @@ constexpr std::string_view kResult = R"json({
     "failures": {"type": "array", "items": {"type": "object", "required": ["fingerprint", "status", "runs"]}},
     "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "as_expected": {"type": "boolean"},
+    "lost_host": {"type": "string", "title": "the node whose connection was lost"},
     "episode": {"title": "the faults before the violation", "type": "object", "required": ["text", "script"]},
     "witness": {"anyOf": [{"type": "null"}, {
       "type": "object",
@@ -489,7 +490,7 @@ constexpr std::string_view kCertificate = R"json({
                      "beyond_claims": {"type": "boolean"}, "settings": {"type": "object", "additionalProperties": {"type": "string"}}}
     }},
     "stop": {"title": "what ended the suite before its profile did", "type": "object", "required": ["cause"], "properties": {
-      "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk"]},
+      "cause": {"enum": ["none", "max-time", "fail-fast", "signal", "full-disk", "lost-host"]},
       "after_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854},
       "planned_ms": {"type": "integer", "minimum": 0, "maximum": 9223372036854}
     }},
@@ -556,6 +557,7 @@ constexpr std::string_view kCertificateCell = R"json({
     "evidence": {"title": "what the assessment takes from this run", "type": "object", "required": ["completion"]},
     "requirements": {"type": "array", "items": {"type": "object", "required": ["require", "met", "value", "bound"]}},
     "rechecked": {"type": "boolean"},
+    "lost_host": {"type": "string"},
     "clauses": {"type": "object", "additionalProperties": {
       "type": "array", "items": {"type": "string"}, "minItems": 3, "maxItems": 3
     }}

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "checkers/history/formatting.h"
+
 namespace assay {
 namespace {
 
@@ -19,12 +21,13 @@ struct LogMean {
   LogMean(const Samples& samples, double resolution) {
     std::vector<double> logs(samples.size());
     std::ranges::transform(samples, logs.begin(), [=](const Measurement& sample) {
-      return std::log(sample.value + resolution);
+      return std::log(std::max(sample.value, resolution));
     });
     std::ranges::sort(logs);
     const ptrdiff_t size = std::ssize(logs), trimmed = size / kSamplesPerTrimmed;
     count = size - 2 * trimmed;
     mean = std::reduce(logs.begin() + trimmed, logs.end() - trimmed) / count;
+    if (size < 2) return;
     for (double& value : logs) value = std::clamp(value, logs[trimmed], logs[size - 1 - trimmed]);
     const double winsorized_mean = std::reduce(logs.begin(), logs.end()) / size;
     for (const double value : logs) variance += std::pow(value - winsorized_mean, 2) / (count - 1);
@@ -41,18 +44,48 @@ bool has_bound(const Samples& samples, ValueBound bound) {
 
 }  // namespace
 
-Difference test_difference(const Samples& baseline, const Samples& other, double resolution) {
-  if (baseline.size() < 2 || other.size() < 2) return Difference::kUndetermined;
+Ratio::Ratio(const Samples& baseline, const Samples& other, double resolution) {
   const LogMean a(baseline, resolution), b(other, resolution);
+  estimate = std::exp(b.mean - a.mean);
+  if (baseline.size() < 2 || other.size() < 2) return;
+  const auto is_nothing = [=](const Measurement& sample) { return sample.value <= resolution; };
+  interval = {1, 1};
+  if (std::ranges::all_of(baseline, is_nothing) && std::ranges::all_of(other, is_nothing)) {
+    estimate = 1;
+    return;
+  }
   const double variance = a.variance + b.variance;
   const boost::math::students_t distribution(
       variance * variance /
       (a.variance * a.variance / (a.count - 1) + b.variance * b.variance / (b.count - 1)));
-  const double effect = std::abs(b.mean - a.mean);
-  const bool differs = effect >= std::log(kSmallestRatio) &&
-                       2 * cdf(distribution, -effect / std::sqrt(variance)) < kSignificanceLevel;
+  const double margin =
+      std::exp(quantile(distribution, 1 - kSignificanceLevel / 2) * std::sqrt(variance));
+  interval = {estimate / margin, estimate * margin};
+}
 
-  const bool higher = b.mean > a.mean;
+std::string Ratio::text() const {
+  const auto shown = [](double x) {
+    return x >= 1e4 ? ">9999"
+                    : fmt::format("{:.{}f}", x,
+                                  x >= 100   ? 0
+                                  : x >= 10  ? 1
+                                  : x >= 0.1 ? 2
+                                             : 3);
+  };
+  return shown(estimate) + "x" +
+         (interval ? fmt::format(" [{}, {}]", shown(interval->first), shown(interval->second))
+                   : "");
+}
+
+Difference test_difference(const Samples& baseline, const Samples& other, double resolution) {
+  if (baseline.empty() || other.empty()) return Difference::kUndetermined;
+  const Ratio ratio(baseline, other, resolution);
+  if (!ratio.interval) return Difference::kUndetermined;
+  const double effect = std::abs(std::log(ratio.estimate));
+  const bool differs = effect >= std::log(kSmallestRatio) &&
+                       (ratio.interval->first > 1 || ratio.interval->second < 1);
+
+  const bool higher = ratio.estimate > 1;
   const Samples& low = higher ? baseline : other;
   const Samples& high = higher ? other : baseline;
   if (has_bound(low, ValueBound::kAtLeast) || has_bound(high, ValueBound::kAtMost))

@@ -12,8 +12,18 @@ enum class Difference {
   kHigher,
 };
 
-// Of `other` against `baseline`: Yuen's t-test on logarithms at the 1% level, and at least 10%.
-// `resolution` is added to every sample, so that zeros have a logarithm.
+// Of the trimmed geometric means. Needs a sample of each; none counts as less than `resolution`.
+struct Ratio {
+  Ratio(const Samples& baseline, const Samples& other, double resolution);
+
+  double estimate = 1;
+  // Yuen's 99% confidence interval. It needs two samples of each.
+  std::optional<std::pair<double, double>> interval;
+
+  std::string text() const;  // "1.35x [1.20, 1.51]"
+};
+
+// A difference is at least 10%, and its interval does not contain 1.
 Difference test_difference(const Samples& baseline, const Samples& other, double resolution);
 
 struct Spread {

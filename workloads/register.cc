@@ -7,6 +7,7 @@
 #include "checkers/history/settings_reader.h"
 #include "workloads/gen/combinators.h"
 #include "workloads/keyed_run.h"
+#include "workloads/record_mix.h"
 #include "workloads/registry.h"
 
 namespace assay {
@@ -73,12 +74,23 @@ class Register final : public Workload {
   bool has_plain_registers() const override { return true; }
   Value header() const override { return cas_register_header(); }
   std::vector<SettingInfo> options() const override {
-    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"}};
+    return {{"cas", "true", "include compare-and-set (off for a target that lacks it)"},
+            {"distribution", "groups",
+             "groups: clients contend in groups, on one key after another; uniform or zipfian: "
+             "a benchmark of plain reads and writes over --keys (default 1000)"},
+            {"reads", "50", "percentage of reads, with a uniform or zipfian distribution"}};
   }
   Result<std::unique_ptr<WorkloadRun>> start(const WorkloadOptions& options) const override {
     SettingsReader settings(name(), options.settings, this->options());
     const bool with_cas = settings.one_of("cas", {"true", "false"}) == "true";
+    const std::string distribution = settings.one_of("distribution", {"groups", "uniform", "zipfian"});
+    const RecordMix mix{distribution == "zipfian" ? KeyDistribution::kZipfian : KeyDistribution::kUniform,
+                        settings.number("reads", 0, 100)};
+    if (distribution == "groups" && mix.read_percent != RecordMix{}.read_percent)
+      settings.expected("distribution", "uniform or zipfian with register.reads");
     if (settings.mistake()) return *settings.mistake();
+    const bool insists_on_cas = with_cas && options.settings.contains("cas");
+    if (distribution != "groups" && !insists_on_cas) return start_record_mix(options, mix);
     KeyedShape shape;
     if (!with_cas) shape.unused_ops = {f::cas};
     const auto make = [group_size = options.group_size, with_cas](Symbol, Rng rng) {

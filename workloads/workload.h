@@ -61,6 +61,9 @@ class WorkloadRun {
   // done by itself unless the workload is finite (script, --keys). Called again (load during the
   // recovery), it goes on where the one before was left.
   virtual Gen load() = 0;
+  // What has to be in the store before load(); null: nothing.
+  virtual Gen preload() { return nullptr; }
+  virtual std::string shape() const { return ""; }  // for people, if the workload's name says too little
   // Nemesis lanes, from worker `concurrency` on, that load() uses itself.
   virtual int lanes() const { return 0; }
   // After the recovery: the workers of one group (all nodes are covered) read the keys that were

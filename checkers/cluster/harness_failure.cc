@@ -17,7 +17,21 @@ Nanos harness_suspect_from(const History& history) {
   // A history without an end could not be written, for example because the disk was full.
   if (end != phases.end() && !why.starts_with("the harness failed")) return kNever;
   if (history.size() == 0) return Nanos{};  // the set-up failed
-  return (end == phases.end() ? history.end_time() : end->begin) - kDetectionDelay;
+  Nanos from = (end == phases.end() ? history.end_time() : end->begin) - kDetectionDelay;
+  // A soak waits much longer for a host.
+  for (const auto& [line, position] : history.observations())
+    if (line.f == f::host && line.value["silent"].is_string() && line.time >= from)
+      from = std::min(from, line.time - Nanos{std::max<int64_t>(0, line.value.int_or("stall", 0))});
+  return from;
+}
+
+bool is_proven_before(const Verdict& checker, Nanos time) {
+  if (checker.word() != Word::kBlocked) return checker.word() == Word::kInvalid;
+  return time == kNever ||
+         std::ranges::any_of(checker.anomalies,
+                             [=](const Anomaly& one) { return one.end < time; }) ||
+         std::ranges::any_of(checker.children,
+                             [=](const Verdict& part) { return is_proven_before(part, time); });
 }
 
 }  // namespace assay

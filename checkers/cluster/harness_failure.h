@@ -4,6 +4,7 @@
 // not: an agent that fails stops its node and removes its partitions before the driver notices.
 #pragma once
 
+#include "checkers/checker.h"
 #include "checkers/history/history.h"
 
 namespace assay {
@@ -11,5 +12,9 @@ namespace assay {
 // The time from which exits, log findings and partitions prove nothing about the store; kNever if
 // the harness did not fail.
 Nanos harness_suspect_from(const History& history);
+
+// Whether a checker's verdict stands although a host was lost at that time: any wrong answer, and
+// an outage that had lasted too long by then.
+bool is_proven_before(const Verdict& checker, Nanos time);
 
 }  // namespace assay

@@ -21,6 +21,7 @@
 #include <set>
 
 #include "checkers/cluster/exercised.h"
+#include "checkers/history/claimed.h"
 #include "checkers/history/goals.h"
 #include "checkers/cluster/no_change.h"
 #include "checkers/cluster/partner_faults.h"
@@ -352,6 +353,8 @@ class Audit {
                : connected_majority(header_, faults_, fault.begin, fault.end);
     effect.majority = !members.empty() && (paced_ ? is_released_run(header_) || is_owed_under(header_, {fault})
                                                   : is_owed(fault.begin, fault.end));
+    // Without failover, most faults owe nothing, and this one may have met another that hit the primary.
+    if (!claimed::failover(header_.raw) && has_evidence_rules(header_)) effect.majority &= is_owed(fault.begin, fault.end);
     const Nanos after_end = std::min(fault.healed_at + after_heal_, history_.end_time());
     effect.majority_after =
         !connected_majority(header_, faults_, fault.healed_at + Nanos{1}, after_end).empty() &&

@@ -84,7 +84,7 @@ std::string slowdown_after_faults(const History& history) {
                            quantile)
         .value_or(Nanos{});
   };
-  if (!before || after(0.25) < *before * 5 + milliseconds(50)) return "";
+  if (!before || after(0.25) < *before * 5 + milliseconds(10)) return "";
   return fmt::format("median latency: from {} before the first fault to {} after the last heal",
                      format_duration(*before), format_duration(after(0.5)));
 }

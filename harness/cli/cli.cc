@@ -497,7 +497,18 @@ class Cli {
         {"rate", "operations per second in the fixed-rate scenarios (default 1000)"},
         {"concurrency", "number of clients (default 64)"},
         {"nodes", "size of the cluster (default 3)"},
-        {"workload", {}}, {"op-timeout", {}}, {"recovery-time", {}}, {"seed", {}}, {"net", {}}, {"hosts", {}}, {"bin-dir", {}}};
+        {"keys", "records that the load reads and writes (default 1000)"},
+        {"value-bytes", "size of each value, also in the fill (default 256)"},
+        {"fill", "further keys that are written first, and read back at the end (default 10240, or what 5s allow)"},
+        {"warm-up", "load before each measurement (default 1s)"},
+        {"roles", "give every store these tunings, such as slow-elections (see `assay list roles`)"},
+        {"workload", {}},
+        {"op-timeout", {}},
+        {"recovery-time", {}},
+        {"seed", {}},
+        {"net", {}},
+        {"hosts", {}},
+        {"bin-dir", {}}};
     CLI::App* sub = define("compare", "compare the correctness, speed and recovery of stores",
                            [this] { return compare_verb(compare_, voice_); });
     sub->add_option("TARGET", compare_.targets,
@@ -509,15 +520,23 @@ class Cli {
         ->type_name("NAME.OPTION=VALUE")
         ->allow_extra_args(false);
     add_require(*sub, compare_.requirements);
-    sub->add_option("--repetitions", compare_.repetitions, "runs of each scenario and target (default 4)")
+    sub->add_option("--repetitions", compare_.repetitions, "runs of each scenario and target (default 4, and 1 of some faults)")
         ->check(CLI::Range(1, 1000));
+    sub->add_option("--max-repetitions", compare_.repetitions_max,
+                    "repeat up to so often while a ratio's interval contains its --require limit (default 24)")
+        ->check(CLI::Range(1, 1000));
+    sub->add_option("--rates", compare_.rates,
+                    "loads for the latency curve, per second or in % of each store's throughput, or none (default 30%,60%,90%)")
+        ->type_name("RATES");
     sub->add_option("--profile", compare_.profile, "the scenarios: compare (default), or a JSON file")
         ->type_name("PROFILE")
         ->check(not_empty());
     sub->add_option_function<std::vector<std::string>>(
            "--nemesis",
-           [this](const std::vector<std::string>& lists) { compare_.run_options["nemesis"] = merge_and_warn("nemesis", lists).back(); },
-           "one scenario for each kind, or none (repeatable; default kill:leader,partition:leader,pause:leader)")
+           [this](const std::vector<std::string>& lists) {
+             compare_.run_options["nemesis"] = merge_and_warn("nemesis", lists).back();
+           },
+           "one scenario for each kind, or none (repeatable; default kill:leader,partition:leader,pause:leader,power-loss:all)")
         ->type_name("FAULTS")
         ->expected(1)
         ->allow_extra_args(false)
@@ -736,6 +755,10 @@ class Cli {
         ->required()
         ->check(CLI::IsMember({"up", "down", "status"}));
     sub->add_option("--nodes", lab_.nodes, "number of hosts that up creates (default 5)")->check(CLI::Range(1, 64));
+    sub->add_option("--hide", lab_.hidden, "a directory that the hosts see empty, as real hosts would (repeatable)")
+        ->allow_extra_args(false)
+        ->check(CLI::ExistingDirectory.description(""))
+        ->type_name("DIR");
     sub->add_option("--name", lab_.name, "name of the lab; several can run at once (default lab)")
         ->type_name("LAB")
         ->check(not_empty());

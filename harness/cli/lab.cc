@@ -48,9 +48,8 @@ int print_hosts(const Lab& lab, const std::string& out) {
 
 int up(const LabArgs& args) {
   const Interruptions interruptions;
-  const auto lab = lab_up({.name = args.name,
-                           .nodes = args.nodes,
-                           .interrupted = [&] { return interruptions.came(); }});
+  const auto lab = lab_up(
+      {.name = args.name, .nodes = args.nodes, .interrupted = [&] { return interruptions.came(); }, .hidden = args.hidden});
   if (interruptions.came()) {
     if (lab) (void)lab_down(args.name);
     std::fprintf(stderr, "assay: interrupted: removed the lab %s\n", args.name.c_str());

@@ -192,6 +192,7 @@ struct LabArgs {
   std::string name = "lab";
   int nodes = 5;
   std::string out;  // of up: the hosts file; empty: standard output
+  std::vector<std::string> hidden;
 };
 int lab_verb(const LabArgs& args);
 

@@ -46,7 +46,7 @@ class HostsRun : public testing::Test {
     ASSAY_SKIP_IF(prerequisites::missing_lab());
     ASSAY_SKIP_IF(prerequisites::missing_program("nft"));
     name_ = "e" + std::to_string(::getpid());
-    auto up = lab_up({.name = name_, .nodes = kNodes});
+    auto up = lab_up({.name = name_, .nodes = kNodes, .hidden = driver_folders(scratch_)});
     ASSERT_TRUE(up.ok()) << up.error().message;
     lab_ = std::move(*up);
     runs_ = scratch_.path() + "/runs";
@@ -96,7 +96,8 @@ class HostsRun : public testing::Test {
       const std::string rules = said_by({"/usr/sbin/ip", "netns", "exec", node.net_namespace, "nft", "list", "ruleset"});
       for (const char* word : {"drop", "queue", "reject", "assay"})
         if (rules.find(word) != std::string::npos) left += node.name + ": rules with " + word + "\n";
-      std::ifstream mounts("/proc/self/mounts");
+      const int sshd = std::atoi(text_of_file(node.folder + "/sshd.pid").c_str());
+      std::istringstream mounts(text_of_file("/proc/self/mounts") + text_of_file("/proc/" + std::to_string(sshd) + "/mounts"));
       for (std::string line; std::getline(mounts, line);)
         if (line.find(node.folder) != std::string::npos) left += "mount " + line + "\n";
     }
@@ -146,6 +147,17 @@ class HostsRun : public testing::Test {
     expect_clean(words);
     expect_readable();
     EXPECT_THAT(history(), HasSubstr("the harness failed"));
+  }
+
+  // Until the program has noticed it.
+  void cut_off(size_t node, Program& program, const std::string& words) {
+    const auto set_link = [&](const char* state) {
+      EXPECT_EQ(said_by({"/usr/sbin/ip", "-n", lab_.nodes[node].net_namespace, "link", "set", "eth0", state}), "");
+    };
+    set_link("down");
+    EXPECT_TRUE(program.wait_for([&](const Ended& so_far) { return so_far.err.find(words) != std::string::npos; }, seconds(60)));
+    std::this_thread::sleep_for(seconds(4));  // the rest of the loss, past an agent's usual patience
+    set_link("up");
   }
 
   ScratchFolder scratch_;
@@ -258,8 +270,38 @@ TEST_F(HostsRun, AHostThatFallsSilentEndsTheRun) {
       "the agent of n3 was lost");
 }
 
+TEST_F(HostsRun, ASuiteWaitsForALostHostAndUploadsItsStore) {
+  ASSERT_EQ(run(assay({"init", scratch_.path() + "/mystore"})).code, 0);
+  const std::string profile = scratch_.path() + "/one.json";
+  std::ofstream(profile) << R"({"cases": [{"name": "one", "nodes": 3, "nemesis": "none", "rate": 100, "time_limit": "4s"}]})";
+  Program program(assay({"certify", "--target", scratch_.path() + "/mystore/mystore.json", "--profile", profile, "--hosts",
+                         lab_.hosts_file(), "--out", runs_, "--json"}));
+  ASSERT_TRUE(eventually([&] { return process_of(1, "python3") > 0; }, seconds(60))) << program.wait(seconds(1)).err;
+  cut_off(1, program, "waiting for it");
+  const Ended ended = program.wait(seconds(120));
+  const Value one = ended.json()["cells"].as_array().at(0);
+  EXPECT_EQ(one["word"], Value("valid")) << ended.err;
+  EXPECT_EQ(one["earlier_attempts"].as_array().at(0)["lost_host"], Value("n2"));
+  EXPECT_THAT(text_of_file(run_folder() / "summary.md"), HasSubstr("1 run lost a host"));
+  EXPECT_FALSE(fs::exists(run_folder() / one.text_or("run_folder", "") / "nodes/n1/data"));
+  EXPECT_EQ(run(assay({"verify", run_folder()})).code, 0);
+  expect_clean("after a suite");
+}
+
+TEST_F(HostsRun, ASoakKeepsItsClusterThroughTheLossOfAHost) {
+  Program program(
+      on_lab({"--soak", "10s", "--time-limit", "6s", "--fill", "640", "--rate", "200", "--nemesis", "partition,kill"}));
+  ASSERT_TRUE(await_fault());
+  cut_off(1, program, "does not answer");
+  const Ended ended = program.wait(seconds(200));
+  EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(history(), HasSubstr("in segment 1, a host was out of reach"));
+  expect_clean("after a soak");
+}
+
 TEST_F(HostsRun, AKilledAgentEndsTheRun) {
   expect_broken([&] { send_signal(process_of(0, "assay-agent"), SIGKILL); }, "the agent of n1 was lost");
+  EXPECT_THAT(history(), Not(HasSubstr(R"("silent":"n1")"))) << "no repetition may hide a crash of the agent";
 }
 
 TEST_F(HostsRun, AKilledAgentAndDriverLeaveNothingFrozen) {

@@ -288,10 +288,9 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
   return {
       // Declarations for nemesis/, the agent and the backends, and those of installed headers.
       {"checkers/history/vocabulary.h",
-       {"kMembershipFault", "kUpgradeFault", "kCorruptionFault", "kCorruptionFiles", "kDiskDelayFault",
-        "membership", "upgrade", "corruption", "disk-delay"}},
-      {"targets/api/link_fault.h",
-       {"kPacketFaults", "kProxyFaults", "loss", "rate", "reset", "disconnect", "stall"}},
+       {"kMembershipFault", "kUpgradeFault", "kCorruptionFault", "kCorruptionFiles", "kDiskDelayFault", "membership", "upgrade",
+        "corruption", "disk-delay"}},
+      {"targets/api/link_fault.h", {"kPacketFaults", "kProxyFaults", "loss", "rate", "reset", "disconnect", "stall"}},
       {"targets/api/message_rule.h", {"kMessagesFault", "messages"}},
       // The names of effects.
       {"checkers/history/fault_effect.cc", all_effects},
@@ -304,6 +303,13 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
       // The name of a checker of Jepsen's.
       {"checkers/history/formats/jepsen_run.cc", {"clock"}},
+      // A figure, the rate of the load, and a host's pause.
+      {"results/figures.cc", {"restart"}},
+      {"results/compared_target.cc", {"rate"}},
+      {"results/report/run_facts.cc", {"rate"}},
+      {"results/report/text.cc", {"rate"}},
+      {"harness/run/live_run.cc", {"stall"}},
+      {"checkers/cluster/harness_failure.cc", {"stall"}},
       // What a queue holds.
       {"checkers/messaging/queue.cc", {"messages"}},
       // A finding in a log.
@@ -330,12 +336,12 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/oracle/flawed_store.cc", {"stall"}},
       {"harness/run/host_monitor.cc", {"stall"}},
       {"results/report/run_strip.cc", {"stall"}},
-      {"checkers/history/formats/field_audit.cc", {"clock"}},           // a field with a time
-      {"checkers/history/op.h", {"clock"}},                             // an observer's line
-      {"harness/doctor.cc", {"clock"}},                                 // a prerequisite
-      {"harness/plan/notes.cc", {"membership"}},                        // a topic in a sentence
-      {"checkers/cluster/minority_silence.cc", {"partition"}},          // a noun that is counted
-      {"checkers/program/step_source.cc", {"reset"}},                   // a member of a request
+      {"checkers/history/formats/field_audit.cc", {"clock"}},   // a field with a time
+      {"checkers/history/op.h", {"clock"}},                     // an observer's line
+      {"harness/doctor.cc", {"clock"}},                         // a prerequisite
+      {"harness/plan/notes.cc", {"membership"}},                // a topic in a sentence
+      {"checkers/cluster/minority_silence.cc", {"partition"}},  // a noun that is counted
+      {"checkers/program/step_source.cc", {"reset"}},           // a member of a request
       // Members of a description.
       {"targets/adapters/exec/described_groups.cc", {"membership"}},
       {"targets/adapters/exec/description.cc", {"membership"}},
@@ -344,10 +350,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"targets/adapters/exec/read_deployment.cc", {"delay"}},
       {"harness/plan/capabilities.cc", {"membership", "clock"}},
       {"harness/plan/upgrade.cc", {"membership"}},
-      {"checkers/history/stalls.h", {"stall"}},                         // of a thread
+      {"checkers/history/stalls.h", {"stall"}},  // of a thread
       {"results/report/witness_context.h", {"stall"}},
-      {"workloads/lock.cc", {"pause"}},                                 // an option of the workload
-      {"harness/plan/faults.cc", {"delay"}},                         // an action on a message
+      {"workloads/lock.cc", {"pause"}},                 // an option of the workload
+      {"harness/plan/faults.cc", {"delay"}},            // an action on a message
       {"results/assessment/obligations.cc", {"kill"}},  // what files call the effect of a crash
   };
 }

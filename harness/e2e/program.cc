@@ -132,6 +132,8 @@ Ended Program::wait(std::chrono::seconds limit) {
 
 Ended run(const Launch& launch, std::chrono::seconds limit) { return Program(launch).wait(limit); }
 
+std::vector<std::string> driver_folders(const ScratchFolder& scratch) { return {scratch.path(), bin_dir(), source_dir()}; }
+
 Launch assay(std::vector<std::string> arguments) {
   Launch launch;
   launch.argv = std::move(arguments);

@@ -83,4 +83,7 @@ class ScratchFolder {
   std::string path_;
 };
 
+// What a real host would not have: this one, the sources and the build.
+std::vector<std::string> driver_folders(const ScratchFolder& scratch);
+
 }  // namespace assay::e2e

@@ -32,6 +32,9 @@ void Fill::note_size() {
 
 void Fill::grow(int64_t keys, bool is_last, const Done& done) {
   is_last_ = is_last;
+  // Of a last segment that is repeated.
+  while (const auto backup = backups_.take())
+    site_.cluster->discard_backup(backup->call, [](const Result<void>&) {});
   if (keys > 0 || stalled_.empty()) goal_ = keys;
   has_failed_ = false;
   const TestSpec& spec = plan_.spec;
@@ -95,7 +98,9 @@ void Fill::see(const Op& line) {
     return aging_.note_request();
   }
   backups_.see(line);
-  if (line.f == f::phase) aging_.set_running(line.value["phase"] == Value("load"));
+  // A measurement must have no other load.
+  if (line.f == f::phase && !plan_.spec.measure)
+    aging_.set_running(line.value["phase"] == Value("load"));
   if (line.process != kNemesis || !line.value["installed"].is_null()) return;  // a completion
   for (const PlannedFault& fault : plan_.faults)
     if (const std::string kind(fault.nemesis->kind());
@@ -118,6 +123,7 @@ SweepRequest Fill::sweep_request() {
   const FillKey size = store_.ledger().size();
   SweepRequest request{.read_time = is_last_ ? std::max(seconds(1), writing_time_ / 2) : seconds(1),
                        .timeout = recovery_times(plan_).audit.timeout};
+  if (plan_.spec.measure) request.read_time = milliseconds(100);  // a comparison has many runs
   for (FillKey count = 0; count < (is_last_ ? size : std::min(size, kKeysPerSegment));
        count += kFillBlock)
     request.blocks.push_back(std::exchange(swept_to_, (swept_to_ + kFillBlock) % size));

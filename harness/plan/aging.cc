@@ -102,7 +102,6 @@ std::set<const Nemesis*> SoakPlanner::deal(bool keeps_processes) {
         (keeps_processes && !keeps_its_process(*fault)))
       continue;
     hand.insert(fault);
-    if (is_single) spent_.insert(fault);
   }
   std::erase_if(deck_, [&](const Nemesis* fault) { return hand.contains(fault); });
   // One of the others joins them, or the same three would always meet.
@@ -133,6 +132,8 @@ Result<void> SoakPlanner::plan_segment(Nanos age) {
         (fault.reach.in_turn || plan_.fill.backups.contains(std::string(fault.nemesis->kind())) ||
          std::ranges::count(default_nemeses(), fault.nemesis) > 0))
       hand.insert(fault.nemesis);
+  for (const Nemesis* fault : hand)  // also the last segment may be followed by another
+    if (fault->traits().runs_once() || fault->reach().in_turn) spent_.insert(fault);
   TestSpec& spec = plan_.spec = asked_;
   plan_.faults.clear();
   std::vector<FaultSpec>& named = spec.nemesis.emplace();

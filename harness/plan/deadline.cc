@@ -12,7 +12,7 @@ Nanos deadline_of(const TestSpec& spec, Nanos outage_limit) {
   // Owed faults begin until half of the deadline, which must therefore come after the time limit.
   // One outage under the last of them, the wait for every node after its heal, and the final
   // recovery must fit into the other half.
-  const Nanos load = std::min(spec.time_limit, kNever / 4);
+  const Nanos load = std::min(spec.time_limit, kNever / 4) + spec.warm_up.value_or(Nanos{});
   const Nanos outages = outage_limit * 8;
   return std::max(least, load * 2 + std::max(least / 2, outages));
 }

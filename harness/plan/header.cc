@@ -181,6 +181,10 @@ Value Plan::header() const {
   if (is_simulated() && simulation.invariants && simulated_program(*this).is_instrumented())
     put("invariants", true);
   if (measuring.open_loop) put("open_loop", true);
+  if (const std::string shape = load->shape(); !shape.empty()) put("load_shape", shape);
+  if (spec.measure && spec.value_bytes > 0 && !own_workload &&
+      std::ranges::none_of(load->ops(), is_multi_step))
+    put("value_bytes", std::min(spec.value_bytes, target->claims().value_bytes_max));
   put("seed", Value(static_cast<int64_t>(seed)));
   Value::Object timing;
   const auto time = [&](const char* name, Nanos value) {

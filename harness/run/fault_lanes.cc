@@ -16,15 +16,14 @@ FaultLanes::FaultLanes(Loop& loop, const Plan& plan, Cluster* cluster, Observer&
       script_lanes_(plan.load->lanes()) {
   if (cluster == nullptr) return;
   const Rng rng = plan.rng().stream("nemesis");
-  const Nanos origin = loop.now();
   for (const PlannedFault& planned : plan.faults) {
     NemesisOptions options{rng.stream(planned.nemesis->kind())};
     options.shapes = planned.shapes;
     options.settings = planned.settings;
-    options.lead_in = origin + plan.lead_in;
+    options.lead_in = plan.lead_in;
     options.interval = plan.interval;
     options.duration = plan.duration;
-    options.end = origin + plan.spec.time_limit;
+    options.end = plan.spec.time_limit;
     options.reach = planned.reach;
     options.covered = plan.spec.covered;
     options.site = fault_site(plan);

@@ -23,6 +23,7 @@
 #include "harness/run/story.h"
 #include "harness/run/value_sizes.h"
 #include "results/code_coverage.h"
+#include "results/performance.h"
 #include "targets/adapters/exec/running_cluster.h"
 #include "targets/agent/code/function_name.h"
 
@@ -34,7 +35,7 @@ constexpr int64_t kChainLength = 1000;  // compared over all members at the end
 constexpr Nanos kWindUpMax =
     milliseconds(1500);                        // for nemesis operations under way at an interrupt
 constexpr Nanos kConvergenceMin = seconds(5);  // after the last operation
-constexpr Nanos kPartingMax = seconds(120);    // what lies on hosts is fetched for so long
+constexpr Nanos kPartingMax = seconds(120);    // then the teardown hurries
 constexpr Nanos kSignalsAreOne = milliseconds(200);
 
 // A run only moves down this list, and may skip states. Each segment of a soak begins at its top.
@@ -100,6 +101,7 @@ class LiveRun::Impl {
   }
 
   bool is_left_running() const { return state_ == RunState::kChecking; }
+  const std::set<int>& closed_nodes() const { return closed_nodes_; }
 
   Result<void> hold(std::function<void()> work) {
     std::thread worker([&] {
@@ -202,7 +204,12 @@ class LiveRun::Impl {
                           .on_phase = [this](std::string_view phase) { enter(phase); },
                           .load_is_over = load_is_over,
                           .before_final_reads =
-                              [this](const std::function<void()>& done) { fill_ ? fill_->await_hot_keys(done) : done(); }}),
+                              [this](const std::function<void()>& done) { fill_ ? fill_->await_hot_keys(done) : done(); },
+                          .on_warm =
+                              [this] {
+                                load_due_end_ = loop_.now() + plan_.spec.time_limit;
+                                recorder_.observe(Symbol(kWarmLine), Value::object({}));
+                              }}),
         [this] { settle(); });
   }
 
@@ -280,6 +287,7 @@ class LiveRun::Impl {
 
   void end_segment() {
     if (is_aborted()) return finish();
+    if (soak_ && soak_->awaits_hosts()) return loop_.at(loop_.now() + kStatusInterval, [this] { end_segment(); });
     if (!is_last_segment()) return check_segment();
     if (!fill_ || has_failed()) return finish();
     move_to(RunState::kRestoring);
@@ -325,6 +333,7 @@ class LiveRun::Impl {
       cluster_->discard_backup(*spare, [](const Result<void>&) {});
     call.begin -= recorder_.origin();
     recorder_.observe(Symbol(kActionLine), action_call_to_value(call));
+    if (call.is_done()) observer_->sample_now();  // it may have moved the leader, at which the next one aims
   }
 
   void finish() {
@@ -393,6 +402,21 @@ class LiveRun::Impl {
     recorded_.interrupted = *hurry_ = true;
     console_.note("interrupted: healing faults and saving the history");
     abort();
+  }
+
+  void note_connection(int node, ConnectionChange change) {
+    const std::string& name = plan_.layout.nodes[node].name;
+    if (change.state == ConnectionState::kLost && !recorded_.failure) recorded_.lost_host = name;
+    if (state_ == RunState::kStarting || is_aborted()) return;
+    if (change.state != ConnectionState::kSilent)
+      recorder_.observe(f::host, Value::object({{Symbol("stall"), change.silence.count}, {Symbol("silent"), name}}));
+    if (soak_) soak_->note_connection(name, change);
+    if (soak_ && state_ == RunState::kRestoring && change.state == ConnectionState::kSilent) {
+      fill_->stop();
+      recorder_.release();
+      observer_->note_unchecked({FactKind::kCopy, "a restore was given up, because the host of " + name + " did not answer"});
+      tear_down();
+    }
   }
 
   void watch_deadline() {
@@ -512,6 +536,8 @@ class LiveRun::Impl {
               console_.note(fmt::format("no code coverage of {}: {}", plan_.layout.nodes[node].name, more.error().message));
             },
         .lost = [this](Error error) { fail(std::move(error)); },
+        .connection = [this](int node, ConnectionChange change) { note_connection(node, change); },
+        .closed = [this](int node) { closed_nodes_.insert(node); },
     };
   }
 
@@ -560,6 +586,7 @@ class LiveRun::Impl {
   Nanos load_due_end_ = kNever;
   Nanos phase_began_;
   std::set<int> crashed_;  // nodes that have exited unexpectedly, and were not started since
+  std::set<int> closed_nodes_;
   bool ended_by_crash_ = false;
   std::optional<Nanos> first_signal_;
   const std::shared_ptr<bool> hurry_ = std::make_shared<bool>(false);
@@ -570,6 +597,7 @@ LiveRun::LiveRun(Plan& plan, const RunFolder& folder, Console& console)
 LiveRun::~LiveRun() = default;
 Recorded LiveRun::record() { return impl_->record(); }
 bool LiveRun::is_left_running() const { return impl_->is_left_running(); }
+const std::set<int>& LiveRun::closed_nodes() const { return impl_->closed_nodes(); }
 Result<void> LiveRun::hold(std::function<void()> work) { return impl_->hold(std::move(work)); }
 
 }  // namespace assay

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "harness/console.h"
 #include "harness/plan/plan.h"
@@ -22,6 +23,7 @@ struct Recorded {
   std::optional<ProvenAnomaly> proof;    // --fail-fast ended the load
   std::optional<Error> failure;  // of the harness, the set-up, the environment
   Nanos duration;
+  std::string lost_host;  // the node whose connection caused the failure, if any
 };
 
 class LiveRun {
@@ -35,6 +37,7 @@ class LiveRun {
   Recorded record();
 
   bool is_left_running() const;
+  const std::set<int>& closed_nodes() const;  // those that ended in good order
 
   // Of a run that is left running: keeps it alive while `work` runs in a thread of its own, then
   // until SIGINT or SIGTERM, then takes it down. An error says what has failed since.

@@ -169,17 +169,10 @@ std::string missing_power(const Plan& plan, const std::vector<std::unique_ptr<No
   return "";
 }
 
-std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
-                                          std::vector<std::unique_ptr<Node>> nodes,
-                                          std::unique_ptr<LinkProxies> proxies,
-                                          const NodeClusterOptions::Hooks& hooks) {
+std::unique_ptr<NodeCluster> make_cluster(RealLoop& loop, Plan& plan, std::vector<std::unique_ptr<Node>> nodes,
+                                          std::unique_ptr<LinkProxies> proxies, const NodeClusterOptions::Hooks& hooks) {
   plan.target->begin(plan.layout, plan.spec.op_timeout, plan.all_clients());
   NodeClusterOptions options = cluster_options(plan, hooks);
-  if (!plan.hosts.empty())
-    options.hooks.leaving = [&plan, &folder](int node, Node& hand, Hurry hurry, auto done) {
-      const NodeInfo& info = plan.layout.nodes[node];
-      fetch_folder(info, hand, folder.node_path(info.name), std::move(hurry), std::move(done));
-    };
   options.links = std::move(proxies);
   if (plan.has_packets()) options.links = std::make_unique<AgentLinks>(loop, nodes);
   std::vector<std::unique_ptr<DaemonHost>> hosts(std::make_move_iterator(nodes.begin()),
@@ -192,6 +185,7 @@ struct Opening {
   std::set<std::string> driver;  // its addresses, as the hosts see it
   std::unique_ptr<LinkProxies> proxies;
   std::vector<std::unique_ptr<Node>> nodes;
+  NodeClusterOptions::Hooks hooks;
   size_t left;
   std::optional<Error> error;
 };
@@ -205,12 +199,13 @@ void open_nodes(RealLoop& loop, Plan& plan, const RunFolder& folder, const std::
   opening->nodes.resize(end);
   opening->left = end - first;
   for (size_t index = first; index < end; ++index) {
-    open_node(loop, plan, folder, static_cast<int>(index),
+    open_node(loop, plan, folder, static_cast<int>(index), opening->hooks,
               [&loop, &plan, &folder, opening, index, done](Result<RemoteNode> opened) {
                 NodeInfo& info = plan.layout.nodes[index];
                 if (opened) {
                   info.bin_dir = opened->bin_dir;
                   info.folder = opened->folder;
+                  info.own_root = opened->own_root;
                   opening->driver.insert(opened->driver);
                   opening->nodes[index] = std::move(opened->node);
                 } else if (!opening->error) {
@@ -242,6 +237,7 @@ void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
     return loop.post([error = laid.error(), done = std::move(done)] { done(error); });
   }
   const auto opening = std::make_shared<Opening>();
+  opening->hooks = hooks;
   if (plan.has_proxies()) {
     auto proxies = LinkProxies::open(loop, plan.layout.nodes);
     if (!proxies)
@@ -249,13 +245,13 @@ void set_up_cluster(RealLoop& loop, Plan& plan, const RunFolder& folder,
     opening->proxies = std::move(*proxies);
     plan.layout.routes = opening->proxies->routes();
   }
-  open_nodes(loop, plan, folder, opening, [&loop, &plan, &folder, opening, hooks, done] {
+  open_nodes(loop, plan, folder, opening, [&loop, &plan, opening, hooks, done] {
     if (opening->error) return done(*opening->error);
     if (const std::string why = driver_among(plan, opening->driver); !why.empty())
       return done(environment_error(why));
     if (const std::string missing = missing_power(plan, opening->nodes); !missing.empty())
       return done(environment_error(missing));
-    done(make_cluster(loop, plan, folder, std::move(opening->nodes), std::move(opening->proxies), hooks));
+    done(make_cluster(loop, plan, std::move(opening->nodes), std::move(opening->proxies), hooks));
   });
 }
 

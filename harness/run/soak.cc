@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "checkers/cluster/extent.h"
+#include "checkers/cluster/harness_failure.h"
 #include "checkers/fact_table.h"
 #include "checkers/history/fill_records.h"
 #include "checkers/history/formatting.h"
@@ -14,7 +15,7 @@ namespace assay {
 namespace {
 
 constexpr int64_t kSoakSamples = 400;  // for each node
-constexpr int kUndecidedKept = 3;
+constexpr int kUndecidedKept = 3, kLastSegmentsMax = 3;
 constexpr size_t kUncheckedTold = 20;
 
 }  // namespace
@@ -28,6 +29,24 @@ Soak::Soak(Loop& loop, Plan& plan, const RunFolder& folder, Console& console)
 Soak::~Soak() {
   abandoned_ = true;
   if (checker_.joinable()) checker_.join();
+}
+
+bool Soak::is_last() const {
+  return record_.is_last && (lost_at_ == kNever || last_segments_ >= kLastSegmentsMax);
+}
+
+void Soak::note_connection(const std::string& node, ConnectionChange change) {
+  if (change.state == ConnectionState::kSilent) {
+    silent_hosts_.insert(node);
+    lost_at_ = std::min(lost_at_, loop_.now() - change.silence);
+    console_.note(fmt::format("the host of {} does not answer: waiting for it", node));
+  } else if (change.state == ConnectionState::kBack) {
+    silent_hosts_.erase(node);
+    // The store's own connections may wait as long again before they retransmit.
+    links_resume_ = std::max(links_resume_, loop_.now() + change.silence);
+    console_.note(
+        fmt::format("the host of {} is back after {}", node, format_duration(change.silence)));
+  }
 }
 
 // The cause of a failure may lie shortly before its segment.
@@ -58,6 +77,7 @@ Result<void> Soak::begin_segment(HistoryWriter& writer) {
   if (!done) return done;
   record_.segment = plan_.segment;
   record_.is_last = planner_.is_last();
+  last_segments_ += record_.is_last;
   Value::Object header = plan_.header().as_object();
   header.emplace_back(Symbol(kSoakMember), to_value(record_));
   // A driver that is killed now must leave one history or the other.
@@ -71,13 +91,13 @@ Result<void> Soak::begin_segment(HistoryWriter& writer) {
 }
 
 void Soak::check_segment(Callback<bool> done) {
-  const auto check = [this, done = std::move(done)] {
+  const auto check = [this, done = std::move(done), lost_at = std::exchange(lost_at_, kNever)] {
     CheckLimits limits{.jobs = 1};
     limits.interrupted = &abandoned_;
-    loop_.post([this, done,
+    loop_.post([this, done, lost_at,
                 checked = std::make_shared<Result<Checked>>(check_file(
                     folder_.history_path(), {.program = plan_.workload_program()}, limits))] {
-      *checked ? done(take(**checked)) : done(environment_error(checked->error().message));
+      *checked ? done(take(**checked, lost_at)) : done(environment_error(checked->error().message));
     });
   };
   if (plan_.is_simulated()) return check();
@@ -85,10 +105,21 @@ void Soak::check_segment(Callback<bool> done) {
   checker_ = std::thread(check);
 }
 
-bool Soak::take(const Checked& checked) {
+bool Soak::take(const Checked& checked, Nanos lost_at) {
   Verdict segment{.unchecked = checked.verdict.unchecked};
+  const bool lost_host = lost_at != kNever;
+  if (lost_host)
+    segment.add({.name = "hosts",
+                 .progress = Progress::kUnknown,
+                 .reason = "a host was out of reach for a while"});
   for (const Verdict& checker : checked.verdict.children)
-    if (&checker != checked.verdict.find(kSoakMember)) segment.add(checker);
+    if (&checker != checked.verdict.find(kSoakMember) &&
+        (!lost_host || checker.word() == Word::kValid ||
+         is_proven_before(checker, lost_at - origin())))
+      segment.add(checker);
+  for (const Verdict& checker : checked.verdict.children)
+    if (lost_host && checker.safety == Safety::kUnknown)
+      segment.unchecked.push_back({FactKind::kGap, checker.reason});
   const Word word = segment.word();
   console_.note(report::printable(fmt::format(
       "segment {} ({}): {}; {}{}", record_.segment, plan_.faults_name(), to_string(word),
@@ -98,7 +129,7 @@ bool Soak::take(const Checked& checked) {
     return one.worst && !one.met() && one.requirement.figure.metric != Metric::kGrowth;
   };
   if (word >= Word::kBlocked || segment.safety == Safety::kUnknown ||
-      std::ranges::any_of(check_requirements(checked.history), is_missed))
+      (!lost_host && std::ranges::any_of(check_requirements(checked.history), is_missed)))
     return false;
 
   if (word == Word::kUnknown) segment.unchecked.push_back({FactKind::kGap, segment.reason});

@@ -10,6 +10,7 @@
 #include "harness/plan/aging.h"
 #include "harness/run/recorder.h"
 #include "results/store.h"
+#include "targets/api/connection.h"
 
 namespace assay {
 
@@ -22,15 +23,19 @@ class Soak {
 
   // Changes the plan, and opens the segment's history.
   Result<void> begin_segment(HistoryWriter& writer);
-  bool is_last() const { return record_.is_last; }
+  bool is_last() const;
   int64_t fill_goal() const { return planner_.fill_goal(); }
   Nanos origin() const { return record_.age; }
+
+  // A segment that lost a host for a while proves no outage from then on, and is not the last.
+  void note_connection(const std::string& node, ConnectionChange change);
+  bool awaits_hosts() const { return !silent_hosts_.empty() || loop_.now() < links_resume_; }
 
   // The history must be flushed, and must not change meanwhile. False: the soak ends with it.
   void check_segment(Callback<bool> done);
 
  private:
-  bool take(const Checked& checked);
+  bool take(const Checked& checked, Nanos lost_at);
   Result<void> set_aside();
 
   Loop& loop_;
@@ -41,7 +46,9 @@ class Soak {
   SoakRecord record_;
   int64_t keys_ = 0;
   bool was_undecided_ = false;
-  int undecided_ = 0;
+  int undecided_ = 0, last_segments_ = 0;
+  std::set<std::string> silent_hosts_;
+  Nanos lost_at_ = kNever, links_resume_;
   std::atomic<bool> abandoned_ = false;
   std::thread checker_;
 };

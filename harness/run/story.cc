@@ -79,7 +79,7 @@ class Story {
     const bool probing = plan_.measuring.write_probes > 0;
     const std::optional<AuditWrites> audit = audit_writes();
     Gen load = audit ? audit->observing(load_and_faults()) : load_and_faults();
-    phases.push_back(announced("load", probing ? probes.beside(std::move(load)) : std::move(load)));
+    phases.push_back(announced("load", after_warm_up(probing ? probes.beside(std::move(load)) : std::move(load))));
     if (!parts_.faults.empty() || scripted_faults()) {
       phases.push_back(announced("heal", heal()));
       phases.push_back(announced("recovery", recovery()));
@@ -122,6 +122,21 @@ class Story {
     if (plan_.spec.rate == 0) return load;
     const auto pace = plan_.measuring.open_loop ? gen::open_loop : gen::stagger;
     return pace(seconds(1) / plan_.spec.rate, rng_.stream(stream), std::move(load));
+  }
+
+  Gen after_warm_up(Gen load) const {
+    std::vector<Gen> steps;
+    if (Gen preload = parts_.workload.preload()) steps.push_back(std::move(preload));
+    if (const Nanos time = plan_.spec.warm_up.value_or(Nanos{}); time > Nanos{} && !plan_.workload->follows_script())
+      steps.push_back(gen::time_limit(
+          time,
+          plan_.spec.rate == 0 ? workload() : gen::stagger(seconds(1) / plan_.spec.rate, rng_.stream("warm-up"), workload())));
+    if (steps.empty()) return load;
+    Gen measured = std::make_unique<Announced>(
+        "", [say = parts_.on_warm](std::string_view) { say(); }, std::move(load));
+    return gen::phases(
+        clients(gen::until([is_over = parts_.load_is_over](Nanos) { return is_over(); }, gen::phases(std::move(steps)))),
+        std::move(measured));
   }
 
   // A conditional write is one step of an update that the history must show whole, and a measurement keeps its load.

@@ -25,6 +25,7 @@ struct StoryParts {
   std::function<void(std::string_view phase)> on_phase;
   std::function<bool()> load_is_over = [] { return false; };  // before its time
   std::function<void(std::function<void()> done)> before_final_reads = {};
+  std::function<void()> on_warm = [] {};  // if the load began with a preload or a warm-up
 };
 
 // The parts must outlive the generator.

@@ -57,7 +57,7 @@ void UsageMonitor::sample() {
       line.emplace_back(Symbol("cores"), int64_t{std::thread::hardware_concurrency()});
     // The first sample comes before any fault.
     const bool lists = samples_++ == 0
-                           ? plan_.fill.keys > 0 || plan_.spec.soak
+                           ? plan_.fill.keys > 0 || plan_.spec.soak || plan_.spec.measure
                            : lists_disks_ && !finished_ && samples_ % kSamplesPerListing == 0;
     for (const NodeInfo& node : plan_.layout.nodes) {
       if (lists) sample_disk(node.index);

@@ -122,7 +122,7 @@ class RoundRunner {
 
   SuiteOptions suite_options(RoundPlan& plan, int round) {
     const auto& cells = plan.suite().cells;
-    SuiteOptions options{.jobs = jobs_, .schedule = &plan.schedule()};
+    SuiteOptions options{.jobs = jobs_, .schedule = &plan.schedule(), .waits_for_hosts = true};
     options.test_case = [&, round](size_t index) {
       TestCase test_case = plan.sized_case(index, executor_.now());
       test_case.spec.fail_fast |= options_.fail_fast && !cells[index].purpose.beyond_claims;
@@ -247,6 +247,7 @@ class RoundRunner {
 
   StopCause stop_cause() const {
     if (result_.disk_filled) return StopCause::kFullDisk;
+    if (result_.end == SuiteEnd::kLostHost) return StopCause::kLostHost;
     if (result_.end == SuiteEnd::kInterrupted) return StopCause::kSignal;
     if (result_.end == SuiteEnd::kStopped) return StopCause::kFailFast;
     const bool is_cut =

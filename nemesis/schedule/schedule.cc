@@ -21,6 +21,11 @@ class FaultSchedule : public Generator {
   }
 
   Next next(const Context& context) override {
+    if (!has_begun_) {  // its times count from here, as those of every generator
+      has_begun_ = true;
+      due_ += context.now;
+      if (options_.end != kNever) options_.end += context.now;
+    }
     if (waiting_) return Next::pending();
     if (!in_force_ && due_ + options_.duration > options_.end - options_.interval)
       return Next::done();
@@ -59,6 +64,7 @@ class FaultSchedule : public Generator {
   std::string shape_;
   Nanos due_;
   Nanos started_;
+  bool has_begun_ = false;
   bool waiting_ = false;
   bool in_force_ = false;
 };

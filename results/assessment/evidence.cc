@@ -33,8 +33,12 @@ void take_completion(const Verdict& run, RunEvidence& evidence) {
     if (const Verdict* part = undecided_part(checker)) worsen(Status::kUnknown, part->reason);
   }
   // After a harness failure, a verdict keeps nothing but its proven violations.
-  const auto is_invalid = [](const Verdict& part) { return part.safety == Safety::kInvalid; };
-  if (std::ranges::all_of(run.children, is_invalid))
+  const auto is_proven = [&](const Verdict& part) {
+    return part.safety == Safety::kInvalid ||
+           (part.word() == Word::kBlocked && part.safety != Safety::kUnknown &&
+            run.safety == Safety::kUnknown);
+  };
+  if (std::ranges::all_of(run.children, is_proven))
     worsen(Status::kFailed, "the harness failed after the violation");
 }
 

@@ -207,6 +207,13 @@ std::vector<std::string> scope_lines(const Certificate& certificate) {
                                 most.restores == 0
                                     ? "no backup was"
                                     : counted(most.restores, "backup was", "backups were")));
+  std::vector<std::string> losses;
+  for (const AttemptRow& row : attempt_rows(certificate.cells))
+    if (!row.cell.lost_host.empty())
+      losses.push_back(fmt::format("{} in {}", row.cell.lost_host, row.name));
+  if (!losses.empty())
+    lines.push_back(fmt::format("{} lost a host: {}", counted(std::ssize(losses), "run", "runs"),
+                                fmt::join(losses, ", ")));
   if (const CertificateBudget& budget = certificate.budget; !budget.left_out.empty())
     lines.push_back(fmt::format("left out to fit into {} (--max-time allows more): {}",
                                 format_duration(budget.time), fmt::join(budget.left_out, ", ")));

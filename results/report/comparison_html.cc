@@ -60,7 +60,8 @@ std::vector<const ComparedRun*> compared_scenarios(const TargetComparison& compa
   std::vector<const ComparedRun*> runs;
   for (const ComparedTarget& target : comparison.targets)
     for (const ComparedRun& run : target.runs)
-      if (run.performance && seen.insert(run.scenario).second) runs.push_back(&run);
+      if (run.performance && run.role != RunRole::kCurve && seen.insert(run.scenario).second)
+        runs.push_back(&run);
   return runs;
 }
 
@@ -96,6 +97,7 @@ std::string compared_runs_html(const TargetComparison& comparison) {
             row, ComparisonRow{label, std::vector<ComparisonCell>(comparison.targets.size())});
       row->cells[i] = {
           .text = run.verdict, .tone = run.verdict, .link = run_report_url(run.folder)};
+      if (run.role == RunRole::kUnclaimed) row->cells[i].spread = "(not claimed)";
     }
   }
   return compared_section("Runs", "div", "", compared_table_html(comparison, rows));
@@ -110,7 +112,11 @@ std::string compared_body_html(const TargetComparison& comparison) {
   };
   return table("Summary", comparison_summary_rows(comparison), comparison_summary_key(comparison)) +
          compared_list("Unequal conditions", comparison.unequal_conditions) +
+         compared_list("Unequal settings", comparison.unequal_settings) +
          compared_list("Notes", comparison.notes) +
+         compared_section("Latency against offered load", "div", "pair",
+                          figure("Median", load_curves(comparison, &LoadPoint::p50)) +
+                              figure("99th percentile", load_curves(comparison, &LoadPoint::p99))) +
          table("All figures", comparison_detail_rows(comparison), comparison_key(comparison)) +
          compared_list("The specs differ", comparison.spec_differences) +
          compared_plots_html(comparison) + compared_runs_html(comparison);

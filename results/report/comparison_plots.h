@@ -9,5 +9,6 @@ namespace assay::report {
 std::string latency_distributions(const TargetComparison& comparison, const std::string& scope);
 // Each target's first run of the scenario on common axes, with the faults shaded.
 std::string throughput_timelines(const TargetComparison& comparison, const std::string& scenario);
+std::string load_curves(const TargetComparison& comparison, Nanos LoadPoint::*latency);
 
 }  // namespace assay::report

@@ -22,6 +22,7 @@ void add_error_rates(const TargetComparison& comparison, const ComparedFigure& l
   }
   const Measurement own = spread_of(errors->cells[target].samples).median;
   const Measurement baseline = spread_of(errors->cells[0].samples).median;
+  if (own.value + baseline.value == 0) return;
   cell.difference += fmt::format(" (errors {} vs {})", measurement_text(own, MetricUnit::kPercent),
                                  measurement_text(baseline, MetricUnit::kPercent));
   const bool slower = latency.cells[target].difference == Difference::kHigher;
@@ -33,9 +34,17 @@ bool is_summary_figure(const ComparedFigure& figure) {
   const auto& [metric, scope] = figure.id;
   const auto is_measured = [](const ComparedFigure::Cell& cell) { return !cell.samples.empty(); };
   if (std::ranges::none_of(figure.cells, is_measured)) return false;
-  if (metric == Metric::kP99 || metric == Metric::kErrors) return scope != kScopeSaturated;
+  if (metric == Metric::kP99 && scope == kScopeFaults) return true;
+  if (metric == Metric::kP50 || metric == Metric::kP99)
+    return scope == kScopeReads || scope == kScopeWrites;
+  const auto is_above_zero = [](const ComparedFigure::Cell& cell) {
+    return !cell.samples.empty() && spread_of(cell.samples).max.value > 0;
+  };
+  if (metric == Metric::kErrors)
+    return scope == kScopeFaults ||
+           (scope.empty() && std::ranges::any_of(figure.cells, is_above_zero));
   if (metric == Metric::kWriteGap) return scope == kScopeLeader;
-  return metric == Metric::kThroughput || metric == Metric::kLostWrites;
+  return metric == Metric::kThroughput || metric == Metric::kLostWrites || metric >= Metric::kDisk;
 }
 
 // "1 invalid, 9 not tested, 2 valid"
@@ -50,7 +59,7 @@ std::string guarantee_tally(const TargetComparison& comparison, size_t target) {
 
 ComparisonCell compared_figure_cell(const TargetComparison& comparison,
                                     const ComparedFigure& figure, size_t target) {
-  const auto& [samples, difference] = figure.cells[target];
+  const auto& [samples, difference, ratio] = figure.cells[target];
   if (samples.empty()) {
     const auto names_fault = [&](const std::string& line) {
       return line.starts_with(figure.id.scope + ":");
@@ -65,17 +74,25 @@ ComparisonCell compared_figure_cell(const TargetComparison& comparison,
   if (spread.min.value != spread.max.value)
     cell.spread = fmt::format("({} to {})", measurement_text(spread.min, unit),
                               measurement_text(spread.max, unit));
-  if (difference == Difference::kWithinNoise) cell.difference = "within noise";
-  if (difference == Difference::kUndetermined && target > 0 && samples.size() > 1)
-    cell.difference = "inconclusive";
-  if (difference != Difference::kHigher && difference != Difference::kLower) return cell;
-
-  const bool higher = difference == Difference::kHigher;
-  const double baseline = spread_of(figure.cells.front().samples).median.value;
-  const double own = spread.median.value;
-  if (baseline > 0 && own > 0)
-    cell.difference = fmt::format("{:.1f}x ", higher ? own / baseline : baseline / own);
-  cell.difference += higher ? "higher" : "lower";
+  const auto is_unclaimed = [&](const ComparedRun& run) {
+    return run.role == RunRole::kUnclaimed && run.performance &&
+           std::ranges::count(run.performance->faults, figure.id.scope, &FaultInterval::kind) > 0;
+  };
+  if (std::ranges::any_of(comparison.targets[target].runs, is_unclaimed))
+    cell.text += " (not claimed)";
+  if (!ratio) return cell;
+  const bool higher = difference == Difference::kHigher,
+             differs = higher || difference == Difference::kLower;
+  // A ratio to next to nothing says nothing.
+  if (std::min(spread.median.value, spread_of(figure.cells.front().samples).median.value) >=
+      metric_info(figure.id.metric).resolution) {
+    cell.difference = ratio->text();
+    if (!differs)
+      cell.difference += difference == Difference::kWithinNoise ? " within noise" : " inconclusive";
+  } else if (differs) {
+    cell.difference = higher ? "higher" : "lower";
+  }
+  if (!differs) return cell;
   cell.tone = higher == (figure.id.metric == Metric::kThroughput) ? "better" : "worse";
   if (metric_info(figure.id.metric).quantile > 0) add_error_rates(comparison, figure, target, cell);
   return cell;
@@ -90,8 +107,50 @@ ComparisonCell compared_verdict_cell(const std::string& verdict, const std::stri
 }
 
 ComparisonCell compared_requirement_cell(const RequirementResult& result) {
-  return {.text = fmt::format("{} ({})", result.met() ? "met" : "MISSED", result.value_text()),
-          .tone = result.met() ? "better" : "worse"};
+  constexpr std::pair<const char*, const char*> kWordsAndTones[] = {
+      {"met", "better"}, {"not proven", ""}, {"UNDECIDED", "unknown"}, {"MISSED", "worse"}};
+  const auto& [word, tone] = kWordsAndTones[static_cast<size_t>(result.fulfilment())];
+  if (result.is_baseline) return {result.value_text()};
+  return {.text = fmt::format("{} ({})", word, result.value_text()), .tone = tone};
+}
+
+std::string range_text(const std::set<int64_t>& values) {
+  if (values.empty()) return "0";
+  return grouped(*values.begin()) + (values.size() > 1 ? " to " + grouped(*values.rbegin()) : "");
+}
+
+std::string filled_keys_text(const ComparedTarget& target) {
+  std::set<int64_t> keys;
+  for (const ComparedRun& run : target.runs)
+    if (run.performance && run.role != RunRole::kUnclaimed)
+      keys.insert(run.performance->filled_keys);
+  return range_text(keys);
+}
+
+std::string repetitions_text(const ComparedTarget& target) {
+  std::set<int64_t> counts;
+  for (const auto& [scenario, count] : target.runs_of_scenarios()) counts.insert(count);
+  return range_text(counts);
+}
+
+void add_curve_rows(const TargetComparison& comparison, std::vector<ComparisonRow>& rows) {
+  std::map<int64_t, std::vector<ComparisonCell>> by_rate;
+  const auto time = [](Nanos one) {
+    return measurement_text({to_seconds(one)}, MetricUnit::kSeconds);
+  };
+  for (size_t i = 0; i < comparison.targets.size(); ++i)
+    for (const LoadPoint& point : comparison.targets[i].load_curve())
+      by_rate.try_emplace(point.offered, comparison.targets.size()).first->second[i] = {
+          time(point.p50) + ", " + time(point.p99),
+          fmt::format("({} answered)", measurement_text({point.answered}, MetricUnit::kPerSecond))};
+  if (by_rate.size() > 1)
+    for (const auto& [rate, cells] : by_rate)
+      rows.push_back({fmt::format("p50, p99 at {}/s", grouped(rate)), cells});
+}
+
+bool is_unequal(const ComparisonRow& row) {
+  return std::ranges::count(row.cells, row.cells.front().text, &ComparisonCell::text) <
+         std::ssize(row.cells);
 }
 
 // It explains most of a write gap, and some targets choose it at random for each seed.
@@ -125,19 +184,24 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
       if (run == nullptr) return {};
       return {.text = shortened(run->witness, 300), .link = run_report_url(run->folder)};
     }).prose = true;
+  add("load", [&](size_t i) { return ComparisonCell{targets[i].load()}; }).prose = true;
   add("version", [&](size_t i) { return ComparisonCell{targets[i].version()}; }).prose = true;
   add("machine", [&](size_t i) { return ComparisonCell{targets[i].machine()}; }).prose = true;
   add("date", [&](size_t i) { return ComparisonCell{targets[i].date()}; }).prose = true;
   add("guarantees", [&](size_t i) { return ComparisonCell{guarantee_tally(comparison, i)}; });
+  add("filled keys", [&](size_t i) { return ComparisonCell{filled_keys_text(targets[i])}; });
   for (ComparisonRow& row : rows) row.in_summary = true;
+  rows.back().in_summary = rows.back().cells.front().text != range_text({});
   add("claims, tested or not", [&](size_t i) {
     return ComparisonCell{targets[i].claims()};
   }).prose = true;
   add("protocol", [&](size_t i) { return ComparisonCell{targets[i].protocol()}; }).prose = true;
   add("min. election timeout",
       [&](size_t i) { return ComparisonCell{election_timeout_text(targets[i])}; });
+  const bool has_unequal_elections = is_unequal(rows.back());
+  for (ComparisonRow& row : rows) row.in_summary |= is_unequal(row);  // they explain differences
   add("repetitions", [&](size_t i) {
-    return ComparisonCell{std::to_string(targets[i].repetitions().size())};
+    return ComparisonCell{repetitions_text(targets[i])};
   }).in_summary = true;
   for (size_t r = 0; r < targets.front().requirements.size(); ++r)
     add("require " + targets.front().requirements[r].requirement.text, [&](size_t i) {
@@ -145,8 +209,15 @@ std::vector<ComparisonRow> comparison_rows(const TargetComparison& comparison) {
     }).in_summary = true;
   for (const ComparedFigure& figure : comparison.figures)
     add(figure.id.name(), [&](size_t i) {
-      return compared_figure_cell(comparison, figure, i);
+      ComparisonCell cell = compared_figure_cell(comparison, figure, i);
+      if (figure.id.metric == Metric::kWriteGap && has_unequal_elections) cell.tone.clear();
+      if (figure.id.metric == Metric::kDisk && !cell.tone.empty()) {
+        cell.tone.clear();
+        cell.difference += " with any preallocated files";
+      }
+      return cell;
     }).in_summary = is_summary_figure(figure);
+  add_curve_rows(comparison, rows);
   for (const ComparedGuarantee& row : comparison.guarantees)
     add(row.label,
         [&](size_t i) { return compared_verdict_cell(row.cells[i].verdict, row.cells[i].folder); });
@@ -176,9 +247,17 @@ std::vector<ComparisonRow> comparison_detail_rows(const TargetComparison& compar
 }
 
 std::string comparison_summary_key(const TargetComparison& comparison) {
+  std::set<std::string> timeouts;
+  for (const ComparedTarget& target : comparison.targets)
+    if (target.header()["timing"].int_or("election_timeout_min", 0) > 0)
+      timeouts.insert(election_timeout_text(target));
   return fmt::format(
-      "Medians, compared with {}. Refused requests count as errors and have no latency.",
-      printable(comparison.targets.front().name));
+      "Medians, and ratios to {} [99% confidence]. Refused requests count as errors and have no "
+      "latency.{}",
+      printable(comparison.targets.front().name),
+      timeouts.size() > 1 ? "\nWrite gaps follow the election timeouts, which differ: --roles "
+                            "slow-elections asks every store for 1 s."
+                          : "");
 }
 
 std::string comparison_key(const TargetComparison& comparison) {

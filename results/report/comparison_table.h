@@ -8,7 +8,7 @@ namespace assay::report {
 struct ComparisonCell {
   std::string text;
   std::string spread;      // "(1.10 ms to 1.32 ms)"
-  std::string difference;  // "2.1x higher (errors 1.20% vs 0)", "within noise"
+  std::string difference;  // "2.10x [1.80, 2.45] (errors 1.20% vs 0)"
   std::string tone;        // a class of the style sheet
   std::string link;        // a percent-encoded URL
 };

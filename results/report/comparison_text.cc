@@ -89,13 +89,15 @@ std::string comparison_opening(const TargetComparison& comparison) {
 }  // namespace
 
 std::string comparison_verdicts(const TargetComparison& comparison) {
+  constexpr const char* kRemarks[] = {"", " (a requirement is not proven)",
+                                      " (a requirement is undecided)", " (missed a requirement)"};
   std::vector<std::string> parts;
   for (const ComparedTarget& target : comparison.targets) {
     std::string verdict = target.verdict;
     for (char& c : verdict) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     if (comparison.is_untested(parts.size())) verdict = "no violation";
     parts.push_back(fmt::format("{} {}{}", target.name, verdict,
-                                all_met(target.requirements) ? "" : " (missed a requirement)"));
+                                kRemarks[static_cast<size_t>(worst_of(target.requirements))]));
   }
   return fmt::to_string(fmt::join(parts, ", "));
 }
@@ -110,6 +112,7 @@ std::string comparison_summary_text(const TargetComparison& comparison) {
     }
   };
   add("Unequal conditions", comparison.unequal_conditions, 3);
+  add("Unequal settings", comparison.unequal_settings, 3);
   add("Note", comparison.notes, 2);
   return text;
 }
@@ -130,7 +133,8 @@ std::string comparison_markdown(const TargetComparison& comparison) {
       safe(comparison_verdicts(comparison)),
       comparison_markdown_table(comparison, report::comparison_summary_rows(comparison)),
       safe(report::comparison_summary_key(comparison)),
-      comparison_bullets("Unequal conditions", comparison.unequal_conditions, safe),
+      comparison_bullets("Unequal conditions", comparison.unequal_conditions, safe) +
+          comparison_bullets("Unequal settings", comparison.unequal_settings, safe),
       comparison_bullets("Notes", comparison.notes, safe),
       comparison_markdown_table(comparison, report::comparison_detail_rows(comparison)),
       safe(report::comparison_key(comparison)),

@@ -153,6 +153,7 @@ std::string faults_of(const Digest& digest) {
 Outcome outcome_of(const Verdict& verdict, const RunInfo& info) {
   const Word word = verdict.word();
   if (word == Word::kInvalid) return Outcome::kInvalid;  // nothing hides an anomaly
+  if (word == Word::kBlocked && !info.lost_host.empty()) return Outcome::kBlocked;
   if (!info.failure.empty()) return Outcome::kFailed;
   if (info.interrupted) return Outcome::kInterrupted;
   switch (word) {

@@ -124,6 +124,7 @@ std::string json_report(const Report& report, const Value::Object& more) {
   out.put("safety", to_string(report.verdict.safety));
   out.put("progress", to_string(report.verdict.progress));
   out.put("reason", info.failure.empty() ? report.verdict.reason : info.failure);
+  if (!info.lost_host.empty()) out.put("lost_host", info.lost_host);
   if (!info.expected.empty()) {
     out.put("expected", info.expected).put("as_expected", info.as_expected);
   }

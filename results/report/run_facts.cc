@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "results/performance.h"
 #include "results/report/groups_text.h"
 #include "results/report/headline.h"
 #include "results/report/markup.h"
@@ -59,6 +60,7 @@ std::vector<std::pair<std::string, std::string>> run_facts(const History& histor
   if (const Topology topology(history.header()); topology.has_groups())
     insert_after("target", "groups", groups_text(topology));
   insert_after("operations", "errors", frequent_errors_text(digest));
+  insert_after("operations", "rate", missed_rate(history));
   return rows;
 }
 

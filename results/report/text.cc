@@ -221,7 +221,7 @@ void put_short_scope(const Report& report, TextPage& page) {
   if (report.info.seed) run.push_back(fmt::format("seed {}", *report.info.seed));
   if (!run.empty()) page.row("run", fmt::to_string(fmt::join(run, ", ")));
   for (const auto& [name, text] : report.scope)
-    if (name == "groups" || name == "settings" || name == "faults" || name == "operations" || name == "errors")
+    if (name == "groups" || name == "settings" || name == "faults" || name == "operations" || name == "errors" || name == "rate")
       page.row(name, report::shortened(text, kSummaryTextMax));
   for (const auto& [name, text] : report.scope)
     if (name == report::kCrashedAtRow || name == report::kFailedCallsRow || name == report::kRepeatPointRow || name == report::kOutsideFilesRow ||

@@ -287,8 +287,8 @@ void Agent::check_lifeline() {
   loop_.after(milliseconds(250), [this] {
     // After a time in which nobody ran at all, what the driver sent meanwhile is still unread.
     pollfd input{STDIN_FILENO, POLLIN, 0};
-    if (poll(&input, 1, 0) == 0 && loop_.now() - last_input_ > kLifeline) {
-      return end(3, "no input for " + std::to_string(to_ms(kLifeline) / 1'000) + " s");
+    if (poll(&input, 1, 0) == 0 && loop_.now() - last_input_ > lifeline_) {
+      return end(3, "no input for " + std::to_string(to_ms(lifeline_) / 1'000) + " s");
     }
     check_lifeline();
   });
@@ -321,6 +321,8 @@ void Agent::on_hello(Request hello) {
     return end(1, "its driver does not speak protocol " + std::to_string(kProtocol));
   }
   greeted_ = true;
+  if (const auto asked = hello.find("lifeline_ms"); asked != hello.end() && asked->is_number_integer())
+    lifeline_ = milliseconds(std::clamp<int64_t>(asked->get<int64_t>(), to_ms(kLifeline), 3'600'000));
   if (const auto control = normal_address(text("control"))) control_ = *control;
 }
 

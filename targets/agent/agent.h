@@ -24,6 +24,7 @@
 #include "targets/agent/net/firewall.h"
 #include "targets/agent/node_fault.h"
 #include "targets/agent/poll_loop.h"
+#include "targets/agent/protocol.h"
 #include "targets/agent/responder.h"
 #include "targets/agent/tails.h"
 #include "targets/agent/trace/tracer_link.h"
@@ -141,7 +142,7 @@ class Agent {
   // counter when it began.
   std::map<std::string, std::map<std::string, uint64_t>> unbitten_;
   bool looks_for_bites_ = false;
-  Nanos last_input_;
+  Nanos last_input_, lifeline_ = kLifeline;
   int signals_ = -1;
   bool ended_ = false;
   int exit_code_ = 0;

@@ -3,7 +3,8 @@
 //
 // First line both ways, without being asked:
 //   {"hello":"assay-agent","protocol":1,…}
-// The driver's may carry "control": the address of the driver, which no cut may ever name. The
+// The driver's may carry "control": the address of the driver, which no cut may ever name, and
+// "lifeline_ms": a longer time than kLifeline. The
 // agent's carries version, run, node, pid, "powers" (what was probed: "process" always, "link"
 // where nftables works, "delay" where iptables and NFQUEUE do, the kinds of faults of links and of
 // nodes that can be made here, link_fault.h and node_fault.h), "absent" (power -> why it is missing)

@@ -70,6 +70,8 @@ class Installation {
   virtual Result<void> place(NodePlacement) { return {}; }
   // Files of this machine that are copied into NodeInfo::bin_dir of SSH hosts.
   virtual std::vector<std::string> uploads() const { return {}; }
+  // The files and folders of a description that the nodes' commands name.
+  virtual std::vector<std::string> own_files(const Layout&) const { return {}; }
   // The image that a node's host needs, once the store is placed on hosts.
   virtual std::optional<ImageArchive> image_archive(int /*node*/) const { return {}; }
   // Glob patterns, absolute or relative to the node's folder, of the files outside its data folder

@@ -24,6 +24,7 @@ struct NodeInfo {
   std::string folder;        // its own folder on the node: data and logs
   std::string bin_dir;       // programs of ours on the node; empty: where Layout says
   std::string local_folder;  // its folder on the driver's machine, if that is not `folder`
+  std::string own_root;  // with a bin_dir: what precedes the paths of Installation::own_files there
 };
 
 // As in URLs: "10.0.0.1:2379", "[fd00::1]:2379".

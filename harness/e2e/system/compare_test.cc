@@ -24,15 +24,37 @@ class CompareCommand : public testing::Test {
 };
 
 TEST_F(CompareCommand, MeasuresAClusterAndShowsWhatAnotherTargetLacks) {
-  const Ended ended =
-      command({"compare", "raft", "memory", "--nemesis", "pause:leader", "--time-limit", "1s",
-               "--repetitions", "1", "--require", "write-gap<1m@pause", "--out", "out", "--json"});
+  const Ended ended = command({"compare",
+                               "raft",
+                               "memory",
+                               "--nemesis",
+                               "kill:leader",
+                               "--time-limit",
+                               "1s",
+                               "--repetitions",
+                               "1",
+                               "--require",
+                               "write-gap<1m@kill",
+                               "--rates",
+                               "300",
+                               "--fill",
+                               "64",
+                               "--keys",
+                               "50",
+                               "--warm-up",
+                               "200ms",
+                               "--out",
+                               "out",
+                               "--json"});
   ASSERT_EQ(ended.code, 5) << ended.err;
   const Value::Array targets = ended.json()["targets"].as_array();
   EXPECT_EQ(targets[0].text_or("verdict", ""), "valid") << ended.err;
-  for (const char* name :
-       {"throughput", "p99", "p99@faults", "write-gap@leader", "cpu-per-op", "memory"})
+  for (const char* name : {"throughput", "p99", "p99@faults", "write-gap@leader", "cpu-per-op",
+                           "memory", "p50@reads", "p50@writes", "disk", "restart", "catch-up"})
     EXPECT_TRUE(targets[0]["figures"][name].is_object()) << name;
+  EXPECT_EQ(targets[0]["load_curve"].as_array().size(), 2U);
+  EXPECT_THAT(targets[0].text_or("load", ""),
+              testing::StartsWith("50% reads, zipfian over 50 keys, 256-byte values"));
   EXPECT_EQ(targets[0]["figures"]["lost-writes"]["max"], Value(0));
   EXPECT_EQ(targets[0]["requirements"].as_array()[0]["met"], Value(true));
   for (const char* file : {"/comparison.html", "/summary.md"})

@@ -71,7 +71,7 @@ TEST_F(GroupedStores, AnUpgradeUnderKillsTakesTheMembersBeforeTheGateways) {
 TEST_F(GroupedStores, NodesShareHostsButThenHaveNoNetworkFaults) {
   ASSAY_SKIP_IF(prerequisites::missing_program("etcd") + prerequisites::missing_lab());
   const std::string name = "g" + std::to_string(::getpid());
-  const auto lab = lab_up({.name = name, .nodes = 2});
+  const auto lab = lab_up({.name = name, .nodes = 2, .hidden = driver_folders(scratch_)});
   ASSERT_TRUE(lab) << lab.error().message;
   const Ended cut = run_on(gateways_, {"--hosts", lab->hosts_file(), "--nemesis", "partition"});
   const Ended killed = run_on(

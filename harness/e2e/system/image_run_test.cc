@@ -113,7 +113,7 @@ TEST_F(ImageRun, AnOrdinaryUserCutsThePowerOfAnArchive) {
 TEST_F(ImageRun, HostsGetTheImageAndLosePower) {
   ASSAY_SKIP_IF(prerequisites::missing_lab());
   const std::string name = "i" + std::to_string(::getpid());
-  const auto lab = lab_up({.name = name, .nodes = 3});
+  const auto lab = lab_up({.name = name, .nodes = 3, .hidden = driver_folders(scratch_)});
   ASSERT_TRUE(lab) << lab.error().message;
   const Ended ended = run(power_loss({"--hosts", lab->hosts_file()}));
   EXPECT_TRUE(lab_down(name));

@@ -133,6 +133,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
     console.error(fmt::format("interrupted: continue with `{}`", resume));
     if (!is_violation(certificate.assessment.apart_from_known.verdict)) code = kExitInterrupted;
   }
+  if (result->end == SuiteEnd::kLostHost) console.error(fmt::format("when the host is back, continue with `{}`", resume));
   if (result->disk_filled) return worse(code, kExitHarness);
   return worse(code, written ? kExitValid : failed(written.error(), console));
 }

@@ -82,12 +82,14 @@ Result<RecheckedRun> recheck_run(const std::string& folder, const CertificateCel
                                     needs_workload_program(checked->history.header().raw)};
   // Of a run whose harness failed, only the proven violations were recorded.
   const bool harness_failed = harness_suspect_from(checked->history) != kNever;
-  if (harness_failed)
+  const Nanos lost_at = record.lost_host.empty() ? Nanos{} : harness_suspect_from(checked->history);
+  if (harness_failed || !record.lost_host.empty())
     std::erase_if(run.verdict.children,
-                  [](const Verdict& part) { return part.safety != Safety::kInvalid; });
+                  [=](const Verdict& part) { return !is_proven_before(part, lost_at); });
   if (const auto stored = stored_verdict(run_folder))
-    run.within_limits = with_stored_parts(run.verdict, *stored,
-                                          harness_failed && stored->safety == Safety::kInvalid);
+    run.within_limits = with_stored_parts(
+        run.verdict, *stored,
+        (harness_failed && stored->safety == Safety::kInvalid) || !record.lost_host.empty());
   if (run.lacks_program) {
     if (!run.within_limits)
       return input_error("a run of a workload program without a readable verdict.json");

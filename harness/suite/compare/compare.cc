@@ -4,6 +4,7 @@
 
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
+#include "harness/signal_flag.h"
 #include "harness/suite/compare/finished_runs.h"
 #include "harness/suite/executing/runner.h"
 #include "harness/suite/planning/probe.h"
@@ -33,12 +34,18 @@ Result<ComparedTarget> prepare_contender(Contender& contender, Console& console)
 Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& folder,
                                 std::vector<ComparedTarget>& targets, Console& console) {
   // One run at a time, and no longer second attempt: either would bias the figures.
-  SuiteOptions suite{.size = plan.runs.size(), .jobs = 1, .attempts_max = 1};
+  SuiteOptions suite{
+      .size = plan.runs.size(), .jobs = 1, .attempts_max = 1, .waits_for_hosts = true};
   suite.test_case = [&](size_t index) { return plan.runs[index].test_case; };
   suite.on_attempt = [&](const RunAttempt& attempt) {
     if (attempt.outcome() == RunOutcome::kInterrupted) return SuiteControl::kAbort;
     const ComparisonPlan::Run& planned = plan.runs[attempt.test_case];
+    if (attempt.outcome() == RunOutcome::kFailed && !attempt.lost_host().empty()) {
+      ++targets[planned.contender].lost_hosts;
+      return SuiteControl::kContinue;
+    }
     ComparedRun run{planned.scenario, attempt.word(), attempt.witness(), attempt.run_folder};
+    run.role = planned.role;
     if (auto read = read_finished_run(run); !read && !is_violation(attempt.outcome())) {
       run.verdict = word_of(kExitHarness);
       run.witness = read.error().message;
@@ -49,12 +56,50 @@ Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& f
   return run_suite(suite, *make_process_executor(folder), console);
 }
 
+bool counts_for_verdict(const ComparedRun& run) {
+  return run.role != RunRole::kUnclaimed || compared_code(run.verdict) == kExitHarness;
+}
+
+// Those that measure an open requirement; none if the exit code is settled.
+std::set<std::string> scenarios_to_repeat(const TargetComparison& comparison, int repetitions_max,
+                                          Console& console) {
+  std::set<std::string> scenarios;
+  std::string open;
+  for (const ComparedTarget& target : comparison.targets) {
+    for (const ComparedRun& run : target.runs)
+      if (counts_for_verdict(run) &&
+          worse(compared_code(run.verdict), kExitBlocked) == compared_code(run.verdict))
+        return {};
+    for (const RequirementResult& result : target.requirements) {
+      if (!result.needs_more_samples() && !result.met()) return {};
+      if (!result.needs_more_samples()) continue;
+      scenarios.merge(target.scenarios_for(result.requirement.figure));
+      open = fmt::format("{} is open for {}, at {}", result.requirement.text, target.name,
+                         result.value_text());
+    }
+  }
+  if (!scenarios.empty())
+    console.note(report::printable(
+        fmt::format("{}: repeating, up to --max-repetitions {}", open, repetitions_max)));
+  return scenarios;
+}
+
+std::vector<double> throughputs_of(const std::vector<ComparedTarget>& targets) {
+  std::vector<double> medians;
+  for (const ComparedTarget& target : targets) {
+    const Samples samples = figure_samples({}, target.repetitions({}));
+    medians.push_back(samples.empty() ? 0 : spread_of(samples).median.value);
+  }
+  return medians;
+}
+
 // Sets the verdict, and makes the run folders relative so that the result can be moved.
 void conclude_target(ComparedTarget& target, SuiteEnd end, const std::string& folder) {
   ExitCode code = end == SuiteEnd::kCompleted ? kExitValid : kExitInterrupted;
+  if (end == SuiteEnd::kLostHost) code = kExitHarness;
   if (!target.verdict.empty()) code = compared_code(target.verdict);
   for (ComparedRun& run : target.runs) {
-    code = worse(code, compared_code(run.verdict));
+    if (counts_for_verdict(run)) code = worse(code, compared_code(run.verdict));
     std::error_code ignored;
     if (!run.folder.empty()) run.folder = std::filesystem::relative(run.folder, folder, ignored);
   }
@@ -101,8 +146,11 @@ ExitCode publish_comparison(const TargetComparison& comparison, const std::strin
     console.error(written.error().message);
     code = worse(code, kExitHarness);
   }
-  for (const ComparedTarget& target : comparison.targets)
-    code = with_requirements(code, all_met(target.requirements));
+  for (const ComparedTarget& target : comparison.targets) {
+    const Fulfilment worst = worst_of(target.requirements);
+    if (worst == Fulfilment::kUndecided) code = worse(code, kExitUnknown);
+    code = with_requirements(code, worst != Fulfilment::kMissed);
+  }
   return code;
 }
 
@@ -112,7 +160,12 @@ Result<ExitCode> compare_targets(const CompareOptions& options, Console& console
   auto contenders = find_contenders(options);
   if (!contenders) return contenders.error();
   // Bad input is reported before any machine is contacted.
-  if (auto unprobed = plan_comparison(*contenders); !unprobed) return unprobed.error();
+  const auto unprobed = plan_comparison(*contenders);
+  if (!unprobed) return unprobed.error();
+  const auto rates = curve_rates(options);
+  if (!rates) return rates.error();
+  if (!rates->empty() && options.rates && plan_curve(*unprobed, {OfferedRate{1}}, {}).runs.empty())
+    return input_error("--rates: expected a profile with a scenario without faults, found none");
   std::vector<ComparedTarget> targets;
   for (Contender& contender : *contenders) {
     auto target = prepare_contender(contender, console);
@@ -131,7 +184,22 @@ Result<ExitCode> compare_targets(const CompareOptions& options, Console& console
       run_folder_name({targets[0].name, "vs", targets[1].name, seed}, std::time(nullptr)));
   if (!folder) return folder.error();
   if (!plan->runs.empty()) console.note(fmt::format("seed {}, folder {}", seed, *folder));
-  const auto end = run_comparison(*plan, *folder, targets, console);
+  const SignalFlag signals;  // also between two batches of runs
+  auto end = run_comparison(*plan, *folder, targets, console);
+  const auto goes_on = [&] { return end && *end == SuiteEnd::kCompleted && !plan->runs.empty(); };
+  if (goes_on())
+    end = run_comparison(plan_curve(*plan, *rates, throughputs_of(targets)), *folder, targets,
+                         console);
+  for (int round = contenders->front().request.profile.rounds;
+       round < options.repetitions_max && goes_on(); ++round) {
+    const auto more =
+        plan_repetition(*contenders, round,
+                        scenarios_to_repeat(make_comparison(targets, options.requirements),
+                                            options.repetitions_max, console));
+    if (!more) return more.error();
+    if (more->runs.empty()) break;
+    end = run_comparison(*more, *folder, targets, console);
+  }
   if (!end) return end.error();
   for (ComparedTarget& target : targets) conclude_target(target, *end, *folder);
   return publish_comparison(make_comparison(std::move(targets), options.requirements), *folder,

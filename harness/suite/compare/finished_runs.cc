@@ -86,6 +86,7 @@ Result<void> read_finished_run(ComparedRun& run) {
   const auto history = read_history(folder->history_path());
   if (!history) return history.error();
   run.header = history->header().raw;
+  run.missed_rate = missed_rate(*history);
   if (ended_early(*history).empty()) run.performance = measure_performance(*history);
   return {};
 }

@@ -1,10 +1,16 @@
 #include "harness/suite/compare/plan_comparison.h"
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
+#include <sstream>
 
+#include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
+#include "checkers/history/option_role.h"
+#include "checkers/history/settings_reader.h"
 #include "harness/plan/plan.h"
+#include "nemesis/selection.h"
 #include "results/report/markup.h"
 #include "results/requirement.h"
 
@@ -50,6 +56,11 @@ Result<CertifyRequest> shared_compare_request(const CompareOptions& options) {
     scenario.fallback = scenario.with_transactions =
         "";  // another workload would not be comparable
     scenario.each_token_kind = false;
+    if (options.repetitions) scenario.repetitions = 0;
+    if (scenario.spec.vary_values) scenario.spec.value_bytes = 0;
+    if (given.fill) scenario.spec.fill_time.reset();
+    if (given.value_bytes > 0)
+      scenario.spec.fill_bytes = std::clamp<int64_t>(given.value_bytes, 40, 16384);
     scenario.spec.measure = true;
     scenario.spec.require = given.require;  // so that planning checks them against the target
     for (const auto& [option, value] : options.run_options)
@@ -148,7 +159,11 @@ Result<void> assign_setting(const std::string& path, const std::string& value,
 // A certificate's exclusions also name faults that no scenario asks for.
 bool concerns_scenarios(const ItemId& id, const Profile& profile) {
   if (id.kind != ItemKind::kFault && id.kind != ItemKind::kAction)
-    return id.kind == ItemKind::kWorkload;
+    return id.kind == ItemKind::kWorkload ||
+           (id.kind == ItemKind::kRole &&
+            std::ranges::any_of(profile.cases, [&](const ProfileCase& scenario) {
+              return std::ranges::count(role_names(scenario.spec.roles), id.name) > 0;
+            }));
   return std::ranges::any_of(profile.cases, [&](const ProfileCase& scenario) {
     const auto& faults = scenario.spec.nemesis;
     return !faults || scenario.each_remaining_fault ||
@@ -167,6 +182,65 @@ bool lost_its_faults(const SuiteCell& cell, const Profile& profile) {
       });
 }
 
+// Speed means little without durability, so a store that claims none loses power too.
+bool restore_power_loss(SuiteCell& cell, const CertifyRequest& request) {
+  const auto scenario = std::ranges::find(request.profile.cases, cell.name, &ProfileCase::name);
+  const Nemesis& fault = standard_nemesis(FaultEffect::kPowerLoss);
+  const std::vector<FaultSpec> wanted = scenario->spec.nemesis.value_or(std::vector<FaultSpec>());
+  if (wanted.size() != 1 || wanted[0].kind != fault.kind() ||
+      request.unavailable_faults.contains(wanted[0].kind))
+    return false;
+  cell.cell.spec.nemesis = wanted;
+  return make_plan(cell.cell.spec).ok();
+}
+
+using ScenarioFilter = std::function<bool(const std::string& name)>;
+
+Result<void> add_repetition(const std::vector<Contender>& contenders, int round,
+                            const ScenarioFilter& is_wanted, ComparisonPlan& plan) {
+  plan.skipped.resize(contenders.size());
+  std::multimap<std::string, ComparisonPlan::Run> by_scenario;
+  for (size_t turn = 0; turn < contenders.size(); ++turn) {
+    const size_t index = (turn + round) % contenders.size();
+    const Contender& contender = contenders[index];
+    if (!contender.folder.empty()) continue;
+    const Profile& profile = contender.request.profile;
+    auto suite = make_suite(contender.request, round);
+    if (!suite) return Error{contender.name + ": " + suite.error().message, suite.error().fault};
+    std::erase_if(suite->inventory.items,
+                  [&](const InventoryItem& one) { return !concerns_scenarios(one.id, profile); });
+    bool runs_any = false;
+    for (SuiteCell& cell : suite->cells) {
+      const bool is_unclaimed = lost_its_faults(cell, profile);
+      if (is_unclaimed && !restore_power_loss(cell, contender.request)) continue;
+      if (is_unclaimed)
+        std::erase_if(suite->inventory.items, [](const InventoryItem& one) {
+          return one.id.name == standard_nemesis(FaultEffect::kPowerLoss).kind();
+        });
+      runs_any = true;
+      cell.cell.id = fmt::format("{}.{}.{}{}", contender.name, cell.name, round + 1,
+                                 is_unclaimed ? ".not-claimed" : "");
+      cell.cell.spec.require.clear();  // they apply to whole repetitions
+      if (is_wanted(cell.name))
+        by_scenario.emplace(cell.name, ComparisonPlan::Run{index, cell.name, cell.cell,
+                                                           is_unclaimed ? RunRole::kUnclaimed
+                                                                        : RunRole::kScenario});
+    }
+    plan.skipped[index] = suite->inventory.exclusions();
+    if (!runs_any)
+      return input_error(
+          report::printable(fmt::format("{}: expected a scenario that it can run, found none: {}",
+                                        contender.name, fmt::join(plan.skipped[index], "; "))));
+  }
+  for (auto& [scenario, run] : by_scenario) plan.runs.push_back(std::move(run));
+  return {};
+}
+
+int64_t with_two_digits(double rate) {
+  const double unit = std::pow(10, std::max(0.0, std::floor(std::log10(rate)) - 1));
+  return std::llround(std::round(rate / unit) * unit);
+}
+
 }  // namespace
 
 Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
@@ -183,7 +257,8 @@ Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
   }
   const bool runs_any =
       std::ranges::any_of(contenders, [](const Contender& one) { return one.folder.empty(); });
-  if (!runs_any && (!options.run_options.empty() || options.profile || options.repetitions))
+  if (!runs_any &&
+      (!options.run_options.empty() || options.profile || options.repetitions || options.rates))
     return input_error(
         "compare: expected only --require and --out with finished runs, found options for new "
         "runs");
@@ -193,41 +268,78 @@ Result<std::vector<Contender>> find_contenders(const CompareOptions& options) {
     if (auto set = set_option(given, "set", setting); !set) return set.error();
   for (const auto& [path, value] : given.set)
     if (auto assigned = assign_setting(path, value, contenders); !assigned) return assigned.error();
+  // No setting may vary with the seed. The user's settings and tunings come first.
   for (Contender& contender : contenders)
-    for (const SettingInfo& option : contender.store_options)
-      if (!option.compared.empty())
+    for (const SettingInfo& option : contender.store_options) {
+      const auto has_role = [&](const ProfileCase& scenario) {
+        return std::ranges::any_of(scenario.spec.roles, [&](OptionRole role) {
+          return !values_for_role(option, role).empty();
+        });
+      };
+      if (!option.compared.empty() &&
+          !std::ranges::all_of(contender.request.profile.cases, has_role))
         contender.request.settings.emplace(contender.store + "." + option.name, option.compared);
+    }
   return contenders;
 }
 
 Result<ComparisonPlan> plan_comparison(const std::vector<Contender>& contenders) {
   ComparisonPlan plan;
-  plan.skipped.resize(contenders.size());
-  for (int round = 0; round < contenders.front().request.profile.rounds; ++round) {
-    std::multimap<std::string, ComparisonPlan::Run> by_scenario;
-    for (size_t turn = 0; turn < contenders.size(); ++turn) {
-      const size_t index = (turn + round) % contenders.size();
-      const Contender& contender = contenders[index];
-      if (!contender.folder.empty()) continue;
-      const Profile& profile = contender.request.profile;
-      auto suite = make_suite(contender.request, round);
-      if (!suite) return Error{contender.name + ": " + suite.error().message, suite.error().fault};
-      std::erase_if(suite->inventory.items,
-                    [&](const InventoryItem& one) { return !concerns_scenarios(one.id, profile); });
-      std::erase_if(suite->cells,
-                    [&](const SuiteCell& cell) { return lost_its_faults(cell, profile); });
-      if (suite->cells.empty())
-        return input_error(report::printable(
-            fmt::format("{}: expected a scenario that it can run, found none: {}", contender.name,
-                        fmt::join(suite->inventory.exclusions(), "; "))));
-      plan.skipped[index] = suite->inventory.exclusions();
-      for (SuiteCell& cell : suite->cells) {
-        cell.cell.id = fmt::format("{}.{}.{}", contender.name, cell.name, round + 1);
-        cell.cell.spec.require.clear();  // they apply to whole repetitions
-        by_scenario.emplace(cell.name, ComparisonPlan::Run{index, cell.name, cell.cell});
-      }
+  const Profile& profile = contenders.front().request.profile;
+  for (int round = 0; round < profile.rounds; ++round) {
+    const auto is_due = [&](const std::string& name) {
+      const auto scenario = std::ranges::find(profile.cases, name, &ProfileCase::name);
+      return scenario == profile.cases.end() || scenario->repetitions == 0 ||
+             round < scenario->repetitions;
+    };
+    if (auto added = add_repetition(contenders, round, is_due, plan); !added) return added.error();
+  }
+  return plan;
+}
+
+Result<ComparisonPlan> plan_repetition(const std::vector<Contender>& contenders, int round,
+                                       const std::set<std::string>& scenarios) {
+  ComparisonPlan plan;
+  const auto is_wanted = [&](const std::string& name) { return scenarios.contains(name); };
+  if (auto added = add_repetition(contenders, round, is_wanted, plan); !added) return added.error();
+  return plan;
+}
+
+Result<std::vector<OfferedRate>> curve_rates(const CompareOptions& options) {
+  const std::string list = options.rates.value_or(options.profile ? "none" : "30%,60%,90%");
+  std::vector<OfferedRate> rates;
+  std::istringstream items(list + ",");
+  for (std::string item; list != "none" && std::getline(items, item, ',');) {
+    const bool is_percent = item.ends_with('%');
+    const auto amount =
+        parse_integer(item.substr(0, item.size() - is_percent), 1, is_percent ? 200 : 1'000'000);
+    if (!amount)
+      return input_error(fmt::format(
+          "--rates: expected none, or rates such as 500,2000 or 50%,90% (at most 200%), found {:?}",
+          item));
+    rates.push_back({*amount, is_percent});
+  }
+  return rates;
+}
+
+ComparisonPlan plan_curve(const ComparisonPlan& first, const std::vector<OfferedRate>& rates,
+                          const std::vector<double>& throughputs) {
+  ComparisonPlan plan;
+  for (const OfferedRate& offered : rates) {
+    std::set<size_t> planned;
+    for (ComparisonPlan::Run run : first.runs) {
+      TestSpec& spec = run.test_case.spec;
+      if (!spec.nemesis || !spec.nemesis->empty() || !planned.insert(run.contender).second)
+        continue;
+      spec.rate = offered.is_percent
+                      ? with_two_digits(throughputs[run.contender] * offered.amount / 100)
+                      : offered.amount;
+      run.role = RunRole::kCurve;
+      run.scenario = fmt::format("rate {}{}", offered.amount, offered.is_percent ? "%" : "/s");
+      run.test_case.id = fmt::format(
+          "{}.rate-{}", run.test_case.id.substr(0, run.test_case.id.find('.')), spec.rate);
+      if (spec.rate > 0) plan.runs.push_back(std::move(run));
     }
-    for (auto& [scenario, run] : by_scenario) plan.runs.push_back(std::move(run));
   }
   return plan;
 }

@@ -43,6 +43,7 @@ struct RunAttempt {
   Nanos cpu;  // of all its processes on this machine; zero if that is unknown
 
   RunOutcome outcome() const;
+  std::string lost_host() const { return std::string(printed.text_or("lost_host", "")); }
   std::string word() const;     // "valid", ..., "failed", "interrupted"
   std::string witness() const;  // the first line of the witness, or else the reason
 };

@@ -27,6 +27,9 @@ class Executor {
   virtual void cancel() = 0;
   // Cancels the test cases that still wait for a machine. wait() returns them as interrupted.
   virtual void cancel_queued() {}
+  // Blocks until the SSH hosts of the test case can take a run again.
+  virtual Result<void> await_hosts(const TestCase&, Nanos /*patience*/) { return {}; }
+
   // Whether the machine can take one more attempt now, by its measured load.
   virtual bool has_room() const { return true; }
   virtual std::string limit() const { return ""; }  // as in Admission

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "harness/run/host_errands.h"
 #include "harness/signal_flag.h"
 #include "harness/suite/executing/admission.h"
 #include "harness/suite/executing/attempt_command.h"
@@ -50,6 +51,10 @@ class ProcessExecutor : public Executor {
   void cancel() override {
     for (Job& job : jobs_)
       if (!std::exchange(job.cancelled, true)) job.process.terminate();
+  }
+
+  Result<void> await_hosts(const TestCase& test_case, Nanos patience) override {
+    return wait_for_hosts(test_case.spec, patience, *signals_.flag());
   }
 
   bool has_room() const override { return admission_.has_room(); }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 
 #include "checkers/history/episode_lines.h"
 #include "checkers/history/formatting.h"
@@ -17,6 +18,8 @@ namespace {
 
 constexpr size_t kWitnessShown = 80;  // characters in a progress line
 constexpr Nanos kSilenceMax = seconds(25);
+constexpr Nanos kLostHostPatience = seconds(600);
+constexpr int kHostLossesMax = 3;  // in one test case
 
 bool is_safety_undecided(const RunAttempt& attempt) {
   return attempt.outcome() == RunOutcome::kUnknown &&
@@ -57,7 +60,7 @@ class SuiteRunner {
     }
     if (error_) return *error_;
     if (executor_.interrupted()) return SuiteEnd::kInterrupted;
-    if (stopped_) return SuiteEnd::kStopped;
+    if (stopped_) return lacks_host_ ? SuiteEnd::kLostHost : SuiteEnd::kStopped;
     return done_ < size() ? SuiteEnd::kOutOfTime : SuiteEnd::kCompleted;
   }
 
@@ -98,6 +101,33 @@ class SuiteRunner {
           show("not tested at " + text + "; each run measures this anew");
   }
 
+  int tries_of(const RunAttempt& attempt) const {
+    return attempt.number - static_cast<int>(lost_attempts_.count(attempt.test_case));
+  }
+
+  // False: the suite ends.
+  bool regain_hosts(const TestCase& test_case, const RunAttempt& attempt) {
+    const Nanos patience = std::min(kLostHostPatience, options_.limit - executor_.now());
+    Result<void> back =
+        environment_error(fmt::format("{} lost one {} times", test_case.id, kHostLossesMax + 1));
+    if (lost_attempts_.count(attempt.test_case) < kHostLossesMax) {
+      show(fmt::format("{} lost the host of {}: waiting for it for up to {}", test_case.id,
+                       attempt.lost_host(), format_duration(patience)));
+      back = executor_.await_hosts(test_case, patience);
+    }
+    if (back || executor_.interrupted()) return !stopping();
+    console_.error("giving up on the hosts: " + back.error().message);
+    lacks_host_ = stopped_ = true;
+    return false;
+  }
+
+  void repeat_after_loss(TestCase test_case, const RunAttempt& attempt) {
+    lost_attempts_.insert(attempt.test_case);
+    if (auto& soak = test_case.spec.soak)
+      soak = std::max(*soak - attempt.took, std::min(*soak, test_case.spec.time_limit * 2));
+    start(test_case, {.test_case = attempt.test_case, .number = attempt.number + 1});
+  }
+
   bool needs_retry(const TestCase& test_case, const RunAttempt& attempt) const {
     const RunOutcome outcome = attempt.outcome();
     if (outcome == RunOutcome::kFailed || outcome == RunOutcome::kInterrupted ||
@@ -105,7 +135,7 @@ class SuiteRunner {
       return false;
     const bool is_new = is_violation(outcome) && !(options_.is_known && options_.is_known(attempt));
     if (!test_case.negative_control && (is_new || is_safety_undecided(attempt))) return false;
-    return attempt.number < options_.attempts_max && options_.lacks_evidence(attempt);
+    return tries_of(attempt) < options_.attempts_max && options_.lacks_evidence(attempt);
   }
 
   bool begin_next() {
@@ -138,11 +168,12 @@ class SuiteRunner {
 
   void start(const TestCase& test_case, const RunAttempt& attempt) {
     TestCase longer = test_case;
-    const int factor = std::min(attempt.number, options_.attempts_max);
+    const int factor = std::min(tries_of(attempt), options_.attempts_max);
     longer.spec.time_limit = longer.spec.time_limit * factor;
     if (factor > 1) longer.spec.deadline = deadline_of(test_case.spec) * factor;
     longer.spec.min_faults *= factor;
-    if (attempt.number > 1) longer.spec.idle_rate = 0;  // it may be why the evidence was too thin
+    if (tries_of(attempt) > 1)
+      longer.spec.idle_rate = 0;  // it may be why the evidence was too thin
     schedule_.retry(attempt.test_case, factor, executor_.now());
     track(executor_.start(longer, attempt), test_case, attempt);
   }
@@ -182,6 +213,10 @@ class SuiteRunner {
       if (!stopping() && executor_.now() <= options_.deadline) count_done(attempt.test_case);
       return;
     }
+
+    if (options_.waits_for_hosts && !attempt.lost_host().empty() && !stopping() &&
+        regain_hosts(test_case, attempt) && attempt.outcome() == RunOutcome::kFailed)
+      return repeat_after_loss(test_case, attempt);
 
     schedule_.attempt_ended(attempt.test_case, attempt.took, attempt.cpu);
     const bool retry = !stopping() && needs_retry(test_case, attempt);
@@ -244,7 +279,8 @@ class SuiteRunner {
   Nanos steady_since_;
   bool explained_rate_ = false;
   Nanos last_line_ = executor_.now();
-  bool stopped_ = false;
+  bool stopped_ = false, lacks_host_ = false;
+  std::multiset<size_t> lost_attempts_;  // their test cases
   std::optional<Error> error_;
 };
 

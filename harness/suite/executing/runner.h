@@ -1,10 +1,11 @@
 // The suite runner behind certify, calibrate, experiment, `run --seeds` and `rerun --times`.
 //
 // The retry policy:
-//   invalid, blocked        final, except for a negative control or known failure that lacks
-//   evidence harness failure         final, so that a retry cannot hide it full disk ends the suite
-//   with an error safety undecided        the same history is rechecked with a larger budget, never
-//   replaced insufficient evidence   run again; attempt N runs N times as long
+// - Invalid and blocked are final, except for a control or known failure that lacks evidence.
+// - A harness failure is final, so that a retry cannot hide it, and a full disk ends the suite.
+// - After the loss of a host, the suite waits for it and runs the case again.
+// - Undecided safety is rechecked with a larger budget; the history is never replaced.
+// - With insufficient evidence it runs again, and attempt N runs N times as long.
 #pragma once
 
 #include <functional>
@@ -57,10 +58,11 @@ struct SuiteOptions {
   int attempts_max = 3;
   // On the executor's clock. A test case that would end later is not started.
   Nanos deadline = kNever;
-  Nanos limit = kNever;  // then the running attempts are stopped
+  Nanos limit = kNever;          // then the running attempts are stopped
+  bool waits_for_hosts = false;  // they are known to have worked
 };
 
-enum class SuiteEnd { kCompleted, kOutOfTime, kStopped, kInterrupted };
+enum class SuiteEnd { kCompleted, kOutOfTime, kStopped, kInterrupted, kLostHost };
 
 // Prints a progress line per attempt, and during long waits. An error means that a run could not be
 // started.

@@ -20,6 +20,8 @@ class SuiteRunnerTest : public ::testing::Test {
       script.pop_front();
       return next;
     });
+    executor.losses = losses_;
+    executor.hosts = hosts_;
     std::vector<std::string> outcomes;
     SuiteOptions options = options_;
     options.test_case = [&](size_t) { return test_case_; };
@@ -43,6 +45,8 @@ class SuiteRunnerTest : public ::testing::Test {
   SuiteControl on_violation_ = SuiteControl::kContinue;
   std::vector<TestCase> started_;
   std::string progress_;
+  int losses_ = 0;
+  Result<void> hosts_;
 };
 
 TEST_F(SuiteRunnerTest, RetriesAVacuousRunForLongerAndReportsEveryAttempt) {
@@ -63,6 +67,19 @@ TEST_F(SuiteRunnerTest, RechecksAnUndecidedHistoryInsteadOfReplacingIt) {
   EXPECT_EQ(started_.size(), 1u);
   EXPECT_THAT(run({undecided_, undecided_}), ElementsAre("unknown"));
   EXPECT_EQ(started_.size(), 1u);
+}
+
+TEST_F(SuiteRunnerTest, RepeatsWhatALostHostEndedUnlessItShowedAViolation) {
+  options_ = {.size = 2, .waits_for_hosts = true};
+  losses_ = 1;
+  EXPECT_THAT(run({std::nullopt}), ElementsAre("failed", "valid", "valid"));
+  EXPECT_EQ(started_[1].spec.time_limit, test_case_.spec.time_limit);
+  EXPECT_THAT(run({invalid_}), ElementsAre("invalid", "valid"));
+  losses_ = 9;
+  EXPECT_THAT(run(std::deque<std::optional<Verdict>>(9)), ::testing::SizeIs(4));
+  hosts_ = environment_error("n2: no route");
+  EXPECT_THAT(run({std::nullopt}), ElementsAre("failed"));
+  EXPECT_THAT(progress_, ::testing::HasSubstr("giving up on the hosts: n2: no route"));
 }
 
 TEST_F(SuiteRunnerTest, RetriesASafeRunOnAStalledHost) {

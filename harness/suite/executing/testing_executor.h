@@ -35,13 +35,18 @@ class ScriptedExecutor : public Executor {
   bool interrupted() const override { return false; }
   Nanos now() const override { return now_; }
 
+  Result<void> await_hosts(const TestCase&, Nanos) override { return hosts; }
+
   std::vector<TestCase> started;
+  int losses = 0;  // so many of the next attempts lose a host
+  Result<void> hosts;
 
  private:
   Result<void> enqueue(const TestCase& test_case, RunAttempt attempt) {
     const auto verdict = script_(test_case, attempt);
     attempt.verdict = verdict;
     attempt.code = verdict ? exit_code(verdict->word()) : kExitHarness;
+    if (losses-- > 0) attempt.printed = Value::object({{Symbol("lost_host"), "n2"}});
     attempt.took = test_case.spec.time_limit;
     running_.push_back(std::move(attempt));
     return {};

@@ -252,7 +252,7 @@ Result<Fit> CaseFitter::fit(ProfileCase entry, int repeat) const {
   }
   const auto plan = make_plan(*spec, loaded(*spec));
   if (!plan) return plan.error();
-  if (spec->fill > 0 && !spec->soak && plan->fill.keys == 0) {
+  if (spec->fill > 0 && !spec->soak && !spec->measure && plan->fill.keys == 0) {
     fit.dropped.push_back(ruled_out({ItemKind::kTestCase, entry.name}, plan->fill.obstacle));
     return fit;
   }

@@ -57,6 +57,7 @@ constexpr std::string_view kProfileSchema = R"json({
         "with_actions": {"type": "boolean", "title": "add the actions that can be repeated to its faults"},
         "replaceable": {"type": "boolean", "title": "an extension's case of this name inherits nothing if it names a workload or faults"},
         "soak_percent": {"type": "integer", "minimum": 1, "maximum": 100, "title": "make it a soak of this share of the time budget, unless it has a soak of its own"},
+        "repetitions": {"type": "integer", "minimum": 1, "title": "`compare` runs it only so often, unless --repetitions is given"},
         "runs_last": {"type": "boolean", "title": "where time is short, run it after all other cases"},
         "each_token_kind": {"type": "boolean", "title": "repeat with each kind of token"},
         "each_listed_workload": {"type": "boolean", "title": "repeat for each of the description's workloads"},
@@ -129,7 +130,8 @@ class ProfileReader {
                         "required",
                         "with_actions",
                         "replaceable",
-                        "soak_percent"};
+                        "soak_percent",
+                        "repetitions"};
     profile_.later_episodes = json->bool_or("later_episodes", false);
     if (done) done = read_cases(*json, "removed", of_case, profile_.removed_cases);
     if (done) done = read_cases(*json, "cases", of_case, profile_.cases);
@@ -307,7 +309,8 @@ class ProfileReader {
                         .runs_last = item.bool_or("runs_last", false),
                         .required = item.bool_or("required", false),
                         .with_actions = item.bool_or("with_actions", false),
-                        .soak_percent = item.int_or("soak_percent", 0)};
+                        .soak_percent = item.int_or("soak_percent", 0),
+                        .repetitions = item.int_or("repetitions", 0)};
       if (!is_plain_name(entry.name) || !names.insert(entry.name).second)
         return expected(item, path, "name", "a unique name of 1 to 80 letters, digits, - and _");
       if (auto read = read_members(item, path, own, entry.spec); !read) return read;

@@ -30,6 +30,7 @@ struct ProfileCase {
   bool required = false;      // also there
   bool with_actions = false;  // one test case, with all that can be repeated
   int64_t soak_percent = 0;   // of the time budget
+  int64_t repetitions = 0;    // in a comparison, if fewer than the rounds
 };
 
 inline constexpr const char* kEachFault = "each";

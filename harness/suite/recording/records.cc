@@ -120,6 +120,7 @@ CertificateCell record_of(const SuiteCell& cell, const std::string& key, const R
   CertificateCell record = blank_record(cell);
   record.key = key;
   record.rechecked = result.rechecked;
+  record.lost_host = result.lost_host();
   record.requirements = requirements_from_value(result.printed["requirements"]);
   record.reason = result.reason;
   record.witness = result.witness();

@@ -1,5 +1,6 @@
 #include "targets/adapters/exec/deployment.h"
 
+#include <glob.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -36,16 +37,34 @@ bool is_hashable(const std::string& path) {
          access(path.c_str(), R_OK) == 0;
 }
 
+bool is_word_boundary(const std::string& text, size_t at) {
+  return at == text.size() ||
+         std::string_view(" \t\r\n=:,;@<\"'").find(text[at]) != std::string_view::npos;
+}
+
+// The longest path, or pattern, that begins the text and exists. It includes `folder`.
+void add_leading_path(const std::string& text, const std::string& folder,
+                      std::set<std::string>& paths) {
+  for (size_t end = std::min(text.find('\n'), text.size()); end >= folder.size(); --end) {
+    if (!is_word_boundary(text, end) &&
+        std::string_view(")>&|`").find(text[end]) == std::string_view::npos)
+      continue;
+    const std::string path = text.substr(0, end);
+    if (access(path.c_str(), F_OK) == 0) return void(paths.insert(path));
+    glob_t matches{};
+    const bool found = ::glob(path.c_str(), 0, nullptr, &matches) == 0;
+    paths.insert(matches.gl_pathv, matches.gl_pathv + matches.gl_pathc);
+    ::globfree(&matches);
+    if (found) return;
+  }
+}
+
 // Adds the files in a text such as "--config=/a b/c" or "/a.jar:/b.jar".
 void add_files_named_in(const std::string& text, std::set<std::string>& files) {
-  const auto is_boundary = [&text](size_t at) {
-    return at == text.size() ||
-           std::string_view(" \t\r\n=:,;@<\"'").find(text[at]) != std::string_view::npos;
-  };
   for (size_t start = 0; start < text.size(); ++start) {
-    if (text[start] != '/' || (start > 0 && !is_boundary(start - 1))) continue;
+    if (text[start] != '/' || (start > 0 && !is_word_boundary(text, start - 1))) continue;
     for (size_t end = start + 1; end <= text.size() && text[end - 1] != '\n'; ++end) {
-      if (!is_boundary(end)) continue;
+      if (!is_word_boundary(text, end)) continue;
       if (std::string path = text.substr(start, end - start); is_hashable(path))
         files.insert(std::move(path));
     }
@@ -195,7 +214,8 @@ std::vector<CommandSpec> Deployment::preparations(const Layout& layout,
          commands({&command}, layout, node, std::max(kPreparationMax, d_->ready.within)))
       steps.push_back(std::move(step));
   };
-  for (const RequiredFile& file : required_) {
+  for (RequiredFile file : required_) {
+    if (file.path.starts_with(d_->folder + "/")) file.path.insert(0, node.own_root);
     if (placement_ == NodePlacement::kHosts && file.where == Where::kNode && !image_)
       steps.push_back(locate_on_host(node, file));
   }
@@ -251,6 +271,52 @@ std::vector<std::string> Deployment::uploads() const {
   return paths;
 }
 
+std::vector<const Command*> Deployment::store_commands() const {
+  std::vector<const Command*> all{&d_->start,           &d_->wipe, &d_->install, &d_->bootstrap,
+                                  &d_->group_bootstrap, &d_->stop, &d_->diagnose};
+  for (const GroupMember& other : d_->daemons) all.push_back(&other.argv);
+  if (const auto& changes = d_->membership)
+    all.insert(all.end(), {&changes->list, &changes->remove, &changes->add, &changes->start});
+  return all;
+}
+
+std::vector<std::string> Deployment::own_files(const Layout& layout) const {
+  Command texts;
+  const auto add = [&](const Command& command) {
+    texts.insert(texts.end(), command.begin(), command.end());
+  };
+  for (const DescribedFault& fault : d_->faults)
+    for (const Command* command :
+         {&fault.begin, &fault.end, &fault.verify, &fault.before_start, &fault.after_start})
+      add(*command);
+  if (!image_) {
+    for (const Command* command : store_commands()) add(*command);
+    if (const auto& changes = d_->membership) add(changes->leave);
+    for (const auto& variable : d_->env) texts.push_back(variable.second);
+    for (const ConfigFile& file : d_->files) texts.push_back(file.text);
+    for (const RequiredFile& file : d_->required)
+      if (file.where == Where::kNode) texts.push_back(file.path);
+  }
+  std::set<std::string> paths;
+  for (NodeInfo node : layout.nodes) {
+    node.bin_dir = kNoFolder;
+    node.own_root = "\1";  // marks each {bin}
+    for (const std::string& text : texts) {
+      const std::string marked = filled(text, layout, node, &node);
+      for (size_t at = marked.find('\1'); at != std::string::npos; at = marked.find('\1', at + 1))
+        add_leading_path(marked.substr(at + 1), d_->folder, paths);
+    }
+  }
+  return {paths.begin(), paths.end()};
+}
+
+std::string Deployment::path_for(const NodeInfo& node, const RequiredFile& file) const {
+  if (is_in_image(file)) return file.path;
+  const bool is_copied = !node.bin_dir.empty() && !node.own_root.empty() &&
+                         file.where == Where::kNode && file.path.starts_with(d_->folder + "/");
+  return is_copied ? node.own_root + local_path(file.path) : path_on(node, file);
+}
+
 std::optional<ImageArchive> Deployment::image_archive(int /*node*/) const {
   return image_ ? image_->archive() : std::nullopt;
 }
@@ -271,14 +337,7 @@ std::vector<std::string> Deployment::binaries(const Layout&) const {
   for (const Command* command : {&d_->client, &d_->status, &d_->ready.command})
     add(*command, files);
   for (const ListedWorkload& workload : d_->workloads) add(workload.command, files);
-  for (const Command* command : {&d_->start, &d_->wipe, &d_->install, &d_->bootstrap,
-                                 &d_->group_bootstrap, &d_->stop, &d_->diagnose})
-    add(*command, of_nodes);
-  for (const GroupMember& other : d_->daemons) add(other.argv, of_nodes);
-  if (const auto& changes = d_->membership)
-    for (const Command* command :
-         {&changes->list, &changes->remove, &changes->add, &changes->start})
-      add(*command, of_nodes);
+  for (const Command* command : store_commands()) add(*command, of_nodes);
   for (const auto& variable : d_->env) add_files_named_in(filled_here(variable.second), of_nodes);
   for (const ConfigFile& file : d_->files) {
     add_files_named_in(file.source, files);
@@ -318,10 +377,11 @@ std::string Deployment::filled_here(const std::string& text) const {
 
 std::string Deployment::filled(const std::string& text, const Layout& layout, const NodeInfo& node,
                                const NodeInfo* member) const {
-  Surroundings here{layout, node, d_->folder, settings_, d_->ports, {}, member, d_->groups};
+  const std::string bin = (node.bin_dir.empty() ? "" : node.own_root) + d_->folder;
+  Surroundings here{layout, node, bin, settings_, d_->ports, {}, member, d_->groups};
   if (text.find("{path:") != std::string::npos)
     for (const RequiredFile& file : required_)
-      here.paths.emplace_back(file.name, is_in_image(file) ? file.path : path_on(node, file));
+      here.paths.emplace_back(file.name, path_for(node, file));
   auto done = fill(text, here);
   ASSAY_CHECK(done.ok(), "%s", done.error().message.c_str());  // parse_description() tried it
   return *done;
@@ -356,7 +416,7 @@ CommandSpec Deployment::command_about(const NodeInfo* member, const Command& com
   spec.user = filled(d_->user, layout, node);
   spec.view.folder = node.folder;
   for (const RequiredFile& file : required_) {
-    const std::string path = path_on(node, file);
+    const std::string path = path_for(node, file);
     if (path.starts_with('/') &&
         (file.where == Where::kUpload || (file.where == Where::kNode && !image_)))
       spec.view.files.push_back(path);
@@ -367,6 +427,8 @@ CommandSpec Deployment::command_about(const NodeInfo* member, const Command& com
     for (const NodeInfo& peer : layout.nodes) spec.view.addresses[peer.name] = peer.address;
   } else if (node.bin_dir.empty()) {
     spec.view.files.push_back(d_->folder);
+  } else if (!node.own_root.empty()) {
+    spec.view.files.push_back(node.own_root);
   }
   return spec;
 }

@@ -31,6 +31,7 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   std::vector<std::string> scratch_files(const Layout& layout, const NodeInfo& node) const override;
   bool declares_scratch(int /*node*/) const override;
   std::vector<std::string> uploads() const override;
+  std::vector<std::string> own_files(const Layout& layout) const override;
   std::optional<ImageArchive> image_archive(int /*node*/) const override;
   CommandSpec version_command() const override;
   std::vector<std::string> binaries(const Layout& layout) const override;
@@ -66,6 +67,8 @@ class Deployment : public Target, public Daemons, public NodeCommands, public In
   TargetSettings settings_;
 
  private:
+  std::vector<const Command*> store_commands() const;  // on the nodes, apart from faults
+  std::string path_for(const NodeInfo& node, const RequiredFile& file) const;
   bool is_in_image(const RequiredFile& file) const;
   Result<void> check_start_in_image() const;
 

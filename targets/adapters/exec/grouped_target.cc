@@ -113,6 +113,9 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   std::vector<std::string> uploads() const override {
     return of_all([](const Target& part) { return part.installation().uploads(); });
   }
+  std::vector<std::string> own_files(const Layout& layout) const override {
+    return of_all([&](const Target& part) { return part.installation().own_files(layout); });
+  }
   std::optional<ImageArchive> image_archive(int node) const override {
     return at(node).installation().image_archive(node);
   }

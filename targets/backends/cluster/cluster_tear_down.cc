@@ -11,18 +11,17 @@ constexpr Nanos kHurriedGrace = seconds(1);  // kGrace where somebody waits for 
 
 void ClusterState::see_off(int node, const Hurry& hurry, const std::function<void()>& done) {
   DaemonHost& hand = *members[node].hand;
-  const auto end = [self = shared_from_this(), &hand, node, hurry, done](const auto&) {
+  const auto end = [self = shared_from_this(), &hand, node, done](const auto&) {
     const auto close = [self, &hand, node, done] {
       // The agent undoes once more what could not be undone until then: its word is the last.
       hand.close([self, node, done](const Result<void>& closed) {
-        if (!closed) self->options.hooks.lost(self->left_behind(node, closed.error()));
+        closed ? self->options.hooks.closed(node)
+               : self->options.hooks.lost(self->left_behind(node, closed.error()));
         done();
       });
     };
     if (hand.agent() == nullptr) return close();
-    self->collect_coverage(node, [self, node, hurry, close] {
-      self->options.hooks.leaving(node, self->agent(node), hurry, close);
-    });
+    self->collect_coverage(node, close);
   };
   const auto stop = [self = shared_from_this(), node, hurry, end] {
     Member& member = self->members[node];

@@ -10,6 +10,7 @@
 
 #include "checkers/history/action_calls.h"
 #include "targets/api/cluster.h"
+#include "targets/api/connection.h"
 #include "targets/backends/cluster/link_control.h"
 #include "targets/backends/cluster/sdk_output.h"
 
@@ -55,9 +56,8 @@ struct NodeClusterOptions {
     // With `code_coverage`, once for each node.
     std::function<void(int node, const Result<CodeCoverage>& coverage)> covered = {};
     std::function<void(Error)> lost;  // an agent died, healed by itself; a delay did not hold, …
-    // Its daemon has ended, the agent not yet: what is to be kept of the node is fetched now.
-    std::function<void(int node, Node& hand, Hurry hurry, std::function<void()> done)> leaving =
-        [](int, Node&, const Hurry&, const std::function<void()>& done) { done(); };
+    std::function<void(int node, ConnectionChange)> connection = [](int, ConnectionChange) {};  // on hosts
+    std::function<void(int node)> closed = [](int) {};  // it has left nothing but its folder
   } hooks;
   std::vector<NodeFault> prepared;     // before a daemon's first start: see Node::prepare_fault
   std::unique_ptr<LinkControl> links;  // none: there are no links that can be cut or slow

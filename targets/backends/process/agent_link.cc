@@ -11,6 +11,7 @@ constexpr size_t kMaxLineBytes = 32 << 20;  // a command's output, each byte of 
 constexpr Nanos kGreetingTime = seconds(12);  // it may have to tidy up behind others
 constexpr Nanos kCloseTime = seconds(10);
 constexpr int kMaxUnansweredBeats = 4;  // then the fifth second is over
+constexpr int kBeatsOfSilence = 3;
 
 std::string text_of(const nlohmann::json& object, const char* key) {
   const auto it = object.find(key);
@@ -40,9 +41,12 @@ void AgentLink::connect(std::unique_ptr<AgentCarrier> carrier,
                       }});
   Json hello = {{"hello", agent::kHello}, {"protocol", agent::kProtocol}};
   if (!options_.control_address.empty()) hello["control"] = options_.control_address;
+  if (options_.grace > Nanos{}) hello["lifeline_ms"] = to_ms(agent::kLifeline + options_.grace);
   send(hello);
   after(kGreetingTime, [](AgentLink& link) {
-    if (link.state_ == State::kGreeting) link.lose("sent no handshake within 12 s");
+    if (link.state_ != State::kGreeting) return;
+    link.report(ConnectionState::kLost);
+    link.lose("sent no handshake within 12 s");
   });
 }
 
@@ -75,6 +79,7 @@ void AgentLink::received(std::string_view bytes) {
 
 void AgentLink::on_line(std::string_view line) {
   if (state_ == State::kGone) return;
+  if (line == kAgentExited) return void(has_exited_ = true);
   const Json json = Json::parse(line, nullptr, false);
   if (!json.is_object()) return lose("sent a line that is not a JSON object");
   if (state_ == State::kGreeting) return on_hello(json);
@@ -124,13 +129,17 @@ void AgentLink::on_hello(const Json& hello) {
 
 void AgentLink::beat() {
   if (state_ == State::kGone) return;
-  if (unanswered_beats_ >= kMaxUnansweredBeats) {
+  if (unanswered_beats_ >= kMaxUnansweredBeats + options_.grace / agent::kBeatInterval) {
+    report(ConnectionState::kLost);
     carrier_->kill();
     return lose("did not answer for " + std::to_string(unanswered_beats_) + " s");
   }
-  ++unanswered_beats_;
+  if (++unanswered_beats_ == kBeatsOfSilence) report(ConnectionState::kSilent);
   ask("beat", Json::object(), [link = weak_from_this()](const Result<Json>&) {
-    if (const auto self = link.lock()) self->unanswered_beats_ = 0;
+    const auto self = link.lock();
+    if (!self) return;
+    if (self->unanswered_beats_ >= kBeatsOfSilence) self->report(ConnectionState::kBack);
+    self->unanswered_beats_ = 0;
   });
   after(agent::kBeatInterval, [](AgentLink& link) { link.beat(); });
 }
@@ -149,6 +158,7 @@ void AgentLink::on_event(const Json& event) {
   const std::string kind = text_of(event, "event");
   if (kind == "self-heal") {
     const std::string left = text_of(event, "heal_error");
+    report(ConnectionState::kLost);
     return lose("healed its faults and exited: " + text_of(event, "why") +
                 (left.empty() ? "" : "; it could not undo " + left));
   }
@@ -233,10 +243,10 @@ void AgentLink::close(std::function<void(Result<void>)> done) {
       self->close_result_ = environment_error(text_of(*reply, "heal_error"));
     self->carrier_->end_input();
   });
-  after(kCloseTime, [](AgentLink& link) {
+  after(kCloseTime + options_.grace, [](AgentLink& link) {
     if (link.state_ != State::kClosing) return;
     link.carrier_->kill();
-    link.lose("did not exit within 10 s");
+    link.lose("did not exit within " + format_duration(kCloseTime + link.options_.grace));
   });
 }
 
@@ -248,7 +258,12 @@ void AgentLink::ended(const std::string& how) {
     fail_pending(lost_);
     return finish_close(close_result_);
   }
+  if (!has_exited_) report(ConnectionState::kLost);
   lose(how);
+}
+
+void AgentLink::report(ConnectionState state) {
+  if (state_ != State::kGone) options_.on_connection({state, agent::kBeatInterval * (unanswered_beats_ + 1)});
 }
 
 // The node is of no use any more. Everything that is due learns it, then the owner does.

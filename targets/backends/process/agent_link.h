@@ -53,6 +53,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   void send(const Json& line);
   void beat();
   void after(Nanos delay, std::function<void(AgentLink&)> fn);
+  void report(ConnectionState state);
   void lose(const std::string& why);
   void fail_pending(const Error& why);
   void finish_close(Result<void> result);
@@ -69,6 +70,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   std::map<int64_t, Answer> pending_;
   int64_t next_id_ = 1;
   int unanswered_beats_ = 0;
+  bool has_exited_ = false;
   NodePowers powers_;
   int pid_ = 0;
   std::map<std::string, uint64_t> bitten_;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "targets/api/connection.h"
 #include "targets/api/loop.h"
 #include "targets/api/node.h"
 
@@ -35,7 +36,12 @@ struct AgentNodeOptions {
   std::string run_id;
   std::string control_address;  // the driver's; no cut may name it. Empty: there is none
   bool beat = true;             // false: the agent was started with --no-beat
+  Nanos grace;                  // by which both sides bear silence longer than five seconds
+  std::function<void(ConnectionChange)> on_connection = [](ConnectionChange) {};  // before on_lost
 };
+
+// The shell on a host prints this line after the agent, which tells its exit from a broken connection.
+inline constexpr std::string_view kAgentExited = R"({"event":"agent-exited"})";
 
 class AgentLink;
 

@@ -308,11 +308,13 @@ Result<void> make_node_network(const Lab& lab, const LabNode& node) {
 }
 
 // It goes into the background by itself, and out of the reach of what ends with this process.
-Result<void> start_sshd(const LabNode& node) {
-  const auto started = agent::run_tool(
-      {"nsenter", "--net=" + named_namespace_path(node.net_namespace), agent::find_tool("sshd"),
-       "-f", node.folder + "/sshd_config", "-E", node.folder + "/sshd.log"},
-      {}, 20'000);
+Result<void> start_sshd(const Lab& lab, const LabNode& node) {
+  std::vector<std::string> argv{"nsenter", "--net=" + named_namespace_path(node.net_namespace)};
+  if (!lab.hidden.empty()) argv.insert(argv.end(), {"unshare", "--mount", "--propagation", "slave"});
+  for (const std::string& folder : lab.hidden)  // it may lie in an earlier one
+    argv.insert(argv.end(), {"sh", "-ec", R"(cd /; [ ! -d "$0" ] || mount -t tmpfs hidden "$0"; exec "$@")", folder});
+  argv.insert(argv.end(), {agent::find_tool("sshd"), "-f", node.folder + "/sshd_config", "-E", node.folder + "/sshd.log"});
+  const auto started = agent::run_tool(argv, {}, 20'000);
   if (!started) return environment_error("sshd of " + node.name + ": " + started.error().message);
   return {};
 }
@@ -361,7 +363,7 @@ Result<void> build(const Lab& lab, const std::function<bool()>& interrupted) {
       [&] { return make_hub(lab); }};
   for (const LabNode& node : lab.nodes) {
     steps.push_back([&] { return make_node_network(lab, node); });
-    steps.push_back([&] { return start_sshd(node); });
+    steps.push_back([&] { return start_sshd(lab, node); });
   }
   for (size_t i = 0; i < lab.nodes.size(); ++i)
     steps.push_back([&, i] { return wait_for_sshd(lab, i); });
@@ -438,7 +440,8 @@ Result<std::string> remove_lab(const std::string& name) {
 Result<Lab> build_lab(const LabOptions& options) {
   const auto network = free_network();
   if (!network) return network.error();
-  const Lab lab = make_lab(options.name, *network, options.nodes);
+  Lab lab = make_lab(options.name, *network, options.nodes);
+  for (const std::string& folder : options.hidden) lab.hidden.push_back(fs::absolute(folder));
   std::error_code error;
   fs::create_directories(lab.folder, error);
   if (error) return environment_error("cannot create " + lab.folder + ": " + error.message());
@@ -555,7 +558,7 @@ Result<void> reboot_lab_node(const Lab& lab, size_t index) {
   // The other end of its link, which goes with the namespace some time later by itself.
   (void)agent::run_tool({"ip", "-n", hub_of(lab.name), "link", "del", node.name});
   if (auto made = make_node_network(lab, node); !made) return made;
-  if (auto started = start_sshd(node); !started) return started;
+  if (auto started = start_sshd(lab, node); !started) return started;
   return wait_for_sshd(lab, index);
 }
 

@@ -8,7 +8,7 @@
 //   assay.NAME.n1, .n2, …   the nodes: eth0, 10.x.y.11, .12, …, sshd on port 22
 //   /var/lib/assay-lab/NAME   keys, known_hosts, hosts.json, and a folder for each node
 //
-// All nodes share the file system and the process table of this machine.
+// All nodes share the process table of this machine, and its files apart from hidden folders.
 //
 // Calls block, and exclude each other, in other processes too. They need no state but the name: what
 // a crash has left at any point is found by names, by what runs in the namespaces, and by the
@@ -29,6 +29,7 @@ struct LabOptions {
   std::string name = "lab";  // letters of lower case, digits, "-": at most 12
   int nodes = 5;
   std::function<bool()> interrupted = [] { return false; };  // asked between steps
+  std::vector<std::string> hidden;                           // folders of this machine that the nodes see empty
 };
 
 struct LabNode {
@@ -43,6 +44,7 @@ struct Lab {
   std::string folder;
   std::string network;  // "10.207.0": the first three bytes of its /24
   std::vector<LabNode> nodes;
+  std::vector<std::string> hidden;  // known only to who brought it up
 
   std::string driver_address() const { return network + ".1"; }
   std::string hosts_file() const { return folder + "/hosts.json"; }

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "checkers/history/error.h"
+#include "checkers/history/time.h"
 
 namespace assay {
 
@@ -46,6 +47,7 @@ struct Host {
   std::map<std::string, std::string> env;  // for the agent and the servers there
   // The folder on the host, "/…" or "~/…", below which all of ours is; ~/.cache/assay by default.
   std::string cache;
+  Nanos grace;  // as in AgentNodeOptions; not from the file
 };
 
 // Errors are the user's input: file:line:column, what was expected, what was found. A name that

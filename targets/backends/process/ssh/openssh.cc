@@ -137,6 +137,8 @@ std::vector<std::string> strict_ssh_arguments(const Host& host) {
       "-oLogLevel=ERROR",
       "-oConnectTimeout=8",
       "-oServerAliveInterval=5"};
+  if (host.grace > Nanos{})
+    args.push_back("-oServerAliveCountMax=" + std::to_string(3 + host.grace / seconds(5)));
   const auto own = host.openssh ? host.openssh->arguments : ssh_arguments_for(host, "/dev/null");
   args.insert(args.end(), own.begin(), own.end());
   if (!host.openssh && host.keys.empty()) args.emplace_back("-oIdentityFile=none");

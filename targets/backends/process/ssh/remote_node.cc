@@ -4,14 +4,17 @@
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
+#include <filesystem>
 #include <fstream>
 #include <map>
 #include <optional>
 #include <sstream>
 
+#include "checkers/history/formatting.h"
 #include "targets/agent/leftovers.h"
 #include "targets/agent/protocol.h"
 #include "targets/backends/process/agent_node.h"
+#include "targets/backends/process/ssh/own_files.h"
 #include "targets/backends/process/ssh/remote_shell.h"
 #include "targets/backends/process/ssh/shell_words.h"
 #include "targets/digest/sha256.h"
@@ -23,6 +26,7 @@ namespace asio = boost::asio;
 
 constexpr Nanos kHostPatience = seconds(8);  // with a command on the host that does nothing
 constexpr Nanos kUnpackTimeout = seconds(120);  // without progress
+constexpr size_t kScriptBytesMax = 8 << 10;
 constexpr const char* kMark = "assay-host:";
 constexpr const char* kDefaultCache = "~/.cache/assay";
 // All that is ours in the cache folder, which may be one that others use too.
@@ -31,6 +35,7 @@ constexpr const char* kPrograms = "/assay-bin";
 struct Program {
   std::string name;
   std::shared_ptr<const std::string> bytes;
+  unsigned mode = 0755;
 };
 
 // They are read once for all the hosts of a run.
@@ -40,7 +45,7 @@ Result<Program> load(const std::string& path) {
   if (auto bytes = loaded[path].lock()) return Program{name, bytes};
   std::ifstream file(path, std::ios::binary);
   std::ostringstream text;
-  if (!file || !(text << file.rdbuf())) return environment_error(path + ": cannot be read");
+  if (!file || (file.peek() != EOF && !(text << file.rdbuf())) || file.bad()) return environment_error(path + ": cannot be read");
   const auto bytes = std::make_shared<const std::string>(std::move(text).str());
   loaded[path] = bytes;
   return Program{name, bytes};
@@ -104,6 +109,26 @@ std::string cache_word(const Host& host) {
   return shell_word(cache);
 }
 
+// Says whether a host has that file, or one of that folder, and whether a small one differs from ours.
+std::string probe_for(std::string path) {
+  namespace fs = std::filesystem;
+  std::error_code error, ignored;
+  for (fs::recursive_directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
+    path = entry->path();
+    if (entry->path().filename().string().starts_with('.')) {
+      entry.disable_recursion_pending();
+    } else if (entry->is_regular_file(ignored)) {
+      break;
+    }
+  }
+  const std::string probe = "f=" + shell_word(path) + "; [ -e \"$f\" ] && say installed=1";
+  const auto file = fs::file_size(path, ignored) < (1 << 20) ? load(path) : Error{};
+  if (!file) return probe + "\n";
+  Sha256 digest;
+  digest.add(*file->bytes);
+  return probe + " && sha256sum <\"$f\" | grep -qv " + digest.hex() + " && say \"differs=$f\"\n";
+}
+
 // What a shell prints at its start comes before the agent's words: it is dropped up to the mark.
 class AfterMark : public AgentCarrier {
  public:
@@ -144,7 +169,7 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
     }
     hash_ = hash_of(programs_);
     open_shell(io_, loop_, options_.host, [self = shared_from_this()](Result<std::shared_ptr<RemoteShell>> shell) {
-      if (!shell) return self->fail(shell.error().message);
+      if (!shell) return self->lose(shell.error().message);
       self->shell_ = std::move(*shell);
       self->look();
     });
@@ -153,6 +178,10 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
  private:
   const Host& host() const { return options_.host; }
   void fail(const std::string& why) { done_(environment_error(why)); }
+  void lose(const std::string& why) {
+    options_.on_connection({ConnectionState::kLost});
+    fail(why);
+  }
 
   // What the host is, what it has, and whether its cache folder can be written.
   void look() {
@@ -167,13 +196,16 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
       script += "if [ -x \"$b\"/" + shell_word(program.name) + " ]; then say have=" + shell_word(program.name) + "; fi\n";
     for (const ImageArchive& image : options_.images)
       script += "if [ -d \"$c\"" + images_beside(kPrograms + ("/" + hash_)) + "/" + image.name + " ]; then say image=" + image.name + "; fi\n";
+    // A host that has the description's files under the same path uses its own.
+    for (const std::string& path : options_.own_files)
+      if (script.size() < kScriptBytesMax) script += probe_for(path);
+    script += "for f in \"$b\"/*.complete; do say \"have=${f##*/}\"; done\n";
     if (host().sudo) script += "w=$(sudo -n true 2>&1) || say \"nosudo=$w\"\n";
     script += "exit 0\n";
-    shell_->run(script, nullptr, kHostPatience,
-                [self = shared_from_this()](const Result<RemoteShell::Output>& ran) {
-                  if (!ran) return self->fail(ran.error().message);
-                  self->judge(*ran);
-                });
+    shell_->run(script, nullptr, kHostPatience, [self = shared_from_this()](const Result<RemoteShell::Output>& ran) {
+      if (!ran) return self->lose(ran.error().message);
+      self->judge(*ran);
+    });
   }
 
   void judge(const RemoteShell::Output& ran) {
@@ -199,7 +231,34 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
       if (!said.has("have", program.name)) missing_.push_back(program);
     for (const ImageArchive& image : options_.images)
       if (!said.has("image", image.name)) missing_images_.push_back(image);
+    if (const std::string path = said.one("differs"); !path.empty())
+      fmt::print(stderr, "assay: warning: {} uses its own {}, which differs from this machine's\n", host().name, path);
+    if (!options_.own_files.empty() && said.one("installed").empty())
+      if (auto added = add_own_files(said); !added) return done_(added.error());
     upload();
+  }
+
+  Result<void> add_own_files(const Said& said) {
+    std::vector<std::string> named = options_.own_files;
+    for (std::string& path : named) path = std::filesystem::path(path).lexically_normal();
+    const auto files = gather_own_files(named);
+    if (!files) return files.error();
+    node_.own_root = node_.bin_dir + "/" + files->stamp;
+    const auto nothing = std::make_shared<const std::string>();
+    if (said.has("have", files->stamp + ".complete")) return {};
+    missing_.push_back({files->stamp + ".complete", nothing});  // the last to be uploaded
+    for (const std::string& path : files->paths) {
+      const auto file = load(path);
+      if (!file) return file.error();
+      std::error_code ignored;
+      missing_.push_back(
+          {files->stamp + path, file->bytes, static_cast<unsigned>(std::filesystem::status(path, ignored).permissions()) & 0755});
+    }
+    // "a/../b" needs the folder a.
+    for (const std::string& path : options_.own_files)
+      if (const size_t up = path.find("/.."); up != std::string::npos)
+        missing_.push_back({files->stamp + path.substr(0, up) + "/.folder", nothing});
+    return {};
   }
 
   // Under another name first: what has its name is whole. Two drivers may do so at once.
@@ -208,12 +267,14 @@ class Reaching : public std::enable_shared_from_this<Reaching> {
     const Program program = missing_.back();
     missing_.pop_back();
     const std::string target = shell_word(node_.bin_dir + "/" + program.name);
-    const std::string script = "t=" + target + ".$$; trap 'rm -f \"$t\"' EXIT; trap 'exit 1' HUP PIPE TERM\n"
-        "cat > \"$t\" && [ \"$(wc -c < \"$t\")\" -eq " + std::to_string(program.bytes->size()) +
-        " ] && chmod 755 \"$t\" && mv -f \"$t\" " + target + "\n";
+    const std::string script = "t=" + target +
+                               ".$$; trap 'rm -f \"$t\"' EXIT; trap 'exit 1' HUP PIPE TERM\n"
+                               "mkdir -p \"${t%/*}\" && (umask 77; cat > \"$t\") && [ \"$(wc -c < \"$t\")\" -eq " +
+                               std::to_string(program.bytes->size()) + " ] && chmod " + fmt::format("{:o}", program.mode) +
+                               " \"$t\" && mv -f \"$t\" " + target + "\n";
     shell_->run(script, program.bytes, kHostPatience,
                 [self = shared_from_this(), program](const Result<RemoteShell::Output>& ran) {
-                  if (!ran) return self->fail("cannot upload " + program.name + ": " + ran.error().message);
+                  if (!ran) return self->lose("cannot upload " + program.name + ": " + ran.error().message);
                   if (ran->end.code != 0 || ran->end.signal != 0)
                     return self->fail("cannot upload " + program.name + " to " + self->node_.bin_dir + ": " +
                                       (ran->text.empty() ? "the upload was incomplete" : last_line(ran->text)));
@@ -237,8 +298,8 @@ $s tar -xzpf - --numeric-owner -C "$t" && { $s mv -T "$t" "$i" || [ -d "$i" ]; }
     shell_->run(script, archive->bytes, kUnpackTimeout,
                 [self = shared_from_this()](const Result<RemoteShell::Output>& ran) {
                   if (ran && ran->end.code == 0 && ran->end.signal == 0) return self->upload_image();
-                  self->fail("cannot upload the image: " +
-                             (ran ? ran->text.substr(0, ran->text.find('\n')) : ran.error().message));
+                  if (!ran) return self->lose("cannot upload the image: " + ran.error().message);
+                  self->fail("cannot upload the image: " + ran->text.substr(0, ran->text.find('\n')));
                 });
   }
 
@@ -254,18 +315,23 @@ $s tar -xzpf - --numeric-owner -C "$t" && { $s mv -T "$t" "$i" || [ -d "$i" ]; }
     if (options_.is_guest) words.insert(words.end(), {"--guest", "--no-links"});
     if (!options_.beat) words.push_back("--no-beat");
     const std::string folder = shell_word(node_.folder);
-    const std::string script = "mkdir -p " + folder + " && cd " + folder + " || exit 1\n"
-        "trap : HUP PIPE\n"  // it outlives its connection: a shell says who was killed, and dies of that
-        "echo " + kMark + "agent\n" + shell_line(words) + (options_.is_guest ? "\n" : " --alone\n") +
-        // One that is killed cannot heal: the next of this run and node does, at its start.
-        "c=$?; case $c in 0|1|3) ;; *) " + shell_line(words) + " </dev/null >/dev/null 2>&1;; esac; exit $c\n";
+    const std::string script = "mkdir -p " + folder + " && cd " + folder +
+                               " || exit 1\n"
+                               "trap : HUP PIPE\n"  // it outlives its connection: a shell says who was killed, and dies of that
+                               "echo " +
+                               kMark + "agent\n" + shell_line(words) + (options_.is_guest ? "\n" : " --alone\n") +
+                               // One that is killed cannot heal: the next of this run and node does, at its start.
+                               "c=$?; case $c in 0|1|3) ;; *) " + shell_line(words) + " </dev/null >/dev/null 2>&1;; esac\n" +
+                               "echo " + shell_word(std::string(kAgentExited)) + " 2>/dev/null; exit $c\n";
     auto carrier = shell_->carry(script, options_.agent_log);
     if (!carrier) return fail(carrier.error().message);
     auto made = std::make_unique<AgentNode>(loop_, AgentNodeOptions{.name = host().name,
                                                                     .address = host().address,
                                                                     .run_id = options_.run_id,
                                                                     .control_address = node_.driver,
-                                                                    .beat = options_.beat});
+                                                                    .beat = options_.beat,
+                                                                    .grace = host().grace,
+                                                                    .on_connection = options_.on_connection});
     AgentNode& node = *made;
     node_.node = std::move(made);
     node.connect(std::make_unique<AfterMark>(std::move(*carrier)), [self = shared_from_this()](const Result<void>& greeted) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "targets/api/connection.h"
 #include "targets/api/loop.h"
 #include "targets/backends/process/ssh/hosts.h"
 #include "targets/api/node.h"
@@ -27,6 +28,8 @@ struct RemoteNodeOptions {
   std::string agent_log;              // what the agent says on standard error; a file here
   bool beat = true;                   // false: the agent waits for ever (debuggers)
   bool is_guest = false;              // another node of this run already holds the host
+  std::vector<std::string> own_files;  // as Installation::own_files names them
+  std::function<void(ConnectionChange)> on_connection = [](ConnectionChange) {};
 };
 
 // A node, and where on its machine things are.
@@ -35,6 +38,7 @@ struct RemoteNode {
   std::string bin_dir;  // the programs, under their names
   std::string folder;   // of this run and node; data and logs go below it
   std::string driver;   // this machine's address as the host sees it; empty: it does not say
+  std::string own_root;  // as in NodeInfo
 };
 
 // Done when the agent has greeted. An error is one line that says what to do about it, within 15

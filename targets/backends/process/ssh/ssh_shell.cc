@@ -122,7 +122,8 @@ class Session : public std::enable_shared_from_this<Session> {
                               (error == asio::error::connection_refused ? " (is sshd running?)" : ""));
           const int fd = self->socket_.native_handle(), on = 1;
           ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-          ::setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &kUserTimeoutMs, sizeof kUserTimeoutMs);
+          const auto timeout_ms = static_cast<unsigned>(kUserTimeoutMs + to_ms(self->host_.grace));
+          ::setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof timeout_ms);
           error_code ignored;
           self->socket_.non_blocking(true, ignored);
           then();
@@ -407,7 +408,7 @@ class Command : public std::enable_shared_from_this<Command> {
           const ssize_t n = libssh2_channel_read_ex(channel_, stream, block, sizeof block);
           if (n == LIBSSH2_ERROR_EAGAIN || n == 0) break;
           if (n < 0) return static_cast<int>(n);
-          output_.text.append(block, static_cast<size_t>(n));
+          (stream == 0 ? output_.text : errors_).append(block, static_cast<size_t>(n));
           session_->moved();
         }
       }
@@ -417,6 +418,7 @@ class Command : public std::enable_shared_from_this<Command> {
     if (closed == LIBSSH2_ERROR_EAGAIN) return closed;
     const int waited = libssh2_channel_wait_closed(channel_);
     if (waited == LIBSSH2_ERROR_EAGAIN) return waited;
+    output_.text += errors_;  // last, or they could land inside an archive
     output_.end = end_of(session_->ssh(), channel_);
     return 0;
   }
@@ -430,6 +432,7 @@ class Command : public std::enable_shared_from_this<Command> {
   size_t sent_ = 0;
   bool ended_input_ = false;
   RemoteShell::Output output_;
+  std::string errors_;
 };
 
 // The agent's channel: bytes both ways until one side ends it.

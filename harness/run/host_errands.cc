@@ -1,0 +1,127 @@
+#include "harness/run/host_errands.h"
+
+#include <fstream>
+
+#include "checkers/history/formatting.h"
+#include "harness/run/real_loop.h"
+#include "harness/signal_flag.h"
+#include "targets/agent/process/child.h"
+#include "targets/agent/protocol.h"
+#include "targets/backends/process/ssh/remote_shell.h"
+#include "targets/backends/process/ssh/shell_words.h"
+
+namespace assay {
+namespace host_errands {
+namespace {
+
+// Of one node, in MiB.
+constexpr size_t kFetchedMax = 64, kKeptMax = 512, kUnpackedMax = 4096;
+constexpr Nanos kFetchPatience = seconds(60), kAskPatience = seconds(8);  // without progress
+constexpr std::string_view kBegin = "assay-host:begin\n";  // a login or sudo may print before it
+
+// Logs come first, so that a limit cuts the data. Hidden files are the agent's.
+constexpr const char* kPack = R"sh(echo assay-host:begin; cd "$1" || exit
+command -v tar >/dev/null && command -v gzip >/dev/null || { echo "it lacks tar or gzip"; exit 1; }
+{ { find . \( -path './.*' -o -path ./data -o -path "./$2" \) -prune -o -type f -print
+    [ "$3" = false ] || find ./data "./$2" -type f
+  } | tar -cf - -T - | gzip -1 | head -c "$4" && cd / && rm -rf "$1"; } 2>/dev/null
+exit 0)sh";
+constexpr const char* kUnpack =
+    R"sh(gzip -dc 2>/dev/null | head -c "$2" |
+tar -xf - -C "$1" --skip-old-files --no-same-owner --no-same-permissions)sh";
+
+struct Errand {
+  Host host;
+  std::string script;
+  Result<std::string> output = environment_error("interrupted");
+};
+
+Result<std::string> output_of(const Result<RemoteShell::Output>& ran) {
+  if (!ran) return ran.error();
+  const size_t mark = ran->text.find(kBegin);
+  std::string text = ran->text.substr(mark == std::string::npos ? 0 : mark + kBegin.size());
+  if (ran->end.code == 0 && ran->end.signal == 0) return text;
+  return environment_error(
+      fmt::format("{:?}", text.substr(0, std::min<size_t>(text.find('\n'), 200))));
+}
+
+void run_errands(std::vector<Errand>& errands, Nanos patience,
+                 const std::atomic<bool>& interrupted) {
+  RealLoop loop;
+  size_t left = errands.size();
+  for (Errand& errand : errands) {
+    const auto done = [&left, &output = errand.output](const Result<RemoteShell::Output>& ran) {
+      output = output_of(ran);
+      --left;
+    };
+    open_shell(loop.context(), loop, errand.host,
+               [=, script = errand.script](const Result<std::shared_ptr<RemoteShell>>& shell) {
+                 if (!shell) return done(shell.error());
+                 (*shell)->run(
+                     script, nullptr, patience,
+                     [shell, done](const Result<RemoteShell::Output>& ran) { done(ran); });
+               });
+  }
+  while (
+      !loop.run_until([&] { return left == 0 || interrupted; }, loop.now() + milliseconds(100))) {
+  }
+}
+
+// What went wrong; empty if all arrived.
+std::string unpack(const Result<std::string>& archive, size_t limit, const std::string& into) {
+  if (!archive) return "not fetched: " + archive.error().message;
+  const auto unpacked = agent::run_tool(
+      {"sh", "-c", kUnpack, "sh", into, std::to_string(kUnpackedMax << 20)}, *archive, 300'000);
+  if (archive->size() >= limit << 20)
+    return fmt::format("cut off after {} MiB of compressed data", limit);
+  return unpacked ? "" : "incomplete: " + unpacked.error().message;
+}
+
+}  // namespace
+}  // namespace host_errands
+
+void collect_from_hosts(const Plan& plan, const RunFolder& folder, const std::set<int>& nodes,
+                        bool with_data, Console& console) {
+  const size_t limit = plan.spec.keep_data ? host_errands::kKeptMax : host_errands::kFetchedMax;
+  std::vector<host_errands::Errand> errands;
+  for (const int node : nodes) {
+    Host host = plan.hosts[node % plan.hosts.size()];
+    host.name = plan.layout.nodes[node].name;
+    errands.push_back(
+        {host, (host.sudo ? "sudo -n " : "") +
+                   shell_line({"sh", "-c", host_errands::kPack, "sh",
+                               plan.layout.nodes[node].folder, kBackupsFolder,
+                               with_data ? "true" : "false", std::to_string(limit << 20)})});
+  }
+  const SignalFlag signals;
+  run_errands(errands, host_errands::kFetchPatience, *signals.flag());
+  for (const host_errands::Errand& errand : errands) {
+    const std::string into = folder.node_path(errand.host.name);
+    const std::string trouble = host_errands::unpack(errand.output, limit, into);
+    if (trouble.empty()) continue;
+    std::ofstream(into + "/fetch.log") << trouble << "\n";
+    console.note(fmt::format("warning: the files of {} were {}", errand.host.name, trouble));
+  }
+}
+
+Result<void> wait_for_hosts(const TestSpec& spec, Nanos patience,
+                            const std::atomic<bool>& interrupted) {
+  const auto hosts = read_hosts(spec.hosts);
+  if (!hosts) return hosts.error();
+  std::vector<host_errands::Errand> errands;
+  for (const Host& host : *hosts)
+    if (std::ssize(errands) < spec.nodes.value_or(INT32_MAX))
+      errands.push_back({host, fmt::format("! grep -q '@{}$' /proc/net/unix || ! echo '{}'",
+                                           agent::kHostName, agent::kHostIsUsed)});
+  for (RealLoop clock;;) {
+    const Nanos next = clock.now() + seconds(2);
+    run_errands(errands, host_errands::kAskPatience, interrupted);
+    std::erase_if(errands, [](const host_errands::Errand& errand) { return errand.output.ok(); });
+    if (errands.empty()) return {};
+    if (interrupted || clock.now() >= patience)
+      return environment_error(errands[0].host.name + ": " + errands[0].output.error().message);
+    clock.run_until([&] { return interrupted.load(); }, next);
+  }
+}
+
+}  // namespace assay
