@@ -28,6 +28,9 @@ install(DIRECTORY targets/adapters/libraries DESTINATION share/assay PATTERN __p
 # The manual and the examples link to each other by their paths in the repository.
 install(DIRECTORY targets/adapters/examples targets/adapters/shipped DESTINATION ${CMAKE_INSTALL_DOCDIR}/targets/adapters
         PATTERN __pycache__ EXCLUDE)
+install(CODE "set(source \"${PROJECT_SOURCE_DIR}\")
+              get_filename_component(manual \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_DOCDIR}\" ABSOLUTE)"
+        SCRIPT ${CMAKE_CURRENT_LIST_DIR}/install_linked_files.cmake)
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/assay)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/libraries ${PROJECT_BINARY_DIR}/share/assay/libraries SYMBOLIC)
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/targets/adapters/shipped ${PROJECT_BINARY_DIR}/share/assay/targets SYMBOLIC)

@@ -21,6 +21,8 @@ for prefix in deb/usr 'my tools'; do
   test -f "$prefix/share/assay/examples/copies/copies.json"
   test -f "$prefix/share/assay/examples/ci/gitlab-ci.yml"
   diff -r "$root/docs" "$prefix/share/doc/assay/docs"
+  PYTHONPATH=$root/harness/e2e python3 -Bc 'import docs_test as d, sys; sys.exit(d.broken_links(d.Path(sys.argv[1])) or 0)' \
+    "$work/$prefix/share/doc/assay"
   test -f "$prefix/lib/cmake/assay/assay-config.cmake"
   # Only at the start of a path: the clone may be /assay.
   if grep -rF -e "\"$root" -e ";$root" -e ":$root" -e /usr/lib "$prefix/lib/cmake"; then exit 1; fi

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <chrono>
 #include <cmath>
+#include <filesystem>
 #include <thread>
 
 #include "checkers/check_model.h"
@@ -16,6 +17,7 @@
 #include "checkers/invariants/invariant_model.h"
 #include "checkers/program/workload_program.h"
 #include "checkers/txn/isolation.h"
+#include "harness/input_keys.h"
 #include "harness/rechecks.h"
 #include "harness/type_mismatch.h"
 
@@ -138,6 +140,24 @@ Result<History> read_as_asked(const std::string& path, const Conventions& conven
                              .read_for = reader_of(conventions.program)});
 }
 
+// For a program and another tool's history: an error if a guess about keys has decided the verdict.
+Result<void> confirm_keys(const std::string& path, Conventions conventions, const Budget& budget,
+                          Checked& checked) {
+  const History& history = checked.history;
+  if (!history.header().workload.empty() || history.size() == 0 || conventions.key_field ||
+      conventions.key)
+    return {};
+  if (history[0].key().empty()) return confirm_one_state(checked.history, checked.verdict, budget);
+  if (std::error_code ignored; conventions.independent || history.warnings().empty() ||
+                               !std::filesystem::is_regular_file(path, ignored))
+    return {};
+  conventions.independent = false;
+  auto whole = read_as_asked(path, conventions, budget.memory_bytes);
+  if (!whole || !(*whole)[0].key().empty()) return {};
+  apply(conventions, *whole);
+  return confirm_pairs_are_keyed(*whole, checked.verdict, budget);
+}
+
 Budget memory_and_jobs(const CheckLimits& limits) {
   Budget budget;
   budget.memory_bytes = limits.memory_bytes ? limits.memory_bytes : most_of_memory();
@@ -194,6 +214,12 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   apply(conventions, *history);
   if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
   use_model_names(*history);
+  if (conventions.key_field.value_or("none") != "none" && conventions.program != nullptr &&
+      (conventions.program->traits().shares_keys || conventions.program->traits().partitions))
+    return input_error(
+        "--key-field: expected a model of one key, found one that partitions the history itself");
+  if (conventions.key_field) history = keyed_by_field(*history, *conventions.key_field);
+  if (!history) return history.error();
   if (auto meant = warn_of_initials(*history); !meant) return about_file(*history, meant.error());
   if (conventions.key) {
     history = only_key(*history, Symbol(*conventions.key));
@@ -207,7 +233,11 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   const auto read = Clock::now();
   budget.exhausted = exhausted_from(limits.time_includes_reading ? start : read, time, limits);
   const bool order_in_doubt = checked.history.times_decrease() && !conventions.order;
-  const bool model_in_doubt = conventions.initial_is_unknown || !conventions.original.foreign_model.empty();
+  const bool model_in_doubt =
+      conventions.initial_is_unknown || !conventions.original.foreign_model.empty() ||
+      (!conventions.original.failed &&
+       (conventions.original.is_unnamed ||
+        (conventions.original.hides_level && txn_model_of(checked.history))));
   Clock::time_point deciding;
   budget.on_phase = [&](CheckPhase phase) {
     if (phase == CheckPhase::kDeciding) return void(deciding = Clock::now());
@@ -221,6 +251,8 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   checked.verdict = std::move(*verdict);
   if (conventions.program != nullptr) {  // the conventions below are those of built-in models
     if (order_in_doubt) confirm_in_time_order(checked.history, conventions.checkers, budget, checked.verdict);
+    if (auto sure = confirm_keys(path, conventions, budget, checked); !sure)
+      return about_file(checked.history, sure.error());
     if (const auto& failure = conventions.program->failure()) return *failure;
     checked.check_time = since(read);
     return checked;

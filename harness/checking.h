@@ -22,6 +22,7 @@ struct Conventions {
   std::optional<bool> failed_cas_observes;
   std::optional<bool> null_read_is_value;
   std::optional<std::string> key;     // only this one
+  std::optional<std::string> key_field;  // for a program: see input_keys.h
   std::vector<std::string> checkers;  // empty: the header's, else all that apply
   HistoryFormat format = HistoryFormat::kGuess;
   std::optional<bool> independent;    // are values [key value]? as in ReadOptions

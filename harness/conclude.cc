@@ -9,6 +9,7 @@
 #include "checkers/cluster/harness_failure.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
+#include "harness/plan/capabilities.h"
 #include "harness/print_report.h"
 #include "harness/render.h"
 #include "results/files.h"
@@ -160,6 +161,10 @@ ExitCode conclude(const Plan& plan, const RunFolder& folder, const Recorded& rec
   const bool played = recorded.counts.ok + recorded.counts.fail + recorded.counts.info > 0;
   const bool reported = judged.failure.empty() || played;
   if (reported) print_report(report, console);
+  if (is_traced(plan) && (!report.crashes.empty() || (!judged.failure.empty() && !played)))
+    console.note(
+        "the store was traced, which a few programs do not survive: also try it without "
+        "--code-coverage, thread-stall and clock");
   if (!judged.failure.empty()) console.error(judged.failure);
   if (!mismatch.empty()) console.say(mismatch);
   for (const std::string& line : requirement_lines(report.requirements)) console.say(line);

@@ -1,11 +1,13 @@
 #include "harness/original_check.h"
 
+#include <set>
 #include <utility>
 
 #include "checkers/facts.h"
 #include "checkers/history/formatting.h"
 #include "checkers/history/vocabulary.h"
 #include "checkers/invariants/invariant_model.h"
+#include "checkers/txn/isolation.h"
 #include "harness/rechecks.h"
 
 namespace assay {
@@ -41,6 +43,35 @@ std::string violated_relative(History& history, const Budget& budget) {
   return "";
 }
 
+// A register returns what was written, so these operations only share its names.
+bool reads_unlike_writes(const History& history) {
+  std::set<bool> read, written;  // whether a value is an array or an object
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    if (op.f() == f::write) written.insert(!op.argument().is_scalar());
+    if (op.f() == f::read && op.type() == OpType::kOk && !op.result().is_null())
+      read.insert(!op.result().is_scalar());
+  }
+  return read.size() == 1 && written.size() == 1 && read != written;
+}
+
+// Unknown if the transactions satisfy a weaker level than the one that Assay assumes.
+void confirm_at_any_level(History& history, const Budget& budget, Verdict& verdict) {
+  Verdict advised = verdict;
+  name_weaker_levels(history, budget, advised);
+  for (const auto& [name, option] : advised.facts) {
+    if (name != fact::kValidWith) continue;
+    verdict = {.name = verdict.name};
+    verdict.add({.name = "consistency-model",
+                 .safety = Safety::kUnknown,
+                 .reason = fmt::format("the folder does not record the consistency model: the "
+                                       "history is not strict-serializable, and is valid with {}",
+                                       option),
+                 .facts = {{std::string(fact::kRemedy),
+                            "name the level that the test demands: `--consistency-models`"}}});
+  }
+}
+
 Verdict undecided_model(std::string reason) {
   return {.name = "model",
           .safety = Safety::kUnknown,
@@ -64,6 +95,20 @@ void confirm_guessed_model(const OriginalCheck& original, History& history, cons
         "the test used the model {:.100}, which Assay does not have; under the built-in model that "
         "fits its operations, the history would be {}{}",
         original.foreign_model, to_string(word), why.empty() ? "" : "; " + why)));
+  } else if (word == Word::kInvalid && !original.failed &&
+             std::ranges::count(history.operation_names(), f::txn) > 0) {
+    if (original.hides_level && (txn_model_of(history) || original.is_unnamed))
+      confirm_at_any_level(history, budget, verdict);
+  } else if (word == Word::kInvalid && original.is_unnamed &&
+             (original.passed || reads_unlike_writes(history))) {
+    const std::string reason = verdict.reason;
+    verdict = {.name = verdict.name};
+    verdict.add(undecided_model(
+        fmt::format("the folder does not say what its test demands, and {}; under the model that "
+                    "the names of its operations suggest, it would be invalid ({})",
+                    original.passed ? "the history passed the test's own checker"
+                                    : "its reads return other things than were written",
+                    reason)));
   } else if (original.failed && word == Word::kValid) {
     const std::string relative = violated_relative(history, budget);
     verdict.add(undecided_model(

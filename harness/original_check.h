@@ -12,6 +12,9 @@ struct OriginalCheck {
   bool failed = false;
   std::string second_model;   // that it checked too
   std::string foreign_model;  // that it used, and Assay does not have
+  bool passed = false;
+  bool is_unnamed = false;   // so only the names of the operations suggest a model
+  bool hides_level = false;  // of transactions
 };
 
 // `verdict` is that of the guessed model. The history keeps the model of the one that results.

@@ -111,6 +111,7 @@ static void put_disks(Value::Object& members, const Result<Effect>& effect) {
     put(disk, "node", loss.node);
     put(disk, "modelled", loss.modelled);
     put(disk, "posix_only", loss.posix_only);
+    if (!loss.changes.empty()) put(disk, "changes", loss.changes);
     put(disk, "outside", Value::array(Value::Array(loss.outside.begin(), loss.outside.end())));
     disks.push_back(Value::object(std::move(disk)));
   }

@@ -64,7 +64,9 @@ RunEvidence CertificateCell::full_evidence() const {
   RunEvidence full = evidence;
   full.name = id;
   full.workload = workload;
-  full.superseded = evidence.purpose.repeats_failure && evidence.completion != Status::kFailed;
+  full.superseded = evidence.purpose.repeats_failure &&
+                    (evidence.completion != Status::kFailed || evidence.purpose.tracer_crashes ||
+                     evidence.purpose.control_run);
   full.run_folder = run_folder;
   full.operations = ok;
   full.control_for = control_for;
@@ -133,7 +135,7 @@ std::vector<std::string> limits_of(const Certificate& certificate, Guarantee gua
 std::string confidence_bound(const Certificate& certificate) {
   size_t runs = 0, invalid = 0;
   for (const CertificateCell& cell : certificate.cells) {
-    if (cell.control_for) continue;
+    if (cell.control_for || cell.evidence.purpose.control_run) continue;
     const Status status = without_excused(cell.evidence, {}).outcome();
     runs += cell.status() == Status::kValid || is_violation(status);
     invalid += status == Status::kInvalid;

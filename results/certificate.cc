@@ -188,7 +188,8 @@ Value cell_to_value(const CertificateCell& cell) {
     if (cell.extent.*member > 0) put(extent, name, cell.extent.*member);
   if (!extent.empty()) put(members, "extent", Value::object(std::move(extent)));
   if (!cell.growth.empty()) put(members, "growth", list_to_value(cell.growth));
-  if (!cell.ext4_repeat_of.empty()) put(members, "ext4_repeat_of", Value(cell.ext4_repeat_of));
+  if (const auto& run = cell.evidence.purpose.control_run; run && run->control == Control::kExt4)
+    put(members, "ext4_repeat_of", Value(run->of));
   Members planted;
   for (const auto& [kind, detected] : cell.planted) planted.emplace_back(Symbol(to_string(kind)), detected);
   if (!planted.empty()) put(members, "planted", Value::object(std::move(planted)));
@@ -227,7 +228,6 @@ CertificateCell cell_from_value(const Value& value) {
   for (const auto& [name, member] : kExtentMembers)
     cell.extent.*member = std::clamp<int64_t>(value["extent"].int_or(name, 0), 0, int64_t{1} << 42);
   cell.growth = texts_in(value["growth"]);
-  cell.ext4_repeat_of = text_in(value, "ext4_repeat_of");
   for (size_t kind = 0; kind < std::size(kPlantedKindNames); ++kind)
     if (const Value& detected = value["planted"][kPlantedKindNames[kind]]; detected.is_bool())
       cell.planted[static_cast<PlantedKind>(kind)] = detected.as_bool();
@@ -249,6 +249,8 @@ CertificateCell cell_from_value(const Value& value) {
   cell.released_evidence = !value["evidence"].is_object();
   cell.evidence = cell.released_evidence ? released_evidence(status_in(value["word"]), cell.clauses)
                                          : evidence_from_value(value["evidence"]);
+  if (value["ext4_repeat_of"].is_string())
+    cell.evidence.purpose.control_run = {Control::kExt4, text_in(value, "ext4_repeat_of")};
   if (cell.released_evidence)
     for (const auto& [kind, count] : numbers_in(value["bit"]))
       cell.evidence.faults.push_back(released_tally(kind, count, value["healed"].int_or(kind, 0)));

@@ -30,8 +30,7 @@ struct CertificateCell {
   std::string faults;
   uint64_t seed = 0;
   std::optional<Guarantee> control_for;  // of a negative control: what it must violate
-  std::string token_kind;  // where the target has several; empty: it has one
-  std::string ext4_repeat_of;  // the test case whose failure it tries to show on ext4, if any
+  std::string token_kind;                // where the target has several; empty: it has one
   std::string reason;
   std::string witness;
   std::string run_folder;    // relative to the certificate's folder
@@ -131,6 +130,8 @@ struct Certificate {
   std::map<std::string, NightlyCoverage> nights = {};  // by space; not read back
   FunctionCounts code_coverage = {};                   // not read back
   std::vector<std::string> unmatched_names = {};       // likewise
+  std::map<std::string, std::vector<std::string>> unusual_log_lines =
+      {};  // by fingerprint; likewise
 
   Status verdict() const { return assessment.actual.verdict; }
 };

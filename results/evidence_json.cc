@@ -163,6 +163,8 @@ std::vector<Excuse> excuses_from_value(const Value& value) {
 }
 
 Value evidence_to_value(const RunEvidence& evidence) {
+  const auto& control = evidence.purpose.control_run;
+  const auto& crashes = evidence.purpose.tracer_crashes;
   const auto effect_name = [](FaultEffect effect) { return to_string(effect); };
   return sparse_object(
       {{"completion", to_string(evidence.completion)},
@@ -178,7 +180,11 @@ Value evidence_to_value(const RunEvidence& evidence) {
        {"planned_checks", list_to_value(evidence.purpose.checks)},
        {"planned_faults", list_to_value(evidence.purpose.faults, effect_name)},
        {"beyond_claims", evidence.purpose.beyond_claims},
-       {"repeats_failure", evidence.purpose.repeats_failure ? Value(true) : Value()}});
+       {"repeats_failure", evidence.purpose.repeats_failure ? Value(true) : Value()},
+       {"control", control ? Value(kControlNames[static_cast<size_t>(control->control)]) : Value()},
+       {"control_of", control ? Value(control->of) : Value()},
+       {"broken_by_tracer", crashes ? Value(true) : Value()},
+       {"tracer_crashes", crashes ? list_to_value(*crashes) : Value()}});
 }
 
 RunEvidence evidence_from_value(const Value& value) {
@@ -193,6 +199,12 @@ RunEvidence evidence_from_value(const Value& value) {
       .purpose = {text_set(value["planned_checks"]),
                   parsed_names<std::set<FaultEffect>>(value["planned_faults"], parse_fault_effect),
                   value.bool_or("beyond_claims", false), value.bool_or("repeats_failure", false)}};
+  if (const auto* name = std::ranges::find(kControlNames, value.text_or("control", ""));
+      name != std::end(kControlNames))
+    evidence.purpose.control_run = {static_cast<Control>(name - kControlNames),
+                                    text_member(value, "control_of")};
+  if (value.bool_or("broken_by_tracer", false))
+    evidence.purpose.tracer_crashes = text_set(value["tracer_crashes"]);
   evidence.excuses = excuses_from_value(value["excuses"]);
   for (const Value& item : items_in(value["unchecked"]))
     evidence.unchecked.push_back(unchecked_from_value(item));

@@ -35,7 +35,7 @@ FailureSummary summarize_failures(std::span<const RunEvidence> runs, const Known
       if (name != finding.released_spelling() && name == finding.released &&
           std::ranges::count(group.covered, finding.fingerprint) == 0)
         group.covered.push_back(finding.fingerprint);
-      if (of_run.insert(&group).second)
+      if (of_run.insert(&group).second && (group.runs.empty() || !run.purpose.control_run))
         group.runs.push_back({run.name, run.run_folder, finding.witness});
     }
   }

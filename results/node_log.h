@@ -13,6 +13,8 @@
 
 namespace assay {
 
+inline constexpr const char* kFailedCommandsFile = "commands.log";  // beside a node's log
+
 struct StampedLine {
   Nanos time;  // of the run; of its arrival at the driver
   std::string text;

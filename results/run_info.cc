@@ -74,4 +74,8 @@ void take_spec(const Value& spec_json, RunInfo& info) {
   if (run["replaced_defaults"].is_object()) info.replaced_defaults = text_map_from_value(run["replaced_defaults"]);
 }
 
+std::string stored_failure(const Verdict& run) {
+  return run.safety == Safety::kUnknown && run.children.empty() ? run.reason : "";
+}
+
 }  // namespace assay

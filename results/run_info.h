@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "checkers/checker.h"
 #include "checkers/history/history.h"
 #include "checkers/history/time.h"
 #include "checkers/history/value.h"
@@ -48,7 +49,7 @@ struct RunInfo {
   std::vector<NodeLog> crash_logs;  // after a crash: one per log file, with lines if its node crashed
   std::string link_base;            // the run folder as links name it; empty: the report lies in it
   std::vector<NodeLog> logs;  // around the witness (node_log.h: logs_around)
-  NodeLog witness_log;        // see read_witness_log()
+  std::vector<std::pair<std::string, std::string>> log_rows;  // see read_witness_log()
 
   std::string expected;  // of --expect: "invalid"; empty: none was given
   bool as_expected = true;
@@ -62,5 +63,8 @@ struct RunInfo {
 Value run_member(const RunInfo& info);
 // Takes spec.json as read from a run folder into what it says: spec, the run member, seed.
 void take_spec(const Value& spec_json, RunInfo& info);
+
+// Of a stored verdict: why the harness failed, or nothing. No checker has a part in such a verdict.
+std::string stored_failure(const Verdict& run);
 
 }  // namespace assay

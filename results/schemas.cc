@@ -646,6 +646,7 @@ constexpr std::string_view kRequest = R"json({
     "require": {"type": "array", "items": {"type": "string"}},
     "rules": {"enum": [3, 5], "title": "absent or 3: the suite is planned as earlier releases did"},
     "allow_untested": {"type": "array", "items": {"type": "string"}},
+    "no_trace": {"type": "boolean"},
     "unavailable_faults": {"type": "object", "additionalProperties": {"type": "string"}}
   },
   "additionalProperties": false

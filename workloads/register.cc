@@ -88,8 +88,11 @@ class Register final : public Workload {
                         settings.number("reads", 0, 100)};
     if (distribution == "groups" && mix.read_percent != RecordMix{}.read_percent)
       settings.expected("distribution", "uniform or zipfian with register.reads");
-    if (settings.mistake()) return *settings.mistake();
     const bool insists_on_cas = with_cas && options.settings.contains("cas");
+    if (insists_on_cas && mix.read_percent != RecordMix{}.read_percent)
+      settings.expected("cas", "false with register.reads");
+    if (settings.mistake()) return *settings.mistake();
+
     if (distribution != "groups" && !insists_on_cas) return start_record_mix(options, mix);
     KeyedShape shape;
     if (!with_cas) shape.unused_ops = {f::cas};

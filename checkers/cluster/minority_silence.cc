@@ -248,28 +248,9 @@ class MinoritySilence : public Checker {
     if (reads_left > 0)
       left = counted(static_cast<size_t>(reads_left), "read", "reads") +
              " on such nodes left to the linearizable checker, because quorum reads are not claimed";
-    if (asked == 0 && write_prevented && is_audited_run(history.header())) {
-      verdict.reason = "isolated nodes refused the reads that precede this workload's writes";
-      verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
-      return verdict;
-    }
-    const Topology topology(history.header());
-    // A run need not isolate a router at all, so one whose clients were all waiting takes nothing away.
-    const auto has_clients = [&](const auto& of) {
-      const bool is_router = topology[topology.group_of(of.first)].type == GroupType::kStateless;
-      return topology.serves_clients(of.first) && !(is_router && has_claim_rules(history.header()));
-    };
-    if (asked == 0 && !silent.empty() &&
-        (claimed::routing(history.header().raw) || std::ranges::none_of(silent, has_clients))) {
-      verdict.reason = "requests are routed, and no response names an isolated node";
-      verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
-      return verdict;
-    }
-    const auto is_partner = [&](const FaultInterval& fault) {
-      return fault.cut.empty() || is_partner_fault(history.header(), fault.kind);
-    };
-    if (asked == 0 && history.header().raw[kPartnerFaults].is_array() && std::ranges::all_of(fault_intervals(history), is_partner)) {
-      verdict.reason = "partitions only met other faults, and no request went to an isolated node";
+    if (const char* why =
+            asked == 0 ? why_nothing_was_owed(history, isolation, write_prevented) : nullptr) {
+      verdict.reason = why;
       verdict.facts.emplace_back(fact::kNotTested, "writes on isolated nodes: " + verdict.reason);
       return verdict;
     }
@@ -292,6 +273,31 @@ class MinoritySilence : public Checker {
   }
 
  private:
+  // Why a run without a request to an isolated node is not vacuous; null if it is.
+  static const char* why_nothing_was_owed(const History& history, const Isolation& isolation,
+                                          bool write_prevented) {
+    const HistoryHeader& header = history.header();
+    if (write_prevented && is_audited_run(header))
+      return "isolated nodes refused the reads that precede this workload's writes";
+    const Topology topology(header);
+    // A run need not isolate a router at all, so one whose clients were all waiting takes nothing
+    // away.
+    const auto has_clients = [&](const auto& of) {
+      const bool is_router = topology[topology.group_of(of.first)].type == GroupType::kStateless;
+      return topology.serves_clients(of.first) && !(is_router && has_claim_rules(header));
+    };
+    if (!isolation.silent.empty() &&
+        (claimed::routing(header.raw) || std::ranges::none_of(isolation.silent, has_clients)))
+      return "requests are routed, and no response names an isolated node";
+    const auto is_partner = [&](const FaultInterval& fault) {
+      return fault.cut.empty() || is_partner_fault(header, fault.kind);
+    };
+    if (header.raw[kPartnerFaults].is_array() &&
+        std::ranges::all_of(fault_intervals(history), is_partner))
+      return "partitions only met other faults, and no request went to an isolated node";
+    return nullptr;
+  }
+
   static const Span* around(const std::vector<Span>& spans, Nanos time) {
     auto next = std::upper_bound(spans.begin(), spans.end(), time,
                                  [](Nanos t, const Span& span) { return t < span.begin; });

@@ -120,6 +120,18 @@ bool accompanies_exit(const History& history, const LogLine& log) {
   });
 }
 
+// A pattern that is too wide is likelier than a fatal error that a node survives.
+std::string why_fatal(const History& history, const LogLine& log) {
+  if (accompanies_exit(history, log)) return "";
+  for (const auto& [line, position] : history.observations())
+    if (const std::string_view pattern =
+            line.time == log.time && line.f == f::log ? line.value.text_or("pattern", "") : "";
+        !pattern.empty() && log.line.find(pattern) != std::string_view::npos)
+      return " (the node kept running; `findings` calls lines with " + Value(pattern).to_json() +
+             " " + std::string(log.finding) + ")";
+  return "";
+}
+
 bool is_in_shutdown(const History& history, const std::vector<FaultInterval>& faults, const NodeExit& exit) {
   const std::vector<PhaseChange> phases = phase_changes(history);
   return (!phases.empty() && phases.back().phase == "end" && phases.back().begin <= exit.time) ||
@@ -196,7 +208,8 @@ class NodeExits : public Checker {
       if (log.finding.empty()) continue;
       ++findings;
       if (is_fatal_finding(history, faults, log)) {
-        (log.time < suspect_from ? witness.lines : unproven).push_back(said(log));
+        (log.time < suspect_from ? witness.lines : unproven)
+            .push_back(said(log) + why_fatal(history, log));
         locate(logged(log), log.node, log.time);
       } else if (is_excused_assertion(history, faults, log)) {
         if (++excused <= kLinesMax) verdict.facts.emplace_back("excused assertion", said(log));

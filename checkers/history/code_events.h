@@ -1,6 +1,7 @@
 // What the tracer reports about a store's code. Plain data, shared with the agent.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -16,13 +17,19 @@ struct ThreadStall {
   bool is_rare = false;
 };
 
-// Package -> function -> whether it ran.
-using CodeCoverage = std::map<std::string, std::map<std::string, bool>>;
+enum class FunctionReach : uint8_t {
+  kUncalled,  // nothing can reach its code: it is inlined wherever it is used, or unused
+  kMissed,
+  kRan,
+};
+
+// By package and function.
+using CodeCoverage = std::map<std::string, std::map<std::string, FunctionReach>>;
 
 inline void add_coverage(CodeCoverage& sum, const CodeCoverage& more) {
   for (const auto& [package, functions] : more) {
     auto& known = sum[package];
-    for (const auto& [name, ran] : functions) known[name] |= ran;
+    for (const auto& [name, reach] : functions) known[name] = std::max(known[name], reach);
   }
 }
 

@@ -132,8 +132,6 @@ struct History::Store {
   const char* packed(Slot slot) const {
     return packed_steps[slot.bits >> 32].data() + (slot.bits & UINT32_MAX);
   }
-  Slot argument_slot(const Record& record) const;
-  Slot result_slot(const Record& record) const;
   const std::pair<Symbol, Symbol>& error(size_t id) const;
   size_t bytes() const;  // of the client operations
 };

@@ -56,6 +56,11 @@ Result<void> IndependentKeys::add(Op op, Place place) {
     return collector_.error(place, fmt::format("expected --independent yes or no for a model program, found "
                                                "the value {:.60}, which may be Jepsen's [key value]",
                                                op.value.to_json()));
+  if (told == true && announces_)
+    collector_.warn(
+        fmt::format("values such as {:.60} were read as Jepsen's [key value]; with --independent "
+                    "no the model gets them whole",
+                    op.value.to_json()));
   waiting_bytes_ += sizeof(Waiting) + op.value.heap_bytes() + op.extra.heap_bytes();
   waiting_.push_back({std::move(op), place});
   if (told) {

@@ -36,6 +36,7 @@ class IndependentKeys {
   bool is_transparent() const { return decided_ && !*decided_; }
   void set_asked(bool keyed) { decided_ = decided_.value_or(keyed); }  // before the first add()
   void refuse_to_guess() { guesses_ = false; }  // what would tell for keys is then an error
+  void announce_guess() { announces_ = true; }  // with a warning
   // At the end of the file.
   Result<void> finish();
 
@@ -48,7 +49,7 @@ class IndependentKeys {
   HistoryCollector& collector_;
   std::optional<bool> decided_;
   bool was_asked_;
-  bool guesses_ = true;
+  bool guesses_ = true, announces_ = false;
   bool has_add_ = false;
   KeyTypes key_types_;
   size_t decided_at_ = 0;  // line

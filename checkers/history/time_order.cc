@@ -106,23 +106,23 @@ void sort_events(const History& history, std::vector<TimedEvent>& events) {
 class ProcessLanes {
  public:
   explicit ProcessLanes(const History& history) {
-    for (size_t id = 0; id < history.size(); ++id) taken_.insert(history[id].process().id);
+    for (size_t id = 0; id < history.size(); ++id) is_busy_.try_emplace(history[id].process().id);
   }
   Process start(const Operation& op) {
-    if (busy_.insert(op.process().id).second) return op.process();
+    if (!std::exchange(is_busy_[op.process().id], true)) return op.process();
     ++moved_;
-    while (taken_.contains(next_)) ++next_;
+    while (is_busy_.contains(next_)) ++next_;
     return lanes_[op.id()] = Process{next_++};
   }
   Process end(const Operation& op) {
     if (const auto lane = lanes_.extract(op.id())) return lane.mapped();
-    busy_.erase(op.process().id);
+    is_busy_[op.process().id] = false;
     return op.process();
   }
   size_t moved() const { return moved_; }
 
  private:
-  std::unordered_set<int64_t> taken_, busy_;
+  std::unordered_map<int64_t, bool> is_busy_;  // of each process in the history
   std::unordered_map<size_t, Process> lanes_;  // by operation
   int64_t next_ = 0;
   size_t moved_ = 0;

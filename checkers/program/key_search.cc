@@ -20,6 +20,18 @@ uint64_t nodes_in_turn(size_t operations, int turn) {
   return (500 + 4 * uint64_t{operations}) << std::min(3 * turn, 24);
 }
 
+// Porcupine's users let a call that timed out return after all others. If a state is the set of all
+// possible ones, each such call doubles it until a read narrows it, so they must not all come last.
+bool has_many_late_returns(const History& history, const GeneralProblem& problem) {
+  constexpr int kMany = 6;
+  uint32_t last_call = 0;
+  for (const GeneralOp& op : problem.ops) last_call = std::max(last_call, op.call);
+  return history.header().workload.empty() &&
+         std::ranges::count_if(problem.ops, [&](const GeneralOp& op) {
+           return !op.optional && op.ret > last_call && op.call < last_call - last_call / 8;
+         }) >= kMany;
+}
+
 // The work of Assay's search for each of those. Beside the program's it gets less, and least once
 // the key has turned out not to be easy for it.
 uint64_t work_per_node(bool is_alone, int turn) {
@@ -77,6 +89,16 @@ void KeySearch::search(KeyProgress& progress, const std::function<bool()>& stop)
   const uint64_t nodes = nodes_in_turn(problem_.ops.size(), progress.turns);
   bool proposes = program_.traits().proposes_orders && !progress.has_no_proposal &&
                   !(repeats_calls_ && progress.turns == 0);
+  if (proposes && progress.turns == 0 && has_many_late_returns(history_, problem_)) {
+    ProposedOrder by_call(*table_, problem_, ProposedOrder::Preference::kEarliestCall);
+    const auto is_done = [&] {
+      return stop() || (options_.rejection_suffices && by_call.has_rejection());
+    };
+    if (by_call.search(2 * nodes, is_done) == ProposedOrder::Status::kVerified)
+      progress.found = {.outcome = Outcome::kValid};
+    progress.has_rejection = by_call.has_rejection();
+    return;
+  }
   if (proposes) {
     const ProposedOrder::Status status = proposal_->search(nodes, stop);
     if (status == ProposedOrder::Status::kVerified) {
@@ -132,6 +154,7 @@ void KeySearch::explain(const PartGroup& key, KeyProgress& progress) {
       unload();
       mode_ = Observers::kMayChangeState;
       again = why == Abandon::kObserverChanges;
+      if (why == Abandon::kStatesDiffer) progress = {};
       // A witness takes questions about histories that did not happen.
       if (why != Abandon::kFailed) continue;
       progress.verdict.witness->lines.push_back("the witness was not minimized, because " +

@@ -26,6 +26,7 @@ struct KeySearchOptions {
   std::set<Symbol> observers;
   Position end = kOpen;  // of the prefix to check
   Budget budget;         // its memory is for this search and its program
+  bool rejection_suffices = false;
 };
 
 class KeySearch {

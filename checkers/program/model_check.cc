@@ -7,18 +7,63 @@
 #include <numeric>
 #include <thread>
 
+#include "checkers/fact_table.h"
 #include "checkers/findings.h"
 #include "checkers/history/claimed.h"
+#include "checkers/history/formatting.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 #include "checkers/linearizable/parallel.h"
 #include "checkers/linearizable/part_summary.h"
 #include "checkers/linearizable/register/key_history.h"
 #include "checkers/program/key_search.h"
+#include "checkers/words.h"
 
 namespace assay::own_workload {
 namespace {
 
 using namespace linearizable;
+
+// Nothing if the program fails.
+std::vector<PartGroup> partitioned_by(WorkloadProgram& program, const History& history) {
+  std::vector<uint32_t> ids;
+  Value::Array calls;
+  for (uint32_t id = 0; id < history.size(); ++id) {
+    if (history[id].type() == OpType::kFail) continue;
+    ids.push_back(id);
+    calls.push_back(whole_call(history[id]));
+  }
+  const auto answer = program.ask("partition", {{Symbol("calls"), Value::array(std::move(calls))}},
+                                  WorkloadProgram::Effort::kLarge);
+  if (!answer) program.fail(answer.error().message);
+  if (!answer) return {};
+  const auto is_call = [&](const Value& number) {
+    return number.is_int() && static_cast<size_t>(number.as_int()) < ids.size();
+  };
+  const auto is_part = [&](const Value& part) {
+    return part.is_array() && std::ranges::all_of(part.as_array(), is_call);
+  };
+  const Value& parts = (*answer)["parts"];
+  if (!parts.is_array() || !std::ranges::all_of(parts.as_array(), is_part)) {
+    program.fail_with_answer(R"({"parts": [[call, ...], ...]})", *answer);
+    return {};
+  }
+  std::vector<PartGroup> keys;
+  for (const Value& part : parts.as_array()) {
+    std::set<uint32_t> its;
+    for (const Value& number : part.as_array()) its.insert(ids[number.as_int()]);
+    if (!its.empty()) keys.push_back({.ids = {its.begin(), its.end()}});
+  }
+  std::ranges::sort(keys, {}, &PartGroup::ids);
+  for (PartGroup& key : keys) {
+    const Symbol first = history[key.ids.front()].key();
+    const bool has_one_key = !first.empty() && std::ranges::all_of(key.ids, [&](uint32_t id) {
+      return history[id].key() == first;
+    });
+    key.part.names = {has_one_key ? first
+                                  : Symbol(fmt::format("partition {}", &key - keys.data() + 1))};
+  }
+  return keys;
+}
 
 class KeyTurns {
  public:
@@ -27,10 +72,11 @@ class KeyTurns {
         budget_(budget),
         program_(*budget.program),
         turns_max_(options.turns_max),
-        keys_(keys_of(history, program_.traits())),
+        keys_(keys_of(history, program_)),
         progress_(keys_.size()),
         waiting_(keys_.size()),
-        options_{observers_of(history, program_.traits()), options.end, budget} {
+        options_{observers_of(history, program_.traits()), options.end, budget,
+                 options.rejection_suffices} {
     std::iota(waiting_.begin(), waiting_.end(), 0);
   }
 
@@ -41,6 +87,15 @@ class KeyTurns {
     if (program_.failure()) return {{.safety = Safety::kUnknown}};
     budget_.on_phase(invalid_ == kNoKey ? CheckPhase::kDecided : CheckPhase::kRefuted);
     if (invalid_ != kNoKey && budget_.explains) own.explain(keys_[invalid_], progress_[invalid_]);
+    if (invalid_ != kNoKey && progress_[invalid_].is_open()) {
+      // The violation rested on states that only looked equal, as this process alone now knows.
+      invalid_ = kNoKey;
+      progress_.assign(keys_.size(), {});
+      waiting_.resize(keys_.size());
+      std::iota(waiting_.begin(), waiting_.end(), 0);
+      work(own, program_);
+      if (program_.failure()) return {{.safety = Safety::kUnknown}};
+    }
     return {verdict(), std::ranges::any_of(progress_, &KeyProgress::has_rejection)};
   }
 
@@ -96,9 +151,22 @@ class KeyTurns {
     return next;
   }
 
+  void note_calls_in_no_part(Verdict& verdict) const {
+    std::vector<bool> is_left_out(history_.size());
+    for (size_t id = 0; id < history_.size(); ++id)
+      is_left_out[id] = history_[id].type() != OpType::kFail;
+    for (const PartGroup& key : keys_)
+      for (const uint32_t id : key.ids) is_left_out[id] = false;
+    if (const size_t count = std::ranges::count(is_left_out, true))
+      leave_unchecked({FactKind::kAnswer,
+                       "the model's partition leaves out " + counted(count, "call", "calls")},
+                      verdict);
+  }
+
   Verdict verdict() {
     Verdict verdict;
     count_parts(history_, keys_, progress_, verdict);
+    if (program_.traits().partitions) note_calls_in_no_part(verdict);
     if (!claimed::linearizable_reads(history_.header()))
       verdict.facts.emplace_back(
           fact::kNotClaimed,
@@ -138,9 +206,10 @@ class KeyTurns {
 
 }  // namespace
 
-std::vector<PartGroup> keys_of(const History& history, const ProgramTraits& traits) {
+std::vector<PartGroup> keys_of(const History& history, WorkloadProgram& program) {
+  if (program.traits().partitions) return partitioned_by(program, history);
   std::vector<PartGroup> keys;
-  if (traits.shares_keys) {
+  if (program.traits().shares_keys) {
     std::vector<uint32_t>& ids = keys.emplace_back(PartGroup{.part = {.names = {Symbol()}}}).ids;
     ids.resize(history.size());
     std::iota(ids.begin(), ids.end(), 0);

@@ -11,11 +11,12 @@
 namespace assay::own_workload {
 
 // What has one state, in order of first appearance.
-std::vector<linearizable::PartGroup> keys_of(const History& history, const ProgramTraits& traits);
+std::vector<linearizable::PartGroup> keys_of(const History& history, WorkloadProgram& program);
 
 struct ModelCheckOptions {
-  Position end = kOpen;     // of the prefix to check
-  int turns_max = INT_MAX;  // of a key
+  Position end = kOpen;             // of the prefix to check
+  int turns_max = INT_MAX;          // of a key
+  bool rejection_suffices = false;  // a search may end at the first
 };
 
 struct ModelCheck {

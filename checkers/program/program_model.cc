@@ -2,6 +2,7 @@
 
 #include "checkers/history/claimed.h"
 #include "checkers/history/own_calls.h"
+#include "checkers/history/unused_members.h"
 #include "checkers/history/vocabulary.h"
 
 namespace assay::own_workload {
@@ -53,6 +54,16 @@ bool is_final(const Operation& operation) {
          operation.return_extra().bool_or("final?", false);
 }
 
+Value whole_call(const Operation& operation) {
+  static const Symbol kF("f"), kValue("value"), kKey("key"), kProcess("process"), kResult("result");
+  Value::Object members{{kF, operation.f()},
+                        {kValue, operation.argument()},
+                        {kKey, operation.key()},
+                        {kProcess, operation.process().id}};
+  if (operation.type() == OpType::kOk) members.emplace_back(kResult, operation.result());
+  return Value::object(std::move(members));
+}
+
 uint32_t ProgramModel::call_of(const Operation& operation) const {
   ProgramCall call{.f = operation.f(),
                    .value = operation.argument(),
@@ -89,12 +100,21 @@ CallEffect ProgramModel::effect(const ModelOp& op) const {
                                                                      : CallEffect::kChanges;
 }
 
-// For other models, a result that equals the argument only repeats it.
 std::string ProgramModel::did(const Operation& operation) const {
-  const bool is_omitted =
-      operation.type() == OpType::kOk && operation.result() == operation.argument();
-  return Model::did(operation) +
-         (is_omitted ? " and received " + operation.result().to_json() : "");
+  constexpr size_t kShown = 100;
+  if (WorkloadProgram& program = table_.program();
+      program.traits().words_calls && !program.failure()) {
+    const auto answer =
+        program.ask("word", {{Symbol("calls"), Value::array({whole_call(operation)})}});
+    if (answer && (*answer)["text"].is_string())
+      return "did " + std::string((*answer)["text"].as_text());
+    program.forget_failure();  // a description decides nothing
+  }
+  std::string text = "invoked " + std::string(operation.f().text());
+  if (!operation.argument().is_null()) text += " " + telling_json(operation.argument(), kShown);
+  if (operation.type() == OpType::kOk)
+    text += " and received " + telling_json(operation.result(), kShown);
+  return text;
 }
 
 std::unique_ptr<ModelStates> ProgramModel::states() const {

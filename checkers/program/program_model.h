@@ -18,6 +18,9 @@ std::set<Symbol> observers_of(const History& history, const ProgramTraits& trait
 // It belongs to the reads after the last fault, by Assay's mark or Jepsen's.
 bool is_final(const Operation& operation);
 
+// As the protocol has it for a model that sees results.
+Value whole_call(const Operation& operation);
+
 class ProgramModel final : public Model {
  public:
   // Both references must outlive it.

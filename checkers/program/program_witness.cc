@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "checkers/history/formatting.h"
+#include "checkers/history/unused_members.h"
 #include "checkers/linearizable/generic/part_verdicts.h"
 
 namespace assay::own_workload {
@@ -53,7 +54,7 @@ void add_expectation(const ProgramModel& model, StateId state, const Operation& 
   if (table.show(state, call).results != shown.results) table.blame_two_answers({state, call});
   std::string said = "cannot succeed: its step returns nothing";
   if (table.program().traits().sees_results)
-    said = fmt::format("cannot return {:.200}", op.result().to_json());
+    said = fmt::format("cannot return {:.200}", telling_json(op.result(), 100));
   if (!shown.results.empty())
     said = contrast(fmt::to_string(fmt::join(shown.results, " or ")), op.result().to_json());
   if (const std::string output = table.program().take_output(); !output.empty())
@@ -93,7 +94,7 @@ Verdict explained_violation(const History& history, const ProgramModel& model, c
     add_expectation(model, *state, op, witness);
   // A model from Porcupine may expect all keys at once.
   if (key.ids.size() < history.size() && history.header().workload.empty() &&
-      model.table().program().traits().sees_results)
+      model.table().program().traits().sees_results && !model.table().program().traits().partitions)
     witness.lines.front() += ". The key was checked alone, because the program does not share keys";
   return verdict;
 }

@@ -20,14 +20,17 @@ Value ProposedOrder::operations() const {
 
 ProposedOrder::Status ProposedOrder::search(uint64_t nodes,
                                             const std::function<bool()>& exhausted) {
-  constexpr int64_t kNodesPerRequest = 500;
+  // After a rejection, each further node may double a set of states.
+  const int64_t nodes_per_request = preference_ == Preference::kEarliestCall ? 8 : 500;
   constexpr size_t kOperationsMax = 1'000'000;  // whose order fits into a line
   if (problem_.ops.size() > kOperationsMax) return Status::kGivenUp;
   table_.send_new_calls();
   while (nodes_ < nodes && !exhausted()) {
-    Value::Object members{{Symbol("nodes"), kNodesPerRequest}};
+    Value::Object members{{Symbol("nodes"), nodes_per_request}};
     if (nodes_ == 0) members.emplace_back(Symbol("operations"), operations());
-    nodes_ += kNodesPerRequest;
+    if (nodes_ == 0 && preference_ == Preference::kEarliestCall)
+      members.emplace_back(Symbol("by_call"), true);
+    nodes_ += nodes_per_request;
     const Value answer = answer_or_abandon(
         table_.program().ask("search", std::move(members), WorkloadProgram::Effort::kLarge));
     if (answer["order"].is_array()) {
@@ -35,6 +38,7 @@ ProposedOrder::Status ProposedOrder::search(uint64_t nodes,
       has_rejection_ = answer.bool_or("rejected", false);
       return Status::kVerified;
     }
+    has_rejection_ = answer.bool_or("rejected", false);
     if (!answer.bool_or("more", false)) return Status::kGivenUp;
   }
   return Status::kSearching;

@@ -13,9 +13,13 @@ class ProposedOrder {
  public:
   enum class Status : uint8_t { kSearching, kVerified, kGivenUp };
 
+  // Which of the operations that fit it tries first.
+  enum class Preference : uint8_t { kEarliestReturn, kEarliestCall };
+
   // Both must outlive it. A program has one search at a time.
-  ProposedOrder(StepTable& table, const linearizable::GeneralProblem& problem)
-      : table_(table), problem_(problem) {}
+  ProposedOrder(StepTable& table, const linearizable::GeneralProblem& problem,
+                Preference preference = Preference::kEarliestReturn)
+      : table_(table), problem_(problem), preference_(preference) {}
 
   // Continues until the program has visited `nodes` configurations in all. Throws Abandon.
   Status search(uint64_t nodes, const std::function<bool()>& exhausted);
@@ -29,6 +33,7 @@ class ProposedOrder {
 
   StepTable& table_;
   const linearizable::GeneralProblem& problem_;
+  const Preference preference_;
   uint64_t nodes_ = 0;
   bool has_rejection_ = false;
 };

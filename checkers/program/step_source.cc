@@ -35,6 +35,7 @@ class HandleSource final : public StepSource {
       numbers.insert(numbers.end(), {int64_t{state}, int64_t{call}});
     const Value answer = answer_or_abandon(program_.ask(
         "steps", {{Symbol("steps"), Value::array(std::move(numbers))}}, Effort::kLarge));
+    if (answer.bool_or("again", false)) throw Abandon::kStatesDiffer;
     const Value& states = answer["states"];
     if (!states.is_array() || states.as_array().size() != questions.size())
       reject_answer(program_, fmt::format(R"({} "states")", questions.size()), answer);

@@ -17,6 +17,7 @@ enum class Abandon : uint8_t {
   kNotDeterministic,  // likewise, and none of its answers counts
   kOutOfMemory,
   kObserverChanges,  // so observers must be searched as changes are
+  kStatesDiffer,     // the program has taken different states for equal, and will not do so again
 };
 
 struct ProgramCall {

@@ -58,7 +58,7 @@ class ProgramCheck {
   Verdict check_keys(const History& history) {
     Verdict verdict;
     Findings findings(history, verdict, "history");
-    const auto keys = keys_of(history, traits_);
+    const auto keys = keys_of(history, program_);
     for (const linearizable::PartGroup& key : keys) {
       if (program_.failure() || is_out_of_time(budget_, verdict)) break;
       try {
@@ -118,14 +118,20 @@ class ProgramCheck {
     for (const int turns : {1, INT_MAX}) {
       if (rejected || !std::exchange(undecided, false)) break;
       rejects_an_alteration(history_, [&](const History& altered) {
-        const Safety safety = decide(altered, silent, {.turns_max = turns}).verdict.safety;
+        const ModelCheck checked =
+            decide(altered, silent, {.turns_max = turns, .rejection_suffices = true});
+        const Safety safety = checked.verdict.safety;
         undecided = undecided || safety == Safety::kUnknown;
         // A program may throw at a result that no store returns, which is no acceptance either.
-        rejected = safety == Safety::kInvalid || program_.failure();
+        rejected = safety == Safety::kInvalid || checked.has_rejection || program_.failure();
         program_.forget_failure();
         return rejected || budget_.exhausted();
       });
     }
+    if (!rejected && budget_.exhausted())
+      verdict.reason =
+          "the model accepts the history, but the time ran out in the test of whether it accepts "
+          "any";
     if (!rejected && !is_out_of_time(budget_, verdict))
       nothing_judged("the workload program also accepts this history with altered results",
                      "a result that the program could reject",

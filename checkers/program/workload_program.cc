@@ -15,7 +15,9 @@ const ProgramTraits& WorkloadProgram::traits() {
              .proposes_orders = says("handles") && says("search"),
              .sees_results = says("handles") && says("sees_results"),
              .sees_earlier = says("sees_earlier"),
-             .shares_keys = says("shared_keys"),
+             .shares_keys = says("shared_keys") || says("partition"),
+             .partitions = says("partition"),
+             .words_calls = says("word"),
              .initial = (*answer)["initial"]};
   if (const Value& names = (*answer)["observers"]; names.is_array())
     for (const Value& name : names.as_array())

@@ -22,7 +22,9 @@ struct ProgramTraits {
   bool proposes_orders = false;
   bool sees_results = false;  // its model gets a call's result, process and key
   bool sees_earlier = false;  // it draws from a client's earlier results
-  bool shares_keys = false;   // all keys have one state
+  bool shares_keys = false;   // all keys have one state, unless it partitions them
+  bool partitions = false;
+  bool words_calls = false;
   Value initial;
   std::set<Symbol> observers;
 };

@@ -37,6 +37,14 @@ Result<void> take_times(const CertifyArgs& args, CertifyOptions& options) {
     if (!time) return time.error();
     options.max_time = *time;
   }
+  if (!args.control_time.empty()) {
+    const auto time =
+        args.control_time == "0" ? Result(Nanos{}) : parse_duration(args.control_time);
+    if (!time || *time > seconds(86'400))
+      return input_error(fmt::format(
+          "--control-time: expected 0 or a duration of up to 24h, found {:?}", args.control_time));
+    options.control_time = *time;
+  }
   if (args.resume.empty() || args.time_limit.empty()) return {};
   const auto limit = suite_duration("--time-limit", args.time_limit);
   if (!limit) return limit.error();
@@ -92,6 +100,7 @@ Result<CertifyRequest> request_of(const CertifyArgs& args) {
   request.contract = args.contract;
   request.nodes = args.nodes;
   request.label = args.label;
+  request.no_trace = args.no_trace;
   request.cases = args.cases;
   request.seed = args.seed ? *args.seed : std::random_device{}();
   if (auto taken = take_shard(args.shard, request); !taken) return taken.error();
@@ -141,6 +150,7 @@ std::vector<std::string> unstored_arguments(const CertifyArgs& args) {
   for (const std::string& option : args.sbatch_options) words.push_back("--sbatch-option=" + option);
   add("--known-failures", args.known_failures);
   add("--state", args.state);
+  add("--control-time", args.control_time);
   add("--keep-valid", args.keep_valid.value_or(""));
   add("--jobs", args.jobs > 0 ? std::to_string(args.jobs) : "");
   add("--bin-dir", args.bin_dir);

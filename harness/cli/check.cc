@@ -35,6 +35,7 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
   if (args.model == "") return input_error("--model: expected the name of a model, found \"\"");
   conventions.model = args.model;
   conventions.key = args.key;
+  conventions.key_field = args.key_field;
   conventions.checkers = args.checkers;
   conventions.format = history_format(args.read.from).value_or(HistoryFormat::kGuess);
   if (!args.read.independent.empty()) conventions.independent = args.read.independent == "yes";
@@ -65,6 +66,8 @@ Result<Conventions> conventions_of(const CheckArgs& args) {
 // Its command; empty unless --model is a path.
 Result<std::vector<std::string>> model_program(const CheckArgs& args) {
   const std::string path = args.model.value_or("");
+  if (!names_model_program(path) && args.key_field)
+    return input_error("--key-field: expected a program as --model, found none");
   if (!names_model_program(path)) return std::vector<std::string>();
   if (args.initial || args.failed_cas || args.null_read || args.proof)
     return input_error("--model: expected a built-in model with --initial, --failed-cas, --null-read or --proof, found a program");
@@ -217,6 +220,60 @@ std::unique_ptr<Watchdog> enforce(const CheckLimits& limits, const Outputs& outp
   });
 }
 
+Result<void> outputs_spare_inputs(const CheckArgs& args, const std::string& file,
+                                  const std::optional<RunFolder>& folder) {
+  std::vector<std::string> inputs{file};
+  if (folder) {
+    for (const char* name : {"verdict.json", "spec.json"}) inputs.push_back(folder->file(name));
+  }
+  if (!folder && file != args.path)
+    inputs.insert(inputs.end(), {args.path + "/results.edn", args.path + "/jepsen.log"});
+  for (const std::string& input : inputs) {
+    auto apart = no_output_is_input(input, {args.out.value_or(""), args.proof.value_or("")});
+    if (!apart) return apart;
+  }
+  return {};
+}
+
+RunInfo info_of_check(const Checked& checked, const std::optional<RunFolder>& folder) {
+  RunInfo info;
+  if (folder) {
+    if (auto spec = folder->read_spec()) {
+      take_spec(*spec, info);
+    } else {
+      std::fprintf(stderr, "assay: warning: %s\n", spec.error().message.c_str());
+    }
+    info.folder = folder->path();
+    info.rerun = "assay rerun " + info.folder;
+    info.link_base = std::filesystem::absolute(info.folder);
+    collect_logs(*folder, checked.history, checked.verdict, info);
+  }
+  info.assay_version = ASSAY_VERSION;
+  info.read_time = checked.read_time;
+  info.check_time = checked.check_time;
+  info.decide_time = checked.decide_time;
+  return info;
+}
+
+void print_check(const Report& report, const std::optional<JepsenFolder>& jepsen,
+                 const std::string& file, const std::string& mismatch, Console& console,
+                 bool as_json) {
+  for (const std::string& warning : report.history.warnings())
+    console.note("warning: " + report::printable(warning));
+  if (const Value& why = report.history.header().raw[kUnfinished];
+      why.is_string() && report.verdict.word() == Word::kInvalid)
+    console.note("warning: " + report::printable(why.as_text()));
+  if (jepsen) print_choices(*jepsen, file, report.history, console);
+  print_report(report, console);
+  Value::Object more;
+  if (jepsen) {
+    print_recorded_verdict(*jepsen, report.verdict.word(), console);
+    more.emplace_back(Symbol("jepsen"), jepsen->to_value(report.history, report.verdict.word()));
+  }
+  if (!mismatch.empty()) console.say(mismatch);
+  if (as_json) std::fputs(json_report(report, more).c_str(), stdout);
+}
+
 // As the run's own verdict, unless the check was of a part of it or otherwise than recorded, or says
 // less than the one that is there.
 Result<void> keep_verdict(const RunFolder& folder, const CheckArgs& args, const Checked& checked,
@@ -268,15 +325,7 @@ int check_verb(const CheckArgs& args) {
   if (!*folder && file != args.path) *conventions = jepsen.emplace(args.path, file, *conventions).conventions();
 
   if (*folder) file = (*folder)->history_path();
-  std::vector<std::string> inputs{file};
-  if (*folder) {
-    for (const char* name : {"verdict.json", "spec.json"}) inputs.push_back((*folder)->file(name));
-  }
-  if (jepsen) inputs.insert(inputs.end(), {args.path + "/results.edn", args.path + "/jepsen.log"});
-  for (const std::string& input : inputs) {
-    auto apart = no_output_is_input(input, {args.out.value_or(""), args.proof.value_or("")});
-    if (!apart) return fail(apart.error());
-  }
+  if (auto apart = outputs_spare_inputs(args, file, *folder); !apart) return fail(apart.error());
   std::optional<SignalExit> while_reading(std::in_place);
   auto outputs = open_outputs(args);
   if (!outputs) return fail(outputs.error());
@@ -303,22 +352,7 @@ int check_verb(const CheckArgs& args) {
     return report_limit(args, expectations, Limit::kMemory, false, " (" + checked.error().message + ")");
   }
 
-  RunInfo info;
-  if (*folder) {
-    if (auto spec = (*folder)->read_spec()) {
-      take_spec(*spec, info);
-    } else {
-      std::fprintf(stderr, "assay: warning: %s\n", spec.error().message.c_str());
-    }
-    info.folder = (*folder)->path();
-    info.rerun = "assay rerun " + info.folder;
-    info.link_base = std::filesystem::absolute(info.folder);
-    collect_logs(**folder, checked->history, checked->verdict, info);
-  }
-  info.assay_version = ASSAY_VERSION;
-  info.read_time = checked->read_time;
-  info.check_time = checked->check_time;
-  info.decide_time = checked->decide_time;
+  RunInfo info = info_of_check(*checked, *folder);
   info.interrupted = *signalled.flag();
   std::string mismatch;
   ExitCode code = expected_exit_code(
@@ -337,20 +371,7 @@ int check_verb(const CheckArgs& args) {
       std::fprintf(stderr, "assay: warning: %s\n", kept.error().message.c_str());
   }
   Console console = console_for(args);
-  for (const std::string& warning : checked->history.warnings())
-    console.note("warning: " + report::printable(warning));
-  if (const Value& why = checked->history.header().raw[kUnfinished];
-      why.is_string() && checked->verdict.word() == Word::kInvalid)
-    console.note("warning: " + report::printable(why.as_text()));
-  if (jepsen) print_choices(*jepsen, file, checked->history, console);
-  print_report(report, console);
-  Value::Object more;
-  if (jepsen) {
-    print_recorded_verdict(*jepsen, checked->verdict.word(), console);
-    more.emplace_back(Symbol("jepsen"), jepsen->to_value(checked->history, checked->verdict.word()));
-  }
-  if (!mismatch.empty()) console.say(mismatch);
-  if (args.voice.json) std::fputs(json_report(report, more).c_str(), stdout);
+  print_check(report, jepsen, file, mismatch, console, args.voice.json);
   bool all_written = true;
   if (outputs->page) {
     auto written = write_whole(*outputs->page, page);
@@ -388,6 +409,7 @@ int report_verb(const ReportArgs& args) {
   info.folder = folder->path();
   info.rerun = "assay rerun " + info.folder;
   if (out) info.link_base = std::filesystem::absolute(info.folder);
+  info.failure = stored_failure(*verdict);
   collect_logs(*folder, *history, *verdict, info);
   const Report report(*history, *verdict, info);
 

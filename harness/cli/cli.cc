@@ -136,6 +136,8 @@ void add_gate(CLI::App& app, VerifyArgs& args) {
       ->type_name("FAULT,...")->allow_extra_args(false);
   app.add_option("--time-limit", args.time_limit, "the shortest time budget to accept (default: the profile's)")
       ->type_name("TIME")->check(not_empty());
+  app.add_flag("--no-trace", options.no_trace,
+               "accept a suite that was told not to trace the store");
   const char* same = "must be as it was for `assay certify`";
   add_backend(app, options.backend, same);
   app.add_option("--contract", options.contract, same)->check(CLI::IsMember({"strong", "weak"}));
@@ -414,7 +416,15 @@ class Cli {
     sub->add_option("--max-time", certify_.max_time, "hard limit for any profile: run what the guarantees need, then what fits")
         ->type_name("TIME")
         ->check(not_empty());
-    sub->add_option("--time-limit", certify_.time_limit, "time budget of release or nightly; their first round always runs whole")
+    sub->add_option("--control-time", certify_.control_time,
+                    "time for the runs that show what each new failure needs, or 0 (default 3m)")
+        ->type_name("TIME")
+        ->check(not_empty());
+    suite_option(
+        sub->add_flag("--no-trace", certify_.no_trace,
+                      "do not trace the store: no code coverage, thread stalls or auto clock"));
+    sub->add_option("--time-limit", certify_.time_limit,
+                    "time budget of release or nightly; their first round always runs whole")
         ->type_name("TIME")
         ->check(not_empty());
     suite_option(sub->add_option("--nodes", certify_.nodes, "size of the cluster (default: the profile's)"))
@@ -630,7 +640,9 @@ class Cli {
     sub->add_option("--fingerprint", shrink_.fingerprint, "the failure to keep (default: the run's first)")
         ->check(not_empty());
     add_backend(*sub, shrink_.backend, "process, or sim for an exact result with a diagram (default: that of the run)");
-    sub->add_option("--time-limit", shrink_.time_limit, "time budget (default 2m)")->type_name("TIME");
+    sub->add_option("--time-limit", shrink_.time_limit,
+                    "time budget (default: ten times the run's length, from 2m to 10m)")
+        ->type_name("TIME");
     sub->add_option("--jobs", shrink_.jobs, "number of parallel runs (default: by the machine's load)")->check(CLI::Range(1, 64));
     add_spec_changes(*sub, shrink_.changes);
     add_state(*sub, shrink_.state, "let the nights with this file repeat the shrunk spec");
@@ -681,6 +693,11 @@ class Cli {
         ->type_name("N");
     sub->add_flag("-n,--allow-negative-balances", check_.negative_balances, "bank model: accept balances below zero");
     sub->add_option("--key", check_.key, "check only this key");
+    sub->add_option("--key-field", check_.key_field,
+                    "for a model program: the member of each input that is its key, such as Key or "
+                    "Put.Name, or none for one state")
+        ->type_name("NAME")
+        ->check(not_empty());
     sub->add_option("--checker", check_.checkers,
                     "run only this checker (repeatable; default: from the history header)");
     sub->add_option("--expect", check_.expect, "expected verdict: exit 0 on a match, 5 on a mismatch")

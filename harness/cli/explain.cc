@@ -18,6 +18,7 @@
 #include "results/assessment/anomaly_kinds.h"
 #include "results/assessment/obligations.h"
 #include "results/json_lists.h"
+#include "results/report/crashes.h"
 #include "results/report/markup.h"
 #include "results/report/witness_context.h"
 #include "results/store.h"
@@ -94,10 +95,17 @@ std::string witness_context(const RunFolder& folder, const Verdict& verdict) {
   std::string text;
   for (const auto& [name, row] : report::witness_context_rows(Report(*history, verdict, info)))
     text += fmt::format("  {}: {}\n", name, report::printable(row));
+  info.folder = folder.path();
+  report::read_crash_logs(folder.path(), *history, info);
+  text += report::crashes_text(report::find_crashes(*history), info);
   return text.empty() ? text : text + "\n";
 }
 
 std::string explain_run(const RunFolder& folder, const Verdict& verdict) {
+  if (const std::string failure = stored_failure(verdict); !failure.empty())
+    return report::log_safe(fmt::format("failed: {}\n\n", report::printable(failure))) +
+           "The harness failed (exit code 255), which says nothing about the store.\n`assay "
+           "doctor` checks the machine, and `assay try` a description and its client.\n";
   const Verdict* worst = verdict.worst();
   std::string text = fmt::format("{}: {}\n\n", to_string(verdict.word()), report::printable(worst->reason));
   if (worst->witness) {

@@ -87,7 +87,7 @@ StarterProgram client_program(ClientLanguage language) {
 StarterProgram workload_program(ClientLanguage language) {
   if (language == ClientLanguage::kGo) {
     return {{"workload/getset.go", "assay/workload.go", "assay/call.go", "assay/states.go",
-             "assay/search.go"},
+             "assay/porcupine.go", "assay/search.go"},
             R"(["{bin}/getset"])",
             "go build -o getset ./workload"};
   }

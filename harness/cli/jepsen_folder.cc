@@ -31,10 +31,15 @@ JepsenFolder::JepsenFolder(const std::string& folder, std::string history, Conve
   take_ending(folder);
   if (!conventions_.model && conventions_.program == nullptr && conventions_.checkers.empty()) {
     const bool asks_the_same = !conventions_.key && conventions_.consistency_models.empty();
-    conventions_.original = {.failed = asks_the_same && run_.verdict &&
-                                       run_.verdict->workload == JepsenValidity::kInvalid,
-                             .second_model = run_.second_model,
-                             .foreign_model = run_.foreign_model};
+    conventions_.original = {
+        .failed =
+            asks_the_same && run_.verdict && run_.verdict->workload == JepsenValidity::kInvalid,
+        .second_model = run_.second_model,
+        .foreign_model = run_.foreign_model,
+        .passed = run_.verdict && run_.verdict->workload == JepsenValidity::kValid,
+        .is_unnamed = !run_.names_its_check,
+        .hides_level = conventions_.consistency_models.empty() && conventions_.anomalies.empty() &&
+                       run_.consistency_models.empty()};
   }
   conventions_.initial_is_unknown =
       !conventions_.initial && (run_.hides_initial || (!conventions_.unfinished.empty() &&

@@ -19,10 +19,22 @@
 namespace assay {
 namespace {
 
+// Up to the final reads, in whole seconds.
+Nanos length_of_load(const History& history) {
+  Nanos begin, end = history.end_time();
+  for (const PhaseChange& change : phase_changes(history)) {
+    if (change.phase == "load") begin = change.begin;
+    if (change.phase == "final") end = change.begin;
+  }
+  return seconds((end - begin) / seconds(1));
+}
+
 Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const StoredRun& run) {
   const RunFolder& folder = run.folder;
   TestSpec budget;
-  if (auto set = set_option(budget, "time-limit", args.time_limit); !set) return set.error();
+  if (auto set = set_option(budget, "time-limit", args.time_limit.empty() ? "2m" : args.time_limit);
+      !set)
+    return set.error();
   const auto verdict = folder.read_verdict();
   if (!verdict) return verdict.error();
   const auto wanted = run.finding(args.fingerprint);
@@ -45,9 +57,12 @@ Result<ShrinkOptions> read_shrink_options(const ShrinkArgs& args, const StoredRu
   if (!jobs) return jobs.error();
   const auto history = read_history(folder.history_path());
   if (!history) return history.error();
+  if (args.time_limit.empty() && spec.backend != BackendKind::kSim)
+    budget.time_limit = std::clamp(history->end_time() * 10, budget.time_limit, seconds(600));
   return ShrinkOptions{.original = {.spec = spec,
                                     .faults = std::ssize(fault_intervals(*history)),
-                                    .example = folder.path()},
+                                    .example = folder.path(),
+                                    .length = length_of_load(*history)},
                        .changes_backend = changes_backend,
                        .fingerprint = wanted->fingerprint,
                        .suspects = suspect_episodes(*history, *verdict),

@@ -86,7 +86,8 @@ struct CertifyArgs {
   std::vector<std::string> sbatch_options;
   std::string probe;  // a folder
   std::string time_limit;  // empty: the profile's time budget
-  std::string max_time;
+  std::string max_time, control_time;
+  bool no_trace = false;
   std::map<std::string, std::string> timing;  // option of `run` -> value
   std::optional<int> nodes;
   std::string net, hosts;
@@ -132,7 +133,7 @@ struct CheckArgs {
   std::optional<std::string> initial;     // JSON
   std::optional<std::string> failed_cas;  // observe | ignore
   std::optional<std::string> null_read;   // value | unknown
-  std::optional<std::string> key;
+  std::optional<std::string> key, key_field;
   std::vector<std::string> checkers;
   std::optional<std::string> expect;
   std::vector<std::string> consistency_models;

@@ -117,6 +117,10 @@ class Manual(unittest.TestCase):
     def test_every_page_that_a_file_names_exists(self):
         self.expect_none(missing_named_pages(SOURCE))
 
+    def test_the_complete_description_is_shown_as_it_is(self):
+        self.assertIn(read(SOURCE / "targets/adapters/examples/complete/store.json"),
+                      read(SOURCE / "docs/complete-description.md"))
+
     def test_the_index_lists_every_page(self):
         self.expect_none(unlisted_pages(SOURCE))
 

@@ -79,15 +79,16 @@ const std::vector<Rule>& libraries() {
   static const std::vector<Rule> libraries = {
       {"nlohmann/",
        {"checkers/history/formats/history_io", "checkers/history/json_text", "results/",
-        "targets/agent/", "targets/backends/process/", "targets/backends/cluster/sdk_output.cc", "targets/stores/kv/http/",
-        "targets/adapters/exec/"}},
+        "targets/agent/", "targets/backends/process/", "targets/backends/cluster/sdk_output.cc",
+        "targets/stores/kv/http/", "targets/adapters/exec/"}},
       {"boost/process/", {"targets/backends/process/child_carrier", "targets/asio/"}},
       {"boost/asio",
        {"harness/run/real_loop", "targets/backends/process/", "targets/stores/kv/http/",
         "targets/stores/raft/server/", "targets/stores/naive/server/", "targets/asio/",
-        "targets/adapters/exec/", "targets/adapters/kv/", "targets/adapters/redis/redis_connection"}},
+        "targets/adapters/exec/", "targets/adapters/kv/",
+        "targets/adapters/redis/redis_connection"}},
       {"fuse", {"targets/agent/disk/file_system.cc"}},
-      {"gelf.h", {"targets/agent/code/program_code.cc"}},
+      {"gelf.h", {"targets/agent/code/program_code.cc", "targets/agent/code/debug_file.cc"}},
       {"capstone/", {"targets/agent/trace/lock_sites.cc"}},
       {"sys/ptrace.h", {"targets/agent/trace/", "targets/testing_prerequisites.h"}},
       {"libssh2", {"targets/backends/process/ssh/ssh_shell.cc"}},
@@ -288,9 +289,10 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
   return {
       // Declarations for nemesis/, the agent and the backends, and those of installed headers.
       {"checkers/history/vocabulary.h",
-       {"kMembershipFault", "kUpgradeFault", "kCorruptionFault", "kCorruptionFiles", "kDiskDelayFault", "membership", "upgrade",
-        "corruption", "disk-delay"}},
-      {"targets/api/link_fault.h", {"kPacketFaults", "kProxyFaults", "loss", "rate", "reset", "disconnect", "stall"}},
+       {"kMembershipFault", "kUpgradeFault", "kCorruptionFault", "kCorruptionFiles",
+        "kDiskDelayFault", "membership", "upgrade", "corruption", "disk-delay"}},
+      {"targets/api/link_fault.h",
+       {"kPacketFaults", "kProxyFaults", "loss", "rate", "reset", "disconnect", "stall"}},
       {"targets/api/message_rule.h", {"kMessagesFault", "messages"}},
       // The names of effects.
       {"checkers/history/fault_effect.cc", all_effects},
@@ -299,8 +301,12 @@ std::map<std::string, std::set<std::string>> words_that_name_no_fault() {
       {"harness/suite/released/legacy_profile.cc", {"partition", "pause", "kill", "rate"}},
       // The words of scripts, with the fault that each starts or stops.
       {"workloads/gen/script_step.cc", {"partition", "kill", "pause", "delay", "messages"}},
+      // A model divides a history into partitions.
+      {"checkers/program/model_check.cc", {"partition"}},
+      {"checkers/program/workload_program.cc", {"partition"}},
       // The names of hatchings.
-      {"results/report/svg.cc", {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
+      {"results/report/svg.cc",
+       {"partition", "pause", "kill", "delay", "starve", "clock", "loss", "reset"}},
       // The name of a checker of Jepsen's.
       {"checkers/history/formats/jepsen_run.cc", {"clock"}},
       // A figure, the rate of the load, and a host's pause.

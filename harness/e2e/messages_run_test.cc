@@ -58,8 +58,8 @@ TEST_F(MessagesRun, ACertificateBlamesTheRowsOfLogsAndQueues) {
   const std::string profile = scratch_.path() + "/profile.json";
   std::ofstream(profile) << R"({"defaults": {"nemesis": "none", "time_limit": "500ms"},
     "cases": [{"name": "any", "workload": "register"}, {"name": "queue", "workload": "queue"}]})";
-  const Ended ended =
-      broker("certify", {"--profile", profile, "--set", "memory-broker.lost-writes=20"});
+  const Ended ended = broker("certify", {"--control-time=0", "--profile", profile, "--set",
+                                         "memory-broker.lost-writes=20"});
   EXPECT_EQ(ended.code, 1) << ended.out << ended.err;
   EXPECT_THAT(ended.out, testing::HasSubstr("V1 (commit before acknowledgement), log and queue"));
 }

@@ -56,6 +56,7 @@ TEST_F(ModelInputs, NamesArgumentsAndResultsArriveUntouched) {
       {R"({"Input":{"Op":1,"Key":"k","Version":0},"Output":{"Err":"No"},"Call":1,"Return":2})",
        "1|k|{'Op': 1, 'Key': 'k', 'Version': 0}|{'Err': 'No'}"},
       {R"({"Input":{},"Output":7,"Call":1,"Return":9223372036854775807})", "call||{}|7"},
+      {R"({"Input":2,"Output":5,"Call":1,"Return":2})", "call||2|5"},
       {R"({"Input":{"Type":2},"Output":3,"Call":1,"Return":2})", "call||{'Type': 2}|3"},
       {"op,input,output,call,return\nadd,1,18446744073709551617,1,2",
        "add||1|18446744073709551617"},
@@ -81,12 +82,12 @@ TEST_F(ModelInputs, AMissingNameIsRefused) {
               testing::HasSubstr("the operation's name"));
 }
 
-TEST_F(ModelInputs, AKeyIsNeverGuessed) {
+TEST_F(ModelInputs, UntaggedPairsAreKeysAndTheOutputSaysSo) {
   const char* history = R"({:process 0 :type :invoke :f :read :value ["a" nil]}
                            {:process 0 :type :ok :f :read :value ["a" 1] :final? true})";
   const char* model =
       "def check(self, h):\n  if h[0].final and h[0].result != 1: raise Violation('x')";
-  EXPECT_THAT(expect_exit(254, model, history), testing::HasSubstr("--independent"));
+  EXPECT_THAT(expect_exit(0, model, history), testing::HasSubstr("read as Jepsen's [key value]"));
   expect_exit(0, model, history, {"--independent", "yes"});
   expect_exit(1, model, history, {"--independent", "no"});
 }
@@ -142,6 +143,79 @@ TEST_F(ModelInputs, AProposedOrderIsVerified) {
   for (const char* order : {"[1, 1, 0, 0]", "[]", "[0, 0, 1, 1]", "[7, 0]"})
     expect_exit(255, fmt::format("Search.run = lambda *_: {{'order': {}}}\n {}", order, kQueue),
                 history);
+}
+
+TEST_F(ModelInputs, ALocksHoldersAreNotTakenForKeys) {
+  expect_exit(254, "def step(self, s, f, v): return None if s else (True, [v[0], 1] if v else 1)",
+              R"({:process 0 :type :invoke :f :acquire :value ["a" nil]}
+{:process 0 :type :ok :f :acquire :value ["a" 1]}
+{:process 1 :type :invoke :f :acquire :value ["b" nil]}
+{:process 1 :type :ok :f :acquire :value ["b" 1]})");
+}
+
+TEST_F(ModelInputs, AKeyInTheInputDecidesOnlyIfSomebodyNamesIt) {
+  const std::string of_one_key = "def step(self, s, f, v): return v['Put']['To'], s";
+  const char* of_all_keys =
+      "initial = {}\n def step(self, s, f, v): p = v['Put']; return {**s, p['Key']: p['To']}, "
+      "s.get(p['Key'])";
+  for (const int code : {0, 1}) {
+    const std::string history =
+        fmt::format(R"({{"Input":{{"Put":{{"Key":"x","To":1}}}},"Output":null,"Call":1,"Return":2}}
+{{"Input":{{"Put":{{"Key":"y","To":2}}}},"Output":{},"Call":3,"Return":4}}
+{{"Input":{{"Put":{{"Key":"x","To":3}}}},"Output":{},"Call":5,"Return":6}})",
+                    code == 0 ? "null" : "1", code + 1);
+    EXPECT_THAT(expect_exit(254, of_one_key, history), testing::HasSubstr("--key-field Key"));
+    expect_exit(code, of_one_key, history, {"--key-field", "Put.Key"});
+    expect_exit(1 - code, of_one_key, history, {"--key-field", "none"});
+    expect_exit(254, of_one_key, history, {"--key-field", "Name"});
+    expect_exit(code,
+                of_one_key + "\n def partition_of_call(self, c): return c.value['Put']['Key']",
+                history);
+    expect_exit(code, of_all_keys, history);
+  }
+}
+
+TEST_F(ModelInputs, AModelMayRelyOnTheOrderOfADict) {
+  const char* cache = R"(initial = {}
+ def step(self, s, f, v):
+  if f == 'oldest': return s, next(iter(s))
+  s[v] = s.pop(v, 0)
+  return s, None)";
+  std::string history;
+  for (const char* name : {"p", "q", "p"}) history += call("a", "touch", name, {});
+  expect_exit(0, cache, history + call("a", "oldest", {}, "q"));
+  expect_exit(1, cache, history + call("a", "oldest", {}, "p"));
+}
+
+TEST_F(ModelInputs, APartOfAStateMayPointAtItsOwner) {
+  const char* tree =
+      "initial = {}\n def step(self, s, f, v):\n  s[v] = {'..': s}\n  return s, len(s[v]['..'])";
+  std::string history;
+  for (const int size : {1, 2}) history += call("a", "mkdir", size, size);
+  expect_exit(0, tree, history + call("a", "mkdir", 3, 3));
+  expect_exit(1, tree, history + call("a", "mkdir", 1, 3));
+}
+
+TEST_F(ModelInputs, CallsThatReturnLastDoNotAllComeLast) {
+  const char* sets = R"(initial = frozenset([()])
+ def next_states(self, s, c):
+  if c.f == 'append': yield s | {one + (c.value,) for one in s}
+  elif tuple(c.result) in s: yield frozenset([tuple(c.result)]))";
+  std::string history;
+  for (int i = 0; i < 40; ++i) {
+    history += call("a", "append", i, "timed out", 1000);
+    history += call("a", "read", {}, Value::array({}));
+  }
+  expect_exit(0, sets, history, {"--memory", "500M"});
+}
+
+TEST_F(ModelInputs, AWitnessShowsWhatACallUses) {
+  const char* history =
+      R"({"Input":{"GrantLease":null,"RevokeLease":null,"Compaction":null,"Snapshot":null,"Transaction":null,"Load":"it"},"Output":1,"Call":1,"Return":2})";
+  const std::string model = "def step(self, s, f, v): return s, 2";
+  EXPECT_THAT(expect_exit(1, model, history), testing::HasSubstr(R"(call {"Load":"it"} →)"));
+  EXPECT_THAT(expect_exit(1, model + "\n def describe_call(self, c): return 'load(it)'", history),
+              testing::HasSubstr("load(it)"));
 }
 
 }  // namespace

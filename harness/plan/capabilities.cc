@@ -123,4 +123,19 @@ Error not_simulated(const std::string& target) {
       target));
 }
 
+bool needs_tracer(const Nemesis& fault, const Plan& plan) {
+  return &fault == &standard_nemesis(FaultEffect::kThreadStall) ||
+         (&fault == &standard_nemesis(FaultEffect::kClock) &&
+          clock_method(plan.target->claims(), options_in(plan.spec.set, fault)) ==
+              ClockSkew::kAuto);
+}
+
+bool is_traced(const Plan& plan) {
+  return plan.starts_nodes && !plan.is_simulated() &&
+         (plan.spec.code_coverage ||
+          std::ranges::any_of(plan.faults, [&](const PlannedFault& fault) {
+            return needs_tracer(*fault.nemesis, plan);
+          }));
+}
+
 }  // namespace assay

@@ -21,4 +21,8 @@ const sim::Program& simulated_program(const Plan& plan);  // of a simulated plan
 bool can_be_simulated(const Target& target);
 Error not_simulated(const std::string& target);
 
+// Whether the store must run under the tracer for this fault.
+bool needs_tracer(const Nemesis& fault, const Plan& plan);
+bool is_traced(const Plan& plan);
+
 }  // namespace assay

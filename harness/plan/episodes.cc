@@ -98,12 +98,9 @@ Result<void> check_episode_step(const Plan& plan, const EpisodePlan& episodes,
 Result<void> add_scripts(Plan& plan, EpisodePlan& episodes) {
   if (!plan.spec.episodes.empty())
     return input_error("--episodes: expected it or a script, found both");
-  // The faults of a malformed script were not planned.
-  auto scripts = read_episodes(plan.spec.script);
-  if (scripts)
-    scripts = read_episodes(plan.spec.script, [&](const EpisodeStep& step) {
-      return check_episode_step(plan, episodes, step);
-    });
+  auto scripts = read_episodes(plan.spec.script, [&](const EpisodeStep& step) {
+    return check_episode_step(plan, episodes, step);
+  });
   if (!scripts) return scripts.error();
   episodes.scripts = std::move(*scripts);
   const std::vector<std::string> used = kinds_in_episodes(plan.spec.script);

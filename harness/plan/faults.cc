@@ -140,6 +140,7 @@ Result<void> plan_faults(Plan& plan, bool chosen) {
   const FaultSite site = fault_site(plan);
   const Claims claims = plan.target->claims();
   if (has_scripted_episodes(plan.spec)) {
+    if (const auto scripts = read_episodes(plan.spec.script); !scripts) return scripts.error();
     plan.spec.nemesis = faults_of_scripted(plan.spec);
     chosen = true;
   } else if (!plan.spec.nemesis) {

@@ -488,21 +488,35 @@ class LiveRun::Impl {
               if (!expected) crashed_.insert(node);
               if (!expected) proven({"node-exits", {}, recorder_.lines() - 1, history_time()});
             },
-        .exited_as_planned = [this](int node, int code) { observer_->note_planned_exit(node, code); },
+        .exited_as_planned = [this](int node,
+                                    int code) { observer_->note_planned_exit(node, code); },
         .logged =
             [this](int node, std::string_view line) {
               logs_->write(node, history_time(), line);
               observer_->note_log(node, line);
             },
-        .diagnosed = [this](int node,
-                            const std::string& text) { NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text); },
-        .leader = [this, elects = plan_.target->claims().failover](
-                      int group) { return elects ? observer_->leader(group) : observer_->topology()[group].first; },
+        .diagnosed =
+            [this](int node, const std::string& text) {
+              NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
+            },
+        .command_failed =
+            [this](int node, const std::string& output) {
+              NodeLogs::keep_failed_command(folder_, plan_.layout.nodes[node], history_time(),
+                                            output);
+            },
+        .leader =
+            [this, elects = plan_.target->claims().failover](int group) {
+              return elects ? observer_->leader(group) : observer_->topology()[group].first;
+            },
         .candidate = [this](int group) { return observer_->candidate(group); },
         .term = [this](int group) { return observer_->term(group); },
-        .votes = [this](int node) { return observer_->view().votes(observer_->topology().nodes()[node]); },
+        .votes =
+            [this](int node) {
+              return observer_->view().votes(observer_->topology().nodes()[node]);
+            },
         .reports_voters = [this](int node) { return observer_->status(node)["voters"].is_array(); },
-        .listed = [this](int node, const std::set<int>& voters) { observer_->note_voters(node, voters); },
+        .listed = [this](int node,
+                         const std::set<int>& voters) { observer_->note_voters(node, voters); },
         .unlisted =
             [this](int node, const Error& why) {
               console_.note(fmt::format("cannot list the members on {}, so all count as voters until that works: {}",

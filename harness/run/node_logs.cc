@@ -1,5 +1,6 @@
 #include "harness/run/node_logs.h"
 
+#include <filesystem>
 #include <fstream>
 
 #include "results/node_log.h"
@@ -27,6 +28,15 @@ void NodeLogs::write(int node, Nanos time, std::string_view line) {
 void NodeLogs::keep_diagnosis(const RunFolder& folder, const NodeInfo& node,
                               std::string_view text) {
   std::ofstream(folder.node_path(node.name) + "/diagnose.log", std::ios::app) << text;
+}
+
+void NodeLogs::keep_failed_command(const RunFolder& folder, const NodeInfo& node, Nanos time,
+                                   std::string_view output) {
+  constexpr uintmax_t kBytesMax = 8 << 20;
+  const std::string path = folder.node_path(node.name) + "/" + kFailedCommandsFile;
+  if (std::error_code missing; std::filesystem::file_size(path, missing) > kBytesMax && !missing)
+    std::filesystem::rename(path, path + ".1", missing);
+  std::ofstream(path, std::ios::app) << stamp_log_line(time, output);
 }
 
 void NodeLogs::flush() {

@@ -24,6 +24,8 @@ class NodeLogs {
   void flush();
   // What a node's diagnosis said: nodes/<node>/diagnose.log.
   static void keep_diagnosis(const RunFolder& folder, const NodeInfo& node, std::string_view text);
+  static void keep_failed_command(const RunFolder& folder, const NodeInfo& node, Nanos time,
+                                  std::string_view output);
 
  private:
   std::vector<std::FILE*> files_;

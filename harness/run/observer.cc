@@ -226,7 +226,8 @@ void Observer::record_finding(int node, std::string_view line, std::string_view 
   ++count;
   recorder_.observe(f::log, object({{"node", nodes_[node].info.name},
                                     {"line", Value(line.substr(0, 500))},
-                                    {"finding", Value(finding)}}));
+                                    {"finding", Value(finding)},
+                                    {"pattern", Value(target_.log_pattern(line))}}));
 }
 
 void Observer::note_episode_begin(std::string_view name, const Value& script) {

@@ -39,7 +39,9 @@ class RoundRunner {
     for (CertificateCell& record : stored->cells) {
       spent_before_ = std::max(spent_before_, milliseconds(record.elapsed_ms));
       if (auto retained = retention_.add(record); !retained) return retained.error();
-      if (!record.evidence.findings.empty()) failed_before_.push_back(record.id);
+      if (!record.evidence.findings.empty() || record.evidence.purpose.control_run ||
+          record.status() == Status::kFailed)
+        failed_before_.push_back(record.id);
       remember(std::move(record));
     }
 
@@ -53,19 +55,26 @@ class RoundRunner {
         std::ranges::move(options_.earlier.repeats(request_, console_),
                           std::back_inserter(suite->cells));
       if (auto keyed = compute_keys(*suite); !keyed) return keyed.error();
-      const auto end = must_stop() ? SuiteEnd::kStopped : run_round(*suite, round);
+      const auto end = run_round(*suite, round);
       if (!end) error_ = end.error();
       result_.end = error_ ? SuiteEnd::kStopped : *end;
       last_round_ = round;
       if (round > 0)
         for (const SuiteCell& cell : suite->cells) keys_.erase(cell.cell.id);
     }
+    result_.budget.stop = stop();
+    if (!error_ && !executor_.interrupted()) result_.tracer_crashes = follow_ups_.trials().blamed();
+    if (follow_ups_.trials().are_running())
+      console_.error(
+          "warning: the suite ended before it could tell whether tracing breaks the store; "
+          "--no-trace rules that out");
+    if (result_.end <= SuiteEnd::kOutOfTime && !must_stop()) run_controls();
     if (error_) {
       if (!violated_ || !reports_full_disk(error_->message)) return *error_;
       console_.error(error_->message);
       result_.disk_filled = true;
+      result_.budget.stop = stop();
     }
-    result_.budget.stop = stop();
     result_.records = records_.take_all();
     return std::move(result_);
   }
@@ -110,6 +119,7 @@ class RoundRunner {
       if (cell == cells.end()) continue;
       if (auto added = add_follow_ups(cell - cells.begin(), plan); !added) return added.error();
     }
+    if (must_stop()) return SuiteEnd::kStopped;
     SuiteOptions options = suite_options(plan, round);
     if (round > 0) options.deadline = time.deadline;
     options.limit = time.limit;
@@ -138,7 +148,10 @@ class RoundRunner {
     };
     options.on_attempt = [&, round](const RunAttempt& attempt) {
       auto kept = keep(cells[attempt.test_case], attempt, round);
-      if (kept && !must_stop()) kept = add_follow_ups(attempt.test_case, plan);
+      if (kept && attempt.outcome() != RunOutcome::kInterrupted)
+        kept = add_follow_ups(attempt.test_case, plan);
+      if (const Nanos limit = time_of(round).limit; has_new_failure_ && limit != kNever)
+        plan.schedule().end_by(limit - std::min(options_.control_time, budget_ / 4));
       if (kept && !must_stop()) kept = add_cases_beside_soak(plan);
       if (!kept) error_ = kept.error();
       plan.attempt_ended(attempt);
@@ -191,11 +204,51 @@ class RoundRunner {
   }
 
   Result<void> add_follow_ups(size_t index, RoundPlan& plan) {
-    auto runs = follow_ups_.after(plan.suite().cells[index], plan.suite().obligations);
-    if (!runs) return runs.error();
-    if (auto keyed = compute_keys({*runs}); !keyed) return keyed;
-    for (SuiteCell& run : *runs) plan.add_required(std::move(run));
+    const std::vector<SuiteCell> runs = follow_ups_.after(plan.suite().cells[index]);
+    if (must_stop()) return {};
+    if (auto keyed = compute_keys({runs}); !keyed) return keyed;
+    for (const SuiteCell& run : runs) {
+      plan.add_required(run);
+      if (recorded(run.cell.id) == nullptr) continue;
+      // From an earlier session.
+      if (auto added = add_follow_ups(plan.suite().cells.size() - 1, plan); !added) return added;
+    }
     return {};
+  }
+
+  // They owe nothing, so neither their time nor a signal leaves the suite incomplete.
+  void run_controls() {
+    const Nanos limit = std::min(executor_.now() + options_.control_time, time_of(0).limit);
+    if (limit <= executor_.now()) return;
+    const std::vector<SuiteCell> runs = follow_ups_.controls(options_.folder);
+    if (runs.empty()) return;
+    console_.note(fmt::format(
+        "control runs, to show what the failures need, for up to {} (--control-time)",
+        format_duration(seconds(to_ms(limit - executor_.now() + milliseconds(500)) / 1000))));
+    Schedule schedule({.deadline = limit, .parallel = static_cast<double>(jobs_.most)});
+    for (size_t i = 0; i < runs.size(); ++i)
+      schedule.add({.index = i,
+                    .expected = runs[i].duration,
+                    .at_least = least_duration(runs[i].cell.spec)});
+    SuiteOptions options{.label = "controls",
+                         .jobs = jobs_,
+                         .schedule = &schedule,
+                         .attempts_max = 1,
+                         .deadline = limit,
+                         .limit = limit,
+                         .waits_for_hosts = true};
+    options.test_case = [&](size_t index) {
+      TestCase test_case = runs[index].cell;
+      test_case.spec.compress |= options_.storage.compress;
+      return test_case;
+    };
+    options.on_attempt = [&](const RunAttempt& attempt) {
+      if (const auto kept = keep(runs[attempt.test_case], attempt, 0); !kept) error_ = kept.error();
+      return error_ ? SuiteControl::kAbort : SuiteControl::kContinue;
+    };
+    const auto keyed = compute_keys({runs});
+    if (const auto end = keyed ? run_suite(options, executor_, console_) : keyed.error(); !end)
+      error_ = end.error();
   }
 
   // A round ends with its last run, so the cases of later rounds come early while a soak goes on.
@@ -227,7 +280,7 @@ class RoundRunner {
   void note_unfinished(RoundPlan& plan, int round, SuiteEnd end) {
     for (const ScheduledCase& one : plan.schedule().waiting())
       if (const SuiteCell& cell = plan.suite().cells[one.index];
-          one.required && records_.find(cell.cell.id) == nullptr)
+          one.required && !cell.purpose.control_run && records_.find(cell.cell.id) == nullptr)
         records_.add(blank_record(cell));
     if (end != SuiteEnd::kOutOfTime) return;
     if (round == 0) result_.budget.left_out = plan.left_out();
@@ -261,7 +314,10 @@ class RoundRunner {
             request_.profile.target_time.value_or(request_.time_limit)};
   }
 
-  bool must_stop() const { return options_.fail_fast && has_new_failure_; }
+  bool must_stop() const {
+    const TracerTrials& trials = follow_ups_.trials();
+    return !trials.are_running() && (trials.blamed() || (options_.fail_fast && has_new_failure_));
+  }
 
   // Keeps running totals, so that a test case costs the same however many came before it.
   void remember(CertificateCell record) {
@@ -296,7 +352,7 @@ class RoundRunner {
       const auto key = key_of(cell);
       if (!key) return key.error();
       const CertificateCell* record = recorded(cell.cell.id);
-      if (record != nullptr && record->key != *key)
+      if (record != nullptr && record->key != *key && !cell.purpose.control_run)
         return input_error(
             fmt::format("{}: cannot be continued: the program of {}, its settings or Assay changed "
                         "after the run {} (expected key {:.19}, found {:.19})",
@@ -306,10 +362,21 @@ class RoundRunner {
     return {};
   }
 
+  // Any file that an option names counts as a program, also a log that grows.
+  std::string changed_files() const {
+    const auto now = programs_of(target_spec(request_));
+    if (!now) return ": " + now.error().message;
+    std::vector<std::string> names;
+    for (const auto& program : *now)
+      if (programs_ && std::ranges::count(*programs_, program) == 0) names.push_back(program.first);
+    return names.empty() ? "" : ": " + listed(names);
+  }
+
   // A stopped run may have been waiting for a blocked store, so no budget may leave it out.
   Result<void> keep_stopped(const SuiteCell& cell, int round) {
     const bool is_owed = round == 0 || executor_.now() >= time_of(round).limit;
-    if (budget_ == kNever || must_stop() || !is_owed || records_.find(cell.cell.id) != nullptr)
+    if (budget_ == kNever || must_stop() || !is_owed || cell.purpose.control_run ||
+        records_.find(cell.cell.id) != nullptr)
       return {};
     records_.add(blank_record(cell));
     return append_record(options_.folder, blank_record(cell));
@@ -321,8 +388,8 @@ class RoundRunner {
     for (const SuiteCell* checked : {&cell, &std::as_const(result_).first_round.cells.front()})
       if (const auto key = key_of(*checked); !key || *key != keys_[checked->cell.id])
         return environment_error(
-            fmt::format("{}: not counted: the program of {} changed during the suite", cell.cell.id,
-                        checked->cell.spec.target));
+            fmt::format("{}: not counted: the program of {} changed during the suite{}",
+                        cell.cell.id, checked->cell.spec.target, changed_files()));
     CertificateCell record = record_of(cell, keys_[cell.cell.id], attempt,
                                        result_.first_round.obligations, options_.folder);
     record.elapsed_ms = to_ms(spent_before_ + executor_.now());
@@ -342,6 +409,8 @@ class RoundRunner {
   const Jobs jobs_ = suite_jobs(request_, options_.jobs);
   const Nanos budget_ =
       options_.queued ? options_.max_time : suite_budget(request_, options_.max_time);
+  const Result<std::vector<std::pair<std::string, std::string>>> programs_ =
+      programs_of(target_spec(request_));
   LoadSizing sizing_{LoadSizing::Options{}};
   double slowdown_ = 1;
   int last_round_ = 0;
@@ -352,7 +421,7 @@ class RoundRunner {
   std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;
   RecordSet records_;
-  FollowUps follow_ups_{request_, options_.known_failures, records_};
+  FollowUps follow_ups_{request_, options_.known_failures, records_, options_.tries_untraced};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
   Steering steering_{options_.earlier};
   Planting planting_{options_.folder};

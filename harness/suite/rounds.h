@@ -22,6 +22,8 @@ struct RoundsOptions {
   Nanos used = {};          // of it, before the executor's clock began
   bool queued = false;  // runs wait for other machines, so the profile's target time means nothing
   NightState earlier = {};
+  Nanos control_time = {};      // for control runs, after the last round
+  bool tries_untraced = false;  // see tracer_trials.h
 };
 
 struct RoundsResult {
@@ -30,6 +32,8 @@ struct RoundsResult {
   std::vector<CertificateCell> records;  // in the order in which they finished
   CertificateBudget budget;
   bool disk_filled = false;  // after a violation; without one, a full disk is an error
+  // If the suite has stopped because tracing breaks the store: as in RunPurpose.
+  std::optional<std::set<std::string>> tracer_crashes;
 };
 
 // How many test cases run at once. `wanted` is as RoundsOptions::jobs.

@@ -38,6 +38,7 @@ struct CertifyRequest {
   std::string label;               // of the build, such as its commit
   std::vector<std::string> cases;  // of --case; empty: the whole profile
   Planning planning = Planning::kToday;
+  bool no_trace = false;  // of --no-trace
 };
 
 // Where there is no time for all.
@@ -55,8 +56,7 @@ struct SuiteCell {
   RunPurpose purpose;
   // Of a test case beyond the target's claims: the settings without those that go beyond them.
   std::map<std::string, std::string> claimed_settings;
-  Nanos duration;  // expected
-  std::string ext4_repeat_of = {};  // as in CertificateCell
+  Nanos duration;      // expected
   ItemSet items = {};  // that it is meant to test
   std::set<std::string> variations = {};  // see variations_of()
   CasePriority priority = CasePriority::kByValue;

@@ -111,6 +111,11 @@ NodeClusterOptions::Hooks Rig::hooks() {
               [this](int node, const std::string& text) {
                 NodeLogs::keep_diagnosis(folder_, plan_.layout.nodes[node], text);
               },
+          .command_failed =
+              [this](int node, const std::string& output) {
+                NodeLogs::keep_failed_command(folder_, plan_.layout.nodes[node], loop_.now(),
+                                              output);
+              },
           .leader = [](int) { return -1; },
           .lost = [this](Error error) { fail(std::move(error)); }};
 }

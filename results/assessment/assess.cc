@@ -187,7 +187,11 @@ class Concluder {
     const size_t blocked = runs_that_are(Status::kBlocked).size();
     if (blocked > 0 && conclusion_.verdict != Status::kBlocked)
       reason += fmt::format("; {} blocked", counted(blocked, "test case", "test cases"));
-    const size_t failures = std::ranges::count(runs_, Status::kFailed, &RunEvidence::outcome);
+    if (!tracer_reservation(runs_).empty())
+      reason += "; tracing broke the store, so the suite ran untraced";
+    const size_t failures = std::ranges::count_if(runs_, [](const RunEvidence& run) {
+      return run.outcome() == Status::kFailed && !run.purpose.tracer_crashes;
+    });
     if (failures > 0 && conclusion_.verdict != Status::kFailed)
       reason += "; the harness failed in " + counted(failures, "attempt", "attempts");
     reason += incident_caveats(runs_) + unchecked_caveat(runs_);
@@ -213,6 +217,8 @@ class Concluder {
       conclusion_.untested.push_back("fault pairs of declared actions were not reached: " +
                                      listed(pairs));
     conclusion_.unchecked = reservations_of_runs(runs_);
+    if (std::string line = tracer_reservation(runs_); !line.empty())
+      conclusion_.unchecked.push_back(std::move(line));
     if (std::string rate = worst_error_rate(runs_); !rate.empty())
       conclusion_.unchecked.push_back(std::move(rate));
     for (const GuaranteeResult& row : conclusion_.guarantees)
@@ -282,8 +288,8 @@ bool can_explain_completion(const RunEvidence& run, const KnownFailures& known) 
     return fault.first != kNever && fault.took_effect == 0;
   });
   return std::ranges::any_of(run.findings, [&](const RunFinding& finding) {
-    return is_known(finding, run, known) && (!has_dud || finding.status == Status::kBlocked ||
-                                             finding.violates.contains(Guarantee::kNoCrashes));
+    return is_known(finding, run, known) &&
+           (!has_dud || finding.status == Status::kBlocked || finding.is_crash());
   });
 }
 
@@ -305,7 +311,9 @@ RunEvidence without_excused(RunEvidence run, const KnownFailures& known) {
     run.exercised.clear();
   }
   std::vector<RunFinding> rest = run.findings;
-  std::erase_if(rest, [&](const RunFinding& finding) { return is_known(finding, run, known); });
+  std::erase_if(rest, [&](const RunFinding& finding) {
+    return is_known(finding, run, known) || run.is_due_to_tracer(finding);
+  });
   run.findings = std::move(rest);
   return run;
 }
@@ -340,7 +348,8 @@ Assessment assess(const Obligations& obligations, std::span<const RunEvidence> r
           std::tie(rest.reason, rest.check, rest.test_case, rest.run_folder);
   }
   for (const RunEvidence& run : runs) {
-    if (!run.control_for) add_excuses(run, assessment.excuses);
+    if (!run.control_for && !run.purpose.control_run && !run.purpose.tracer_crashes)
+      add_excuses(run, assessment.excuses);
     if (!run.superseded && counted_in_suite(run, known).completion != run.completion)
       assessment.skipped.push_back(run.name);
   }

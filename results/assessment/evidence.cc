@@ -94,6 +94,13 @@ std::vector<RunFinding> RunEvidence::after_modelled_power_loss() const {
   return after;
 }
 
+bool RunEvidence::precedes_all_faults(const RunFinding& finding) const {
+  // After a harness failure, a verdict no longer lists the faults.
+  return completion != Status::kFailed && std::ranges::all_of(faults, [&](const FaultTally& fault) {
+           return fault.first == kNever ? fault.took_effect == 0 : fault.first > finding.time;
+         });
+}
+
 bool RunEvidence::is_detected() const {
   return control_for && std::ranges::any_of(findings, [&](const RunFinding& finding) {
            return finding.status == Status::kInvalid && finding.violates.contains(*control_for);
@@ -107,6 +114,14 @@ bool RunEvidence::is_warning(const RunFinding& finding) const {
   return purpose.beyond_claims && std::ranges::any_of(faults, [&](const FaultTally& fault) {
            return fault.effect == FaultEffect::kPowerLoss && fault.first <= finding.time;
          });
+}
+
+bool RunEvidence::is_due_to_tracer(const RunFinding& finding) const {
+  return std::ranges::any_of(findings, [&](const RunFinding& crash) {
+    return crash.is_crash() && purpose.tracer_crashes &&
+           purpose.tracer_crashes->contains(crash.fingerprint) &&
+           (finding.fingerprint == crash.fingerprint || finding.status == Status::kBlocked);
+  });
 }
 
 RunEvidence evidence_of(const Verdict& run) {

@@ -19,13 +19,27 @@
 
 namespace assay {
 
+// What a control run changes about the failing test case that it repeats.
+enum class Control : uint8_t { kNoFaults, kAgain, kExt4, kUntraced, kLowRate };
+inline constexpr const char* kControlNames[] = {"no-faults", "again", "ext4", "untraced",
+                                                "low-rate"};
+
+struct ControlRun {
+  Control control = Control::kAgain;
+  std::string of;  // the test case
+};
+
 // What a test case was meant to do. It tells a vacuous guarantee from one that was not tested.
 struct RunPurpose {
   std::set<std::string> checks;
   std::set<FaultEffect> faults;
   // Its power losses are harsher than the store claims to survive, so what they cause is a warning.
   bool beyond_claims = false;
-  bool repeats_failure = false;  // of an earlier night; only its findings count
+  bool repeats_failure = false;  // of an earlier night or of this suite; only its findings count
+  std::optional<ControlRun> control_run = {};
+  // Of a run from before the suite found that tracing breaks the store, and began again: the
+  // fingerprints of the crashes that showed only in traced runs.
+  std::optional<std::set<std::string>> tracer_crashes = {};
 };
 
 struct RunEvidence {
@@ -59,10 +73,13 @@ struct RunEvidence {
   int64_t took_effect(FaultEffect effect) const;
   // The findings that may depend on the disk model, without their consequences.
   std::vector<RunFinding> after_modelled_power_loss() const;
+  bool precedes_all_faults(const RunFinding& finding) const;
   // Whether it is a negative control that violated its own guarantee.
   bool is_detected() const;
   // Whether a finding is no more than a portability warning.
   bool is_warning(const RunFinding& finding) const;
+  // Whether it is a crash that the tracer caused, or an outage beside one. Never a wrong answer.
+  bool is_due_to_tracer(const RunFinding& finding) const;
 };
 
 // Fills in the members up to `unchecked`.

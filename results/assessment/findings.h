@@ -24,6 +24,7 @@ struct RunFinding {
   std::string witness;  // one sentence
   Nanos time = kNever;  // by which it had shown
 
+  bool is_crash() const { return violates.contains(Guarantee::kNoCrashes); }
   bool matches(std::string_view name) const { return name == fingerprint || name == released; }
   // As earlier releases spelled the same fingerprint; never a coarser one.
   const std::string& released_spelling() const;

@@ -63,7 +63,7 @@ std::string miss_text(const RunEvidence& run, PlantedKind kind) {
 }
 
 bool speaks_for_store(const RunEvidence& run) {
-  return !run.control_for && !run.purpose.beyond_claims;
+  return !run.control_for && !run.purpose.beyond_claims && !run.purpose.tracer_crashes;
 }
 
 // A later attempt makes up for what could not be observed, but does not explain a failure.
@@ -97,6 +97,17 @@ std::vector<std::string> reservations_of_runs(std::span<const RunEvidence> runs)
       if (told.insert(miss_text(run, kind)).second) lines.push_back(miss_text(run, kind));
   }
   return lines;
+}
+
+std::string tracer_reservation(std::span<const RunEvidence> runs) {
+  for (const RunEvidence& run : runs)
+    if (const auto& crashes = run.purpose.tracer_crashes)
+      return fmt::format(
+          "{} showed only while Assay traced the store, so the suite began again without thread "
+          "stalls and code coverage; --no-trace skips that attempt",
+          crashes->empty() ? "a failure to start or to run"
+                           : listed({crashes->begin(), crashes->end()}));
+  return "";
 }
 
 std::string unchecked_caveat(std::span<const RunEvidence> runs) {

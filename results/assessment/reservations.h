@@ -14,4 +14,7 @@ std::vector<std::string> reservations_of_runs(std::span<const RunEvidence> runs)
 // "; not checked: 2 sources", or nothing.
 std::string unchecked_caveat(std::span<const RunEvidence> runs);
 
+// Empty unless tracing broke the store.
+std::string tracer_reservation(std::span<const RunEvidence> runs);
+
 }  // namespace assay

@@ -135,7 +135,8 @@ std::optional<KnownFailure> proposed_entry(std::span<const RunEvidence> runs,
   for (const RunEvidence& run : runs) {
     for (const RunFinding& finding : run.findings) {
       if (run.control_for || entry_for(finding, run, known) != nullptr) continue;
-      seen_in[finding.fingerprint].insert(&run);
+      RunSet& its_runs = seen_in[finding.fingerprint];
+      if (!run.purpose.control_run) its_runs.insert(&run);
       std::set<std::string> before = faults_before(finding, run);
       needs_fault &= !before.empty();
       faults.merge(before);

@@ -6,6 +6,7 @@
 #include "checkers/history/formatting.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/comparison_table.h"
+#include "results/report/failure_causes.h"
 #include "results/report/html_elements.h"
 #include "results/report/html_style.h"
 #include "results/report/inventory_lines.h"
@@ -116,7 +117,10 @@ std::string failures_html(const Certificate& certificate) {
     if (!covered.empty()) notes.push_back(text_html(coarse_entry_warning(group)));
     rows += element("tr", "",
                     cell(text_html(entry.fingerprint)) + cell(failure_status_name(status)) +
-                        number_cell(grouped(std::ssize(runs))) + element("td", "note", fmt::to_string(fmt::join(notes, "; "))));
+                        number_cell(grouped(std::ssize(runs))) +
+                        element("td", "note",
+                                fmt::to_string(fmt::join(notes, "; ")) +
+                                    lines_html(cause_lines(certificate, entry.fingerprint))));
     if (!proposal.empty())
       rows += R"(<tr><td colspan="4" class="note">For --known-failures, if this is one bug: )" + element("code", "", escape("[" + proposal + "]")) + "</td></tr>";
   }
@@ -187,7 +191,10 @@ std::string body_html(const Certificate& certificate) {
   body += scope_html(certificate) + notices_html(certificate) + guarantees_html(certificate);
   body += section("Failures", failures_html(certificate));
   std::vector<std::string> excuses;
-  for (const RunExcuse& one : certificate.assessment.excuses) excuses.push_back(capitalised(excuse_line(one)));
+  for (const RunExcuse& one : certificate.assessment.excuses) {
+    const std::string controls = controls_sentence(certificate, one.fingerprint);
+    excuses.push_back(capitalised(excuse_line(one)) + (controls.empty() ? "" : "; " + controls));
+  }
   body += section("Excuses", lines_html(excuses));
   body += section("Requirements", lines_html(requirement_lines(certificate.requirements)));
   body += section("Tested", inventory_html(certificate.assessment.actual.inventory));

@@ -57,7 +57,8 @@ std::vector<AttemptRow> attempt_rows(std::span<const CertificateCell> cells) {
 }
 
 bool attempt_passed(const CertificateCell& cell) {
-  if (cell.evidence.purpose.repeats_failure && cell.status() == Status::kVacuous) return true;
+  if (const RunEvidence run = cell.full_evidence(); run.superseded)
+    return without_excused(run, {}).findings.empty();
   return cell.control_for ? cell.full_evidence().is_detected() : cell.status() == Status::kValid;
 }
 
@@ -69,7 +70,11 @@ bool is_missed_control(const CertificateCell& cell) {
 std::string attempt_verdict(const CertificateCell& cell) {
   if (is_missed_control(cell)) return fmt::format("NOT DETECTED ({})", to_string(cell.status()));
   if (cell.control_for && attempt_passed(cell)) return "detected, as expected";
-  if (cell.evidence.purpose.repeats_failure && attempt_passed(cell)) return "not seen again";
+  if (cell.evidence.purpose.tracer_crashes && attempt_passed(cell))
+    return fmt::format("set aside ({})", to_string(cell.status()));
+  if (cell.evidence.purpose.repeats_failure &&
+      (cell.status() == Status::kValid || cell.status() == Status::kVacuous))
+    return "not seen again";
   if (is_violation(cell.status()) && without_excused(cell.full_evidence(), {}).findings.empty())
     return fmt::format("WARNING ({})", to_string(cell.status()));
   return status_word(cell.status());

@@ -4,6 +4,7 @@
 #include "checkers/history/formatting.h"
 #include "results/certificate.h"
 #include "results/report/certificate_lines.h"
+#include "results/report/failure_causes.h"
 #include "results/report/inventory_lines.h"
 #include "results/report/markup.h"
 #include "results/report/power_loss_notes.h"
@@ -109,14 +110,24 @@ std::string certificate_summary(const Certificate& certificate, const std::strin
     // The table has cut off the witness's end, which tells the episode.
     if (i == 0 && status <= FailureStatus::kExpired && !runs.empty())
       add("  witness: " + runs.front().witness, 8 * kSummaryColumns);
+    const std::vector<std::string> causes = report::cause_lines(certificate, entry.fingerprint);
+    for (size_t n = 0;
+         n < std::min<size_t>(causes.size(), i == 0 ? 3 : 1) && status <= FailureStatus::kExpired;
+         ++n)
+      add("  " + causes[n], 4 * kSummaryColumns);
   }
   if (failures.size() > kFailuresMax)
     text += fmt::format("and {} more fingerprints in the report\n", failures.size() - kFailuresMax);
   for (const FailureGroup& group : failures)
     if (!group.covered.empty()) add(coarse_entry_warning(group), 2 * kSummaryColumns);
   std::set<ExcuseCause> shown{ExcuseCause::kRetry};  // the progress lines have told of those
-  for (const RunExcuse& one : certificate.assessment.excuses)
-    if (shown.insert(one.excuse.cause).second) add(report::excuse_line(one), 2 * kSummaryColumns);
+  for (const RunExcuse& one : certificate.assessment.excuses) {
+    if (!shown.insert(one.excuse.cause).second) continue;
+    add(report::excuse_line(one), 2 * kSummaryColumns);
+    if (const std::string controls = report::controls_sentence(certificate, one.fingerprint);
+        !controls.empty())
+      add("  " + controls, 2 * kSummaryColumns);
+  }
   return text + closing_lines(certificate, folder);
 }
 
@@ -148,6 +159,7 @@ std::string certificate_text(const Certificate& certificate, const std::string& 
   }
   for (const RunExcuse& one : certificate.assessment.excuses)
     text += report::printable(report::excuse_line(one)) + "\n";
+  list("causes", report::cause_lines(certificate));
   return text + failures_text(certificate.assessment.failures) + confidence_bound(certificate) +
          "\n" + closing_lines(certificate, folder);
 }
@@ -190,6 +202,7 @@ std::string certificate_markdown(const Certificate& certificate) {
     if (!lines.empty()) text += fmt::format("\n{}:\n\n", title);
     for (const std::string& line : lines) text += "- " + safe(line) + "\n";
   };
+  list("Causes", report::cause_lines(certificate));
   list("Tested", report::tested_lines(assessment.actual.inventory));
   list("Over the nights", report::night_lines(certificate));
   list("Evidence", report::evidence_lines(certificate));

@@ -17,19 +17,25 @@ details ul { columns: 32em; font: 12px/1.6 ui-monospace, monospace; }
 )css";
 
 std::string package_html(const std::string& package, const FunctionCount& count,
-                         const std::map<std::string, bool>& functions) {
+                         const std::map<std::string, FunctionReach>& functions) {
   using namespace report;
-  std::string missed;
-  for (const auto& [name, ran] : functions)
-    if (!ran)
-      missed += "<li>" +
-                escape(name.substr(name.starts_with(package) ? package.rfind('/') + 1 : 0)) +
-                "</li>";
+  std::string missed, uncalled;
+  for (const auto& [name, reach] : functions)
+    if (reach != FunctionReach::kRan)
+      (reach == FunctionReach::kMissed ? missed : uncalled) +=
+          "<li>" + escape(name.substr(name.starts_with(package) ? package.rfind('/') + 1 : 0)) +
+          "</li>";
   return fmt::format(
-      R"(<details><summary><meter value="{}" max="{}"></meter><span>{} of {}</span>{}</summary>{}</details>)"
+      R"(<details><summary><meter value="{}" max="{}"></meter><span>{} of {}</span>{}</summary>{}{}</details>)"
       "\n",
       count.reached, count.all, report::grouped(count.reached), report::grouped(count.all),
-      escape(package), missed.empty() ? "<p>Every function ran.</p>" : element("ul", "", missed));
+      escape(package),
+      missed.empty() ? "<p>Every function that can be called ran.</p>"
+                     : "<p>Not tested:</p>" + element("ul", "", missed),
+      uncalled.empty()
+          ? ""
+          : "<p>Inlined wherever they are used, or unreachable, and so not counted:</p>" +
+                element("ul", "", uncalled));
 }
 
 }  // namespace
@@ -56,7 +62,7 @@ std::string code_coverage_html(const CodeCoverage& coverage) {
 <title>Code coverage</title><style>{}{}</style></head>
 <body><h1>Code coverage: {} ran</h1>
 <p>Open a package to see the functions that never ran on any node. They suggest which action, operation or option to describe next.
-Inlined calls are not seen, and common libraries and generated code are left out. Coverage changes no verdict.</p>
+A function that is inlined only in some places, or in Go, may have run unseen. Common libraries and generated code are left out. Coverage changes no verdict.</p>
 {}</body></html>
 )",
                      report::html_style(), kCoverageStyle, coverage_summary(counts), rows);

@@ -1,6 +1,7 @@
 #include "results/report/crashes.h"
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
 #include <cctype>
 #include <filesystem>
 
@@ -67,6 +68,25 @@ std::string log_url(const NodeLog& log, const RunInfo& info) {
   return url;
 }
 
+// The last lines, and before them the message that a long stack has pushed out.
+Result<NodeLog> read_crash_log(const std::string& path, const NodeCrash& crash) {
+  constexpr size_t kStackLinesMax = 20'000;
+  auto log = read_node_log(path, crash.node, Nanos{}, crash.log_end, kStackLinesMax, LogPart::kEnd);
+  if (!log || log->lines.size() <= kCrashLogLines) return log;
+  std::vector<StampedLine>& lines = log->lines;
+  const auto tail = lines.end() - kCrashLogLines;
+  const auto message = std::find_if(lines.begin(), tail, [&](const StampedLine& line) {
+    return line.time >= crash.time - seconds(2) && is_crash_message(line.text);
+  });
+  const ptrdiff_t before = message - lines.begin();
+  if (tail - message > 3) {
+    message[2].text = fmt::format("[{} lines left out]", tail - message - 2);
+    lines.erase(message + 3, tail);
+  }
+  lines.erase(lines.begin(), lines.begin() + before);
+  return log;
+}
+
 // Every line begins with its time, so none can close a Markdown code block.
 std::string last_log_lines(const NodeCrash& crash, const RunInfo& info) {
   const auto log = std::ranges::find(info.crash_logs, crash.node, &NodeLog::node);
@@ -108,6 +128,14 @@ std::vector<NodeCrash> find_crashes(const History& history) {
   return crashes;
 }
 
+bool is_crash_message(const std::string& line) {
+  constexpr const char* kMarks[] = {"assertion",   "assert fail",      "check failed",
+                                    "panic: ",     "panicked at",      "\"panic\"",
+                                    "fatal error", "terminate called", "Sanitizer: "};
+  return std::ranges::any_of(kMarks,
+                             [&](const char* mark) { return boost::icontains(line, mark); });
+}
+
 void read_crash_logs(const std::string& folder, const History& history, RunInfo& info) {
   const std::vector<NodeCrash> crashes = find_crashes(history);
   if (crashes.empty()) return;
@@ -115,9 +143,7 @@ void read_crash_logs(const std::string& folder, const History& history, RunInfo&
     const std::string path = fmt::format("{}/{}", folder, log_file_of(node));
     if (std::error_code ignored; !std::filesystem::exists(path, ignored)) continue;
     const auto crash = std::ranges::find(crashes, node, &NodeCrash::node);
-    auto log = crash == crashes.end() ? Result(NodeLog{node})
-                                      : read_node_log(path, node, Nanos{}, crash->log_end,
-                                                      kCrashLogLines, LogPart::kEnd);
+    auto log = crash == crashes.end() ? Result(NodeLog{node}) : read_crash_log(path, *crash);
     if (log) info.crash_logs.push_back(std::move(*log));
   }
 }

@@ -21,6 +21,9 @@ struct NodeCrash {
 // Each node's first unexpected exit, or else its first fatal log line. The earliest few, in order.
 std::vector<NodeCrash> find_crashes(const History& history);
 
+// Whether a line looks like a failed assertion or a panic, whose text may go on in the next line.
+bool is_crash_message(const std::string& line);
+
 // Fills info.crash_logs from the run folder. An unreadable log is left out.
 void read_crash_logs(const std::string& folder, const History& history, RunInfo& info);
 

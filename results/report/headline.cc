@@ -91,7 +91,8 @@ std::vector<std::string> usual_remedies(Word word, const RunInfo& info) {
               "longer faults: `--fault-duration 5s`"};
     case Word::kBlocked:
       return {"check the node logs in nodes/ for the cause",
-              "inject one kind of fault at a time: `--nemesis kill`"};
+              "if the store may take that long, allow it: `--recovery-time`",
+              "find the faults that it needs: `assay shrink`"};
     default:
       return {};
   }
@@ -241,7 +242,8 @@ Evidence evidence_of(const Verdict& verdict, const Digest& digest, const RunInfo
     gather_reasons(verdict, word, evidence.missing);
   }
   // What failed says itself what would help.
-  if (evidence.remedies.empty() && info.failure.empty()) evidence.remedies = usual_remedies(word, info);
+  if (evidence.remedies.empty() && info.failure.empty())
+    evidence.remedies = word == Word::kUnknown && verdict.safety != Safety::kUnknown ? std::vector<std::string>{"run it again: the answers were checked, and only progress is undecided"} : usual_remedies(word, info);
   constexpr int64_t kTriesThatTell = 20;
   for (const auto& [f, outcomes] : digest.by_f)
     if (word == Word::kVacuous && outcomes.ok == 0 && outcomes.total() >= kTriesThatTell && info.spec.is_object())

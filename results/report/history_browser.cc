@@ -19,13 +19,13 @@ constexpr size_t kFaultsMax = 1'000;
 constexpr size_t kWitnessOperationsMax = 50;
 constexpr size_t kValueCharactersMax = 80;
 
-struct Anomaly {
+struct ListedAnomaly {
   std::string label;
   std::vector<size_t> operations;
 };
 
 void collect_anomalies(const History& history, const Verdict& verdict, const std::string& checker,
-                       std::vector<Anomaly>& anomalies) {
+                       std::vector<ListedAnomaly>& anomalies) {
   if (verdict.witness && anomalies.size() < kAnomaliesMax) {
     std::vector<size_t> ids = verdict.witness->operations;
     std::erase_if(ids, [&](size_t id) { return id >= history.size(); });
@@ -71,9 +71,9 @@ class Selection {
     return true;
   }
 
-  void add_around(const std::vector<Anomaly>& anomalies) {
+  void add_around(const std::vector<ListedAnomaly>& anomalies) {
     std::vector<size_t> centers;
-    for (const Anomaly& anomaly : anomalies) {
+    for (const ListedAnomaly& anomaly : anomalies) {
       for (const size_t id : anomaly.operations) add(id);
       centers.push_back(anomaly.operations.back());
     }
@@ -148,7 +148,7 @@ std::vector<std::string> faults_json(const Report& report, int64_t origin) {
 }
 
 std::string browser_data(const Report& report, const Selection& selection,
-                         const std::vector<Anomaly>& anomalies) {
+                         const std::vector<ListedAnomaly>& anomalies) {
   const History& history = report.history;
   const bool timed = has_time_axis(report, selection);
   // A double cannot hold nanoseconds since 1970.
@@ -156,7 +156,7 @@ std::string browser_data(const Report& report, const Selection& selection,
   const int64_t origin = timed && first > seconds(1'000'000) ? first.count : 0;
   std::vector<std::string> listed;
   listed.reserve(anomalies.size());
-  for (const Anomaly& anomaly : anomalies)
+  for (const ListedAnomaly& anomaly : anomalies)
     listed.push_back(fmt::format(R"({{"label":{},"ids":[{}]}})", script_string(anomaly.label),
                                  fmt::join(anomaly.operations, ",")));
   return fmt::format(
@@ -187,7 +187,7 @@ std::string history_browser_html(const Report& report, size_t bytes_max) {
   constexpr size_t kFixedBytes = 200'000;  // the script, the faults and the anomalies
   const History& history = report.history;
   if (history.size() == 0 || bytes_max <= kFixedBytes) return "";
-  std::vector<Anomaly> anomalies;
+  std::vector<ListedAnomaly> anomalies;
   collect_anomalies(history, report.verdict, "", anomalies);
   Selection selection(history, bytes_max - kFixedBytes);
   selection.add_around(anomalies);

@@ -1,5 +1,5 @@
 // What a reader must know about the power losses behind a verdict: the files that they did not
-// reach, and how a failure on the disk model compares with ext4.
+// reach, and how to compare a failure on the disk model with ext4.
 #pragma once
 
 #include <string>

@@ -193,14 +193,22 @@ void put_outage(const Report& report, TextPage& page, size_t rows_max) {
 void put_first_crash(const Report& report, TextPage& page) {
   if (report.crashes.empty()) return;
   const report::NodeCrash& crash = report.crashes.front();
-  page.row("crash", report::shortened(crash.title + (crash.faults.empty() ? "" : ", " + crash.faults.front()),
-                                      kSummaryTextMax));
+  page.row("crash", report::shortened(
+                        crash.title + (crash.faults.empty() ? "" : ", " + crash.faults.front()),
+                        2 * kSummaryTextMax));
   const auto log = std::ranges::find(report.info.crash_logs, crash.node, &NodeLog::node);
   if (log == report.info.crash_logs.end()) return;
   std::vector<std::string> lines;
-  for (const StampedLine& line : std::span(log->lines).last(std::min<size_t>(log->lines.size(), 2)))
-    lines.push_back(line.text);
-  page.short_list("last logged", lines, kAll);
+  const auto message =
+      std::ranges::find_if(log->lines, report::is_crash_message, &StampedLine::text);
+  const bool has_message = message != log->lines.end();
+  for (auto line = has_message ? message : message - std::min<ptrdiff_t>(std::ssize(log->lines), 2);
+       line != log->lines.end() && lines.size() < 2; ++line)
+    lines.push_back(line->text);
+  std::erase(lines, "");
+  if (has_message)
+    for (const std::string& line : lines) page.row(&line == lines.data() ? "it logged" : "", line);
+  if (!has_message) page.short_list("last logged", lines, kAll);
 }
 
 // Joins the short rows of the scope, and leaves out the machine and the date.
@@ -209,8 +217,11 @@ void put_short_scope(const Report& report, TextPage& page) {
   const bool has_episode = std::ranges::any_of(report.scope, [](const auto& row) { return row.first == report::kEpisodeRow; });
   const std::string_view faults_row = has_episode ? report::kEpisodeRow : report::kMeanwhileRow;
   for (const auto& [name, text] : report.scope)
-    if (name == faults_row || name == report::kExtentRow || name == report::kNodeLogRow || name == report::kOutageErrorRow ||
-        name == report::kStallRow)
+    if (name == faults_row || name == report::kExtentRow || name == report::kNodeLogRow ||
+        name == report::kOutageErrorRow || name == report::kStallRow ||
+        name == report::kOutageRow || name == report::kOutageEndRow ||
+        name == report::kUnusualRow || name == report::kPowerLossRow ||
+        name == report::kCommandsRow)
       page.row(name, text);
   const HistoryHeader& header = report.history.header();
   std::vector<std::string> run;

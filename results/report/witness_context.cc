@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
+#include <filesystem>
 #include <map>
 #include <set>
 #include <sstream>
@@ -14,6 +15,7 @@
 #include "results/report/fault_reach.h"
 #include "results/report/markup.h"
 #include "results/report/words.h"
+#include "results/unusual_lines.h"
 
 namespace assay::report {
 namespace {
@@ -78,6 +80,111 @@ std::string events_text(const Report& report, Nanos from, Nanos to) {
   return parts.empty() ? "no fault or change of leader" : fmt::to_string(fmt::join(parts, "; "));
 }
 
+std::vector<std::string> lines_about_state(const std::string& folder, const History& history,
+                                           const Verdict& verdict) {
+  constexpr size_t kLinesRead = 5000, kLinesKept = 3;
+  const Found witness = find_witness(verdict);
+  const auto wrong = wrong_operation(history, witness);
+  if (!wrong) return {};
+  // The answering node may only have forwarded the request.
+  std::vector<std::string> nodes = history.header().nodes;
+  std::ranges::stable_sort(
+      nodes, {}, [&](const auto& node) { return node != answering_node(history, *wrong); });
+  std::vector<StampedLine> kept;
+  for (const std::string& node : nodes) {
+    const auto log = read_node_log(fmt::format("{}/nodes/{}/node.log", folder, node), node,
+                                   start_of_context(history, witness, *wrong), wrong->return_time(),
+                                   kLinesRead, LogPart::kEnd);
+    if (!log) continue;
+    const auto last = std::find_if(log->lines.rbegin(), log->lines.rend(),
+                                   [](const auto& line) { return is_about_state(line.text); });
+    if (last != log->lines.rend()) kept.push_back({last->time, node + ": " + last->text});
+    if (kept.size() == kLinesKept) break;
+  }
+  std::ranges::stable_sort(kept, {}, &StampedLine::time);
+  std::vector<std::string> texts;
+  texts.reserve(kept.size());
+  for (const StampedLine& line : kept)
+    texts.push_back(fmt::format("{} {}", point_text(line.time, 2), shortened(line.text, 140)));
+  return texts;
+}
+
+// A check reports an outage only as far as answers were owed. This is all of it: from one success
+// to the next, of the kinds of request that had none meanwhile. Its end may be kNever.
+std::optional<Anomaly> whole_outage(const History& history, const Verdict& run) {
+  if (run.word() != Word::kBlocked || run.worst()->anomalies.empty()) return std::nullopt;
+  const Anomaly& owed = run.worst()->anomalies.front();
+  struct Kind {
+    Nanos before, after = kNever;
+    bool failed = false;
+  };
+  std::map<std::string_view, Kind> kinds;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Operation op = history[id];
+    if (!owed.nodes.empty() && std::ranges::count(owed.nodes, op.node().text()) == 0) continue;
+    Kind& kind = kinds[op.f().text()];
+    if (op.type() != OpType::kOk) {
+      kind.failed |= op.invoke_time() >= owed.begin && op.invoke_time() <= owed.end;
+    } else if (op.return_time() <= owed.begin) {
+      kind.before = std::max(kind.before, op.return_time());
+    } else {
+      kind.after = std::min(kind.after, op.return_time());
+    }
+  }
+  std::erase_if(kinds,
+                [&](const auto& one) { return !one.second.failed || one.second.after < owed.end; });
+  if (kinds.empty()) return std::nullopt;
+  Anomaly whole{.begin = {}, .end = kNever, .nodes = owed.nodes};
+  for (const auto& [name, kind] : kinds) {
+    whole.variant.append(whole.variant.empty() ? "" : " or ").append(name);
+    whole.begin = std::max(whole.begin, kind.before);
+    whole.end = std::min(whole.end, kind.after);
+  }
+  return whole;
+}
+
+std::string whole_outage_text(const Anomaly& outage, Nanos end_of_run) {
+  return fmt::format("{}{}: no {} succeeded{}{} from {} to {}",
+                     outage.end == kNever ? "at least " : "",
+                     format_duration(std::min(outage.end, end_of_run) - outage.begin),
+                     outage.variant, outage.nodes.empty() ? "" : " on ",
+                     fmt::join(outage.nodes, ", "), point_text(outage.begin, 1),
+                     outage.end == kNever ? "the end of the run" : point_text(outage.end, 1));
+}
+
+// The last one before the violation that changed a file. A crash names its node's.
+std::string power_loss_text(const Report& report) {
+  const Verdict& worst = *report.verdict.worst();
+  const Nanos time = worst.word() == Word::kBlocked && !worst.anomalies.empty()
+                         ? worst.anomalies.front().end
+                         : anomaly_time(report.history, report.verdict);
+  std::string text;
+  for (const NemesisOp& op : report.history.nemesis()) {
+    const Value& disks = op.completion.value["disks"];
+    if (op.invocation.time > time || !disks.is_array() || !report.crashes.empty()) continue;
+    std::string changes;
+    for (const Value& disk : disks.as_array())
+      if (disk["changes"].is_string())
+        changes += fmt::format("{} {}: {}", changes.empty() ? "" : ";", disk.text_or("node", ""),
+                               disk["changes"].as_text());
+    if (!changes.empty()) text = point_text(op.invocation.time, 2) + shortened(changes, 300);
+  }
+  return text;
+}
+
+// Empty unless the last change of the key before the read was a delete.
+std::string undone_delete(const History& history, const Operation& read) {
+  if (read.f() != f::read || read.result().is_null()) return "";
+  for (size_t id = read.id(); id-- > 0;)
+    if (const Operation op = history[id];
+        op.key() == read.key() && op.f() != f::read && op.type() != OpType::kFail)
+      return op.f() == f::delete_ && op.type() == OpType::kOk
+                 ? fmt::format("the key came back after its delete at {}; ",
+                               point_text(op.return_time(), 2))
+                 : "";
+  return "";
+}
+
 }  // namespace
 
 std::optional<Operation> wrong_operation(const History& history, const Found& witness) {
@@ -98,27 +205,28 @@ std::optional<Operation> wrong_operation(const History& history, const Found& wi
 
 void read_witness_log(const std::string& folder, const History& history, const Verdict& verdict,
                       RunInfo& info) {
-  constexpr size_t kLinesRead = 5000, kLinesKept = 3;
-  const Found witness = find_witness(verdict);
-  const auto wrong = wrong_operation(history, witness);
-  if (!wrong) return;
-  // The answering node may only have forwarded the request.
-  std::vector<std::string> nodes = history.header().nodes;
-  std::ranges::stable_sort(
-      nodes, {}, [&](const auto& node) { return node != answering_node(history, *wrong); });
-  std::vector<StampedLine> kept;
-  for (const std::string& node : nodes) {
-    const auto log = read_node_log(fmt::format("{}/nodes/{}/node.log", folder, node), node,
-                                   start_of_context(history, witness, *wrong), wrong->return_time(),
-                                   kLinesRead, LogPart::kEnd);
-    if (!log) continue;
-    const auto last = std::find_if(log->lines.rbegin(), log->lines.rend(),
-                                   [](const auto& line) { return is_about_state(line.text); });
-    if (last != log->lines.rend()) kept.push_back({last->time, node + ": " + last->text});
-    if (kept.size() == kLinesKept) break;
-  }
-  std::ranges::stable_sort(kept, {}, &StampedLine::time);
-  info.witness_log.lines = std::move(kept);
+  if (verdict.word() == Word::kValid) return;
+  const auto add = [&](std::string_view row, const std::vector<std::string>& lines) {
+    for (const std::string& line : lines) info.log_rows.emplace_back(row, line);
+  };
+  const auto outage = whole_outage(history, verdict);
+  if (outage && outage->end != kNever)
+    add(kOutageEndRow, lines_that_end(folder, outage->begin, outage->end));
+  if (outage)
+    add(kUnusualRow, lines_in_no_valid_run(folder, outage->begin - kLookBack,
+                                           verdict.worst()->anomalies.front().end));
+  // A crash has its own lines, most of which are its stack.
+  if (verdict.word() == Word::kInvalid && find_crashes(history).empty())
+    add(kUnusualRow, lines_in_no_valid_run(folder, {}, anomaly_time(history, verdict)));
+  add(kNodeLogRow, lines_about_state(folder, history, verdict));
+  std::vector<std::string> logs;
+  for (const std::string& node : history.header().nodes)
+    if (std::error_code ignored; std::filesystem::exists(
+            fmt::format("{}/nodes/{}/{}", folder, node, kFailedCommandsFile), ignored))
+      logs.push_back(node);
+  if (!logs.empty())
+    add(kCommandsRow, {fmt::format("the whole output of those that failed is in nodes/{}/{}",
+                                   logs.size() == 1 ? logs[0] : "*", kFailedCommandsFile)});
 }
 
 bool is_about_state(const std::string& line) {
@@ -221,16 +329,19 @@ std::vector<std::pair<std::string, std::string>> witness_context_rows(const Repo
   }
   if (std::string error = error_in_outage(report.history, report.verdict); !error.empty())
     rows.emplace_back(kOutageErrorRow, std::move(error));
-  const auto wrong = wrong_operation(report.history, report.witness);
-  if (!wrong || !report.digest.timed || report.history.header().workload.empty()) return rows;
-  rows.emplace_back(kMeanwhileRow,
-                    events_text(report, start_of_context(report.history, report.witness, *wrong),
-                                wrong->return_time()));
-  rows.emplace_back(kExtentRow, extent_of_wrong_read(report.history, *wrong));
-  const NodeLog& log = report.info.witness_log;
-  for (const StampedLine& line : log.lines)
-    rows.emplace_back(kNodeLogRow,
-                      fmt::format("{} {}", point_text(line.time, 2), shortened(line.text, 140)));
+  if (const auto outage = whole_outage(report.history, report.verdict))
+    rows.emplace_back(kOutageRow, whole_outage_text(*outage, report.history.end_time()));
+  if (const auto wrong = wrong_operation(report.history, report.witness);
+      wrong && report.digest.timed && !report.history.header().workload.empty()) {
+    rows.emplace_back(kMeanwhileRow,
+                      events_text(report, start_of_context(report.history, report.witness, *wrong),
+                                  wrong->return_time()));
+    if (const std::string extent = extent_of_wrong_read(report.history, *wrong); !extent.empty())
+      rows.emplace_back(kExtentRow, undone_delete(report.history, *wrong) + extent);
+  }
+  if (report.verdict.word() == Word::kBlocked || report.verdict.word() == Word::kInvalid)
+    rows.emplace_back(kPowerLossRow, power_loss_text(report));
+  rows.insert(rows.end(), report.info.log_rows.begin(), report.info.log_rows.end());
   std::erase_if(rows, [](const auto& row) { return row.second.empty(); });
   return rows;
 }

@@ -13,13 +13,16 @@ namespace assay::report {
 
 inline constexpr std::string_view kMeanwhileRow = "meanwhile", kExtentRow = "wrong value",
                                   kNodeLogRow = "node's log", kEpisodeRow = "episode",
-                                  kStallRow = "stall", kOutageErrorRow = "in outage";
+                                  kStallRow = "stall", kOutageErrorRow = "in outage",
+                                  kOutageRow = "whole outage", kOutageEndRow = "at its end",
+                                  kUnusualRow = "unusual line", kPowerLossRow = "power loss",
+                                  kCommandsRow = "commands";
 
 // The operation in which the violation shows. Nothing for a cycle, where none is to blame alone.
 std::optional<Operation> wrong_operation(const History& history, const Found& witness);
 
-// Fills info.witness_log from the run folder: what nodes last logged of their state, each
-// line beginning with its node.
+// Fills info.log_rows from the run folder: what nodes last logged of their state, what no valid run
+// has logged, and what ended an outage.
 void read_witness_log(const std::string& folder, const History& history, const Verdict& verdict,
                       RunInfo& info);
 bool is_about_state(const std::string& line);

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "checkers/history/test_history.h"
+#include "results/report/report.h"
 
 namespace assay::report::witness_context_test {
 namespace {
@@ -74,6 +75,23 @@ TEST(WitnessContext, AnOutageHasItsOwnError) {
   run.add(
       {.progress = Progress::kBlocked, .anomalies = {{.begin = seconds(5), .end = seconds(9)}}});
   EXPECT_EQ(error_in_outage(history, run), R"(mostly unavailable: "leaderless")");
+}
+
+TEST(WitnessContext, AnOutageIsToldFromOneSuccessToTheNext) {
+  HistoryBuilder builder;
+  for (int second = 0; second < 40; ++second)
+    for (const OpType type :
+         {OpType::kInvoke, second > 2 && second < 32 ? OpType::kFail : OpType::kOk})
+      ASSERT_TRUE(
+          builder.add({.time = seconds(second), .type = type, .f = f::read, .node = Symbol("n3")}));
+  const History history = builder.build();
+  Verdict run;
+  run.add({.name = "availability",
+           .progress = Progress::kBlocked,
+           .anomalies = {{"", seconds(15), seconds(19), {}, {"n3"}}}});
+  EXPECT_THAT(witness_context_rows(Report(history, run, {})),
+              testing::Contains(
+                  testing::Pair(kOutageRow, "30 s: no read succeeded on n3 from 2.0 s to 32.0 s")));
 }
 
 }  // namespace

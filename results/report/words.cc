@@ -2,6 +2,7 @@
 
 #include "checkers/api/calls.h"
 #include "checkers/history/txn_steps.h"
+#include "checkers/history/unused_members.h"
 #include "results/report/markup.h"
 
 namespace assay::report {
@@ -15,7 +16,7 @@ std::string value_text(const Value& value, size_t max) {
     return shortened(call, max);
   }
   const bool bare = value.is_string() && !value.as_text().empty();
-  return shortened(bare ? std::string(value.as_text()) : value.to_json(), max);
+  return shortened(bare ? std::string(value.as_text()) : telling_json(value, max), max);
 }
 
 static std::string steps_text(const Operation& operation, size_t value_max,

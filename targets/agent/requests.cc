@@ -62,7 +62,10 @@ NodeFault::Done<FaultSeen> telling(const Responder& responder) {
     if (!seen) return responder.fail(seen.error().message);
     json disk;
     if (const auto& loss = seen->disk)
-      disk = {{"modelled", loss->modelled}, {"posix_only", loss->posix_only}, {"outside", loss->outside}};
+      disk = {{"modelled", loss->modelled},
+              {"posix_only", loss->posix_only},
+              {"outside", loss->outside},
+              {"changes", loss->changes}};
     responder.ok({{"installed", seen->installed},
                   {"bit", seen->bit},
                   {"evidence", seen->evidence},

@@ -195,6 +195,9 @@ struct NodeEvents {
   std::function<void(const std::string& kind, const std::string& why)> on_fault_lost =
       [](const std::string&, const std::string&) {};
   std::function<void(const ThreadStall& stall)> on_stall = [](const ThreadStall&) {};
+  // Before run() gives that result.
+  std::function<void(const std::vector<std::string>& argv, const CommandOutput& ran)>
+      on_command_failed = [](const std::vector<std::string>&, const CommandOutput&) {};
   // A pause was lifted by others; the same is in the ResumeReport.
   std::function<void(const std::string& daemon, const std::string& why)> on_unpaused =
       [](const std::string&, const std::string&) {};

@@ -131,6 +131,8 @@ class Target {
   virtual void chain(Loop& loop, const NodeInfo& node, int64_t count, Callback<Value> done) = 0;
   // What a line of a node's log means: "" or a finding such as "panic" or "corruption".
   virtual std::string_view log_finding(std::string_view line) const = 0;
+  // The text by which a description has made the line a finding; else "".
+  virtual std::string_view log_pattern(std::string_view /*line*/) const { return ""; }
 
  protected:
   struct Abilities {

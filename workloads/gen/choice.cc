@@ -1,4 +1,4 @@
-// mix, any, reserve, on_workers, each_worker, each_process, map, borrow, always.
+// mix, any, reserve, on_workers, each_worker, map, borrow, always.
 #include "workloads/gen/combinators.h"
 #include "workloads/gen/soonest.h"
 
@@ -140,8 +140,7 @@ class OnWorkers final : public Generator {
 
 class EachWorker final : public Generator {
  public:
-  EachWorker(std::function<Gen(Worker, Process)> make, bool renew)
-      : make_(std::move(make)), renew_(renew) {}
+  explicit EachWorker(std::function<Gen(Worker)> make) : make_(std::move(make)) {}
 
   Next next(const Context& context) override {
     if (context.begin == context.end) return Next::done();
@@ -154,30 +153,22 @@ class EachWorker final : public Generator {
   }
   void taken(const Context& context, const Next& next) override {
     const Worker w = next.worker;
-    slots_[w].gen->taken(context.within(w, w + 1), next);
+    slots_[w]->taken(context.within(w, w + 1), next);
   }
   void update(const Context& context, Worker w, const Op& completion) override {
     if (w < context.begin || w >= context.end || static_cast<size_t>(w) >= slots_.size()) return;
-    if (slots_[w].gen) slots_[w].gen->update(context.within(w, w + 1), w, completion);
+    if (slots_[w]) slots_[w]->update(context.within(w, w + 1), w, completion);
   }
 
  private:
-  struct Slot {
-    Gen gen;
-    Process process;
-  };
-
   Next ask(const Context& context, Worker w) {
     if (!context.workers->is_free(w)) return Next::pending();
-    Slot& slot = slots_[w];
-    const Process process = context.workers->process(w);
-    if (!slot.gen || (renew_ && slot.process != process)) slot = {make_(w, process), process};
-    return slot.gen->next(context.within(w, w + 1));
+    if (!slots_[w]) slots_[w] = make_(w);
+    return slots_[w]->next(context.within(w, w + 1));
   }
 
-  std::function<Gen(Worker, Process)> make_;
-  const bool renew_;
-  std::vector<Slot> slots_;  // by worker
+  std::function<Gen(Worker)> make_;
+  std::vector<Gen> slots_;  // by worker
 };
 
 class Map final : public Generator {
@@ -231,12 +222,7 @@ Gen on_workers(Worker begin, Worker end, Gen gen) {
   return std::make_unique<OnWorkers>(begin, end, std::move(gen));
 }
 Gen each_worker(std::function<Gen(Worker)> make) {
-  return std::make_unique<EachWorker>(
-      [make = std::move(make)](Worker w, Process) { return make(w); }, false);
-}
-Gen each_process(std::function<Gen(Process)> make) {
-  return std::make_unique<EachWorker>(
-      [make = std::move(make)](Worker, Process process) { return make(process); }, true);
+  return std::make_unique<EachWorker>(std::move(make));
 }
 Gen map(std::function<void(Op&)> alter, Gen gen) {
   return std::make_unique<Map>(std::move(alter), std::move(gen));

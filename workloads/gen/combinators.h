@@ -53,7 +53,6 @@ Gen stagger(Nanos interval, Rng rng, Gen gen);
 Gen open_loop(Nanos interval, Rng rng, Gen gen);
 // No operation for a while, then done.
 Gen sleep(Nanos span);
-Gen sleep_until(Nanos point);
 
 // --- One after another
 
@@ -90,8 +89,6 @@ Gen reserve(std::vector<Reserved> children, Gen rest);
 Gen on_workers(Worker begin, Worker end, Gen gen);
 // A generator of its own for each worker of the share.
 Gen each_worker(std::function<Gen(Worker)> make);
-// A generator of its own for each process: a new one after a crash.
-Gen each_process(std::function<Gen(Process)> make);
 
 // --- Around another
 

@@ -302,13 +302,10 @@ TEST(Phases, BeginEachOnlyWhenAllWorkersAreFree) {
   EXPECT_THAT(milliseconds_of(invocations(run)), ElementsAre(0, 0, 0, 12, 22, 22, 22));
 }
 
-TEST(Sleep, WaitsFromWhenItIsReachedOrUntilAPoint) {
-  const auto run =
-      run_on(1, gen::sequence(gen::sleep(milliseconds(30)), gen::once(named("a")),
-                              gen::sleep(milliseconds(30)), gen::once(named("b")),
-                              gen::sleep_until(milliseconds(100)), gen::once(named("c")),
-                              gen::sleep_until(milliseconds(50)), gen::once(named("d"))));
-  EXPECT_THAT(milliseconds_of(invocations(run)), ElementsAre(30, 60, 100, 101));
+TEST(Sleep, WaitsFromWhenItIsReached) {
+  const auto run = run_on(1, gen::sequence(gen::sleep(milliseconds(30)), gen::once(named("a")),
+                                           gen::sleep(milliseconds(30)), gen::once(named("b"))));
+  EXPECT_THAT(milliseconds_of(invocations(run)), ElementsAre(30, 60));
   EXPECT_TRUE(run.done);
 }
 
@@ -451,24 +448,6 @@ TEST(EachWorker, WakesForTheSoonestOfThem) {
                return gen::sequence(gen::sleep(milliseconds(30 - 10 * w)), gen::once(named("a")));
              }));
   EXPECT_THAT(milliseconds_of(invocations(run)), ElementsAre(10, 20, 30));
-}
-
-TEST(EachProcess, MakesANewGeneratorAfterACrash) {
-  SimulateOptions options;
-  options.effect = [](const Op& op, Worker w) {
-    const bool crashes = w == 1 && op.process == Process{1};
-    return complete(op, crashes ? OpType::kInfo : OpType::kOk);
-  };
-  const auto run =
-      run_on(2, gen::each_process([](Process) { return gen::limit(3, counting()); }), options);
-  EXPECT_TRUE(run.done);
-  std::map<Process, std::vector<int64_t>> values;
-  for (const SimulatedEvent& event : invocations(run)) {
-    values[event.op.process].push_back(event.op.value.as_int());
-  }
-  EXPECT_THAT(values[Process{0}], ElementsAre(1, 2, 3));
-  EXPECT_THAT(values[Process{1}], ElementsAre(1));
-  EXPECT_THAT(values[Process{3}], ElementsAre(1, 2, 3));
 }
 
 TEST(Map, AltersEveryOperation) {

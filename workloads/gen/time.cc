@@ -1,4 +1,4 @@
-// stagger, sleep, sleep_until.
+// stagger, sleep.
 #include <algorithm>
 
 #include "workloads/gen/combinators.h"
@@ -53,7 +53,7 @@ class Stagger final : public Generator {
 
 class Sleep final : public Generator {
  public:
-  Sleep(Nanos span, Nanos until) : span_(span), until_(until) {}
+  explicit Sleep(Nanos span) : span_(span) {}
 
   Next next(const Context& context) override {
     if (until_ == kNever) until_ = context.now + span_;
@@ -63,7 +63,7 @@ class Sleep final : public Generator {
 
  private:
   Nanos span_;
-  Nanos until_;
+  Nanos until_ = kNever;
 };
 
 }  // namespace
@@ -76,7 +76,6 @@ Gen stagger(Nanos interval, Rng rng, Gen gen) {
 Gen open_loop(Nanos interval, Rng rng, Gen gen) {
   return std::make_unique<Stagger>(interval, rng, std::move(gen), true);
 }
-Gen sleep(Nanos span) { return std::make_unique<Sleep>(span, kNever); }
-Gen sleep_until(Nanos point) { return std::make_unique<Sleep>(Nanos{}, point); }
+Gen sleep(Nanos span) { return std::make_unique<Sleep>(span); }
 
 }  // namespace assay::gen

@@ -192,7 +192,8 @@ class WholeOperation {
     const Value f = take_name();
     if (f.is_null()) return JsonError{1, R"(the operation's name as "f")", field_names(rest_)};
     std::erase_if(rest_, [](const auto& member) {
-      return member.first.text() == "index" || member.first.text() == "time";
+      return member.first.text() == "index" || member.first.text() == "time" ||
+             (member.first.text() == "Metadata" && member.second.is_null());
     });
     if (call.is_null()) return JsonError{1, "a call time", "none"};
     const std::optional<Value> error = take_field(rest_, "error");
@@ -229,9 +230,11 @@ class WholeOperation {
     const Value name = take_field(rest_, kFunctionNames).value_or(Value());
     if (reader_ == ReadFor::kBuiltInModel) return plain_word(name);
     if (!name.is_null()) return key_named(name);
-    // Only a structure can say which operation it is.
+    // A structure can say which operation it is, and Porcupine's records have no field for that.
     const auto input = find_field(rest_, kArgumentNames);
-    return input != rest_.end() && input->second.is_object() ? "call" : name;
+    return input != rest_.end() && (input->second.is_object() || input->first.text() == "Input")
+               ? "call"
+               : name;
   }
 
   std::optional<JsonError> take_outcome(const Value& returned, const Value& error) {
@@ -366,6 +369,129 @@ std::optional<JsonError> ForeignFields::read(const Value& record, const JsonColu
   if (auto wrong = read_line(std::move(invocation), columns, lines.emplace_back())) return wrong;
   lines.emplace_back().spelling.is_assumed_ok = whole.is_assumed_ok();
   return read_line(std::move(completion), columns, lines.back());
+}
+
+ForeignFields::Role ForeignFields::role_of(Symbol field) {
+  for (const auto& [known, role] : roles_)
+    if (known == field) return role;
+  const std::string word = plain_word(field.text());
+  Role role = word == "key"                ? kKey
+              : word == "value"            ? kValue
+              : field.text() == "Metadata" ? kMetadata
+                                           : kOther;
+  for (const auto& [names, its] : {std::pair<Names, Role>{kProcessNames, kProcess},
+                                   {kFunctionNames, kName},
+                                   {kCallNames, kCall},
+                                   {kReturnNames, kReturn},
+                                   {kArgumentNames, kInput},
+                                   {kResultNames, kOutput},
+                                   {kOutcomeNames, kOutcome}})
+    if (is_named(field.text(), names)) role = its;
+  if (field.text().starts_with(':') && role != kOther) role = kMetadata;  // so it is never usual
+  if (roles_.size() < 64) roles_.emplace_back(field, role);
+  return role;
+}
+
+// False if two have one meaning.
+bool ForeignFields::sort_by_role(const Value::Object& members, ByRole& fields) {
+  for (const auto& [field, value] : members) {
+    const Role role = role_of(field);
+    if ((std::exchange(fields[role], &value) != nullptr && role != kOther) ||
+        (role == kMetadata && field.text() != "Metadata"))
+      return false;
+  }
+  return true;
+}
+
+// As read_nested().
+bool ForeignFields::find_nested(ByRole& fields) {
+  static const Value kNameless("call");
+  const auto count = [](auto... found) { return (size_t{found != nullptr} + ...); };
+  ByRole input{};
+  if (fields[kInput] == nullptr || !fields[kInput]->is_object() ||
+      !sort_by_role(fields[kInput]->as_object(), input))
+    return false;
+  if (input[kName] == nullptr) {
+    fields[kName] = &kNameless;
+    return options_.read_for != ReadFor::kBuiltInModel && options_.renames.empty();
+  }
+  if (!has_nested_fields_ || count(fields[kKey], fields[kValue]) > 0) return false;
+  fields[kName] = input[kName];
+  fields[kKey] = input[kKey];
+  if (keeps_nested_whole_) return true;
+  if (std::exchange(fields[kInput], input[kValue])->as_object().size() >
+      count(input[kName], input[kKey], input[kValue]))
+    return false;
+  if (fields[kOutput] == nullptr || !fields[kOutput]->is_object()) return true;
+  const Value::Object& output = fields[kOutput]->as_object();
+  fields[kOutput] = output.empty() ? nullptr : &output[0].second;
+  return output.empty() || (output.size() == 1 && role_of(output[0].first) == kValue);
+}
+
+// Empty if it is not usual.
+std::pair<Symbol, bool> ForeignFields::usual_name(const Value& f) {
+  for (const auto& [known, name] : usual_names_)
+    if (known == f && known.is_int() == f.is_int()) return name;
+  if ((!f.is_string() && !f.is_int()) || is_large_integer(f)) return {};
+  Value name = renamed(key_named(f));
+  if (options_.read_for == ReadFor::kBuiltInModel)
+    name = plain_word(name == Value(key_named(f)) ? f : name);
+  if (!name.is_string() || name == Value(f::txn)) return {};
+  const std::pair usual(operation_name(name.as_symbol()), has_result_of_its_own(name));
+  if (usual_names_.size() < 32) usual_names_.emplace_back(f, usual);
+  return usual;
+}
+
+bool ForeignFields::read_usual(const Value::Object& members, std::vector<ForeignLine>& lines) {
+  static const Value kOk("ok"), kEmpty("");
+  const auto is_count = [](const Value* number) {
+    return number != nullptr && number->is_int() && number->as_int() >= 0 &&
+           number->as_int() < INT64_MAX;
+  };
+  const auto is_absent = [](const Value* value) { return value == nullptr || value->is_null(); };
+  ByRole fields{};
+  if (!sort_by_role(members, fields) || fields[kOther] != nullptr ||
+      !is_absent(fields[kMetadata]) || !is_count(fields[kCall]) || !is_count(fields[kReturn]) ||
+      (fields[kProcess] != nullptr && !is_count(fields[kProcess])) ||
+      (fields[kOutcome] != nullptr && *fields[kOutcome] != kOk) ||
+      (fields[kName] == nullptr && !find_nested(fields)))
+    return false;
+  const auto [name, has_result] = usual_name(*fields[kName]);
+  const Value *key = fields[kKey], *value = fields[kValue], *argument = fields[kInput],
+              *result = fields[kOutput];
+  if (name.empty() ||
+      (key != nullptr && !key->is_int() && (!key->is_string() || is_large_integer(*key))))
+    return false;
+  // As WholeOperation::take_values().
+  if (options_.read_for != ReadFor::kBuiltInModel) {
+    if (argument == nullptr) argument = value;
+    if (result == nullptr) result = value;
+  } else if (has_result) {
+    if (is_absent(result) && value != nullptr) result = value;
+  } else {
+    if (!is_absent(result) && *result != kEmpty && *result != Value(true)) return false;
+    result = argument = argument != nullptr ? argument : value;
+  }
+  const Process process{
+      process_number(fields[kProcess] != nullptr ? *fields[kProcess] : Value(whole_operations_))
+          .as_int()};
+  const Symbol key_name = key != nullptr ? key_named(*key) : Symbol();
+  ++whole_operations_;
+  has_return_field_ = true;
+  lines.clear();
+  for (const Value* carried : {argument, result}) {
+    const bool completes = !lines.empty();
+    auto& [op, spelling] = lines.emplace_back();
+    op.time = {fields[completes ? kReturn : kCall]->as_int()};
+    op.process = process;
+    op.type = completes ? OpType::kOk : OpType::kInvoke;
+    op.f = name;
+    op.key = key_name;
+    if (carried != nullptr) op.value = *carried;
+    spelling.has_value = carried != nullptr;
+    spelling.numeric_key = key != nullptr && key->is_int();
+  }
+  return true;
 }
 
 // The first record decides, so that a model gets all calls in one shape.

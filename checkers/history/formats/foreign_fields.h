@@ -8,6 +8,7 @@
 //     docs/histories.md lists, and may be inside Porcupine's objects Input and Output.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -37,6 +38,10 @@ class ForeignFields {
   // Appends one line, or two for a whole operation.
   std::optional<JsonError> read(const Value& record, const JsonColumns& columns,
                                 std::vector<ForeignLine>& lines);
+  // The same, and much faster, for a successful whole operation without other fields, once read()
+  // has
+  // taken one. Replaces `lines`. False if the record must go through read().
+  bool read_usual(const Value::Object& members, std::vector<ForeignLine>& lines);
   // For a line that is already an Op. False if it must go through read() instead.
   bool respell(Op& op);
 
@@ -49,6 +54,25 @@ class ForeignFields {
   std::string process_legend() const;
 
  private:
+  enum Role : uint8_t {
+    kProcess,
+    kName,
+    kKey,
+    kValue,
+    kCall,
+    kReturn,
+    kInput,
+    kOutput,
+    kOutcome,
+    kMetadata,
+    kOther
+  };
+  using ByRole = std::array<const Value*, kOther + 1>;
+
+  Role role_of(Symbol field);
+  bool sort_by_role(const Value::Object& members, ByRole& fields);
+  bool find_nested(ByRole& fields);
+  std::pair<Symbol, bool> usual_name(const Value& f);  // and whether it has a result of its own
   std::optional<JsonError> read_nested(Value::Object& members);
   std::optional<JsonError> read_line(Value::Object members, const JsonColumns& columns,
                                      ForeignLine& line);
@@ -59,6 +83,8 @@ class ForeignFields {
 
   const ReadOptions& options_;
   std::vector<std::pair<Symbol, Symbol>> operation_names_;
+  std::vector<std::pair<Symbol, Role>> roles_;
+  std::vector<std::pair<Value, std::pair<Symbol, bool>>> usual_names_;
   std::vector<std::pair<Symbol, int64_t>> named_processes_;  // the first few
   std::unordered_map<Symbol, int64_t> process_numbers_;
   std::unordered_set<int64_t> assigned_;

@@ -4,6 +4,7 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/history_io.h"
 #include "checkers/history/json_text.h"
+#include "checkers/history/rng.h"
 
 namespace assay {
 namespace {
@@ -233,6 +234,54 @@ TEST(ConfigFiles, MayHaveCommentsTrailingCommasAndASchema) {
   EXPECT_EQ(locate_json(text, {"b", "1"}, false), "5:11");
   for (const char* wrong : {"{,}", "[1,,]", "{} /* open"})
     EXPECT_FALSE(parse_config(wrong, "c")) << wrong;
+}
+
+// Mostly the first choice of each member, so that many records are accepted.
+std::string random_whole_record(bool is_nested, Rng& rng) {
+  const auto one = [&](std::initializer_list<const char*> choices) {
+    return std::string(choices.begin()[rng.chance(4, 5) ? 0 : rng.below(choices.size())]);
+  };
+  const auto value = [&] {
+    return one({R"("")", "1", "null", "true", "false", R"("a")", "[1,2]", R"({"Value":2})"});
+  };
+  std::string call = one({R"("Op":"get")", R"("Op":"Put")", R"("f":"cas")", R"("op":1)",
+                          R"("op":1.0)", R"("Kind":1)", R"("f":":read")", R"("f":"txn")"});
+  call += one({R"(,"Key":"k")", "", R"(,"key":7)", R"(,"Key":null)", R"(,"Key":1,"key":2)",
+               R"(,":key":1)"});
+  call += one({R"(,"Value":)", R"(,"input":)", R"(,"other":)", R"(,"output":)"});
+  call += value();
+  if (is_nested)
+    call = R"("Input":{)" + call + "}" +
+           one({R"(,"Output":{"Value":""})", R"(,"Output":{"Value":3})", R"(,"Output":{})",
+                R"(,"Output":4)", "", R"(,"Output":{"Status":"fail"})"});
+  call += one({R"(,"ClientId":3)", "", R"(,"process":"a")", R"(,"thread":-1)"});
+  call += one({"", R"(,"Metadata":null)", R"(,"Metadata":1)", R"(,"type":"ok")",
+               R"(,"status":"info")", R"(,"result":5)"});
+  return "{" + call + R"(,"Call":1700000000000000001,"Return":)" +
+         one({"1700000000000000002", "9223372036854775807", "-1", "9223372036854775808"}) + "}\n";
+}
+
+TEST(ForeignFields, UsualRecordsAreReadAsAllOthersAre) {
+  Rng rng(1);
+  int accepted = 0;
+  for (int round = 0; round < 6000; ++round) {
+    std::string text, read[2];
+    for (int i = 0; i < 2; ++i) text += random_whole_record(round % 2 == 0, rng);
+    ReadOptions options{.read_for = static_cast<ReadFor>(round % 3)};
+    if (round % 5 == 0) options.renames = {{"1", "Get"}};
+    for (std::string& events : read) {
+      options.library_only = !options.library_only;
+      events = events_in(text, options);
+      const Result<History> history = parse_history(text, "h", options);
+      accepted += history.ok();
+      if (history)
+        history->for_each_line([&](const Op& op) {
+          events += fmt::format(" {} {} {}", op.key.text(), op.time.count, op.extra.to_json());
+        });
+    }
+    ASSERT_EQ(read[0], read[1]) << text;
+  }
+  EXPECT_GT(accepted, 3000);
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "checkers/history/formats/history_io_json.h"
-#include "checkers/history/formats/history_io_scanner.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
 #include "checkers/history/formats/line_feed.h"
@@ -15,8 +14,7 @@ class LineReader {
  public:
   LineReader(ByteSource& source, const std::string& name, const ReadOptions& options)
       : intake_(name, options, HistoryOrigin::kAssay),
-        feed_(source, intake_.collector().text_bytes_max()),
-        library_only_(options.library_only) {}
+        feed_(source, intake_.collector().text_bytes_max()) {}
 
   Result<History> read();
 
@@ -30,9 +28,6 @@ class LineReader {
 
   Intake intake_;
   LineFeed feed_;
-  bool library_only_;
-  LineScanner scanner_;
-  Op op_;
 };
 
 Result<History> LineReader::read() {
@@ -42,8 +37,7 @@ Result<History> LineReader::read() {
 }
 
 Result<void> LineReader::line(std::string_view text) {
-  if (!library_only_ && scanner_.scan(text, op_) && intake_.respell(op_))
-    return intake_.add(op_, {scanner_.had_value(), scanner_.had_numeric_key()}, place(1));
+  if (auto added = intake_.add_usual(text, place(1))) return std::move(*added);
   const size_t first = text.find_first_not_of(" \t\r");
   if (first == text.npos) return {};
   if (text[first] != '#' && text.substr(first, 2) != "//") return parse(text);

@@ -110,7 +110,9 @@ ASSAY_INLINE uint64_t LineScanner::next8() const {
 }
 
 ASSAY_INLINE void LineScanner::spaces() {
-  while (at_ != end_ && *at_ == ' ') ++at_;
+  while (at_ != end_ && *at_ <= ' ' &&
+         (*at_ == ' ' || *at_ == '\n' || *at_ == '\t' || *at_ == '\r'))
+    ++at_;
 }
 
 ASSAY_INLINE bool LineScanner::colon() {
@@ -348,7 +350,7 @@ bool LineScanner::not_negative(int64_t& number) {
   return at_ != end_ && *at_ != '-' && integer(number);
 }
 
-// An integer of at most 18 digits, which is not the start of a double.
+// An integer of 64 bits, which is not the start of a double.
 bool LineScanner::integer(int64_t& number) {
   const bool negative = eat('-');
   const char* start = at_;
@@ -364,7 +366,7 @@ bool LineScanner::integer(int64_t& number) {
     at_ += count;
   }
   const auto digits = at_ - start;
-  if (digits == 0 || digits > 18 || at_ == end_) return false;
+  if (digits == 0 || digits > 19 || n > uint64_t{INT64_MAX} || at_ == end_) return false;
   if (*start == '0' && (digits > 1 || negative)) return false;
   if (*at_ == '.' || *at_ == 'e' || *at_ == 'E') return false;
   number = negative ? -static_cast<int64_t>(n) : static_cast<int64_t>(n);
@@ -454,24 +456,35 @@ bool LineScanner::array(Value& value, size_t depth) {
 }
 
 bool LineScanner::object(Value& value, size_t depth) {
-  if (depth == kDepthMax) return false;
-  ++at_;
-  Value::Object members;
-  spaces();
-  if (!eat('}')) {
-    do {
-      spaces();
-      std::string_view name;
-      if (!text(name)) return false;
-      Value member;
-      if (!colon() || !this->value(member, depth + 1)) return false;
-      if (!add_member(members, Symbol(name), std::move(member))) return false;
-      spaces();
-    } while (eat(','));
-    if (!eat('}')) return false;
-  }
-  value = Value::object(std::move(members));
+  Value::Object found;
+  found.reserve(3);
+  if (!members(found, depth)) return false;
+  value = Value::object(std::move(found));
   return true;
+}
+
+bool LineScanner::members(Value::Object& members, size_t depth) {
+  if (depth == kDepthMax || !eat('{')) return false;
+  spaces();
+  if (eat('}')) return true;
+  do {
+    spaces();
+    Symbol name;
+    if (!symbol(name) || !colon() || !add_member(members, name, Value()) ||
+        !value(members.back().second, depth + 1))
+      return false;
+    spaces();
+  } while (eat(','));
+  return eat('}');
+}
+
+bool LineScanner::scan_members(std::string_view text, Value::Object& found) {
+  at_ = text.data();
+  end_ = at_ + text.size();
+  found.clear();
+  if (text.size() < 8 || !members(found, 0)) return false;
+  spaces();
+  return at_ == end_;
 }
 
 }  // namespace assay

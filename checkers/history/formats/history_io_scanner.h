@@ -17,6 +17,8 @@ class LineScanner {
  public:
   // False: not taken, and op holds nothing of use.
   bool scan(std::string_view line, Op& op);
+  // The same for any object, as another tool may have written it.
+  bool scan_members(std::string_view text, Value::Object& members);
   // Of the line that was taken last.
   bool had_value() const;
   bool had_numeric_key() const;
@@ -40,6 +42,7 @@ class LineScanner {
   bool value(Value& value, size_t depth);
   bool array(Value& value, size_t depth);
   bool object(Value& value, size_t depth);
+  bool members(Value::Object& members, size_t depth);
   template <size_t kSize>
   bool literal(const char (&word)[kSize]);
   template <size_t kSize>

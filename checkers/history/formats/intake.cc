@@ -61,7 +61,7 @@ Intake::Intake(const std::string& name, const ReadOptions& options, HistoryOrigi
   if (options.order == EventOrder::kTime) collector_.allow_decreasing_times();
   if (!is_for_program()) return;
   collector_.assume_header(marked({}));
-  keys_.refuse_to_guess();
+  keys_.announce_guess();
   audit_.ignore_values();
 }
 
@@ -92,15 +92,33 @@ Result<void> Intake::set_header(const Value& object, const JsonColumns& columns,
 Result<void> Intake::add_record(const Value& record, const JsonColumns& columns,
                                 const PlaceOfColumn& place) {
   if (is_header(record)) return set_header(record, columns, place);
+  if (shape_ == Shape::kOperations && !options_.library_only && record.is_object() &&
+      fields_.read_usual(record.as_object(), lines_))
+    return add_whole_operation(place(1));
   lines_.clear();
   const auto wrong = trusted_ ? read_op(record, columns, lines_.emplace_back().op)
                               : fields_.read(record, columns, lines_);
   if (wrong) return collector_.error(place(wrong->column), wrong->message());
   if (lines_.size() == 1) return add(lines_[0].op, lines_[0].spelling, place(1));
-  if (auto same = expect_shape(Shape::kOperations, place(1)); !same) return same;
+  return add_whole_operation(place(1));
+}
+
+std::optional<Result<void>> Intake::add_usual(std::string_view text, Place place) {
+  if (options_.library_only) return std::nullopt;
+  if (shape_ == Shape::kOperations) {
+    if (scanner_.scan_members(text, members_) && fields_.read_usual(members_, lines_))
+      return add_whole_operation(place);
+  } else if (scanner_.scan(text, scanned_) && respell(scanned_)) {
+    return add(scanned_, {scanner_.had_value(), scanner_.had_numeric_key()}, place);
+  }
+  return std::nullopt;
+}
+
+Result<void> Intake::add_whole_operation(Place place) {
+  if (auto same = expect_shape(Shape::kOperations, place); !same) return same;
   shape_ = Shape::kLines;  // of the two halves
-  auto added = add(lines_[0].op, lines_[0].spelling, place(1));
-  if (added) added = add(lines_[1].op, lines_[1].spelling, place(1));
+  auto added = add(lines_[0].op, lines_[0].spelling, place);
+  if (added) added = add(lines_[1].op, lines_[1].spelling, place);
   shape_ = Shape::kOperations;
   return added;
 }

@@ -10,6 +10,7 @@
 #include "checkers/history/formats/elle_forms.h"
 #include "checkers/history/formats/foreign_fields.h"
 #include "checkers/history/formats/history_collector.h"
+#include "checkers/history/formats/history_io_scanner.h"
 #include "checkers/history/formats/side_steps.h"
 #include "checkers/history/independent_keys.h"
 
@@ -32,6 +33,8 @@ class Intake {
   // For readers that parse usual lines themselves. False if the line must go to add_record().
   bool respell(Op& op) { return trusted_ || fields_.respell(op); }
   Result<void> add(Op& op, const LineSpelling& spelling, Place place);  // may move from `op`
+  // A line or a whole operation of the usual form. Nothing: the text must go to add_record().
+  std::optional<Result<void>> add_usual(std::string_view text, Place place);
   // A header, a line or a whole operation.
   Result<void> add_record(const Value& record, const JsonColumns& columns,
                           const PlaceOfColumn& place);
@@ -52,6 +55,7 @@ class Intake {
     Place place;
   };
   Result<void> expect_shape(Shape shape, Place place);
+  Result<void> add_whole_operation(Place place);  // of lines_
   bool is_for_program() const { return options_.read_for != ReadFor::kBuiltInModel; }
   HistoryHeader marked(HistoryHeader header) const;
   void name_transaction(Op& op);
@@ -79,6 +83,9 @@ class Intake {
   std::vector<HeldLine> held_;
   int64_t time_unit_ns_ = 0;  // 0: not known yet
   std::vector<ForeignLine> lines_;
+  LineScanner scanner_;
+  Op scanned_;
+  Value::Object members_;
   std::unordered_map<int64_t, Symbol> renamed_;  // the f of open transactions, by process
 };
 

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <functional>
 
+#include "checkers/history/consistency_model.h"
 #include "checkers/history/formats/compressed.h"
 #include "checkers/history/formats/edn_parser.h"
 #include "checkers/history/formats/history_readers.h"
@@ -196,6 +197,11 @@ void take_options(const TestMap& test, JepsenRun& run) {
   }
   Value models = test["consistency-models"];
   if (models.is_null()) models = test["expected-consistency-model"];
+  if (models.is_null()) models = test["expected-consistency-models"];
+  // Tests also use this name for a setting of their store.
+  if (const Value one = test["consistency-model"];
+      models.is_null() && one.is_string() && parse_consistency_model(std::string(one.as_text())))
+    models = one;
   if (!models.is_array()) models = Value::array({models});
   for (const Value& model : models.as_array())
     if (model.is_string()) run.consistency_models.emplace_back(model.as_text());
@@ -232,6 +238,8 @@ JepsenRun parse_jepsen_run(std::string_view log, std::string_view results_text,
   take_options(test, run);
   run.hides_initial = run.model.empty() && !run.initial && has_result_key(results, "configs");
   run.verdict = verdict_in(results);
+  run.names_its_check = !run.model.empty() || !test["model"].is_null() ||
+                        has_result_key(results, "configs") || has_result_key(results, "model");
   if (!run.verdict && !results_text.empty())
     run.warnings.emplace_back("results.edn has no verdict that Assay can read");
   return run;

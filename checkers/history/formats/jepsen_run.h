@@ -31,8 +31,9 @@ struct JepsenRun {
   bool negative_balances = false;
   std::optional<JepsenVerdict> verdict;
   std::vector<std::string> warnings;
-  std::string second_model;   // of another checker that the test ran too
-  std::string foreign_model;  // the class of a Knossos model that Assay does not have
+  std::string second_model;      // of another checker that the test ran too
+  std::string foreign_model;     // the class of a Knossos model that Assay does not have
+  bool names_its_check = false;  // by a workload that Assay knows, or a model of Knossos
 };
 
 // Whatever is missing or unreadable is left out.

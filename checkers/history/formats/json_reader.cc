@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "checkers/history/formats/edn_text.h"
-#include "checkers/history/formats/history_io_scanner.h"
 #include "checkers/history/formats/history_readers.h"
 #include "checkers/history/formats/intake.h"
 #include "checkers/history/formatting.h"
@@ -20,8 +19,7 @@ constexpr std::array<bool, 256> kJsonFiller = [] {
 
 class JsonReader {
  public:
-  JsonReader(TextInput& input, Intake& intake, bool library_only)
-      : input_(input), intake_(intake), library_only_(library_only) {}
+  JsonReader(TextInput& input, Intake& intake) : input_(input), intake_(intake) {}
 
   Result<void> read_objects() {
     while (!torn_ && next_token() != TextInput::kEnd)
@@ -96,8 +94,7 @@ class JsonReader {
     if (!take_object()) return collector.too_long(start, "an object");
     if (auto status = source_status(); !status) return status;
     if (auto fits = collector.took(text_.size(), start); !fits) return fits;
-    if (!library_only_ && scanner_.scan(text_, op_) && intake_.respell(op_))
-      return intake_.add(op_, {scanner_.had_value(), scanner_.had_numeric_key()}, start);
+    if (auto added = intake_.add_usual(text_, start)) return std::move(*added);
 
     const auto place = [&](size_t column) {
       TextInput before(std::string_view(text_).substr(0, column - 1), start);
@@ -119,9 +116,6 @@ class JsonReader {
 
   TextInput& input_;
   Intake& intake_;
-  bool library_only_;
-  LineScanner scanner_;
-  Op op_;
   std::string text_;
   bool torn_ = false;
 };
@@ -146,7 +140,7 @@ Result<History> read_json(ByteSource& source, const std::string& name, const Rea
   if (!has_start)
     return intake.collector().error(
         input.place(), "expected an operation, found a comment that may hold one; remove the line");
-  JsonReader reader(input, intake, options.library_only);
+  JsonReader reader(input, intake);
   const Result<void> read = is_array ? reader.read_array() : reader.read_objects();
   return intake.finish(read, input.place(), "an operation");
 }

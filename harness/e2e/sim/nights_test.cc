@@ -17,15 +17,7 @@ constexpr const char* kBug = " --set raft.local-reads=true";
 
 class Nights : public SimulationTest {
  protected:
-  void SetUp() override {
-    write("p.json", R"({
-      "defaults": {"nodes": 3, "rate": 100, "time_limit": "8s", "nemesis": "partition,pause,kill,power-loss"},
-      "cases": [{"name": "churn", "workload": "churn"}, {"name": "watch", "workload": "watch"},
-                {"name": "txn", "workload": "list-append"},
-                {"name": "counter", "workload": "counter", "each_token_kind": true}],
-      "negative_controls": [{"name": "hash", "target": "naive-content-hash", "clause": "V2",
-                             "workload": "aba", "nemesis": "none", "time_limit": "3s"}]})");
-  }
+  void SetUp() override { write("p.json", kSmallProfile); }
   Ended expect_exit(int code, const std::string& line) const {
     Ended ended = command(line);
     EXPECT_EQ(ended.code, code) << line << "\n" << ended.out << ended.err;

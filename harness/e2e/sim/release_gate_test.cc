@@ -18,13 +18,7 @@ constexpr const char* kStaleReads = " --set raft.local-reads=true";
 class Gate : public SimulationTest {
  protected:
   void SetUp() override {
-    write("base.json", R"({
-      "defaults": {"nodes": 3, "rate": 100, "time_limit": "8s", "nemesis": "partition,pause,kill,power-loss"},
-      "cases": [{"name": "churn", "workload": "churn"}, {"name": "watch", "workload": "watch"},
-                {"name": "txn", "workload": "list-append"},
-                {"name": "counter", "workload": "counter", "each_token_kind": true}],
-      "negative_controls": [{"name": "hash", "target": "naive-content-hash", "clause": "V2",
-                             "workload": "aba", "nemesis": "none", "time_limit": "3s"}]})");
+    write("base.json", kSmallProfile);
     write("p.json", R"({"extends": "base.json"})");
   }
   std::string expect_exit(int code, const std::string& line) const {

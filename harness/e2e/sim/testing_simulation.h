@@ -48,4 +48,13 @@ class SimulationTest : public testing::Test {
   ScratchFolder scratch_;
 };
 
+// Just enough for a valid certificate of the bundled store.
+inline constexpr const char* kSmallProfile = R"({
+      "defaults": {"nodes": 3, "rate": 100, "time_limit": "8s", "nemesis": "partition,pause,kill,power-loss"},
+      "cases": [{"name": "churn", "workload": "churn"}, {"name": "watch", "workload": "watch"},
+                {"name": "txn", "workload": "list-append"},
+                {"name": "counter", "workload": "counter", "each_token_kind": true}],
+      "negative_controls": [{"name": "hash", "target": "naive-content-hash", "clause": "V2",
+                             "workload": "aba", "nemesis": "none", "time_limit": "3s"}]})";
+
 }  // namespace assay::e2e

@@ -20,9 +20,9 @@ struct FlawedCase {
   const char* pattern;  // in the output
 };
 
-const std::string kCertifyFlawed = "certify --target=./s.json ";
+const std::string kCertifyFlawed = "certify --control-time=0 --target=./s.json ";
 const std::string kCertifyAction =
-    "certify --target=./actions.json --profile=./short-cover.json --case=cover.";
+    "certify --control-time=0 --target=./actions.json --profile=./short-cover.json --case=cover.";
 const std::string kRunFlawed = "run --nodes=3 --rate=150 ";
 const std::string kRunTask =
     "run --nodes=1 --rate=150 --time-limit=3s --sequences=none --target=./tasks.json --nemesis=";

@@ -84,5 +84,11 @@ TEST(Guide, TheExamplesOfDescriptionsWorkAsPrinted) {
   expect_commands_work("docs/reference/descriptions.md", 3);
 }
 
+TEST(Guide, TheCompleteDescriptionWorksAsPrinted) {
+  ASSAY_SKIP_IF(prerequisites::missing_program("python3") +
+                prerequisites::missing_program("etcdctl"));
+  expect_commands_work("docs/complete-description.md", 3);
+}
+
 }  // namespace
 }  // namespace assay::e2e

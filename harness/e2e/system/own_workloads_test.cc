@@ -69,8 +69,8 @@ serve(W))");
       R"({"cases": [{"name": "w", "each_listed_workload": true, "nemesis": "pause", "time_limit": "2s", "rate": 200}]})");
   EXPECT_THAT(expect_exit(1, {"try", "./one.json"}),
               testing::HasSubstr("the model's read returns"));
-  const std::string said =
-      expect_exit(1, {"certify", "--target", "./one.json", "--profile", "p.json", "--out", "c"});
+  const std::string said = expect_exit(1, {"certify", "--control-time=0", "--target", "./one.json",
+                                           "--profile", "p.json", "--out", "c"});
   EXPECT_THAT(said, testing::ContainsRegex("\nVALID +Workload: right"));
   EXPECT_THAT(said, testing::HasSubstr("the store violates workload/wrong"));
   expect_exit(0, {"run", "--target", "./one.json", "--nemesis", "none", "--time-limit", "1s"});

@@ -8,19 +8,23 @@
 #include "checkers/history/formatting.h"
 #include "checkers/history/json_text.h"
 #include "checkers/words.h"
+#include "harness/plan/describe.h"
+#include "harness/plan/plan.h"
 #include "harness/signal_flag.h"
-#include "harness/suite/executing/on_slurm.h"
 #include "harness/suite/certify/recheck.h"
+#include "harness/suite/executing/on_slurm.h"
+#include "harness/suite/planning/probe.h"
+#include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/released/verification.h"
 #include "harness/suite/rounds.h"
-#include "harness/plan/describe.h"
-#include "harness/plan/plan.h"
 #include "results/files.h"
 #include "results/report/certificate_lines.h"
 #include "results/report/headline.h"
 #include "results/report/markup.h"
 #include "results/store.h"
+#include "results/unusual_lines.h"
+#include "targets/api/target.h"
 #include "targets/backends/process/ssh/shell_words.h"
 
 namespace assay {
@@ -75,6 +79,63 @@ void update_state(const std::string& file, const std::string& folder, Certificat
   if (const auto written = update_night_state(file, add, console); !written) console.error("warning: " + written.error().message);
 }
 
+// `assay shrink` explains a simulation exactly, and a flawed design's failures need no explanation.
+bool needs_controls(const CertifyRequest& request) {
+  const TargetInfo* info = find_target(request.target);
+  return request.backend != BackendKind::kSim &&
+         (info == nullptr || (info->expected.invalid.empty() && info->expected.blocked.empty()));
+}
+
+Result<RoundsResult> run_with_or_without_tracing(CertifyRequest& request,
+                                                 const CertifyOptions& options,
+                                                 const std::string& folder,
+                                                 std::chrono::steady_clock::time_point began,
+                                                 Console& console) {
+  RoundsOptions rounds{.folder = folder,
+                       .jobs = options.jobs,
+                       .known_failures = options.known_failures,
+                       .fail_fast = options.fail_fast,
+                       .storage = options.storage,
+                       .max_time = options.max_time,
+                       .queued = options.slurm.has_value(),
+                       .earlier = read_night_state(options.state, console),
+                       .control_time = needs_controls(request) ? options.control_time : Nanos{},
+                       .tries_untraced = true};
+  for (;; rounds.tries_untraced = false) {
+    const auto executor = options.slurm ? make_slurm_executor(folder, *options.slurm, console)
+                                        : make_process_executor(folder);
+    if (!executor) return executor.error();
+    rounds.used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()};
+    auto result = run_rounds(request, rounds, **executor, console);
+    if (!result || !result->tracer_crashes) return result;
+    console.error(
+        "warning: the store fails only while Assay traces it, so the suite begins again untraced");
+    auto changed = record_late_violations(request, folder, result->records, console);
+    set_aside_traced_runs(result->records, *result->tracer_crashes);
+    if (changed) changed = turn_off_tracing(request, "tracing breaks the store");
+    if (changed) changed = replace_records(folder, result->records);
+    if (changed) changed = write_request(folder, request);
+    if (!changed) return changed.error();
+  }
+}
+
+void find_unusual_log_lines(const std::string& folder, Certificate& certificate) {
+  constexpr size_t kFailuresMax = 8;
+  for (const FailureGroup& group : certificate.assessment.failures) {
+    if (group.status > FailureStatus::kExpired || group.runs.empty() ||
+        certificate.unusual_log_lines.size() == kFailuresMax)
+      continue;
+    const auto cell =
+        std::ranges::find(certificate.cells, group.runs.front().name, &CertificateCell::id);
+    const auto finding = std::ranges::find(cell->evidence.findings, group.entry.fingerprint,
+                                           &RunFinding::fingerprint);
+    if (finding != cell->evidence.findings.end() && !finding->is_crash() &&
+        !cell->run_folder.empty())
+      certificate.unusual_log_lines[finding->fingerprint] =
+          lines_in_no_valid_run(folder + "/" + cell->run_folder, {}, finding->time);
+  }
+}
+
 // What shards of one suite have in common. Machines may lack the same fault for different reasons.
 Value shared_by_shards(CertifyRequest request) {
   for (auto& [fault, why] : request.unavailable_faults) why.clear();
@@ -90,19 +151,9 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   const SignalFlag signals;  // from here on, a signal leaves a certificate
   const auto folder = open_suite_folder(options, console);
   if (!folder) return failed(folder.error(), console);
-  const CertifyRequest& request = folder->request;
+  CertifyRequest request = folder->request;
   console.note(fmt::format("seed {}, folder {}", request.seed, folder->path));
-  auto executor = options.slurm ? make_slurm_executor(folder->path, *options.slurm, console)
-                                : make_process_executor(folder->path);
-  if (!executor) return failed(executor.error(), console);
-  const NightState earlier = read_night_state(options.state, console);
-  auto result = run_rounds(request, {.folder = folder->path, .jobs = options.jobs, .known_failures = options.known_failures,
-                                     .fail_fast = options.fail_fast,
-                                     .storage = options.storage, .max_time = options.max_time,
-                                     .used = {std::chrono::nanoseconds(std::chrono::steady_clock::now() - began).count()},
-                                     .queued = options.slurm.has_value(), .earlier = earlier},
-                           **executor, console);
-  executor->reset();
+  auto result = run_with_or_without_tracing(request, options, folder->path, began, console);
   if (!result) return failed(result.error(), console);
 
   if (auto added = record_late_violations(request, folder->path, result->records, console); !added)
@@ -116,6 +167,7 @@ ExitCode certify(const CertifyOptions& options, Console& console, Certificate* m
   certificate.host = (options.slurm ? "Slurm, submitted from " : "") + describe_host();
   identify_store(target_spec(request), certificate);
   certificate.code_coverage = count_functions(read_code_coverage(folder->path));
+  find_unusual_log_lines(folder->path, certificate);
   if (request.shards == 1) update_state(options.state, folder->path, certificate, console);
   const auto written = write_certificate(folder->path, certificate);
   console.note(disk_use_line(folder->path, certificate));

@@ -83,6 +83,8 @@ class GateCheck {
         timing[option] = found;
     demand_each("--", timing, request.timing);
     demand("--nodes", nodes(told), nodes(request));
+    if (request.no_trace && !told.no_trace)
+      demand("--no-trace", "a suite with tracing", "one without");
     for (const FaultEffect fault : request.allow_untested)
       if (certificate_.untestable.reasons.contains(fault) && !told.allow_untested.contains(fault) &&
           !request.profile.allow_untested.contains(fault))

@@ -146,8 +146,8 @@ std::string duration_text(const CertifyRequest& request, const Suite& suite,
     if (least > options.max_time)
       text += "warning: --max-time is too short for them, so the verdict will be VACUOUS at best\n";
     if (total < budget)
-      more =
-          fmt::format("; up to {} if the store is slow or needs much CPU", rough_duration(budget));
+      more = fmt::format("; {} or more if the store is slow or needs much CPU",
+                         rough_duration(budget));
     total = std::min({total, std::max(least, budget), options.max_time});
   } else if (text = overrun_warning(request, round); !text.empty()) {
     text += "\n";

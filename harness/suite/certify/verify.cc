@@ -248,7 +248,8 @@ class Verification {
         say(asked.id + ": test case is missing from the certificate");
       return;
     }
-    if (cell->target != asked.target || cell->control_for != asked.control_for || cell->evidence.purpose.repeats_failure ||
+    if (cell->target != asked.target || cell->control_for != asked.control_for ||
+        cell->evidence.purpose.repeats_failure || cell->evidence.purpose.tracer_crashes ||
         (cell->evidence.purpose.beyond_claims && !asked.beyond_claims))
       say(asked.id + ": test case differs from that of the profile");
     const auto ran = settings_.find(cell->id);

@@ -46,6 +46,11 @@ Result<SuiteEnd> run_comparison(const ComparisonPlan& plan, const std::string& f
     }
     ComparedRun run{planned.scenario, attempt.word(), attempt.witness(), attempt.run_folder};
     run.role = planned.role;
+    // The store need not survive the fault, but must be right until then.
+    if (attempt.verdict && run.role == RunRole::kUnclaimed)
+      if (const RunEvidence seen = evidence_of(*attempt.verdict); std::ranges::any_of(
+              seen.findings, [&](const RunFinding& one) { return seen.precedes_all_faults(one); }))
+        run.role = RunRole::kScenario;
     if (auto read = read_finished_run(run); !read && !is_violation(attempt.outcome())) {
       run.verdict = word_of(kExitHarness);
       run.witness = read.error().message;

@@ -87,8 +87,17 @@ Result<void> print_probed_request(const std::string& folder, const std::string& 
 Result<void> record_late_violations(const CertifyRequest& request, const std::string& folder,
                                     std::vector<CertificateCell>& records, Console& console) {
   for (const auto& [id, attempt] : slurm_violations(folder)) {
-    const auto covers = [&id = id,
+    const auto covers = [&id = id, &run_folder = attempt.run_folder,
                          status = parse_status(attempt.word())](const CertificateCell& record) {
+      // It may have been set aside under another name, or be a control run of a recorded failure.
+      if (record.evidence.purpose.tracer_crashes)
+        return record.id.starts_with(id + ".") && !record.run_folder.empty() &&
+               run_folder.ends_with(record.run_folder);
+      if ((record.status() == status || record.status() == Status::kInvalid) &&
+          std::ranges::any_of(kControlNames, [&](const char* name) {
+            return id.starts_with(fmt::format("{}.{}-", record.id, name));
+          }))
+        return true;
       return record.id == id && (record.control_for || record.status() == status ||
                                  record.status() == Status::kInvalid);
     };

@@ -206,7 +206,7 @@ class SuiteRunner {
       return executor_.cancel();
     }
     if (attempt.outcome() == RunOutcome::kInterrupted) {
-      if (is_past_limit())
+      if (is_past_limit() && options_.attempts_max > 1)
         show(fmt::format(
             "{}: stopped at the limit after {}; it counts as not run, and the store may be stuck",
             test_case.id, format_point(attempt.took)));

@@ -17,7 +17,7 @@ Nanos scaled_time(Nanos time, double factor) {
 }
 
 void Schedule::add(const ScheduledCase& one) {
-  waiting_.push_back(one);
+  waiting_.insert(one.urgent ? waiting_.begin() : waiting_.end(), one);
   ++added_;
 }
 

@@ -2,6 +2,7 @@
 // follow the runs that have ended. Pure.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +18,7 @@ struct ScheduledCase {
   Nanos at_least = {};
   bool of_target = true;  // a negative control says nothing about the target's speed
   bool required = false;  // it starts first, and whatever the deadline
+  bool urgent = false;    // it goes before those that are waiting
 };
 
 struct ScheduleOptions {
@@ -36,6 +38,7 @@ class Schedule {
   // Of the waiting cases, exactly these are required from now on.
   void require(const std::set<size_t>& indexes);
 
+  void end_by(Nanos deadline) { options_.deadline = std::min(options_.deadline, deadline); }
   // The case to start now. Nothing: none is waiting, or none fits.
   std::optional<size_t> take(Nanos now);
   void attempt_ended(size_t index, Nanos took, Nanos cpu = {});
@@ -63,7 +66,7 @@ class Schedule {
   std::vector<ScheduledCase> fitting(Nanos now) const;
   void observe(Nanos now);
 
-  const ScheduleOptions options_;
+  ScheduleOptions options_;
   std::vector<ScheduledCase> waiting_;
   std::map<size_t, Running> running_;
   size_t added_ = 0;

@@ -1,13 +1,12 @@
-// The runs that the failures of a round call for. They count like any other run, so they can add a
-// failure but never excuse one.
+// The runs that the failures of a suite call for.
 #pragma once
 
 #include <set>
-#include <string>
 #include <vector>
 
+#include "harness/suite/planning/controls.h"
+#include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
-#include "harness/suite/suite.h"
 
 namespace assay {
 
@@ -15,24 +14,27 @@ namespace assay {
 // can be resumed.
 class FollowUps {
  public:
-  FollowUps(const CertifyRequest& request, const KnownFailures& known, const RecordSet& records)
-      : request_(request), known_(known), records_(records) {}
+  FollowUps(const CertifyRequest& request, const KnownFailures& known, const RecordSet& records,
+            bool tries_untraced)
+      : request_(request), known_(known), records_(records), tries_untraced_(tries_untraced) {}
 
-  // The new runs that the cell's record calls for:
+  // The new runs that the verdict needs, given the cell's record:
   // - After a portability warning it runs again within the store's claims, so that a bug which
   //   does not need the harsher fault still counts.
-  // - The first test case with each new failure after a modelled power loss is repeated on ext4,
-  //   unless it followed a fault that ext4 cannot have, or has shown without the disk model.
-  Result<std::vector<SuiteCell>> after(const SuiteCell& cell, const Obligations& obligations);
+  // - A crash or a harness failure may be the tracer's.
+  std::vector<SuiteCell> after(const SuiteCell& cell);
+  // Those that only explain the failures so far, and have not run. `folder` is the suite's.
+  std::vector<SuiteCell> controls(const std::string& folder) const;
+  const TracerTrials& trials() const { return trials_; }
 
  private:
-  bool is_new_for_ext4(const CertificateCell& record);
-
   const CertifyRequest& request_;
   const KnownFailures& known_;
   const RecordSet& records_;
-  std::set<std::string> settled_;   // fingerprints that ext4 would say nothing new about
-  std::set<std::string> followed_;  // test cases
+  const bool tries_untraced_;
+  TracerTrials trials_;
+  std::vector<SuiteCell> failed_;
+  std::set<std::string> followed_;  // their names
 };
 
 }  // namespace assay

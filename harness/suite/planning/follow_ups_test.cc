@@ -6,6 +6,8 @@
 #include "checkers/history/formatting.h"
 #include "harness/suite/certify/certify.h"
 #include "harness/suite/executing/testing_executor.h"
+#include "harness/suite/planning/probe.h"
+#include "harness/suite/planning/tracer_trials.h"
 #include "harness/suite/recording/records.h"
 #include "harness/suite/rounds.h"
 #include "nemesis/faults/ext4.h"
@@ -14,6 +16,12 @@
 
 namespace assay {
 namespace {
+
+ptrdiff_t runs_on_ext4(const Certificate& made) {
+  return std::ranges::count_if(made.cells, [](const CertificateCell& cell) {
+    return cell_to_value(cell)["ext4_repeat_of"].is_string();
+  });
+}
 
 class FollowUpsTest : public ::testing::Test {
  protected:
@@ -29,6 +37,7 @@ class FollowUpsTest : public ::testing::Test {
     ScriptedExecutor executor([&](const TestCase& test_case, const RunAttempt&) {
       Verdict audit = audit_;
       if (selects_ext4(test_case.spec.set) || test_case.id == "no-disk") audit.counts.clear();
+      if (test_case.spec.nemesis && test_case.spec.nemesis->empty()) audit = {.name = audit.name};
       Verdict verdict = testing_evidence::run_with({audit});
       if (failing.contains(test_case.id))
         verdict.add(testing_evidence::violation("node-exits", {"code 1", seconds(2), seconds(2)}));
@@ -37,7 +46,7 @@ class FollowUpsTest : public ::testing::Test {
     request_.profile = *parse_profile(fmt::format(R"({{"cases": [{}]}})", cases), "p.json");
     Console console({.verbosity = -1});
     const TempFolder out;
-    const RoundsOptions options{.folder = out.path(), .jobs = 1};
+    const RoundsOptions options{.folder = out.path(), .jobs = 1, .control_time = seconds(3600)};
     const auto first = run_rounds(request_, options, executor, console);
     EXPECT_TRUE(first.ok()) << first.error().message;
     const auto resumed = run_rounds(request_, options, executor, console);
@@ -56,10 +65,10 @@ TEST_F(FollowUpsTest, EachFingerprintIsTriedOnExt4Once) {
   const Certificate made =
       run(fmt::format(R"({}, {{"name": "b", "nemesis": "power-loss,pause"}})", kPlain),
           {"a", "b", "a.ext4-1", "a.ext4-3"});
-  EXPECT_EQ(made.cells.size(), 5U);
+  EXPECT_EQ(runs_on_ext4(made), 3);
   for (const std::string& page :
        {certificate_summary(made, ""), certificate_html(made), certificate_markdown(made)})
-    EXPECT_THAT(page, ::testing::HasSubstr("ext4, 2 of 3 runs of a showed crash"));
+    EXPECT_THAT(page, ::testing::HasSubstr("2 of 3 runs on ext4"));
 }
 
 TEST_F(FollowUpsTest, AMissOnExt4ExcusesNothing) {
@@ -69,22 +78,22 @@ TEST_F(FollowUpsTest, AMissOnExt4ExcusesNothing) {
           {"a"});
   EXPECT_EQ(made.verdict(), Status::kInvalid);
   EXPECT_THAT(certificate_summary(made, ""),
-              ::testing::ContainsRegex("0 of 3 runs.*they had power-loss,pause instead"));
+              ::testing::ContainsRegex("0 of 3 runs on ext4 .with power-loss,pause"));
 }
 
 TEST_F(FollowUpsTest, AFailureBeforeThePowerLossIsNotRepeated) {
   audit_.counts.front().second = 3000;
-  EXPECT_EQ(run(kPlain, {"a"}).cells.size(), 1U);
+  EXPECT_EQ(runs_on_ext4(run(kPlain, {"a"})), 0);
 }
 
 TEST_F(FollowUpsTest, AMachineWithoutExt4RunsNothingOnIt) {
   const std::string cases = fmt::format(
       "{}, {}", kPlain,
       R"({"name": "b", "nemesis": "power-loss", "set": {"power-loss.filesystem": "ext4"}})");
-  EXPECT_EQ(run(cases, {"b"}).cells.size(), 2U);
+  EXPECT_EQ(runs_on_ext4(run(cases, {"b"})), 0);
   request_.unavailable_faults = {{kPowerLossOnExt4, "not root"}};
   const Certificate made = run(cases, {"a"});
-  EXPECT_EQ(made.cells.size(), 1U);
+  EXPECT_EQ(runs_on_ext4(made), 0);
   EXPECT_THAT(made.inventory.exclusions(), ::testing::Contains("test case b: not root"));
 }
 
@@ -105,14 +114,93 @@ TEST_F(FollowUpsTest, APortabilityWarningNeedsAnEarlierLossThatOnlyPosixAllows) 
 
 TEST_F(FollowUpsTest, AFailureAfterAFaultThatExt4CannotHaveIsNotRepeated) {
   audit_.faults.push_back({.kind = "disk-error", .took_effect = 1, .first = seconds(1)});
-  EXPECT_EQ(run(kPlain, {"a"}).cells.size(), 1U);
+  EXPECT_EQ(runs_on_ext4(run(kPlain, {"a"})), 0);
   audit_.faults.back().first = seconds(3);
-  EXPECT_EQ(run(kPlain, {"a"}).cells.size(), 4U);
+  EXPECT_EQ(runs_on_ext4(run(kPlain, {"a"})), 3);
 }
 
 TEST_F(FollowUpsTest, AFailureThatAlsoShowsWithoutAPowerLossIsNotRepeated) {
   const std::string cases = fmt::format(R"({{"name": "no-disk", "nemesis": "pause"}}, {})", kPlain);
-  EXPECT_EQ(run(cases, {"no-disk", "a"}).cells.size(), 2U);
+  EXPECT_EQ(runs_on_ext4(run(cases, {"no-disk", "a"})), 0);
+}
+
+TEST_F(FollowUpsTest, ControlsSayWhatAFailureNeedsAndExcuseNothing) {
+  using testing::HasSubstr;
+  const Certificate made = run(kPlain, {"a", "a.no-faults-2", "a.again-1", "a.again-3"});
+  EXPECT_THAT(certificate_summary(made, ""),
+              HasSubstr("it needs no fault (see a.no-faults-2); it showed again in 1 of 3 runs "
+                        "without faults, 2 of 3 runs unchanged, 0 of 3 runs on ext4"));
+  EXPECT_EQ(made.assessment.failures.at(0).runs.size(), 1U);
+  const Certificate once = run(kPlain, {"a"});
+  EXPECT_EQ(once.verdict(), Status::kInvalid);
+  EXPECT_THAT(certificate_summary(once, ""), testing::Not(HasSubstr("needs no fault")));
+}
+
+class TracerTrialsTest : public FollowUpsTest {
+ protected:
+  static Verdict with(const std::vector<const char*>& violations) {
+    Verdict verdict = testing_evidence::run_with({{.name = "non-vacuity"}});
+    for (const char* check : violations)
+      verdict.add(testing_evidence::violation(check, {"", seconds(2), seconds(2)}));
+    return verdict;
+  }
+
+  // As `certify` does.
+  Certificate certified(const std::function<std::optional<Verdict>(const TestCase&)>& store) {
+    CertifyRequest request = request_;
+    request.profile = *parse_profile(
+        R"({"cases": [{"name": "a", "nemesis": "thread-stall,pause", "code_coverage": true}]})",
+        "p.json");
+    ScriptedExecutor executor(
+        [&](const TestCase& test_case, const RunAttempt&) { return store(test_case); });
+    Console console({.verbosity = -1});
+    const TempFolder out;
+    const RoundsOptions options{
+        .folder = out.path(), .jobs = 1, .fail_fast = true, .tries_untraced = true};
+    auto result = run_rounds(request, options, executor, console);
+    if (const auto crashes = result->tracer_crashes) {
+      set_aside_traced_runs(result->records, *crashes);
+      EXPECT_TRUE(turn_off_tracing(request, "") && replace_records(out.path(), result->records));
+      result = run_rounds(request, options, executor, console);
+    }
+    return make_certificate(request, result->first_round, result->records);
+  }
+};
+
+TEST_F(TracerTrialsTest, WhatFailsOnlyTracedIsNotHeldAgainstTheStore) {
+  for (const std::optional<Verdict>& traced :
+       {std::optional(with({"node-exits"})), std::optional<Verdict>()}) {
+    const Certificate made =
+        certified([&](const TestCase& run) { return run.spec.code_coverage ? traced : with({}); });
+    EXPECT_LE(made.verdict(), Status::kVacuous);
+    EXPECT_THAT(made.assessment.actual.reason, testing::HasSubstr("tracing broke the store"));
+    EXPECT_EQ(made.cells.back().faults, "pause");
+    EXPECT_EQ(first_problem(made), nullptr);
+  }
+}
+
+TEST_F(TracerTrialsTest, AWrongAnswerStands) {
+  EXPECT_EQ(certified([](const TestCase& run) {
+              return run.spec.code_coverage ? with({"node-exits", "durable"}) : with({});
+            }).verdict(),
+            Status::kInvalid);
+}
+
+TEST_F(TracerTrialsTest, ACrashStandsIfAnyRunOfTheTrialDisagrees) {
+  for (const char* odd : {"a.untraced-1", "a.again-1", "a.untraced-3", "a.again-3"})
+    EXPECT_EQ(certified([&](const TestCase& run) {
+                return run.spec.code_coverage != (run.id == odd) ? with({"node-exits"}) : with({});
+              }).verdict(),
+              Status::kInvalid)
+        << odd;
+}
+
+TEST_F(TracerTrialsTest, ACrashThatNeedsAStallStands) {
+  const auto racy = [](const TestCase& run) {
+    return run.spec.nemesis.value_or(std::vector<FaultSpec>()).size() == 2 ? with({"node-exits"})
+                                                                           : with({});
+  };
+  EXPECT_EQ(certified(racy).verdict(), Status::kInvalid);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "checkers/history/claims.h"
 #include "checkers/history/formatting.h"
+#include "harness/plan/capabilities.h"
 #include "harness/plan/plan.h"
 #include "harness/run/examine.h"
 #include "nemesis/faults/clock.h"
@@ -60,10 +61,19 @@ std::string why_no_breakpoints(const Plan& plan) {
     if (code) return "";
     why = code.error().message;
   }
-  return why + "; name the store's native programs in claims.code";
+  return why + "; if the store's code is in other files, name them in claims.code";
 }
 
 }  // namespace
+
+Result<void> turn_off_tracing(CertifyRequest& request, const std::string& why) {
+  auto plan = make_trial_plan(target_spec(request));
+  if (!plan) return plan.error();
+  plan->spec.set = request.settings;
+  for (const Nemesis* fault : all_nemeses())
+    if (needs_tracer(*fault, *plan)) request.unavailable_faults.emplace(fault->kind(), why);
+  return {};
+}
 
 Result<void> probe_machines(CertifyRequest& request, Console& console) {
   const auto plan = make_trial_plan(target_spec(request));
@@ -96,7 +106,7 @@ Result<void> probe_machines(CertifyRequest& request, Console& console) {
   const Nemesis& stalls = standard_nemesis(FaultEffect::kThreadStall);
   if (const std::string why = why_no_breakpoints(*plan); !why.empty())
     request.unavailable_faults.emplace(stalls.kind(), why);
-  return {};
+  return request.no_trace ? turn_off_tracing(request, "--no-trace turns it off") : Result<void>();
 }
 
 }  // namespace assay

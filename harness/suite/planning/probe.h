@@ -10,4 +10,7 @@ namespace assay {
 // namespaces, also picks the best mode that works. Forks, so call it before starting any thread.
 Result<void> probe_machines(CertifyRequest& request, Console& console);
 
+// Rules out the faults that need the tracer, and with them code coverage.
+Result<void> turn_off_tracing(CertifyRequest& request, const std::string& why);
+
 }  // namespace assay

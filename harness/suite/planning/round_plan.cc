@@ -108,7 +108,8 @@ void RoundPlan::enqueue(size_t index) {
   schedule_.add({.index = index,
                  .expected = cell.duration,
                  .at_least = least_duration(cell.cell.spec),
-                 .of_target = !cell.control_for});
+                 .of_target = !cell.control_for,
+                 .urgent = cell.purpose.control_run.has_value()});
 }
 
 // A run may give less evidence than planned, for example if no fault has hit the leader.

@@ -118,6 +118,7 @@ std::vector<SuiteCell> NightState::repeats(const CertifyRequest& request, Consol
       continue;
     TestSpec spec = failure.spec;
     place_like(target_spec(request), spec);
+    spec.code_coverage = false;  // the suite may be untraced, and a repeat owes no coverage
     auto plan = make_plan(spec);
     for (const FaultSpec& fault : spec.nemesis.value_or(std::vector<FaultSpec>()))
       if (request.unavailable_faults.contains(fault.kind))

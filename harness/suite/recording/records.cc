@@ -33,6 +33,11 @@ std::string relative_to(const std::string& path, const std::string& folder) {
   return error || relative.empty() ? path : relative.string();
 }
 
+std::string record_line(CertificateCell attempt) {
+  attempt.earlier_attempts.clear();
+  return cell_to_value(attempt).to_json();
+}
+
 // A suite asks for the hashes of its programs several times per test case, so a file is read again
 // only if its inode has changed. As in git's index, a fresh timestamp is not trusted: a second
 // change could get the same one.
@@ -111,7 +116,6 @@ CertificateCell blank_record(const SuiteCell& cell) {
   record.nodes = spec.nodes.value_or(0);
   record.control_for = cell.control_for;
   record.token_kind = cell.token_kind;
-  record.ext4_repeat_of = cell.ext4_repeat_of;
   return record;
 }
 
@@ -218,11 +222,18 @@ std::string cells_path(const std::string& folder) { return folder + "/cells.json
 
 Result<void> append_record(const std::string& folder, const CertificateCell& record) {
   for (const CertificateCell* attempt : record.attempts()) {
-    CertificateCell line = *attempt;
-    line.earlier_attempts.clear();
-    if (auto added = append_file_line(cells_path(folder), cell_to_value(line).to_json()); !added) return added;
+    if (auto added = append_file_line(cells_path(folder), record_line(*attempt)); !added)
+      return added;
   }
   return {};
+}
+
+Result<void> replace_records(const std::string& folder,
+                             const std::vector<CertificateCell>& records) {
+  std::string text;
+  for (const CertificateCell& record : records)
+    for (const CertificateCell* attempt : record.attempts()) text += record_line(*attempt) + "\n";
+  return write_file(cells_path(folder), text);
 }
 
 Result<Records> read_records(const std::string& folder) {
@@ -262,6 +273,7 @@ Value request_to_value(const CertifyRequest& request) {
   if (request.backend != BackendKind::kProcess) members.emplace_back(Symbol("backend"), Value(name_of(request.backend)));
   if (!request.label.empty()) members.emplace_back(Symbol("label"), Value(request.label));
   if (!request.cases.empty()) members.emplace_back(Symbol("cases"), list_to_value(request.cases));
+  if (request.no_trace) members.emplace_back(Symbol("no_trace"), Value(true));
   if (!request.net.empty()) members.emplace_back(Symbol("net"), Value(request.net));
   if (!request.hosts.empty()) members.emplace_back(Symbol("hosts"), Value(request.hosts));
   if (request.nodes) members.emplace_back(Symbol("nodes"), Value(*request.nodes));
@@ -286,6 +298,7 @@ CertifyRequest request_from_value(const Value& value) {
   request.label = value.text_or("label", "");
   request.cases = texts_in(value["cases"]);
   request.net = value.text_or("net", "");
+  request.no_trace = value.bool_or("no_trace", false);
   request.hosts = value.text_or("hosts", "");
   request.seed = static_cast<uint64_t>(value.int_or("seed", 0));
   request.shard = static_cast<int>(value.int_or("shard", 1));

@@ -61,6 +61,8 @@ std::vector<PlannedCase> planned_cases(const CertifyRequest& request, const Suit
 
 std::string cells_path(const std::string& folder);
 Result<void> append_record(const std::string& folder, const CertificateCell& record);
+Result<void> replace_records(const std::string& folder,
+                             const std::vector<CertificateCell>& records);
 // One per test case. Lines that are no record are left out, and told of: their runs are played again.
 struct Records {
   std::vector<CertificateCell> cells;

@@ -32,6 +32,7 @@ struct CertifyOptions {
   StorageOptions storage;
   std::optional<SlurmSite> slurm;  // unset: run on this machine
   Nanos max_time = kNever;
+  Nanos control_time = seconds(180);
   std::optional<Nanos> new_time_limit;          // for the suite that is resumed
   std::string state;                            // the file of earlier nights; empty: none
   std::vector<std::string> unstored_arguments;  // which --resume needs again, but for --max-time

@@ -10,6 +10,7 @@
 #include "checkers/history/stalls.h"
 #include "checkers/history/vocabulary.h"
 #include "harness/plan/episodes.h"
+#include "harness/suite/planning/variations.h"
 #include "nemesis/faults/thread_stall.h"
 #include "nemesis/nemesis.h"
 #include "nemesis/schedule/sequences.h"
@@ -20,18 +21,6 @@ namespace assay {
 namespace {
 
 using SequenceNames = std::vector<std::string>;
-
-void keep_only_faults(TestSpec& spec, const std::vector<FaultSpec>& faults) {
-  spec.nemesis = faults;
-  keep_possible_episodes(spec);
-  std::erase_if(spec.set, [&](const auto& setting) {
-    const std::string kind = setting.first.substr(0, setting.first.find('.'));
-    return find_nemesis(kind) != nullptr && std::ranges::count(faults, kind, &FaultSpec::kind) == 0;
-  });
-  if (!faults.empty()) return;
-  spec.sequences.reset();
-  spec.min_faults = spec.max_faults = 0;
-}
 
 // A short paced run of exactly `count` faults or sequences.
 TestSpec with_episodes(TestSpec spec, const std::vector<FaultSpec>& faults, int count) {
@@ -224,8 +213,44 @@ std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdi
   return suspects;
 }
 
-std::vector<TestSpec> guess_specs(const TestSpec& spec,
-                                  const std::vector<SuspectEpisode>& suspects) {
+std::set<std::string> fault_kinds(const TestSpec& spec) {
+  std::set<std::string> kinds;
+  for (const FaultSpec& fault : spec.nemesis.value_or(std::vector<FaultSpec>{}))
+    kinds.insert(fault.kind);
+  return kinds;
+}
+
+std::vector<TestSpec> specs_with_fewer_kinds(const TestSpec& spec, Nanos length, int64_t faults_max,
+                                             const std::vector<SuspectEpisode>& suspects) {
+  std::vector<FaultSpec> faults = spec.nemesis.value_or(std::vector<FaultSpec>{});
+  if (faults.empty() || (!spec.script.is_null() && !has_scripted_episodes(spec))) return {};
+  std::vector<TestSpec> specs{without_faults(spec, length)};
+  if (fault_kinds(spec).size() == 1) return specs;
+  std::ranges::stable_sort(faults, {}, [&](const FaultSpec& fault) {
+    return suspects.empty() ||
+           std::ranges::count(suspects.front().faults, fault.kind, &FaultSpec::kind) == 0;
+  });
+  for (const FaultSpec& fault : faults) {
+    TestSpec& alone = specs.emplace_back(
+        with_episodes(spec, {fault}, static_cast<int>(std::clamp<int64_t>(faults_max, 1, 1000))));
+    alone.time_limit = length;
+    alone.min_faults = 0;
+    alone.sequences = SequenceNames{};
+  }
+  for (auto dropped = faults.rbegin(); dropped != faults.rend() && faults.size() > 2; ++dropped) {
+    std::vector<FaultSpec> others = faults;
+    std::erase_if(others, [&](const FaultSpec& fault) { return fault.kind == dropped->kind; });
+    keep_only_faults(specs.emplace_back(spec), others);
+  }
+  return specs;
+}
+
+std::vector<TestSpec> guess_specs(const TestSpec& spec, std::vector<SuspectEpisode> suspects) {
+  const std::set<std::string> kinds = fault_kinds(spec);
+  for (SuspectEpisode& suspect : suspects)
+    if (std::erase_if(suspect.faults,
+                      [&](const FaultSpec& fault) { return !kinds.contains(fault.kind); }) > 0)
+      suspect = {.faults = suspect.faults, .stalled = suspect.stalled};
   if (!spec.script.is_null() && !has_scripted_episodes(spec))
     return {};  // it injects its own faults
   std::vector<TestSpec> guesses{with_episodes(spec, {}, 2)};

@@ -1,6 +1,7 @@
 // The smaller specs that `assay shrink` tries. Some may not be possible for the target.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,9 +26,12 @@ TestSpec with_recorded_episodes(TestSpec spec, const History& history);
 // At most two, the latest first.
 std::vector<SuspectEpisode> suspect_episodes(const History& history, const Verdict& verdict);
 
+std::set<std::string> fault_kinds(const TestSpec& spec);
+// Runs of this length without faults, with one kind alone, and without one kind.
+std::vector<TestSpec> specs_with_fewer_kinds(const TestSpec& spec, Nanos length, int64_t faults_max,
+                                             const std::vector<SuspectEpisode>& suspects);
 // Short runs without faults, or with only the suspects. The most promising come first.
-std::vector<TestSpec> guess_specs(const TestSpec& spec,
-                                  const std::vector<SuspectEpisode>& suspects);
+std::vector<TestSpec> guess_specs(const TestSpec& spec, std::vector<SuspectEpisode> suspects);
 
 // Specs that are one step smaller.
 std::vector<TestSpec> reduced_specs(const TestSpec& spec);

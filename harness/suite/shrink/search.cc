@@ -18,6 +18,12 @@ std::string stall_aim(const Reproduction& reproduction) {
   return aim == reproduction.spec.set.end() ? "" : aim->second;
 }
 
+size_t kinds_in(const Reproduction& reproduction) { return fault_kinds(reproduction.spec).size(); }
+
+Nanos load_time(const Reproduction& reproduction) {
+  return std::max(reproduction.length, reproduction.spec.time_limit);
+}
+
 class Shrinker {
  public:
   Shrinker(const ShrinkOptions& options, Executor& executor, Console& console)
@@ -31,7 +37,10 @@ class Shrinker {
     accept(options_.original);
     if (options_.changes_backend) tries_.clear();
     while (!stopped() && executor_.now() < deadline_) {
-      const std::vector<TestSpec> batch = next_batch();
+      // A bug may need a long run and no fault, so whole kinds go before the run is shortened.
+      std::vector<TestSpec> batch =
+          next_batch(with_fewer_kinds(), executor_.now() < deadline_ / 2 ? 3 : 0);
+      if (batch.empty()) batch = next_batch(candidates(), tries_max());
       if (batch.empty()) break;
       try_batch(batch);
     }
@@ -55,18 +64,30 @@ class Shrinker {
 
   void accept(const Reproduction& candidate) {
     tries_[identity(candidate.spec)] = tries_max();
-    if (runner_up_ && stall_aim(*runner_up_) != stall_aim(candidate)) runner_up_.reset();
+    if (runner_up_ && (stall_aim(*runner_up_) != stall_aim(candidate) ||
+                       kinds_in(*runner_up_) > kinds_in(candidate)))
+      runner_up_.reset();
     accepted_.push_back(candidate);
     console_.note("shrinking from " + reproduction_size(candidate));
+  }
+
+  std::vector<TestSpec> with_fewer_kinds() const {
+    const Reproduction& best = accepted_.back();
+    return possible_ones(
+        specs_with_fewer_kinds(best.spec, load_time(best), best.faults, options_.suspects));
   }
 
   std::vector<TestSpec> candidates() const {
     const Reproduction& best = accepted_.back();
     std::vector<TestSpec> specs;
-    if (accepted_.size() == 1 || best.faults > kFewFaults)
+    if (best.spec.time_limit >= options_.original.spec.time_limit || best.faults > kFewFaults)
       specs = guess_specs(best.spec, options_.suspects);
     for (TestSpec& spec : reduced_specs(best.spec)) specs.push_back(std::move(spec));
     specs.push_back(best.spec);
+    return possible_ones(std::move(specs));
+  }
+
+  static std::vector<TestSpec> possible_ones(std::vector<TestSpec> specs) {
     std::vector<TestSpec> possible;
     std::set<std::string> seen;
     for (TestSpec& spec : specs) {
@@ -79,10 +100,9 @@ class Shrinker {
   }
 
   // The seed is part of a candidate: it decides the victims and the variant of a sequence.
-  std::vector<TestSpec> next_batch() {
-    const std::vector<TestSpec> specs = candidates();
+  std::vector<TestSpec> next_batch(const std::vector<TestSpec>& specs, int tries_each) {
     std::vector<TestSpec> batch;
-    for (int tries = 0; tries < tries_max(); ++tries) {
+    for (int tries = 0; tries < tries_each; ++tries) {
       for (TestSpec spec : specs) {
         if (std::ssize(batch) == ptrdiff_t{options_.jobs.most} * (exact_ ? 4 : 1)) return batch;
         int& tried = tries_[identity(spec)];
@@ -92,6 +112,10 @@ class Shrinker {
       }
     }
     return batch;
+  }
+
+  bool exceeds_original(const Reproduction& candidate) const {
+    return !options_.changes_backend && candidate.faults > options_.original.faults;
   }
 
   // Races are rarely reliable, and to know the function is worth more than few faults.
@@ -106,13 +130,17 @@ class Shrinker {
     const int runs = std::clamp(options_.jobs.most, 4, 6);
     std::vector<Reproduction> screened = measure(batch, 1, "screen");
     std::ranges::stable_sort(screened, {}, [this](const Reproduction& one) {
-      return one.faults == 0 ? -1 : narrows_stalls(one) ? 0 : one.faults;
+      return std::tuple(one.faults > 0, !narrows_stalls(one), kinds_in(one), one.faults);
     });
     for (const Reproduction& candidate : screened) {
       const bool narrows = narrows_stalls(candidate);
-      if (candidate.reproduced == 0 || (candidate.faults > faults_max && !narrows)) continue;
-      if (exact_) return accept(candidate);
+      if (candidate.reproduced == 0 || exceeds_original(candidate) ||
+          (candidate.faults > faults_max && !narrows))
+        continue;
+      // One run proves that a kind of fault is not needed, however rarely the rest suffices.
+      if (exact_ || kinds_in(candidate) < kinds_in(accepted_.back())) return accept(candidate);
       const Reproduction repeated = measure({candidate.spec}, runs, "repeat").front();
+      if (exceeds_original(repeated)) continue;
       if (narrows && repeated.reproduced >= 2) return accept(repeated);
       // Well above one half, because the luckiest of many candidates gets through.
       if (4 * repeated.reproduced >= 3 * runs && repeated.faults <= faults_max)
@@ -140,15 +168,23 @@ class Shrinker {
     best = accepted_.back();
     best.runs = best.reproduced = 0;
     // There is rarely time to step back through every accepted spec.
-    for (size_t index = accepted_.size() - 1;; index /= 2) {
+    const size_t simplest =
+        std::ranges::find(accepted_, kinds_in(best), kinds_in) - accepted_.begin();
+    for (size_t index = accepted_.size() - 1;;) {
       console_.note("confirming " + reproduction_size(accepted_[index]));
-      const Reproduction fresh =
-          measure({accepted_[index].spec}, kConfirmationRuns, "confirm").front();
-      if (fresh.is_confirmed() || fresh.reproduced > best.reproduced ||
-          (best.runs == 0 && fresh.runs > 0))
+      Reproduction fresh = measure({accepted_[index].spec}, kConfirmationRuns, "confirm").front();
+      if (index == 0 && !options_.changes_backend)
+        std::tie(fresh.faults, fresh.length) = std::tie(accepted_[0].faults, accepted_[0].length);
+      if (fresh.example.empty()) fresh.example = accepted_[index].example;
+      if (!exceeds_original(fresh) && (fresh.is_confirmed() || fresh.reproduced > best.reproduced ||
+                                       (best.runs == 0 && fresh.runs > 0)))
         best = fresh;
       if (best.is_confirmed() || index == 0 || fresh.runs < kConfirmationRuns) return;
-      if (best.reproduced > 0 && stall_aim(accepted_[index / 2]) != stall_aim(best)) return;
+      // Fewer kinds of fault, and the function of a race, are worth a lower rate.
+      index = index > simplest ? (simplest + index) / 2 : index / 2;
+      if (best.reproduced > 0 &&
+          (index < simplest || stall_aim(accepted_[index]) != stall_aim(best)))
+        return;
     }
   }
 
@@ -233,7 +269,7 @@ std::string reproduction_size(const Reproduction& reproduction) {
       report::counted(spec.concurrency.value_or(0), "client", "clients"),
       spec.keys > 0 ? report::counted(spec.keys, "key, ", "keys, ") : "",
       reproduction.is_exact() && spec.rate > 0 ? fmt::format("{} ops/s, ", spec.rate) : "",
-      format_duration(spec.time_limit));
+      format_duration(load_time(reproduction)));
 }
 
 }  // namespace assay

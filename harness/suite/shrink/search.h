@@ -19,6 +19,7 @@ struct Reproduction {
   int runs = 0;
   int reproduced = 0;
   std::string example;  // the folder of a run that reproduced the failure
+  Nanos length = {};    // of the load, if faults have extended it
 
   bool is_exact() const { return spec.backend == BackendKind::kSim; }
   bool is_confirmed() const { return runs >= (is_exact() ? 1 : 4) && 2 * reproduced >= runs; }

@@ -124,5 +124,31 @@ TEST(Shrink, SuspectsTheEpisodeBeforeTheAnomaly) {
   EXPECT_EQ(suspects[0].faults.at(0).kind, "kill");
 }
 
+TEST(Shrink, KeepsFewerKindsOfFaultThatReproduceLessOften) {
+  for (const std::set<std::string>& needed : {std::set<std::string>{}, {"delay"}}) {
+    int runs = 0;
+    const ShrinkResult result = shrink_scripted_bug([&](const TestCase& test_case) {
+      const std::set<std::string> kinds = fault_kinds(test_case.spec);
+      return test_case.spec.time_limit == seconds(30) &&
+             (kinds.size() == 3 || (kinds == needed && ++runs % 3 == 2));
+    });
+    EXPECT_EQ(fault_kinds(result.best.spec), needed);
+    EXPECT_EQ(result.best.reproduced, 4);
+  }
+}
+
+TEST(Shrink, NeverReturnsMoreFaultsThanItWasGiven) {
+  ShrinkOptions options{
+      .original = {.faults = 2}, .fingerprint = "lost-write", .time_limit = seconds(3600)};
+  ASSERT_TRUE(parse_spec(R"({"nemesis": "kill", "seed": 1})", "", options.original.spec));
+  FaultCountingExecutor executor([](const TestCase& test_case, const RunAttempt&) {
+    Verdict run;
+    if (test_case.spec.max_faults == 3) run.add({.name = "durable", .safety = Safety::kInvalid});
+    return std::optional(run);
+  });
+  Console console({.verbosity = -1});
+  EXPECT_EQ(shrink_failure(options, executor, console)->best.faults, 2);
+}
+
 }  // namespace
 }  // namespace assay

@@ -256,6 +256,12 @@ class ExecTarget : public Deployment, CustomFaults, ExistingCluster {
     return classify_log_line(line, d_->findings);
   }
 
+  std::string_view log_pattern(std::string_view line) const override {
+    for (const auto& [text, finding] : d_->findings)
+      if (line.find(text) != std::string_view::npos && !is_sanitizer_report(line)) return text;
+    return {};
+  }
+
  private:
   struct Member {
     bool ready = false;  // its port has been open since its `ready` command exited 0

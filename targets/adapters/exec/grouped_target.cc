@@ -31,6 +31,9 @@ class GroupedTarget final : public Target, Daemons, NodeCommands, Installation, 
   std::string_view log_finding(std::string_view line) const override {
     return main().log_finding(line);
   }
+  std::string_view log_pattern(std::string_view line) const override {
+    return main().log_pattern(line);
+  }
   std::vector<std::string> binaries(const Layout& layout) const override {
     return of_all([&](const Target& part) { return part.binaries(layout); });
   }

@@ -199,6 +199,7 @@ class LibraryCases:
              "earlier": calls({"f": "read", "result": LARGE}, {"f": "add"})["calls"]},
             {"ask": "check", "history": [op]}, {"ask": "check", "history": []})
         features = "step check handles search sees_results sees_earlier shared_keys".split()
+        described = {name: value for name, value in described.items() if value}
         self.assertEqual(described, {"observers": ["read"], **dict.fromkeys(features, True)})
         self.assertEqual(drawn, {"operations": [["add", [8, LARGE, True]]]})
         self.assertEqual((broken, kept), ({"violation": "k7", "witness": [9]}, {"violation": None}))
@@ -218,7 +219,7 @@ class LibraryCases:
             {"ask": "search", "nodes": 1, "operations": [0, 0, NEVER, 1, 1, 2, 2, 3, 4]},
             {"ask": "search", "nodes": 99},
             {"ask": "search", "nodes": 99, "operations": [2, 0, 1, 0, 2, 3]})
-        self.assertEqual((begun, none), ({"more": True}, {"more": False}))
+        self.assertEqual((begun["more"], none), (True, {"more": False, "rejected": True}))
         self.assertEqual(found, {"order": [1, 0, 0, 1, 2, 1], "rejected": True})
 
 
@@ -247,7 +248,7 @@ class Python(ClientCases, LibraryCases, unittest.TestCase):
                     collections.defaultdict(lambda: 0, a=1), Color.RED, Color.BLUE, [ABSENT],
                     collections.OrderedDict(a=1, b=1), collections.OrderedDict(b=1, a=1)]
 
-        states = States()
+        states = States(None)
         for keys in ([0, 8], [8, 0]):
             for number, state in enumerate(examples(keys)):
                 self.assertEqual(states.number_of(state), number, state)
@@ -270,6 +271,15 @@ class Go(ClientCases, LibraryCases, unittest.TestCase):
         subprocess.run(["go", "build", "-o", "bin/", "./..."], cwd=module, env=env, check=True)
         cls.command, cls.workload = [module / "bin/client"], [module / "bin/workload"]
         cls.conformance = [module / "bin/conformance"]
+
+    def test_a_whole_porcupine_model_brings_its_partition_and_words(self):
+        adds = calls(*({"f": "add", "value": value} for value in (3, 2, 1)))
+        described, parts, word, _, steps = ask([*self.conformance, "whole", "porcupine", "model"], [
+            {"ask": "describe"}, {**adds, "ask": "partition"}, {**adds, "ask": "word"}, adds,
+            {"ask": "steps", "steps": [0, 0, 1, 2, 0, 2, 3, 0, 2, 1]}])
+        self.assertTrue(described["partition"] and described["shared_keys"])
+        self.assertEqual((parts, word), ({"parts": [[1], [0, 2]]}, {"text": "add(3)"}))
+        self.assertEqual(steps["states"], [1, 2, 3, 2, 4])
 
     def test_a_step_that_changes_its_state_ends_the_program(self):
         command, first = [*self.conformance, "porcupine", "model"], calls({"f": "add"})

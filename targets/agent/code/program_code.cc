@@ -1,13 +1,14 @@
 #include "targets/agent/code/program_code.h"
 
-#include <fcntl.h>
 #include <gelf.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
+#include <filesystem>
 
+#include "targets/agent/code/debug_file.h"
 #include "targets/agent/code/go_table.h"
-#include "targets/agent/fd.h"
 
 namespace assay::agent {
 namespace {
@@ -46,7 +47,14 @@ class ElfReader {
     return found;
   }
 
-  void read() {
+  bool is_stripped() const {
+    bool has_table = false;
+    each_section(
+        [&](const GElf_Shdr& header, Elf_Scn*) { has_table |= header.sh_type == SHT_SYMTAB; });
+    return !has_table;
+  }
+
+  void read(Elf* debug_file) {
     read_segments();
     size_t names = 0;
     elf_getshdrstrndx(elf_, &names);
@@ -59,6 +67,15 @@ class ElfReader {
         read_symbols(header, section);
       if (header.sh_type == SHT_RELA) read_imports(header, section);
     });
+    elf_ = debug_file;
+    each_section([&](const GElf_Shdr& header, Elf_Scn* section) {
+      if (header.sh_type == SHT_SYMTAB) read_symbols(header, section);
+    });
+    if (checks_own_code_)
+      std::erase_if(code_.functions, [this](const CodeFunction& one) {
+        return checked_end_ > 0 ? one.address >= checked_begin_ && one.address < checked_end_
+                                : one.package == name_;
+      });
     // A static link puts the C library last.
     std::erase_if(code_.functions, [this](const CodeFunction& one) {
       return one.address >= c_library_ && one.package == name_;
@@ -88,7 +105,7 @@ class ElfReader {
       const auto bytes = std::string_view(file, size).substr(header.p_offset, header.p_filesz);
       code_.segments[header.p_vaddr] = bytes;
       if ((header.p_flags & PF_W) != 0) writable_.push_back(bytes);
-      if ((header.p_flags & PF_X) != 0) executable_.emplace_back(header.p_vaddr, bytes.size());
+      if ((header.p_flags & PF_X) != 0) code_.executable.emplace_back(header.p_vaddr, bytes.size());
     }
   }
 
@@ -97,7 +114,7 @@ class ElfReader {
       return address - segment.first < segment.second;
     };
     if (name.origin == CodeOrigin::kCommon || size == 0 || code_.bytes_at(address).size() < size ||
-        std::ranges::none_of(executable_, holds_it))
+        std::ranges::none_of(code_.executable, holds_it))
       return;
     code_.functions.push_back({std::move(name), address, size});
   }
@@ -120,7 +137,7 @@ class ElfReader {
         if (table.empty() || module.first != module.text + table.front().begin ||
             module.last != module.text + table.back().end)
           continue;
-        has_all_symbols_ = true;
+        has_all_symbols_ = code_.is_go = true;
         // Without modules there may be no build information, but -trimpath leaves import paths.
         if (const auto main = std::ranges::find(table, "main.main", &GoFunction::name);
             path.empty() && main != table.end())
@@ -142,11 +159,21 @@ class ElfReader {
     GElf_Sym symbol;
     for (int i = 0; gelf_getsym(data, i, &symbol) != nullptr; ++i) {
       const std::string_view name = text_at(header.sh_link, symbol.st_name);
+      if (symbol.st_shndx != SHN_UNDEF) note_fips_module(name, symbol.st_value);
       if (GELF_ST_TYPE(symbol.st_info) != STT_FUNC || symbol.st_shndx == SHN_UNDEF) continue;
       if (name == "__libc_start_main" && header.sh_type == SHT_SYMTAB) c_library_ = symbol.st_value;
       if (code_.callees.emplace(symbol.st_value, name).second)
         add(name_native_function(std::string(name), name_), symbol.st_value, symbol.st_size);
     }
+  }
+
+  // The module of BoringSSL and AWS-LC hashes its own code, so it must have no breakpoints. Where
+  // its
+  // bounds are unknown, no C function gets one.
+  void note_fips_module(std::string_view symbol, uint64_t address) {
+    if (symbol.ends_with("BORINGSSL_bcm_text_start")) checked_begin_ = address;
+    if (symbol.ends_with("BORINGSSL_bcm_text_end")) checked_end_ = address;
+    checks_own_code_ |= checked_end_ > 0 || symbol.ends_with("BORINGSSL_integrity_test");
   }
 
   void read_imports(const GElf_Shdr& header, Elf_Scn* section) {
@@ -164,13 +191,14 @@ class ElfReader {
     }
   }
 
-  Elf* const elf_;
+  Elf* elf_;
   const std::string& name_;
   ProgramCode& code_;
   std::vector<std::string_view> writable_;
-  std::vector<std::pair<uint64_t, uint64_t>> executable_;  // address and size
+
   bool has_all_symbols_ = false, has_unknown_go_ = false;
-  uint64_t c_library_ = UINT64_MAX;
+  bool checks_own_code_ = false;
+  uint64_t c_library_ = UINT64_MAX, checked_begin_ = 0, checked_end_ = 0;
 };
 
 }  // namespace
@@ -183,21 +211,18 @@ std::string_view ProgramCode::bytes_at(uint64_t address) const {
 }
 
 bool checks_leaks(const std::string& path) {
-  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  elf_version(EV_CURRENT);
-  const std::shared_ptr<Elf> elf(elf_begin(file.get(), ELF_C_READ_MMAP, nullptr), elf_end);
+  const std::shared_ptr<Elf> elf = open_elf(path);
   ProgramCode unused;
   return ElfReader(elf.get(), path, unused).has_leak_sanitizer();
 }
 
 Result<ProgramCode> read_program_code(const std::string& path, const std::string& name,
-                                      size_t symbols_max) {
+                                      size_t symbols_max, std::string location) {
   if (matches_any(kRuntimes, name))
     return environment_error(name + " is a shell, an interpreter or a JIT runtime");
-  const Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  if (!file) return environment_error("cannot read " + name + ": " + std::strerror(errno));
-  elf_version(EV_CURRENT);
-  const std::shared_ptr<Elf> elf(elf_begin(file.get(), ELF_C_READ_MMAP, nullptr), elf_end);
+  if (::access(path.c_str(), R_OK) != 0)
+    return environment_error("cannot read " + name + ": " + std::strerror(errno));
+  const std::shared_ptr<Elf> elf = open_elf(path);
   GElf_Ehdr header;
   if (gelf_getehdr(elf.get(), &header) == nullptr)
     return environment_error(name + " is a script, or another file that is not ELF");
@@ -205,13 +230,20 @@ Result<ProgramCode> read_program_code(const std::string& path, const std::string
     return environment_error(name + " is not an x86-64 program");
   ProgramCode code{.file = elf};
   ElfReader reader(elf.get(), name, code);
-  if (reader.count_symbols() > symbols_max)
+  if (std::error_code ignored; location.empty())
+    location = std::filesystem::canonical(path, ignored);
+  const std::shared_ptr<Elf> debug_file =
+      reader.is_stripped() ? find_debug_file(elf.get(), location) : nullptr;
+  code.debug_file = debug_file;
+  if (ElfReader(debug_file ? debug_file.get() : elf.get(), name, code).count_symbols() >
+      symbols_max)
     return environment_error(name + " has over " + std::to_string(symbols_max) +
                              " symbols, and claims.code does not name it");
-  reader.read();
+  reader.read(debug_file.get());
   if (code.functions.empty())
-    return environment_error(
-        name + " has no function names: it is stripped, or built with Go before 1.18");
+    return environment_error(name +
+                             " has no function names: it is stripped and has no debug file beside "
+                             "it or in /usr/lib/debug, or was built with Go before 1.18");
   return code;
 }
 

@@ -21,15 +21,18 @@ struct ProgramCode {
   std::vector<CodeFunction> functions;  // by address; none is of CodeOrigin::kCommon
   // The symbols of all functions, and of the slots through which it calls other files.
   std::map<uint64_t, std::string_view> callees;
-  std::map<uint64_t, std::string_view> segments;  // the loaded bytes, by address
-  std::shared_ptr<void> file;                     // keeps the views valid
+  std::map<uint64_t, std::string_view> segments;          // the loaded bytes, by address
+  std::vector<std::pair<uint64_t, uint64_t>> executable;  // segments: address and size
+  std::shared_ptr<void> file, debug_file;                 // keep the views valid
+  bool is_go = false;
 
   std::string_view bytes_at(uint64_t address) const;  // up to the end of the segment
 };
 
-// An error says why the file has no functions to instrument, and calls it `name`.
+// An error says why the file has no functions to instrument, and calls it `name`. `location` is
+// where it lies, if resolving `path` would not tell.
 Result<ProgramCode> read_program_code(const std::string& path, const std::string& name,
-                                      size_t symbols_max = SIZE_MAX);
+                                      size_t symbols_max = SIZE_MAX, std::string location = "");
 
 // Whether the program has LeakSanitizer, which needs ptrace for itself.
 bool checks_leaks(const std::string& path);

@@ -4,6 +4,7 @@
 
 #include "checkers/history/rng.h"
 #include "checkers/testing/testing_paths.h"
+#include "targets/agent/code/uncalled.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/test_support.h"
 #include "targets/agent/trace/lock_sites.h"
@@ -61,6 +62,57 @@ TEST(ProgramCodes, OfADamagedFileStayInsideIt) {
         ASSERT_LT(site - function.address, function.size);
     }
   }
+}
+
+class BuiltProgram : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSAY_SKIP_IF(prerequisites::missing_program("cc") + prerequisites::missing_breakpoints());
+    folder_.write("kv.c", R"(volatile int v;
+      __attribute__((noinline)) void of_unused(void) { v = 1; }
+      void unused(void) { of_unused(); v = 2; }
+      void inlined(void) { v = 3; }
+      __attribute__((noinline)) void rare(void) { v = 4; }
+      void in_table(void) { v = 5; }
+      void (*table)(void) = in_table;
+      int main(void) { inlined(); if (v) rare(); table(); })");
+  }
+  Result<ProgramCode> after(const std::string& script) const {
+    const auto ran = run_tool({"sh", "-ec", "cd " + folder_.path("") + "; " + script}, "", 60'000);
+    EXPECT_TRUE(ran) << ran.error().message;
+    return read_program_code(folder_.path("kv"), "kv");
+  }
+
+  ScratchFolder folder_;
+};
+
+TEST_F(BuiltProgram, InlinedAndUnusedFunctionsAreToldFromRareOnes) {
+  for (const std::string flags : {"", "-no-pie -fno-pie"}) {
+    const auto code = after("cc -O2 kv.c -o kv " + flags);
+    ASSERT_TRUE(code);
+    std::set<std::string_view> names;
+    for (const uint64_t address : uncalled_functions(*code))
+      names.insert(code->callees.at(address));
+    EXPECT_THAT(names, testing::ElementsAre("inlined", "of_unused", "unused")) << flags;
+  }
+}
+
+TEST_F(BuiltProgram, OnlyItsOwnDebugFileNamesItsFunctions) {
+  for (const std::string id : {"none", "0xabcdef01"}) {
+    EXPECT_TRUE(after(
+        "cc kv.c -o kv -Wl,--build-id=" + id +
+        "; objcopy --only-keep-debug kv kv.debug; objcopy -S --add-gnu-debuglink=kv.debug kv"));
+    EXPECT_FALSE(after("mv kv.debug own; cc -O1 kv.c -o kv.debug"));
+  }
+  EXPECT_TRUE(after("install -D own usr/lib/debug/.build-id/ab/cdef01.debug"));
+}
+
+TEST_F(BuiltProgram, CodeThatHashesItselfGetsNoBreakpoints) {
+  const auto code =
+      after("cc kv.c -o kv -Dof_unused=BORINGSSL_bcm_text_start -Din_table=BORINGSSL_bcm_text_end");
+  ASSERT_TRUE(code);
+  EXPECT_EQ(std::ranges::count(code->functions, "rare", &CodeFunction::name), 0);
+  EXPECT_EQ(std::ranges::count(code->functions, "main", &CodeFunction::name), 1);
 }
 
 }  // namespace

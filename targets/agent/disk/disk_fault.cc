@@ -115,6 +115,8 @@ Result<FaultSeen> DiskFault::discard_unsynced(const std::string& seed) {
     const auto lost = ask("lose " + seed);
     if (!lost) return lost.error();
     loss.modelled = true;
+    if (const size_t list = lost->find(": "); list != std::string::npos)
+      loss.changes = lost->substr(list + 2);
     loss.posix_only = static_cast<int64_t>(number_in(*lost, "posix_only"));
     seen.evidence = "power lost: " + std::to_string(number_in(*lost, "bytes")) + " bytes of " +
                     std::to_string(number_in(*lost, "files")) + " files and " +

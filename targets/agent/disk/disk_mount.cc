@@ -36,7 +36,12 @@ int mount_fuse_in_child() {
 }
 
 Result<void> try_fuse_mount() {
-  if (!Fd(open("/dev/fuse", O_RDWR | O_CLOEXEC))) return errno_error("/dev/fuse");
+  if (!Fd(open("/dev/fuse", O_RDWR | O_CLOEXEC))) {
+    const char* remedy = errno == EACCES
+                             ? "run as root, or make /dev/fuse accessible (usually mode 666)"
+                             : "run `modprobe fuse`, or pass the device to the container";
+    return environment_error(errno_error("/dev/fuse").message + "; " + remedy);
+  }
   const auto child = spawn({.body = mount_fuse_in_child});
   if (!child) return child.error();
   int status = 0;

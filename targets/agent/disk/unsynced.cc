@@ -36,7 +36,10 @@ int swap_names(const DirectoryEntry& one, const DirectoryEntry& other) {
 
 std::string describe_loss(const FileLoss& loss) {
   return " lost " + std::to_string(loss.bytes) + " bytes" +
-         (loss.truncated ? " (its truncation survived)" : loss.torn ? " (torn write)" : "");
+         (loss.zeros       ? " (its new size survived, with zeros in place of data)"
+          : loss.truncated ? " (its truncation survived)"
+          : loss.torn      ? " (torn write)"
+                           : "");
 }
 
 }  // namespace
@@ -310,7 +313,8 @@ LostAtPowerOff Unsynced::lose(std::optional<uint64_t> seed) {
     lost.files += loss.bytes > 0;
     lost.torn += loss.torn;
     if (const std::string name = label_of(file.fd()); loss.bytes > 0 && !name.empty())
-      lost.changes.push_back(name + describe_loss(loss));
+      lost.changes.insert(loss.zeros ? lost.changes.begin() : lost.changes.end(),
+                          name + describe_loss(loss));
   }
   files_.clear();
   for (auto at = entries_.rbegin(); at != entries_.rend(); ++at) {

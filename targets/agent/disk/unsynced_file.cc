@@ -204,11 +204,13 @@ FileLoss UnsyncedFile::lose(Rng* rng) {
       block = versions[rng->below(versions.size())];
       only_oldest = block.size() < length;
     }
+    const bool is_short = block.size() < length;
     block.resize(length);
     loss.torn |= block != padded(versions.front(), length);
     const uint64_t lost =
         bytes_in_other_sectors(block, padded(read_range(fd(), at, length), length));
     if (lost > 0 && ::pwrite(fd(), block.data(), length, at) > 0) loss.bytes += lost;
+    loss.zeros |= is_short && lost > 0;
   }
   return loss;
 }

@@ -47,6 +47,7 @@ struct FileLoss {
   uint64_t bytes = 0;
   bool torn = false;       // a part of what was not synced survived
   bool truncated = false;  // an unsynced truncation survived
+  bool zeros = false;      // it has grown, but the data is missing
 };
 
 class UnsyncedFile {

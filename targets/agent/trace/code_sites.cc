@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "targets/agent/code/uncalled.h"
 #include "targets/agent/files.h"
 #include "targets/agent/trace/lock_sites.h"
 
@@ -93,20 +94,27 @@ std::string CodeSites::describe() const {
 
 CodeCoverage CodeSites::coverage() const {
   CodeCoverage coverage;
-  for (const auto& [id, file] : files_)
-    if (file && file->has_run)
-      for (const auto& [address, site] : file->sites)
-        coverage[site.function->package][site.function->name] |= site.was_hit;
+  for (const auto& [id, file] : files_) {
+    if (!file || !file->has_run) continue;
+    const std::set<uint64_t> uncalled = uncalled_functions(file->code);
+    for (const auto& [address, site] : file->sites) {
+      FunctionReach& reach = coverage[site.function->package][site.function->name];
+      if (!uncalled.contains(site.function->address))
+        reach = std::max(reach, FunctionReach::kMissed);
+      if (site.was_hit) reach = FunctionReach::kRan;
+    }
+  }
   return coverage;
 }
 
-InstrumentedFile* CodeSites::load(const std::string& path, const std::string& name) {
+InstrumentedFile* CodeSites::load(const std::string& path, const std::string& location) {
   struct stat info {};
   if (::stat(path.c_str(), &info) != 0) return nullptr;
   const auto [slot, is_new] = files_.try_emplace({info.st_dev, info.st_ino, info.st_mtime});
   if (!is_new) return slot->second.get();
-  auto code = read_program_code(path, name,
-                                policy_ || !file_patterns_.empty() ? SIZE_MAX : kUnaskedSymbolsMax);
+  auto code = read_program_code(path, file_name_of(location),
+                                policy_ || !file_patterns_.empty() ? SIZE_MAX : kUnaskedSymbolsMax,
+                                location);
   if (!code) {
     obstacle_ = code.error().message;
     return nullptr;
@@ -128,7 +136,9 @@ InstrumentedFile* CodeSites::program_of(const TracedProcess& process) {
   const bool is_wanted = file_patterns_.empty() ? process.is_daemon
                                                 : matches_any(file_patterns_, name) ||
                                                       matches_any(file_patterns_, link);
-  return is_wanted ? load(process.proc_file("exe"), name) : nullptr;
+  return is_wanted
+             ? load(process.proc_file("exe"), process.proc_file("root") + executable_of(process))
+             : nullptr;
 }
 
 // At the entry point the libraries are loaded, and none of them will be unloaded.
@@ -153,10 +163,11 @@ void CodeSites::instrument(TracedProcess& process) {
   for (const auto& [path, begin] : mapped_files(process)) {
     const std::string name = file_name_of(path);
     file_names_.insert(name);
-    InstrumentedFile* file = path == program ? program_of(process)
-                             : matches_any(file_patterns_, name)
-                                 ? load(process.proc_file("root") + path, name)
-                                 : nullptr;
+    InstrumentedFile* file =
+        path == program ? program_of(process)
+        : matches_any(file_patterns_, name)
+            ? load(process.proc_file("root") + path, process.proc_file("root") + path)
+            : nullptr;
     if (file == nullptr) continue;
     const uint64_t bias = begin - file->code.segments.begin()->first / kPageBytes * kPageBytes;
     if (set_first_breakpoints(process, *file, bias)) {

@@ -51,7 +51,7 @@ class CodeSites final : public Instrument {
   std::optional<Hit> trapped(TracedProcess& process, uint64_t address) override;
 
  private:
-  InstrumentedFile* load(const std::string& path, const std::string& name);
+  InstrumentedFile* load(const std::string& path, const std::string& location);
   InstrumentedFile* program_of(const TracedProcess& process);
   void instrument(TracedProcess& process);
   bool is_aimed_at(const CodeFunction& function) const;

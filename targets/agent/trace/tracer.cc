@@ -20,6 +20,16 @@ constexpr int kCallReturns = SIGTRAP | 0x80;
 // A fork may first be seen after its parent has ended or executed another program.
 constexpr size_t kUnusedImagesKept = 64;
 
+bool has_default_action(const TracedProcess& process, int signal) {
+  const std::string status = text_in(process.proc_file("status"));
+  for (const std::string_view mask : {"\nSigIgn:", "\nSigCgt:"})
+    if (const size_t at = status.find(mask);
+        at == std::string::npos ||
+        (std::strtoull(&status[at + mask.size()], nullptr, 16) >> (signal - 1) & 1) != 0)
+      return false;
+  return true;
+}
+
 Fd open_memory(const TracedProcess& process) {
   return Fd(::open(process.proc_file("mem").c_str(), O_RDWR | O_CLOEXEC));
 }
@@ -176,8 +186,12 @@ Tracer::Resumption Tracer::handle_signal(pid_t id, Thread& thread, TracedProcess
   siginfo_t info{};
   ::ptrace(PTRACE_GETSIGINFO, id, nullptr, &info);
   const auto next = read_register(id, Register::kInstruction);
-  if (!next || info.si_code <= 0) return deliver;  // a process has sent it
   const std::string who = "process " + std::to_string(thread.process);
+  // A breakpoint resets the action of a SIGTRAP that is ignored or blocked, and some programs raise
+  // it only for a debugger.
+  if (next && signal == SIGTRAP && info.si_code <= 0 && has_default_action(process, signal))
+    broke_(who + " raised SIGTRAP, which may be fatal only because it is traced");
+  if (!next || info.si_code <= 0) return deliver;  // a process has sent it
   const bool is_breakpoint = signal == SIGTRAP && info.si_code == SI_KERNEL;
   for (Instrument* instrument : instruments_) {
     if (const auto hit = is_breakpoint ? instrument->trapped(process, *next - 1) : std::nullopt) {

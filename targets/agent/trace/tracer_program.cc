@@ -129,7 +129,7 @@ class TracerProgram {
 
   // Its end kills the store before that can log a crash.
   void give_up(const std::string& why) {
-    say("broke", why);
+    say("broke", why + "; run the store untraced (certify --no-trace)");
     out_.flush_for(1'000);
     ::_exit(1);
   }

@@ -1,6 +1,7 @@
 // The tracer as the driver sees it, on the scenes of rehearsal/main.cc.
 #include <csignal>
 
+#include "checkers/history/code_events.h"
 #include "checkers/testing/testing_paths.h"
 #include "targets/agent/agent_under_test.h"
 #include "targets/agent/process/proc_fs.h"
@@ -104,9 +105,9 @@ TEST_F(Tracing, CoverageSurvivesAKillAndFindsNamedFiles) {
   ASSERT_TRUE(goes_on());
   on_daemon("kill");
   json packages = ask({{"do", "coverage"}})["packages"];
-  EXPECT_EQ(packages["scene"]["scene::check_then_act"], true);
-  EXPECT_EQ(packages["scene"]["scene::family"], false);
-  EXPECT_EQ(packages["libc.so.6"]["usleep"], true);
+  EXPECT_EQ(packages["scene"]["scene::check_then_act"], FunctionReach::kRan);
+  EXPECT_EQ(packages["scene"]["scene::family"], FunctionReach::kMissed);
+  EXPECT_EQ(packages["libc.so.6"]["usleep"], FunctionReach::kRan);
 }
 
 TEST_F(Tracing, AProgramsOwnTrapStillKillsIt) {
@@ -171,6 +172,12 @@ TEST_F(Tracing, OnlyDescendantsOfTheAgentAreTouched) {
   ASSERT_TRUE(link.start());
   EXPECT_FALSE(ask_tracer(link.hold_socket(), {::getpid(), milliseconds(1)}, seconds(10)));
   EXPECT_EQ(errno, EPERM);
+}
+
+TEST_F(Tracing, ATrapThatAProgramSendsToItselfIsNoProvenCrash) {
+  stall("", milliseconds(1));
+  start("raise");
+  EXPECT_THAT(agent.event("fault-lost")["why"], HasSubstr("raised SIGTRAP"));
 }
 
 }  // namespace

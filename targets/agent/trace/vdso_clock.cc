@@ -148,7 +148,13 @@ std::multimap<std::string, uint64_t> vdso_symbols(const TracedProcess& process, 
   return symbols;
 }
 
-bool is_wall_clock_timer(const TracedProcess& process, uint64_t descriptor) {
+bool is_wall_clock_timer(const TracedProcess& process, uint64_t call, uint32_t descriptor) {
+  if (call == SYS_timer_settime) {
+    const std::string timers = "\n" + text_in(process.proc_file("timers"));
+    const size_t clock =
+        timers.find("ClockID: ", timers.find("\nID: " + std::to_string(descriptor) + "\n"));
+    return clock != std::string::npos && timers.substr(clock).starts_with("ClockID: 0\n");
+  }
   const std::string info = text_in(process.proc_file("fdinfo/" + std::to_string(descriptor)));
   return info.find("\nclockid: 0\n") != std::string::npos;
 }
@@ -188,13 +194,14 @@ bool trap_wall_clock_deadlines() {
   // A jump skips so many instructions if its test holds, and so many if it does not.
   sock_filter filter[] = {
       BPF_STMT(kLoad, offsetof(seccomp_data, arch)),
-      BPF_JUMP(kIs, AUDIT_ARCH_X86_64, 0, 13),
+      BPF_JUMP(kIs, AUDIT_ARCH_X86_64, 0, 14),
       BPF_STMT(kLoad, offsetof(seccomp_data, nr)),
       BPF_JUMP(kIs, SYS_futex, 0, 4),
       BPF_STMT(kLoad, kArguments + 8),
-      BPF_JUMP(kHas, FUTEX_CLOCK_REALTIME, 0, 9),
+      BPF_JUMP(kHas, FUTEX_CLOCK_REALTIME, 0, 10),
       BPF_STMT(kLoad, kArguments + 24),
-      BPF_JUMP(kIs, 0, 7, 6),  // no deadline
+      BPF_JUMP(kIs, 0, 8, 7),  // no deadline
+      BPF_JUMP(kIs, SYS_timer_settime, 4, 0),
       BPF_JUMP(kIs, SYS_timerfd_settime, 3, 0),
       BPF_JUMP(kIs, SYS_clock_nanosleep, 0, 5),
       BPF_STMT(kLoad, kArguments),
@@ -252,8 +259,8 @@ std::optional<Instrument::ChangedArgument> VdsoClock::calls(TracedProcess& proce
   if (offset_ == Nanos{} || process.image->clock_stubs == 0) return std::nullopt;
   const auto get = [thread](Register which) { return read_register(thread, which).value_or(0); };
   const uint64_t call = get(Register::kSystemCall);
-  const bool is_timer = call == SYS_timerfd_settime;
-  if (is_timer ? !is_wall_clock_timer(process, get(Register::kArgument1))
+  const bool is_timer = call == SYS_timerfd_settime || call == SYS_timer_settime;
+  if (is_timer ? !is_wall_clock_timer(process, call, get(Register::kArgument1))
                : call != SYS_futex && call != SYS_clock_nanosleep)
     return std::nullopt;
   const Register argument = call == SYS_futex ? Register::kArgument4 : Register::kArgument3;

@@ -194,7 +194,10 @@ void ClusterState::run(int node, std::vector<CommandSpec> commands, const Callba
                           rest = std::move(commands), done](const Result<CommandOutput>& ran) {
     if (!ran) return done(ran.error());
     if (const std::string why = complaint(program, *ran); !why.empty())
-      return done(environment_error(why));
+      return done(environment_error(
+          why + (std::ranges::count(ran->out + ran->err, '\n') > 1
+                     ? " (all its output: nodes/" + self->name(node) + "/commands.log)"
+                     : "")));
     self->run(node, rest, done);
   });
 }

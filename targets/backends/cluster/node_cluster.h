@@ -36,6 +36,8 @@ struct NodeClusterOptions {
     std::function<void(int node, int code)> exited_as_planned = [](int, int) {};
     std::function<void(int node, std::string_view line)> logged;
     std::function<void(int node, const std::string& text)> diagnosed;  // Target::diagnosis
+    std::function<void(int node, const std::string& output)> command_failed =
+        [](int, const std::string&) {};
     std::function<int(int group)> leader;                              // Cluster::leader
     std::function<int(int group)> candidate = [](int) { return -1; };  // Cluster::candidate
     std::function<int64_t(int group)> term = [](int) { return -1; };   // that leader's; -1: unknown

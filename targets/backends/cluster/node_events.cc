@@ -32,6 +32,15 @@ void ClusterState::listen(int node) {
     state->options.hooks.stalled(node, stall);
     if (state->log_reader) state->log_reader(node, {.text = stall_line(stall), .is_stall = true});
   };
+  // Some commands are repeated until they succeed.
+  events.on_command_failed = [weak, node, last = std::make_shared<std::string>()](
+                                 const std::vector<std::string>& argv, const CommandOutput& ran) {
+    const auto state = weak.lock();
+    if (!state || (ran.out.empty() && ran.err.empty())) return;
+    const std::string text = complaint(argv.front(), {.end = ran.end, .timed_out = ran.timed_out}) +
+                             ":\n" + ran.out + ran.err;
+    if (std::exchange(*last, text) != text) state->options.hooks.command_failed(node, text);
+  };
   events.on_lost = [weak, node](const Error& why) {
     const auto state = weak.lock();
     if (!state || state->closing) return;

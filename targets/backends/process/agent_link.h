@@ -35,6 +35,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   std::map<std::string, Nanos>& held() { return held_; }
   std::map<std::string, uint64_t>& struck(const std::string& kind) { return struck_[kind]; }
   std::map<std::string, LinkDelay>& delays() { return delays_; }
+  const NodeEvents& events() const { return events_; }
   void set_events(NodeEvents events) { events_ = std::move(events); }
   Loop& loop() { return loop_; }
 

@@ -52,7 +52,10 @@ ResumeReport read_resume(const Json& reply) {
 
 std::optional<DiskLoss> read_disk_loss(const Json& disk) {
   if (disk.is_null()) return std::nullopt;
-  return DiskLoss{.modelled = disk.at("modelled"), .posix_only = disk.at("posix_only"), .outside = disk.at("outside")};
+  return DiskLoss{.modelled = disk.at("modelled"),
+                  .posix_only = disk.at("posix_only"),
+                  .outside = disk.at("outside"),
+                  .changes = disk.at("changes")};
 }
 
 FaultReport read_fault(const Json& reply) {
@@ -321,7 +324,13 @@ void AgentNode::run(const CommandSpec& command, Done<CommandOutput> done) {
               {"hands_over", command.hands_over},
               {"stdin", command.input},
               {"deadline_ms", to_ms(command.deadline)}},
-             reading<CommandOutput>(std::move(done), read_output));
+             reading<CommandOutput>(
+                 [failed = link_->events().on_command_failed, argv = command.argv,
+                  done = std::move(done)](Result<CommandOutput> ran) {
+                   if (ran && !complaint("", *ran).empty()) failed(argv, *ran);
+                   done(std::move(ran));
+                 },
+                 read_output));
 }
 
 void AgentNode::remedy(const std::string& name, const CommandSpec& command, Done<void> done) {

@@ -3,9 +3,12 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"math/big"
 	"math/rand"
 	"os"
+	"reflect"
+	"sort"
 
 	"client/assay"
 )
@@ -64,6 +67,41 @@ func changesItsState() assay.Workload[any] {
 		}, nil, func(call *assay.Call) (any, any) { return call.F, nil })
 }
 
+// A bag for even numbers and one for odd ones. Its Equal sorts its arguments.
+func wholeModel() assay.Workload[any] {
+	type operation struct {
+		Input any
+		Call  int64
+	}
+	var model struct {
+		Init              func() any
+		StepContext       func(context.Context, any, any, any) (bool, any)
+		Equal             func(any, any) bool
+		Partition         func([]operation) [][]operation
+		DescribeOperation func(any, any) string
+	}
+	model.Init = func() any { return []int{} }
+	model.StepContext = func(_ context.Context, state, input, _ any) (bool, any) {
+		return true, append([]int{input.(int)}, state.([]int)...)
+	}
+	model.Equal = func(a, b any) bool {
+		sort.Ints(a.([]int))
+		sort.Ints(b.([]int))
+		return reflect.DeepEqual(a, b)
+	}
+	model.Partition = func(history []operation) [][]operation {
+		parts := make([][]operation, 2)
+		for _, op := range history {
+			parts[op.Input.(int)%2] = append(parts[op.Input.(int)%2], op)
+		}
+		return parts
+	}
+	model.DescribeOperation = func(input, _ any) string { return fmt.Sprintf("add(%d)", input) }
+	return assay.PorcupineModel(model, func(call *assay.Call) (any, any) {
+		return assay.As[int](call.Value), nil
+	})
+}
+
 func main() {
 	switch len(os.Args) {
 	case 1:
@@ -72,6 +110,8 @@ func main() {
 		assay.Workload[*big.Int]{Initial: new(big.Int), Observers: []string{"read"}, SharedKeys: true,
 			NextAfter: nextAfter, NextStates: nextStates, Check: check,
 			Describe: func(sum *big.Int) string { return "[" + sum.String() + "]" }}.Serve()
+	case 4:
+		wholeModel().Serve()
 	default:
 		changesItsState().Serve()
 	}

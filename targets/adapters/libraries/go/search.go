@@ -48,6 +48,7 @@ type search struct {
 	seen     map[uint64]struct{} // hashes of nodes
 	next     []int
 	rejected bool
+	byCall   bool // it tries operations in the order of their calls, and not of their ends
 }
 
 func newSearch(model numberedModel, operations []int) *search {
@@ -69,7 +70,7 @@ func (s *search) run(nodes int) Members {
 			return Members{"order": whole.order(), "rejected": s.rejected}
 		}
 	}
-	return Members{"more": len(s.open) > 0}
+	return Members{"more": len(s.open) > 0, "rejected": s.rejected}
 }
 
 func (s *search) isNew(at *node) bool {
@@ -131,10 +132,9 @@ func (s *search) visit(at *node) *path {
 	return nil
 }
 
-// Keeps them in the order of their ends.
 func (s *search) addChild(step path) {
 	all := append(s.children, step)
-	for i := len(all) - 1; i > 0 && s.ops[all[i].op].end < s.ops[all[i-1].op].end; i-- {
+	for i := len(all) - 1; i > 0 && !s.byCall && s.ops[all[i].op].end < s.ops[all[i-1].op].end; i-- {
 		all[i], all[i-1] = all[i-1], all[i]
 	}
 	s.children = all

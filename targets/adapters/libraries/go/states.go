@@ -31,6 +31,12 @@ type states[State any] struct {
 }
 
 func newStates[State any](w Workload[State]) numberedModel {
+	if equal := w.Equal; equal != nil && w.Hash == nil {
+		w.Hash = func(state State) uint64 {
+			equal(state, state) // it may sort its arguments
+			return hashOf(reflect.ValueOf(state), 4)
+		}
+	}
 	if w.Equal == nil {
 		w.Equal = func(a, b State) bool { return reflect.DeepEqual(a, b) }
 	}
@@ -48,12 +54,7 @@ func (s *states[State]) addCalls(calls []*Call, reset bool) {
 		s.calls, s.kept, s.byHash = nil, nil, map[uint64]int{}
 		s.numberOf(s.Initial)
 	}
-	for _, call := range calls {
-		if s.Decode != nil {
-			call.Input, call.Output = s.Decode(call)
-		}
-	}
-	s.calls = append(s.calls, calls...)
+	s.calls = append(s.calls, s.decoded(calls)...)
 }
 
 func (s *states[State]) numberOf(state State) int {

@@ -42,19 +42,10 @@ type Workload[State any] struct {
 	Hash  func(state State) uint64
 	// Describe words a state for a witness.
 	Describe func(state State) string
-}
-
-// Porcupine makes a workload of a porcupine.Model's Init, Step and Equal, which may be nil. decode
-// gives a call the types that step expects. Keys take the place of Partition.
-func Porcupine(init func() any, step func(state, input, output any) (bool, any),
-	equal func(a, b any) bool, decode func(call *Call) (input, output any)) Workload[any] {
-	return Workload[any]{Initial: init(), Equal: equal, Decode: decode,
-		NextStates: func(state any, call *Call) []any {
-			if fits, next := step(state, call.Input, call.Output); fits {
-				return []any{next}
-			}
-			return nil
-		}}
+	// DescribeCall words a call for a witness.
+	DescribeCall func(call *Call) string
+	// Partition takes the place of keys. It returns the positions of the calls of each state.
+	Partition func(calls []*Call) [][]int
 }
 
 // Step is one outcome of an operation.
@@ -97,6 +88,7 @@ type question struct {
 	First, Count, Nodes, State int
 	Call                       *int
 	Reset                      bool
+	ByCall                     bool `json:"by_call"`
 	Calls, Earlier             []*Call
 	Steps, Operations          integers
 	History                    []Op
@@ -130,6 +122,12 @@ func (w Workload[State]) Serve() {
 		"describe": w.describe, "draw": w.draw, "check": w.check,
 		"steps": func(asked question) Members { return steps(model, asked.Steps) },
 		"show":  func(asked question) Members { return model.show(asked.State, asked.Call) },
+		"word": func(asked question) Members {
+			return Members{"text": w.DescribeCall(w.decoded(asked.Calls)[0])}
+		},
+		"partition": func(asked question) Members {
+			return Members{"parts": append([][]int{}, w.Partition(w.decoded(asked.Calls))...)}
+		},
 		"calls": func(asked question) Members {
 			model.addCalls(asked.Calls, asked.Reset)
 			return Members{}
@@ -137,6 +135,7 @@ func (w Workload[State]) Serve() {
 		"search": func(asked question) Members {
 			if asked.Operations != nil {
 				current = newSearch(model, asked.Operations)
+				current.byCall = asked.ByCall
 			}
 			return current.run(asked.Nodes)
 		}}
@@ -154,7 +153,17 @@ func (w Workload[State]) Serve() {
 func (w Workload[State]) describe(question) Members {
 	return Members{"step": w.Step != nil || w.NextStates != nil, "check": w.Check != nil,
 		"handles": true, "search": true, "sees_results": w.NextStates != nil,
-		"sees_earlier": w.NextAfter != nil, "observers": w.Observers, "shared_keys": w.SharedKeys}
+		"sees_earlier": w.NextAfter != nil, "observers": w.Observers, "shared_keys": w.SharedKeys,
+		"partition": w.Partition != nil, "word": w.DescribeCall != nil}
+}
+
+func (w Workload[State]) decoded(calls []*Call) []*Call {
+	for _, call := range calls {
+		if w.Decode != nil {
+			call.Input, call.Output = w.Decode(call)
+		}
+	}
+	return calls
 }
 
 func (w Workload[State]) draw(asked question) Members {

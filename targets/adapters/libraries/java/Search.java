@@ -47,11 +47,13 @@ final class Search {
   private final int[] operations; // the call, start and end of each
   private final Queue<Node> open = new PriorityQueue<>(Comparator.comparingLong(node -> node.rank));
   private final Set<Long> seen = new HashSet<>();
+  private final boolean byCall;
   private boolean rejected;
   private int furthest;
   private long pushed;
 
-  Search(States<?> states, int[] operations) {
+  Search(States<?> states, int[] operations, boolean byCall) {
+    this.byCall = byCall;
     this.states = states;
     this.operations = operations;
     open.add(new Node(-1, 0, null));
@@ -70,7 +72,7 @@ final class Search {
       }
       return Assay.members("order", order, "rejected", rejected);
     }
-    return Assay.members("more", !open.isEmpty());
+    return Assay.members("more", !open.isEmpty(), "rejected", rejected);
   }
 
   private int start(int op) {
@@ -108,7 +110,8 @@ final class Search {
       furthest = deadline;
       at.detours = 0;
     }
-    children.sort(Comparator.comparingInt(child -> end(child.op)));
+    if (!byCall)
+      children.sort(Comparator.comparingInt(child -> end(child.op)));
     for (Node child : children) {
       child.before = last;
       child.pending = left;

@@ -155,7 +155,8 @@ public final class Workload {
         return states.show(integer(request.get("state")), (Long) request.get("call"));
       case "search":
         if (request.containsKey("operations"))
-          search = new Search(states, integers(request.get("operations")));
+          search = new Search(
+              states, integers(request.get("operations")), request.containsKey("by_call"));
         return search.run(integer(request.get("nodes")));
       default:
         throw new IllegalArgumentException("unknown request " + request.get("ask"));

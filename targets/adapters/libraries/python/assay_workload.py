@@ -11,7 +11,7 @@ import marshal
 import os
 import signal
 import sys
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from random import Random
@@ -130,6 +130,14 @@ class Workload:
         """
         raise NotImplementedError
 
+    def partition_of_call(self, call: Call) -> Hashable:
+        """Takes the place of keys: calls for which it returns the same share a state."""
+        raise NotImplementedError
+
+    def describe_call(self, call: Call) -> str:
+        """Words a call for a witness."""
+        raise NotImplementedError
+
     def check(self, history: list[Op]) -> None:
         """Raises Violation if the operations of one key, in order of invocation, are wrong."""
         raise NotImplementedError
@@ -162,11 +170,12 @@ class _Model:
         self.passes_result = "result" in list(inspect.signature(workload.step).parameters)[3:]
         self.sees_results = self.passes_result or not self.predicts
         self.calls: list[tuple[Call, bytes | None]] = []
+        self.needs_order = False  # of a dict
 
     def add_calls(self, request: Json) -> Json:
         if request["reset"]:
-            self.calls, self.states, self.search = [], States(), Search([], self.step)
-            self.states.number_of(self.workload.initial)
+            self.calls, self.search = [], Search([], self.step)
+            self.states = States(self.workload.initial, self.needs_order)
         for call in map(Call, request["calls"]):
             can_change = (isinstance(call.value, (list, dict))
                           or self.sees_results and isinstance(call.result, (list, dict)))
@@ -174,11 +183,11 @@ class _Model:
             self.calls.append((call, original))
         return {}
 
-    def step(self, number: int, call_number: int) -> list[int]:
+    def step(self, number: int, call_number: int, form: Any = None) -> list[int]:
         call, original = self.calls[call_number]
         if original:
             call.value, call.result = marshal.loads(original)
-        state = self.states.copy_of(number)
+        state = self.states.copy_of(number) if form is None else form
         try:
             if self.predicts:
                 return self._step_with_pairs(state, call)
@@ -204,8 +213,15 @@ class _Model:
         return numbers
 
     def steps(self, request: Json) -> Json:
-        answers = map(self.step, request["steps"][0::2], request["steps"][1::2])
-        return {"states": [states[0] if len(states) == 1 else states or -1 for states in answers]}
+        answers: list[int | list[int]] = []
+        for number, call in zip(request["steps"][0::2], request["steps"][1::2]):
+            forms = [] if self.needs_order else self.states.other_forms(number)
+            states = self.step(number, call)
+            if any(set(self.step(number, call, form)) != set(states) for form in forms):
+                self.needs_order = True
+                return {"again": True}
+            answers.append(states[0] if len(states) == 1 else states or -1)
+        return {"states": answers}
 
     def show(self, request: Json) -> Json:
         results: list[str] = []
@@ -221,7 +237,7 @@ class _Model:
 
     def continue_search(self, request: Json) -> Json:
         if "operations" in request:
-            self.search = Search(request["operations"], self.step)
+            self.search = Search(request["operations"], self.step, request.get("by_call", False))
         return self.search.run(request["nodes"])
 
 
@@ -243,13 +259,22 @@ def _check(workload: Any, request: Json) -> Json:
     return {"violation": None}
 
 
+def _partition(workload: Workload, request: Json) -> Json:
+    parts: dict[Hashable, list[int]] = {}
+    for position, call in enumerate(request["calls"]):
+        parts.setdefault(workload.partition_of_call(Call(call)), []).append(position)
+    return {"parts": [*parts.values()]}
+
+
 def _describe(workload: Workload, model: _Model) -> Json:
     names: Any = workload.observers
     return {"step": _overrides(workload, "step") or _overrides(workload, "next_states"),
             "check": _overrides(workload, "check"), "handles": True, "search": True,
             "sees_results": model.sees_results, "sees_earlier": _overrides(workload, "next_after"),
             "observers": [names] if isinstance(names, str) else list(names),
-            "shared_keys": workload.shared_keys}
+            "shared_keys": workload.shared_keys,
+            "partition": _overrides(workload, "partition_of_call"),
+            "word": _overrides(workload, "describe_call")}
 
 
 def _open_responses() -> TextIO:
@@ -275,6 +300,8 @@ def serve(new_workload: type[Workload]) -> None:
         "describe": lambda _: _describe(workload, model),
         "draw": lambda request: _draw(workload, request),
         "check": lambda request: _check(workload, request),
+        "partition": lambda request: _partition(workload, request),
+        "word": lambda request: {"text": workload.describe_call(Call(request["calls"][0]))},
         "calls": model.add_calls, "steps": model.steps, "show": model.show,
         "search": model.continue_search}
     for line in sys.stdin.buffer:

@@ -10,5 +10,13 @@ if [ "$2" = rebalance ]; then
 else
   QUEUE=$("$TOOLS/rabbitmqctl" --silent list_queues name --timeout 5 | shuf -n 1)
   "$TOOLS/rabbitmq-queues" --silent reclaim_quorum_memory "${QUEUE:?there is no queue}"
-  echo "reclaimed the memory of $QUEUE"
+  # Current versions only collect garbage there. The old WAL goes once it is in the segments.
+  WAL=$(find data -path '*/quorum/*' -name '*.wal' | sort | tail -n 1)
+  "$TOOLS/rabbitmqctl" eval 'ra_log_wal:force_roll_over(ra_log_wal).' >&2
+  for _ in {1..100}; do
+    [ -e "${WAL:?there is no WAL}" ] || exec echo "reclaimed the memory of $QUEUE, and flushed ${WAL##*/}"
+    sleep 0.1
+  done
+  echo "${WAL##*/} was not flushed" >&2
+  exit 1
 fi

@@ -57,21 +57,31 @@ std::atomic<int> signals = 0;
   }
 }
 
-// Prints the time by each of three functions, after each of three kinds of absolute wait.
+// Prints the time by each of three functions, after each of four kinds of absolute wait.
 [[gnu::noinline]] void clocks() {
   using Clock = std::chrono::system_clock;
   const int timer = ::timerfd_create(CLOCK_REALTIME, 0);
+  timer_t alarm_timer{};
+  ::timer_create(CLOCK_REALTIME, nullptr, &alarm_timer);
+  sigset_t alarm;
+  sigemptyset(&alarm);
+  sigaddset(&alarm, SIGALRM);
+  sigprocmask(SIG_BLOCK, &alarm, nullptr);
   for (int round = 0;; ++round) {
     const Clock::time_point due = Clock::now() + std::chrono::milliseconds(20);
     const int64_t ns = due.time_since_epoch().count();
     const itimerspec deadline{.it_value = {ns / 1'000'000'000, ns % 1'000'000'000}};
     std::unique_lock lock(mutex);
     uint64_t expired = 0;
-    if (round % 3 == 0) std::condition_variable().wait_until(lock, due);
-    if (round % 3 == 1)
+    if (round % 4 == 0) std::condition_variable().wait_until(lock, due);
+    if (round % 4 == 1)
       ::clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &deadline.it_value, nullptr);
-    if (round % 3 == 2 && (::timerfd_settime(timer, TFD_TIMER_ABSTIME, &deadline, nullptr) != 0 ||
+    if (round % 4 == 2 && (::timerfd_settime(timer, TFD_TIMER_ABSTIME, &deadline, nullptr) != 0 ||
                            ::read(timer, &expired, sizeof expired) < 0))
+      std::abort();
+    if (int signal = 0;
+        round % 4 == 3 && (::timer_settime(alarm_timer, TIMER_ABSTIME, &deadline, nullptr) != 0 ||
+                           sigwait(&alarm, &signal) != 0))
       std::abort();
     timeval day{};
     ::gettimeofday(&day, nullptr);
@@ -88,6 +98,9 @@ int main(int argc, char** argv) {
   if (name == "race") scene::race();
   if (name == "family") scene::family();
   if (name == "clocks") scene::clocks();
+#ifdef __x86_64__
+  if (name == "trap") asm("int3");
+#endif
   std::raise(SIGTRAP);
   return 1;
 }

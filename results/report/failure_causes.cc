@@ -1,0 +1,93 @@
+#include "results/report/failure_causes.h"
+
+#include <algorithm>
+
+#include "checkers/history/formatting.h"
+#include "checkers/words.h"
+#include "results/report/markup.h"
+
+namespace assay::report {
+namespace {
+
+struct ControlCount {
+  int runs = 0, same = 0, other = 0, undecided = 0;
+  std::string other_faults;
+};
+
+bool has_finding(const CertificateCell& run, const std::string& fingerprint) {
+  return std::ranges::count(run.evidence.findings, fingerprint, &RunFinding::fingerprint) > 0;
+}
+
+bool shows_before_any_fault(const CertificateCell& run, const std::string& fingerprint) {
+  return !run.control_for && !run.released_evidence &&
+         std::ranges::any_of(run.evidence.findings, [&](const RunFinding& finding) {
+           return finding.fingerprint == fingerprint && run.evidence.precedes_all_faults(finding);
+         });
+}
+
+std::string control_text(Control control, const ControlCount& count) {
+  constexpr const char* kChanges[] = {"without faults", "unchanged", "on ext4", "untraced",
+                                      "at a fifth of the rate"};
+  std::vector<std::string> notes;
+  if (count.other > 0) notes.push_back(fmt::format("{} failed in another way", count.other));
+  if (count.undecided > 0) notes.push_back(fmt::format("{} had no verdict", count.undecided));
+  if (!count.other_faults.empty()) notes.push_back("with " + count.other_faults);
+  return fmt::format("{} of {} {}{}", count.same, counted(int64_t{count.runs}, "run", "runs"),
+                     kChanges[static_cast<size_t>(control)],
+                     notes.empty() ? "" : fmt::format(" ({})", fmt::join(notes, "; ")));
+}
+
+}  // namespace
+
+std::string controls_sentence(const Certificate& certificate, const std::string& fingerprint) {
+  std::map<Control, ControlCount> counts;
+  std::string without_fault;
+  for (const CertificateCell& run : certificate.cells) {
+    if (without_fault.empty() && shows_before_any_fault(run, fingerprint)) without_fault = run.id;
+    const auto& purpose = run.evidence.purpose.control_run;
+    if (!purpose || run.status() == Status::kNotRun) continue;
+    const auto original = std::ranges::find(certificate.cells, purpose->of, &CertificateCell::id);
+    if (original == certificate.cells.end() || !has_finding(*original, fingerprint)) continue;
+    ControlCount& count = counts[purpose->control];
+    ++count.runs;
+    if (has_finding(run, fingerprint)) {
+      ++count.same;
+    } else if (run.status() != Status::kValid) {
+      ++(is_violation(run.status()) ? count.other : count.undecided);
+    }
+    if (purpose->control != Control::kNoFaults && run.faults != original->faults)
+      count.other_faults = run.faults;
+  }
+  std::vector<std::string> parts, clauses;
+  parts.reserve(counts.size());
+  for (const auto& [control, count] : counts) parts.push_back(control_text(control, count));
+  if (!without_fault.empty())
+    clauses.push_back(fmt::format("it needs no fault (see {})", without_fault));
+  if (!parts.empty()) clauses.push_back("it showed again in " + listed(parts));
+  return fmt::to_string(fmt::join(clauses, "; "));
+}
+
+std::vector<std::string> cause_lines(const Certificate& certificate,
+                                     const std::string& fingerprint) {
+  std::vector<std::string> lines;
+  if (std::string sentence = controls_sentence(certificate, fingerprint); !sentence.empty())
+    lines.push_back(std::move(sentence));
+  if (certificate.unusual_log_lines.contains(fingerprint))
+    for (const std::string& line : certificate.unusual_log_lines.at(fingerprint))
+      lines.push_back("logged in no valid run: " + line);
+  return lines;
+}
+
+std::vector<std::string> cause_lines(const Certificate& certificate) {
+  std::set<std::string> names;
+  for (const FailureGroup& group : certificate.assessment.failures)
+    names.insert(group.entry.fingerprint);
+  for (const RunExcuse& warning : certificate.assessment.excuses) names.insert(warning.fingerprint);
+  std::vector<std::string> lines;
+  for (const std::string& name : names)
+    for (const std::string& line : cause_lines(certificate, name))
+      lines.push_back(fmt::format("{}: {}", name, line));
+  return lines;
+}
+
+}  // namespace assay::report
