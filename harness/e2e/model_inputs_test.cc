@@ -206,6 +206,8 @@ TEST_F(ModelInputs, CallsThatReturnLastDoNotAllComeLast) {
     history += call("a", "append", i, "timed out", 1000);
     history += call("a", "read", {}, Value::array({}));
   }
+  history += call("a", "append", 40, "done");
+  history += call("a", "read", {}, Value::array({Value(40)}));
   expect_exit(0, sets, history, {"--memory", "500M"});
 }
 

@@ -160,7 +160,8 @@ class TracerTrialsTest : public FollowUpsTest {
     auto result = run_rounds(request, options, executor, console);
     if (const auto crashes = result->tracer_crashes) {
       set_aside_traced_runs(result->records, *crashes);
-      EXPECT_TRUE(turn_off_tracing(request, "") && replace_records(out.path(), result->records));
+      EXPECT_TRUE(turn_off_tracing(request, "it breaks") &&
+                  replace_records(out.path(), result->records));
       result = run_rounds(request, options, executor, console);
     }
     return make_certificate(request, result->first_round, result->records);
@@ -174,7 +175,9 @@ TEST_F(TracerTrialsTest, WhatFailsOnlyTracedIsNotHeldAgainstTheStore) {
         certified([&](const TestCase& run) { return run.spec.code_coverage ? traced : with({}); });
     EXPECT_LE(made.verdict(), Status::kVacuous);
     EXPECT_THAT(made.assessment.actual.reason, testing::HasSubstr("tracing broke the store"));
-    EXPECT_EQ(made.cells.back().faults, "pause");
+    std::map<std::string, std::string> faults;
+    for (const CertificateCell& cell : made.cells) faults[cell.id] = cell.faults;
+    EXPECT_THAT(faults, testing::Contains(testing::Pair("a", "pause")));
     EXPECT_EQ(first_problem(made), nullptr);
   }
 }

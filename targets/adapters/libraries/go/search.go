@@ -93,7 +93,7 @@ func (s *search) visit(at *node) *path {
 	try := func(op int) {
 		end := s.ops[op].end
 		s.next = s.model.step(at.state, s.ops[op].call, s.next[:0])
-		if len(s.next) != 1 || s.next[0] != at.state {
+		if len(s.next) != 1 || s.next[0] != at.state || (s.byCall && len(s.children) > 0) {
 			s.rejected = s.rejected || (len(s.next) == 0 && end != never)
 			for _, state := range s.next {
 				s.addChild(path{op: op, state: state})

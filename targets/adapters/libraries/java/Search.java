@@ -96,7 +96,7 @@ final class Search {
       if (op == at.op)
         continue;
       List<Integer> next = states.step(at.state, operations[3 * op]);
-      if (next.size() != 1 || next.get(0) != at.state) {
+      if (next.size() != 1 || next.get(0) != at.state || (byCall && !children.isEmpty())) {
         rejected |= next.isEmpty() && end(op) != NEVER;
         for (int state : next) children.add(new Node(op, state, null));
       } else if (end(op) != NEVER) {

@@ -199,7 +199,7 @@ class Search:
                 op, invoked = invoked, invoked + 1
             if (states := answers[op].get(state)) is None:
                 states = answers[op][state] = self._step(state, self._calls[op])
-            if states != unchanged:
+            if states != unchanged or (self._by_call and fitting):
                 if states:
                     fitting.append(op)
                 elif ends[op] != _NEVER:
