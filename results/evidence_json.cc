@@ -1,5 +1,7 @@
 #include "results/evidence_json.h"
 
+#include <algorithm>
+
 #include "results/json_lists.h"
 #include "results/text_map.h"
 

@@ -17,7 +17,7 @@ struct DiskLoss {
   // Names and truncations that strict POSIX rules undid, and that a journal would have kept.
   int64_t posix_only = 0;
   std::vector<std::string> outside;  // files that the store wrote where no power is lost
-  std::string changes = {};          // what it did to which files
+  std::string changes;               // what it did to which files
 };
 
 }  // namespace assay

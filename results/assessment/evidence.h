@@ -36,10 +36,10 @@ struct RunPurpose {
   // Its power losses are harsher than the store claims to survive, so what they cause is a warning.
   bool beyond_claims = false;
   bool repeats_failure = false;  // of an earlier night or of this suite; only its findings count
-  std::optional<ControlRun> control_run = {};
+  std::optional<ControlRun> control_run;
   // Of a run from before the suite found that tracing breaks the store, and began again: the
   // fingerprints of the crashes that showed only in traced runs.
-  std::optional<std::set<std::string>> tracer_crashes = {};
+  std::optional<std::set<std::string>> tracer_crashes;
 };
 
 struct RunEvidence {

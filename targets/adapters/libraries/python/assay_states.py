@@ -190,7 +190,8 @@ class Search:
         if (node := (state, invoked, *pending)) in self._seen:
             return None
         self._seen.add(node)
-        deadline, left, fitting, unchanged = _NEVER, [], [], [state]
+        deadline, left, unchanged = _NEVER, [], [state]
+        fitting: list[int] = []
         pending.reverse()
         while pending or starts[invoked] < deadline:
             if pending:
