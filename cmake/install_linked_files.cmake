@@ -2,10 +2,10 @@
 file(GLOB_RECURSE pages RELATIVE "${manual}" "${manual}/*.md")
 foreach(page ${pages})
   file(READ "${manual}/${page}" text)
-  string(REPLACE "](" "@link@" text "${text}")  # a bracket would join the items of a list
-  string(REGEX MATCHALL "@link@[A-Za-z0-9_./-]+" links "${text}")
+  string(REPLACE "](" "<link>" text "${text}")  # a bracket would join the items of a list
+  string(REGEX MATCHALL "<link>[A-Za-z0-9_./-]+" links "${text}")
   foreach(link ${links})
-    string(REPLACE "@link@" "${page}/../" link "${link}")
+    string(REPLACE "<link>" "${page}/../" link "${link}")
     cmake_path(NORMAL_PATH link)
     if(IS_DIRECTORY "${source}/${link}")
       file(GLOB files LIST_DIRECTORIES false "${source}/${link}/*")
