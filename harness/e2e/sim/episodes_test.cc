@@ -197,13 +197,27 @@ TEST_F(SimulatedEpisodes, AFailureNamesItsEpisodeAndShrinksToAFewSteps) {
                                  "--set sim.bug=ack-before-commit --set sim.invariants=false");
   ASSERT_EQ(failed.code, 1) << failed.out << failed.err;
   EXPECT_THAT(latest("summary.md"), HasSubstr("was cut off 4"));
-  const Ended shrunk = command("shrink latest --json --time-limit 6s");
-  const auto result = parse_json(shrunk.out, "shrink");
-  ASSERT_TRUE(result.ok()) << shrunk.err;
-  const Value& script = (*result)["spec"]["script"];
-  ASSERT_TRUE(script.is_array()) << shrunk.out;
-  EXPECT_LE(script.as_array().size(), 4u);
-  EXPECT_EQ(command("run " + std::string(result->text_or("spec_file", ""))).code, 1);
+  const auto shrink = [&] {
+    const Ended shrunk = command("shrink latest --json --time-limit 6s");
+    const auto result = parse_json(shrunk.out, "shrink");
+    EXPECT_TRUE(result.ok()) << shrunk.err;
+    if (!result) return Value();
+    EXPECT_EQ((*result)["faults"], Value(1)) << shrunk.out;
+    EXPECT_EQ(command("run " + std::string(result->text_or("spec_file", ""))).code, 1);
+    return (*result)["spec"];
+  };
+  EXPECT_EQ(shrink()["nemesis"], Value("partition")) << "whole kinds go first";
+
+  const Ended of_one_kind =
+      run_steps(R"({"nemesis": "begin", "fault": "partition", "node": "follower"},
+      {"wait": "served"}, {"nemesis": "heal"}, {"wait": "recovered"}, {"load": "burst"},
+      {"nemesis": "begin", "fault": "partition", "node": "leader", "after": "40ms"},
+      {"load": "normal"}, {"wait": "served"}, {"nemesis": "heal"})",
+                "--set sim.bug=ack-before-commit --set sim.invariants=false");
+  ASSERT_EQ(of_one_kind.code, 1) << of_one_kind.out << of_one_kind.err;
+  const Value spec = shrink();
+  ASSERT_TRUE(spec["script"].is_array()) << spec.to_json();
+  EXPECT_LE(spec["script"].as_array().size(), 4u);
 }
 
 TEST_F(SimulatedEpisodes, ReleasePairsEveryFaultButThoseThatTheUserRemoved) {
