@@ -92,7 +92,7 @@ const std::vector<Rule>& libraries() {
       {"capstone/", {"targets/agent/trace/lock_sites.cc"}},
       {"sys/ptrace.h", {"targets/agent/trace/", "targets/testing_prerequisites.h"}},
       {"libssh2", {"targets/backends/process/ssh/ssh_shell.cc"}},
-      {"zlib.h", {"checkers/history/formats/compressed.cc"}},
+      {"zlib.h", {"checkers/history/formats/compressed.cc", "targets/agent/pack.cc"}},
       {"zstd.h", {"checkers/history/formats/compressed.cc"}},
       {"hiredis/", {"targets/adapters/redis/redis_connection"}},
       {"grpc/", {"targets/adapters/kv/grpc_call.cc"}},

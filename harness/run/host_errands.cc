@@ -5,6 +5,7 @@
 #include "checkers/history/formatting.h"
 #include "harness/run/real_loop.h"
 #include "harness/signal_flag.h"
+#include "targets/agent/pack.h"
 #include "targets/agent/process/child.h"
 #include "targets/agent/protocol.h"
 #include "targets/backends/process/ssh/remote_shell.h"
@@ -19,16 +20,13 @@ constexpr size_t kFetchedMax = 64, kKeptMax = 512, kUnpackedMax = 4096;
 constexpr Nanos kFetchPatience = seconds(60), kAskPatience = seconds(8);  // without progress
 constexpr std::string_view kBegin = "assay-host:begin\n";  // a login or sudo may print before it
 
-// Logs come first, so that a limit cuts the data. Hidden files are the agent's.
-constexpr const char* kPack = R"sh(echo assay-host:begin; cd "$1" || exit
-command -v tar >/dev/null && command -v gzip >/dev/null || { echo "it lacks tar or gzip"; exit 1; }
-{ { find . \( -path './.*' -o -path ./data -o -path "./$2" \) -prune -o -type f -print
-    [ "$3" = false ] || find ./data "./$2" -type f
-  } | tar -cf - -T - | gzip -1 | head -c "$4" && cd / && rm -rf "$1"; } 2>/dev/null
+constexpr const char* kPack = R"sh(echo assay-host:begin
+[ -x "$1" ] || { echo "$1 is gone"; exit 1; }
+{ "$1" --pack "$2" "$3" data "$4" | head -c "$5" && rm -rf "$2"; } 2>/dev/null
 exit 0)sh";
 constexpr const char* kUnpack =
     R"sh(gzip -dc 2>/dev/null | head -c "$2" |
-tar -xf - -C "$1" --skip-old-files --no-same-owner --no-same-permissions)sh";
+tar -xmf - -C "$1" --skip-old-files --no-same-owner --no-same-permissions)sh";
 
 struct Errand {
   Host host;
@@ -74,7 +72,10 @@ std::string unpack(const Result<std::string>& archive, size_t limit, const std::
       {"sh", "-c", kUnpack, "sh", into, std::to_string(kUnpackedMax << 20)}, *archive, 300'000);
   if (archive->size() >= limit << 20)
     return fmt::format("cut off after {} MiB of compressed data", limit);
-  return unpacked ? "" : "incomplete: " + unpacked.error().message;
+  if (!unpacked) return "incomplete: " + unpacked.error().message;
+  std::string unread;
+  std::getline(std::ifstream(into + "/" + agent::kFetchLog), unread);
+  return unread.empty() ? "" : fmt::format("incomplete: {:?}", unread);
 }
 
 }  // namespace
@@ -85,13 +86,14 @@ void collect_from_hosts(const Plan& plan, const RunFolder& folder, const std::se
   const size_t limit = plan.spec.keep_data ? host_errands::kKeptMax : host_errands::kFetchedMax;
   std::vector<host_errands::Errand> errands;
   for (const int node : nodes) {
+    const NodeInfo& info = plan.layout.nodes[node];
     Host host = plan.hosts[node % plan.hosts.size()];
-    host.name = plan.layout.nodes[node].name;
+    host.name = info.name;
     errands.push_back(
         {host, (host.sudo ? "sudo -n " : "") +
-                   shell_line({"sh", "-c", host_errands::kPack, "sh",
-                               plan.layout.nodes[node].folder, kBackupsFolder,
-                               with_data ? "true" : "false", std::to_string(limit << 20)})});
+                   shell_line({"sh", "-c", host_errands::kPack, "sh", info.bin_dir + "/assay-agent",
+                               info.folder, with_data ? "all" : "logs", kBackupsFolder,
+                               std::to_string(limit << 20)})});
   }
   const SignalFlag signals;
   run_errands(errands, host_errands::kFetchPatience, *signals.flag());
@@ -99,7 +101,7 @@ void collect_from_hosts(const Plan& plan, const RunFolder& folder, const std::se
     const std::string into = folder.node_path(errand.host.name);
     const std::string trouble = host_errands::unpack(errand.output, limit, into);
     if (trouble.empty()) continue;
-    std::ofstream(into + "/fetch.log") << trouble << "\n";
+    std::ofstream(into + "/" + agent::kFetchLog, std::ios::app) << trouble << "\n";
     console.note(fmt::format("warning: the files of {} were {}", errand.host.name, trouble));
   }
 }

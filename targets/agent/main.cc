@@ -5,6 +5,7 @@
 #include <string>
 
 #include "targets/agent/agent.h"
+#include "targets/agent/pack.h"
 #include "targets/agent/protocol.h"
 
 namespace {
@@ -21,6 +22,7 @@ constexpr char kUsage[] =
     "  --alone      exit if another agent with --alone runs in this network namespace\n"
     "  --guest      run beside such an agent; the next one removes what this one leaves\n"
     "  --no-beat    do not exit after 5 s without a heartbeat (for debuggers)\n"
+    "  --pack DIR logs|all FOLDER...  only write DIR as a gzipped tar archive; its FOLDERs if all\n"
     "  --version, --help\n";
 
 std::string variable(const char* name) {
@@ -48,6 +50,8 @@ int main(int argc, char** argv) {
     const std::string flag = argv[i];
     if (flag == "--help") return fputs(kUsage, stdout) < 0;
     if (flag == "--version") return puts(ASSAY_VERSION) < 0;
+    if (flag == "--pack" && i + 2 < argc)
+      return !pack_folder({argv[i + 1], {argv + i + 3, argv + argc}, argv[i + 2] == std::string("all")}, 1);
     if (flag == "--own-net")
       options.own_network = true;
     else if (flag == "--no-links")
