@@ -62,6 +62,25 @@ TEST_F(CompareCommand, MeasuresAClusterAndShowsWhatAnotherTargetLacks) {
                 testing::HasSubstr("fault not possible"));
 }
 
+TEST_F(CompareCommand, RepeatsOnlyWhatMeasuresAnOpenRequirement) {
+  std::ofstream(scratch_.path() + "/two.json")
+      << R"({"defaults": {"nemesis": "none", "time_limit": "300ms"},
+      "cases": [{"name": "full", "rate": "max"}, {"name": "paced", "rate": 2000}]})";
+  // One sample has no interval, so the requirement is open whatever the speed.
+  const Ended ended =
+      command({"compare", "a=memory", "b=memory", "--profile", "two.json", "--repetitions", "1",
+               "--max-repetitions", "2", "--require", "throughput>0.01x", "--out", "out"});
+  ASSERT_EQ(ended.code, 0) << ended.out << ended.err;
+  EXPECT_THAT(ended.err, testing::HasSubstr("throughput>0.01x is open for b"));
+  const auto runs_of = [&](const std::string& scenario) {
+    return std::ranges::count_if(
+        std::filesystem::directory_iterator(only_folder_in("out") + "/runs"),
+        [&](const auto& run) { return run.path().string().find(scenario) != std::string::npos; });
+  };
+  EXPECT_EQ(runs_of(".full."), 4);
+  EXPECT_EQ(runs_of(".paced."), 2);
+}
+
 TEST_F(CompareCommand, RequirementsDecideTheExitCodeOfRunsAndOfTheirComparison) {
   const auto run_memory = [&](const char* out, const char* rate, const char* requirement) {
     return command({"run", "--target", "memory", "--time-limit", "300ms", "--rate", rate, "--out",
