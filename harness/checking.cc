@@ -214,8 +214,9 @@ Result<Checked> check_file(const std::string& path, const Conventions& conventio
   apply(conventions, *history);
   if (auto fit = options_fit_transactions(*history, conventions); !fit) return fit.error();
   use_model_names(*history);
-  if (conventions.key_field.value_or("none") != "none" && conventions.program != nullptr &&
-      (conventions.program->traits().shares_keys || conventions.program->traits().partitions))
+  if (conventions.key_field && conventions.program != nullptr &&
+      (conventions.program->traits().partitions ||
+       (conventions.program->traits().shares_keys && conventions.key_field != "none")))
     return input_error(
         "--key-field: expected a model of one key, found one that partitions the history itself");
   if (conventions.key_field) history = keyed_by_field(*history, *conventions.key_field);

@@ -1,5 +1,6 @@
 #include "harness/input_keys.h"
 
+#include <algorithm>
 #include <boost/algorithm/string/case_conv.hpp>
 #include <chrono>
 #include <map>
@@ -13,6 +14,8 @@
 
 namespace assay {
 namespace {
+
+constexpr size_t kFieldsTriedMax = 4;  // each costs a check or two
 
 // A name alone is also looked for one level down, because requests often have a member per kind.
 Value member_at(const Value& input, std::string_view path) {
@@ -54,24 +57,37 @@ Result<History> with_changed_calls(const History& history, const std::function<v
   return builder.build();
 }
 
-// One that every call has, with values that differ and repeat; else empty.
-Symbol likely_key_field(const History& history, const Value& input) {
-  if (!input.is_object()) return {};
-  for (const auto& [name, member] : input.as_object()) {
-    if (const Symbol inner = likely_key_field(history, member); !inner.empty()) return inner;
-    const std::string word = boost::to_lower_copy(std::string(name.text()));
-    if (word.find("key") == std::string::npos &&
-        !std::set<std::string_view>{"k", "name", "object", "path", "register"}.contains(word))
-      continue;
-    std::set<Symbol> keys;
-    size_t id = 0;
-    for (Value key;
-         id < history.size() && !(key = member_at(history[id].argument(), name.text())).is_null();
-         ++id)
-      keys.insert(key_named(key));
-    if (id == history.size() && keys.size() > 1 && keys.size() < id) return name;
+bool is_named_like_key(Symbol field) {
+  const std::string word = boost::to_lower_copy(std::string(field.text()));
+  return word.find("key") != std::string::npos ||
+         std::set<std::string_view>{"k", "name", "object", "path", "register"}.contains(word);
+}
+
+// Every call has it, and its values differ and repeat. Without a telling name, it must also link
+// different requests, and be more than the name of their client or its node.
+bool may_be_key(const History& history, Symbol field) {
+  std::map<Symbol, size_t> first_calls;
+  std::map<Process, Symbol> by_process;
+  bool links_requests = false, follows_client = true;
+  for (size_t id = 0; id < history.size(); ++id) {
+    const Value input = history[id].argument(), member = member_at(input, field.text());
+    if (member.is_null()) return false;
+    const Symbol key = key_named(member);
+    const size_t first = first_calls.try_emplace(key, id).first->second;
+    links_requests = links_requests || history[first].argument() != input;
+    follows_client &= by_process.try_emplace(history[id].process(), key).first->second == key;
   }
-  return {};
+  if (first_calls.size() == 1 || first_calls.size() == history.size()) return false;
+  return is_named_like_key(field) ||
+         (links_requests && (!follows_client || by_process.size() == history.size()));
+}
+
+void add_possible_keys(const History& history, const Value& input, std::vector<Symbol>& fields) {
+  if (!input.is_object()) return;
+  for (const auto& [name, member] : input.as_object()) {
+    add_possible_keys(history, member, fields);
+    if (!member.is_object() && may_be_key(history, name)) fields.push_back(name);
+  }
 }
 
 struct Reading {
@@ -119,24 +135,36 @@ Result<History> keyed_by_field(const History& history, const std::string& field)
 
 Result<void> confirm_one_state(History& history, const Verdict& verdict, const Budget& budget) {
   if (budget.program->failure() || budget.program->traits().shares_keys) return {};
-  const Symbol field = likely_key_field(history, history[0].argument());
-  if (field.empty()) return {};
-  const std::string name(field.text());
-  history.warn(fmt::format(
-      "all calls were checked against one state; --key-field {0} gives each {0} its own", name));
-  if (!Reading{verdict.safety}.is_decided()) return {};
-  const Reading keyed = try_reading(keyed_by_field(history, name), budget);
-  if (!keyed.is_decided() || keyed.safety == verdict.safety) return {};
-  // A model that looks at the member keeps the keys apart itself.
-  const Value first = member_at(history[0].argument(), name);
-  const auto on_one_key = with_changed_calls(
-      history, [&](Op& call) { call.value = with_member(call.value, field, first); });
-  if (try_reading(on_one_key, budget) != try_reading(keyed_by_field(history, "none"), budget))
-    return {};
-  return input_error(
-      fmt::format("expected --key-field {0} or --key-field none, found a history that is {1} with "
-                  "a state for each {0} and {2} with one for all",
-                  name, reading_word(keyed.safety), reading_word(verdict.safety)));
+  std::vector<Symbol> fields;
+  add_possible_keys(history, history[0].argument(), fields);
+  std::ranges::stable_partition(fields, is_named_like_key);
+  fields.resize(std::min(fields.size(), kFieldsTriedMax));
+  const auto tell = [&](Symbol field) {
+    history.warn(fmt::format(
+        "all calls were checked against one state; --key-field {0} gives each {0} its own",
+        field.text()));
+  };
+  if (!fields.empty() && is_named_like_key(fields.front())) tell(fields.front());
+  if (fields.empty() || !Reading{verdict.safety}.is_decided()) return {};
+  const Reading whole = verdict.safety == Safety::kValid
+                            ? Reading{Safety::kValid}
+                            : try_reading(keyed_by_field(history, "none"), budget);
+  for (const Symbol field : fields) {
+    const std::string name(field.text());
+    // A model that looks at the member keeps the keys apart itself, or it is no key.
+    const Value first = member_at(history[0].argument(), name);
+    const auto on_one_key = with_changed_calls(
+        history, [&](Op& call) { call.value = with_member(call.value, field, first); });
+    if (try_reading(on_one_key, budget) != whole) continue;
+    const Reading keyed = try_reading(keyed_by_field(history, name), budget);
+    if (!keyed.is_decided() && !is_named_like_key(fields.front())) tell(field);
+    if (keyed.is_decided() && keyed.safety != verdict.safety)
+      return input_error(fmt::format(
+          "expected --key-field {0} or --key-field none, found a history that is {1} with a state "
+          "for each {0} and {2} with one for all",
+          name, reading_word(keyed.safety), reading_word(verdict.safety)));
+  }
+  return {};
 }
 
 Result<void> confirm_pairs_are_keyed(const History& whole, const Verdict& verdict,

@@ -131,6 +131,7 @@ void KeySearch::take_turn(const PartGroup& key, KeyProgress& progress,
     abandoned = why;
   }
   if (abandoned == Abandon::kObserverChanges) mode_ = Observers::kMayChangeState;
+  progress.merged_states |= abandoned == Abandon::kStatesDiffer;
   // Assay's search may do with less memory than the program's.
   if (abandoned == Abandon::kOutOfMemory)
     progress.found.out_of_memory = std::exchange(progress.has_no_proposal, true);
@@ -154,7 +155,7 @@ void KeySearch::explain(const PartGroup& key, KeyProgress& progress) {
       unload();
       mode_ = Observers::kMayChangeState;
       again = why == Abandon::kObserverChanges;
-      if (why == Abandon::kStatesDiffer) progress = {};
+      if (why == Abandon::kStatesDiffer) progress = {.merged_states = true};
       // A witness takes questions about histories that did not happen.
       if (why != Abandon::kFailed) continue;
       progress.verdict.witness->lines.push_back("the witness was not minimized, because " +

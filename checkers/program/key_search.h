@@ -12,6 +12,7 @@ namespace assay::own_workload {
 struct KeyProgress {
   int turns = 0;
   bool has_no_proposal = false;  // the program's own search has ended without an order
+  bool merged_states = false;    // the program has found that it took different ones for equal
   linearizable::SearchResult found;
   size_t events = 0, unknown = 0;
   bool has_rejection = false;  // as StepTable's

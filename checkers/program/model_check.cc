@@ -84,18 +84,12 @@ class KeyTurns {
     budget_.on_phase(CheckPhase::kDeciding);
     KeySearch own(history_, program_, options_);
     decide(own);
+    decide_again_if_states_were_merged(own);
     if (program_.failure()) return {{.safety = Safety::kUnknown}};
     budget_.on_phase(invalid_ == kNoKey ? CheckPhase::kDecided : CheckPhase::kRefuted);
     if (invalid_ != kNoKey && budget_.explains) own.explain(keys_[invalid_], progress_[invalid_]);
-    if (invalid_ != kNoKey && progress_[invalid_].is_open()) {
-      // The violation rested on states that only looked equal, as this process alone now knows.
-      invalid_ = kNoKey;
-      progress_.assign(keys_.size(), {});
-      waiting_.resize(keys_.size());
-      std::iota(waiting_.begin(), waiting_.end(), 0);
-      work(own, program_);
-      if (program_.failure()) return {{.safety = Safety::kUnknown}};
-    }
+    decide_again_if_states_were_merged(own);
+    if (program_.failure()) return {{.safety = Safety::kUnknown}};
     return {verdict(), std::ranges::any_of(progress_, &KeyProgress::has_rejection)};
   }
 
@@ -125,6 +119,19 @@ class KeyTurns {
       if (other) program_.adopt_failure_of(*other);
   }
 
+  // Any key's result may rest on states that only looked equal. Each process has to find that out
+  // for itself, so a single one goes on, and may need a second pass.
+  void decide_again_if_states_were_merged(KeySearch& own) {
+    for (int pass = 0; pass < 2 && std::ranges::any_of(progress_, &KeyProgress::merged_states);
+         ++pass) {
+      invalid_ = kNoKey;
+      progress_.assign(keys_.size(), {});
+      waiting_.resize(keys_.size());
+      std::iota(waiting_.begin(), waiting_.end(), 0);
+      work(own, program_);
+    }
+  }
+
   void work(KeySearch& search, WorkloadProgram& program) {
     program.limit_memory(program_memory(options_.budget));
     for (size_t key = next_after(kNoKey); key != kNoKey; key = next_after(key)) {
@@ -151,22 +158,10 @@ class KeyTurns {
     return next;
   }
 
-  void note_calls_in_no_part(Verdict& verdict) const {
-    std::vector<bool> is_left_out(history_.size());
-    for (size_t id = 0; id < history_.size(); ++id)
-      is_left_out[id] = history_[id].type() != OpType::kFail;
-    for (const PartGroup& key : keys_)
-      for (const uint32_t id : key.ids) is_left_out[id] = false;
-    if (const size_t count = std::ranges::count(is_left_out, true))
-      leave_unchecked({FactKind::kAnswer,
-                       "the model's partition leaves out " + counted(count, "call", "calls")},
-                      verdict);
-  }
-
   Verdict verdict() {
     Verdict verdict;
     count_parts(history_, keys_, progress_, verdict);
-    if (program_.traits().partitions) note_calls_in_no_part(verdict);
+    if (program_.traits().partitions) note_calls_in_no_part(history_, keys_, verdict);
     if (!claimed::linearizable_reads(history_.header()))
       verdict.facts.emplace_back(
           fact::kNotClaimed,
@@ -219,6 +214,19 @@ std::vector<PartGroup> keys_of(const History& history, WorkloadProgram& program)
     keys.push_back({{.names = {group.key}}, std::move(group.ids)});
   std::ranges::sort(keys, {}, [](const PartGroup& key) { return key.ids.front(); });
   return keys;
+}
+
+void note_calls_in_no_part(const History& history, const std::vector<PartGroup>& keys,
+                           Verdict& verdict) {
+  std::vector<bool> is_left_out(history.size());
+  for (size_t id = 0; id < history.size(); ++id)
+    is_left_out[id] = history[id].type() != OpType::kFail;
+  for (const PartGroup& key : keys)
+    for (const uint32_t id : key.ids) is_left_out[id] = false;
+  if (const size_t count = std::ranges::count(is_left_out, true))
+    leave_unchecked(
+        {FactKind::kAnswer, "the model's partition leaves out " + counted(count, "call", "calls")},
+        verdict);
 }
 
 ModelCheck check_program_model(const History& history, const Budget& budget,

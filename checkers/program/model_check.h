@@ -13,6 +13,10 @@ namespace assay::own_workload {
 // What has one state, in order of first appearance.
 std::vector<linearizable::PartGroup> keys_of(const History& history, WorkloadProgram& program);
 
+// Of a program that partitions the history itself.
+void note_calls_in_no_part(const History& history, const std::vector<linearizable::PartGroup>& keys,
+                           Verdict& verdict);
+
 struct ModelCheckOptions {
   Position end = kOpen;             // of the prefix to check
   int turns_max = INT_MAX;          // of a key

@@ -73,6 +73,7 @@ class ProgramCheck {
       }
     }
     findings.conclude();
+    if (traits_.partitions) note_calls_in_no_part(history, keys, verdict);
     if (verdict.reason.empty())
       verdict.reason = "the workload's check holds on " + counted(keys.size(), "key", "keys");
     return verdict;

@@ -175,6 +175,23 @@ TEST_F(ModelInputs, AKeyInTheInputDecidesOnlyIfSomebodyNamesIt) {
   }
 }
 
+TEST_F(ModelInputs, AKeyOfAnyNameIsNoticedButAClientsNameIsNone) {
+  const char* model =
+      "def step(self, s, f, v): return (v['To'], None) if v['Kind'] == 'put' else (s, s)";
+  const auto history = [](const char* member, int client_of_y, int read) {
+    return fmt::format(
+        R"({{"ClientId":0,"Input":{{"Kind":"put","{0}":"x","To":1}},"Output":null,"Call":1,"Return":2}}
+{{"ClientId":{1},"Input":{{"Kind":"put","{0}":"y","To":2}},"Output":null,"Call":3,"Return":4}}
+{{"ClientId":0,"Input":{{"Kind":"get","{0}":"x","To":0}},"Output":{2},"Call":5,"Return":6}})",
+        member, client_of_y, read);
+  };
+  for (const int read : {1, 2}) {
+    EXPECT_THAT(expect_exit(254, model, history("Account", 0, read)),
+                testing::HasSubstr("--key-field Account"));
+    expect_exit(2 - read, model, history("Node", 1, read));
+  }
+}
+
 TEST_F(ModelInputs, AModelMayRelyOnTheOrderOfADict) {
   const char* cache = R"(initial = {}
  def step(self, s, f, v):
@@ -183,6 +200,15 @@ TEST_F(ModelInputs, AModelMayRelyOnTheOrderOfADict) {
   return s, None)";
   std::string history;
   for (const char* name : {"p", "q", "p"}) history += call("a", "touch", name, {});
+  expect_exit(0, cache, history + call("a", "oldest", {}, "q"));
+  expect_exit(1, cache, history + call("a", "oldest", {}, "p"));
+  // The same call has fitted the same items in another order before.
+  history = call("a", "touch", "p", {});
+  history += call("a", "touch", "q", {});
+  for (const char* name : {"p", "q", "p"}) {
+    history += call("a", "oldest", {}, name);
+    history += call("a", "touch", name, {});
+  }
   expect_exit(0, cache, history + call("a", "oldest", {}, "q"));
   expect_exit(1, cache, history + call("a", "oldest", {}, "p"));
 }

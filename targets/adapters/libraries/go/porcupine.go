@@ -90,7 +90,14 @@ func partition(split reflect.Value, mark string, records func(int, *Call) []Memb
 		for i := range parts {
 			parts[i] = make([]int, found.Index(i).Len())
 			for j := range parts[i] {
-				parts[i][j] = int(found.Index(i).Index(j).FieldByName(mark).Int())
+				record := found.Index(i).Index(j)
+				at := int(record.FieldByName(mark).Int())
+				if input := record.FieldByName("Input"); input.IsValid() &&
+					!reflect.DeepEqual(input.Interface(), calls[at].Input) {
+					check(fmt.Errorf("PorcupineModel: expected a Partition that only groups operations, "+
+						"found one that turns %+v into %+v", calls[at].Input, input))
+				}
+				parts[i][j] = at
 			}
 		}
 		return parts
