@@ -220,7 +220,7 @@ class RoundRunner {
   void run_controls() {
     const Nanos limit = std::min(executor_.now() + options_.control_time, time_of(0).limit);
     if (limit <= executor_.now()) return;
-    const std::vector<SuiteCell> runs = follow_ups_.controls(options_.folder);
+    const std::vector<SuiteCell> runs = follow_ups_.controls();
     if (runs.empty()) return;
     console_.note(fmt::format(
         "control runs, to show what the failures need, for up to {} (--control-time)",
@@ -421,7 +421,8 @@ class RoundRunner {
   std::vector<std::string> failed_before_;  // in earlier sessions, in that order
   RoundsResult result_;
   RecordSet records_;
-  FollowUps follow_ups_{request_, options_.known_failures, records_, options_.tries_untraced};
+  FollowUps follow_ups_{request_, options_.known_failures, records_, options_.folder,
+                        options_.tries_untraced};
   Retention retention_{options_.folder, options_.storage.keep_valid_bytes};
   Steering steering_{options_.earlier};
   Planting planting_{options_.folder};

@@ -24,21 +24,29 @@ std::vector<SuiteCell> FollowUps::after(const SuiteCell& cell) {
     run.cell.id += ".as-claimed";
     run.cell.spec.set = cell.claimed_settings;
     run.purpose.beyond_claims = false;
+    for (SuiteCell& control : plan_controls(request_, failed_cases(), known_))
+      if (const auto& purpose = control.purpose.control_run;
+          purpose && purpose->control == Control::kExt4 && purpose->of == cell.cell.id)
+        runs.push_back(std::move(control));
   }
   return runs;
 }
 
-std::vector<SuiteCell> FollowUps::controls(const std::string& folder) const {
+std::vector<FailedCase> FollowUps::failed_cases() const {
   std::vector<FailedCase> failed;
   for (const SuiteCell& cell : failed_) {
     const CertificateCell& record = *records_.find(cell.cell.id);
     TestSpec& spec = failed.emplace_back(FailedCase{cell, record.full_evidence()}).cell.cell.spec;
     // The suite has fitted its load to the machine, and aimed its faults.
-    if (TestSpec ran; read_spec(fmt::format("{}/{}/spec.json", folder, record.run_folder), ran))
+    if (TestSpec ran; read_spec(fmt::format("{}/{}/spec.json", folder_, record.run_folder), ran))
       std::tie(spec.rate, spec.time_limit, spec.overtime, spec.sequences, spec.covered) =
           std::tie(ran.rate, ran.time_limit, ran.overtime, ran.sequences, ran.covered);
   }
-  std::vector<SuiteCell> runs = plan_controls(request_, failed, known_);
+  return failed;
+}
+
+std::vector<SuiteCell> FollowUps::controls() const {
+  std::vector<SuiteCell> runs = plan_controls(request_, failed_cases(), known_);
   std::erase_if(runs, [this](const SuiteCell& run) {
     const CertificateCell* record = records_.find(run.cell.id);
     return record != nullptr && record->status() != Status::kFailed;

@@ -15,22 +15,29 @@ namespace assay {
 class FollowUps {
  public:
   FollowUps(const CertifyRequest& request, const KnownFailures& known, const RecordSet& records,
-            bool tries_untraced)
-      : request_(request), known_(known), records_(records), tries_untraced_(tries_untraced) {}
+            const std::string& folder, bool tries_untraced)
+      : request_(request),
+        known_(known),
+        records_(records),
+        folder_(folder),
+        tries_untraced_(tries_untraced) {}
 
   // The new runs that the verdict needs, given the cell's record:
-  // - After a portability warning it runs again within the store's claims, so that a bug which
-  //   does not need the harsher fault still counts.
+  // - After a portability warning it runs again within the store's claims, and on ext4, so that
+  //   a bug which does not need the harsher fault still counts.
   // - A crash or a harness failure may be the tracer's.
   std::vector<SuiteCell> after(const SuiteCell& cell);
-  // Those that only explain the failures so far, and have not run. `folder` is the suite's.
-  std::vector<SuiteCell> controls(const std::string& folder) const;
+  // Those that only explain the failures so far, and have not run.
+  std::vector<SuiteCell> controls() const;
   const TracerTrials& trials() const { return trials_; }
 
  private:
+  std::vector<FailedCase> failed_cases() const;
+
   const CertifyRequest& request_;
   const KnownFailures& known_;
   const RecordSet& records_;
+  const std::string& folder_;  // the suite's
   const bool tries_untraced_;
   TracerTrials trials_;
   std::vector<SuiteCell> failed_;

@@ -46,7 +46,7 @@ class FollowUpsTest : public ::testing::Test {
     request_.profile = *parse_profile(fmt::format(R"({{"cases": [{}]}})", cases), "p.json");
     Console console({.verbosity = -1});
     const TempFolder out;
-    const RoundsOptions options{.folder = out.path(), .jobs = 1, .control_time = seconds(3600)};
+    const RoundsOptions options{.folder = out.path(), .jobs = 1, .control_time = control_time_};
     const auto first = run_rounds(request_, options, executor, console);
     EXPECT_TRUE(first.ok()) << first.error().message;
     const auto resumed = run_rounds(request_, options, executor, console);
@@ -55,6 +55,7 @@ class FollowUpsTest : public ::testing::Test {
   }
 
   TempFolder folder_;
+  Nanos control_time_ = seconds(3600);
   CertifyRequest request_{.target = folder_ / "store.json"};
   Verdict audit_{.name = "non-vacuity",
                  .counts = {{"first_modelled_power_loss_ms", 1000}},
@@ -110,6 +111,19 @@ TEST_F(FollowUpsTest, APortabilityWarningNeedsAnEarlierLossThatOnlyPosixAllows) 
   EXPECT_FALSE(counts());
   audit_.counts.clear();
   EXPECT_FALSE(counts()) << "the history of an earlier release";
+}
+
+TEST_F(FollowUpsTest, AWarningIsTriedOnExt4EvenWithoutTimeForControls) {
+  audit_.counts.emplace_back("first_posix_only_loss_ms", 1000);
+  const char* posix =
+      R"({"name": "a", "nemesis": "power-loss", "set": {"power-loss.names": "posix"}})";
+  for (const Nanos time : {Nanos{}, seconds(3600)}) {
+    control_time_ = time;
+    const Certificate passed = run(posix, {"a"});
+    EXPECT_EQ(runs_on_ext4(passed), 3);
+    EXPECT_NE(passed.verdict(), Status::kInvalid);
+    EXPECT_EQ(run(posix, {"a", "a.ext4-2"}).verdict(), Status::kInvalid);
+  }
 }
 
 TEST_F(FollowUpsTest, AFailureAfterAFaultThatExt4CannotHaveIsNotRepeated) {
