@@ -143,6 +143,15 @@ Value shared_by_shards(CertifyRequest request) {
   return request_to_value(request);
 }
 
+std::string merge_remedy(const CertifyRequest& first, const CertifyRequest& other) {
+  if (first.seed != other.seed) return "; give every slice the same --seed";
+  for (const auto& [one, rest] : {std::pair(&first, &other), {&other, &first}})
+    for (const auto& [fault, why] : one->unavailable_faults)
+      if (!rest->unavailable_faults.contains(fault))
+        return fmt::format("; only one of them lacked {} ({})", fault, why);
+  return "";
+}
+
 }  // namespace
 
 ExitCode certify(const CertifyOptions& options, Console& console, Certificate* made) {
@@ -207,7 +216,7 @@ ExitCode merge_certificates(const std::vector<std::string>& folders, const std::
     one->bin_dir.clear();
     if (request && shared_by_shards(*request) != shared_by_shards(*one))
       return failed(input_error(fmt::format("{}: its suite options differ from those of {}{}", folder, folders.front(),
-                                            one->seed == request->seed ? "" : "; give every slice the same --seed")), console);
+                                            merge_remedy(*request, *one))), console);
     auto part = read_certificate(folder + "/certificate.json");
     if (!part) return failed(part.error(), console);
     if (request && (part->binaries != versions.binaries || part->assay_version != versions.assay_version))

@@ -45,7 +45,7 @@ Certificate make_certificate(const CertifyRequest& request, const Suite& suite,
   for (const CertificateCell& cell : certificate.cells)
     for (const CertificateCell* attempt : cell.attempts())
       if (attempt->status() != Status::kFailed && !attempt->evidence.purpose.beyond_claims &&
-          !attempt->evidence.purpose.control_run && !attempt->evidence.purpose.tracer_crashes)
+          !attempt->evidence.purpose.tracer_crashes)
         of_runs.insert(of_runs.end(), attempt->requirements.begin(), attempt->requirements.end());
   certificate.requirements = combine_requirements(request.requirements, of_runs);
   assess_certificate(certificate, known);
