@@ -62,7 +62,7 @@ std::string code_coverage_html(const CodeCoverage& coverage) {
 <title>Code coverage</title><style>{}{}</style></head>
 <body><h1>Code coverage: {} ran</h1>
 <p>Open a package to see the functions that never ran on any node. They suggest which action, operation or option to describe next.
-A function that is inlined only in some places, or in Go, may have run unseen. Common libraries and generated code are left out. Coverage changes no verdict.</p>
+A function that is inlined only in some places, or in Go, may have run unseen. Common libraries and generated code are left out. These counts are no part of the verdict.</p>
 {}</body></html>
 )",
                      report::html_style(), kCoverageStyle, coverage_summary(counts), rows);
