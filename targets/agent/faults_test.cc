@@ -17,7 +17,7 @@ json on(const char* word) { return {{"do", word}, {"name", "d"}}; }
 
 std::set<char> states_of(pid_t group) {
   std::set<char> states;
-  for (const ThreadState& thread : threads_of(members_of_group(group))) states.insert(thread.state);
+  for (const ThreadState& thread : threads_of(family_of_group(group))) states.insert(thread.state);
   return states;
 }
 
@@ -140,7 +140,7 @@ TEST(Stop, LetsADaemonEndByItselfAndKillsTheOneThatDoesNot) {
 TEST(Pause, EveryThreadOfTheGroupIsStoppedUntilTheResume) {
   AgentUnderTest agent;
   const pid_t daemon = agent.start_shell("d", "sleep 1000 & while :; do :; done");
-  ASSERT_TRUE(eventually([&] { return members_of_group(daemon).size() == 2; }));
+  ASSERT_TRUE(eventually([&] { return family_of_group(daemon).size() == 2; }));
   const json paused = agent.ask(on("pause"));
   EXPECT_EQ(paused["running"], true);
   EXPECT_EQ(paused["processes"], 2);

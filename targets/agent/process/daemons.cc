@@ -252,17 +252,10 @@ void Daemons::resume(const std::string& name, Responder responder) {
 std::vector<pid_t> Daemons::tree(const std::string& name) const {
   const auto it = daemons_.find(name);
   if (it == daemons_.end()) return {};
-  std::vector<pid_t> tree = processes_with({std::string(kRunVariable) + "=" + options_.run,
-                                            std::string(kNodeVariable) + "=" + options_.node,
-                                            std::string(kDaemonVariable) + "=" + name});
-  const auto add = [&](const std::vector<pid_t>& more) {
-    for (pid_t process : more)
-      if (std::find(tree.begin(), tree.end(), process) == tree.end()) tree.push_back(process);
-  };
-  if (!gone(*it->second)) add(members_of_group(it->second->group));
-  for (size_t i = 0; i < tree.size(); ++i) add(children_of(tree[i]));
-  std::erase_if(tree, [](pid_t process) { return !is_alive(process); });
-  return tree;
+  return family_of_group(gone(*it->second) ? kNoGroup : it->second->group,
+                         processes_with({std::string(kRunVariable) + "=" + options_.run,
+                                         std::string(kNodeVariable) + "=" + options_.node,
+                                         std::string(kDaemonVariable) + "=" + name}));
 }
 
 pid_t Daemons::leader(const std::string& name) const {

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string_view>
 
@@ -80,28 +81,21 @@ std::vector<pid_t> all_processes() { return numbers_in("/proc"); }
 
 bool is_alive(pid_t process) { return stat_of(process).alive(); }
 
-std::vector<pid_t> members_of_group(pid_t group) {
-  std::vector<pid_t> members;
-  for (pid_t process : all_processes()) {
-    const Stat stat = stat_of(process);
-    if (stat.group == group && stat.alive()) members.push_back(process);
-  }
-  return members;
-}
-
-std::vector<pid_t> family_of_group(pid_t group) {
+std::vector<pid_t> family_of_group(pid_t group, const std::vector<pid_t>& also) {
+  const std::set<pid_t> named(also.begin(), also.end());
   std::vector<pid_t> family;
-  std::vector<std::pair<pid_t, pid_t>> others;  // with their parents
+  std::multimap<pid_t, pid_t> others;  // by their parents
   for (pid_t process : all_processes()) {
     const Stat stat = stat_of(process);
     if (!stat.alive()) continue;
-    if (stat.group == group) family.push_back(process);
-    if (stat.group != group) others.emplace_back(process, stat.parent);
+    if (stat.group == group || named.contains(process))
+      family.push_back(process);
+    else
+      others.emplace(stat.parent, process);
   }
-  for (size_t i = 0; i < family.size(); ++i) {
-    for (const auto& [process, parent] : others)
-      if (parent == family[i]) family.push_back(process);
-  }
+  for (size_t i = 0; i < family.size(); ++i)
+    for (auto [child, end] = others.equal_range(family[i]); child != end; ++child)
+      family.push_back(child->second);
   return family;
 }
 

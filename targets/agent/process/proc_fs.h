@@ -21,9 +21,10 @@ bool has_proc_fs();  // false in a chroot without /proc
 
 std::vector<pid_t> all_processes();
 bool is_alive(pid_t process);  // one of its threads has not exited
-std::vector<pid_t> members_of_group(pid_t group);  // without zombies
-// The same, and their descendants that have left the group, as PostgreSQL's do.
-std::vector<pid_t> family_of_group(pid_t group);
+inline constexpr pid_t kNoGroup = -1;
+// Its members and the processes in `also`, without zombies, and their descendants that have left
+// the group, as PostgreSQL's do. It reads /proc once, however many there are.
+std::vector<pid_t> family_of_group(pid_t group, const std::vector<pid_t>& also = {});
 std::vector<pid_t> children_of(pid_t parent);      // zombies too
 bool descends_from(pid_t thread, pid_t ancestor);
 pid_t process_of_thread(pid_t thread);  // 0: it is gone
