@@ -111,7 +111,7 @@ void ClusterState::prepare_coverage(int node, const Callback<void>& done) {
 void ClusterState::prepare_store(int node, const Callback<Effect>& done) {
   const NodeInfo& info = layout.nodes[node];
   auto commands = target.node_commands().preparations(layout, info);
-  run(node, std::move(commands), [self = shared_from_this(), node, done](const Result<void>& ran) {
+  const auto start = [self = shared_from_this(), node, done](const Result<void>& ran) {
     if (!ran) return done(environment_error(self->name(node) + ": " + ran.error().message));
     const NodeInfo& info = self->layout.nodes[node];
     if (auto spec = self->target.daemons()->daemon(self->layout, info))
@@ -119,7 +119,8 @@ void ClusterState::prepare_store(int node, const Callback<Effect>& done) {
     for (const std::string& path : self->target.daemons()->logs(self->layout, info))
       self->tail(node, path);
     self->launch(node, done);
-  });
+  };
+  run(node, std::move(commands), start, ", or `ready.within` if that is longer");
 }
 
 }  // namespace assay

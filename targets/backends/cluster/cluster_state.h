@@ -163,7 +163,8 @@ struct ClusterState : MemberHosts, std::enable_shared_from_this<ClusterState> {
   void erase(int node, const Layout& cluster, const Callback<void>& done);
   void start_joining(int node, const Callback<Effect>& done) override;
   // One after the other, up to the first that fails.
-  void run(int node, std::vector<CommandSpec> commands, const Callback<void>& done);
+  void run(int node, std::vector<CommandSpec> commands, const Callback<void>& done,
+           const char* advice_after_timeout = "");
 
   // --- node_events.cc
   void listen(int node);

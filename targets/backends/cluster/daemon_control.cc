@@ -1,6 +1,8 @@
 // Starts, kills and pauses daemons.
 #include "targets/backends/cluster/cluster_state.h"
 
+#include "checkers/history/formatting.h"
+
 namespace assay {
 namespace {
 
@@ -186,19 +188,23 @@ void ClusterState::start_joining(int node, const Callback<Effect>& done) {
   launch_once(node, done);
 }
 
-void ClusterState::run(int node, std::vector<CommandSpec> commands, const Callback<void>& done) {
+void ClusterState::run(int node, std::vector<CommandSpec> commands, const Callback<void>& done,
+                       const char* advice_after_timeout) {
   if (commands.empty()) return answer<void>(done, Result<void>());
   const CommandSpec first = std::move(commands.front());
   commands.erase(commands.begin());
   agent(node).run(first, [self = shared_from_this(), node, program = first.argv[0],
-                          rest = std::move(commands), done](const Result<CommandOutput>& ran) {
+                          limit = first.deadline, rest = std::move(commands), done,
+                          advice_after_timeout](const Result<CommandOutput>& ran) {
     if (!ran) return done(ran.error());
-    if (const std::string why = complaint(program, *ran); !why.empty())
-      return done(environment_error(
-          why + (std::ranges::count(ran->out + ran->err, '\n') > 1
-                     ? " (all its output: nodes/" + self->name(node) + "/commands.log)"
-                     : "")));
-    self->run(node, rest, done);
+    if (std::string why = complaint(program, *ran); !why.empty()) {
+      if (ran->timed_out)
+        why += fmt::format(" (it may take {}{})", format_duration(limit), advice_after_timeout);
+      if (std::ranges::count(ran->out + ran->err, '\n') > 1)
+        why += " (all its output: nodes/" + self->name(node) + "/commands.log)";
+      return done(environment_error(why));
+    }
+    self->run(node, rest, done, advice_after_timeout);
   });
 }
 
