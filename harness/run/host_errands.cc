@@ -24,9 +24,13 @@ constexpr const char* kPack = R"sh(echo assay-host:begin
 [ -x "$1" ] || { echo "$1 is gone"; exit 1; }
 { "$1" --pack "$2" "$3" data "$4" | head -c "$5" && rm -rf "$2"; } 2>/dev/null
 exit 0)sh";
+// Many stores preallocate their logs, whose zeros need no space here.
 constexpr const char* kUnpack =
     R"sh(gzip -dc 2>/dev/null | head -c "$2" |
-tar -xmf - -C "$1" --skip-old-files --no-same-owner --no-same-permissions)sh";
+tar -xmf - -C "$1" --skip-old-files --no-same-owner --no-same-permissions
+unpacked=$?
+find "$1" -type f -size +1M -exec fallocate --dig-holes {} \; 2>/dev/null
+exit $unpacked)sh";
 
 struct Errand {
   Host host;
